@@ -89,7 +89,6 @@ export const layers = {
       'statechart',
       'system',
       'outline',
-      'reference',
       'check',
       'checker',
       'refinement',

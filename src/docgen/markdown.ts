@@ -1,8 +1,9 @@
 import type { CheckJson } from '../report/check-json.ts';
-import { effectTexts, partitionTexts, startTexts } from '../report/step-text.ts';
+import { effectsText, startTexts } from '../report/step-text.ts';
 import { actionSentence } from '../report/step-words.ts';
 import { glyphsFor, onOneLine, shellWord } from '../report/text-layout.ts';
 import type { Trace } from '../check/trace.ts';
+import { stepsOf } from '../run/step.ts';
 import type { Study } from './study.ts';
 
 /** A part of a page, without a final line break. Undefined if it is empty. */
@@ -124,12 +125,10 @@ const glyphs = glyphsFor(true);
 export function storyOf(trace: Trace): string {
   const { start, steps } = trace;
   const cycleStart = trace.cycle?.start;
-  const acrossTheCut = partitionTexts(trace);
-  const lines = steps.map((step, index) => {
-    const across = acrossTheCut.get(index + 1) ?? [];
-    const effects = [...effectTexts(step, glyphs), ...across].map(onOneLine).join('; ');
+  const lines = stepsOf(trace).map((step, index) => {
+    const effects = effectsText(step, glyphs);
     const again = cycleStart === index ? '*From here on, again and again:* ' : '';
-    return `${index + 1}. ${again}${sentence(actionSentence(step))}${effects === '' ? '' : `<br>${plain(effects)}`}`;
+    return `${index + 1}. ${again}${sentence(actionSentence(step.taken))}${effects === '' ? '' : `<br>${plain(effects)}`}`;
   });
   const end = cycleStart === steps.length ? ['', 'After that nothing happens any more.'] : [];
   const first = startTexts(start).join('; ');

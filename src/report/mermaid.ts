@@ -1,8 +1,8 @@
 import type { Envelope } from '../protocol/role.ts';
-import { eventText, type ActionKind } from '../system/action.ts';
+import { eventText } from '../system/action.ts';
 import type { TraceProperty } from '../files/trace-file.ts';
-import { cutOffIn } from './partitioned-messages.ts';
-import type { Trace, TraceCycle, TraceStep } from '../check/trace.ts';
+import { stepsOf, type TakenStep } from '../run/step.ts';
+import type { Trace, TraceCycle } from '../check/trace.ts';
 import { processChangeTexts, cycleText, fairnessTexts, startTexts } from './step-text.ts';
 import { actionText, strokeOf } from './step-words.ts';
 import { mermaidText, onOneLine, wrap } from './text-layout.ts';
@@ -27,11 +27,10 @@ interface Participant {
  * is written as an entity, such as `#59;` for a semicolon.
  */
 export function mermaidSequence(trace: Trace, property?: TraceProperty): string {
-  const { start, steps, model, cycle } = trace;
+  const { start, cycle } = trace;
+  const steps = stepsOf(trace);
   const participants = participantsOf(start.processes.map(({ id }) => id));
   const names = new Map(participants.map(({ process, name }) => [process, name]));
-  const deliversCopies = model.network.order === 'set';
-  const cutOff = cutOffIn(trace);
   const allParticipants = [...new Set([participants[0]?.name, participants.at(-1)?.name])].join(
     ',',
   );
@@ -41,8 +40,8 @@ export function mermaidSequence(trace: Trace, property?: TraceProperty): string 
     ...(initially.length === 0 ? [] : [noteLine(allParticipants, ['Initially', ...initially])]),
     ...steps.flatMap((step, index) => [
       ...(cycle?.start === index ? ['loop forever'] : []),
-      ...stepLines(step, index + 1, { names, deliversCopies, allParticipants }),
-      ...(cutOff.get(index + 1) ?? []).map((message) => cutOffLine(message, names)),
+      ...stepLines(step, { names, allParticipants }),
+      ...step.cutOff.map((message) => cutOffLine(message, names)),
     ]),
     ...(cycle === undefined ? [] : cycleLines(cycle, steps.length, allParticipants)),
     ...(property === undefined
@@ -83,21 +82,19 @@ interface Naming {
   readonly names: ReadonlyMap<string, string>;
   /** The first and the last participant, as a note over all names them. */
   readonly allParticipants: string;
-  /** Whether a duplicated message is delivered at once: a set cannot hold it twice. */
-  readonly deliversCopies: boolean;
 }
 
-function stepLines(step: TraceStep, number: number, naming: Naming): readonly string[] {
-  const { action, changes } = step;
+function stepLines(step: TakenStep, naming: Naming): readonly string[] {
+  const { action, changes } = step.taken;
   const process = 'process' in action ? action.process : undefined;
   const at = process === undefined ? naming.allParticipants : (naming.names.get(process) as string);
-  const text = `${number} ${actionText(step)}`;
+  const text = `${step.depth} ${actionText(step.taken)}`;
   const { states, context, monitors } = processChangeTexts(process, changes);
   // That a crash leaves a process down needs no second line.
   const changed = [...(action.kind === 'crash' ? [] : states), ...context, ...monitors];
   if (!('from' in action)) return [noteLine(at, [text, ...changed])];
   const from = naming.names.get(action.from) as string;
-  const arrow = `${from} ${arrowOf(action.kind, naming)} ${at}: ${mermaidText(text)}`;
+  const arrow = `${from} ${arrowOf(step)} ${at}: ${mermaidText(text)}`;
   return changed.length === 0 ? [arrow] : [arrow, noteLine(at, changed)];
 }
 
@@ -108,8 +105,8 @@ function cutOffLine(message: Envelope, names: Naming['names']): string {
 }
 
 /** An arrow without a head is that of a message which is still on its way. */
-function arrowOf(kind: ActionKind, { deliversCopies }: Naming): string {
-  const { line, end } = strokeOf(kind, deliversCopies);
+function arrowOf(step: TakenStep): string {
+  const { line, end } = strokeOf(step);
   return `${line === 'solid' ? '-' : '--'}${{ head: '>>', cross: 'x', open: '>' }[end]}`;
 }
 

@@ -1,13 +1,10 @@
 import type { AboutTrace } from '../files/trace-file.ts';
 import { linkTextTo } from '../files/trace-link.ts';
-import { begin, branchOf } from '../run/run.ts';
-import { follow } from '../run/script.ts';
-import type { Step } from '../run/step.ts';
+import { endOf, stepsOf, type Step, type TakenStep } from '../run/step.ts';
 import type { Action } from '../system/action.ts';
 import type { StateRecord } from '../system/view.ts';
 import { machineEventText } from '../machine/findings.ts';
-import { ModelStepper } from '../run/simulation.ts';
-import type { Change, Trace, TraceStep } from '../check/trace.ts';
+import type { Change, Trace } from '../check/trace.ts';
 import { drawInFlight, inFlightPicture, type InFlightDetails } from './network-picture.ts';
 import { stagedStep, travelerOf, unusedMessages, violatorsIn } from './network-step.ts';
 import { playerHtml, type PlayedStep, type PlayerPage } from './player-page.ts';
@@ -27,7 +24,8 @@ const sentenceMax = 300;
  * Cost: one expansion for each step.
  */
 export function traceHtml(trace: Trace, { spec, property }: AboutTrace): string {
-  const { model, start, steps, cycle } = trace;
+  const { model, start, cycle } = trace;
+  const steps = stepsOf(trace);
   const { protocol, mutation, size } = model;
   const outcome =
     property === undefined
@@ -45,7 +43,8 @@ export function traceHtml(trace: Trace, { spec, property }: AboutTrace): string 
   const drawn =
     start.processes.length > 1
       ? picturesOf(runOf(trace), {
-          repeated: cycle === undefined ? [] : steps.slice(cycle.start).map(({ action }) => action),
+          repeated:
+            cycle === undefined ? [] : steps.slice(cycle.start).map(({ taken }) => taken.action),
           violated: property === undefined ? [] : [property.name],
         })
       : undefined;
@@ -60,9 +59,11 @@ export function traceHtml(trace: Trace, { spec, property }: AboutTrace): string 
     steps: steps.map((step, index): PlayedStep => {
       const begins = cycle?.start === index ? [cycleText(cycle, steps.length)] : [];
       return {
-        says: isMachine ? inShort(machineEventText(step.action)) : sentence(actionSentence(step)),
-        caption: isMachine ? inShort(machineEventText(step.action)) : captionOf(step),
-        details: [...effectTexts(step, glyphsFor(true)), ...begins].map(inShort),
+        says: isMachine
+          ? inShort(machineEventText(step.taken.action))
+          : sentence(actionSentence(step.taken)),
+        caption: isMachine ? inShort(machineEventText(step.taken.action)) : captionOf(step),
+        details: [...effectTexts(step.taken, glyphsFor(true)), ...begins].map(inShort),
         moments: drawn?.steps[index] ?? [],
       };
     }),
@@ -80,11 +81,11 @@ function sentence(text: string): string {
 }
 
 /** A step without the fields of its message, and the states that it changes. */
-function captionOf(step: TraceStep): string {
-  const { action, changes } = step;
+function captionOf({ taken }: TakenStep): string {
+  const { action, changes } = taken;
   const isState = (change: Change) => change.kind === 'process' && change.field === 'state';
   const states = effectTexts({ action, changes: changes.filter(isState) }, glyphsFor(true));
-  return sentence([briefActionSentence(step), ...states].join('; '));
+  return sentence([briefActionSentence(taken), ...states].join('; '));
 }
 
 /** What the pictures of a run leave out and point out. */
@@ -179,7 +180,8 @@ export function storyHtml({ path, kept, parts, says, because, ...story }: StoryT
 }
 
 /** The steps of a trace, with the initial state first. If a chart throws an error next to it, the rest is missing. */
-function runOf({ model, initial, steps }: Trace): readonly Step[] {
-  const actions = steps.map(({ action }) => action);
-  return branchOf(follow(begin(new ModelStepper(model), initial), { steps: actions }).session);
+function runOf(trace: Trace): readonly Step[] {
+  const { path } = endOf(trace);
+  const last = path.find(({ enabled }) => enabled.length === 0);
+  return last?.path ?? path;
 }

@@ -1,10 +1,9 @@
-import type { Model } from '../protocol/model.ts';
 import type { Envelope } from '../protocol/role.ts';
 import { stateText } from '../statechart/chart.ts';
 import { eventText, type Action } from '../system/action.ts';
 import type { ProcessRecord, StateRecord } from '../system/view.ts';
-import { cutOffIn } from './partitioned-messages.ts';
-import type { Trace, TraceStep } from '../check/trace.ts';
+import type { Trace } from '../check/trace.ts';
+import { stepsOf, type TakenStep } from '../run/step.ts';
 import { processChangeTexts, omissionLines, omissionsOf } from './step-text.ts';
 import { actionStyles, actionText, strokeOf } from './step-words.ts';
 import {
@@ -52,25 +51,20 @@ const ticksDrawnMax = 8;
  */
 export function sequenceChart(trace: Trace, options: SequenceOptions): SequenceChart | undefined {
   const glyphs = glyphsFor(options.unicode);
-  const parts = partsOf(trace);
-  const layout = sequenceLayout(trace, drawnSteps(trace, parts), options.columns, glyphs);
+  const { start, cycle } = trace;
+  const steps = stepsOf(trace);
+  const parts = partsOf(steps, cycle?.start);
+  const layout = sequenceLayout(trace, drawnSteps(steps, parts), options.columns, glyphs);
   if (layout === undefined) return undefined;
-  const { start, steps, model, cycle } = trace;
   const { isBrief = false } = options;
-  const deliversCopies = model.network.order === 'set';
-  const chart: Chart = { ...layout, glyphs, deliversCopies, isBrief };
-  const cutOff = cutOffIn(trace);
+  const chart: Chart = { ...layout, glyphs, isBrief };
   const rows = [nameRow(chart), statesRow(chart, start, 'dim')];
   for (const { kind, first, count } of parts) {
-    const step = steps[first] as TraceStep;
-    const number = first + 1;
+    const step = steps[first] as TakenStep;
     if (cycle?.start === first) rows.push(cycleRow());
     if (kind === 'omitted') rows.push(...omittedRows(count, options));
-    else if (kind === 'ticks') rows.push(...passingRows(chart, step, { number, ticks: count }));
-    else {
-      const place = { number, isLast: number === steps.length, cutOff: cutOff.get(number) ?? [] };
-      rows.push(...stepRows(chart, step, place));
-    }
+    else if (kind === 'ticks') rows.push(...passingRows(chart, step, count));
+    else rows.push(...stepRows(chart, step, { number: step.depth, isLast: step === steps.at(-1) }));
   }
   if (rows.length > screenRows) rows.push(nameRow(chart));
   const shown = new Set(chart.lanes.map(({ id }) => id));
@@ -94,7 +88,7 @@ export class LiveSequenceChart {
   }
 
   /** Starts a chart. Undefined if the processes do not fit the columns. */
-  static of(model: Model, start: StateRecord, options: TextOptions): LiveSequenceChart | undefined {
+  static of(start: StateRecord, options: TextOptions): LiveSequenceChart | undefined {
     const numberWidth = 8;
     const ids = start.processes.map(({ id }) => id);
     const gap = Math.min(gapMax, Math.floor((options.columns - numberWidth) / ids.length));
@@ -106,12 +100,7 @@ export class LiveSequenceChart {
       at: numberWidth + Math.floor(gap / 2) + index * gap,
     }));
     const layout = { lanes, gap, numberWidth, columns: options.columns };
-    const deliversCopies = model.network.order === 'set';
-    return new LiveSequenceChart(
-      { ...layout, glyphs, deliversCopies, isBrief: false },
-      start,
-      options,
-    );
+    return new LiveSequenceChart({ ...layout, glyphs, isBrief: false }, start, options);
   }
 
   /** The names of the processes, and their initial states. */
@@ -120,9 +109,9 @@ export class LiveSequenceChart {
   }
 
   /** The rows of the next step. */
-  step(step: TraceStep): readonly string[] {
+  step(step: TakenStep): readonly string[] {
     this.#count += 1;
-    const place = { number: this.#count, isLast: false, cutOff: [] };
+    const place = { number: this.#count, isLast: false };
     return this.#lines(stepRows(this.#chart, step, place));
   }
 
@@ -140,10 +129,10 @@ interface Part {
 }
 
 /** Divides a trace into the parts to draw. */
-function partsOf(trace: Trace): readonly Part[] {
+function partsOf(steps: readonly TakenStep[], beforeCycle: number | undefined): readonly Part[] {
   const parts: Part[] = [];
-  for (let first = 0; first < trace.steps.length;) {
-    const ticks = ticksFrom(trace, first);
+  for (let first = 0; first < steps.length;) {
+    const ticks = ticksFrom(steps, first, beforeCycle);
     const part: Part =
       ticks > ticksDrawnMax
         ? { kind: 'ticks', first, count: ticks }
@@ -151,7 +140,7 @@ function partsOf(trace: Trace): readonly Part[] {
     parts.push(part);
     first += part.count;
   }
-  const cycleStart = parts.findIndex(({ first }) => first === trace.cycle?.start);
+  const cycleStart = parts.findIndex(({ first }) => first === beforeCycle);
   const omissions = omissionsOf(parts.length, cycleStart < 0 ? undefined : cycleStart);
   // Starting with the last one keeps the other indices valid.
   for (const omission of omissions.toReversed()) {
@@ -166,9 +155,9 @@ function partsOf(trace: Trace): readonly Part[] {
   return parts;
 }
 
-function drawnSteps({ steps }: Trace, parts: readonly Part[]): readonly TraceStep[] {
+function drawnSteps(steps: readonly TakenStep[], parts: readonly Part[]): readonly TakenStep[] {
   return parts.flatMap(({ kind, first }) =>
-    kind === 'omitted' ? [] : [steps[first] as TraceStep],
+    kind === 'omitted' ? [] : [steps[first] as TakenStep],
   );
 }
 
@@ -182,23 +171,23 @@ function omittedRows(count: number, options: TextOptions): readonly Row[] {
 }
 
 /** Counts the consecutive ticks from a step on. Stops before the last step and at the start of a cycle. */
-function ticksFrom({ steps, cycle }: Trace, first: number): number {
+function ticksFrom(
+  steps: readonly TakenStep[],
+  first: number,
+  beforeCycle: number | undefined,
+): number {
   let next = first;
-  while (next < steps.length - 1 && steps[next]?.action.kind === 'tick') {
+  while (next < steps.length - 1 && steps[next]?.taken.action.kind === 'tick') {
     next += 1;
-    if (next === cycle?.start) break;
+    if (next === beforeCycle) break;
   }
   return next - first;
 }
 
 /** Draws consecutive ticks as one step. */
-function passingRows(
-  chart: Chart,
-  { state }: TraceStep,
-  { number, ticks }: { readonly number: number; readonly ticks: number },
-): readonly Row[] {
+function passingRows(chart: Chart, { state, depth }: TakenStep, ticks: number): readonly Row[] {
   const rows = everywhereRows(chart, state, { text: `${grouped(ticks)} ticks`, tint: 'dim' });
-  rows[0]?.put(0, numberText(chart, number), 'dim');
+  rows[0]?.put(0, numberText(chart, depth), 'dim');
   return rows;
 }
 
@@ -217,17 +206,11 @@ interface StepPlace {
   /** From 1. */
   readonly number: number;
   readonly isLast: boolean;
-  /** The messages that a partition drops in this step. */
-  readonly cutOff: readonly Envelope[];
 }
 
-function stepRows(
-  chart: Chart,
-  step: TraceStep,
-  { number, isLast, cutOff }: StepPlace,
-): readonly Row[] {
-  const { action, changes, state } = step;
-  const lost = cutOff.flatMap((message) => cutOffRows(chart, state, message));
+function stepRows(chart: Chart, step: TakenStep, { number, isLast }: StepPlace): readonly Row[] {
+  const { action, changes, state } = step.taken;
+  const lost = step.cutOff.flatMap((message) => cutOffRows(chart, state, message));
   const rows = [...actionRows(chart, step), ...lost];
   rows[0]?.put(0, numberText(chart, number), 'dim');
   const process = 'process' in action ? action.process : undefined;
@@ -261,9 +244,9 @@ function middleOf({ lanes }: Chart): number {
   return Math.round(((lanes[0]?.at ?? 0) + (lanes.at(-1)?.at ?? 0)) / 2);
 }
 
-function actionRows(chart: Chart, step: TraceStep): readonly Row[] {
-  const { action, state } = step;
-  const text = actionText(step);
+function actionRows(chart: Chart, step: TakenStep): readonly Row[] {
+  const { action, state } = step.taken;
+  const text = actionText(step.taken);
   const { tint, glyph } = actionStyles[action.kind];
   if (!('process' in action)) return everywhereRows(chart, state, { text, tint });
   if (!isBetweenProcesses(action)) {
@@ -273,7 +256,7 @@ function actionRows(chart: Chart, step: TraceStep): readonly Row[] {
       tint,
     });
   }
-  return arrowRows(chart, state, arrowFor(chart, action), { text, tint });
+  return arrowRows(chart, state, arrowFor(chart, step, action), { text, tint });
 }
 
 type MessageActionBetween = Extract<Action, { readonly from: string }>;
@@ -283,12 +266,12 @@ function isBetweenProcesses(action: Action): action is MessageActionBetween {
   return 'from' in action && action.from !== action.process;
 }
 
-function arrowFor(chart: Chart, action: MessageActionBetween): Arrow {
-  const { glyphs, deliversCopies } = chart;
+function arrowFor(chart: Chart, step: TakenStep, action: MessageActionBetween): Arrow {
+  const { glyphs } = chart;
   const from = laneOf(chart, action.from).at;
   const to = laneOf(chart, action.process).at;
   const head = from < to ? glyphs.headRight : glyphs.headLeft;
-  const { line, end } = strokeOf(action.kind, deliversCopies);
+  const { line, end } = strokeOf(step);
   const isCopy = line === 'dashed';
   return {
     from,
@@ -336,14 +319,15 @@ const shortfall = 3;
  */
 function sequenceLayout(
   trace: Trace,
-  drawn: readonly TraceStep[],
+  drawn: readonly TakenStep[],
   columns: number,
   glyphs: Glyphs,
 ): SequenceLayout | undefined {
-  const numberWidth = String(trace.steps.length).length + 3;
+  const steps = stepsOf(trace);
+  const numberWidth = String(steps.length).length + 3;
   const room = (count: number) => Math.floor((columns - numberWidth) / count);
   const all = trace.start.processes.map(({ id }) => id);
-  const involved = all.filter((id) => trace.steps.some(({ action }) => isAbout(action, id)));
+  const involved = all.filter((id) => steps.some(({ taken }) => isAbout(taken.action, id)));
   const shown = room(all.length) >= gapMin ? all : involved;
   if (shown.length === 0 || room(shown.length) < gapMin) return undefined;
   const gap = Math.max(
@@ -369,34 +353,34 @@ function isAbout(action: Action, id: string): boolean {
   return action.process === id || ('from' in action && action.from === id);
 }
 
-function wantedGap(trace: Trace, steps: readonly TraceStep[], shown: readonly string[]): number {
+function wantedGap(trace: Trace, steps: readonly TakenStep[], shown: readonly string[]): number {
   const { start } = trace;
   const states = [start, ...steps.map(({ state }) => state)].flatMap(({ processes }) =>
     processes.filter(({ id }) => shown.includes(id)).map(({ state }) => stateText(state)),
   );
   const boxes = [...shown, ...states.map((state) => `[${state}]`)].map((text) => widthOf(text) + 2);
-  const actions = steps.map((step) => {
-    const { action } = step;
+  const actions = steps.map(({ taken }) => {
+    const { action } = taken;
     // Steps of all processes use the full width, and the texts of crashes are wrapped.
     if (!('process' in action) || action.kind === 'crash') return gapMin;
-    const width = widthOf(actionText(step));
+    const width = widthOf(actionText(taken));
     if (!('from' in action) || action.from === action.process) return width + 4;
     const span = Math.abs(shown.indexOf(action.from) - shown.indexOf(action.process));
     const needed = width + arrowExtra + (action.kind === 'deliver' ? 0 : shortfall);
     return Math.ceil(needed / span);
   });
-  const cutOff = [...cutOffIn(trace).values()].flat().map((message) => {
-    const span = Math.abs(shown.indexOf(message.from) - shown.indexOf(message.to));
-    return Math.ceil((widthOf(cutOffText(message)) + arrowExtra + shortfall) / span);
-  });
+  const cutOff = stepsOf(trace)
+    .flatMap((step) => step.cutOff)
+    .map((message) => {
+      const span = Math.abs(shown.indexOf(message.from) - shown.indexOf(message.to));
+      return Math.ceil((widthOf(cutOffText(message)) + arrowExtra + shortfall) / span);
+    });
   return largest([...boxes, ...actions, ...cutOff]);
 }
 
 /** The data needed to draw a row. */
 interface Chart extends SequenceLayout {
   readonly glyphs: Glyphs;
-  /** Whether a duplicate is delivered immediately, because a set holds each message once. */
-  readonly deliversCopies: boolean;
   readonly isBrief: boolean;
 }
 

@@ -1,6 +1,7 @@
 import { stateText } from '../statechart/chart.ts';
 import type { Trace } from '../check/trace.ts';
-import { messageLifetimes, type MessageLifetime } from './causality.ts';
+import { stepsOf, type TakenStep } from '../run/step.ts';
+import type { Message } from '../run/traffic.ts';
 import { processChangeTexts } from './step-text.ts';
 import { onOneLine } from './text-layout.ts';
 
@@ -21,9 +22,10 @@ const parser = String.raw`(?<host>\S*) (?<clock>{.*})\n(?<event>.*)`;
 export function shivizLog(trace: Trace): string {
   const events = causalEvents(trace);
   const clocks = vectorClocks(events);
+  const steps = stepsOf(trace);
   const lines = events.flatMap((event, index) => [
     `${event.process} ${JSON.stringify(clocks[index])}`,
-    eventText(trace, event),
+    eventText(event.process, steps[event.step - 1], trace.start),
   ]);
   // The second line is the separator between executions. There is only one.
   return [parser, '', ...lines, ''].join('\n');
@@ -51,14 +53,13 @@ export function vectorClocks(events: readonly CausalEvent[]): readonly VectorClo
   return clocks;
 }
 
-function eventText({ start, steps }: Trace, { process, step: number }: CausalEvent): string {
-  const step = steps[number - 1];
+function eventText(process: string, step: TakenStep | undefined, start: Trace['start']): string {
   if (step === undefined) {
     const record = start.processes.find(({ id }) => id === process);
     return `start [${onOneLine(stateText(record?.state))}]`;
   }
-  const { states, context } = processChangeTexts(process, step.changes);
-  return [`${number} ${onOneLine(step.label)}`, ...states, ...context].join(' ');
+  const { states, context } = processChangeTexts(process, step.taken.changes);
+  return [`${step.depth} ${onOneLine(step.taken.label)}`, ...states, ...context].join(' ');
 }
 
 /** An event of one process: its start, or a step of the trace. */
@@ -71,38 +72,28 @@ export interface CausalEvent {
 }
 
 /**
- * Returns the events of a trace: the start of each process, then the steps. {@link messageLifetimes} finds the event that
- * sent each message.
+ * Returns the events of a trace: the start of each process, then the steps.
  *
  * Losses and duplications are events of the receiver without a sending event. Only in a `set` network does a duplicate
  * have one, because it is delivered immediately.
  */
 export function causalEvents(trace: Trace): readonly CausalEvent[] {
-  const { start, steps } = trace;
-  const lifetimes = messageLifetimes(trace);
-  const arrived = new Map<number, MessageLifetime>();
-  for (const lifetime of lifetimes)
-    for (const step of lifetime.receivedIn) arrived.set(step, lifetime);
+  const { start } = trace;
   const events: CausalEvent[] = start.processes.map(({ id }) => {
     return { process: id, step: 0, sentBy: undefined };
   });
   const eventOf = new Map<number, number>();
-  const sendOf = (lifetime: MessageLifetime): number | undefined => {
-    const { copyOf, message, sentIn } = lifetime;
-    if (copyOf !== undefined) return sendOf(lifetimes[copyOf] as MessageLifetime);
+  const sendOf = ({ copyOf, envelope, sentIn }: Message): number | undefined => {
+    if (copyOf !== undefined) return sendOf(copyOf);
     if (sentIn > 0) return eventOf.get(sentIn);
-    return start.processes.findIndex(({ id }) => id === message.from);
+    return start.processes.findIndex(({ id }) => id === envelope.from);
   };
-  for (const [index, { action }] of steps.entries()) {
+  for (const { depth: step, taken, traffic } of stepsOf(trace)) {
     // Ticks and partitions are not events of a single process.
-    if (!('process' in action)) continue;
-    const lifetime = arrived.get(index + 1);
-    eventOf.set(index + 1, events.length);
-    events.push({
-      process: action.process,
-      step: index + 1,
-      sentBy: lifetime === undefined ? undefined : sendOf(lifetime),
-    });
+    if (!('process' in taken.action)) continue;
+    eventOf.set(step, events.length);
+    const sentBy = traffic.received && sendOf(traffic.received);
+    events.push({ process: taken.action.process, step, sentBy });
   }
   return events;
 }

@@ -4,7 +4,7 @@ import { modelOf } from '../protocol/model.ts';
 import { defineProtocol } from '../protocol/protocol.ts';
 import { role, type Received, type Sent } from '../protocol/role.ts';
 import { send } from '../authoring/send.ts';
-import { cutOffIn, droppedByPartition } from './partitioned-messages.ts';
+import { stepsOf } from '../run/step.ts';
 import type { AbstractTrace } from '../refinement/refinement.ts';
 import { Simulation } from '../run/simulation.ts';
 import type { Change, Trace } from '../check/trace.ts';
@@ -321,15 +321,12 @@ describe('cut off', () => {
     const ring = { type: 'ring', from: 'caller', to: 'phone' };
 
     it('is found for the step, whether it was in flight or sent later', () => {
-      expect([...droppedByPartition(trace)]).toEqual([[3, [ring]]]);
-      expect(new Map(cutOffIn(trace))).toEqual(
-        new Map([
-          [2, [ring]],
-          [3, [ring]],
-        ]),
-      );
+      expect(stepsOf(trace).map(({ cutOff }) => cutOff)).toEqual([[], [ring], [ring], [], []]);
+      expect(stepsOf(trace).flatMap(({ held }) => held)).toEqual([]);
       // What waits is not lost.
-      expect([cutOffIn(walk('held')).size, droppedByPartition(walk('held')).size]).toEqual([0, 0]);
+      const waiting = stepsOf(walk('held'));
+      expect(waiting.map(({ held }) => held)).toEqual([[], [ring], [ring], [], []]);
+      expect(waiting.flatMap(({ cutOff }) => cutOff)).toEqual([]);
     });
 
     it('ends at the partition with a cross and a label', () => {

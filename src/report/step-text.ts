@@ -2,8 +2,9 @@ import type { Envelope } from '../protocol/role.ts';
 import { stateText } from '../statechart/chart.ts';
 import { eventText } from '../system/action.ts';
 import type { StateRecord } from '../system/view.ts';
-import { cutOffIn, heldIn } from './partitioned-messages.ts';
-import type { Change, Trace, TraceCycle, TraceStep } from '../check/trace.ts';
+import type { Choice } from '../run/simulation.ts';
+import { stepsOf, type TakenStep } from '../run/step.ts';
+import type { Change, Trace, TraceCycle } from '../check/trace.ts';
 import { stepName } from './step-words.ts';
 import {
   glyphsFor,
@@ -22,7 +23,6 @@ import {
  */
 export function stepList(trace: Trace, options: TextOptions): readonly string[] {
   const { start, steps, cycle } = trace;
-  const acrossTheCut = partitionTexts(trace);
   const { columns, palette } = options;
   const glyphs = glyphsFor(options.unicode);
   const width = String(steps.length).length + 2;
@@ -33,9 +33,8 @@ export function stepList(trace: Trace, options: TextOptions): readonly string[] 
     ),
     ...stepLines(trace, options, (step, index) => {
       const number = `${String(index + 1).padStart(width - 1)} `;
-      const text = stepName(step, glyphs);
-      const texts = [...effectTexts(step, glyphs), ...(acrossTheCut.get(index + 1) ?? [])];
-      const what = texts.map(onOneLine).join('; ');
+      const text = stepName(step.taken, glyphs);
+      const what = effectsText(step, glyphs);
       return [
         ...(cycle?.start === index ? [' '.repeat(width) + 'Forever:'] : []),
         ...hang(number, text, columns),
@@ -45,16 +44,14 @@ export function stepList(trace: Trace, options: TextOptions): readonly string[] 
   ];
 }
 
-/**
- * Describes the messages that a partition holds or drops.
- *
- * @returns The texts for each step, counted from 1.
- * @internal
- */
-export function partitionTexts(trace: Trace): ReadonlyMap<number, readonly string[]> {
-  const texts = (messages: ReadonlyMap<number, readonly Envelope[]>, what: string) =>
-    [...messages].map(([step, all]) => [step, all.map((one) => cutText(one, what))] as const);
-  return new Map([...texts(cutOffIn(trace), 'cut off'), ...texts(heldIn(trace), 'held')]);
+/** Describes the effects of a step on one line, with the messages that a partition drops or holds. @internal */
+export function effectsText({ taken, cutOff, held }: TakenStep, glyphs: Glyphs): string {
+  const texts = [
+    ...effectTexts(taken, glyphs),
+    ...cutOff.map((message) => cutText(message, 'cut off')),
+    ...held.map((message) => cutText(message, 'held')),
+  ];
+  return texts.map(onOneLine).join('; ');
 }
 
 function cutText(message: Envelope, what: string): string {
@@ -78,7 +75,7 @@ export function startTexts({ processes }: StateRecord): readonly string[] {
 
 /** Describes the effects of a step, except those that its label implies. @internal */
 export function effectTexts(
-  { action, changes }: Pick<TraceStep, 'action' | 'changes'>,
+  { action, changes }: Pick<Choice, 'action' | 'changes'>,
   glyphs: Glyphs,
 ): readonly string[] {
   const isOfMessage = ['drop', 'duplicate', 'reorder'].includes(action.kind);
@@ -231,16 +228,17 @@ export function omissionsOf(count: number, cycleStart = count): readonly Omissio
  * @param linesOf - Returns the lines of one step. `index` counts from 0.
  */
 export function stepLines(
-  { steps, cycle }: Trace,
+  trace: Trace,
   options: TextOptions,
-  linesOf: (step: TraceStep, index: number) => readonly string[],
+  linesOf: (step: TakenStep, index: number) => readonly string[],
 ): readonly string[] {
+  const steps = stepsOf(trace);
   const lines: string[] = [];
   let next = 0;
   const addUntil = (end: number) => {
-    for (; next < end; next += 1) lines.push(...linesOf(steps[next] as TraceStep, next));
+    for (; next < end; next += 1) lines.push(...linesOf(steps[next] as TakenStep, next));
   };
-  for (const { first, count } of omissionsOf(steps.length, cycle?.start)) {
+  for (const { first, count } of omissionsOf(steps.length, trace.cycle?.start)) {
     addUntil(first);
     lines.push(...omissionLines(count, options).map(options.palette.dim));
     next = first + count;

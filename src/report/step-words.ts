@@ -9,7 +9,8 @@ import {
   type CutStep,
   type EventData,
 } from '../system/action.ts';
-import type { TraceStep } from '../check/trace.ts';
+import type { Choice } from '../run/simulation.ts';
+import type { TakenStep } from '../run/step.ts';
 import type { Mark } from './spacetime/diagram.ts';
 import { onOneLine, type Glyphs, type Tint } from './text-layout.ts';
 
@@ -189,8 +190,8 @@ export const actionStyles: { readonly [Kind in ActionKind]: ActionStyle<Kind> } 
   },
 };
 
-/** A step, as far as its words depend on it. */
-export type WordedStep = Pick<TraceStep, 'action' | 'says'>;
+/** An action that was taken or can be, as far as its words depend on it. */
+export type WordedStep = Pick<Choice, 'action' | 'says'>;
 
 /**
  * Describes an action as a sentence without a period: `participant1 receives prepare from coordinator`. The protocol may
@@ -233,7 +234,7 @@ export function actionText({ action, says }: WordedStep): string {
 
 /** A step in a list of the terminal: the sentence of the protocol, or else its label. */
 export function stepName(
-  { label, says }: Pick<TraceStep, 'label' | 'says'>,
+  { label, says }: Pick<Choice, 'label' | 'says'>,
   { arrow }: Glyphs,
 ): string {
   return onOneLine(says ?? label).replaceAll('→', arrow);
@@ -241,14 +242,10 @@ export function stepName(
 
 const plainArrow: MessageStroke = { line: 'solid', end: 'head' };
 
-/**
- * The arrow of an action on a message.
- *
- * @param deliversCopies - Whether a duplicate is delivered immediately, because a set holds each message once.
- */
-export function strokeOf(kind: ActionKind, deliversCopies: boolean): MessageStroke {
-  const { arrow = plainArrow } = actionStyles[kind];
-  return arrow.line === 'dashed' && deliversCopies ? { ...arrow, end: 'head' } : arrow;
+/** The arrow of a step on a message. */
+export function strokeOf({ taken, isDelivery }: TakenStep): MessageStroke {
+  const { arrow = plainArrow } = actionStyles[taken.action.kind];
+  return isDelivery ? { ...arrow, end: 'head' } : arrow;
 }
 
 /** Describes the step during which a process crashed, and how much of it took effect. */

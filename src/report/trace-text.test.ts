@@ -64,7 +64,10 @@ describe('traceText', () => {
     const trace = sampleTrace({
       processes: { a: 'idle', b: 'idle' },
       model: { network: { order: 'set', delivery: 'keeps' } },
-      steps: [{ action: messageAction('deliver', 'vote', 'b', 'a'), inFlight: messages }],
+      steps: [
+        { action: stimulus('go', 'b'), inFlight: messages },
+        { action: messageAction('deliver', 'vote', 'b', 'a') },
+      ],
     });
     expect(traceText(trace, options).split('\n').at(-1)).toBe('Sent but not received: ack b → a');
   });

@@ -3,7 +3,9 @@ import { eventText } from '../system/action.ts';
 import type { StateRecord } from '../system/view.ts';
 import type { TraceProperty } from '../files/trace-file.ts';
 import { abstractTrace, type AbstractStep, type AbstractTrace } from '../refinement/refinement.ts';
-import type { Trace, TraceCycle, TraceStep } from '../check/trace.ts';
+import type { Trace, TraceCycle } from '../check/trace.ts';
+import { endOf, type TakenStep } from '../run/step.ts';
+import { keyOf } from '../run/traffic.ts';
 import { sequenceChart } from './sequence-chart.ts';
 import {
   changeTexts,
@@ -78,15 +80,12 @@ function cycleLines({ steps, cycle }: Trace, options: TraceTextOptions) {
 /** The messages in flight at the end; in a network that keeps messages, those never received. */
 function inFlightLines(trace: Trace, options: TraceTextOptions) {
   const { columns, unicode, palette, isBrief = false } = options;
-  const { start, steps, model } = trace;
-  const { messages } = steps.at(-1)?.state ?? start;
-  const keeps = model.network.delivery === 'keeps';
+  const end = endOf(trace);
+  const keeps = end.model.network.delivery === 'keeps';
   // Where messages stay, most were sent to everyone, and few matter.
   if (keeps && isBrief) return [];
-  const delivered = keeps ? deliveredIn(trace) : new Set<string>();
-  const left = messages.filter(
-    ({ from, to, ...message }) => !delivered.has(deliveryText(message, from, to)),
-  );
+  const received = new Set(keeps ? end.path.map(({ traffic }) => traffic.received?.key) : []);
+  const left = end.state.messages.filter((message) => !received.has(keyOf(message)));
   if (left.length === 0) return [];
   const first = keeps ? 'Sent but not received: ' : 'Still in flight: ';
   const named = isBrief ? left.map(({ type, from, to }) => ({ type, from, to })) : left;
@@ -107,18 +106,6 @@ function inFlightTexts(messages: readonly Envelope[], arrow: string): readonly s
     });
     return `${text} ${named.join(', ')}`;
   });
-}
-
-/** The messages that were delivered at least once, as {@link deliveryText}. */
-function deliveredIn({ steps }: Trace): ReadonlySet<string> {
-  const delivered = steps.flatMap(({ action }) =>
-    action.kind === 'deliver' ? [deliveryText(action.message, action.from, action.process)] : [],
-  );
-  return new Set(delivered);
-}
-
-function deliveryText(message: object, from: string, to: string): string {
-  return JSON.stringify([from, to, message]);
 }
 
 function propertyLines({ steps, cycle }: Trace, options: TraceTextOptions): readonly string[] {
@@ -206,8 +193,8 @@ export function refinementLines(
   ];
 }
 
-function stepText(step: TraceStep, glyphs: Glyphs): string {
-  return onOneLine([stepName(step, glyphs), ...effectTexts(step, glyphs)].join('; '));
+function stepText({ taken }: TakenStep, glyphs: Glyphs): string {
+  return onOneLine([stepName(taken, glyphs), ...effectTexts(taken, glyphs)].join('; '));
 }
 
 function startText({ start, isStart }: AbstractTrace): string {

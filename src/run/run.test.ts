@@ -111,8 +111,8 @@ describe('a session', () => {
     fc.assert(
       fc.property(numbers, fc.nat(1000), (random, from) => {
         const { session } = playedAt(random);
-        const steps = branchOf(session).flatMap(({ choice, taken }) =>
-          taken === undefined ? [] : [{ choice, taken }],
+        const steps = branchOf(session).flatMap(({ choice, before }) =>
+          before === undefined ? [] : [{ choice, taken: before.enabled[choice]! }],
         );
         const before = select(session, from % session.nodes.length);
         const after = steps.reduce((now, { choice, taken }) => take(now, choice, taken), before);

@@ -102,7 +102,7 @@ export function takeAll(session: Run, steps: readonly StepToTake[]): Run {
   let last = selectedNode(before);
   for (const { choice, taken } of steps.slice(done)) {
     const place = { id: nodes.length, before: last, taken };
-    last = new Step(last.stepper, taken.slots, choice, place);
+    last = new Step({ stepper: last.stepper, slots: taken.slots, choice }, place);
     nodes.push(last);
   }
   const tip = last.id;
@@ -154,7 +154,7 @@ function withNameMoved(names: Run['names'], from: number, to: number): ReadonlyM
 /** Starts in an initial state, or in the first one if there is no such state. */
 export function begin(stepper: ModelStepper, initial = 0): Run {
   const known = stepper.starts[initial] === undefined ? 0 : initial;
-  const root = new Step(stepper, stepper.starts[known] as Int32Array, known);
+  const root = new Step({ stepper, slots: stepper.starts[known] as Int32Array, choice: known });
   const nothing = { cycles: new Map(), names: new Map(), deleted: new Set<number>() };
   return { nodes: [root], tip: 0, selected: 0, ...nothing };
 }

@@ -1,20 +1,52 @@
+import { FaultlineError } from '../errors.ts';
 import type { Partition } from '../protocol/faults.ts';
 import type { Model } from '../protocol/model.ts';
 import type { Protocol } from '../protocol/protocol.ts';
+import type { Envelope } from '../protocol/role.ts';
 import type { ProcessLook, SharedResource, View } from '../protocol/view.ts';
 import type { StateRecord } from '../system/view.ts';
-import type { Enabled, Judgement, ModelStepper, PartTaken } from './simulation.ts';
-import type { Trace, TraceCycle } from '../check/trace.ts';
+import {
+  ModelStepper,
+  type Choice,
+  type Enabled,
+  type Judgement,
+  type PartTaken,
+} from './simulation.ts';
+import { stepWith, type Trace, type TraceCycle, type TraceStep } from '../check/trace.ts';
 import { chartsAfter, statePaths, type ChartNow } from './chart-now.ts';
 import { readCauses, type ReadCauses } from './property-reads.ts';
+import {
+  across,
+  begunIn,
+  inFlightIfHeld,
+  messagesIn,
+  replayed,
+  trafficOf,
+  type Replayed,
+  type Traffic,
+} from './traffic.ts';
 
 /** Where a step is in its run. */
 interface StepPlace {
   /** Its index in the run. */
   readonly id: number;
   readonly before: Step;
-  readonly taken: Enabled;
+  readonly taken: TraceStep & Effects;
 }
+
+/** Where a step is in the state space. */
+interface Position {
+  readonly stepper: ModelStepper;
+  readonly slots: Int32Array;
+  /** The index among the actions that were enabled, or the number of the initial state. */
+  readonly choice: number;
+}
+
+/** An action with its effects, whether it was taken or can be. Traces don't record whether it changes nothing. */
+export type Effects = Omit<TraceStep, 'state'> & Partial<Pick<Choice, 'isIdle'>>;
+
+/** A step that is not an initial state. */
+export type TakenStep = Step & Pick<StepPlace, 'before' | 'taken'>;
 
 /**
  * A step of a run and the state after it, or an initial state. It answers every question about itself; each value is
@@ -23,18 +55,22 @@ interface StepPlace {
  * If the spec throws an error, `problem` has it, and the values that need the failing function are empty.
  */
 export class Step {
-  readonly stepper: ModelStepper;
+  readonly model: Model;
   /** The index in its run. */
   readonly id: number;
   /** The step before; undefined for an initial state. */
   readonly before: Step | undefined;
-  /** The index among the actions that were enabled, or the number of the initial state. */
-  readonly choice: number;
-  /** The action with its effects; undefined for an initial state. */
-  readonly taken: Enabled | undefined;
-  readonly slots: Int32Array;
+  /** The action with its effects, as plain data; undefined for an initial state. */
+  readonly taken: StepPlace['taken'] | undefined;
   /** The number of steps from the initial state. */
   readonly depth: number;
+  /** The partition after the step; undefined if the network is connected. */
+  readonly partition: Partition | undefined;
+  #position: Position | undefined;
+  #initial: number | undefined;
+  #traffic: Traffic | undefined;
+  #cutOff: readonly Envelope[] | undefined;
+  #replayed: Replayed | undefined;
   #state: StateRecord | undefined;
   #view: View | undefined;
   #enabled: readonly Enabled[] | undefined;
@@ -49,18 +85,42 @@ export class Step {
   #trace: Trace | undefined;
   #answers: Map<(view: View) => boolean, boolean> | undefined;
 
-  constructor(stepper: ModelStepper, slots: Int32Array, choice: number, place?: StepPlace) {
-    this.stepper = stepper;
-    this.slots = slots;
-    this.choice = choice;
+  /**
+   * @param origin - Its position or, for a step of a trace, the trace. The position is then found on first use: text and
+   * most pictures don't need it.
+   */
+  constructor(origin: Position | Trace, place?: StepPlace) {
+    if ('stepper' in origin) this.#position = origin;
+    else if (place === undefined) [this.#initial, this.#state] = [origin.initial, origin.start];
+    this.model = 'stepper' in origin ? origin.stepper.model : origin.model;
     this.id = place?.id ?? 0;
     this.before = place?.before;
     this.taken = place?.taken;
     this.depth = place === undefined ? 0 : place.before.depth + 1;
+    this.partition = place && partitionAfter(place);
   }
 
-  get model(): Model {
-    return this.stepper.model;
+  /** Whether an action leads to it, so that it is not an initial state. */
+  isTaken(): this is TakenStep {
+    return this.taken !== undefined;
+  }
+
+  get stepper(): ModelStepper {
+    return this.#located.stepper;
+  }
+
+  get slots(): Int32Array {
+    return this.#located.slots;
+  }
+
+  /** The index among the actions that were enabled, or the number of the initial state. */
+  get choice(): number {
+    return this.#initial ?? this.#located.choice;
+  }
+
+  get #located(): Position {
+    for (const step of this.#pathSince((one) => one.#position)) step.#position = positionOf(step);
+    return this.#position as Position;
   }
 
   /** The steps from the initial state to this one, both included. */
@@ -144,13 +204,49 @@ export class Step {
     ));
   }
 
-  /** The partition after the step; undefined if the network is connected. */
-  get partition(): Partition | undefined {
-    for (const { taken } of backwards(this)) {
-      if (taken?.action.kind === 'partition') return taken.action;
-      if (taken?.action.kind === 'heal') return undefined;
+  /** Which messages the step sends, delivers and loses, and which are in flight after it. */
+  get traffic(): Traffic {
+    for (const step of this.#pathSince((one) => one.#traffic)) step.#traffic = trafficOf(step);
+    return this.#traffic as Traffic;
+  }
+
+  /** Whether a process receives a message. A set holds each message once, so it delivers a duplicate immediately. */
+  get isDelivery(): boolean {
+    const kind = this.taken && begunIn(this.taken.action).kind;
+    return kind === 'deliver' || (kind === 'duplicate' && this.model.network.order === 'set');
+  }
+
+  /** The messages that a partition holds until it heals: those in flight when it starts, or else those sent into it. */
+  get held(): readonly Envelope[] {
+    const { partition, taken } = this;
+    if (partition === undefined || taken === undefined || this.#dropsMessages) return [];
+    const isNew = taken.action.kind === 'partition';
+    return across(partition, isNew ? taken.state.messages : messagesIn(taken.changes, 'sent'));
+  }
+
+  /**
+   * The messages that a partition drops: those in flight when it starts, or else those sent into it.
+   *
+   * Cost: during such a partition, two steps of the reference interpreter.
+   */
+  get cutOff(): readonly Envelope[] {
+    const { partition } = this;
+    if (partition === undefined || !this.isTaken()) return [];
+    const { action, changes } = this.taken;
+    if (action.kind === 'partition') return messagesIn(changes, 'gone');
+    if (!this.#dropsMessages || !('process' in action)) return [];
+    return (this.#cutOff ??= across(partition, inFlightIfHeld(this, this.before.#again)));
+  }
+
+  get #dropsMessages(): boolean {
+    return this.model.faults.partition?.messages === 'dropped';
+  }
+
+  get #again(): Replayed {
+    for (const step of this.#pathSince((one) => one.#replayed)) {
+      step.#replayed = replayed(step, step.before && step.before.#replayed);
     }
-    return undefined;
+    return this.#replayed as Replayed;
   }
 
   /** The states that the step enters and the transitions that it takes. */
@@ -219,8 +315,50 @@ export class Step {
       steps: steps.flatMap(({ taken }) => taken ?? []),
       ...(cycle !== undefined && { cycle }),
     };
+    ends.set(this.#trace, this);
     return this.#trace;
   }
+}
+
+/** Traces are immutable, and most are shown in several ways. */
+const ends = new WeakMap<Trace, Step>();
+
+/** The last step of a trace, or its initial state if it has no steps. The opposite of {@link Step.traceWith}. */
+export function endOf(trace: Trace): Step {
+  const end =
+    ends.get(trace) ??
+    trace.steps.reduce(
+      (before, taken) => new Step(trace, { id: before.id + 1, before, taken }),
+      new Step(trace),
+    );
+  ends.set(trace, end);
+  return end;
+}
+
+/** The steps of a trace, without the initial state. Everything that shows a trace reads these. */
+export function stepsOf(trace: Trace): readonly TakenStep[] {
+  return endOf(trace).path.filter((step) => step.isTaken());
+}
+
+function partitionAfter({ before, taken: { action } }: StepPlace): Partition | undefined {
+  if (action.kind === 'partition') return action;
+  return action.kind === 'heal' ? undefined : before.partition;
+}
+
+/** Finds a step of a trace in the state space. The position of the step before it is known. */
+function positionOf(step: Step): Position {
+  if (!step.isTaken()) {
+    const stepper = new ModelStepper(step.model);
+    return { stepper, slots: stepper.starts[step.choice] as Int32Array, choice: step.choice };
+  }
+  const { stepper, enabled } = step.before;
+  const found = stepWith(enabled, step.taken.action);
+  if (found !== undefined) return { stepper, slots: found.slots, choice: enabled.indexOf(found) };
+  throw new FaultlineError(
+    'FL505',
+    `There is no such action "${step.taken.label}" here.`,
+    'use a trace that was found or replayed with this protocol.',
+  );
 }
 
 /** A step and all steps before it, the latest first. */

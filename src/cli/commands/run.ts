@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { modelOf } from '../../protocol/model.ts';
 import { isLiveness, type Property } from '../../protocol/property.ts';
+import { stepsOf } from '../../run/step.ts';
 import { LiveSequenceChart } from '../../report/sequence-chart.ts';
 import { counted, onOneLine } from '../../report/text-layout.ts';
 import { traceText } from '../../report/trace-text.ts';
@@ -155,9 +156,8 @@ function screenOf(followed: FollowedRun, given: CommandInput, live: LiveRun | un
   const options = textOptions(given);
   const { stdout } = process;
   const isWatched = stdout.isTTY === true;
-  const chart = isWatched
-    ? LiveSequenceChart.of(followed.model, followed.start, options)
-    : undefined;
+  const { start } = followed;
+  const chart = isWatched ? LiveSequenceChart.of(start, options) : undefined;
   const print = (lines: readonly string[]) => {
     for (const line of lines) writeOut(`${line}\n`);
   };
@@ -166,9 +166,10 @@ function screenOf(followed: FollowedRun, given: CommandInput, live: LiveRun | un
     event: (event) => {
       const steps = followed.take(event);
       live?.add(steps);
-      for (const step of steps) {
+      // Only the latest steps are kept: a run can go on for days.
+      for (const step of stepsOf({ model: followed.model, initial: 0, start, steps })) {
         if (chart !== undefined) print(chart.step(step));
-        else if (isWatched) print([step.label]);
+        else if (isWatched) print([step.taken.label]);
       }
     },
     chaos: ({ kind, processes }, isOver) => {

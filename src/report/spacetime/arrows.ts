@@ -2,6 +2,7 @@ import { separates, type Partition } from '../../protocol/faults.ts';
 import { eventText } from '../../system/action.ts';
 import type { TraceProperty } from '../../files/trace-file.ts';
 import type { Trace } from '../../check/trace.ts';
+import type { TakenStep } from '../../run/step.ts';
 import type { LocalRun, MessageLifetime } from '../causality.ts';
 import type { Point } from '../geometry.ts';
 import { placeLabel, fontSize, lineHeight, type MessageArrow, type StepRow } from './diagram.ts';
@@ -128,12 +129,8 @@ function lostEnd(grid: Grid, sent: SentMessage): End {
 
 /** The x position where a partition drops a message. Undefined if no partition does. */
 function cutAt({ plan, lanes }: Grid, { lifetime, start }: SentMessage): number | undefined {
-  if (!isCutOff(plan, lifetime)) return undefined;
-  const partition = plan.trace.steps
-    .slice(0, lifetime.lostIn)
-    .map(({ action }) => action)
-    .findLast(({ kind }) => kind === 'partition');
-  if (partition?.kind !== 'partition') return undefined;
+  const partition = cutOffBy(plan, lifetime);
+  if (partition === undefined) return undefined;
   const way = arrowDirection({ lanes }, lifetime.message);
   // If the strip surrounds a process that reaches both sides, the arrow ends before its lane.
   const ends = partitionStrips([...lanes], partition).map(({ x, width, bridge }) => {
@@ -157,7 +154,7 @@ function openEnd(grid: Grid, sent: SentMessage, end: Pick<End, 'y' | 'end' | 'en
   const x = isOwn ? lane + bulge : (cutAt(grid, sent) ?? towards);
   const text = eventText({ ...message });
   const label = placeLabel(
-    isCutOff(grid.plan, lifetime) ? `cut off: ${text} to ${message.to}` : text,
+    cutOffBy(grid.plan, lifetime) ? `cut off: ${text} to ${message.to}` : text,
     {
       x: x + way * 9,
       y: end.y,
@@ -182,7 +179,7 @@ function arrow(
     sentIn,
     sender: [...lanes.keys()].indexOf(message.from),
     isCopy: copyOf !== undefined,
-    says: `${eventText({ ...message })} ${message.from} → ${message.to}: ${lifeText(lifetime, end)}${isCutOff(plan, lifetime) ? ', cut off by the partition' : ''}`,
+    says: `${eventText({ ...message })} ${message.from} → ${message.to}: ${lifeText(lifetime, end)}${cutOffBy(plan, lifetime) ? ', cut off by the partition' : ''}`,
     ...end,
   };
 }
@@ -208,6 +205,7 @@ function lifeText(
 /** The content of a diagram, before its height is known. */
 export interface DiagramPlan {
   readonly trace: Trace;
+  readonly steps: readonly TakenStep[];
   readonly property: TraceProperty | undefined;
   /** The label and chips of each step. */
   readonly shapes: readonly StepShapes[];
@@ -226,16 +224,16 @@ export interface DiagramPlan {
 
 /** Sorts the messages by how they end, once for the whole diagram. */
 export function planDiagram(known: Omit<DiagramPlan, 'vanished' | 'atEnd' | 'old'>): DiagramPlan {
-  const { trace, lifetimes: lifetimes } = known;
+  const { steps, lifetimes } = known;
   const vanished = new Map<number, number[]>();
   for (const [index, { lostIn }] of lifetimes.entries()) {
-    if (lostIn === undefined || trace.steps[lostIn - 1]?.action.kind === 'drop') continue;
+    if (lostIn === undefined || steps[lostIn - 1]?.taken.action.kind === 'drop') continue;
     vanished.set(lostIn, [...(vanished.get(lostIn) ?? []), index]);
   }
   const left = unreceived(known);
   const isOld = (index: number) =>
     left.length > atEndMax ||
-    trace.steps.length - (lifetimes[index] as MessageLifetime).sentIn > recentStepsMax;
+    steps.length - (lifetimes[index] as MessageLifetime).sentIn > recentStepsMax;
   return {
     ...known,
     vanished,
@@ -255,18 +253,15 @@ function vanishedIn({ vanished }: DiagramPlan, step: number): readonly number[] 
   return vanished.get(step) ?? [];
 }
 
-/** Whether a partition dropped a message, when it began or when the message was sent. */
-function isCutOff(
-  { trace }: Pick<DiagramPlan, 'trace'>,
-  { sentIn, lostIn }: MessageLifetime,
-): boolean {
-  if (lostIn === undefined) return false;
-  return lostIn === sentIn || trace.steps[lostIn - 1]?.action.kind === 'partition';
+/** The partition that dropped a message, when it began or when the message was sent. */
+function cutOffBy({ steps }: DiagramPlan, { lostIn = 0 }: MessageLifetime): Partition | undefined {
+  const step = steps[lostIn - 1];
+  return step !== undefined && step.cutOff.length > 0 ? step.partition : undefined;
 }
 
 /** The height of the messages that a step sends into a partition. They are above its chips. */
 export function cutOffHeight(plan: DiagramPlan, step: number): number {
-  const isOfProcess = 'process' in (plan.trace.steps[step - 1] as Trace['steps'][number]).action;
+  const isOfProcess = 'process' in (plan.steps[step - 1] as TakenStep).taken.action;
   return isOfProcess ? vanishedIn(plan, step).length * lostRowHeight : 0;
 }
 
@@ -279,7 +274,7 @@ const recentStepsMax = 12;
 /** The messages in flight at the end; in a network that keeps messages, those never received. */
 function unreceived({
   trace,
-  lifetimes: lifetimes,
+  lifetimes,
 }: Pick<DiagramPlan, 'trace' | 'lifetimes'>): readonly number[] {
   const keeps = trace.model.network.delivery === 'keeps';
   return [...lifetimes.keys()].filter((index) => {
@@ -290,8 +285,8 @@ function unreceived({
 
 /** Lays out the rows: one for each step, one for a cycle without steps, and one for each message in flight. */
 export function layOutRows(plan: DiagramPlan, top: number): readonly StepRow[] {
-  const { trace, property, shapes } = plan;
-  const { steps, cycle } = trace;
+  const { trace, steps, property, shapes } = plan;
+  const { cycle } = trace;
   const rows: StepRow[] = [];
   const add = (above: number, below: number, more: Partial<StepRow>) => {
     const start = rows.at(-1)?.bottom ?? top;
@@ -313,7 +308,7 @@ export function layOutRows(plan: DiagramPlan, top: number): readonly StepRow[] {
       add(0, 0, { step });
       continue;
     }
-    const isEverywhere = !('process' in (steps[index] as Trace['steps'][number]).action);
+    const isEverywhere = !('process' in (steps[index] as TakenStep).taken.action);
     const tab = cycle !== undefined && (index === 0 || index === cycle.start) ? bandTab : 0;
     const below =
       markDepth + chips.length * chipSizes.pitch + vanishedIn(plan, step).length * lostRowHeight;

@@ -193,11 +193,11 @@ export function partitionCuts({ plan, lanes, rows }: Grid, bottom: number): read
     }
     open = undefined;
   };
-  for (const [index, { action }] of plan.trace.steps.entries()) {
-    if (action.kind !== 'partition' && action.kind !== 'heal') continue;
+  for (const [index, { partition }] of plan.steps.entries()) {
+    if (partition === open?.partition) continue;
     const { y } = rows[index] as StepRow;
     close(y);
-    if (action.kind === 'partition') open = { partition: action, from: y };
+    if (partition !== undefined) open = { partition, from: y };
   }
   close(bottom);
   return cuts;

@@ -2,7 +2,9 @@ import { valueText } from '../step-text.ts';
 import { stateText } from '../../statechart/chart.ts';
 import type { Action } from '../../system/action.ts';
 import type { ProcessRecord } from '../../system/view.ts';
-import type { Change, Trace, TraceStep } from '../../check/trace.ts';
+import type { Change, Trace } from '../../check/trace.ts';
+import { stepsOf, type TakenStep } from '../../run/step.ts';
+import { begunIn } from '../../run/traffic.ts';
 import { runText, type LocalRun } from '../causality.ts';
 import { fitted, textWidth } from '../geometry.ts';
 import { actionText } from '../step-words.ts';
@@ -105,21 +107,21 @@ export function laneHead(
  * @param heights - The top of the lane, the position of each step, and the bottom of the lane.
  */
 export function laneStretches(
-  { start, steps }: Trace,
+  trace: Trace,
   index: number,
   heights: readonly number[],
 ): readonly Stretch[] {
   const stretches: Stretch[] = [];
-  let is = conditionOf(start.processes[index] as ProcessRecord);
+  let is = conditionOf(trace.start.processes[index] as ProcessRecord);
   let top = heights[0] as number;
   const end = (at: number, next: Stretch['is']) => {
     const bottom = heights[at] as number;
     stretches.push({ is, top, bottom });
     [is, top] = [next, bottom];
   };
-  for (const [before, { state }] of steps.entries()) {
+  for (const { depth, state } of stepsOf(trace)) {
     const next = conditionOf(state.processes[index] as ProcessRecord);
-    if (next !== is) end(before + 1, next);
+    if (next !== is) end(depth, next);
   }
   end(heights.length - 1, is);
   return stretches;
@@ -132,7 +134,7 @@ function conditionOf({ alive, paused }: ProcessRecord): Stretch['is'] {
 
 /** The texts of a step. */
 export interface StepTexts {
-  readonly step: TraceStep;
+  readonly step: TakenStep;
   readonly label: string;
   readonly chips: readonly ChipText[];
   /** A description of the step in one line, for a tooltip. */
@@ -151,16 +153,16 @@ const chipsMax = 5;
  *
  * @param ticks - The number of ticks so far, including this step.
  */
-export function textsOfStep(step: TraceStep, ticks: number): StepTexts {
-  const { action, label } = step;
-  const what = action.kind === 'tick' ? `tick ${ticks}` : actionText(step);
+export function textsOfStep(step: TakenStep, ticks: number): StepTexts {
+  const { action, label } = step.taken;
+  const what = action.kind === 'tick' ? `tick ${ticks}` : actionText(step.taken);
   return withWidth({ step, label: what, chips: chipsOf(step), says: onOneLine(label) });
 }
 
 /** Like {@link textsOfStep}, for a run that is drawn as one event. */
-export function textsOfRun(steps: readonly TraceStep[], run: LocalRun): StepTexts {
-  const labels = steps.slice(run.from - 1, run.until).map(({ label }) => label);
-  const step = steps[run.from - 1] as TraceStep;
+export function textsOfRun(steps: readonly TakenStep[], run: LocalRun): StepTexts {
+  const labels = steps.slice(run.from - 1, run.until).map(({ taken }) => taken.label);
+  const step = steps[run.from - 1] as TakenStep;
   return withWidth({ step, label: runText(run), chips: [], says: onOneLine(labels.join(', ')) });
 }
 
@@ -170,7 +172,7 @@ function withWidth(texts: Omit<StepTexts, 'width'>): StepTexts {
   return { ...texts, width: Math.max(...chips, Math.min(widthOfText(texts.label), 160) + 8) };
 }
 
-function chipsOf({ action, changes }: TraceStep): readonly ChipText[] {
+function chipsOf({ taken: { action, changes } }: TakenStep): readonly ChipText[] {
   const process = 'process' in action ? action.process : undefined;
   // The lane already shows that the process is down.
   const told = action.kind === 'crash' ? changes.filter(isOfContext) : changes;
@@ -255,7 +257,7 @@ export function stepShapes({ says, label, step, chips }: StepTexts, gap: number)
 }
 
 /** The maximum size of the label of a step. */
-function roomOf({ action, state }: TraceStep, gap: number): LabelLimits {
+function roomOf({ taken: { action, state } }: TakenStep, gap: number): LabelLimits {
   if ('process' in action) return { widthMax: gap - 24, linesMax: action.kind === 'crash' ? 4 : 3 };
   return { widthMax: Math.max(160, gap * (state.processes.length - 1) - 40), linesMax: 2 };
 }
@@ -296,7 +298,7 @@ interface TimerRun {
 }
 
 /** The runs of the timers of a process, by name, in the order in which they are first started. */
-function runsAt({ start, steps }: Trace, index: number): ReadonlyMap<string, readonly TimerRun[]> {
+function runsAt(trace: Trace, index: number): ReadonlyMap<string, readonly TimerRun[]> {
   const runs = new Map<string, TimerRun[]>();
   const since = new Map<string, number>();
   const set = (timer: string, step: number) => {
@@ -307,18 +309,19 @@ function runsAt({ start, steps }: Trace, index: number): ReadonlyMap<string, rea
     runs.get(timer)?.push({ from: since.get(timer) as number, to, ends });
     since.delete(timer);
   };
-  let before = start.processes[index] as ProcessRecord;
+  const steps = stepsOf(trace);
+  let before = trace.start.processes[index] as ProcessRecord;
   for (const timer of before.timers) set(timer, 0);
-  for (const [at, { action, state }] of steps.entries()) {
+  for (const { depth, taken, state } of steps) {
     const record = state.processes[index] as ProcessRecord;
     for (const timer of [...since.keys()]) {
-      const fires = isFiring(action, record.id, timer);
+      const fires = isFiring(taken.action, record.id, timer);
       const isSame = record.timers.includes(timer) && !fires;
       if (isSame && !isRestarted(before, record, timer)) continue;
       const stopped = record.alive ? 'stopped' : 'crash';
-      end(timer, at + 1, fires ? 'fires' : stopped);
+      end(timer, depth, fires ? 'fires' : stopped);
     }
-    for (const timer of record.timers) if (!since.has(timer)) set(timer, at + 1);
+    for (const timer of record.timers) if (!since.has(timer)) set(timer, depth);
     before = record;
   }
   for (const timer of [...since.keys()]) end(timer, steps.length + 1, 'goesOn');
@@ -326,7 +329,7 @@ function runsAt({ start, steps }: Trace, index: number): ReadonlyMap<string, rea
 }
 
 function isFiring(action: Action, process: string, timer: string): boolean {
-  const begun = action.kind === 'crash' ? (action.during?.action ?? action) : action;
+  const begun = begunIn(action);
   return begun.kind === 'timeout' && begun.process === process && begun.timer === timer;
 }
 

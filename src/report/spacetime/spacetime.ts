@@ -1,6 +1,7 @@
 import type { Action } from '../../system/action.ts';
 import type { TraceProperty } from '../../files/trace-file.ts';
-import type { Trace, TraceStep } from '../../check/trace.ts';
+import type { Trace } from '../../check/trace.ts';
+import { stepsOf, type TakenStep } from '../../run/step.ts';
 import { runsByStep, messageLifetimes, type LocalRun, type MessageLifetime } from '../causality.ts';
 import type { Box, Point } from '../geometry.ts';
 import { actionStyles } from '../step-words.ts';
@@ -72,15 +73,16 @@ export function spacetime(
 ): Spacetime {
   const runAt = runsByStep(runs);
   let ticks = 0;
-  const texts = trace.steps.map((step, index) => {
-    if (step.action.kind === 'tick') ticks += 1;
-    const run = runAt.get(index + 1);
-    return run === undefined ? textsOfStep(step, ticks) : textsOfRun(trace.steps, run);
+  const steps = stepsOf(trace);
+  const texts = steps.map((step) => {
+    if (step.taken.action.kind === 'tick') ticks += 1;
+    const run = runAt.get(step.depth);
+    return run === undefined ? textsOfStep(step, ticks) : textsOfRun(steps, run);
   });
   const lifetimes = messageLifetimes(trace);
   const gap = laneDistance(trace, texts, room === undefined ? undefined : room - besideLanes);
   const shapes = texts.map((one) => stepShapes(one, gap));
-  const plan = planDiagram({ trace, property, shapes, lifetimes: lifetimes, gap, runAt });
+  const plan = planDiagram({ trace, steps, property, shapes, lifetimes, gap, runAt });
   return framed(plan, Math.min(widthMin, room ?? Infinity));
 }
 
@@ -183,14 +185,13 @@ const besideMark = 9;
 
 /** Places all steps. */
 function happeningsOf(grid: Grid, lifetimes: readonly LifetimeArrows[]): readonly Happening[] {
-  return grid.plan.trace.steps.map((step, index) => happening(grid, lifetimes, step, index + 1));
+  return grid.plan.steps.map((step) => happening(grid, lifetimes, step));
 }
 
 function happening(
   grid: Grid,
   lifetimes: readonly LifetimeArrows[],
-  { action }: TraceStep,
-  step: number,
+  { taken: { action }, depth: step }: TakenStep,
 ): Happening {
   const { y } = grid.rows[step - 1] as StepRow;
   const run = grid.plan.runAt.get(step);

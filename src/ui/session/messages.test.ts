@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Model } from '../../protocol/model.ts';
 import type { StateRecord } from '../../system/view.ts';
 import type { Trace } from '../../check/trace.ts';
+import { endOf, type Step } from '../../run/step.ts';
 import { sentStepsAt, whyNotDeliverable } from './messages.ts';
 
 const note = (n: number) => ({ type: 'note', n, from: 'a', to: 'b' });
@@ -37,7 +38,7 @@ describe('sent', () => {
     [4, [2], [3]],
     [5, [2], []],
   ] as const)('knows after step %i which steps sent what is in flight', (step, ones, twos) => {
-    const sentStepsOf = sentStepsAt(trace, step);
+    const sentStepsOf = sentStepsAt(endOf(trace).path[step] as Step);
     expect([sentStepsOf(note(1)), sentStepsOf(note(2))]).toEqual([ones, twos]);
   });
 });

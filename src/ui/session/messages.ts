@@ -1,11 +1,11 @@
 import type { Model } from '../../protocol/model.ts';
 import type { Envelope } from '../../protocol/role.ts';
-import { messageLifetimes } from '../../report/causality.ts';
 import { counted } from '../../report/text-layout.ts';
 import { eventText } from '../../system/action.ts';
 import type { StateRecord } from '../../system/view.ts';
 import type { Enabled } from '../../run/simulation.ts';
-import type { Trace } from '../../check/trace.ts';
+import type { Step } from '../../run/step.ts';
+import { keyOf } from '../../run/traffic.ts';
 import { faultBudgets } from './faults.ts';
 import { effectsOf } from './wording.ts';
 
@@ -100,17 +100,11 @@ export function isAbout({ action }: Enabled, message: Envelope): boolean {
  *
  * @returns For a message, the steps that sent it and its equal copies, in order.
  */
-export function sentStepsAt(trace: Trace, step: number): (message: Envelope) => readonly number[] {
-  const flying = messageLifetimes(trace).filter(({ sentIn, lostIn, receivedIn, isInFlight }) => {
-    if (sentIn > step || (lostIn ?? Infinity) <= step) return false;
-    // A message that stays in flight after delivery is gone after its last delivery.
-    return isInFlight || lostIn !== undefined || (receivedIn.at(-1) ?? Infinity) > step;
-  });
+export function sentStepsAt({ traffic }: Step): (message: Envelope) => readonly number[] {
   return (message) => {
-    const text = JSON.stringify(message);
-    return flying
-      .filter(({ message: other }) => JSON.stringify(other) === text)
-      .map(({ sentIn }) => sentIn);
+    const key = keyOf(message);
+    const equal = traffic.inFlight.filter((other) => other.key === key);
+    return equal.map(({ sentIn }) => sentIn).sort((one, other) => one - other);
   };
 }
 

@@ -3,7 +3,7 @@ import { actionSentence } from '../../report/step-words.ts';
 import type { Action } from '../../system/action.ts';
 import type { Settings } from '../../files/link.ts';
 import type { Step } from '../../run/step.ts';
-import type { Enabled } from '../../run/simulation.ts';
+import type { Effects } from '../../run/step.ts';
 import { closedArrows, guardSurroundings } from './charts.ts';
 import { linkToRun, openLink } from '../../files/trace-link.ts';
 import {
@@ -66,7 +66,7 @@ export function inNewVersion(
 }
 
 /** Says where and why a branch could not be continued. */
-function stopText(next: Enabled, { session, steps, problem }: Followed, all: number): string {
+function stopText(next: Effects, { session, steps, problem }: Followed, all: number): string {
   const kept = steps === 0 ? 'none' : `only ${steps}`;
   const why =
     problem === undefined ? whyNot(selectedNode(session), next.action) : 'the spec throws an error';

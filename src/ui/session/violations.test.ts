@@ -12,7 +12,8 @@ function stepsThrough(stepper: object, letters: string, labels = letters): reado
     const slots = Int32Array.of(letter.charCodeAt(0));
     const taken = { label: labels[id], action: {}, slots } as unknown as Enabled;
     const before = steps.at(-1);
-    steps.push(new Step(stepper as ModelStepper, slots, 0, before && { id, before, taken }));
+    const position = { stepper: stepper as ModelStepper, slots, choice: 0 };
+    steps.push(new Step(position, before && { id, before, taken }));
   }
   return steps;
 }

@@ -1,4 +1,4 @@
-import type { StateLooks } from '../../run/step.ts';
+import type { Effects, StateLooks } from '../../run/step.ts';
 import { effectTexts, valueText } from '../../report/step-text.ts';
 import {
   actionSentence,
@@ -12,19 +12,19 @@ import { eventText, type EventData } from '../../system/action.ts';
 import type { StateRecord } from '../../system/view.ts';
 import type { Lesson } from '../../lessons/lesson.ts';
 import { memoizeLast } from '../../run/memoize-last.ts';
-import type { Choice, Judgement } from '../../run/simulation.ts';
+import type { Judgement } from '../../run/simulation.ts';
 import { changesBetween, type Change } from '../../check/trace.ts';
 
 /** The changes of a step, as phrases; empty if its sentence already says everything. */
-export function effectsOf(step: Choice): readonly string[] {
-  if (step.isIdle) return ['changes nothing'];
+export function effectsOf(step: Effects): readonly string[] {
+  if (step.isIdle === true) return ['changes nothing'];
   const { action, changes } = step;
   const texts = effectTexts({ action, changes: changes.map(narrowed) }, glyphsFor(true));
   return texts.length === 0 && action.kind === 'deliver' ? ['ignored'] : texts;
 }
 
 /** The changed states and the types of the messages sent; without either, the first change. */
-export function briefEffectsOf(step: Choice): readonly string[] {
+export function briefEffectsOf(step: Effects): readonly string[] {
   const changes = step.changes.flatMap((change): readonly Change[] => {
     if (change.kind === 'sent') {
       const { type, from, to } = change.message;
@@ -51,7 +51,7 @@ function narrowed(change: Change): Change {
 }
 
 /** A step and its changes, as a sentence. */
-export function wholeSentence(step: Choice): string {
+export function wholeSentence(step: Effects): string {
   const effects = effectsOf(step);
   const sentence = actionSentence(step);
   const first = sentence.charAt(0).toUpperCase() + sentence.slice(1);
@@ -64,7 +64,7 @@ export function wholeSentence(step: Choice): string {
  * @param before - How the processes look before the step. If a look has words for a state, they replace its name.
  * @param after - The same after the step.
  */
-export function briefSentence(step: Choice, before: StateLooks, after: StateLooks): string {
+export function briefSentence(step: Effects, before: StateLooks, after: StateLooks): string {
   const sentence = briefActionSentence(step);
   const changes = step.changes.flatMap((change): readonly Change[] => {
     if (change.kind !== 'process' || change.field !== 'state') return [];
@@ -85,7 +85,7 @@ export function briefSentence(step: Choice, before: StateLooks, after: StateLook
  *
  * Cost: linear in the number of actions, for each list once.
  */
-export const shortNames = memoizeLast((actions: readonly Choice[]): readonly string[] => {
+export const shortNames = memoizeLast((actions: readonly Effects[]): readonly string[] => {
   const alike = new Map<string, EventData[]>();
   for (const step of actions) {
     const brief = briefActionSentence(step);

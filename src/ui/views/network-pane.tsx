@@ -1,5 +1,4 @@
 import type { Envelope } from '../../protocol/role.ts';
-import { currentTrace } from '../commands/export.ts';
 import { storyNow } from '../commands/lesson.ts';
 import {
   actionsOn,
@@ -86,7 +85,7 @@ function groupsOf(shown: OpenProtocol): readonly MessageGroup[] {
   const { messages, due } = record;
   if (messages.length === 0) return [];
   const enabled = enabledHere(shown);
-  const sentStepsOf = sentStepsAt(currentTrace(shown), node.depth);
+  const sentStepsOf = sentStepsAt(node);
   const groups = new Map<string, MessageGroup>();
   for (const [index, message] of messages.entries()) {
     const ticks = due?.[index];
