@@ -50,7 +50,7 @@ describe.concurrent('a guard that never returns', () => {
     const code = `import { withProgress } from ${JSON.stringify(progress)};
       const block = (ms) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
       await withProgress({ erase() {} }, async ({ pause }) => {
-        block(60);
+        block(400);
         await pause();
         block(11_000);
       });

@@ -86,18 +86,19 @@ export interface Visible<Progress> extends Pick<Interruption, 'signal'> {
   readonly pause: () => Promise<void>;
 }
 
-/**
- * How often a command can react to a signal. Before the first time, there is nothing to print yet, so a signal simply
- * ends the process.
- */
+/** How often a command can react to a signal. */
 const pauseEveryMs = 50;
+
+/** Until then, little work is lost, so a signal simply ends the process. Small checks save the cost of listening. */
+const listenAfterMs = 300;
 
 /** Runs a function with a progress line, until it ends or a signal such as Ctrl-C arrives. */
 export async function withProgress<Progress, Result>(
   line: ProgressLine<Progress>,
   act: (visible: Visible<Progress>) => Promise<Result>,
 ): Promise<Result> {
-  let paused = performance.now();
+  const started = performance.now();
+  let paused = started;
   const { signal, listen, stop } = interruption();
   try {
     return await act({
@@ -105,7 +106,7 @@ export async function withProgress<Progress, Result>(
       onProgress: line.update,
       pause: async () => {
         if (performance.now() - paused < pauseEveryMs) return;
-        listen();
+        if (performance.now() - started >= listenAfterMs) listen();
         await setImmediate();
         paused = performance.now();
       },

@@ -48,14 +48,14 @@ const ownFolder = fileURLToPath(new URL('../..', import.meta.url));
 export function fileOf(protocol: Protocol): string | undefined {
   const places = (declarationStack(protocol) ?? '')
     .split('\n')
+    // The message, and `defineProtocol` itself.
+    .slice(2)
     .map(
       (line) =>
         /(?:\(|at )((?:file:\/\/)?\/?[^():]*(?::[\\/][^():]*)?):\d+:\d+\)?$/.exec(line)?.[1] ?? '',
     )
     .map((path) => (path.startsWith('file:') ? fileURLToPath(path) : path).replace(/\?.*$/, ''));
-  const file = places.find(
-    (path) => existsSync(path) && !/[\\/]protocol[\\/]protocol\.[jt]s$/.test(path),
-  );
+  const file = places.find((path) => existsSync(path));
   if (file === undefined || file.startsWith(join(ownFolder, 'specs'))) return undefined;
   return `${relative('.', file)}#${protocol.id}`;
 }

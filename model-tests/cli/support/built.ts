@@ -39,6 +39,7 @@ interface Source {
 function sourcesIn(folder: string): readonly string[] {
   return readdirSync(join(top, folder), { recursive: true, encoding: 'utf8' })
     .filter((path) => path.endsWith('.ts') && !/\.test(-d)?\.ts$/.test(path))
+    .filter((path) => !/^ui[\\/]/.test(path))
     .map((path) => `${folder}/${path}`)
     .sort();
 }
@@ -59,8 +60,9 @@ async function build(sources: readonly Source[], folder: string): Promise<void> 
     writeFileSync(file, ts.transpileModule(text, { compilerOptions }).outputText);
   }
   cpSync(join(top, 'package.json'), join(unfinished, 'package.json'));
-  const copy = join(top, '.ci/write-esbuild.js');
-  execFileSync(process.execPath, [copy, join(unfinished, 'dist')]);
+  for (const step of ['write-esbuild.js', 'join-modules.js']) {
+    execFileSync(process.execPath, [join(top, '.ci', step), join(unfinished, 'dist')]);
+  }
   removeOld();
   try {
     renameSync(unfinished, folder);
