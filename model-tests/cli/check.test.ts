@@ -49,7 +49,9 @@ Now break it:
  1        ● serve     │
       [waiting]       │
        left=0         │
+     sends ping       │
  2        ├── ping ──►│
+          │      sends pong
       [waiting]    [ready]
 
 Still in flight: pong returner → server (2 times)

@@ -19,14 +19,19 @@ import { counted, durationText, glyphsFor, hang, onOneLine, wrap } from './text-
 export interface SummaryOptions extends CheckTextOptions {
   /** The violation to show. */
   readonly worst: PropertyResult | undefined;
+  /** The number of lines that the caller prints below it. */
+  readonly linesAfter?: number;
 }
+
+/** A counterexample of up to `fittedStepsMax` steps is shortened until everything fits into `screenLines`. */
+const [screenLines, fittedStepsMax] = [40, 10];
 
 /**
  * What a check established, on one screen: the model, what is as expected in numbers, each property that isn't, the
  * counterexample to one of them, and the verdict. `checkText` has everything.
  */
 export function checkSummary(result: CheckResult, options: SummaryOptions): string {
-  const { columns, palette, worst } = options;
+  const { columns, palette, worst, linesAfter = 0 } = options;
   const { model, verdict } = result;
   const { mutation, protocol } = model;
   const broken = mutation === undefined ? undefined : protocol.mutations[mutation]?.says;
@@ -53,13 +58,17 @@ export function checkSummary(result: CheckResult, options: SummaryOptions): stri
   const also = `Also violated: ${others.map(({ name }) => name).join(', ')} (--verbose shows how).`;
   const unbroken = missedBy(result)?.name;
   const missed = unbroken && `The mutation should violate ${unbroken}, but doesn't.`;
-  return [
+  const above = [
     ...head,
     ...(others.length === 0 ? [] : hang('  ', onOneLine(also), columns)),
     ...(missed === undefined ? [] : hang('  ', missed, columns).map(palette.warn)),
     '',
-    ...traceLines(worst, { ...options, isBrief: true }).flat(),
-  ].join('\n');
+  ];
+  const text = (stepRowsMax?: number) =>
+    [...above, ...traceLines(worst, { ...options, isBrief: true, stepRowsMax }).flat()].join('\n');
+  if (worst.trace.steps.length > fittedStepsMax) return text();
+  const fits = (one: string) => one.split('\n').length + linesAfter <= screenLines;
+  return [text(), text(3), text(2)].find(fits) ?? text(1);
 }
 
 /** The protocol, its size, the roles with several processes, and the possible faults. */

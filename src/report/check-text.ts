@@ -208,7 +208,8 @@ export function traceLines(
 ): readonly (readonly string[])[] {
   const { verdict, trace } = property;
   if (verdict !== 'violated' || trace === undefined) return [];
-  const title = onOneLine(`How ${property.name} is violated:`);
+  const more = options.stepRowsMax === undefined ? '' : ' (--verbose has the details)';
+  const title = onOneLine(`How ${property.name} is violated${more}:`);
   const heading = wrap(title, options.columns).map(options.palette.strong);
   return [[...heading, traceText(trace, { ...options, property })]];
 }

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { messageAction, paymentTrace, sampleTrace, stimulus } from './samples.ts';
 import { sequenceChart } from './sequence-chart.ts';
+import { stepList } from './step-text.ts';
 import { plainPalette, widthOf, type Palette, type TextOptions } from './text-layout.ts';
 
 const options: TextOptions = { columns: 80, unicode: true, palette: plainPalette };
@@ -13,11 +14,14 @@ describe('sequenceChart', () => {
       ' 1             ● buy                 │',
       '           [waiting]                 │',
       '            cents=5                  │',
+      '           sends pay                 │',
       ' 2             ├╌╌ duplicate pay ╌+  │',
       ' 3             ├──── drop pay ────✗  │',
       ' 4             ├──────── pay ───────►│',
       '               │                [open.busy]',
+      '               │                sends paid',
       ' 5             ● timeout retry       │',
+      '           sends pay                 │',
       ' 6             │                     ✗ crash',
       ' 7             │                     ↻ restart',
       '               │                  [ready]',
@@ -28,11 +32,43 @@ describe('sequenceChart', () => {
   });
 
   it('draws a duplicate to the receiver in a `set` network, where it is delivered immediately', () => {
-    const fifo = sequenceChart(paymentTrace({ order: 'fifo' }), options)?.lines ?? [];
     const set = sequenceChart(paymentTrace({ order: 'set' }), options)?.lines ?? [];
-    expect(set.filter((line, index) => line !== fifo[index])).toEqual([
+    expect(set.filter((line) => line.includes('duplicate'))).toEqual([
       ' 2             ├╌╌╌ duplicate pay ╌╌►│',
     ]);
+  });
+
+  it('shows what changes inside nested data', () => {
+    const seat = (owner: string | null) => ({ owner, price: 5, section: 'balcony' });
+    const notes = (first: string) => ({ a: first, b: first, c: first, d: first });
+    const contexts = [
+      { rows: { seat: seat(null), box: seat(null) } },
+      { rows: { seat: seat('ada'), box: seat(null) } },
+      { rows: { seat: seat('ada') } },
+      { rows: notes('x') },
+    ];
+    const trace = sampleTrace({
+      processes: { table: 'up' },
+      steps: contexts.map((context) => ({ action: stimulus('go', 'table'), becomes: { context } })),
+    });
+    const lines = sequenceChart(trace, options)?.lines ?? [];
+    const text = lines.map((line) => line.trim()).join(' ');
+    expect(text).toMatch(
+      /2 +● go rows.seat.owner=ada 3 +● go rows.box removed 4 +● go rows.seat removed rows.a=x 3 more in rows/,
+    );
+    expect(stepList(trace, options)).toContain('     table rows.seat.owner: null → ada');
+  });
+
+  it('cuts each step to two rows or one, if space is short', () => {
+    const rows = (stepRowsMax: number) =>
+      sequenceChart(paymentTrace({ order: 'fifo' }), { ...options, stepRowsMax })?.lines ?? [];
+    expect(rows(2).slice(2, 5)).toEqual([
+      ' 1             ● buy                 │',
+      '     [waiting]; sends pay; cents=5   │',
+      ' 2             ├╌╌ duplicate pay ╌+  │',
+    ]);
+    // The names, the initial states, eight steps and the final states.
+    expect(rows(1)).toHaveLength(11);
   });
 
   it('draws with ASCII characters only, within the columns', () => {
@@ -43,12 +79,15 @@ describe('sequenceChart', () => {
       ' 1           * buy             |',
       '         [waiting]             |',
       '          cents=5              |',
+      '         sends pay             |',
       ' 2           | duplicate pay   |',
       '             |..............+  |',
       ' 3           |-- drop pay --x  |',
       ' 4           |------ pay ----->|',
       '             |            [open.busy]',
+      '             |            sends paid',
       ' 5           * timeout retry   |',
+      '         sends pay             |',
       ' 6           |                 x crash',
       ' 7           |                 ^ restart',
       '             |              [ready]',

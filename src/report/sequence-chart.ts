@@ -4,7 +4,13 @@ import { eventText, type Action } from '../system/action.ts';
 import type { ProcessRecord, StateRecord } from '../system/view.ts';
 import type { Trace } from '../check/trace.ts';
 import { stepsOf, type TakenStep } from '../run/step.ts';
-import { processChangeTexts, omissionLines, omissionsOf } from './step-text.ts';
+import {
+  everyChangeTexts,
+  processChangeTexts,
+  omissionLines,
+  omissionsOf,
+  type StepsOptions,
+} from './step-text.ts';
 import { actionStyles, actionText, strokeOf } from './step-words.ts';
 import {
   glyphsFor,
@@ -12,6 +18,7 @@ import {
   onOneLine,
   Row,
   shortened,
+  truncated,
   widthOf,
   wrap,
   type Glyphs,
@@ -23,12 +30,6 @@ import {
 export interface SequenceChart {
   readonly lines: readonly string[];
   readonly leftOut: readonly string[];
-}
-
-/** How to draw a chart. */
-export interface SequenceOptions extends TextOptions {
-  /** Cuts the text of a message that would need many rows. */
-  readonly isBrief?: boolean | undefined;
 }
 
 /** Longer charts repeat the names of the processes at the end. */
@@ -44,20 +45,19 @@ const ticksDrawnMax = 8;
  * Draws a trace as a message sequence chart, with a lane for each process and time running down.
  *
  * Steps are numbered. A delivery is an arrow. Other steps are on the lane of their process, or on a line across all
- * lanes. Below a step are the new chart state in brackets and short context changes. The lane of a crashed process is
- * dotted. The last line shows the final states. The middle of a long trace is omitted.
+ * lanes. Below a step are the new chart state in brackets, the changes of the context, and the messages that it sends. The
+ * lane of a crashed process is dotted. The last line shows the final states. The middle of a long trace is omitted.
  *
  * @returns Undefined if the chart does not fit the columns.
  */
-export function sequenceChart(trace: Trace, options: SequenceOptions): SequenceChart | undefined {
+export function sequenceChart(trace: Trace, options: StepsOptions): SequenceChart | undefined {
   const glyphs = glyphsFor(options.unicode);
   const { start, cycle } = trace;
   const steps = stepsOf(trace);
   const parts = partsOf(steps, cycle?.start);
   const layout = sequenceLayout(trace, drawnSteps(steps, parts), options.columns, glyphs);
   if (layout === undefined) return undefined;
-  const { isBrief = false } = options;
-  const chart: Chart = { ...layout, glyphs, isBrief };
+  const chart: Chart = { ...options, ...layout, glyphs };
   const rows = [nameRow(chart), statesRow(chart, start, 'dim')];
   for (const { kind, first, count } of parts) {
     const step = steps[first] as TakenStep;
@@ -100,7 +100,7 @@ export class LiveSequenceChart {
       at: numberWidth + Math.floor(gap / 2) + index * gap,
     }));
     const layout = { lanes, gap, numberWidth, columns: options.columns };
-    return new LiveSequenceChart({ ...layout, glyphs, isBrief: false }, start, options);
+    return new LiveSequenceChart({ ...layout, glyphs }, start, options);
   }
 
   /** The names of the processes, and their initial states. */
@@ -215,19 +215,46 @@ function stepRows(chart: Chart, step: TakenStep, { number, isLast }: StepPlace):
   rows[0]?.put(0, numberText(chart, number), 'dim');
   const process = 'process' in action ? action.process : undefined;
   const at = process === undefined ? middleOf(chart) : laneOf(chart, process).at;
-  const { states, context, monitors } = processChangeTexts(process, changes);
+  const { states, context, monitors } = processChangeTexts(process, changes, everyChangeTexts);
   // The last row shows all states, and a crash needs no explanation.
   const ownStates = isLast || action.kind === 'crash' ? [] : states;
-  const texts: readonly ChartText[] = [
-    ...ownStates.map((text) => ({ text, tint: undefined })),
-    ...context.map((text) => ({ text, tint: 'dim' as const })),
-    ...monitors.map((text) => ({ text, tint: 'warn' as const })),
-  ];
-  return [
-    ...rows,
-    ...texts.flatMap((text) => textRows(chart, state, at, text)),
-    ...(isLast ? [statesRow(chart, state, 'strong')] : []),
-  ];
+  const tinted = (texts: readonly string[], tint?: Tint) => texts.map((text) => ({ text, tint }));
+  const [own, data, sent] = [tinted(ownStates), tinted(context, 'dim'), sentTexts(step)];
+  const alarms = tinted(monitors, 'warn');
+  const { stepRowsMax } = chart;
+  if (stepRowsMax === undefined) {
+    const texts = [...own, ...data, ...sent, ...alarms];
+    rows.push(...texts.flatMap((text) => textRows(chart, state, at, text)));
+  } else if (stepRowsMax > 1) {
+    // The end of the row may be cut off.
+    rows.push(...joinedRows(chart, state, at, [...own, ...alarms, ...sent, ...data]));
+  }
+  return isLast ? [...rows, statesRow(chart, state, 'strong')] : rows;
+}
+
+/** The types of the messages that a step sends. Their arrows come when they arrive, which may be much later or never. */
+function sentTexts({ traffic: { sent, lost } }: TakenStep): readonly ChartText[] {
+  const leaving = sent.filter((message) => message.copyOf === undefined && !lost.includes(message));
+  const types = new Set(leaving.map(({ envelope }) => envelope.type));
+  const text = onOneLine(`sends ${[...types].join(', ')}`);
+  return types.size === 0 ? [] : [{ text, tint: undefined, widthMin: 24 }];
+}
+
+/** Centers texts on a column in one row, or none without texts. They may cover other lanes. */
+function joinedRows(
+  chart: Chart,
+  state: StateRecord,
+  middle: number,
+  texts: readonly ChartText[],
+): readonly Row[] {
+  if (texts.length === 0) return [];
+  const { columns, numberWidth, glyphs } = chart;
+  const all = texts.map(({ text }) => text).join('; ');
+  const text = ` ${truncated(all, columns - numberWidth - 2, glyphs.cut)} `;
+  const at = Math.min(centered(middle, text), columns - widthOf(text));
+  const row = laneRow(chart, state);
+  row.put(Math.max(numberWidth, at), text, texts[0]?.tint);
+  return [row];
 }
 
 /** Draws the arrow of a message that a partition drops, if both processes have a lane. */
@@ -379,15 +406,16 @@ function wantedGap(trace: Trace, steps: readonly TakenStep[], shown: readonly st
 }
 
 /** The data needed to draw a row. */
-interface Chart extends SequenceLayout {
+interface Chart extends SequenceLayout, Pick<StepsOptions, 'isBrief' | 'stepRowsMax'> {
   readonly glyphs: Glyphs;
-  readonly isBrief: boolean;
 }
 
 /** A text on a lane or an arrow. */
 interface ChartText {
   readonly text: string;
   readonly tint: Tint | undefined;
+  /** The columns that it may take, even where lanes are closer together. */
+  readonly widthMin?: number;
 }
 
 /** An arrow between two columns. If `reaches` is false, it ends before the second. */
@@ -419,14 +447,14 @@ function statesRow({ lanes, gap, glyphs }: Chart, { processes }: StateRecord, ti
   return row;
 }
 
-/** Draws an arrow with its text on it or, if it is too short, above it. A brief chart cuts a text of many rows. */
+/** Draws an arrow with its text on it or, if it is too short, above it. */
 function arrowRows(
   chart: Chart,
   state: StateRecord,
   arrow: Arrow,
   { text, tint }: ChartText,
 ): readonly Row[] {
-  const { glyphs, lanes, isBrief } = chart;
+  const { glyphs, lanes } = chart;
   const way = Math.sign(arrow.to - arrow.from);
   const end = arrow.to - way * (arrow.reaches ? 1 : shortfall);
   const row = laneRow(chart, state);
@@ -437,11 +465,25 @@ function arrowRows(
   row.put(end, arrow.end, tint);
   const middle = Math.round((left + right) / 2);
   const room = right - left - 5;
-  const above = widthOf(text) <= room ? [] : textRows(chart, state, middle, { text, tint });
-  if (above.length > 0 && !(isBrief && above.length > briefRowsMax)) return [...above, row];
+  const above = widthOf(text) <= room ? [] : rowsAbove(chart, state, middle, { text, tint });
+  if (above.length > 0) return [...above, row];
   const label = ` ${shortened(text, room, glyphs.cut)} `;
   row.put(centered(middle, label), label, tint);
   return [row];
+}
+
+/** The text of a message above its arrow. No rows if it needs more than there is space for. */
+function rowsAbove(
+  chart: Chart,
+  state: StateRecord,
+  middle: number,
+  text: ChartText,
+): readonly Row[] {
+  const { isBrief = false, stepRowsMax } = chart;
+  if (stepRowsMax !== undefined)
+    return joinedRows(chart, state, middle, stepRowsMax > 2 ? [text] : []);
+  const rows = textRows(chart, state, middle, text);
+  return isBrief && rows.length > briefRowsMax ? [] : rows;
 }
 
 /** Draws a step of all processes as a text on a line across the lanes. */
@@ -478,12 +520,20 @@ function eventRows(
   const roomLeft = lanes[0]?.at === at ? space.left : gap - 3;
   const toRight = longest <= roomRight || roomRight >= roomLeft;
   const room = Math.max(toRight ? roomRight : roomLeft, longest);
-  return wrap(text, Math.min(room, toRight ? space.right : space.left)).map((line, index) => {
+  const wrapped = wrap(text, Math.min(room, toRight ? space.right : space.left));
+  if (wrapped.length > 1 && chart.stepRowsMax !== undefined) {
+    const isRight = widthOf(text) <= space.right || space.right >= space.left;
+    const line = truncated(text, isRight ? space.right : space.left, chart.glyphs.cut);
+    return [eventRow(isRight, line, 0)];
+  }
+  return wrapped.map((line, index) => eventRow(toRight, line, index));
+
+  function eventRow(isRight: boolean, line: string, index: number): Row {
     const row = laneRow(chart, state);
     if (index === 0) row.put(at, sign, tint);
-    row.put(toRight ? at + 2 : at - 1 - widthOf(line), line, tint);
+    row.put(isRight ? at + 2 : at - 1 - widthOf(line), line, tint);
     return row;
-  });
+  }
 }
 
 /** Centers a text on a column, in as many rows as it needs. */
@@ -491,12 +541,12 @@ function textRows(
   chart: Chart,
   state: StateRecord,
   middle: number,
-  { text, tint }: ChartText,
+  { text, tint, widthMin = 0 }: ChartText,
 ): readonly Row[] {
   const { gap, numberWidth, columns } = chart;
   // Text is wrapped to stay between the lanes. A single long word may cover them.
   const longest = Math.max(...text.split(' ').map(widthOf));
-  const width = Math.min(Math.max(gap - 2, longest), columns - numberWidth);
+  const width = Math.min(Math.max(gap - 2, longest, widthMin), columns - numberWidth);
   return wrap(text, width).map((line) => {
     const row = laneRow(chart, state);
     const at = Math.min(centered(middle, line), columns - widthOf(line));

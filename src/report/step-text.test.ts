@@ -357,7 +357,7 @@ describe('cut off', () => {
       const options = { columns: 80, unicode: true, palette: plainPalette };
       const says = '     ring from caller to phone is cut off by the partition';
       expect(stepList(trace, options).filter((line) => line === says)).toHaveLength(2);
-      expect(sequenceChart(trace, options)?.lines.slice(6, 9)).toEqual([
+      expect(sequenceChart(trace, options)?.lines.slice(7, 10)).toEqual([
         '              ├─ ring cut off ──✗  │',
         ' 3            ● call               │',
         '              ├─ ring cut off ──✗  │',

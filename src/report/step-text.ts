@@ -5,43 +5,64 @@ import type { StateRecord } from '../system/view.ts';
 import type { Choice } from '../run/simulation.ts';
 import { stepsOf, type TakenStep } from '../run/step.ts';
 import type { Change, Trace, TraceCycle } from '../check/trace.ts';
-import { stepName } from './step-words.ts';
+import { briefActionSentence, stepName } from './step-words.ts';
 import {
   glyphsFor,
   grouped,
   hang,
   onOneLine,
   shortened,
+  truncated,
+  widthOf,
   wrap,
   type Glyphs,
   type TextOptions,
 } from './text-layout.ts';
 
+/** How much to print of the steps of a trace. */
+export interface StepsOptions extends TextOptions {
+  /** Shortens what messages contain. */
+  readonly isBrief?: boolean | undefined;
+  /** Cuts each step to this many rows. Its action comes first, then its effects, then the fields of its message. */
+  readonly stepRowsMax?: number | undefined;
+}
+
 /**
  * Lists the steps of a trace with their effects, for traces with too many processes for a chart. The middle of a long
  * trace is omitted.
  */
-export function stepList(trace: Trace, options: TextOptions): readonly string[] {
+export function stepList(trace: Trace, options: StepsOptions): readonly string[] {
   const { start, steps, cycle } = trace;
-  const { columns, palette } = options;
+  const { columns, palette, stepRowsMax } = options;
   const glyphs = glyphsFor(options.unicode);
   const width = String(steps.length).length + 2;
   const indent = ' '.repeat(width + 2);
+  const rowsOf = (first: string, text: string) =>
+    stepRowsMax === undefined
+      ? hang(first, text, columns)
+      : [truncated(first + text, columns, glyphs.cut)];
   return [
     ...hang(' '.repeat(width), `Initially ${startTexts(start).join('; ')}.`, columns).map(
       palette.dim,
     ),
     ...stepLines(trace, options, (step, index) => {
       const number = `${String(index + 1).padStart(width - 1)} `;
-      const text = stepName(step.taken, glyphs);
       const what = effectsText(step, glyphs);
       return [
         ...(cycle?.start === index ? [' '.repeat(width) + 'Forever:'] : []),
-        ...hang(number, text, columns),
-        ...(what === '' ? [] : hang(indent, what, columns).map(palette.dim)),
+        ...[
+          ...rowsOf(number, nameOf(step, options)),
+          ...(what === '' ? [] : rowsOf(indent, what).map(palette.dim)),
+        ].slice(0, stepRowsMax),
       ];
     }),
   ];
+}
+
+/** A step in a list. Where space is short, the fields of its message would crowd out who receives it. */
+export function nameOf({ taken }: TakenStep, { stepRowsMax, unicode }: StepsOptions): string {
+  if (stepRowsMax === undefined) return stepName(taken, glyphsFor(unicode));
+  return onOneLine(briefActionSentence(taken));
 }
 
 /** Describes the effects of a step on one line, with the messages that a partition drops or holds. @internal */
@@ -105,8 +126,59 @@ function processText(change: Change, { arrow, cut }: Glyphs): readonly string[] 
   if (field === 'alive' || field === 'paused' || field === 'ahead') return [];
   if (field === 'state') return [`${process} ${stateText(before)} ${arrow} ${stateText(after)}`];
   if (field === 'timers' || field === 'ticks') return [];
-  const [was, is] = [before, after].map((value) => shortened(valueText(value), valueWidth, cut));
-  return [`${process} ${field.slice('context.'.length)}: ${was} ${arrow} ${is}`];
+  const name = field.slice('context.'.length);
+  const isLong = [before, after].some((value) => widthOf(valueText(value)) > valueWidth);
+  // The beginnings of long values are often the same.
+  const inside = isLong ? changesInside(before, after) : undefined;
+  const parts = inside?.map((one) => ({ ...one, path: `${name}.${one.path}` })) ?? [];
+  const shown =
+    parts.length > 0 && parts.length <= partsMax ? parts : [{ path: name, before, after }];
+  const short = (value: unknown) => shortened(valueText(value), valueWidth, cut);
+  return shown.map(
+    (one) => `${process} ${one.path}: ${short(one.before)} ${arrow} ${short(one.after)}`,
+  );
+}
+
+/** More changes inside one value are not listed one by one. */
+const partsMax = 3;
+
+/** A change inside a value. */
+export interface InsideChange {
+  /** Added, removed or changed. */
+  readonly sign: '+' | '−' | '±';
+  /** The path, such as `server2` or `2.term`. List indices count from 0. */
+  readonly path: string;
+  /** Undefined if the value was added. */
+  readonly before: unknown;
+  /** Undefined if the value was removed. */
+  readonly after: unknown;
+}
+
+/**
+ * The innermost changes between two lists or two records.
+ *
+ * @returns undefined if the values are not two lists or two records.
+ */
+export function changesInside(
+  before: unknown,
+  after: unknown,
+): readonly InsideChange[] | undefined {
+  const [was, is] = [partsOf(before), partsOf(after)];
+  if (was === undefined || is === undefined) return undefined;
+  if (Array.isArray(before) !== Array.isArray(after)) return undefined;
+  return [...new Set([...was.keys(), ...is.keys()])].flatMap((path): readonly InsideChange[] => {
+    const [old, now] = [was.get(path), is.get(path)];
+    if (!was.has(path)) return [{ sign: '+', path, before: undefined, after: now }];
+    if (!is.has(path)) return [{ sign: '−', path, before: old, after: undefined }];
+    const within = changesInside(old, now);
+    if (within !== undefined) return within.map((one) => ({ ...one, path: `${path}.${one.path}` }));
+    return Object.is(old, now) ? [] : [{ sign: '±', path, before: old, after: now }];
+  });
+}
+
+function partsOf(value: unknown): ReadonlyMap<string, unknown> | undefined {
+  if (typeof value !== 'object' || value === null) return undefined;
+  return new Map(Object.entries(value));
 }
 
 /** A value as text on one line. */
@@ -127,10 +199,15 @@ export interface ProcessChangeTexts {
 
 const contextTextMax = 24;
 
-/** Describes the changes of one process for a diagram. Without a process, only monitors are included. */
+/**
+ * Describes the changes of one process for a diagram. Without a process, only monitors are included.
+ *
+ * @param describe - The texts for a changed value of the context. By default, only short values have one.
+ */
 export function processChangeTexts(
   process: string | undefined,
   changes: readonly Change[],
+  describe: (name: string, after: unknown, before: unknown) => readonly string[] = shortTexts,
 ): ProcessChangeTexts {
   const states: string[] = [];
   const context: string[] = [];
@@ -140,24 +217,44 @@ export function processChangeTexts(
       monitors.push(onOneLine(`${change.monitor} [${stateText(change.after)}]`));
     }
     if (change.kind !== 'process' || change.process !== process) continue;
-    const { field, after } = change;
+    const { field, before, after } = change;
     if (field === 'state') {
       // A chart with a single state has no state name.
       if (stateText(after) !== '') states.push(`[${onOneLine(stateText(after))}]`);
     } else if (field.startsWith('context.')) {
-      const texts = contextTexts(field.slice('context.'.length), after).map(onOneLine);
-      context.push(...texts.filter(({ length }) => length <= contextTextMax).slice(0, 1));
+      context.push(...describe(field.slice('context.'.length), after, before).map(onOneLine));
     }
   }
   return { states, context, monitors };
 }
 
-/** The texts for a new value, longest first. None for records, which are too long. */
-function contextTexts(name: string, value: unknown): readonly string[] {
-  if (Array.isArray(value)) {
-    return [`${name}=${JSON.stringify(value)}`, `${name}.length=${value.length}`];
-  }
-  return value !== null && typeof value === 'object' ? [] : [`${name}=${String(value)}`];
+/** A new value if it is short, or else the length of a list. None for records. */
+function shortTexts(name: string, value: unknown): readonly string[] {
+  if (value !== null && typeof value === 'object' && !Array.isArray(value)) return [];
+  const texts = [
+    `${name}=${value === undefined ? 'undefined' : valueText(value)}`,
+    ...(Array.isArray(value) ? [`${name}.length=${value.length}`] : []),
+  ];
+  return texts.filter((text) => onOneLine(text).length <= contextTextMax).slice(0, 1);
+}
+
+/** Like {@link shortTexts}, but no change is left out: `rows.seat.owner=ada`, or at least `rows.seat changed`. */
+export function everyChangeTexts(name: string, after: unknown, before: unknown): readonly string[] {
+  const isResized = Array.isArray(after) && Array.isArray(before) && after.length !== before.length;
+  const short = shortTexts(name, after);
+  if (short.length > 0 && (isResized || short[0]?.startsWith(`${name}=`) === true)) return short;
+  const inside = changesInside(before ?? {}, after)?.map((one) => ({
+    ...one,
+    path: `${name}.${one.path}`,
+  }));
+  const texts = (inside ?? [{ sign: '±', path: name, after }]).map(
+    ({ sign, path, after: value }) => {
+      const text = sign === '−' ? `${path} removed` : `${path}=${valueText(value)}`;
+      return text.length <= valueWidth ? text : `${path} changed`;
+    },
+  );
+  if (texts.length <= partsMax) return texts;
+  return [...texts.slice(0, partsMax - 1), `${texts.length - partsMax + 1} more in ${name}`];
 }
 
 /**

@@ -302,6 +302,11 @@ export function shortened(text: string, width: number, cut: string): string {
   return head + cut + number;
 }
 
+/** Like {@link shortened}, for a text whose end means nothing without the rest. */
+export function truncated(text: string, width: number, cut: string): string {
+  return widthOf(text) <= width ? text : shortened(text + cut, width, cut);
+}
+
 /** The name of a color in the palette. */
 export type Tint = keyof Palette;
 

@@ -43,6 +43,7 @@ describe('traceText', () => {
         '          a           b           c',
         '       [idle]      [idle]      [idle]',
         ' 1        ● begin     │           │',
+        '    sends prepare, vote           │',
         '      [waiting]    [idle]      [idle]',
         '',
         'Still in flight: prepare a → b, c; vote(ballot=1) b → a (2 times)',

@@ -15,25 +15,25 @@ import {
   startTexts,
   stepLines,
   stepList,
+  nameOf,
+  type StepsOptions,
 } from './step-text.ts';
-import { stepName } from './step-words.ts';
 import {
   glyphsFor,
   hang,
   hangItems,
   onOneLine,
   padded,
+  shortened,
   wrap,
   type Glyphs,
   type TextOptions,
 } from './text-layout.ts';
 
 /** How to print a trace. */
-export interface TraceTextOptions extends TextOptions {
+export interface TraceTextOptions extends StepsOptions {
   /** The property that the trace violates or witnesses, for the last line. Can be a `PropertyResult`. */
   readonly property?: TraceProperty | undefined;
-  /** Shortens what messages contain, so that a trace of ten steps fits on a screen. */
-  readonly isBrief?: boolean | undefined;
 }
 
 /**
@@ -79,7 +79,7 @@ function cycleLines({ steps, cycle }: Trace, options: TraceTextOptions) {
 
 /** The messages in flight at the end; in a network that keeps messages, those never received. */
 function inFlightLines(trace: Trace, options: TraceTextOptions) {
-  const { columns, unicode, palette, isBrief = false } = options;
+  const { columns, unicode, palette, isBrief = false, stepRowsMax = Infinity } = options;
   const end = endOf(trace);
   const keeps = end.model.network.delivery === 'keeps';
   // Where messages stay, most were sent to everyone, and few matter.
@@ -89,7 +89,9 @@ function inFlightLines(trace: Trace, options: TraceTextOptions) {
   if (left.length === 0) return [];
   const first = keeps ? 'Sent but not received: ' : 'Still in flight: ';
   const named = isBrief ? left.map(({ type, from, to }) => ({ type, from, to })) : left;
-  return hangItems(first, inFlightTexts(named, glyphsFor(unicode).arrow), columns).map(palette.dim);
+  const glyphs = glyphsFor(unicode);
+  const lines = hangItems(first, inFlightTexts(named, glyphs.arrow), columns);
+  return firstLines(lines, stepRowsMax, columns, glyphs).map(palette.dim);
 }
 
 /** Describes the messages in flight, with the receivers of equal messages grouped. */
@@ -164,15 +166,19 @@ const gap = 3;
 export function refinementLines(
   trace: Trace,
   abstract: AbstractTrace,
-  options: TextOptions,
+  options: StepsOptions,
 ): readonly string[] {
-  const { columns, palette } = options;
+  const { columns, palette, stepRowsMax = Infinity } = options;
   const glyphs = glyphsFor(options.unicode);
   const width = Math.floor((columns - gap) / 2);
-  const row = (left: readonly string[], right: readonly string[]): string[] =>
-    Array.from({ length: Math.max(left.length, right.length) }, (_, line) =>
+  const row = (...sides: readonly [readonly string[], readonly string[]]): string[] => {
+    const [left = [], right = []] = sides.map((lines) =>
+      firstLines(lines, stepRowsMax, width, glyphs),
+    );
+    return Array.from({ length: Math.max(left.length, right.length) }, (_, line) =>
       `${padded(left[line] ?? '', width)}${' '.repeat(gap)}${right[line] ?? ''}`.trimEnd(),
     );
+  };
   const digits = String(trace.steps.length).length + 1;
   const { title } = trace.model.protocol;
   return [
@@ -185,7 +191,7 @@ export function refinementLines(
     ),
     ...stepLines(trace, options, (step, index) =>
       row(
-        hang(`${String(index + 1).padStart(digits)} `, stepText(step, glyphs), width),
+        hang(`${String(index + 1).padStart(digits)} `, stepText(step, options), width),
         wrap(abstractText(abstract.steps[index] as AbstractStep, glyphs), width),
       ),
     ),
@@ -193,8 +199,16 @@ export function refinementLines(
   ];
 }
 
-function stepText({ taken }: TakenStep, glyphs: Glyphs): string {
-  return onOneLine([stepName(taken, glyphs), ...effectTexts(taken, glyphs)].join('; '));
+/** The first lines of a text. The last of them ends with a sign if there are more. */
+function firstLines(lines: readonly string[], count: number, width: number, { cut }: Glyphs) {
+  if (lines.length <= count) return lines;
+  const rest = [lines[count - 1], ...lines.slice(count).map((line) => line.trim()), cut].join(' ');
+  return [...lines.slice(0, count - 1), shortened(rest, width, cut)];
+}
+
+function stepText(step: TakenStep, options: StepsOptions): string {
+  const effects = effectTexts(step.taken, glyphsFor(options.unicode));
+  return onOneLine([nameOf(step, options), ...effects].join('; '));
 }
 
 function startText({ start, isStart }: AbstractTrace): string {
@@ -224,10 +238,12 @@ function abstractText({ kind, label, changes, state }: AbstractStep, glyphs: Gly
   }
 }
 
-function allowedLines({ protocol, allowed, steps }: AbstractTrace, options: TextOptions) {
+function allowedLines({ protocol, allowed, steps }: AbstractTrace, options: StepsOptions) {
   if (!steps.some(({ kind }) => kind === 'breaks')) return [];
-  const { arrow } = glyphsFor(options.unicode);
-  const labels = allowed.map((label) => onOneLine(label.replaceAll('→', arrow)));
+  const { columns, unicode, stepRowsMax = Infinity } = options;
+  const glyphs = glyphsFor(unicode);
+  const labels = allowed.map((label) => onOneLine(label.replaceAll('→', glyphs.arrow)));
   const what = labels.length === 0 ? 'only to stutter' : `to stutter; ${labels.join('; ')}`;
-  return ['', ...hang('', `${onOneLine(protocol)} would have allowed: ${what}.`, options.columns)];
+  const lines = wrap(`${onOneLine(protocol)} would have allowed: ${what}.`, columns);
+  return ['', ...firstLines(lines, stepRowsMax, columns, glyphs)];
 }

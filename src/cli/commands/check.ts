@@ -96,14 +96,16 @@ export const run: CommandRun = async (typed) => {
   await found.moduleState?.requireNoneAfter(choices, checked);
   if (isPrinted) {
     const seconds = Math.round(performance.now() - started) / 1000;
+    let hint: string | undefined;
     // Neither the traces nor the verdict may be lost because the other cannot be written.
     try {
       await saveTraces(result, { ...output, spec: found.spec });
+      hint = nextStepText(result, given, output);
     } finally {
       const { spec, machineImport } = found;
-      await print(result, { given, output, seconds, spec, machineImport });
+      await print(result, { given, output, seconds, spec, machineImport, hint });
     }
-    printHint(result, given, output);
+    if (hint !== undefined) writeLine(forPeople(output), hint);
   }
   const saves =
     checkpoint !== undefined ? 'checkpoint' : cluster !== undefined ? 'cluster' : 'none';
@@ -305,6 +307,8 @@ interface Printed {
   readonly seconds: number;
   readonly spec: string;
   readonly machineImport: string | undefined;
+  /** What is printed afterward. */
+  readonly hint: string | undefined;
 }
 
 /** Whether to print a summary. For a machine, there is only one text. */
@@ -314,7 +318,7 @@ function isBrief({ machine }: CheckResult, given: CommandInput): boolean {
 
 async function print(
   result: CheckResult,
-  { given, output, seconds, spec, machineImport }: Printed,
+  { given, output, seconds, spec, machineImport, hint }: Printed,
 ): Promise<void> {
   if (output.format === 'json') {
     await printText(jsonText(checkJson(result, { seconds, spec })));
@@ -322,7 +326,8 @@ async function print(
   }
   const stream = forPeople(output);
   const worst = worstViolation(result);
-  const options = { ...textOptions(given, stream), seconds, worst, machineImport };
+  const linesAfter = hint?.split('\n').length ?? 0;
+  const options = { ...textOptions(given, stream), seconds, worst, machineImport, linesAfter };
   const text = isBrief(result, given) ? checkSummary(result, options) : checkText(result, options);
   writeLine(stream, text);
   const { format, theme } = output;
@@ -342,24 +347,27 @@ function forPeople({ format }: Output): NodeJS.WriteStream {
   return isExchangeFormat(format) ? process.stderr : process.stdout;
 }
 
-function printHint(result: CheckResult, given: CommandInput, output: Output): void {
-  if (output.format === 'json') return;
-  const stream = forPeople(output);
-  const { columns } = textOptions(given, stream);
+/** What the reader may want to do next. */
+function nextStepText(
+  result: CheckResult,
+  given: CommandInput,
+  output: Output,
+): string | undefined {
+  if (output.format === 'json') return undefined;
+  const { columns } = textOptions(given, forPeople(output));
   const isShort = isBrief(result, given);
   if (isShort && result.verdict !== 'violated') {
     const next = howToBreak(result, given);
-    if (next === undefined) return;
+    if (next === undefined) return undefined;
     // The command stays on one line, to be pasted.
     const line = `Now break it: ${next}`;
-    writeLine(stream, line.length <= columns ? line : `Now break it:\n  ${next}`);
-    return;
+    return line.length <= columns ? line : `Now break it:\n  ${next}`;
   }
   const worst = worstViolation(result);
   const shown = isShort && worst !== undefined ? { ...result, properties: [worst] } : result;
   const words = given.words.map(withoutPassword);
   const hint = replayHint(shown, { words, folder: output.folder, spec: given.argument });
-  if (hint !== undefined) writeLine(stream, `\n${hint}`);
+  return hint && `\n${hint}`;
 }
 
 /** The command for the first mutation, if the protocol holds and has one. */

@@ -166,8 +166,14 @@ function screenOf(followed: FollowedRun, given: CommandInput, live: LiveRun | un
     event: (event) => {
       const steps = followed.take(event);
       live?.add(steps);
-      // Only the latest steps are kept: a run can go on for days.
-      for (const step of stepsOf({ model: followed.model, initial: 0, start, steps })) {
+      // Only the latest steps are kept, and no earlier messages: a run can go on for days.
+      const latest = {
+        model: followed.model,
+        initial: 0,
+        start: { ...start, messages: [] },
+        steps,
+      };
+      for (const step of stepsOf(latest)) {
         if (chart !== undefined) print(chart.step(step));
         else if (isWatched) print([step.taken.label]);
       }

@@ -1,11 +1,11 @@
 import { fc, test } from '@fast-check/vitest';
 import { describe, expect, it } from 'vitest';
+import { changesInside } from '../../report/step-text.ts';
 import type { Lesson } from '../../lessons/lesson.ts';
 import type { Change } from '../../check/trace.ts';
 import {
   briefEffectsOf,
   briefSentence,
-  changesInside,
   effectsOf,
   shortNames,
   wholeSentence,

@@ -1,5 +1,5 @@
 import type { Effects, StateLooks } from '../../run/step.ts';
-import { effectTexts, valueText } from '../../report/step-text.ts';
+import { changesInside, effectTexts, valueText } from '../../report/step-text.ts';
 import {
   actionSentence,
   briefActionSentence,
@@ -179,45 +179,6 @@ function countsOf(messages: StateRecord['messages']): Counts {
 function flightText(count: number): string {
   if (count === 0) return 'not in flight';
   return count === 1 ? 'in flight' : `${count} times in flight`;
-}
-
-/** A change inside a value. */
-export interface InsideChange {
-  /** Added, removed or changed. */
-  readonly sign: '+' | '−' | '±';
-  /** The path, such as `server2` or `2.term`. List indices count from 0. */
-  readonly path: string;
-  /** Undefined if the value was added. */
-  readonly before: unknown;
-  /** Undefined if the value was removed. */
-  readonly after: unknown;
-}
-
-/**
- * The innermost changes between two lists or two records.
- *
- * @returns undefined if the values are not two lists or two records.
- */
-export function changesInside(
-  before: unknown,
-  after: unknown,
-): readonly InsideChange[] | undefined {
-  const [was, is] = [partsOf(before), partsOf(after)];
-  if (was === undefined || is === undefined) return undefined;
-  if (Array.isArray(before) !== Array.isArray(after)) return undefined;
-  return [...new Set([...was.keys(), ...is.keys()])].flatMap((path): readonly InsideChange[] => {
-    const [old, now] = [was.get(path), is.get(path)];
-    if (!was.has(path)) return [{ sign: '+', path, before: undefined, after: now }];
-    if (!is.has(path)) return [{ sign: '−', path, before: old, after: undefined }];
-    const within = changesInside(old, now);
-    if (within !== undefined) return within.map((one) => ({ ...one, path: `${path}.${one.path}` }));
-    return Object.is(old, now) ? [] : [{ sign: '±', path, before: old, after: now }];
-  });
-}
-
-function partsOf(value: unknown): ReadonlyMap<string, unknown> | undefined {
-  if (typeof value !== 'object' || value === null) return undefined;
-  return new Map(Object.entries(value));
 }
 
 /** How to show the result of a property, never by color alone. */
