@@ -25,6 +25,7 @@ it('The TypeScript in the README and the guides has no type errors', () => {
     'cafe.ts',
     'check.mts',
     'checkout.ts',
+    'coupon-service.ts',
     'coupon.ts',
     'cron.ts',
     'crossing.ts',
