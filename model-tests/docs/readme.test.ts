@@ -82,6 +82,16 @@ describe('The README', () => {
     expect(used.filter((name) => !(name in scripts))).toEqual([]);
   });
 
+  // Until the package is on npm, the command would run whatever package has its name.
+  it('and every other page link to the installation before their first npx faultline', () => {
+    const exempt = /^(?:docs\/(?:adr|learn|skills)\/|docs\/guide\/install\.md|README\.md)/;
+    const unprepared = pages().filter((page) => {
+      const [before] = /^[^]*?npx faultline.*/.exec(readPage(page)) ?? [];
+      return before !== undefined && !exempt.test(page) && !before.includes('install.md)');
+    });
+    expect(unprepared).toEqual([]);
+  });
+
   it.each(pages())('links to files that exist: %s', (page) => {
     const targets = [...readPage(page).matchAll(/\]\((?!https?:|#)([^)#]+)[^)]*\)/g)];
     const missing = targets
