@@ -390,3 +390,37 @@ describe('faultline docs for a single machine', () => {
     expect(picture('chart-parent.child.svg')).toContain('data-state="a"');
   });
 });
+
+describe('faultline docs --into', () => {
+  const [file, readme] = [join(folder, 'small-lamp.ts'), join(folder, 'NOTES.md')];
+  const marked = (name: string) => `<!-- generated: ${name} -->\nold\n<!-- end -->\n`;
+  const into = (...more: readonly string[]) =>
+    faultline(['docs', file, '--size', 'one', '--into', readme, ...more]);
+  beforeAll(() => writeFileSync(file, lamp(1)));
+
+  it('fills the marked sections, keeps the rest, and notices when they are out of date', async () => {
+    const page = `# Mine\n\n${marked('sizes')}\nMy words.\n\n${marked('properties')}${marked('other')}`;
+    writeFileSync(readme, page);
+    expect([(await into('--check')).code, readFileSync(readme, 'utf8')]).toEqual([1, page]);
+    expect((await into()).code).toBe(0);
+    const text = readFileSync(readme, 'utf8');
+    // Off, on, off again, and broken.
+    expect(text).toContain('| `one` | as expected | 4 | 4 | 4 |\n');
+    expect(text).toContain(
+      '| `whole` | always: no lamp breaks | violated, as expected, 3 steps |\n',
+    );
+    expect(text).toMatch(/^# Mine\n\n<!-- generated: sizes -->\n[^]*\n\nMy words\.\n\n/);
+    expect(text.endsWith(marked('other'))).toBe(true);
+    expect((await into('--check')).code).toBe(0);
+  });
+
+  it.each([
+    ['no section', '# Mine\n'],
+    ['a section without an end', `<!-- generated: properties -->\nMy words.\n${marked('sizes')}`],
+  ])('refuses a file with %s, and says how to mark one', async (_, page) => {
+    writeFileSync(readme, page);
+    const { code, stderr } = await into();
+    expect([code, readFileSync(readme, 'utf8')]).toEqual([2, page]);
+    expect(unbroken(stderr)).toContain('<!-- generated: properties -->');
+  });
+});

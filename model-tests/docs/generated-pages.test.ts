@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { withSection } from './generated-page.ts';
+import { withSection } from 'faultline/docgen';
 import { generatedPages, pagesWithCommands } from './generated-pages.ts';
 import { howItWorksPage } from './how-it-works-page.ts';
 import { readPage } from './page-files.ts';

@@ -1,4 +1,5 @@
-import { withSection, type GeneratedPage } from './generated-page.ts';
+import { withSection } from 'faultline/docgen';
+import type { GeneratedPage } from './generated-page.ts';
 import { readPage } from './page-files.ts';
 
 /** The glossary, with a table for each topic of `glossary.json`, which the lab reads, too. */

@@ -1,7 +1,7 @@
 import { checkSync, type Protocol } from '#faultline';
 import { everySpec } from '../support/every-spec.ts';
-import { withSection, type GeneratedPage } from './generated-page.ts';
-import { grouped } from './spec-pages.ts';
+import { groupedDigits, withSection } from 'faultline/docgen';
+import type { GeneratedPage } from './generated-page.ts';
 
 /** The protocols in the table: a few of different kinds, in the size `small`. */
 const shown = [
@@ -26,8 +26,8 @@ export const howItWorksPage: GeneratedPage = {
 function localStepTable(): string {
   const rows = shownSpecs().map((protocol) => {
     const { distinctStates, generatedStates, localSteps } = checkSync(protocol, { size: 'small' });
-    const cells = [distinctStates, generatedStates, localSteps].map(grouped);
-    return `| ${[protocol.id, ...cells, grouped(Math.round(generatedStates / localSteps))].join(' | ')} |`;
+    const cells = [distinctStates, generatedStates, localSteps].map(groupedDigits);
+    return `| ${[protocol.id, ...cells, groupedDigits(Math.round(generatedStates / localSteps))].join(' | ')} |`;
   });
   return [
     '| protocol, size `small` | states | generated | local steps | generated per step |',
@@ -43,7 +43,7 @@ function memoryTable(): string {
       { ...protocol, properties: {}, expectationsFor: () => ({}) },
       { size: 'small' },
     );
-    const cells = [grouped(distinctStates), grouped(Math.round(bytes / 1024))];
+    const cells = [groupedDigits(distinctStates), groupedDigits(Math.round(bytes / 1024))];
     return `| ${[protocol.id, ...cells, Math.round(bytes / distinctStates)].join(' | ')} |`;
   });
   return [
@@ -62,7 +62,9 @@ function symmetryTable(): string {
     .map((protocol) => {
       const plain = checkSync(protocol, { size: 'tiny' });
       const result = checkSync(protocol, { size: 'tiny', symmetry: true });
-      const cells = [result.symmetry, plain.distinctStates, result.distinctStates].map(grouped);
+      const cells = [result.symmetry, plain.distinctStates, result.distinctStates].map(
+        groupedDigits,
+      );
       return `| ${[protocol.id, ...cells].join(' | ')} |`;
     });
   return [

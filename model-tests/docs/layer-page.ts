@@ -1,5 +1,6 @@
 import { checkerFolders, layers, type Packages } from '../support/layer-table.ts';
-import { withSection, type GeneratedPage } from './generated-page.ts';
+import { withSection } from 'faultline/docgen';
+import type { GeneratedPage } from './generated-page.ts';
 
 /** The page for contributors, with the table of allowed imports that a test enforces. */
 export const layerPage: GeneratedPage = {

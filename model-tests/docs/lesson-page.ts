@@ -1,5 +1,6 @@
 import { everyLesson } from '../support/every-lesson.ts';
-import { withSection, type GeneratedPage } from './generated-page.ts';
+import { withSection } from 'faultline/docgen';
+import type { GeneratedPage } from './generated-page.ts';
 
 /** The start page for learners, with the lessons and stories from the specs. */
 export const lessonPage: GeneratedPage = {

@@ -1,8 +1,8 @@
 import { checkSync } from '#faultline';
 import { twoPhaseCommitAbstract } from '../../specs/two-phase-commit-abstract/spec.ts';
-import { withSection, type GeneratedPage } from './generated-page.ts';
+import { groupedDigits, withSection } from 'faultline/docgen';
+import type { GeneratedPage } from './generated-page.ts';
 import { withShownOutput } from './shown-output.ts';
-import { grouped } from './spec-pages.ts';
 
 /** The lesson on the number of possible orders, with a table by number of processes. */
 export const ordersPage: GeneratedPage = {
@@ -14,7 +14,7 @@ function sizeTable(): string {
   const rows = [1, 2, 3, 4].map((resourceManagers) => {
     const parameters = { resourceManagers };
     const { distinctStates, generatedStates } = checkSync(twoPhaseCommitAbstract, { parameters });
-    return `| ${resourceManagers} | ${grouped(distinctStates)} | ${grouped(generatedStates)} |`;
+    return `| ${resourceManagers} | ${groupedDigits(distinctStates)} | ${groupedDigits(generatedStates)} |`;
   });
   return [
     '| resource managers | distinct states | generated |',

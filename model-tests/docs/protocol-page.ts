@@ -2,7 +2,8 @@ import type { Protocol } from '#faultline';
 import { questions } from '../../docs/.vitepress/questions.ts';
 import { everyLesson } from '../support/every-lesson.ts';
 import { everySpec } from '../support/every-spec.ts';
-import { withSection, type GeneratedPage } from './generated-page.ts';
+import { withSection } from 'faultline/docgen';
+import type { GeneratedPage } from './generated-page.ts';
 
 /** The overview of protocols, with links to the pages that `faultline docs` generates. */
 export const protocolPage: GeneratedPage = {

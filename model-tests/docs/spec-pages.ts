@@ -1,8 +1,9 @@
-import { checkSync, mermaidSequence, propertyText, type Protocol } from '#faultline';
+import { checkSync, mermaidSequence, type Protocol, type Verdict } from '#faultline';
+import { sectionsOf, withSection, withSections, type SizeResult } from 'faultline/docgen';
 import { warmFaultline } from '../cli/support/warm.ts';
 import { everySpec } from '../support/every-spec.ts';
-import { resultIn, resultsOf, type Outcome } from '../support/results.ts';
-import { sectionsOf, withSection, type GeneratedPage } from './generated-page.ts';
+import { resultIn } from '../support/results.ts';
+import type { GeneratedPage } from './generated-page.ts';
 
 /** The size whose verdicts and traces a README shows, if the smallest one shows too little. */
 const shownSizes: Readonly<Record<string, string>> = { raft: 'deposing' };
@@ -18,12 +19,7 @@ export const specPages: readonly GeneratedPage[] = everySpec.map((protocol) => (
   path: `specs/${protocol.id}/README.md`,
   render: async (present) => {
     const size = shownSizes[protocol.id] ?? 'tiny';
-    const sections = new Map([
-      ['about', paragraph(protocol.about ?? '')],
-      ['properties', propertyTable(protocol, size)],
-      ['sizes', sizeTable(protocol)],
-      ['mutations', mutationTable(protocol)],
-    ]);
+    const sections = new Map<string, string>();
     const properties = sectionsOf(present).filter((name) =>
       Object.hasOwn(protocol.properties, name),
     );
@@ -39,7 +35,8 @@ export const specPages: readonly GeneratedPage[] = everySpec.map((protocol) => (
     )) {
       sections.set(command, await outputOf(command));
     }
-    return [...sections].reduce((page, [name, text]) => withSection(page, name, text), present);
+    const withTables = withSections(present, protocol, recordedSizes(protocol, size));
+    return [...sections].reduce((page, [name, text]) => withSection(page, name, text), withTables);
   },
 }));
 
@@ -49,90 +46,24 @@ async function outputOf(command: string): Promise<string> {
   return mermaid(stdout);
 }
 
-/** Breaks a text into lines, as in the rest of the page. */
-function paragraph(text: string): string {
-  const lines = [''];
-  for (const word of text.split(' ')) {
-    const longer = `${lines.at(-1)} ${word}`.trim();
-    if (longer.length <= 118) lines.splice(-1, 1, longer);
-    else lines.push(word);
-  }
-  return lines.join('\n');
-}
-
 function mermaid(text: string): string {
   return `\`\`\`mermaid\n${text}\`\`\``;
 }
 
-function propertyTable({ id, properties }: Protocol, size: string): string {
-  const { properties: outcomes = {} } = resultIn(id, size);
-  const rows = Object.entries(properties).map(([name, { kind, says, source = '' }]) => {
-    return [`\`${name}\``, propertyText({ kind, says }), source, outcomeText(outcomes[name])];
+/** What `results.json` says about each size, with the verdicts of one. Its tests accept only expected violations. */
+function recordedSizes({ id, sizes }: Protocol, shown: string): readonly SizeResult[] {
+  return Object.keys(sizes).map((size) => {
+    const { distinct, generated, depth, cpuSeconds, properties = {} } = resultIn(id, size);
+    const outcomes = Object.entries(properties).map(([name, { verdict, steps = null }]) => {
+      return { name, verdict: verdict as Verdict, steps, expected: 'violated' as const };
+    });
+    const counts = {
+      size,
+      distinctStates: distinct,
+      generatedStates: generated,
+      depth,
+      cpuSeconds,
+    };
+    return size === shown ? { ...counts, properties: outcomes } : counts;
   });
-  return table(['property', 'says', 'source', 'verdict'], rows);
-}
-
-/** Formats a verdict. The tests of the results accept only expected violations. */
-function outcomeText(outcome: Outcome | undefined): string {
-  if (outcome === undefined) return 'not asked';
-  const { verdict, steps } = outcome;
-  return [
-    verdict === 'violated' ? 'violated, as expected' : verdict,
-    ...(steps === undefined ? [] : [`${steps} steps`]),
-  ].join(', ');
-}
-
-function sizeTable({ id, parameters, sizes }: Protocol): string {
-  const names = Object.keys(parameters);
-  const results = resultsOf(id);
-  const rows = Object.entries(sizes).map(([size, values]) => {
-    const { distinct, generated, depth, cpuSeconds } = results[size] ?? resultIn(id, size);
-    return [
-      `\`${size}\``,
-      ...names.map((name) => valueText(values[name] ?? parameters[name]?.default)),
-      ...[distinct, generated, depth].map(grouped),
-      secondsText(cpuSeconds),
-    ];
-  });
-  const columns = ['distinct', 'generated', 'depth', 'CPU time'];
-  return table(['size', ...names.map(wordsOf), ...columns], rows);
-}
-
-function mutationTable({ mutations }: Protocol): string {
-  const rows = Object.entries(mutations).map(
-    ([name, { says, violates, steps, parameters = {} }]) => [
-      `\`${name}\``,
-      says,
-      `\`${violates}\``,
-      String(steps),
-      Object.entries(parameters)
-        .map(([parameter, value]) => `${wordsOf(parameter)} ${valueText(value)}`)
-        .join(', '),
-    ],
-  );
-  return table(['mutation', 'what is broken', 'violates', 'steps', 'with'], rows);
-}
-
-function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
-  const line = (cells: readonly string[]) =>
-    `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`;
-  return [line(head), line(head.map(() => '---')), ...rows.map(line)].join('\n');
-}
-
-/** Formats `resourceManagers` as `resource managers`. */
-function wordsOf(name: string): string {
-  return name.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
-}
-
-function valueText(value: unknown): string {
-  return value === true ? 'yes' : value === false ? 'no' : String(value);
-}
-
-/** Formats a number in groups of three digits, separated by non-breaking spaces. */
-export function grouped(value: number): string {
-  return String(value).replace(/\B(?=(\d{3})+$)/g, '\u00A0');
-}
-
-function secondsText(seconds: number): string {
-  return `${seconds < 10 ? seconds.toFixed(1) : Math.round(seconds)}\u00A0s`;
 }

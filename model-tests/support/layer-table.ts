@@ -109,7 +109,7 @@ export const layers = {
   runtime: { files: aboveLeaves, packages: 'any but tests' },
   ui: { files: aboveLeaves, packages: 'browser' },
   specs: { files: ['index'], packages: 'xstate' },
-  'model-tests': { files: ['specs', 'index', 'testing', 'runtime'], packages: 'any' },
+  'model-tests': { files: ['specs', 'index', 'docgen', 'testing', 'runtime'], packages: 'any' },
 } as const satisfies Readonly<Record<string, Row>>;
 
 /**

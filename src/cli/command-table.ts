@@ -153,6 +153,10 @@ const documentCommands: readonly CommandDeclaration[] = [
         title: 'Output',
         options: [
           { flags: '--out <folder>', says: 'the folder for the pages (default: docs)' },
+          {
+            flags: '--into <file>',
+            says: 'instead of pages, fill the marked sections of a file such as README.md',
+          },
           { flags: '--check', says: 'write nothing; list the files that are out of date' },
           eventsOption,
           help,

@@ -12,7 +12,8 @@ export {
   type Documented,
 } from './document-protocol.ts';
 export { contentKey } from './cache.ts';
-export { proseOf } from './markdown.ts';
+export { groupedDigits, proseOf } from './markdown.ts';
+export { sectionsOf, withSection, withSections, type SizeResult } from './sections.ts';
 export {
   inOrder,
   questionsOf,

@@ -106,7 +106,7 @@ export function codeBlock(language: string, lines: readonly string[]): string {
   return [fence + language, text, fence].join('\n');
 }
 
-/** Formats a number in groups of three digits, separated by non-breaking spaces. */
+/** Formats a number in groups of three digits, separated by non-breaking spaces. @internal */
 export function groupedDigits(value: number): string {
   return String(value).replace(/\B(?=(\d{3})+$)/g, '\u00A0');
 }

@@ -1,7 +1,6 @@
 import { modelOf } from '../protocol/model.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import type { CheckJson, CheckJsonProperty } from '../report/check-json.ts';
-import { propertyText } from '../report/check-text.ts';
 import { failureTexts, networkText } from '../report/model-text.ts';
 import { counted, shellWord } from '../report/text-layout.ts';
 import { mergedSteps } from '../coverage/explored-steps.ts';
@@ -27,6 +26,7 @@ import { dividedProse, introductionPage } from './introduction.ts';
 import { machinePage } from './machine-page.ts';
 import { pageMark } from './output.ts';
 import { monitorsSection, rolesSection, statesSection } from './roles.ts';
+import { propertiesTable, sizesTable } from './sections.ts';
 import { allItems, type Study } from './study.ts';
 
 /** The input of a page. */
@@ -89,27 +89,9 @@ function reportPage(protocol: Protocol, { study, figures, prose }: PageParts): s
 
 /** The parameters and the state count of each size. */
 function sizesSection(protocol: Protocol, { sizes, leftOut }: Study): Part {
-  const defaults = Object.entries(protocol.parameters).map(
-    ([name, parameter]) => [name, parameter.default] as const,
-  );
-  const rows = sizes.map((check) => [
-    code(check.size ?? 'defaults'),
-    codes(
-      defaults.flatMap(([name, value]) =>
-        check.parameters[name] === value ? [] : [`${name}=${check.parameters[name]}`],
-      ),
-    ),
-    verdictCell(check),
-    groupedDigits(check.distinctStates),
-    groupedDigits(check.generatedStates),
-    String(check.depth),
-  ]);
   return joined(
     '## What was checked',
-    table(['size', 'parameters', 'verdict', 'distinct states', 'generated', 'depth'], rows),
-    defaults.length === 0
-      ? undefined
-      : `By default, ${codes(defaults.map(([name, value]) => `${name}=${value}`))}.`,
+    sizesTable(protocol, sizes),
     [
       '*Distinct*, *generated* and *depth* are as TLC counts them.',
       ...(sizes.some(({ ending }) => ending !== 'complete')
@@ -142,13 +124,6 @@ function notAsked(
   );
 }
 
-function verdictCell({ verdict, ending, properties }: CheckJson): string {
-  if (ending !== 'complete')
-    return verdict === 'unknown' ? 'unknown: cut off' : `${verdict}, cut off`;
-  const isBroken = properties.some((property) => property.verdict === 'violated');
-  return verdict !== 'violated' && isBroken ? 'as expected' : verdict;
-}
-
 /** Describes the network, failures and time, each with the sizes that it applies to. */
 function assumptions(protocol: Protocol, sizes: readonly CheckJson[]): Part {
   const found = new Map<string, string[]>();
@@ -167,45 +142,9 @@ function assumptions(protocol: Protocol, sizes: readonly CheckJson[]): Part {
 }
 
 /** The properties with their sources and verdicts. Undefined without properties. */
-export function propertiesSection({ properties }: Protocol, { sizes }: Study): Part {
-  const rows = Object.entries(properties).map(([name, { says, kind, source }]) => [
-    code(name),
-    plain(propertyText({ kind, says })),
-    plain(source ?? ''),
-    verdictsOn(name, sizes),
-  ]);
-  if (rows.length === 0) return undefined;
-  return joined('## Properties', table(['property', 'says', 'source', 'verdict'], rows));
-}
-
-/**
- * The verdicts on a property, with the length of the shortest counterexample or witness. Sizes are named where they
- * differ from most others.
- */
-function verdictsOn(name: string, sizes: readonly CheckJson[]): string {
-  const groups = new Map<string, { sizes: string[]; steps: number[] }>();
-  for (const { size, properties } of sizes) {
-    const result = properties.find((one) => one.name === name);
-    const text = result === undefined ? 'not asked' : propertyVerdict(result);
-    const group = groups.get(text) ?? { sizes: [], steps: [] };
-    groups.set(text, group);
-    group.sizes.push(size ?? 'defaults');
-    if (typeof result?.steps === 'number') group.steps.push(result.steps);
-  }
-  const sorted = [...groups].sort(([, one], [, other]) => other.sizes.length - one.sizes.length);
-  return sorted
-    .map(([text, group]) => {
-      const length =
-        group.steps.length === 0 ? '' : `, ${counted(Math.min(...group.steps), 'step')}`;
-      const isUsual = group.sizes.length * 2 > sizes.length;
-      return isUsual ? `${text}${length}` : `${codes(group.sizes)}: ${text}${length}`;
-    })
-    .join('<br>');
-}
-
-function propertyVerdict({ verdict, expected }: CheckJsonProperty): string {
-  if (verdict !== 'violated') return verdict;
-  return expected === 'violated' ? 'violated, as expected' : '**violated**';
+export function propertiesSection(protocol: Protocol, { sizes }: Study): Part {
+  const properties = propertiesTable(protocol, sizes);
+  return properties && joined('## Properties', properties);
 }
 
 /** The unexercised parts, which no verdict covers. */

@@ -1,5 +1,6 @@
+import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type { PlannedFile, Question, Selection } from 'faultline/docgen';
+import type { PlannedFile, Question, Selection, StudyOptions } from 'faultline/docgen';
 import { FaultlineError } from '../../errors.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
 import { counted, fill, grouped, shellWord } from '../../report/text-layout.ts';
@@ -12,6 +13,7 @@ import {
   heapTest,
   memoryLimit,
   namesOption,
+  refuse,
   switchOption,
   textOption,
   type CommandInput,
@@ -21,7 +23,7 @@ import {
 import { progressLine, withProgress } from '../progress.ts';
 import { findSpec, type FoundSpec } from '../specs.ts';
 import { textOptions, versionText, writeOut } from '../terminal.ts';
-import { makeFolder } from '../trace-files.ts';
+import { makeFolder, writeText } from '../trace-files.ts';
 
 /**
  * Sizes are explored up to a limit, but a mutation must be found: figure 8 of the Raft paper takes 2,569,247 states and
@@ -42,16 +44,23 @@ export const run: CommandRun = async (given) => {
   const notes = await machineNotes(given);
   for (const spec of given.arguments) found.push(await findSpec(spec, notes));
   requireOneEach(found);
+  const wantedOf = ({ protocol }: FoundSpec): Wanted => ({
+    folder,
+    ...limitsFor(protocol, statesMax),
+    bytesMax: memoryLimit(given),
+    selection,
+    writes: !compares,
+  });
+  const into = textOption(given, 'into');
+  if (into !== undefined) {
+    const [only] = found;
+    if (only !== undefined && found.length === 1) return fillSections(into, only, wantedOf(only));
+    return refuse('into', into, 'name one spec; a file has the sections of one.');
+  }
   if (!compares) makeFolder(folder);
   let code: ExitCode = exitCodes.holds;
   for (const one of found) {
-    const { files, interrupted, unchecked, ...counts } = await documented(one, {
-      folder,
-      ...limitsFor(one.protocol, statesMax),
-      bytesMax: memoryLimit(given),
-      selection,
-      writes: !compares,
-    });
+    const { files, interrupted, unchecked, ...counts } = await documented(one, wantedOf(one));
     if (interrupted) {
       writeOut(
         `Interrupted: ${counted(counts.checked, 'check')} of ${one.spec} cached for the next run.\n`,
@@ -106,18 +115,48 @@ interface Wanted {
 async function documented({ protocol, spec, file, readme }: FoundSpec, wanted: Wanted) {
   // Entry points of src do not import each other, so this uses the public name.
   const { documentProtocol } = await import('faultline/docgen');
+  const versions = [versionText().trim()];
+  return visibly(spec, (options) =>
+    documentProtocol({ ...wanted, ...options, protocol, file, readme, versions }),
+  );
+}
+
+/** Writes the tables about a protocol into a hand-written file. They show no counterexample, so no mutation is checked. */
+async function fillSections(
+  path: string,
+  { protocol, spec }: FoundSpec,
+  { writes, selection: { sizes }, ...limits }: Wanted,
+): Promise<ExitCode> {
+  const { inOrder, study, withSections } = await import('faultline/docgen');
+  const stored = readFileSync(path, 'utf8');
+  const present = stored.replaceAll('\r\n', '\n');
+  // A file without sections is refused before the checks.
+  withSections(present, protocol, []);
+  const selection = { sizes, mutations: [] };
+  const found = await visibly(spec, (options) =>
+    study(protocol, { ...limits, ...options, selection }),
+  );
+  const whole = inOrder(protocol, found, selection);
+  if (whole.isPartial) return exitCodes.interrupted;
+  const text = withSections(present, protocol, whole.sizes);
+  const isStale = text !== present;
+  if (isStale && writes) writeText(path, stored === present ? text : text.replaceAll('\n', '\r\n'));
+  writeOut(`${path}: ${isStale ? (writes ? 'written' : 'out of date') : 'up to date'}.\n`);
+  return isStale && !writes ? exitCodes.violated : exitCodes.holds;
+}
+
+/** Runs the checks of a spec with a line of progress, until the end or Ctrl-C. */
+function visibly<Result>(
+  spec: string,
+  checks: (options: Omit<StudyOptions, 'statesMax' | 'mutationStatesMax'>) => Promise<Result>,
+): Promise<Result> {
   const line = progressLine<readonly [Question, number]>(
     process.stderr,
     ([{ name }, distinct]) => `${spec}: ${name}  ${grouped(distinct)} distinct`,
   );
   return withProgress(line, ({ signal, pause, onProgress }) =>
-    documentProtocol({
-      ...wanted,
-      protocol,
+    checks({
       spec,
-      file,
-      readme,
-      versions: [versionText().trim()],
       onProgress: (question, distinct) => onProgress([question, distinct]),
       signal,
       pause,

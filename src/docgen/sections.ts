@@ -1,0 +1,170 @@
+import { FaultlineError } from '../errors.ts';
+import type { Protocol } from '../protocol/protocol.ts';
+import type { CheckJson, CheckJsonProperty } from '../report/check-json.ts';
+import { propertyText } from '../report/check-text.ts';
+import { counted } from '../report/text-layout.ts';
+import { code, codes, groupedDigits, joined, plain, table, type Part } from './markdown.ts';
+
+/** What the tables say about the check of a size. The JSON form of a check is one. */
+export interface SizeResult
+  extends
+    Pick<CheckJson, 'size' | 'distinctStates' | 'generatedStates' | 'depth'>,
+    Partial<Pick<CheckJson, 'verdict' | 'ending'>> {
+  /** Without them, the table of properties leaves this size out. */
+  readonly properties?: readonly Outcome[] | undefined;
+  readonly cpuSeconds?: number | undefined;
+}
+
+type Outcome = Pick<CheckJsonProperty, 'name' | 'verdict' | 'expected' | 'steps'>;
+
+/** The sections that a hand-written page can ask for, by their names. */
+const sections = new Map<string, (protocol: Protocol, sizes: readonly SizeResult[]) => Part>([
+  ['about', ({ about = '' }) => plain(about)],
+  ['properties', propertiesTable],
+  ['sizes', sizesTable],
+  ['mutations', mutationsTable],
+]);
+
+/**
+ * Fills the marked sections of a hand-written page, such as a README: `about`, `properties`, `sizes` and `mutations`. The
+ * rest of the page stays as it is.
+ *
+ * @throws FaultlineError `FL601` if the page has none of these sections, or one without an end.
+ */
+export function withSections(
+  page: string,
+  protocol: Protocol,
+  sizes: readonly SizeResult[],
+): string {
+  const wanted = [...sections].filter(([name]) => sectionsOf(page).includes(name));
+  // Without any, the error explains how to mark one.
+  if (wanted.length === 0) return withSection(page, 'properties', '');
+  return wanted.reduce(
+    (text, [name, write]) => withSection(text, name, write(protocol, sizes) ?? ''),
+    page,
+  );
+}
+
+/**
+ * Replaces what is between the lines `<!-- generated: NAME -->` and `<!-- end -->`, which are kept.
+ *
+ * @param content - Lines of Markdown, without a final line break.
+ * @throws FaultlineError `FL601` unless the page has the section exactly once.
+ * @internal
+ */
+export function withSection(page: string, name: string, content: string): string {
+  const [begin, end] = [`<!-- generated: ${name} -->`, '<!-- end -->'];
+  const [before, rest = '', ...more] = page.split(`${begin}\n`);
+  const at = rest.indexOf(end);
+  // The end of a later section is not that of this one.
+  const isClosed = at >= 0 && sectionsOf(rest.slice(0, at)).length === 0;
+  if (isClosed && more.length === 0) return `${before}${begin}\n${content}\n${rest.slice(at)}`;
+  throw new FaultlineError(
+    'FL601',
+    `The page needs the section "${name}" once.`,
+    `write a line ${begin} and, below it, a line ${end}.`,
+  );
+}
+
+/** The names of the marked sections of a page, in order. @internal */
+export function sectionsOf(page: string): readonly string[] {
+  return [...page.matchAll(/^<!-- generated: (.+) -->$/gm)].map(([, name = '']) => name);
+}
+
+/** The parameters and the state count of each size, and the default parameters. */
+export function sizesTable(protocol: Protocol, sizes: readonly SizeResult[]): Part {
+  const defaults = Object.entries(protocol.parameters).map(
+    ([name, parameter]) => [name, parameter.default] as const,
+  );
+  const rows = sizes.map((check) => {
+    const values = new Map(Object.entries(protocol.sizes[check.size ?? ''] ?? {}));
+    const changed = defaults.filter(([name, value]) => (values.get(name) ?? value) !== value);
+    return [
+      code(check.size ?? 'defaults'),
+      settingsText(changed.map(([name]) => [name, values.get(name)])),
+      verdictCell(check),
+      groupedDigits(check.distinctStates),
+      groupedDigits(check.generatedStates),
+      String(check.depth),
+      secondsText(check.cpuSeconds),
+    ];
+  });
+  return joined(
+    table(
+      ['size', 'parameters', 'verdict', 'distinct states', 'generated', 'depth', 'CPU time'],
+      rows,
+    ),
+    defaults.length === 0 ? undefined : `By default, ${settingsText(defaults)}.`,
+  );
+}
+
+function settingsText(values: readonly (readonly [name: string, value: unknown])[]): string {
+  return codes(values.map(([name, value]) => `${name}=${String(value)}`));
+}
+
+function verdictCell({ verdict, ending, properties = [] }: SizeResult): string {
+  if (verdict === undefined) return '';
+  if (ending !== 'complete')
+    return verdict === 'unknown' ? 'unknown: cut off' : `${verdict}, cut off`;
+  const isBroken = properties.some((property) => property.verdict === 'violated');
+  return verdict !== 'violated' && isBroken ? 'as expected' : verdict;
+}
+
+function secondsText(seconds: number | undefined): string {
+  if (seconds === undefined) return '';
+  return `${seconds < 10 ? seconds.toFixed(1) : Math.round(seconds)}\u00A0s`;
+}
+
+/** The properties with their sources and verdicts. Undefined without properties. */
+export function propertiesTable({ properties }: Protocol, sizes: readonly SizeResult[]): Part {
+  const judged = sizes.filter((size) => size.properties !== undefined);
+  const rows = Object.entries(properties).map(([name, { says, kind, source }]) => [
+    code(name),
+    plain(propertyText({ kind, says })),
+    plain(source ?? ''),
+    verdictsOn(name, judged),
+  ]);
+  return table(['property', 'says', 'source', 'verdict'], rows);
+}
+
+/**
+ * The verdicts on a property, with the length of the shortest counterexample or witness. Sizes are named where they
+ * differ from most others.
+ */
+function verdictsOn(name: string, sizes: readonly SizeResult[]): string {
+  const groups = new Map<string, { sizes: string[]; steps: number[] }>();
+  for (const { size, properties } of sizes) {
+    const result = properties?.find((one) => one.name === name);
+    const text = result === undefined ? 'not asked' : propertyVerdict(result);
+    const group = groups.get(text) ?? { sizes: [], steps: [] };
+    groups.set(text, group);
+    group.sizes.push(size ?? 'defaults');
+    if (typeof result?.steps === 'number') group.steps.push(result.steps);
+  }
+  const sorted = [...groups].sort(([, one], [, other]) => other.sizes.length - one.sizes.length);
+  return sorted
+    .map(([text, group]) => {
+      const length =
+        group.steps.length === 0 ? '' : `, ${counted(Math.min(...group.steps), 'step')}`;
+      const isUsual = group.sizes.length * 2 > sizes.length;
+      return isUsual ? `${text}${length}` : `${codes(group.sizes)}: ${text}${length}`;
+    })
+    .join('<br>');
+}
+
+function propertyVerdict({ verdict, expected }: Outcome): string {
+  if (verdict !== 'violated') return verdict;
+  return expected === 'violated' ? 'violated, as expected' : '**violated**';
+}
+
+/** The mutations, as the protocol declares them. */
+function mutationsTable({ mutations }: Protocol): Part {
+  const rows = Object.entries(mutations).map(([name, mutation]) => [
+    code(name),
+    plain(mutation.says),
+    code(mutation.violates),
+    String(mutation.steps ?? ''),
+    settingsText(Object.entries(mutation.parameters ?? {})),
+  ]);
+  return table(['mutation', 'what is broken', 'violates', 'steps', 'with'], rows);
+}
