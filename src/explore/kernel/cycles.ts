@@ -16,7 +16,7 @@ import {
   WORDS,
 } from './fields.ts';
 import { isSame, pointer, stateIn, valueAt } from './state.ts';
-import { find, placeOf } from './table.ts';
+import { find, firstEntry } from './table.ts';
 import { i32, type bool, type usize } from './words.ts';
 
 /* Steps that can be undone, see `Recurrence`. See `kernel.ts` for the rules of these files. */
@@ -69,10 +69,10 @@ export function findRecurring(
   }
   let read = 0;
   for (let one = wanted; one < wantedEnd; one += 4) {
-    read ^= i32.load(table + (placeOf(i32.load(hashes + i32.load(one)), mask) << 2));
+    read ^= firstEntry(table, i32.load(hashes + i32.load(one)), mask);
   }
   for (let one = wanted; one < wantedEnd; one += 4) {
-    const entry = i32.load(table + (placeOf(i32.load(hashes + i32.load(one)), mask) << 2));
+    const entry = firstEntry(table, i32.load(hashes + i32.load(one)), mask);
     if (entry !== 0) read ^= i32.load(stateIn(segments, bits, bytes, (entry & mask) - 1));
   }
   for (let one = wanted; one < wantedEnd; one += 4) {

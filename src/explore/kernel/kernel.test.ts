@@ -56,9 +56,21 @@ describe('A kernel', () => {
     expect(small.kernel).toBe(plainKernel);
     expect(small.isShared).toBe(false);
   });
+
+  it('finds the same at addresses past 32 GiB', () => {
+    const memory = new KernelMemory(undefined, []);
+    // Each block of memory has 4 GiB of addresses, however small it is. These arrays are never used.
+    while (memory.addressOf(memory.allocate(2 ** 18, false)) < 2 ** 35);
+    expect(search(memory)).toEqual(search(new KernelMemory()));
+  });
 });
 
 describe('Memory', () => {
+  it('fails like a full memory for an array that the kernel could not address', () => {
+    const memory = new KernelMemory(undefined, []);
+    expect(() => memory.allocate(2 ** 30 + 16)).toThrow('allocation failed');
+  });
+
   it('gives each array its own place, and clears what was used before', () => {
     const memory = new KernelMemory(undefined, [16]);
     const arrays = [10, 300_000, 17, 100_000, 400_000].map((length) => memory.allocate(length));

@@ -38,8 +38,8 @@ const lineBytes = 64;
 const headBytes = lineBytes;
 /** An address is the number of a block times this, plus the place in it. */
 const blockBytes = 2 ** 32;
-/** The maximum length of a block other than the first, unless an array is longer. */
-const blockLengthMax = 2 ** 28;
+/** The number of blocks that pointers can reach. */
+const blocksMax = (2 ** 31 * lineBytes) / blockBytes;
 
 /** The program is compiled once. It is undefined if that isn't possible. */
 let compiled: { readonly program: object | undefined } | undefined;
@@ -186,8 +186,9 @@ export class KernelMemory {
   }
 
   /** The address of an array, in bytes. */
-  addressOf({ buffer, byteOffset }: Int32Array): number {
-    if (this.#blocks.length === 1) return byteOffset;
+  addressOf(array: Int32Array): number {
+    if (this.#blocks.length === 1) return array.byteOffset;
+    const { buffer, byteOffset } = array;
     // Each time the first block grows, it has another buffer.
     const block = this.#blocks.findLastIndex((one) => one.buffer === buffer);
     return Math.max(0, block) * blockBytes + byteOffset;
@@ -220,9 +221,9 @@ export class KernelMemory {
     return packing;
   }
 
-  /** An address as the kernel stores it: divided by 16. */
+  /** An address as the kernel stores it: divided by 64. */
   pointerTo(array: Int32Array): number {
-    return this.addressOf(array) / 16;
+    return this.addressOf(array) / lineBytes;
   }
 
   #grow(bytes: number): Gap {
@@ -245,12 +246,22 @@ export class KernelMemory {
         return this.#addGap(end, end + more * pageBytes);
       }
     }
-    const total = this.#blocks.reduce((sum, { length }) => sum + length, 0);
-    const length = Math.max(Math.ceil(bytes / 4), Math.min(total, blockLengthMax));
+    return this.#addBlock(bytes);
+  }
+
+  /** @throws RangeError like a failed allocation, if the kernel couldn't address the block. */
+  #addBlock(bytesMin: number): Gap {
+    if (this.#blocks.length === blocksMax || bytesMin > blockBytes) {
+      throw new RangeError('Array buffer allocation failed');
+    }
+    // Pages cost nothing until they are used.
+    const total = this.#blocks.reduce((sum, { byteLength }) => sum + byteLength, 0);
+    const bytes = Math.max(bytesMin, Math.min(total, blockBytes));
+    const start = this.#blocks.length * blockBytes;
+    this.#blocks.push(new Int32Array(bytes / 4));
     this.#kernel = plainKernel;
-    const start = this.#blocks.push(new Int32Array(length)) * blockBytes - blockBytes;
     this.#usedEnds.push(start);
-    return this.#addGap(start, start + 4 * length);
+    return this.#addGap(start, start + bytes);
   }
 
   /** Adds free memory and returns the gap that contains it. */
@@ -259,10 +270,11 @@ export class KernelMemory {
     const after = gaps.findIndex((gap) => gap.start >= end);
     const at = after < 0 ? gaps.length : after;
     const [before, next] = [gaps[at - 1], gaps[at]];
-    const gap = before?.end === start ? before : { start, end };
+    // An array lies in one block.
+    const gap = before?.end === start && start % blockBytes !== 0 ? before : { start, end };
     gap.end = end;
     if (gap !== before) gaps.splice(at, 0, gap);
-    if (next?.start === end) {
+    if (next?.start === end && end % blockBytes !== 0) {
       gap.end = next.end;
       gaps.splice(gaps.indexOf(next), 1);
     }

@@ -14,10 +14,10 @@ import { i32, type bool, type usize } from './words.ts';
 
 /* States in memory. See `kernel.ts` for the rules of these files. */
 
-/** The address that a field holds, which is a multiple of 16. */
+/** The address that a field holds, which is a multiple of 64. */
 /* inline */ export function pointer(field: usize): usize {
   const place: usize = i32.load(field);
-  return place * 16;
+  return place * 64;
 }
 
 /** Whether two states are equal. */

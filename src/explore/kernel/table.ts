@@ -27,9 +27,16 @@ export const GROUP_MASK = 15;
 /** The first bits of a hash say where a probe starts in its group. */
 export const START_SHIFT = 28;
 
+/** The address of an entry. A shift would overflow in the largest table. */
+/* inline */ export function entryAt(table: usize, index: i32): usize {
+  const place: usize = index;
+  return table + place * 4;
+}
+
 /** The entry of the hash table that a lookup reads first. */
-/* inline */ export function placeOf(hash: i32, mask: i32): i32 {
-  return (hash & mask & ~GROUP_MASK) + ((hash >>> START_SHIFT) & GROUP_MASK);
+/* inline */ export function firstEntry(table: usize, hash: i32, mask: i32): i32 {
+  const group = hash & mask & ~GROUP_MASK;
+  return i32.load(entryAt(table, group + ((hash >>> START_SHIFT) & GROUP_MASK)));
 }
 
 /**
@@ -67,7 +74,7 @@ export function find(store: usize, state: usize, hash: i32): i32 {
   let group = hash & mask & ~GROUP_MASK;
   let at = start;
   let found = -1;
-  let entry = i32.load(table + ((group + at) << 2));
+  let entry = i32.load(entryAt(table, group + at));
   while (entry !== 0) {
     if (((entry ^ hash) & ~mask) === 0) {
       const index = (entry & mask) - 1;
@@ -78,7 +85,7 @@ export function find(store: usize, state: usize, hash: i32): i32 {
     }
     at = (at + 1) & GROUP_MASK;
     if (at === start) group = (group + GROUP_MASK + 1) & mask;
-    entry = i32.load(table + ((group + at) << 2));
+    entry = i32.load(entryAt(table, group + at));
   }
   if (found < 0) i32.store(store, group + at, FREE);
   return found;
@@ -94,7 +101,7 @@ export function add(store: usize, state: usize, hash: i32, parent: i32, origin: 
   copy(state, stateIn(segments, bits, bytes, index), bytes);
   setOrigin(segments, bits, index, parent, origin, hash);
   i32.store(store, index + 1, STORED);
-  i32.store(pointer(store + TABLE) + (i32.load(store, FREE) << 2), (hash & ~mask) | (index + 1));
+  i32.store(entryAt(pointer(store + TABLE), i32.load(store, FREE)), (hash & ~mask) | (index + 1));
 }
 
 /** Notes how a stored state was reached first. */
@@ -137,7 +144,7 @@ export function readAhead(sink: usize, store: usize, count: i32): i32 {
   const ahead = pointer(sink + INDICES);
   for (let item = 0; item < count; item++) {
     const hash = i32.load(hashes + (item << 2));
-    i32.store(ahead + (item << 2), i32.load(table + (placeOf(hash, mask) << 2)));
+    i32.store(ahead + (item << 2), firstEntry(table, hash, mask));
   }
   let read = 0;
   for (let item = 0; item < count; item++) {
@@ -215,11 +222,11 @@ function place(store: usize, hash: i32, index: i32): void {
   const start = (hash >>> START_SHIFT) & GROUP_MASK;
   let group = hash & mask & ~GROUP_MASK;
   let at = start;
-  while (i32.load(table + ((group + at) << 2)) !== 0) {
+  while (i32.load(entryAt(table, group + at)) !== 0) {
     at = (at + 1) & GROUP_MASK;
     if (at === start) group = (group + GROUP_MASK + 1) & mask;
   }
-  i32.store(table + ((group + at) << 2), (hash & ~mask) | (index + 1));
+  i32.store(entryAt(table, group + at), (hash & ~mask) | (index + 1));
 }
 
 function hashAt(store: usize, index: i32): i32 {
