@@ -9,7 +9,7 @@ import {
 } from '#faultline';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { assign, setup } from 'xstate';
+import { assign, createMachine, setup } from 'xstate';
 import { depthWithin } from '../oracle/comparison.ts';
 import { protocolFromSketch } from '../oracle/protocol-from-sketch.ts';
 import { protocolSketch } from '../oracle/protocol-sketch.ts';
@@ -143,3 +143,19 @@ function counterTo(chartMax: number, propertyMax: number): Protocol {
     }),
   });
 }
+
+it('Three processes notice that time stops', async () => {
+  const busy = createMachine({
+    initial: 'a',
+    after: { 1: {} },
+    states: { a: { after: { 0: 'b' } }, b: { after: { 0: 'a' } } },
+  });
+  const protocol = defineProtocol({
+    id: 'busy',
+    time: { timeouts: 'timed' },
+    roles: () => ({ busy: role(busy) }),
+    properties: ({ invariant }) => ({ any: invariant('anything goes', () => true) }),
+  });
+  const results = await checkWithThree(protocol, {}, {});
+  expect(results.map(({ verdict }) => verdict)).toEqual(['unknown', 'unknown', 'unknown']);
+});

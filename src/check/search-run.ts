@@ -1,8 +1,6 @@
 import { FaultlineError } from '../errors.ts';
 import { BreadthFirst } from '../explore/breadth-first.ts';
 import type { Check, Finding } from '../explore/checks.ts';
-import { findTrap } from '../explore/liveness/find-trap.ts';
-import { StateGraph } from '../explore/liveness/state-graph.ts';
 import { OutdatedSearch } from '../explore/saved-search.ts';
 import type { Model } from '../protocol/model.ts';
 import { isLiveness, type Property } from '../protocol/property.ts';
@@ -19,14 +17,8 @@ import {
   type CanonicalForm,
   type Features,
 } from './search-result.ts';
-import {
-  storedPath,
-  storedSlots,
-  SpecError,
-  traceAlong,
-  verifyTrace,
-  type Trace,
-} from './trace.ts';
+import { timeStops } from './time.ts';
+import { storedPath, SpecError, traceAlong, verifyTrace, type Trace } from './trace.ts';
 import type { CheckProgress, PropertyResult, SearchOptions, SearchResult } from './verdict.ts';
 
 /** The codes of the errors that a property can throw in a state. */
@@ -46,17 +38,6 @@ interface Search {
   readonly forms: MergedForms;
   /** Whether time stops in a state of the complete search, once that is known. */
   timeStops?: boolean;
-}
-
-/** Time that stops is looked for from this many states. */
-const trapStatesMax = 50_000;
-
-/** Whether a running process has a timer that isn't due. */
-function isWaiting({ stateSlots }: System, slots: Int32Array): boolean {
-  return stateSlots.processes.some((process, index) => {
-    const { alive, clock } = process.local(stateSlots.pair(index, slots[index] as number).local);
-    return alive && clock.remaining.some((ticks) => ticks > 0);
-  });
 }
 
 /**
@@ -165,11 +146,12 @@ export class SearchRun {
     try {
       this.#work.next();
     } catch (error) {
+      const hasState = !this.#isComparing;
       this.#isComparing = false;
       if (!isOutOfMemory(error)) {
         // The error may occur only because distinguishable states were merged.
         if (this.beginsAgain()) return true;
-        throw this.#withTrace(error);
+        throw hasState ? this.#withTrace(error) : error;
       }
       this.#ending = 'bytesMax';
     }
@@ -296,18 +278,17 @@ export class SearchRun {
       return { why: 'a search with symmetry decides no liveness properties' };
     }
     if (isOpen) return liveness.whyOpen(name) ?? {};
-    return this.#timeStops ? { why: 'time stops, because something is always due' } : undefined;
+    return this.search.ending === 'complete' ? this.stoppedTime() : undefined;
   }
 
-  /** Whether a timer waits in a state from which no tick can ever happen. Then the search has missed what follows it. */
-  get #timeStops(): boolean {
+  /** Tells if time stops in the states found so far. Then the search misses what would follow. @internal */
+  stoppedTime(): Pick<PropertyResult, 'why'> | undefined {
     const { system, search, form } = this.#current;
-    if (this.model.time.timeouts !== 'timed' || search.ending !== 'complete') return false;
-    const isTick = (action: number) => system.action(action).kind === 'tick';
-    const isFree = (state: number) => !isWaiting(system, storedSlots(search.store, state));
-    const findStop = () =>
-      findTrap(new StateGraph({ system, ...search.explored }), isTick, isFree, trapStatesMax);
-    return (this.#current.timeStops ??= form === undefined && findStop() >= 0);
+    const stops = (this.#current.timeStops ??= timeStops(system, {
+      system: form ?? system,
+      ...search.explored,
+    }));
+    return stops ? { why: 'time stops, because something is always due' } : undefined;
   }
 
   #traceAbout(name: string, property: Property): Trace | undefined {

@@ -61,3 +61,44 @@ describe('If no tick can happen anymore', () => {
     expect(results(0, 1)).toMatchObject({ verdict: 'violated', quiet: 'violated' });
   });
 });
+
+describe('A loop without delay stops time', () => {
+  const busy = createMachine({
+    initial: 'busy',
+    states: {
+      busy: {
+        initial: 'a',
+        states: { a: { after: { 0: 'b' } }, b: { after: { 0: 'a' } } },
+        after: { 1: 'late' },
+        on: { quit: 'off' },
+      },
+      late: {},
+      off: {},
+    },
+  });
+  it.each([
+    { name: 'with symmetry', stimuli: [], options: { symmetry: true } },
+    {
+      name: 'although a crash can end it',
+      stimuli: [],
+      options: { faults: { crash: { max: 2 } } },
+    },
+    { name: 'although a stimulus can end it', stimuli: [{ type: 'quit' }], options: {} },
+  ])('$name', ({ stimuli, options }) => {
+    const protocol = defineProtocol({
+      id: 'busy',
+      time: { timeouts: 'timed' },
+      roles: () => ({ node: role(busy, { count: 2, symmetric: true, stimuli }) }),
+      properties: ({ invariant }) => ({
+        early: invariant(
+          'none is late',
+          (view) => !view.all('node').some((one) => one.matches('late')),
+        ),
+      }),
+    });
+    expect(checkSync(protocol, options).properties[0]).toMatchObject({
+      verdict: 'unknown',
+      why: 'time stops, because something is always due',
+    });
+  });
+});

@@ -1,8 +1,35 @@
 import { findLasso, withoutLoops, type Lasso } from '../explore/liveness/find-lasso.ts';
+import { findTrap } from '../explore/liveness/find-trap.ts';
+import { StateGraph, type ExploredSystem } from '../explore/liveness/state-graph.ts';
 import type { LassoQuestion } from '../explore/liveness/product.ts';
 import type { Work } from '../explore/transition-system.ts';
 import { roleOf, type Action } from '../system/action.ts';
 import type { System } from '../system/system.ts';
+import { storedSlots } from './trace.ts';
+
+/** Time that stops is looked for from this many states. */
+export const trapStatesMax = 50_000;
+
+/**
+ * Whether a timer waits in a state from which deliveries and timeouts never lead to a tick. Only these have to happen before
+ * a tick. A stimulus or a fault that ends the loop could also come later, and no search finds what happens then.
+ */
+export function timeStops(system: System, found: ExploredSystem): boolean {
+  const { model, processes } = system.stateSlots;
+  if (model.time.timeouts !== 'timed') return false;
+  const isWaiting = (slots: Int32Array) =>
+    processes.some((process, index) => {
+      const { alive, clock } = process.local(system.stateSlots.pair(index, slots[index]!).local);
+      return alive && clock.remaining.some((ticks) => ticks > 0);
+    });
+  const trap = findTrap(new StateGraph(found), {
+    isWanted: (action) => system.action(action).kind === 'tick',
+    isUsable: (action) => ['deliver', 'timeout'].includes(system.action(action).kind),
+    isFree: (state) => !isWaiting(storedSlots(found.store, state)),
+    statesMax: trapStatesMax,
+  });
+  return trap >= 0;
+}
 
 /** Whether these actions, repeated forever, are failures and repairs at a single instant. No clock allows that. */
 export function stopsTime(cycle: readonly Action[]): boolean {

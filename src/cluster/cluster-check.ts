@@ -1,6 +1,8 @@
 import type { Ending } from '../explore/breadth-first.ts';
 import type { Check } from '../explore/checks.ts';
 import type { ShardLink } from './shard-notes.ts';
+import { SearchRun } from '../check/search-run.ts';
+import { trapStatesMax } from '../check/time.ts';
 import { ShardSearch, type PathFound } from './shard-search.ts';
 import { modelOf, type Model } from '../protocol/model.ts';
 import { isLiveness } from '../protocol/property.ts';
@@ -136,6 +138,7 @@ class ClusterRun {
   result(): CheckResult {
     const ending = this.#ending ?? 'interrupted';
     const { stateSlots } = this.#system;
+    const stopped = ending === 'complete' ? this.#stoppedTime() : undefined;
     return {
       ...resultOf({
         model: this.#model,
@@ -148,11 +151,20 @@ class ClusterRun {
         undecided: (_name, property) =>
           isLiveness(property)
             ? { why: 'a search of several processes decides no liveness properties' }
-            : undefined,
+            : stopped,
       }),
       growth: growthUntil(this.#search.ending ?? ending, stateSlots),
       coverage: { complete: false, items: [] },
     };
+  }
+
+  /** No process has the whole graph, so each one searches the first states again. */
+  #stoppedTime(): ReturnType<SearchRun['stoppedTime']> {
+    if (this.#model.time.timeouts !== 'timed') return undefined;
+    const limits = { statesMax: 2 * trapStatesMax, depthMax: this.#options.depthMax };
+    const run = new SearchRun({ ...this.#model, properties: {} }, limits, featuresFor({}));
+    while (run.advance(trapStatesMax));
+    return run.stoppedTime();
   }
 
   #traceAbout(name: string): Trace | undefined {

@@ -198,7 +198,7 @@ export class System {
     return numbers;
   }
 
-  /** See `StutteringSystem`. */
+  /** See `CyclingSystem`. */
   recurrence(): Recurrence {
     const { arena, actionCount } = this.moves;
     const { tables } = this.stateSlots;

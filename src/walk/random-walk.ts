@@ -1,6 +1,5 @@
 import { FaultlineError } from '../errors.ts';
 import { Checker, type Check, type StateTest } from '../explore/checks.ts';
-import type { StutteringSystem } from '../explore/liveness/state-graph.ts';
 import { nothingInside } from '../explore/stored-checks.ts';
 import {
   Deadlocks,
@@ -8,8 +7,11 @@ import {
   slotsAt,
   Successors,
   type Walked,
+  type TransitionSystem,
 } from '../explore/transition-system.ts';
 import { WalkGraph, type BehaviorCheck } from './walk-graph.ts';
+
+type WalkedSystem = TransitionSystem & Required<Pick<TransitionSystem, 'stutterNumbers'>>;
 
 /** A condition that a random walk checks: on a state, a step or a whole behavior. */
 export type WalkCheck = Check | ({ readonly kind: 'behavior' } & BehaviorCheck);
@@ -45,7 +47,7 @@ export type Chooser = (actions: Int32Array, count: number) => number;
 
 /** What random walks are given. */
 export interface RandomWalkOptions {
-  readonly system: StutteringSystem;
+  readonly system: WalkedSystem;
   readonly checks: readonly WalkCheck[];
   readonly plan: WalkPlan;
   /**
@@ -85,7 +87,7 @@ export interface WalkProgress {
 export class RandomWalk {
   readonly findings: WalkFinding[] = [];
   ending: 'complete' | 'stopped' | undefined;
-  readonly #system: StutteringSystem;
+  readonly #system: WalkedSystem;
   readonly #plan: WalkPlan;
   readonly #inside: StateTest | undefined;
   readonly #weightOf: (action: number) => number;

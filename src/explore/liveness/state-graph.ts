@@ -2,10 +2,8 @@ import type { StateStore } from '../state-store.ts';
 import { Successors, type TransitionSystem } from '../transition-system.ts';
 import type { FairnessJudge } from './fairness.ts';
 
-/** A transition system that also lists the actions that change nothing. */
-export interface StutteringSystem extends TransitionSystem {
-  /** The numbers of the enabled actions that change nothing. `expand` doesn't write them. */
-  stutterNumbers(slots: Int32Array): readonly number[];
+/** A transition system that may know more about its cycles. */
+export interface CyclingSystem extends TransitionSystem {
   /** What the steps computed so far tell about cycles. By default, any step may be on a cycle. */
   recurrence?(): Recurrence;
 }
@@ -23,7 +21,7 @@ export interface Recurrence {
 
 /** A system, and the states that a search has found: see `BreadthFirst.explored`. */
 export interface ExploredSystem {
-  readonly system: StutteringSystem;
+  readonly system: CyclingSystem;
   readonly store: StateStore;
   readonly expandedCount: number;
   readonly initialCount: number;
@@ -171,9 +169,10 @@ export class StepReader {
       const [words, offset] = [store.segmentOf(state), store.offsetOf(state)];
       sink.generated = 0;
       system.expand(words, offset, sink);
+      system.represent?.(sink, count);
       const hasStutters = sink.generated > sink.count - count;
       if (hasStutters) store.layout.unpack(words, offset, this.#slots);
-      stutters.push(hasStutters ? system.stutterNumbers(this.#slots) : noActions);
+      stutters.push(hasStutters ? system.stutterNumbers!(this.#slots) : noActions);
       members.push(state);
       ends.push(sink.count);
       sink.parents.fill(state, count, sink.count);
