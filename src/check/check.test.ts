@@ -632,3 +632,14 @@ describe('time fairness', () => {
     ).toBe('holds');
   });
 });
+
+it('A role whose input is a random number is refused', () => {
+  const roles = () => ({ node: role(createMachine({}), { input: { seed: Math.random() } }) });
+  expect(() => checkSync(defineProtocol({ id: 'seed', roles }))).toThrow('[FL206]');
+});
+
+it('A chart of another version of XState is refused', () => {
+  const { implementations: _, ...chart } = createMachine({});
+  const roles = () => ({ node: role(chart as never) });
+  expect(() => checkSync(defineProtocol({ id: 'other', roles }))).toThrow('[FL608]');
+});

@@ -3,7 +3,7 @@ import { FairnessJudge, type FairClasses } from '../explore/liveness/fairness.ts
 import type { Model } from '../protocol/model.ts';
 import { isFairKind, type ActionClass, type Fairness } from '../protocol/property.ts';
 import { hasActors, matchesType } from '../statechart/chart.ts';
-import { timerNamesIn } from '../statechart/names.ts';
+import { timerNamesIn, timersCalled } from '../statechart/names.ts';
 import { eventText, isTimerCalled, labelOf, type Action } from '../system/action.ts';
 import { eventsIn, requireKnownName } from '../system/declared-names.ts';
 import type { System } from '../system/system.ts';
@@ -48,7 +48,15 @@ export function fairnessByProcess(
       });
     }
     const able = process === undefined ? ids.filter((id) => mayAct(model, of, id)) : [process];
-    return able.map((id) => ({ kind, of: { ...of, process: id } }));
+    return able.flatMap((id): readonly ProcessFairness[] => {
+      if (of.kind !== 'timeout' || of.timer === undefined)
+        return [{ kind, of: { ...of, process: id } }];
+      const { chart } = model.processes[ids.indexOf(id)]!;
+      return timersCalled(chart, of.timer).map((timer) => ({
+        kind,
+        of: { ...of, process: id, timer },
+      }));
+    });
   });
 }
 

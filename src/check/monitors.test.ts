@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { createMachine, emit, type AnyStateMachine } from 'xstate';
+import { createMachine, emit, raise, type AnyStateMachine } from 'xstate';
 import { defineProtocol, monitor } from '../protocol/protocol.ts';
 import { role } from '../protocol/role.ts';
 import { checkSync } from '../checker.ts';
@@ -132,5 +132,68 @@ describe('A monitor', () => {
       },
     });
     expect(checkSync(watched(once, light)).verdict).toBe('violated');
+  });
+});
+
+describe('A state that a monitor leaves at once', () => {
+  const worker = createMachine({ on: { go: { actions: observe('seen') } } });
+  const bad = { tags: 'violation' };
+  it.each<[string, object]>([
+    ['by an always', { a: { on: { seen: 'bad' } }, bad: { ...bad, always: 'a' } }],
+    [
+      'by a raised event',
+      {
+        a: { on: { seen: 'bad' } },
+        bad: { ...bad, entry: raise({ type: 'on' }), on: { on: 'a' } },
+      },
+    ],
+    [
+      'for a final state',
+      { a: { on: { seen: 'bad' } }, bad: { ...bad, always: 'end' }, end: { type: 'final' } },
+    ],
+    ['in its first step', { a: { ...bad, always: 'b' }, b: {} }],
+    [
+      'in one of two regions',
+      {
+        a: {
+          type: 'parallel',
+          states: {
+            left: {
+              initial: 'b',
+              states: { b: { on: { seen: 'bad' } }, bad: { ...bad, always: 'b' } },
+            },
+            right: {},
+          },
+        },
+      },
+    ],
+  ])('is a violation, if it is left %s', (_, states) => {
+    const watcher = createMachine({ initial: 'a', states: states as never });
+    expect(checkSync(watched(worker, watcher)).verdict).toBe('violated');
+  });
+
+  it.each([
+    { between: {}, verdict: 'holds' },
+    { between: { tags: 'hot' }, verdict: 'violated' },
+  ])('ends a wait unless it is hot, too: $verdict', ({ between, verdict }) => {
+    const clock = createMachine({
+      after: { 1: { target: '.on', reenter: true, actions: observe('seen') } },
+      initial: 'on',
+      states: { on: {} },
+    });
+    const watcher = createMachine({
+      initial: 'waiting',
+      states: {
+        waiting: { tags: 'hot', on: { seen: 'between' } },
+        between: { ...between, always: 'waiting' },
+      },
+    });
+    const roles = () => ({ clock: role(clock) });
+    const protocol = defineProtocol({
+      id: 'hot',
+      roles,
+      monitors: { watch: monitor('it is seen', watcher) },
+    });
+    expect(checkSync(protocol).verdict).toBe(verdict);
   });
 });

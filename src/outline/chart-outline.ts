@@ -421,15 +421,17 @@ function valueText(value: unknown): string {
 /** The ways in which XState combines guards. */
 export type Combinator = 'and' | 'or' | 'not';
 
-// Compare the functions themselves: a minifier changes their names.
-const combinators: ReadonlyMap<unknown, Combinator> = new Map([
-  [checkOf(xstate.and([])), 'and'],
-  [checkOf(xstate.or([])), 'or'],
-  [checkOf(xstate.not(() => true)), 'not'],
-]);
+/** Made on first use: a version of XState without them is refused with a reason before that. */
+let combinators: ReadonlyMap<unknown, Combinator> | undefined;
 
 /** The way in which a guard combines others; undefined when it combines none. */
 export function combinatorOf(guard: unknown): Combinator | undefined {
+  // Compare the functions themselves: a minifier changes their names.
+  combinators ??= new Map([
+    [checkOf(xstate.and([])), 'and'],
+    [checkOf(xstate.or([])), 'or'],
+    [checkOf(xstate.not(() => true)), 'not'],
+  ]);
   return combinators.get(checkOf(guard));
 }
 

@@ -139,7 +139,7 @@ export function modelOf(protocol: Protocol, choices: ModelChoices = {}): Model {
     choices.faults ?? {},
   );
   const time = { ...(mutation?.time ?? protocol.timeFor(parameters)), ...choices.time };
-  const roles = protocol.rolesFor(parameters);
+  const roles = rolesOf(protocol, parameters);
   validateRoles(roles);
   validateCounts(roles);
   validateExpectations(protocol.expectationsFor(parameters), protocol.properties);
@@ -180,8 +180,9 @@ export function modelOf(protocol: Protocol, choices: ModelChoices = {}): Model {
  */
 export function* chartsEver(protocol: Protocol, role?: string): Generator<AnyStateMachine> {
   const mutations = Object.values(protocol.mutations);
-  for (const parameters of variationsOf(protocol)) {
-    for (const [name, { chart }] of Object.entries(protocol.rolesFor(parameters))) {
+  const named = [...Object.values(protocol.sizes), ...mutations.map((one) => one.parameters ?? {})];
+  for (const given of [{}, ...named, ...variationsOf(protocol)]) {
+    for (const [name, { chart }] of Object.entries(rolesIfAny(protocol, given))) {
       if (role !== undefined && role !== name) continue;
       yield chart;
       for (const { charts } of mutations) if (charts?.[name]) yield charts[name](chart);
@@ -189,21 +190,36 @@ export function* chartsEver(protocol: Protocol, role?: string): Generator<AnySta
   }
 }
 
-/** Parameter values to try: those of each size and mutation, and the defaults with one parameter changed. */
-function variationsOf({ parameters, sizes, mutations }: Protocol): readonly ParameterValues[] {
-  const single = Object.entries(parameters).flatMap(([name, parameter]) => {
-    const values: readonly unknown[] =
-      parameter.kind === 'integer'
-        ? [parameter.min, parameter.max]
-        : parameter.kind === 'boolean'
-          ? [true, false]
-          : parameter.choices;
-    return values.map((value) => ({ [name]: value }));
-  });
-  const chosen = Object.values(mutations).map((mutation) => mutation.parameters ?? {});
-  return [...Object.values(sizes), ...chosen, ...single].map((given) =>
-    resolveParameters(parameters, given),
+/** The roles for some parameter values. None if the protocol rejects their combination. */
+function rolesIfAny(protocol: Protocol, given: object): RoleRecord {
+  try {
+    return protocol.rolesFor(resolveParameters(protocol.parameters, given as ParameterValues));
+  } catch {
+    return {};
+  }
+}
+
+/** The number of values of an integer to try besides its maximum, and of combinations of all parameters. */
+const valuesMax = 16;
+const combinationsMax = 128;
+
+/** Parameter values to try: all combinations if there are few, and otherwise each value of one parameter at a time. */
+function variationsOf({ parameters }: Protocol): readonly ParameterValues[] {
+  const each = Object.entries(parameters).map(([name, parameter]) =>
+    valuesOf(parameter).map((value): ParameterValues => ({ [name]: value })),
   );
+  if (each.reduce((count, { length }) => count * length, 1) > combinationsMax) return each.flat();
+  return each.reduce(
+    (all, next) => all.flatMap((some) => next.map((one) => ({ ...some, ...one }))),
+    [{}],
+  );
+}
+
+function valuesOf(parameter: Protocol['parameters'][string]): readonly ParameterValues[string][] {
+  if (parameter.kind === 'boolean') return [true, false];
+  if (parameter.kind !== 'integer') return parameter.choices;
+  const { min, max } = parameter;
+  return [...Array.from({ length: Math.min(max - min, valuesMax) }, (_, at) => min + at), max];
 }
 
 /** The names of the properties that don't apply to the model's parameters and faults. */
@@ -290,18 +306,29 @@ function processesOf(name: string, role: Role, mutation: Mutation<RoleRecord> | 
   });
 }
 
-/** @throws FaultlineError `FL206` if the inputs differ each time: a check would explore only one of them. */
+/** @throws FaultlineError `FL206` if they depend on chance. A time, as in a context that notes its start, is allowed. */
+function rolesOf(protocol: Protocol, parameters: ParameterValues): RoleRecord {
+  const { value, failure, used } = withoutClock(() => protocol.rolesFor(parameters));
+  if (used?.name.startsWith('Math.random') === true)
+    throw unsteady('The function "roles"', used.name);
+  return used === undefined && failure === undefined ? value : protocol.rolesFor(parameters);
+}
+
+/** @throws FaultlineError `FL206` if the inputs differ each time. */
 function inputsOf(role: Role, name: string, info: ProcessInfo): readonly unknown[] {
   const { value, failure, used } = withoutClock(() => role.inputsOf(info));
-  if (used !== undefined) {
-    throw new FaultlineError(
-      'FL206',
-      `The input of role "${name}" reads ${used.name}.`,
-      'list all inputs that matter instead: role(chart, { inputs: [{ … }, { … }] }).',
-    );
-  }
+  if (used !== undefined) throw unsteady(`The input of role "${name}"`, used.name);
   if (failure !== undefined) throw failure.error;
   return value;
+}
+
+/** The error for a declaration that differs each time: a check would explore only one form of it. */
+export function unsteady(what: string, source: string): FaultlineError {
+  return new FaultlineError(
+    'FL206',
+    `${what} reads ${source}.`,
+    'list all inputs that matter instead: role(chart, { inputs: [{ … }, { … }] }).',
+  );
 }
 
 function find<Value>(

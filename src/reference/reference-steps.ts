@@ -16,6 +16,8 @@ import type { LocalState, Timer } from '../statechart/local-state.ts';
 import { publicStart, publicStep } from './public-step.ts';
 import type { LocalStep } from '../statechart/local-step.ts';
 import { partitionText, type Action, type EventData } from '../system/action.ts';
+import { passedStates } from '../statechart/passed-states.ts';
+import { awaitingName } from '../system/declared-names.ts';
 import { requireSilent } from '../system/monitor-table.ts';
 import type { StateRecord } from '../system/view.ts';
 
@@ -309,20 +311,28 @@ export function emitAll(model: Model, { state, process, step }: Emitted): Refere
   const next = { ...process, state: step.next, wake: undefined, paused: false, ...about };
   const moved = { ...state, processes: replaced(state.processes, process, next) };
   const passed = [moved];
-  for (const { event } of step.emissions) {
-    pass(
-      passed,
-      emitOne(model, passed.at(-1) as ReferenceState, process.declaration.id, event),
-      event,
-    );
-  }
+  for (const { event } of step.emissions) pass(model, passed, process.declaration.id, event);
   return afterStep(passed);
 }
 
-/** Adds the state after an emission to those that a step passes. Monitors hear only observations. */
-export function pass(passed: ReferenceState[], next: ReferenceState, event: EventData): void {
-  if ('to' in event) passed.pop();
-  passed.push(next);
+/** Adds what follows an emission to the states that a step passes. Monitors hear only observations. */
+export function pass(model: Model, passed: ReferenceState[], from: string, event: EventData): void {
+  if ('to' in event) {
+    passed.push(send(model, passed.pop()!, from, event));
+    return;
+  }
+  for (const [index, { id, chart }] of model.monitors.entries()) {
+    const state = passed.at(-1)!;
+    const before = state.monitors[index]!;
+    const step = publicStep(chart, before, {
+      kind: 'event',
+      event: { ...event, from } as EventData,
+    });
+    requireSilent(id, step);
+    for (const heard of passedStates(before, step)) {
+      passed.push({ ...state, monitors: state.monitors.with(index, heard) });
+    }
+  }
 }
 
 /**
@@ -352,24 +362,8 @@ export function offsetsWithin({ faults }: Model): readonly number[] {
   return Array.from({ length: 2 * ticks + 1 }, (_, at) => at - ticks);
 }
 
-/**
- * The state after one emission: a message is in flight, or the monitors have handled an
- * observation.
- */
-export function emitOne(
-  model: Model,
-  state: ReferenceState,
-  from: string,
-  event: EventData,
-): ReferenceState {
-  if (!('to' in event)) {
-    const monitors = model.monitors.map(({ id, chart }, index) => {
-      const before = state.monitors[index] as ReferenceState['monitors'][number];
-      const observation: EventData = { ...event, from };
-      return requireSilent(id, publicStep(chart, before, { kind: 'event', event: observation }));
-    });
-    return { ...state, monitors };
-  }
+/** The state after a message is sent. */
+function send(model: Model, state: ReferenceState, from: string, event: EventData): ReferenceState {
   // The network sets the sender, so a `from` in the message is ignored.
   const { to, from: _from, ...sent } = event as EventData & { readonly to: string };
   const message = transportedCopy<EventData>(sent);
@@ -612,8 +606,9 @@ export function suspecting(
   return { ...state, processes: replaced(state.processes, process, { ...process, suspects }) };
 }
 
-function awaitsOf({ declaration: { awaits } }: ReferenceProcess, timer: string) {
-  return awaits[timer] ?? awaits[timer.replace(/ in .*$/, '')];
+function awaitsOf({ declaration }: ReferenceProcess, timer: string) {
+  const name = awaitingName(declaration, timer);
+  return name === undefined ? undefined : declaration.awaits[name];
 }
 
 /**

@@ -18,14 +18,13 @@ import type { Emission, LocalStep } from '../statechart/local-step.ts';
 import type { LocalState } from '../statechart/local-state.ts';
 import { cutText, labelOf, partitionText, type Action, type CutStep } from '../system/action.ts';
 import { choicesFrom, resultsInAnyOrder } from '../system/any-order.ts';
-import { requireSilent } from '../system/monitor-table.ts';
+import { monitorStart } from '../system/monitor-table.ts';
 import {
   afterStep,
   awake,
   channelOf,
   diskText,
   emitAll,
-  emitOne,
   pass,
   isCut,
   isSpared,
@@ -107,7 +106,7 @@ export class Reference {
       used: {},
       partition: undefined,
       monitors: this.#model.monitors.map(({ id, chart, input }) =>
-        requireSilent(id, publicStart(chart, input)),
+        monitorStart(id, publicStart(chart, input)),
       ),
     };
     const firstSteps = empty.processes.map((process, index) =>
@@ -549,12 +548,7 @@ function cutOff(
     if (effect.kind === 'write') continue;
     const { emission, message } = effect;
     const isLost = message > 0 && !cut.sent.includes(message);
-    if (!isLost)
-      pass(
-        passed,
-        emitOne(model, passed.at(-1) as ReferenceState, id, emission.event),
-        emission.event,
-      );
+    if (!isLost) pass(model, passed, id, emission.event);
   }
   return afterStep(passed);
 }

@@ -442,12 +442,18 @@ export function neverText(
   const told = result.properties.filter(({ kind }) => kind === 'reachable');
   const news = never
     .filter((item) => !follows(item, never))
-    .filter(({ kind, name }) => kind !== 'premise' || !told.some((known) => known.name === name));
+    .filter(({ kind, name }) => kind !== 'premise' || !told.some((known) => known.name === name))
+    // A misspelled name makes a property pointless, so it comes first.
+    .sort((one, other) => Number(mayBeMisspelled(other)) - Number(mayBeMisspelled(one)));
   if (news.length === 0) return undefined;
   const rest = news.length - namedMax;
   const more = rest > 0 ? `; and ${rest} more${whereRest}` : '';
   const where = complete ? '' : ' so far';
   return onOneLine(`Unexercised${where}: ${groups(news.slice(0, namedMax)).join('; ')}${more}.`);
+}
+
+function mayBeMisspelled({ kind }: CoverageItem): boolean {
+  return kind === 'observation' || kind === 'durable';
 }
 
 /** How many ignored messages are named. The rest is counted. */

@@ -3,7 +3,7 @@ import { FaultlineError } from '../errors.ts';
 import { deepFreeze, noteConstant } from './plain-data.ts';
 import type { Timer } from './local-state.ts';
 import { implementing, wrapGuards, type GuardResult } from './sandbox.ts';
-import { actionTypes, isNamed, placesIn, withPlaces } from './xstate.ts';
+import { actionTypes, isNamed, oldestXState, placesIn, withPlaces } from './xstate.ts';
 import { requireXState5 } from './xstate4.ts';
 
 /** The names in a chart that properties and labels may use. */
@@ -128,6 +128,13 @@ export function readyToExplore(
   name = unnamed,
   result?: GuardResult,
 ): AnyStateMachine {
+  if (!('implementations' in chart)) {
+    throw new FaultlineError(
+      'FL608',
+      `The chart "${name}" was not made with XState 5: Faultline needs ${oldestXState.join('.')} or newer, but not XState 6.`,
+      'run npm install xstate@5 in the project of this chart.',
+    );
+  }
   const machine = chart.provide({}) as AnyStateMachine;
   // The ids of the states are already set, so only errors read the id of the chart.
   if (machine.id === unnamed) machine.id = name;

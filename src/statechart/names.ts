@@ -1,7 +1,8 @@
 import type { AnyStateMachine } from 'xstate';
-import { hasActors, nodesOf, vocabularyOf } from './chart.ts';
+import { invokedLogic, nodesOf, vocabularyOf } from './chart.ts';
 import { hasCode } from './environment.ts';
-import { actionTypes, isAfter } from './xstate.ts';
+import { timerId, type RaiseParams } from './timers.ts';
+import { actionTypes, isAfter, isMachine } from './xstate.ts';
 
 /** Names in a chart, as far as they can be read from it. */
 export interface Names {
@@ -16,27 +17,84 @@ interface Effect {
   readonly id?: unknown;
   readonly event?: unknown;
   readonly delay?: unknown;
+  readonly src?: unknown;
   readonly assignment?: unknown;
 }
 
-/** The names of a chart's timers: see `Vocabulary.timerName`. */
+/** The names by which a declaration can mean a chart's timers, and those of the machines that it runs. */
 export function timerNamesIn(chart: AnyStateMachine): Names {
+  const machines = machinesIn(chart);
+  const timers = machines.flatMap(timersOf);
+  const mayStartMore = (machine: AnyStateMachine) =>
+    callsIn(machine, '(?:raise|sendTo|sendParent|spawn|spawnChild)');
+  return {
+    known: [...new Set(timers.flatMap(({ names }) => names))],
+    mayGrow: timers.some(({ timer }) => timer === undefined) || machines.some(mayStartMore),
+  };
+}
+
+/** The timers that a name means, as actions call them. */
+export function timersCalled(chart: AnyStateMachine, name: string): readonly string[] {
+  const timers = machinesIn(chart).flatMap(timersOf);
+  const meant = timers.flatMap(({ timer, names }) => (names.includes(name) ? (timer ?? []) : []));
+  return [...new Set([name, ...meant])];
+}
+
+/** A place at which a chart starts a timer. */
+interface WrittenTimer {
+  /** See `Vocabulary.timerName`. Undefined if a function makes its id. */
+  readonly timer: string | undefined;
+  /** The names for it: that one, its named delay, and the type of its event if it has no id. */
+  readonly names: readonly string[];
+}
+
+const writtenTimers = new WeakMap<AnyStateMachine, readonly WrittenTimer[]>();
+
+function timersOf(chart: AnyStateMachine): readonly WrittenTimer[] {
+  const known = writtenTimers.get(chart);
+  if (known !== undefined) return known;
   const vocabulary = vocabularyOf(chart);
-  const raised = effectsIn(chart, actionTypes.raise).filter(({ delay }) => delay !== undefined);
-  const ids = raised.map(({ id, event }) => id ?? (event as { readonly type?: unknown }).type);
   const after = nodesOf(chart).flatMap((node) =>
     node.after.map(({ eventType }) => vocabulary.timerName({ id: eventType as string })),
   );
-  const known = [...after, ...ids.filter((id) => typeof id === 'string')];
-  const mayGrow = known.length < after.length + ids.length || hasActors(chart);
-  return { known, mayGrow: mayGrow || callsIn(chart, 'raise') };
+  const sent = [actionTypes.raise, actionTypes.sendTo].flatMap((type) => effectsIn(chart, type));
+  const delayed = sent.flatMap(({ id, event, delay }): WrittenTimer | [] => {
+    if (delay === undefined) return [];
+    const name = id ?? (event as { readonly type?: unknown } | undefined)?.type;
+    const ofDelay = typeof delay === 'string' ? [delay] : [];
+    if (typeof name !== 'string') return { timer: undefined, names: ofDelay };
+    const timer = vocabulary.timerName({ id: timerId({ id, event, delay } as RaiseParams) });
+    return { timer, names: [name, timer, ...ofDelay] };
+  });
+  const timers = [...after.map((timer) => ({ timer, names: [timer] })), ...delayed];
+  writtenTimers.set(chart, timers);
+  return timers;
 }
 
-/** The keys that a chart's steps add to its context. */
+/** A chart, and the machines that it or they name as actors. */
+function machinesIn(chart: AnyStateMachine): readonly AnyStateMachine[] {
+  const machines = new Set([chart]);
+  for (const machine of machines) {
+    const logics = [
+      ...Object.values<unknown>(machine.implementations.actors),
+      ...nodesOf(machine).flatMap((node) =>
+        node.invoke.map((_, index) => invokedLogic(machine, node, index)),
+      ),
+      ...effectsIn(machine, actionTypes.spawnChild).map(({ src }) => src),
+    ];
+    for (const logic of logics) if (isMachine(logic)) machines.add(logic);
+  }
+  return [...machines];
+}
+
+/** The keys that a chart's context has as it is written, and those that its steps add. */
 export function assignedKeysIn(chart: AnyStateMachine): Names {
   const assignments = effectsIn(chart, actionTypes.assign).map(({ assignment }) => assignment);
+  const { context } = chart.config as { readonly context?: unknown };
   return {
-    known: assignments.flatMap((one) => (typeof one === 'object' && one ? Object.keys(one) : [])),
+    known: [context, ...assignments].flatMap((one) =>
+      typeof one === 'object' && one ? Object.keys(one) : [],
+    ),
     mayGrow: assignments.some((one) => typeof one === 'function') || callsIn(chart, 'assign'),
   };
 }

@@ -290,8 +290,8 @@ let isTried = false;
 export function requireXStateInside(version: XState): void {
   if (isTried) return;
   const missing = missingIn(version);
-  isTried = true;
   if (missing.length > 0) throw lacking(missing);
+  isTried = true;
 }
 
 /** The error for a version of XState that lacks something. */
@@ -330,6 +330,7 @@ const contract = [
   'the fields of an actor',
   'the active states',
   'the mark of a machine',
+  'the options of a machine',
   'the end of an actor',
   'the error without a parent',
 ] as const;
@@ -366,6 +367,7 @@ function tryAll(
     },
   });
   note('the mark of a machine', isMachine(machine));
+  note('the options of a machine', 'options' in machine && 'implementations' in machine);
   const actor = createActor(machine, {
     id: 'root',
     inspect: (event) => {

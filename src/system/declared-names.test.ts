@@ -1,6 +1,14 @@
 import { describe, expect, it } from 'vitest';
-import { assign, createMachine, enqueueActions, setup } from 'xstate';
-import { boolean } from '../protocol/parameters.ts';
+import {
+  assign,
+  createMachine,
+  enqueueActions,
+  raise,
+  sendTo,
+  setup,
+  type AnyStateMachine,
+} from 'xstate';
+import { boolean, integer } from '../protocol/parameters.ts';
 import { weak, type Fairness } from '../protocol/property.ts';
 import { defineProtocol } from '../protocol/protocol.ts';
 import { role } from '../protocol/role.ts';
@@ -99,4 +107,58 @@ describe('A name that a declaration uses', () => {
       );
     expect([unexercised('t0'), unexercised('t1')]).toEqual([['patience'], ['patience', 't1']]);
   });
+});
+
+describe('The name of a timer', () => {
+  const patience = 'patience' as never;
+  const ring = { type: 'ring' } as const;
+  const alarm = (entry: unknown, more = {}) =>
+    createMachine(
+      {
+        initial: 'set',
+        states: { set: { entry, on: { ring: 'rung' } }, rung: {} },
+        ...more,
+      } as never,
+      { delays: { patience: 5 } },
+    );
+  const verdictOf = (chart: AnyStateMachine, timer: string) =>
+    checkSync(
+      defineProtocol({
+        id: 'alarm',
+        roles: () => ({ alarm: role(chart) }),
+        properties: ({ eventually }) => ({
+          rings: eventually('it rings', (view) => view.process('alarm').matches('rung'), {
+            fairness: [weak({ kind: 'timeout', timer })],
+          }),
+        }),
+      }),
+    ).verdict;
+
+  it.each([
+    ['the delay of a raise', raise(ring, { delay: patience }), 'patience'],
+    ['the delay of a sendTo', sendTo(({ self }) => self, ring, { delay: patience }), 'patience'],
+    ['the id of a raise', raise(ring, { delay: 5, id: 'bell' }), 'bell'],
+    ['the event of a raise without an id', raise(ring, { delay: 5 }), 'ring'],
+  ])('can be %s', (_, entry, timer) => {
+    expect(verdictOf(alarm(entry), timer)).toBe('holds');
+  });
+
+  it('is refused if it is misspelled in a chart with an actor', () => {
+    const invoke = { src: createMachine({}) };
+    const chart = alarm(raise(ring, { delay: patience }), { invoke });
+    expect(() => verdictOf(chart, 'pateince')).toThrow('did you mean "patience"?');
+  });
+});
+
+it('A name is known if only some combination of parameters has it', () => {
+  const protocol = defineProtocol({
+    id: 'rare',
+    parameters: { level: integer({ min: 1, max: 5, default: 1 }), extra: boolean() },
+    roles: ({ level, extra }) => ({
+      node: role(createMachine({ on: level === 3 && extra ? { rare: {} } : {} }), {
+        stimuli: [{ type: 'rare' }],
+      }),
+    }),
+  });
+  expect(checkSync(protocol).verdict).toBe('holds');
 });

@@ -4,7 +4,7 @@ import { didYouMean } from '../protocol/nearest.ts';
 import { matchesType } from '../statechart/chart.ts';
 import { hasCode } from '../statechart/environment.ts';
 import { descriptorsOf } from '../statechart/event-types.ts';
-import { assignedKeysIn, timerNamesIn, type Names } from '../statechart/names.ts';
+import { assignedKeysIn, timerNamesIn, timersCalled, type Names } from '../statechart/names.ts';
 import { isOwnType } from '../statechart/xstate.ts';
 import { isTimerCalled } from './action.ts';
 
@@ -45,6 +45,17 @@ export function requireKnownName(model: Model, used: UsedName): void {
   const names = [...all];
   const fix = names.length === 0 ? 'leave it out.' : `use ${names.join(', ')}.`;
   throw new FaultlineError(code, `${use} "${name}", which ${owner}.`, didYouMean(name, names, fix));
+}
+
+/** The key in a role's `awaits` that means a timer, if any. */
+export function awaitingName(
+  { awaits, chart }: ProcessDeclaration,
+  timer: string,
+): string | undefined {
+  if (Object.hasOwn(awaits, timer)) return timer;
+  return Object.keys(awaits).find((name) =>
+    timersCalled(chart, name).some((one) => isTimerCalled(timer, one)),
+  );
 }
 
 /** The events for which a chart has a transition. The guard of an `always` may also read others. */

@@ -50,9 +50,15 @@ export class MergedForms {
    * @param comparesAll - Whether to compare more than a sample. Default: what the `Merging` says.
    */
   *compare(comparesAll = this.#stateSlots.merging.comparesAll): Generator<undefined, void> {
-    const { queries, messageTable, model } = this.#stateSlots;
+    const { queries } = this.#stateSlots;
     for (const query of queries) query.askAgain();
-    if (this.isCurrent && (this.#isWhole || !comparesAll)) return;
+    if (!this.isCurrent || (comparesAll && !this.#isWhole)) yield* this.#compareSteps(comparesAll);
+    // The comparison finds further forms.
+    for (const query of queries) query.requireOneOrder();
+  }
+
+  *#compareSteps(comparesAll: boolean): Generator<undefined, void> {
+    const { messageTable, model } = this.#stateSlots;
     const searched = this.#stepsTaken;
     const tables = this.#tables;
     if (tables.some(({ isOutdated }) => isOutdated)) this.isRefuted = true;

@@ -59,7 +59,7 @@ export class Forms<Value extends Form> {
   readonly #merging: Merging;
   readonly #isMerged: boolean;
   readonly #known = new Set<string>();
-  readonly #byKey = new Map<string, Value[]>();
+  readonly #byText = new Map<string, Value[]>();
   /** Whether all data was found in a single form, so that nothing was merged. */
   areSingle = true;
 
@@ -71,16 +71,16 @@ export class Forms<Value extends Form> {
 
   /** The text that identifies a value in this search. Registers its form. */
   meet(value: Value): string {
-    if (!this.#isMerged) return value.form;
-    if (this.#known.has(value.form)) return value.key;
+    const text = this.#isMerged ? value.key : value.form;
+    if (this.#known.has(value.form)) return text;
     this.#known.add(value.form);
-    const forms = this.#byKey.get(value.key);
-    if (forms === undefined) this.#byKey.set(value.key, [value]);
+    const forms = this.#byText.get(text);
+    if (forms === undefined) this.#byText.set(text, [value]);
     else {
       forms.push(value);
       this.areSingle = false;
     }
-    return value.key;
+    return text;
   }
 
   /** The text that would identify a value in a new search. Registers its form. */
@@ -91,12 +91,12 @@ export class Forms<Value extends Form> {
 
   /** The forms of each value. */
   get all(): Iterable<readonly Value[]> {
-    return this.#byKey.values();
+    return this.#byText.values();
   }
 
   /** All forms merged with a value, including its own. The list grows when more are found. */
   like(value: Value): readonly Value[] {
-    return this.#byKey.get(value.key) ?? [value];
+    return this.#byText.get(this.#isMerged ? value.key : value.form) ?? [value];
   }
 }
 

@@ -4,6 +4,7 @@ import { vocabularyOf, type Vocabulary } from '../statechart/chart.ts';
 import { canonical, noteConstant } from '../statechart/plain-data.ts';
 import type { LocalState } from '../statechart/local-state.ts';
 import { stepperOf, type LocalStep, type Stepper } from '../statechart/local-step.ts';
+import { passedStates } from '../statechart/passed-states.ts';
 import type { Trigger } from '../statechart/trigger.ts';
 import type { EventData } from './action.ts';
 import { Forms, getOrMake, Merging, type Form, type Trial } from './merging.ts';
@@ -54,7 +55,7 @@ export class MonitorTable {
     this.declaration = declaration;
     this.vocabulary = vocabularyOf(chart);
     this.#stepper = stepperOf(chart);
-    this.numberOf(requireSilent(id, this.#stepper.step(undefined, { kind: 'start', input })));
+    this.numberOf(monitorStart(id, this.#stepper.step(undefined, { kind: 'start', input })));
   }
 
   /** The number of steps computed by XState. */
@@ -96,30 +97,35 @@ export class MonitorTable {
    * `violation`, the monitor stays there.
    */
   hearAll(value: number, observations: readonly number[]): number {
-    const passed: number[] = [];
+    const passed = [this.state(value)];
+    let next = value;
     for (const observation of observations) {
-      passed.push(this.hear(passed.at(-1) ?? value, observation));
+      const step = this.#step(next, observation);
+      passed.push(...passedStates(this.state(next), step));
+      next = this.numberOf(step.next, this.phaseOf(next));
     }
-    const next = passed.at(-1) ?? value;
-    const violation = passed.find((one) => this.hasTag(one, 'violation'));
-    if (violation !== undefined && !this.hasTag(next, 'violation')) return violation;
-    const isHot = [value, ...passed].map((one) => this.hasTag(one, 'hot'));
-    if (isHot[0] !== true || isHot.at(-1) !== true || !isHot.includes(false)) return next;
-    return this.numberOf(this.state(next), this.phaseOf(value) === 0 ? 1 : 0);
+    const phase = this.phaseOf(value);
+    const isHot = passed.map(({ snapshot }) => snapshot.hasTag('hot'));
+    const hasCooled = isHot[0] === true && isHot.includes(false);
+    return this.numberOf(stayingState(passed.slice(1)), hasCooled === (phase === 0) ? 1 : 0);
   }
 
   /** The number of the state that follows `value` after an observation. */
   hear(value: number, observation: number): number {
+    return this.numberOf(this.#step(value, observation).next, this.phaseOf(value));
+  }
+
+  #step(value: number, observation: number): LocalStep {
     const { event, trigger } = this.#observations.valueOf(observation);
     const { state, steps } = this.#steps.from(this.state(value));
     const known = steps.get(trigger);
-    if (known !== undefined) return this.numberOf(known.next, this.phaseOf(value));
+    if (known !== undefined) return known;
     const step = this.#stepper.step(state, trigger);
     const next = this.numberOf(requireSilent(this.declaration.id, step), this.phaseOf(value));
     this.#steps.count += 1;
     steps.set(trigger, step);
     this.onStep?.({ state: value, event, next });
-    return next;
+    return step;
   }
 
   /** The text that identifies this observation in a new search. */
@@ -146,6 +152,11 @@ export class MonitorTable {
     return this.#steps.forms.areSingle && this.#observationForms.areSingle;
   }
 
+  /** The contexts in each form in which they were found. */
+  get data(): readonly unknown[] {
+    return [...this.#steps.forms.all].flat().map(({ snapshot }): unknown => snapshot.context);
+  }
+
   #observed(event: EventData): Observation {
     const form = `=${JSON.stringify(event)}`;
     const key = () => canonical(event, `the observation "${event.type}"`);
@@ -164,6 +175,19 @@ export class MonitorTable {
     this.#phases[number] = now;
     return number;
   }
+}
+
+/** The first state of a monitor. */
+export function monitorStart(id: string, step: LocalStep): LocalState {
+  requireSilent(id, step);
+  return stayingState(passedStates(undefined, step));
+}
+
+/** Of the states that a monitor passes, the one in which it stays: the last one, unless that would hide a violation. */
+function stayingState(passed: readonly LocalState[]): LocalState {
+  const isViolation = ({ snapshot }: LocalState) => snapshot.hasTag('violation');
+  const last = passed.at(-1)!;
+  return isViolation(last) ? last : (passed.find(isViolation) ?? last);
 }
 
 /**

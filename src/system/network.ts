@@ -118,6 +118,11 @@ export class MessageTable {
     return this.#forms[entry.to]!.like(entry);
   }
 
+  /** All messages in each form in which they were found, as properties see them. */
+  get data(): readonly object[] {
+    return [...this.#known.values()].map(({ event, to }) => ({ ...event, to: this.#ids[to] }));
+  }
+
   /** Whether all messages were found in a single form. */
   get areSingle(): boolean {
     return this.#forms.every(({ areSingle }) => areSingle);

@@ -104,6 +104,8 @@ class AskedProperty implements Query {
   readonly #type: 'boolean' | 'number';
   readonly #seen: readonly Seen[];
   readonly #answered: Answered[] = [];
+  /** The texts of values that it takes for equal only if their keys are in the same order. */
+  readonly #comparedInOrder = new Set<string>();
   #count = 0;
   /** The count when the property was last asked about all earlier states again. */
   #countAsked = 0;
@@ -136,7 +138,7 @@ class AskedProperty implements Query {
     });
     this.#count += 1;
     const isOften = this.#count <= againFirst || this.#count % againEvery === 0;
-    if (propertyValues.hasOrder) this.#requireSame({ states, result }, ['ascending', 'descending']);
+    if (propertyValues.hasOrder) this.#requireAnyOrder({ states, result });
     else if (isOften) this.#requireSame({ states, result }, ['written']);
     if (!isOften) return result;
     this.#requireSame(this.#answered[this.#count % this.#answered.length], ['written']);
@@ -148,6 +150,32 @@ class AskedProperty implements Query {
     if (this.#countAsked === this.#count) return;
     this.#countAsked = this.#count;
     for (const one of this.#answered.toReversed()) this.#requireSame(one, ['written']);
+  }
+
+  #requireAnyOrder(answered: Answered): void {
+    this.#requireSame(answered, ['ascending', 'descending']);
+    const { states, result } = answered;
+    const resultOf = (order: KeyOrder) => {
+      try {
+        return this.#result(states, order);
+      } catch {
+        // It may look for an equal value by identity, and not find it.
+        return undefined;
+      }
+    };
+    const mixed = resultOf('mixed');
+    // A property may compare equal values with `===`, so only the difference between the two counts.
+    if (mixed === result || mixed === resultOf('separate')) return;
+    for (const text of this.#stateSlots.propertyValues.mixed) this.#comparedInOrder.add(text);
+  }
+
+  requireOneOrder(): void {
+    if (this.#comparedInOrder.size === 0) return;
+    const { propertyValues, processes, monitors, messageTable } = this.#stateSlots;
+    const data = [...processes, ...monitors, messageTable].map((table) => table.data);
+    if (!propertyValues.hasTwoOrders(this.#comparedInOrder, data)) return;
+    this.#comparedInOrder.clear();
+    throw this.#dependsOnOrder();
   }
 
   #requireSame(answered: Answered | undefined, orders: readonly KeyOrder[]): void {
@@ -172,6 +200,7 @@ class AskedProperty implements Query {
       seen.ask = ask;
       seen.order = order;
     }
+    this.#stateSlots.propertyValues.begin();
     const result = guarded(this.#name, this.#ask);
     if (typeof result === this.#type) return result;
     throw new FaultlineError(

@@ -12,7 +12,7 @@ import {
   type TakeStep,
 } from '../statechart/local-step.ts';
 import type { Trigger } from '../statechart/trigger.ts';
-import { isTimerCalled, type Action, type EventData } from './action.ts';
+import type { Action, EventData } from './action.ts';
 import {
   clockAfterStep,
   clockText,
@@ -24,6 +24,7 @@ import {
   type Clock,
   type ClockMove,
 } from './clock.ts';
+import { awaitingName } from './declared-names.ts';
 import { Forms, getOrMake, Merging, type Form, type Trial } from './merging.ts';
 import type { MessageTable } from './network.ts';
 import { Interner } from './slot-tables.ts';
@@ -308,9 +309,7 @@ export class ProcessTable {
 
   /** The name by which the role declares the processes that a timer awaits, if any. */
   awaitsOf(timer: Timer): string | undefined {
-    const name = this.vocabulary.timerName(timer);
-    const names = Object.keys(this.declaration.awaits);
-    return names.includes(name) ? name : names.find((one) => isTimerCalled(name, one));
+    return awaitingName(this.declaration, this.vocabulary.timerName(timer));
   }
 
   /** The local state after these processes have crashed, or the network has lost a message of theirs. */
@@ -351,6 +350,11 @@ export class ProcessTable {
   /** Whether the search found every state in a single form, so that nothing was merged. */
   get areSingle(): boolean {
     return this.#steps.forms.areSingle && this.#recovered.areSingle;
+  }
+
+  /** The contexts in each form in which they were found. */
+  get data(): readonly unknown[] {
+    return [...this.#steps.forms.all].flat().map(({ snapshot }): unknown => snapshot.context);
   }
 
   /** The steps to compare between merged forms. */

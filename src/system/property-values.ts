@@ -1,7 +1,20 @@
-import { collectionWith, ExactTexts, isCollection, isInstance } from '../statechart/plain-data.ts';
+import {
+  collectionWith,
+  ExactTexts,
+  isCollection,
+  isInstance,
+  objectsIn,
+} from '../statechart/plain-data.ts';
+import { getOrMake } from './merging.ts';
 
-/** The order of keys in the records that a property sees. */
-export type KeyOrder = 'written' | 'ascending' | 'descending';
+/**
+ * The order of keys in the records that a property sees.
+ *
+ * Equal values are one object, so they have one order, although a chart may have written them differently. With `mixed`,
+ * they are separate objects with opposite orders. With `separate`, they are separate objects with the same order.
+ */
+export type KeyOrder = SharedOrder | 'mixed' | 'separate';
+type SharedOrder = 'written' | 'ascending' | 'descending';
 
 /** A value, and whether the order of keys makes a difference somewhere inside it. */
 interface Shown {
@@ -18,11 +31,14 @@ export class PropertyValues {
   // What a state may contain has been decided before.
   readonly #texts = new ExactTexts(new Set());
   readonly #known = new WeakMap<object, string>();
-  readonly #shown: Readonly<Record<KeyOrder, Map<string, Shown>>> = {
+  readonly #shown: Readonly<Record<SharedOrder, Map<string, Shown>>> = {
     written: new Map(),
     ascending: new Map(),
     descending: new Map(),
   };
+  /** The separate copies for the present question by source, and their number for each value. */
+  readonly #separate = new Map<string, object>();
+  readonly #copyCounts = new Map<string, number>();
   /** Whether any value since this was last set to false contains a record whose keys can have another order. */
   hasOrder = false;
 
@@ -36,28 +52,64 @@ export class PropertyValues {
     return text;
   }
 
-  /** The value to show to a property. */
-  show<Value>(value: Value, order: KeyOrder = 'written'): Value {
+  /**
+   * The value to show to a property.
+   *
+   * @param source - Names the place in the state from which it comes.
+   */
+  show<Value>(value: Value, source: string, order: KeyOrder = 'written'): Value {
     if (typeof value !== 'object' || value === null) return value;
-    const shown = this.#show(value, order);
+    const isSeparate = order === 'mixed' || order === 'separate';
+    const shown = this.#show(value, isSeparate ? 'written' : order);
     this.hasOrder ||= shown.hasOrder;
-    return shown.value as Value;
+    if (!isSeparate || !shown.hasOrder) return shown.value as Value;
+    return getOrMake(this.#separate, source, () => this.#separately(shown.value, order)) as Value;
   }
 
-  #show(value: object, order: KeyOrder): Shown {
+  /** Call this before a property is asked. */
+  begin(): void {
+    this.#separate.clear();
+    this.#copyCounts.clear();
+  }
+
+  /** The texts of the values that have had both orders since {@link begin}. */
+  get mixed(): readonly string[] {
+    return [...this.#copyCounts].flatMap(([text, count]) => (count > 1 ? [text] : []));
+  }
+
+  /** Whether some data contains a value with one of these texts in two orders. */
+  hasTwoOrders(texts: ReadonlySet<string>, data: readonly unknown[]): boolean {
+    const orders = new Map<string, string>();
+    return [...objectsIn(data)].some((object) => {
+      if (Array.isArray(object) || !texts.has(this.textOf(object))) return false;
+      const keys =
+        object instanceof Map || object instanceof Set ? [...object.keys()] : Object.keys(object);
+      const order = keys.map((key) => this.textOf(key)).join();
+      return getOrMake(orders, this.textOf(object), () => order) !== order;
+    });
+  }
+
+  #show(value: object, order: SharedOrder): Shown {
+    return getOrMake(this.#shown[order], this.textOf(value), () =>
+      this.#copy(value, order, (part) => this.#show(part, order)),
+    );
+  }
+
+  /** A new copy. With `mixed`, each of its parts has the opposite order of the last equal one. */
+  #separately(value: object, order: 'mixed' | 'separate'): object {
     const text = this.textOf(value);
-    const known = this.#shown[order].get(text);
-    if (known !== undefined) return known;
-    const shown = this.#copy(value, order);
-    this.#shown[order].set(text, shown);
-    return shown;
+    const count = this.#copyCounts.get(text) ?? 0;
+    this.#copyCounts.set(text, count + 1);
+    const isDescending = order === 'mixed' && count % 2 === 1;
+    const copyOf = (part: object) => ({ value: this.#separately(part, order), hasOrder: true });
+    return this.#copy(value, isDescending ? 'descending' : 'ascending', copyOf).value;
   }
 
-  #copy(value: object, order: KeyOrder): Shown {
+  #copy(value: object, order: SharedOrder, copyOf: (part: object) => Shown): Shown {
     let hasOrder = false;
     const partOf = (part: unknown): unknown => {
       if (typeof part !== 'object' || part === null) return part;
-      const shown = this.#show(part, order);
+      const shown = copyOf(part);
       hasOrder ||= shown.hasOrder;
       return shown.value;
     };

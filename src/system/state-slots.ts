@@ -65,6 +65,8 @@ class PairValues {
 export interface Query {
   /** Asks about earlier states again. @throws FaultlineError `FL302` for another answer. */
   askAgain(): void;
+  /** @throws FaultlineError `FL302` if it can tell equal values apart that charts have written in different orders. */
+  requireOneOrder(): void;
   /** Every question that the function has asked so far, by key. */
   readonly asked: ReadonlyMap<string, SlotQuestion>;
 }

@@ -165,7 +165,7 @@ function answered<Value>(
   const { propertyValues } = stateSlots;
   const answerFor = (value: number) => propertyValues.textOf(resultFor(value));
   ask({ key, side, question: { slot, answerFor, parts } });
-  return propertyValues.show(resultFor(slots[slot]!), order);
+  return propertyValues.show(resultFor(slots[slot]!), key + side, order);
 }
 
 /**
@@ -250,7 +250,7 @@ function inFlight(
     return itemsAt(slots[slot] as number)
       .filter(isWanted)
       .map((item) =>
-        propertyValues.show(messageTable.envelope(messageTable.messageOf(item)), order),
+        propertyValues.show(messageTable.envelope(messageTable.messageOf(item)), `${item}`, order),
       );
   });
 }
