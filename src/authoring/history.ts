@@ -1,3 +1,5 @@
+import { jsonData } from '../statechart/plain-data.ts';
+
 /**
  * An operation of a client on a shared object.
  *
@@ -183,7 +185,7 @@ class Search<State, Call, Answer> {
 
 /** Whether two responses are equal as data, regardless of the order of keys. */
 function isSameAnswer(one: unknown, other: unknown): boolean {
-  return JSON.stringify(one, inOrder) === JSON.stringify(other, inOrder);
+  return JSON.stringify(jsonData(one), inOrder) === JSON.stringify(jsonData(other), inOrder);
 }
 
 function inOrder(_: string, value: unknown): unknown {

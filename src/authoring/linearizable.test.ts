@@ -103,3 +103,23 @@ describe('linearizable', () => {
     expect(objectsTo(answered('a', 7), { type: 'other', from: 'a' })).toBe(false);
   });
 });
+
+it('A sequential object may read the order of its items', () => {
+  const queue: SequentialObject<ReadonlySet<number>, number | 'read', number> = {
+    initial: new Set(),
+    invoke: (state, call) =>
+      call === 'read'
+        ? { state, answer: [...state][0]! }
+        : { state: new Set([...state, call]), answer: 0 },
+  };
+  const { chart: watcher } = linearizable('the first one is first', queue, {
+    done: ({ call, answer }: Called & Pick<Answered, 'answer'>) => ({ client: 'a', call, answer }),
+  });
+  const isRefuted = (one: number, other: number) => {
+    const actor = createActor(watcher).start();
+    for (const call of [one, other]) actor.send({ type: 'done', call, answer: 0 });
+    actor.send({ type: 'done', call: 'read', answer: 1 });
+    return actor.getSnapshot().hasTag('violation');
+  };
+  expect([isRefuted(1, 2), isRefuted(2, 1)]).toEqual([false, true]);
+});

@@ -10,7 +10,7 @@ import {
 } from './history.ts';
 import { monitor, type Monitor, type MonitorNotes } from '../protocol/protocol.ts';
 import type { MonitorView } from '../protocol/view.ts';
-import { canonical } from '../statechart/plain-data.ts';
+import { canonical, ExactTexts } from '../statechart/plain-data.ts';
 
 /**
  * The part of an operation that an observation reports: its call, its response, or both at the same
@@ -103,7 +103,8 @@ export function linearizable<State, Call, Answer>(
 }
 
 /**
- * The same object, with its states as text, so that equal states are recognized whatever they contain.
+ * The same object, with its states as text, so that equal states are recognized whatever they contain. The order of keys and
+ * items counts, because the object may read it.
  *
  * Its calls throw a FaultlineError `FL202` if the object holds something that is not plain data, and `FL302` if it changes
  * what it is given or keeps a memory.
@@ -119,14 +120,16 @@ function checkedObject<State, Call, Answer>(
   /** The results so far, by state and call, and how often each was used. */
   const results = new Map<string, { result: Result; text: string; uses: number }>();
   const callTexts = new WeakMap<object, string>();
+  const texts = new ExactTexts();
+  const exact = (value: unknown) => texts.ofAll([[value, where]]).exact;
   const textOf = (state: State): string => {
-    const text = canonical(state, where);
+    const text = exact(state);
     if (!states.has(text)) states.set(text, state);
     return text;
   };
   const callTextOf = (call: Call): string => {
-    if (typeof call !== 'object' || call === null) return canonical(call, where);
-    const text = callTexts.get(call) ?? canonical(call, where);
+    if (typeof call !== 'object' || call === null) return exact(call);
+    const text = callTexts.get(call) ?? exact(call);
     callTexts.set(call, text);
     return text;
   };
