@@ -136,8 +136,9 @@ function run(
   if (tree !== undefined) actors.continue(tree);
   take(actors, { tree, trigger, surroundings, standIns });
   const snapshot = actors.rootSnapshot;
-  if (snapshot.status === 'error' && failure !== undefined)
+  if (snapshot.status === 'error' && failure !== undefined && actors.refusal === undefined) {
     requireHandled(where, failure, snapshot);
+  }
   standIns.requireUnread(where);
   if (actors.refusal !== undefined) {
     const { error, actor } = actors.refusal;

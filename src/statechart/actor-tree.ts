@@ -15,7 +15,7 @@ import {
   type ExplorableLogic,
 } from './actor-logic.ts';
 import { inMachine, isActorEffect } from './chart.ts';
-import { isPlain, objectsIn, withParts } from './plain-data.ts';
+import { isCollection, isPlain, objectsIn, withParts } from './plain-data.ts';
 import type { ActorMark, ActorTree, RestingActor, RestingTimer } from './local-state.ts';
 import { outsideActor, outsideMark, type OutsideMark } from './outside-actor.ts';
 import { clocksStandStill } from '../protocol/without-clock.ts';
@@ -88,6 +88,14 @@ export interface LiveOptions {
 function parentOf(actor: AnyActor): AnyActor | undefined {
   const parent = creatorOf(actor);
   return parent === undefined || outsideMark(parent) !== undefined ? undefined : parent;
+}
+
+/** Actors that are nested deeper start each other forever. The stack would end soon after. */
+const depthMax = 100;
+
+function depthOf(actor: AnyActor): number {
+  const parent = parentOf(actor);
+  return parent === undefined ? 0 : 1 + depthOf(parent);
 }
 
 /**
@@ -258,6 +266,10 @@ export class LiveActors {
     if (this.#isReviving) return;
     this.#counts[what] += 1;
     if (this.#counts[what] <= this.#options.machine.options.maxIterations!) return;
+    this.#refuseEndless();
+  }
+
+  #refuseEndless(): never {
     // `explain` recognizes XState's own words.
     const error = new Error(errorTexts.endless.source);
     this.refuse(error);
@@ -268,6 +280,7 @@ export class LiveActors {
   #adopt(actor: AnyActor): void {
     if (this.#all.length === 0) this.#replaceClock(systemOf(actor));
     if (givenIds(actor).id === undefined) rename(actor, this.#freeId());
+    if (depthOf(actor) > depthMax) this.#refuseEndless();
     const index = this.#all.push(actor) - 1;
     if (index === 0 && this.#options.isSingle) setCreator(actor, outsideActor('parent'));
     if (index > 0) this.#refuseListeners(actor);
@@ -548,9 +561,13 @@ class Packer {
       this.#referenced.add(value);
       return this.#marks.get(value);
     }
-    if (!isPlain(value)) return value;
+    if (!hasParts(value)) return value;
     return withParts(value, (part) => this.#pack(part), this.#copies);
   }
+}
+
+function hasParts(value: object): value is Readonly<Record<string, unknown>> {
+  return isPlain(value) || isCollection(value);
 }
 
 /** Whether an actor's data can influence a later step without any reference to the actor. */
@@ -580,7 +597,7 @@ export function unpacker(
 ): (data: unknown) => unknown {
   const copies = new Map<object, unknown>();
   const unpack = (value: unknown): unknown => {
-    if (typeof value !== 'object' || value === null || !isPlain(value)) return value;
+    if (typeof value !== 'object' || value === null || !hasParts(value)) return value;
     if ('xstate$$type' in value) {
       const { index, id } = value as unknown as Partial<ActorMark & OutsideMark>;
       return index === undefined ? outside(id ?? '') : values[index];

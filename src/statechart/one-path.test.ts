@@ -1,5 +1,16 @@
 import { describe, expect, it } from 'vitest';
-import { assign, createMachine, sendTo, spawnChild, type AnyStateMachine } from 'xstate';
+import {
+  assign,
+  createMachine,
+  enqueueActions,
+  sendParent,
+  sendTo,
+  spawnChild,
+  type AnyActorRef,
+  type ProvidedActor,
+  type Spawner,
+  type AnyStateMachine,
+} from 'xstate';
 import { stepperOf } from './local-step.ts';
 
 const child = createMachine({ id: 'child' });
@@ -9,20 +20,37 @@ const child = createMachine({ id: 'child' });
 const sloppy = (code: string) => new Function('context', code) as (context: unknown) => object;
 
 const push = sloppy('context.list[0] = 1; return {};');
-const pushCaught = (context: unknown): object => {
-  try {
-    (context as { list: number[] }).list.push(1);
-  } catch {
-    // Only frozen lists throw.
-  }
-  return {};
-};
+const data = () => ({
+  list: [] as number[],
+  set: new Set<number>(),
+  map: new Map<number, number[]>([[1, []]]),
+  date: new Date(0),
+  now: 0,
+});
+const caught =
+  (write: (context: ReturnType<typeof data>) => unknown) =>
+  (context: unknown): object => {
+    try {
+      write(context as never);
+    } catch {
+      // Only frozen data throws.
+    }
+    return {};
+  };
 const everySecond = /a/g;
 
 /** What charts do in a step, and the error that refuses it. */
 const refused: readonly (readonly [string, (context: unknown) => object, string])[] = [
   ['writes to its context outside strict mode', push, 'FL207'],
-  ['writes to its context and catches the error', pushCaught, 'FL207'],
+  ['writes to its context and catches the error', caught(({ list }) => list.push(1)), 'FL207'],
+  ['adds to a Set and catches the error', caught(({ set }) => set.add(1)), 'FL207'],
+  ['writes to a Map and catches the error', caught(({ map }) => map.set(2, [])), 'FL207'],
+  [
+    'writes to a value of a Map and catches the error',
+    caught(({ map }) => map.get(1)!.push(1)),
+    'FL207',
+  ],
+  ['changes a Date and catches the error', caught(({ date }) => date.setTime(5)), 'FL207'],
   ['reads the clock', () => ({ now: Date.now() }), 'FL206'],
   ['has an answer that alternates', () => ({ now: everySecond.test('a') }), 'FL208'],
 ];
@@ -31,7 +59,7 @@ describe('a chart is refused in the same way with and without an actor', () => {
   it.each(refused)('if it %s', (_, change, code) => {
     const make = (config: object): AnyStateMachine =>
       createMachine({
-        context: () => ({ list: [], now: 0 }),
+        context: data,
         on: { go: { actions: assign(({ context }) => change(context)) } },
         ...config,
       });
@@ -96,6 +124,54 @@ describe('a chart that catches errors', () => {
     const { next } = steps.step(undefined, { kind: 'start' });
     expect(() => steps.step(next, { kind: 'event', event: { type: 'start' } })).toThrow(
       '[FL204] Chart "(machine)", in state "{}" on event "start", listens to an actor: subscribe() is out of reach.',
+    );
+  });
+});
+
+describe('a step with actors', () => {
+  const start = (chart: AnyStateMachine) => () =>
+    stepperOf(chart).step(undefined, { kind: 'start' });
+
+  it('is endless if a machine spawns itself', () => {
+    const chart: AnyStateMachine = createMachine({
+      entry: enqueueActions(({ enqueue }) => enqueue.spawnChild(chart)),
+    });
+    expect(start(chart)).toThrow('[FL209]');
+  });
+
+  it('is endless if each snapshot of a child causes another', () => {
+    const counter = createMachine({
+      context: { count: 0 },
+      on: { add: { actions: assign({ count: ({ context }) => context.count + 1 }) } },
+    });
+    const onSnapshot = { actions: sendTo('counter', { type: 'add' }) };
+    expect(
+      start(createMachine({ invoke: { id: 'counter', src: counter, onSnapshot } } as never)),
+    ).toThrow('[FL209]');
+  });
+
+  it('finds an actor in a Map of the context', () => {
+    const echo = createMachine({ on: { call: { actions: sendParent({ type: 'answer' }) } } });
+    const steps = stepperOf(
+      createMachine({
+        context: ({ spawn }: { spawn: Spawner<ProvidedActor> }) => ({
+          actors: new Map([['a', spawn(echo, { id: 'a' })]]),
+        }),
+        initial: 'waiting',
+        states: { waiting: { on: { answer: 'answered' } }, answered: {} },
+        on: {
+          go: {
+            actions: sendTo(
+              ({ context }) => (context.actors as Map<string, AnyActorRef>).get('a')!,
+              { type: 'call' },
+            ),
+          },
+        },
+      }),
+    );
+    const { next } = steps.step(undefined, { kind: 'start' });
+    expect(steps.step(next, { kind: 'event', event: { type: 'go' } }).next.snapshot.value).toBe(
+      'answered',
     );
   });
 });

@@ -204,7 +204,7 @@ function copyOf(value: unknown, copies?: Map<object, object>): unknown {
 }
 
 /**
- * A frozen copy of an array or a record with changed parts, or the value itself if `change` returns each part as it is.
+ * A frozen copy of an array, a record or a collection with changed parts, or the value itself if `change` returns each part as it is.
  *
  * @param copies - The results so far. With them, equal objects stay equal.
  */
@@ -217,6 +217,12 @@ export function withParts(
   if (known !== undefined) return known;
   // An object that contains itself is refused later.
   copies?.set(value, value);
+  if (isCollection(value)) {
+    const isSame = partsOf(value).every((part) => Object.is(change(part, ''), part));
+    const result = isSame ? value : collectionWith(value, (part) => change(part, ''));
+    copies?.set(value, result);
+    return result;
+  }
   let copy: Record<string, unknown> | undefined;
   for (const key of Object.keys(value)) {
     const part = change(value[key], key);

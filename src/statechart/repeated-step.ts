@@ -1,7 +1,7 @@
 import type { AnyActorScope, AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
 import { outsideMark } from './outside-actor.ts';
 import type { PassedParts } from './parts.ts';
-import { setKey } from './plain-data.ts';
+import { isCollection, isDate, partsOf, setKey, type Collection } from './plain-data.ts';
 import { isObject } from '../protocol/records.ts';
 
 /** An action that XState has resolved and would execute. */
@@ -51,12 +51,23 @@ export class WritableCopies {
     if (!isObject(value) || outsideMark(value) !== undefined) return value;
     const known = this.#copies.get(value);
     if (known !== undefined) return known as Value;
+    if (isCollection(value)) return this.#ofCollection(value) as Value;
     const isArray = Array.isArray(value);
     if (!isArray && Object.getPrototypeOf(value) !== Object.prototype) return value;
     const copy = (isArray ? [] : {}) as Record<string, unknown>;
     this.#copies.set(value, copy);
     for (const key of Object.keys(value)) setKey(copy, key, this.#of(value[key]));
     return copy as Value;
+  }
+
+  #ofCollection(value: Collection): Collection {
+    const copy = isDate(value)
+      ? structuredClone(value)
+      : value instanceof Map
+        ? new Map([...value].map((entry) => [this.#of(entry[0]), this.#of(entry[1])]))
+        : new Set([...value].map((item) => this.#of(item)));
+    this.#copies.set(value, copy);
+    return copy;
   }
 
   /** @throws TypeError when a copy was written to: the same error as for frozen data in strict mode. */
@@ -69,9 +80,13 @@ export class WritableCopies {
 
   #requireUnchanged(original: unknown, path: string, seen: Set<unknown>): void {
     if (!isObject(original) || seen.has(original)) return;
-    const copy = this.#copies.get(original) as Fields | undefined;
-    if (copy === undefined) return;
+    const written = this.#copies.get(original);
+    if (written === undefined) return;
     seen.add(original);
+    this.#requireSameFields(fieldsOf(original), fieldsOf(written), path, seen);
+  }
+
+  #requireSameFields(original: Fields, copy: Fields, path: string, seen: Set<unknown>): void {
     const keys = Object.keys(original);
     for (const key of keys) {
       const part = original[key];
@@ -83,6 +98,12 @@ export class WritableCopies {
     if (added.length === keys.length) return;
     throw readOnlyError(`${path}.${added.find((key) => !Object.hasOwn(original, key))}`);
   }
+}
+
+/** What can be written in an object. */
+function fieldsOf(value: object): Fields {
+  if (!isCollection(value)) return value as Fields;
+  return isDate(value) ? { time: value.getTime() } : Object.fromEntries(partsOf(value).entries());
 }
 
 /** The same chart, whose first step reads a copy of its context. All its processes share a context given as a value. */

@@ -26,7 +26,9 @@ export function attempt<Value>(place: Place, compute: () => Value): Value {
   const { value, failure, used } = withoutClock(compute, stoppedClocks.get(place.chart.config));
   // Reported even if the chart itself has caught the error.
   if (used?.kind === 'actor') throw needsActors;
-  if (used !== undefined && (used.kind !== 'listener' || failure === undefined)) {
+  // XState starts a timer to report an error in a listener, such as that of an endless step.
+  const isEndless = failure?.error instanceof FaultlineError && failure.error.code === 'FL209';
+  if (used !== undefined && !isEndless && (used.kind !== 'listener' || failure === undefined)) {
     const { code, describe, fix } = refusals[used.kind];
     throw new FaultlineError(code, `${placeText(place)} ${describe(used.name)}`, fix);
   }
