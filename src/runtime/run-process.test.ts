@@ -2,7 +2,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
-import { assign, fromPromise, setup } from 'xstate';
+import { assign, createMachine, emit, fromPromise, setup } from 'xstate';
 import {
   defineProtocol,
   isExplained,
@@ -589,3 +589,13 @@ describe('runProcess', () => {
     await expect(run({ process: 'counter', transport, storage })).rejects.toThrow('disk full');
   });
 });
+
+it.each([[[undefined]], [Infinity], [new Set([1])]])(
+  'A process refuses to send what JSON would change: %o',
+  async (value) => {
+    const sender = createMachine({ entry: emit({ type: 'data', to: 'sender', value }) });
+    const protocol = defineProtocol({ id: 'json', roles: () => ({ sender: role(sender) }) });
+    const transport = memoryNetwork().transport();
+    await expect(runProcess({ protocol, process: 'sender', transport })).rejects.toThrow('[FL202]');
+  },
+);

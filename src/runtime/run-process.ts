@@ -11,6 +11,7 @@ import { durablePart, type ProcessId } from '../protocol/role.ts';
 import { hears, unnamed } from '../statechart/chart.ts';
 import { LiveChart, type ChartState } from '../reference/live-chart.ts';
 import { isOwnType, startType } from '../statechart/xstate.ts';
+import { requireJson } from '../statechart/plain-data.ts';
 import { explain } from '../statechart/sandbox.ts';
 import type { EventData } from '../system/action.ts';
 import type { LoggedEvent } from '../logs/logged-event.ts';
@@ -374,6 +375,7 @@ class Running implements RunningProcess {
 
   #takeEmitted(events: LoggedEvent[], frames: Frame[]): void {
     for (const emitted of this.#chart.takeEmitted()) {
+      requireJson(emitted, `the event "${emitted.type}" that ${this.id} emits`);
       if (!('to' in emitted)) {
         events.push({ kind: 'observed', process: this.id, event: emitted });
         continue;
