@@ -391,7 +391,9 @@ function exportOfHidden(text: string): string {
     const name = /^(?:const|let|var) (\w+)\b[^=]*=/.exec(statement)?.[1];
     return name !== undefined && /\bcreateMachine\(/.test(statement) ? [name] : [];
   });
-  return names.length === 0 ? '' : `\nexport const ${hiddenMachines} = { ${names.join(', ')} };`;
+  // The line may be in a comment or a function.
+  const fields = names.map((name) => `...(typeof ${name} !== 'undefined' && { ${name} })`);
+  return names.length === 0 ? '' : `\nexport const ${hiddenMachines} = { ${fields.join(', ')} };`;
 }
 
 /** Styles, pictures and whatever else only a bundler understands: no machine depends on them. */

@@ -233,3 +233,73 @@ describe('a variable that nodes share', () => {
     delete shared.leader;
   });
 });
+
+describe('a lock that two processes share outside their charts', () => {
+  /** The first process calls `write` with each count up to `last`. The second one enters a state if it `isHeld`. */
+  const sharing =
+    (last: number, lockOf: () => { write(count: number): void; isHeld(): boolean }) => () => {
+      const lock = lockOf();
+      const writer = createMachine({
+        context: { count: 0 },
+        on: {
+          go: {
+            guard: ({ context }) => context.count < last,
+            actions: assign(
+              ({ context: { count } }) => (lock.write(count + 1), { count: count + 1 }),
+            ),
+          },
+        },
+      });
+      const reader = createMachine({
+        initial: 'out',
+        states: { out: { on: { go: { guard: () => lock.isHeld(), target: 'in' } } }, in: {} },
+      });
+      const stimuli = [{ type: 'go' }];
+      return defineProtocol({
+        id: 'lock',
+        roles: () => ({ writer: role(writer, { stimuli }), reader: role(reader, { stimuli }) }),
+      });
+    };
+  const heldAt = (when: number) => () => {
+    let isHeld = false;
+    return { write: (count: number) => void (isHeld = count === when), isHeld: () => isHeld };
+  };
+
+  it.each([
+    ['stays held', 2],
+    ['is released again', 3],
+  ])('is found if it %s', async (_, last) => {
+    await expect(requireNoModuleState(sharing(last, heldAt(2)))).rejects.toThrow(
+      '[FL214] The chart of reader',
+    );
+  });
+
+  it('is found after the check if it is first taken late', async () => {
+    const copy = sharing(400, () => {
+      let isHeld = false;
+      return { write: (count) => void (isHeld ||= count === 400), isHeld: () => isHeld };
+    });
+    const protocol = copy();
+    const state = new ModuleState({
+      path: 'lock.ts',
+      protocol,
+      freshCopy: () => Promise.resolve(copy()),
+    });
+    await state.requireNone();
+    await expect(state.requireNoneAfter({}, checkSync(protocol))).rejects.toThrow(
+      '[FL214] The chart of reader',
+    );
+  });
+});
+
+it('refuses an input that is new each time that a file is loaded', async () => {
+  let loads = 0;
+  const copy = () => {
+    const input = { seed: (loads += 1) };
+    return defineProtocol({
+      id: 'seed',
+      roles: () => ({ node: role(createMachine({}), { input }) }),
+    });
+  };
+  await expect(requireNoModuleState(copy)).rejects.toThrow('[FL206] The input of role "node"');
+});

@@ -1,5 +1,11 @@
 import { FaultlineError } from '../errors.ts';
-import { modelOf, type Model, type ModelChoices } from '../protocol/model.ts';
+import {
+  modelOf,
+  unsteady,
+  type Model,
+  type ModelChoices,
+  type ProcessDeclaration,
+} from '../protocol/model.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import { answerText, type Answer } from '../statechart/answer.ts';
 import { startType } from '../statechart/xstate.ts';
@@ -21,6 +27,9 @@ import {
 
 /** The maximum number of states to explore after a check, to find the step that depends on a variable. */
 const statesMax = 100_000;
+
+/** About this many steps are taken between the steps of other processes. That covers every pair in a small model. */
+const interleavedMax = 400;
 
 /**
  * The number of states to explore before a check. It covers a small model completely. A single machine has no processes
@@ -52,6 +61,8 @@ export class ModuleState {
   readonly #spec: LoadedSpec;
   readonly #globals = globalValues();
   readonly #variables: ModuleVariables;
+  /** The first steps of each process. */
+  #first: readonly (readonly Followed[])[] = [];
 
   constructor(spec: LoadedSpec) {
     this.#spec = spec;
@@ -66,11 +77,11 @@ export class ModuleState {
    * Cost: a search of at most 200 states, and loading the spec twice more: 50 to 300 ms.
    */
   async requireNone(): Promise<void> {
-    await this.#compare({}, statesToCompare(this.#spec.protocol));
+    this.#first = await this.#compare({}, statesToCompare(this.#spec.protocol));
   }
 
   /**
-   * Compares the steps of a search, if a variable has changed since the spec was loaded. Does nothing if the search was
+   * Compares the steps of a search, if a variable has changed since the spec was loaded, and otherwise the first steps. Does nothing if the search was
    * interrupted or ran out of memory.
    *
    * @param choices - Those of the search.
@@ -87,6 +98,10 @@ export class ModuleState {
     if (ending === 'interrupted' || ending === 'bytesMax') return;
     if (this.#changed().length > 0) {
       await this.#compare(choices, Math.min(statesMax, distinctStates));
+    } else if (this.#spec.protocol.machine === undefined) {
+      // Private fields and the variables of a closure can't be read.
+      const other = this.#first.flatMap(allOf).find(isDifferentNow);
+      if (other !== undefined) throw this.#dependsOn([], other.step, 'after the check');
     }
   }
 
@@ -94,10 +109,10 @@ export class ModuleState {
     return changedSince(this.#variables, moduleVariables(this.#spec.scope));
   }
 
-  async #compare(choices: ModelChoices, states: number): Promise<void> {
+  async #compare(choices: ModelChoices, states: number): Promise<readonly (readonly Followed[])[]> {
     const { protocol, freshCopy } = this.#spec;
     const explored = exploredSteps(protocol, choices, states);
-    if (explored === undefined) return;
+    if (explored === undefined) return [];
     const { model, steps } = explored;
     const processes = [...model.processes.keys()];
     const followed = steps.map((ofProcess) => follow(model, ofProcess));
@@ -112,21 +127,56 @@ export class ModuleState {
       });
       if (again === undefined) break;
       const copy = modelOf(again, choices);
+      if (protocol.machine === undefined) this.#requireSameInputs(model, copy);
       for (const process of some) {
         const step = different(copy, process, followed[process]!);
-        if (step !== undefined) throw this.#dependsOn(changed, step);
+        const when = `in a fresh copy of "${this.#spec.path}"`;
+        if (step !== undefined) throw this.#dependsOn(changed, step, when);
       }
     }
     restoreGlobals(globals);
+    this.#requireSameBetween(followed.map(allOf));
+    return followed;
   }
 
-  #dependsOn(changed: readonly string[], { process, from, event }: TakenStep): FaultlineError {
+  /** Takes steps of the others after each step of a process: a later step may undo what it has written. */
+  #requireSameBetween(steps: readonly (readonly Followed[])[]): void {
+    const share = Math.ceil(interleavedMax / steps.flat().length);
+    for (const own of steps) {
+      const others = steps.filter((all) => all !== own).flat();
+      let next = 0;
+      for (const { step, repeat } of own.slice(0, interleavedMax)) {
+        repeat();
+        for (let count = Math.min(share, others.length); count > 0; count -= 1) {
+          const other = others[next++ % others.length]!;
+          if (!isDifferentNow(other)) continue;
+          const when = `after ${step.process} has handled "${step.event.type}"`;
+          throw this.#dependsOn(this.#changed(), other.step, when);
+        }
+      }
+    }
+  }
+
+  #requireSameInputs(model: Model, copy: Model): void {
+    const textOf = ({ inputs }: ProcessDeclaration) =>
+      canonical(inputs, 'an input', 'any').replaceAll(timesAndIds, '#');
+    const other = model.processes.find((one, at) => textOf(one) !== textOf(copy.processes[at]!));
+    if (other === undefined) return;
+    const source = `a value that is new each time that "${this.#spec.path}" is loaded`;
+    throw unsteady(`The input of role "${other.role}"`, source);
+  }
+
+  #dependsOn(
+    changed: readonly string[],
+    { process, from, event }: TakenStep,
+    when: string,
+  ): FaultlineError {
     const state = from && JSON.stringify(from.snapshot.value).replaceAll('"', '');
     const place = from === undefined ? 'starting' : `in state "${state}" on event "${event.type}"`;
     const names = changed.map((name) => `"${name}"`).join(' or ');
     return new FaultlineError(
       'FL214',
-      `The chart of ${process}, ${place}, depends on ${names === '' ? 'a variable' : `the variable ${names}`} of a module: in a fresh copy of "${this.#spec.path}" it does something else.`,
+      `The chart of ${process}, ${place}, depends on ${names === '' ? 'a variable' : `the variable ${names}`} of a module: ${when} it does something else.`,
       'keep the value in the context; what another process knows has to arrive in a message.',
     );
   }
@@ -146,10 +196,12 @@ interface TakenStep {
 interface StepsOfProcess {
   readonly index: number;
   readonly starts: readonly TakenStep[];
+  /** Those to try in each state, besides. */
+  readonly stimuli: readonly TakenStep[];
   readonly from: ReadonlyMap<string, ReadonlyMap<number, TakenStep>>;
 }
 
-/** The first states of a model, and the steps between them. Undefined if the check itself finds an error. */
+/** The first states of a model, and the steps between them. Undefined if the check itself will find an error. */
 function exploredSteps(
   protocol: Protocol,
   choices: ModelChoices,
@@ -165,18 +217,29 @@ function exploredSteps(
     const run = new CheckRun({ ...model, properties: {} }, limits);
     while (run.advance(states));
     return { model, steps: stepsOf(run, model) };
-  } catch {
+  } catch (error) {
+    // A constraint with a memory would behave differently the second time.
+    if (error instanceof FaultlineError && error.code === 'FL302') throw error;
     return undefined;
   }
 }
 
 function stepsOf({ system }: CheckRun, model: Model): readonly StepsOfProcess[] {
   const { stateSlots } = system;
-  const found = model.processes.map(({ id, inputs }, index) => ({
+  const found = model.processes.map(({ id, inputs, stimuli, isSingle }, index) => ({
     index,
+    // A guard may have kept a stimulus from being a step. A single machine has too many of them.
+    stimuli: isSingle === true ? [] : stimuli.map((event) => receiving(id, undefined, event)),
     starts: inputs.map((input) => startWith(id, input)),
     from: new Map<string, Map<number, TakenStep>>(),
   }));
+  for (const [slot, table] of stateSlots.processes.entries()) {
+    const { runs, slotBase } = stateSlots.tables;
+    for (let value = 0; value < system.valueCount(slot); value += 1) {
+      const { alive, state } = table.local(stateSlots.pair(slot, value).local);
+      if (alive && runs[slotBase[slot]! + value]! >= 0) found[slot]!.from.set(state.key, new Map());
+    }
+  }
   for (const { slot, value, id: number, action } of knownMoves(system)) {
     const table = stateSlots.processes[slot];
     if (table === undefined) continue;
@@ -187,7 +250,8 @@ function stepsOf({ system }: CheckRun, model: Model): readonly StepsOfProcess[] 
       const { recovered } = local.wake!;
       starts.push(startWith(id, { ...(inputs[0] as object), recovered }));
     }
-    const step = local.alive ? stepOn(id, table, local, action) : undefined;
+    const isTried = action.kind === 'stimulus' && found[slot]!.stimuli.length > 0;
+    const step = local.alive && !isTried ? stepOn(id, table, local, action) : undefined;
     if (step === undefined) continue;
     const { key } = local.state;
     const ofState = from.get(key) ?? new Map<number, TakenStep>();
@@ -201,20 +265,21 @@ function startWith(process: string, input: unknown): TakenStep {
   return { process, from: undefined, event, trigger: { kind: 'start', input } };
 }
 
+function receiving(process: string, from: LocalState | undefined, event: EventData): TakenStep {
+  return { process, from, event, trigger: { kind: 'event', event } };
+}
+
 function stepOn(
   process: string,
   { vocabulary }: Pick<ProcessTable, 'vocabulary'>,
   { state }: ProcessState,
   action: KnownMove['action'],
 ): TakenStep | undefined {
-  const receive = (event: EventData): TakenStep => {
-    return { process, from: state, event, trigger: { kind: 'event', event } };
-  };
   switch (action.kind) {
     case 'deliver':
-      return receive({ ...action.message, from: action.from });
+      return receiving(process, state, { ...action.message, from: action.from });
     case 'stimulus':
-      return receive(action.event);
+      return receiving(process, state, action.event);
     case 'timeout': {
       const timer = state.timers.find((one) => vocabulary.timerName(one) === action.timer);
       if (timer === undefined) return undefined;
@@ -240,11 +305,27 @@ function stepOn(
 interface Followed {
   readonly step: TakenStep;
   readonly result: string;
+  /** Takes it again, and returns the result. */
+  readonly repeat: () => string;
   readonly then: readonly Followed[];
 }
 
+/** These steps and all that follow, each after those that lead to it. */
+function allOf(first: readonly Followed[]): readonly Followed[] {
+  const all = [...first];
+  for (const { then } of all) all.push(...then);
+  return all;
+}
+
+function isDifferentNow({ repeat, result }: Followed): boolean {
+  return repeat() !== result;
+}
+
 /** Takes all steps of a process, each once. */
-function follow(model: Model, { index, starts, from }: StepsOfProcess): readonly Followed[] {
+function follow(
+  model: Model,
+  { index, starts, stimuli, from }: StepsOfProcess,
+): readonly Followed[] {
   const steps = stepsIn(model, index);
   const reached = new Set<string>();
   const first: Followed[] = [];
@@ -256,11 +337,14 @@ function follow(model: Model, { index, starts, from }: StepsOfProcess): readonly
   for (const { step, state, to } of waiting) {
     const { result, next } = taken(steps, step, state);
     const then: Followed[] = [];
-    to.push({ step, result, then });
+    to.push({ step, result, repeat: () => taken(steps, step, state).result, then });
     if (next === undefined || reached.has(next.key)) continue;
     reached.add(next.key);
-    for (const later of from.get(next.key)?.values() ?? []) {
-      waiting.push({ step: later, state: next, to: then });
+    const known = from.get(next.key);
+    // States that the search hasn't expanded have no steps.
+    if (known === undefined) continue;
+    for (const later of [...known.values(), ...stimuli]) {
+      waiting.push({ step: { ...later, from: next }, state: next, to: then });
     }
   }
   return first;
@@ -308,9 +392,11 @@ function resultText({ next, emissions, taken: isTaken }: LocalStep): string {
   });
   const events = emissions.map(({ event }) => event);
   const all = [value, context, status, next.timers, actors, events, isTaken];
-  return canonical(all, 'a step', 'any').replaceAll(madeAtStart, '#');
+  return canonical(all, 'a step', 'any')
+    .replaceAll(timesAndIds, '#')
+    .replaceAll(/\b0\.\d{9,}/g, '#');
 }
 
-/** Matches times, random numbers and random ids. A context may contain some that were made when its module was loaded. */
-const madeAtStart =
-  /\b(?:\d{12,}|0\.\d{9,}|[\da-f]{8}-(?:[\da-f]{4}-){3}[\da-f]{12}|\d{4}-\d\d-\d\dT[\d:.]+Z)|(?<=")[\w-]{21}(?=")/g;
+/** Matches times and random ids. A context may contain some, or a random number, from when its module was loaded. */
+const timesAndIds =
+  /\b(?:\d{12,}|[\da-f]{8}-(?:[\da-f]{4}-){3}[\da-f]{12}|\d{4}-\d\d-\d\dT[\d:.]+Z)|(?<=")[\w-]{21}(?=")/g;
