@@ -3,14 +3,7 @@ import { cac } from 'cac';
 import { FaultlineError } from '../errors.ts';
 import { commands } from './command-table.ts';
 import { namesOf, type CommandDeclaration } from './declaration.ts';
-import {
-  exitCodes,
-  flagOf,
-  secondName,
-  writtenOption,
-  type CommandInput,
-  type ExitCode,
-} from './options.ts';
+import { exitCodes, flagOf, secondName, type CommandInput, type ExitCode } from './options.ts';
 import { requireXState } from './xstate-version.ts';
 
 /** The command that the user chose. */
@@ -207,8 +200,7 @@ async function givenTo(
   const [unknown] = Object.keys(given.parameters);
   if (unknown === undefined) return given;
   const { unknownOption } = await import('./unknown-option.ts');
-  const name = writtenOption(words, unknown);
-  throw unknownOption({ command: command.name, name, known: given.known.map(flagOf) });
+  throw unknownOption(given, unknown);
 }
 
 function inputOf(

@@ -65,9 +65,7 @@ export async function modelChoices({ found, given }: OpenSpec): Promise<ModelCho
   const unknown = values.find(([name]) => !Object.hasOwn(parameters, name));
   if (unknown !== undefined) {
     const { unknownOption } = await import('./unknown-option.ts');
-    const names = [...Object.keys(parameters), ...given.known].map(flagOf);
-    const name = writtenOption(given.words, unknown[0]);
-    throw unknownOption({ command: given.command, name, known: names, spec: protocol.id });
+    throw unknownOption(given, unknown[0], protocol);
   }
   const choices = {
     size: await nameIn(protocol.sizes, 'FL103', 'size', given),

@@ -1,6 +1,7 @@
 import { totalmem } from 'node:os';
 import { setImmediate } from 'node:timers/promises';
 import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8';
+import type { CheckResult } from '../checker.ts';
 import { FaultlineError } from '../errors.ts';
 import type { Budget } from '../protocol/faults.ts';
 
@@ -150,6 +151,13 @@ export const exitCodes = {
 
 /** One of {@link exitCodes}. */
 export type ExitCode = (typeof exitCodes)[keyof typeof exitCodes];
+
+/** The exit code for the result of a check or of random walks. */
+export function exitCodeOf({ ending, verdict }: Pick<CheckResult, 'ending' | 'verdict'>): ExitCode {
+  if (ending === 'interrupted') return exitCodes.interrupted;
+  if (verdict === 'violated') return exitCodes.violated;
+  return verdict === 'unknown' ? exitCodes.unknown : exitCodes.holds;
+}
 
 let hasResult = false;
 

@@ -15,7 +15,7 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { cannotWrite, FaultlineError } from '../errors.ts';
 import { decodeText } from '../report/decode-text.ts';
 import type { Theme } from '../report/svg.ts';
-import { grouped, shellWord, type Text } from '../report/text-layout.ts';
+import { grouped, jsonText, shellWord, type Text } from '../report/text-layout.ts';
 import {
   isExchangeFormat,
   traceFormatNames,
@@ -24,12 +24,13 @@ import {
   type TraceFormatDeclaration,
 } from '../report/trace-formats.ts';
 import { makeFolders, replaceFile } from '../report/write-files.ts';
-import { traceFromJson } from '../files/replay.ts';
-import type { TraceFile } from '../files/trace-file.ts';
+import { replayTrace, traceFromJson } from '../files/replay.ts';
+import type { Trace } from '../check/trace.ts';
+import type { Protocol } from '../protocol/protocol.ts';
 import type { CheckResult } from '../checker.ts';
 import { worstViolation, type PropertyResult } from '../check/verdict.ts';
 import { labHint } from './lab/link.ts';
-import { choiceOption, flagFor, switchOption, type CommandInput } from './options.ts';
+import { choiceOption, flagFor, switchOption, textOption, type CommandInput } from './options.ts';
 import { isSpecName } from './specs.ts';
 import { writeOut } from './terminal.ts';
 
@@ -82,6 +83,32 @@ export async function saveTraces(
       const text = await write(trace, { spec, property }, { theme });
       writeText(`${path}.${extension}`, text);
     }
+  }
+}
+
+/** The result of a command that prints text or JSON, in both forms. */
+export interface Report {
+  readonly spec: string;
+  /** Undefined for text. */
+  readonly json: (() => unknown) | undefined;
+  readonly text: () => string;
+  /** The command line that gives the same result again. By default, the one that was typed. */
+  readonly words?: readonly string[];
+}
+
+/** Saves the traces that `--save` asks for, and prints a result with the commands that repeat its violation. */
+export async function saveAndPrint(
+  result: Established,
+  given: CommandInput,
+  { spec, json, text, words = given.words }: Report,
+): Promise<void> {
+  const folder = textOption(given, 'save');
+  // Neither the traces nor the verdict may be lost because the other cannot be written.
+  try {
+    await saveTraces(result, { folder, spec });
+  } finally {
+    const hint = () => replayHint(result, { words, folder, spec: given.argument }) ?? [];
+    await printText(json ? jsonText(json()) : `${[text()].concat(hint()).join('\n\n')}\n`);
   }
 }
 
@@ -235,12 +262,12 @@ export function themeOf(given: CommandInput, format: string): Theme {
 }
 
 /**
- * Reads a trace file.
+ * Reads a trace file, and replays it.
  *
- * @throws FaultlineError `FL604` if it can't be read, `FL501` and `FL502` if it isn't a valid trace.
+ * @throws FaultlineError `FL604` if it can't be read, `FL501` to `FL503` if it isn't a trace of this protocol.
  */
-export function readTraceFile(path: string): Promise<TraceFile> {
-  return aboutFile(path, () => traceFromJson(readText(path)));
+export function savedTrace(path: string, protocol: Protocol): Promise<Trace> {
+  return aboutFile(path, async () => replayTrace(protocol, await traceFromJson(readText(path))));
 }
 
 /** Adds the file name to an error. */

@@ -1,23 +1,25 @@
 import { FaultlineError } from '../errors.ts';
 import { didYouMean } from '../protocol/nearest.ts';
+import type { Protocol } from '../protocol/protocol.ts';
+import { flagOf, writtenOption, type CommandInput } from './options.ts';
 
 /**
  * The error for an option that neither the command nor the spec knows.
  *
- * @param mistake - `name` is the option as typed, and `known` lists the valid ones, both with dashes. Omit `spec` if
- * the command accepts no parameters.
+ * @param name - The option as it was parsed.
+ * @param protocol - Omit it if the command accepts no parameters.
  */
-export function unknownOption(mistake: {
-  readonly command: string;
-  readonly name: string;
-  readonly known: readonly string[];
-  readonly spec?: string;
-}): FaultlineError {
-  const { command, name, known, spec } = mistake;
-  const parameters = spec === undefined ? '' : `, and "${spec}" has no parameter of that name`;
+export function unknownOption(
+  { command, words, known }: CommandInput,
+  name: string,
+  protocol?: Protocol,
+): FaultlineError {
+  const written = writtenOption(words, name);
+  const valid = [...Object.keys(protocol?.parameters ?? {}), ...known].map(flagOf);
+  const parameters = protocol ? `, and "${protocol.id}" has no parameter of that name` : '';
   return new FaultlineError(
     'FL601',
-    `"${command}" has no option "${name}"${parameters}.`,
-    didYouMean(name, known, `see \`npx faultline ${command} --help\`.`),
+    `"${command}" has no option "${written}"${parameters}.`,
+    didYouMean(written, valid, `see \`npx faultline ${command} --help\`.`),
   );
 }

@@ -6,7 +6,7 @@ import type { Chooser, WalkFinding } from '../walk/random-walk.ts';
 import { modelOf, type Model, type ModelChoices } from '../protocol/model.ts';
 import type { Property } from '../protocol/property.ts';
 import type { Protocol } from '../protocol/protocol.ts';
-import { plainPalette } from '../report/text-layout.ts';
+import { counted, plainPalette, shellWord } from '../report/text-layout.ts';
 import { traceText } from '../report/trace-text.ts';
 import { makeFolders } from '../report/write-files.ts';
 import { isFault, labelOf, type Action } from '../system/action.ts';
@@ -159,16 +159,12 @@ function violation(
   }
   const text = traceText(trace, { columns: 80, unicode: true, palette: plainPalette, property });
   const message = [
-    `"${protocol.id}" violates ${name} in ${stepsText(trace)}; fast-check found it in run ${numRuns}.`,
+    `"${protocol.id}" violates ${name} in ${counted(trace.steps.length, 'step')}; fast-check found it in run ${numRuns}.`,
     text,
-    `To replay it:\n  npx faultline replay ${file}\nor with the options { ${again} }.`,
-    `To share it, write a page that plays it:\n  npx faultline replay ${file} --format html > bug.html\n`,
+    `To replay it:\n  npx faultline replay ${shellWord(file)}\nor with the options { ${again} }.`,
+    `To share it, write a page that plays it:\n  npx faultline replay ${shellWord(file)} --format html > bug.html\n`,
   ].join('\n\n');
   return new ViolationError(message, { property: name, trace, file });
-}
-
-function stepsText({ steps: { length } }: Trace): string {
-  return `${length} ${length === 1 ? 'step' : 'steps'}`;
 }
 
 const stepsPerSlice = 10_000;

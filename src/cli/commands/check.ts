@@ -15,13 +15,13 @@ import {
   type CheckResult,
 } from '../../checker.ts';
 import { worstViolation, type CheckProgress } from '../../check/verdict.ts';
-import type { FaultLevelOptions, FaultLevels } from '../../fault-levels.ts';
+import type { FaultLevelOptions } from '../../fault-levels.ts';
 import { failureText } from '../failure.ts';
 import { modelChoices, openSpec } from '../model-options.ts';
 import {
   choiceOption,
   countOption,
-  exitCodes,
+  exitCodeOf,
   heapTest,
   memoryLimit,
   refuse,
@@ -32,6 +32,7 @@ import {
   type ExitCode,
   type CommandRun,
 } from '../options.ts';
+import { growthHint } from '../growth-hint.ts';
 import { progressLine, progressText, withProgress } from '../progress.ts';
 import { didYouMean } from '../../protocol/nearest.ts';
 import type { FoundSpec } from '../specs.ts';
@@ -40,6 +41,7 @@ import {
   makeFolder,
   printText,
   replayHint,
+  saveAndPrint,
   saveTraces,
   themeOf,
   tooLong,
@@ -256,7 +258,11 @@ function timeLimit(): () => boolean {
 /** Checks with a line of progress, until the end or Ctrl-C. */
 function checkVisibly(protocol: Protocol, options: AsyncCheckOptions): Promise<CheckResult> {
   const afterMs = protocol.constraint === undefined ? growthAfterMs : boundedGrowthAfterMs;
-  const hint = growthHint(() => line.erase(), afterMs);
+  const hint = growthHint((growth) => {
+    line.erase();
+    const { columns } = textOptions(undefined, process.stderr);
+    writeLine(process.stderr, `${growingLines(growth, columns).join('\n')}\n`);
+  }, afterMs);
   // Where something grows, the search may never end, so an estimate of what is left would mislead.
   const line = progressLine(process.stderr, (progress: CheckProgress, seconds) =>
     progressText(hint.isGrowing() ? { ...progress, remaining: undefined } : progress, seconds),
@@ -271,35 +277,6 @@ function checkVisibly(protocol: Protocol, options: AsyncCheckOptions): Promise<C
 const growthAfterMs = 5000;
 /** With a constraint, much that grows comes to an end, but not all. */
 const boundedGrowthAfterMs = 12_000;
-
-interface GrowthHint {
-  readonly look: NonNullable<AsyncCheckOptions['onGrowth']>;
-  /** Whether something was growing the last time. */
-  readonly isGrowing: () => boolean;
-}
-
-/** Tells once what keeps growing, if the check takes long. */
-function growthHint(erase: () => void, afterMs: number): GrowthHint {
-  let before: ReadonlyMap<string, number> = new Map();
-  let isTold = false;
-  return {
-    isGrowing: () => before.size > 0,
-    look: (findGrowth) => {
-      const { user, system } = process.cpuUsage();
-      const passedMs = (user + system) / 1000;
-      if (isTold || passedMs < afterMs / 3) return;
-      const growth = findGrowth();
-      // What has stopped growing since the last time has an end, and so has the search.
-      const goesOn = growth.filter(({ what, most }) => most > (before.get(what) ?? Infinity));
-      before = new Map(growth.map(({ what, most }) => [what, most]));
-      if (passedMs < afterMs || goesOn.length === 0) return;
-      isTold = true;
-      erase();
-      const { columns } = textOptions(undefined, process.stderr);
-      writeLine(process.stderr, `${growingLines(goesOn, columns).join('\n')}\n`);
-    },
-  };
-}
 
 interface Printed {
   readonly given: CommandInput;
@@ -380,12 +357,6 @@ function howToBreak({ verdict, model }: CheckResult, given: CommandInput): strin
   return `${command} --mutation ${mutation}`;
 }
 
-function exitCodeOf({ ending, verdict }: CheckResult): ExitCode {
-  if (ending === 'interrupted') return exitCodes.interrupted;
-  if (verdict === 'violated') return exitCodes.violated;
-  return verdict === 'unknown' ? exitCodes.unknown : exitCodes.holds;
-}
-
 function writeLine(stream: NodeJS.WriteStream, text: string): void {
   writeOut(`${text}\n`, stream);
 }
@@ -409,30 +380,10 @@ async function checkLevels(
   const last = levels.levels.at(-1);
   if (last !== undefined) await moduleState?.requireNoneAfter(options, last);
   const seconds = Math.round(performance.now() - started) / 1000;
-  const folder = textOption(given, 'save');
-  const text = () =>
-    format === 'json'
-      ? jsonText(levelsJson(levels, { spec, seconds }))
-      : `${levelsForPeople(levels, given, seconds)}\n`;
-  // Neither the traces nor the verdict may be lost because the other cannot be written.
-  try {
-    await saveTraces(levels, { folder, spec });
-  } finally {
-    await printText(text());
-  }
-  return levelsExitCodeOf(levels);
-}
-
-function levelsForPeople(levels: FaultLevels, given: CommandInput, seconds: number): string {
-  const options = textOptions(given);
-  const folder = textOption(given, 'save');
-  const hint = replayHint(levels, { words: given.words, folder, spec: given.argument });
-  const text = levelsText(levels, { ...options, seconds });
-  return hint === undefined ? text : `${text}\n\n${hint}`;
-}
-
-function levelsExitCodeOf({ levels, verdict }: FaultLevels): ExitCode {
-  if (levels.at(-1)?.ending === 'interrupted') return exitCodes.interrupted;
-  if (verdict === 'violated') return exitCodes.violated;
-  return verdict === 'unknown' ? exitCodes.unknown : exitCodes.holds;
+  await saveAndPrint(levels, given, {
+    spec,
+    json: format === 'json' ? () => levelsJson(levels, { spec, seconds }) : undefined,
+    text: () => levelsText(levels, { ...textOptions(given), seconds }),
+  });
+  return exitCodeOf({ verdict: levels.verdict, ending: last?.ending ?? 'complete' });
 }

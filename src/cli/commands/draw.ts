@@ -16,7 +16,6 @@ import {
   type RelatedChart,
 } from '../../outline/chart-outline.ts';
 import { exploredSteps, partsAlong } from '../../coverage/explored-steps.ts';
-import { replayTrace } from '../../files/replay.ts';
 import type { Trace } from '../../check/trace.ts';
 import { modelChoices, openSpec } from '../model-options.ts';
 import {
@@ -30,7 +29,7 @@ import {
   type CommandRun,
 } from '../options.ts';
 import type { FoundSpec } from '../specs.ts';
-import { aboutFile, printText, readTraceFile, writeText } from '../trace-files.ts';
+import { printText, savedTrace, writeText } from '../trace-files.ts';
 
 /** `faultline draw`. */
 export const run: CommandRun = async (typed) => {
@@ -141,8 +140,7 @@ async function traceOf({ protocol }: FoundSpec, given: CommandInput): Promise<Tr
   if (choice !== undefined) {
     refuse(choice, given.options[choice], 'remove it; the trace already defines the model.');
   }
-  const saved = await readTraceFile(path);
-  return aboutFile(path, () => replayTrace(protocol, saved));
+  return savedTrace(path, protocol);
 }
 
 /** The options that work with a trace. All others select a model. */

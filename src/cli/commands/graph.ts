@@ -13,7 +13,6 @@ import {
 } from '../../report/state-graph/merge-states.ts';
 import { graphSvg } from '../../report/state-graph/svg.ts';
 import type { Theme } from '../../report/svg.ts';
-import { replayTrace } from '../../files/replay.ts';
 import { stateGraph, type StateGraph } from '../../run/state-graph.ts';
 import type { Trace } from '../../check/trace.ts';
 import { modelChoices, openSpec } from '../model-options.ts';
@@ -27,7 +26,7 @@ import {
   type CommandInput,
   type CommandRun,
 } from '../options.ts';
-import { aboutFile, printText, readTraceFile, themeOf, writeText } from '../trace-files.ts';
+import { printText, savedTrace, themeOf, writeText } from '../trace-files.ts';
 import { writeOut } from '../terminal.ts';
 
 const texts = {
@@ -109,13 +108,9 @@ async function graphDrawing(
     );
   }
   const theme = themeOf(given, format);
-  const read = async (path: string) => {
-    const saved = await readTraceFile(path);
-    return aboutFile(path, () => replayTrace(protocol, saved));
-  };
   return {
     view: view === undefined ? undefined : viewOf(view),
-    trace: file === undefined ? undefined : await read(file),
+    trace: file === undefined ? undefined : await savedTrace(file, protocol),
     theme,
   };
 }

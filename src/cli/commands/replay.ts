@@ -11,7 +11,6 @@ import { modelChoices, openSpec } from '../model-options.ts';
 import {
   countOption,
   exitCodes,
-  flagOf,
   textOption,
   writtenOption,
   type CommandInput,
@@ -114,12 +113,12 @@ async function replayForeign(typed: CommandInput, itf: ItfTrace): Promise<Replay
 
 /** Rejects options that the trace already determines. */
 async function refuseChoices(given: CommandInput): Promise<void> {
-  const { options, parameters, known, words, command } = given.withParameters([]);
+  const plain = given.withParameters([]);
+  const { options, parameters, words } = plain;
   const [unknown] = Object.keys(parameters);
   if (unknown !== undefined) {
     const { unknownOption } = await import('../unknown-option.ts');
-    const name = writtenOption(words, unknown);
-    throw unknownOption({ command, name, known: known.map(flagOf) });
+    throw unknownOption(plain, unknown);
   }
   const [chosen] = Object.keys(options).filter((name) => !ownOptions.includes(name));
   if (chosen === undefined) return;

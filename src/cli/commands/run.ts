@@ -221,7 +221,8 @@ async function report(
     const safety = Object.values(model.properties).filter(
       (one) => !isLiveness(one) && one.kind !== 'reachable',
     );
-    lines.push(`✓ No state violates ${counted(safety.length, 'safety property')}.`);
+    const kept = `✓ No state violates ${counted(safety.length, 'safety property')}.`;
+    lines.push(safety.length === 0 ? 'The protocol has no safety property to check.' : kept);
     await printText(`${lines.join('\n')}\n`);
     return exitCodes.holds;
   }

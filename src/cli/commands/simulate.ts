@@ -1,7 +1,6 @@
 import { createInterface } from 'node:readline';
 import { FaultlineError } from '../../errors.ts';
 import { modelOf } from '../../protocol/model.ts';
-import { replayTrace } from '../../files/replay.ts';
 import { Simulation } from '../../run/simulation.ts';
 import { modelChoices, openSpec } from '../model-options.ts';
 import {
@@ -14,7 +13,7 @@ import {
 } from '../options.ts';
 import type { FoundSpec } from '../specs.ts';
 import { textOptions, writeOut } from '../terminal.ts';
-import { aboutFile, readTraceFile } from '../trace-files.ts';
+import { savedTrace } from '../trace-files.ts';
 import { SimulationSession } from './simulate-session.ts';
 
 /** `faultline simulate`. */
@@ -50,13 +49,10 @@ async function simulationFrom(
       'remove one of them; the trace already defines the model.',
     );
   }
-  const file = await readTraceFile(path);
-  return aboutFile(path, () => {
-    const trace = replayTrace(protocol, file);
-    const simulation = new Simulation(trace.model);
-    simulation.follow(trace);
-    return simulation;
-  });
+  const trace = await savedTrace(path, protocol);
+  const simulation = new Simulation(trace.model);
+  simulation.follow(trace);
+  return simulation;
 }
 
 /** Reads lines and responds to them, until the end of the input, `quit` or Ctrl-C. */

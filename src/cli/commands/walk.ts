@@ -1,25 +1,24 @@
 import { randomInt } from 'node:crypto';
 import type { WalkProgress } from '../../walk/random-walk.ts';
 import { walkJson } from '../../report/check-json.ts';
-import { counted, grouped, jsonText } from '../../report/text-layout.ts';
+import { counted, grouped } from '../../report/text-layout.ts';
 import { walkText } from '../../report/walk-text.ts';
-import { walk, type WalkOptions, type WalkResult } from '../../walk/walk.ts';
+import { walk, type WalkOptions } from '../../walk/walk.ts';
 import { modelChoices, openSpec } from '../model-options.ts';
 import {
   choiceOption,
   countOption,
-  exitCodes,
+  exitCodeOf,
   flagFor,
   refuse,
   switchOption,
   textOption,
   type CommandInput,
-  type ExitCode,
   type CommandRun,
 } from '../options.ts';
 import { progressLine, withProgress } from '../progress.ts';
 import { textOptions } from '../terminal.ts';
-import { makeFolder, printText, replayHint, saveTraces } from '../trace-files.ts';
+import { makeFolder, saveAndPrint } from '../trace-files.ts';
 
 /** `faultline walk`. */
 export const run: CommandRun = async (typed) => {
@@ -35,16 +34,14 @@ export const run: CommandRun = async (typed) => {
     walk(found.protocol, { ...choices, ...plan, ...visible }),
   );
   const seconds = Math.round(performance.now() - started) / 1000;
-  const text = () =>
-    isJson
-      ? jsonText(walkJson(result, { seconds, spec: found.spec }))
-      : `${textOf(result, given, seconds)}\n`;
-  // If one of the traces and the verdict cannot be written, the other is still needed.
-  try {
-    await saveTraces(result, { folder, spec: found.spec });
-  } finally {
-    await printText(text());
-  }
+  const { spec, protocol } = found;
+  const seed = [flagFor('seed', protocol.parameters), String(result.seed)];
+  await saveAndPrint(result, given, {
+    spec,
+    json: isJson ? () => walkJson(result, { seconds, spec }) : undefined,
+    text: () => walkText(result, { ...textOptions(given), seconds }),
+    words: given.options.seed === undefined ? [...given.words, ...seed] : given.words,
+  });
   return exitCodeOf(result);
 };
 
@@ -79,22 +76,4 @@ function progressText({ walks, steps, actions, depth }: WalkProgress, seconds: n
     `depth ${grouped(depth)}`,
     `${grouped(steps / seconds)} steps/s`,
   ].join('  ');
-}
-
-function textOf(result: WalkResult, given: CommandInput, seconds: number): string {
-  const options = textOptions(given);
-  const isSeeded = given.options.seed !== undefined;
-  const words = [
-    ...given.words,
-    ...(isSeeded ? [] : [flagFor('seed', result.model.protocol.parameters), String(result.seed)]),
-  ];
-  const folder = textOption(given, 'save');
-  const hint = replayHint(result, { words, folder, spec: given.argument });
-  const text = walkText(result, { ...options, seconds });
-  return hint === undefined ? text : `${text}\n\n${hint}`;
-}
-
-function exitCodeOf({ ending, verdict }: WalkResult): ExitCode {
-  if (ending === 'interrupted') return exitCodes.interrupted;
-  return verdict === 'violated' ? exitCodes.violated : exitCodes.holds;
 }

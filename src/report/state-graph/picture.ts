@@ -68,7 +68,7 @@ const widthMin = 460;
 export function graphPicture(graph: StateGraph, options: GraphPictureOptions = {}): GraphPicture {
   const { view, unplaced } = chosen(graph, options.view);
   if (unplaced === undefined)
-    return densityOf(graph, headingTexts(graph, { view, count: undefined }));
+    return barsOf(layersIn(graph), headingTexts(graph, { view, count: undefined }));
   const layers = orderLayers(unplaced);
   const depths = nodeDepths(unplaced);
   const { kinds, kindOf } =
@@ -168,11 +168,7 @@ function headingTexts(graph: StateGraph, { view, count }: Drawn): readonly Headi
 }
 
 function viewText(view: GraphView, count: number | undefined, states: number): string {
-  if (count === undefined) {
-    return view === 'all'
-      ? tooMany
-      : 'There are too many states to draw. The bars show the number of states at each depth.';
-  }
+  if (count === undefined) return tooMany;
   if (view === 'all' || count === states) return '';
   const same =
     view === 'charts'
@@ -253,6 +249,11 @@ function depthLabels(nodes: readonly GraphPictureNode[], depthMin: number): Grap
   );
 }
 
+/** The actions of an edge in short: the first, and how many more there are. */
+export function actionsText([first = '', ...others]: readonly string[]): string {
+  return others.length === 0 ? first : `${first} and ${others.length} more`;
+}
+
 /** The distance of loops and backward edges from the straight line. */
 const bow = 26;
 const labelSize = 11;
@@ -287,8 +288,7 @@ export function placeEdgeLabels(
   const taken: Box[] = nodes.map((node) => grown(node, 4));
   return edges.map(({ actions, way, from, to }) => {
     if (from === to) return undefined;
-    const [first = '', ...others] = actions;
-    const text = others.length === 0 ? first : `${first} and ${others.length} more`;
+    const text = actionsText(actions);
     for (const part of [0.5, 0.4, 0.6, 0.32, 0.68]) {
       const { x, y } = pointOn(way, part);
       const room = { widthMax: 150, linesMax: 4, size: labelSize };
@@ -420,11 +420,6 @@ const pitch = 22;
 interface Layer {
   readonly count: number;
   readonly violating: number;
-}
-
-/** Draws the number of states at each depth, for graphs that are too large. */
-function densityOf(graph: StateGraph, texts: readonly HeadingText[]): GraphPicture {
-  return barsOf(layersIn(graph), texts);
 }
 
 /**

@@ -1,6 +1,6 @@
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { GraphPicture, GraphPictureNode } from '../../report/state-graph/merge-states.ts';
-import { placeEdgeLabels } from '../../report/state-graph/picture.ts';
+import { actionsText, placeEdgeLabels } from '../../report/state-graph/picture.ts';
 import {
   graphPictureSvg,
   edgeLabelElements,
@@ -117,10 +117,6 @@ function captionOf({ nodes, edges, bars }: GraphPicture, index: number): string 
   const onwards = edges.filter(({ from, to }) => from === index && to !== index);
   const ways = onwards.map(({ actions }) => actionsText(actions)).join('; ');
   return `${nodeDescription(shortened(node))}. ${ways === '' ? 'No outgoing steps are shown.' : `Next steps: ${ways}.`}`;
-}
-
-function actionsText([first = '', ...others]: readonly string[]): string {
-  return others.length === 0 ? first : `${first} and ${others.length} more`;
 }
 
 /** Keep the caption short. */

@@ -1,0 +1,47 @@
+import type { Growth } from '../coverage/growth.ts';
+
+/** Watches what grows during a check. */
+export interface GrowthHint {
+  /** @param findGrowth - Takes time, so it is called only if the check has run long enough. */
+  readonly look: (findGrowth: () => readonly Growth[]) => void;
+  /** Whether something was growing the last time. */
+  readonly isGrowing: () => boolean;
+}
+
+/**
+ * Tells once what keeps growing, if the check takes long.
+ *
+ * @param afterMs - The processor time after which it tells.
+ */
+export function growthHint(
+  tell: (growth: readonly Growth[]) => void,
+  afterMs: number,
+  usedMs = processorMs,
+): GrowthHint {
+  let before: ReadonlyMap<string, number> = new Map();
+  const first = new Map<string, number>();
+  let isTold = false;
+  return {
+    isGrowing: () => before.size > 0,
+    look: (findGrowth) => {
+      const passedMs = usedMs();
+      if (isTold || passedMs < afterMs / 3) return;
+      const growth = findGrowth();
+      const grownSince = (then: ReadonlyMap<string, number>) =>
+        growth.filter(({ what, most }) => most > (then.get(what) ?? most));
+      // What has stopped growing since the last time has an end, and so has the search.
+      const goesOn = grownSince(before).length > 0;
+      before = new Map(growth.map(({ what, most }) => [what, most]));
+      for (const { what, most } of growth) if (!first.has(what)) first.set(what, most);
+      if (passedMs < afterMs || !goesOn) return;
+      isTold = true;
+      // A counter may be the cause, although it last grew a while before the messages that contain it.
+      tell(grownSince(first));
+    },
+  };
+}
+
+function processorMs(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1000;
+}
