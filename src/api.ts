@@ -87,7 +87,8 @@ export {
   type WalkOptions,
   type WalkResult,
 } from './walk/walk.ts';
-export { Simulation, type Choice, type Judgement } from './run/simulation.ts';
+export { Simulation } from './run/simulation.ts';
+export type { Choice, Judgement } from './run/stepper.ts';
 export { stateGraph, type GraphOptions, type StateGraph } from './run/state-graph.ts';
 export { FaultlineError, errorCodes, type ErrorCode } from './errors.ts';
 export { SpecError, type Trace, type TraceStep } from './check/trace.ts';

@@ -6,7 +6,7 @@ import { propertiesFor } from '../protocol/property.ts';
 import { defineProtocol } from '../protocol/protocol.ts';
 import { role } from '../protocol/role.ts';
 import { checkSync } from '../checker.ts';
-import { ModelStepper, type Enabled } from '../run/simulation.ts';
+import { ModelStepper, type Enabled } from '../run/stepper.ts';
 import { linkIn, linkText, type Link } from './link.ts';
 import { replayTrace } from './replay.ts';
 import { traceToJson } from './trace-file.ts';

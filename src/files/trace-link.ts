@@ -11,7 +11,7 @@ import {
 } from '../run/run.ts';
 import { follow } from '../run/script.ts';
 import { canonical, isSameData } from '../statechart/plain-data.ts';
-import { ModelStepper } from '../run/simulation.ts';
+import { ModelStepper } from '../run/stepper.ts';
 import type { Trace } from '../check/trace.ts';
 import { checkDigits } from './check-digits.ts';
 import {

@@ -14,7 +14,7 @@ import type {
 import { branchOf } from '../run/run.ts';
 import { fitsLabel, runOfScript, type Script } from '../run/script.ts';
 import type { Step } from '../run/step.ts';
-import { ModelStepper } from '../run/simulation.ts';
+import { ModelStepper } from '../run/stepper.ts';
 
 /** The result of a stage's stored solution. */
 export interface FollowedStage {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { ProcessRecord, StateRecord } from '../system/view.ts';
-import type { Judgement } from '../run/simulation.ts';
+import type { Judgement } from '../run/stepper.ts';
 import { choicesText, judgementsText, violationsText, wholeStateText } from './simulation-text.ts';
 import { plainPalette } from './text-layout.ts';
 

@@ -1,7 +1,7 @@
 import { stateText } from '../statechart/chart.ts';
 import { eventText } from '../system/action.ts';
 import type { ProcessRecord, StateRecord } from '../system/view.ts';
-import type { Choice, Judgement } from '../run/simulation.ts';
+import type { Choice, Judgement } from '../run/stepper.ts';
 import { effectTexts } from './step-text.ts';
 import { stepName } from './step-words.ts';
 import {

@@ -2,7 +2,7 @@ import type { Envelope } from '../protocol/role.ts';
 import { stateText } from '../statechart/chart.ts';
 import { eventText } from '../system/action.ts';
 import type { StateRecord } from '../system/view.ts';
-import type { Choice } from '../run/simulation.ts';
+import type { Choice } from '../run/stepper.ts';
 import { stepsOf, type TakenStep } from '../run/step.ts';
 import type { Change, Trace, TraceCycle } from '../check/trace.ts';
 import { briefActionSentence, stepName } from './step-words.ts';

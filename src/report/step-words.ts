@@ -9,7 +9,7 @@ import {
   type CutStep,
   type EventData,
 } from '../system/action.ts';
-import type { Choice } from '../run/simulation.ts';
+import type { Choice } from '../run/stepper.ts';
 import type { TakenStep } from '../run/step.ts';
 import type { Mark } from './spacetime/diagram.ts';
 import { onOneLine, type Glyphs, type Tint } from './text-layout.ts';

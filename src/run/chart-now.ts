@@ -1,7 +1,7 @@
 import { chartOutline, type ChartOutline } from '../outline/chart-outline.ts';
 import type { Model } from '../protocol/model.ts';
 import type { StateRecord } from '../system/view.ts';
-import type { PartTaken } from './simulation.ts';
+import type { PartTaken } from './stepper.ts';
 
 type Chart = Model['processes'][number]['chart'];
 

@@ -6,7 +6,7 @@ import { role, type Sent } from '../protocol/role.ts';
 import { send } from '../authoring/send.ts';
 import { linkIn, linkText, settingsFor } from '../files/link.ts';
 import { linkToRun, openLink, type OpenedLink } from '../files/trace-link.ts';
-import type { Enabled, ModelStepper } from './simulation.ts';
+import type { Enabled, ModelStepper } from './stepper.ts';
 import {
   begin,
   branchLayout,

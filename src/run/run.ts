@@ -1,7 +1,7 @@
 import { sameSlots } from '../explore/transition-system.ts';
 import { isFault } from '../system/action.ts';
 import { memoizeLast } from './memoize-last.ts';
-import type { Enabled, ModelStepper } from './simulation.ts';
+import type { Enabled, ModelStepper } from './stepper.ts';
 import type { Trace, TraceCycle } from '../check/trace.ts';
 import { Step } from './step.ts';
 
@@ -101,8 +101,7 @@ export function takeAll(session: Run, steps: readonly StepToTake[]): Run {
   const nodes = [...before.nodes];
   let last = selectedNode(before);
   for (const { choice, taken } of steps.slice(done)) {
-    const place = { id: nodes.length, before: last, taken };
-    last = new Step({ stepper: last.stepper, slots: taken.slots, choice }, place);
+    last = last.after(choice, taken, nodes.length);
     nodes.push(last);
   }
   const tip = last.id;

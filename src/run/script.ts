@@ -1,7 +1,7 @@
 import { FaultlineError } from '../errors.ts';
 import type { ModelChoices } from '../protocol/model.ts';
 import type { Action } from '../system/action.ts';
-import type { Enabled, ModelStepper } from './simulation.ts';
+import type { Enabled, ModelStepper } from './stepper.ts';
 import { stepWith } from '../check/trace.ts';
 import {
   begin,

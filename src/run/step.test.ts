@@ -3,7 +3,7 @@ import { setup } from 'xstate';
 import { modelOf } from '../protocol/model.ts';
 import { defineProtocol } from '../protocol/protocol.ts';
 import { role } from '../protocol/role.ts';
-import { ModelStepper } from './simulation.ts';
+import { ModelStepper } from './stepper.ts';
 import { begin, tipOf, traceOf } from './run.ts';
 import { follow } from './script.ts';
 import { valueRanges } from './step.ts';

@@ -11,7 +11,7 @@ import {
   type Enabled,
   type Judgement,
   type PartTaken,
-} from './simulation.ts';
+} from './stepper.ts';
 import { stepWith, type Trace, type TraceCycle, type TraceStep } from '../check/trace.ts';
 import { chartsAfter, statePaths, type ChartNow } from './chart-now.ts';
 import { readCauses, type ReadCauses } from './property-reads.ts';
@@ -98,6 +98,18 @@ export class Step {
     this.taken = place?.taken;
     this.depth = place === undefined ? 0 : place.before.depth + 1;
     this.partition = place && partitionAfter(place);
+  }
+
+  /**
+   * The step that an enabled action leads to.
+   *
+   * @param id - Its index in the run. In a run without branches, that is its depth.
+   */
+  after(choice: number, taken: Enabled, id = this.depth + 1): Step {
+    return new Step(
+      { stepper: this.stepper, slots: taken.slots, choice },
+      { id, before: this, taken },
+    );
   }
 
   /** Whether an action leads to it, so that it is not an initial state. */

@@ -5,7 +5,7 @@ import { choicesOf, modelFor, settingsFor } from '../files/link.ts';
 import { traceToJson, type TraceFile } from '../files/trace-file.ts';
 import { nearestViolation } from '../run/nearest-violation.ts';
 import { shortenTrace } from '../run/shorten.ts';
-import { ModelStepper } from '../run/simulation.ts';
+import { ModelStepper } from '../run/stepper.ts';
 import { SpecError } from '../check/trace.ts';
 import { exploreModel } from './explore.ts';
 import type { ModulePlace } from './state/own-file.ts';

@@ -9,7 +9,7 @@ import { element, pictureText, type Picture } from '../../report/svg.ts';
 import { branchOf } from '../../run/run.ts';
 import { runOfScript } from '../../run/script.ts';
 import type { Step } from '../../run/step.ts';
-import { ModelStepper } from '../../run/simulation.ts';
+import { ModelStepper } from '../../run/stepper.ts';
 import { findLesson } from '../lessons.ts';
 
 /** A lesson that begins with a story, and the steps of the story. */

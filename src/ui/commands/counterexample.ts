@@ -1,6 +1,6 @@
 import { signal } from '@preact/signals';
 import type { LassoJudgement } from '../../check/liveness.ts';
-import type { Judgement } from '../../run/simulation.ts';
+import type { Judgement } from '../../run/stepper.ts';
 import {
   judgedOnCycle,
   obligationsOf,

@@ -28,7 +28,7 @@ import { begin, branchOf, select, selectedNode } from '../../run/run.ts';
 import { fitsLabel, follow } from '../../run/script.ts';
 import type { Step } from '../../run/step.ts';
 import { memoizeLast } from '../../run/memoize-last.ts';
-import type { ModelStepper } from '../../run/simulation.ts';
+import type { ModelStepper } from '../../run/stepper.ts';
 
 /** The labels of the steps from the initial state to the selected one. */
 const labelsHere = computed(() => {

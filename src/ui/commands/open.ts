@@ -3,7 +3,7 @@ import { linkIn, linkText, settingsOf, unreadStep, type Link } from '../../files
 import type { TraceFile } from '../../files/trace-file.ts';
 import { linkToRun, openLink } from '../../files/trace-link.ts';
 import type { Lesson } from '../../lessons/lesson.ts';
-import { ModelStepper } from '../../run/simulation.ts';
+import { ModelStepper } from '../../run/stepper.ts';
 import { panesOfLesson, playOfStage } from '../session/lessons.ts';
 import { wholeSentence } from '../session/wording.ts';
 import { alarmsAt, checking, lessonPlace, open, type LessonPlace } from '../state/lab.ts';

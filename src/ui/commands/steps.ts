@@ -10,7 +10,7 @@ import {
   type Settings,
 } from '../../files/link.ts';
 import type { TraceFile } from '../../files/trace-file.ts';
-import { ModelStepper, type Enabled } from '../../run/simulation.ts';
+import { ModelStepper, type Enabled } from '../../run/stepper.ts';
 import { faultBudgets } from '../session/faults.ts';
 import { swapped } from '../session/swap.ts';
 import { open, type OpenModel, type OpenProtocol } from '../state/lab.ts';

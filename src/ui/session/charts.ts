@@ -5,7 +5,7 @@ import { valueText } from '../../report/step-text.ts';
 import { statePaths, type ChartNow } from '../../run/chart-now.ts';
 import type { Step } from '../../run/step.ts';
 import type { StateRecord } from '../../system/view.ts';
-import type { Enabled } from '../../run/simulation.ts';
+import type { Enabled } from '../../run/stepper.ts';
 
 /** A transition from an active state that no enabled action takes. */
 export interface ClosedArrow {

@@ -13,7 +13,7 @@ import type { Box, Point } from '../../report/geometry.ts';
 import { chartOutline, type OutlineArrow } from '../../outline/chart-outline.ts';
 import { partitionText, type ActionKind } from '../../system/action.ts';
 import { budgetsOf, linkedBudgets, type BudgetName } from '../../files/link.ts';
-import type { Enabled } from '../../run/simulation.ts';
+import type { Enabled } from '../../run/stepper.ts';
 
 /** A kind of failure or repair, as the Failures pane lists it. */
 export interface Failure {

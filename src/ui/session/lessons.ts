@@ -3,7 +3,7 @@ import { modelFor, settingsFor, type Settings } from '../../files/link.ts';
 import { courses } from '../../lessons/courses.ts';
 import { stageStart } from '../../lessons/follow-lesson.ts';
 import type { DoStage, Lesson, Stage } from '../../lessons/lesson.ts';
-import { ModelStepper } from '../../run/simulation.ts';
+import { ModelStepper } from '../../run/stepper.ts';
 import { begin } from '../../run/run.ts';
 import { follow } from '../../run/script.ts';
 import { playOf, type Play } from './play.ts';

@@ -3,7 +3,7 @@ import type { Envelope } from '../../protocol/role.ts';
 import { counted } from '../../report/text-layout.ts';
 import { eventText } from '../../system/action.ts';
 import type { StateRecord } from '../../system/view.ts';
-import type { Enabled } from '../../run/simulation.ts';
+import type { Enabled } from '../../run/stepper.ts';
 import type { Step } from '../../run/step.ts';
 import { keyOf } from '../../run/traffic.ts';
 import { faultBudgets } from './faults.ts';

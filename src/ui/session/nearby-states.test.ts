@@ -5,7 +5,7 @@ import { defineProtocol } from '../../protocol/protocol.ts';
 import { processIds, role, type Received, type Sent } from '../../protocol/role.ts';
 import { send } from '../../authoring/send.ts';
 import { settingsFor } from '../../files/link.ts';
-import { ModelStepper } from '../../run/simulation.ts';
+import { ModelStepper } from '../../run/stepper.ts';
 import { stateGraph } from '../../run/state-graph.ts';
 import { exploreModel } from '../explore.ts';
 import { arrivalTo, jumpedTo, nearbyStates } from './nearby-states.ts';

@@ -5,7 +5,7 @@ import { stateText } from '../../statechart/chart.ts';
 import { canonical } from '../../statechart/plain-data.ts';
 import { eventText } from '../../system/action.ts';
 import type { StateRecord } from '../../system/view.ts';
-import type { Enabled, ModelStepper } from '../../run/simulation.ts';
+import type { Enabled, ModelStepper } from '../../run/stepper.ts';
 import type { GraphEdge, GraphState, StateGraph } from '../../run/state-graph.ts';
 import { changesBetween } from '../../check/trace.ts';
 import { begin, branchOf, select, selectedNode, type Run } from '../../run/run.ts';

@@ -5,7 +5,7 @@ import { defineProtocol } from '../../protocol/protocol.ts';
 import { role, type Received, type Sent } from '../../protocol/role.ts';
 import { begin, selectedNode, take } from '../../run/run.ts';
 import { reply, send } from '../../authoring/send.ts';
-import { ModelStepper } from '../../run/simulation.ts';
+import { ModelStepper } from '../../run/stepper.ts';
 import { Random } from '../../walk/random-walk.ts';
 import { PassingTime } from './passing-time.ts';
 

@@ -7,7 +7,7 @@ import { modelOf } from '../../protocol/model.ts';
 import { defineProtocol } from '../../protocol/protocol.ts';
 import { role, type Sent } from '../../protocol/role.ts';
 import { reply, send } from '../../authoring/send.ts';
-import { ModelStepper } from '../../run/simulation.ts';
+import { ModelStepper } from '../../run/stepper.ts';
 import { clearStepTo, stagedStepTo } from './stage.ts';
 import { begin, selectedNode } from '../../run/run.ts';
 import { follow } from '../../run/script.ts';

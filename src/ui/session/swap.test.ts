@@ -6,7 +6,7 @@ import { defineProtocol } from '../../protocol/protocol.ts';
 import { role, type Sent } from '../../protocol/role.ts';
 import { begin, branchOf, selectedNode, tipsOf, type Run } from '../../run/run.ts';
 import { follow } from '../../run/script.ts';
-import { ModelStepper } from '../../run/simulation.ts';
+import { ModelStepper } from '../../run/stepper.ts';
 import { swapped } from './swap.ts';
 
 /** Tells the other one of each step. */

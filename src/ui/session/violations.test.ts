@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Property } from '../../protocol/property.ts';
 import type { Run } from '../../run/run.ts';
 import { Step } from '../../run/step.ts';
-import type { Enabled, ModelStepper } from '../../run/simulation.ts';
+import type { Enabled, ModelStepper } from '../../run/stepper.ts';
 import { livenessStatus, obligationsOf, starvedActions } from './violations.ts';
 
 /** A run through states that are letters. */

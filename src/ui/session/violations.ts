@@ -4,7 +4,7 @@ import { branchOf, isSameState, type Run } from '../../run/run.ts';
 import type { Step } from '../../run/step.ts';
 import { isFault } from '../../system/action.ts';
 import type { LassoJudgement } from '../../check/liveness.ts';
-import type { Enabled } from '../../run/simulation.ts';
+import type { Enabled } from '../../run/stepper.ts';
 
 /** The values that some of the violated properties read. Empty if the step violates none of them. */
 export function violationCauses({ causes }: Step, names: readonly string[]): ReadCauses {

@@ -12,7 +12,7 @@ import { eventText, type EventData } from '../../system/action.ts';
 import type { StateRecord } from '../../system/view.ts';
 import type { Lesson } from '../../lessons/lesson.ts';
 import { memoizeLast } from '../../run/memoize-last.ts';
-import type { Judgement } from '../../run/simulation.ts';
+import type { Judgement } from '../../run/stepper.ts';
 import { changesBetween, type Change } from '../../check/trace.ts';
 
 /** The changes of a step, as phrases; empty if its sentence already says everything. */

@@ -1,7 +1,7 @@
 import { signal } from '@preact/signals';
 import { actionSentence, actionStyles } from '../../report/step-words.ts';
 import { isFault } from '../../system/action.ts';
-import type { Enabled } from '../../run/simulation.ts';
+import type { Enabled } from '../../run/stepper.ts';
 import { askForHint, hint, hintHere } from '../commands/check.ts';
 import { inWordsOfLesson, isQuestionOpen } from '../commands/lesson.ts';
 import { shownOrder, takeAction } from '../commands/steps.ts';

@@ -3,7 +3,7 @@ import type { Point } from '../../report/geometry.ts';
 import type { InFlightPicture } from '../../report/network-picture.ts';
 import type { Partition } from '../../protocol/faults.ts';
 import { partitionText } from '../../system/action.ts';
-import type { Enabled } from '../../run/simulation.ts';
+import type { Enabled } from '../../run/stepper.ts';
 import { allowAndTake, takeAction } from '../commands/steps.ts';
 import {
   possiblePartitions,

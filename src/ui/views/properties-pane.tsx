@@ -1,5 +1,5 @@
 import { notAskedIn } from '../../protocol/model.ts';
-import type { Judgement } from '../../run/simulation.ts';
+import type { Judgement } from '../../run/stepper.ts';
 import { isToJudge } from '../commands/lesson.ts';
 import { goTo } from '../commands/steps.ts';
 import { pinned, togglePinned } from '../commands/tracks.ts';
