@@ -1,4 +1,3 @@
-import { largest, smallest } from './sequence-chart.ts';
 import { widthOfCharacter, wrap } from './text-layout.ts';
 
 /** A place in a picture; x grows to the right, y downwards. */
@@ -44,6 +43,24 @@ export function around(boxes: readonly Box[]): Box {
     width: largest(boxes.map((box) => box.x + box.width)) - x,
     height: largest(boxes.map((box) => box.y + box.height)) - y,
   };
+}
+
+/**
+ * Returns the largest number, or -Infinity if there is none.
+ *
+ * `Math.max(...numbers)` overflows the stack at about 120,000 numbers.
+ */
+export function largest(numbers: Iterable<number>): number {
+  let found = -Infinity;
+  for (const number of numbers) if (number > found) found = number;
+  return found;
+}
+
+/** Returns the smallest number, or Infinity if there is none. */
+export function smallest(numbers: Iterable<number>): number {
+  let found = Infinity;
+  for (const number of numbers) if (number < found) found = number;
+  return found;
 }
 
 /** A rectangle that is larger by a margin on every side. */

@@ -4,6 +4,7 @@ import { eventText, type Action } from '../system/action.ts';
 import type { ProcessRecord, StateRecord } from '../system/view.ts';
 import type { Trace } from '../check/trace.ts';
 import { stepsOf, type TakenStep } from '../run/step.ts';
+import { largest } from './geometry.ts';
 import {
   everyChangeTexts,
   processChangeTexts,
@@ -572,22 +573,4 @@ function laneRow({ lanes, glyphs }: Chart, { processes }: StateRecord): Row {
 
 function centered(middle: number, text: string): number {
   return middle - Math.floor(widthOf(text) / 2);
-}
-
-/**
- * Returns the largest number, or -Infinity if there is none.
- *
- * `Math.max(...numbers)` overflows the stack at about 120,000 numbers.
- */
-export function largest(numbers: Iterable<number>): number {
-  let found = -Infinity;
-  for (const number of numbers) if (number > found) found = number;
-  return found;
-}
-
-/** Returns the smallest number, or Infinity if there is none. */
-export function smallest(numbers: Iterable<number>): number {
-  let found = Infinity;
-  for (const number of numbers) if (number < found) found = number;
-  return found;
 }

@@ -1,7 +1,6 @@
 import type { Model } from '../../protocol/model.ts';
 import type { ChartOutline, OutlineArrow, OutlineState } from '../../outline/chart-outline.ts';
-import type { Point } from '../geometry.ts';
-import { largest } from '../sequence-chart.ts';
+import { largest, type Point } from '../geometry.ts';
 import {
   arrowContent,
   emptyContent,

@@ -1,7 +1,7 @@
 import { FaultlineError } from '../../errors.ts';
 import type { ChartOutline, OutlineArrow, OutlineState } from '../../outline/chart-outline.ts';
 import { checkDigits } from '../../files/check-digits.ts';
-import type { Box, Point } from '../geometry.ts';
+import { largest, type Box, type Point } from '../geometry.ts';
 import {
   contentOf,
   dotRadius,
@@ -18,7 +18,6 @@ import {
   type Room,
 } from './graph.ts';
 import { contentAt, isContainer, noNotes, type Content, type Notes } from './labels.ts';
-import { largest } from '../sequence-chart.ts';
 import { grouped } from '../text-layout.ts';
 import {
   drawnOutline,

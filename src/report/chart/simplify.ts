@@ -1,6 +1,5 @@
 import type { ChartOutline, OutlineArrow, OutlineState } from '../../outline/chart-outline.ts';
-import type { Box, Point } from '../geometry.ts';
-import { largest } from '../sequence-chart.ts';
+import { largest, type Box, type Point } from '../geometry.ts';
 import { isContainer, type DrawnArrow, type DrawnState } from './labels.ts';
 
 /** What is drawn in less space, so that a picture can be read when it is fitted to a screen. */

@@ -1,9 +1,8 @@
 import type { ExploredSteps } from '../../coverage/explored-steps.ts';
 import type { GraphState, StateGraph } from '../../run/state-graph.ts';
 import type { Trace } from '../../check/trace.ts';
-import { grown, overlaps, textWidth, type Box, type Point } from '../geometry.ts';
+import { grown, largest, overlaps, textWidth, type Box, type Point } from '../geometry.ts';
 import { parametersText } from '../model-text.ts';
-import { largest } from '../sequence-chart.ts';
 import { placeLabel, fontSize, lineHeight } from '../spacetime/diagram.ts';
 import { placeHeading, pictureMargin, type HeadingText } from '../spacetime/frame.ts';
 import { counted } from '../text-layout.ts';

@@ -1,6 +1,6 @@
 import { dirname, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { glyphsFor, onOneLine, widthOf, wrap } from '../../report/text-layout.ts';
+import { glyphsFor, onOneLine, padded, widthOf, wrap } from '../../report/text-layout.ts';
 import { startLabel, type Action, type Choice, type Option } from './schedule.ts';
 import type { Task } from './task.ts';
 
@@ -118,10 +118,6 @@ function placeOf(action: Action, places: Map<Task, string>): string {
   }
   places.set(task, place);
   return place;
-}
-
-function padded(text: string, width: number): string {
-  return text + ' '.repeat(Math.max(0, width - widthOf(text)));
 }
 
 /** The first line in the user's own code, as `src/buy.ts:12`. Empty if the stack has none. */
