@@ -8,17 +8,6 @@ function hintsFor(machine: AnyStateMachine): readonly (string | undefined)[] {
   return findings.filter(({ kind }) => kind === 'hint').map(({ detail }) => detail);
 }
 
-/** A player whose states handle everything, unless `paused` is given. */
-const player = (paused: object = { PLAY: 'playing', STOP: 'stopped' }) =>
-  createMachine({
-    initial: 'stopped',
-    states: {
-      stopped: { on: { PLAY: 'playing' } },
-      playing: { on: { PAUSE: 'paused', STOP: 'stopped' } },
-      paused: { on: paused },
-    },
-  });
-
 const upload = (onError: object) =>
   createMachine({
     context: { isUploading: false },
@@ -103,7 +92,6 @@ const sounds = (first: string[], second: string[]) =>
   });
 
 test.each<[machine: AnyStateMachine, correct: AnyStateMachine, hint: string]>([
-  [player({ STOP: 'stopped' }), player(), 'paused ignores PLAY, though PAUSE leads there'],
   [
     upload({ target: 'idle' }),
     upload({ target: 'idle', actions: assign({ isUploading: false }) }),
@@ -155,31 +143,4 @@ test('a state that waits for an answer already given is a trap', () => {
     on: { FLIP: { actions: assign({ count: ({ context }) => 1 - context.count }) } },
   });
   expect(hintsFor(machine)).toContain('after onError, nothing leaves waiting any more');
-});
-
-test('an event that leads to the same state before and after is expected in between, too', () => {
-  const machine = createMachine({
-    initial: 'preparing',
-    states: {
-      preparing: { on: { READY: 'entering', RELEASE: 'leaving' } },
-      entering: { on: { ARRIVED: 'inside' } },
-      inside: { on: { RELEASE: 'leaving' } },
-      leaving: { on: { GONE: 'preparing' } },
-    },
-  });
-  expect(hintsFor(machine)).toEqual([
-    'entering ignores RELEASE, which preparing before it and inside after it handle',
-  ]);
-});
-
-test('an event that is named after one state and leads to another is worth a look', () => {
-  const machine = createMachine({
-    initial: 'none',
-    states: {
-      none: { on: { OPEN_HELP: 'help', OPEN_SETTINGS: 'help' } },
-      help: { on: { CLOSE: 'none' } },
-      settings: { on: { CLOSE: 'none' } },
-    },
-  });
-  expect(hintsFor(machine)).toEqual(['OPEN_SETTINGS in none leads to help, not to settings']);
 });

@@ -1,6 +1,5 @@
 import type { AnyStateMachine } from 'xstate';
 import { effectHints, misspelledParts, neverFilled } from './effects.ts';
-import { ignoredHints } from './ignored.ts';
 import { movesOf, type Hint } from './moves.ts';
 import { stepHints, type SeenSteps } from './steps.ts';
 import { targetHints } from './targets.ts';
@@ -8,7 +7,7 @@ import { targetHints } from './targets.ts';
 type Context = Readonly<Record<string, unknown>>;
 
 /**
- * Facts about a machine that its author may not expect, such as an event that only one state ignores. They may be
+ * Facts about a machine that its author may not expect, such as an action whose result is lost. They may be
  * intended, so they are no problems.
  */
 export function hintsAbout(chart: AnyStateMachine, seen: SeenSteps): readonly Hint[] {
@@ -19,7 +18,6 @@ export function hintsAbout(chart: AnyStateMachine, seen: SeenSteps): readonly Hi
     ...misspelledParts(moves, first),
     ...neverFilled(chart, moves, first),
     ...targetHints(chart, moves),
-    ...ignoredHints(chart, moves),
     ...stepHints(seen),
   ];
   return [...new Map(hints.map((hint) => [hint.text, hint])).values()];

@@ -1,9 +1,9 @@
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import { codeText } from '../../outline/code-text.ts';
-import { matchesType, nodesOf, startOf } from '../../statechart/chart.ts';
+import { nodesOf } from '../../statechart/chart.ts';
 import { getOrMake } from '../../system/merging.ts';
 import { partsOf } from '../../statechart/parts.ts';
-import { actionTypes, handlerOf, isOwnType } from '../../statechart/xstate.ts';
+import { actionTypes, handlerOf } from '../../statechart/xstate.ts';
 import { stateName } from '../structure.ts';
 
 /** A fact about a machine that may be a mistake, or intended. */
@@ -26,8 +26,6 @@ export interface Move {
   readonly target: readonly AnyStateNode[];
   readonly reenters: boolean;
   readonly guard: unknown;
-  /** Whether the same event has other transitions in the same state. */
-  readonly isAlternative: boolean;
   readonly effects: readonly Effect[];
 }
 
@@ -54,7 +52,6 @@ export function movesOf(chart: AnyStateMachine): readonly Move[] {
     if (transition === undefined) return [];
     const { target = [], reenter, guard, actions } = transition;
     const type = transition.eventType as string;
-    const all = type === '' ? (node.always ?? []) : (node.transitions.get(type) ?? []);
     return [
       {
         source: node,
@@ -63,7 +60,6 @@ export function movesOf(chart: AnyStateMachine): readonly Move[] {
         target,
         reenters: reenter,
         guard,
-        isAlternative: all.length > 1,
         effects: effectsIn(chart, actions),
       },
     ];
@@ -119,25 +115,6 @@ export function sourceOf({ code }: Pick<Effect, 'code'>): string {
 /** The states without states inside, except final ones. */
 export function openLeaves(chart: AnyStateMachine): readonly AnyStateNode[] {
   return nodesOf(chart).filter(({ type, path }) => type === 'atomic' && path.length > 0);
-}
-
-/** The state without states inside in which a transition ends, if it is only one. */
-export function leafOf(target: readonly AnyStateNode[]): AnyStateNode | undefined {
-  const [node] = target;
-  if (node === undefined || target.length > 1) return undefined;
-  if (node.type !== 'compound') return node.type === 'parallel' ? undefined : node;
-  return leafOf(startOf(node).target);
-}
-
-/** Whether a state or one around it has a transition for an event. */
-export function hears(node: AnyStateNode, type: string): boolean {
-  const own = [...node.transitions.keys()].some((name) => matchesType(name, type));
-  return own || (node.parent !== undefined && hears(node.parent, type));
-}
-
-/** Whether an event comes from outside, rather than from a timer or an actor. */
-export function isFromOutside({ type }: Move): boolean {
-  return type !== '' && !isOwnType(type) && !type.endsWith('*');
 }
 
 /** `a, b and c`. */
