@@ -41,6 +41,29 @@ const files = {
     '{ // A comment\n "initial": "a", "states": { "a": { "on": { "go": "b", }, }, "b": {}, } }',
   'options.ts': `${xstate}export function make({ size }) { return ${machine('size')}; }`,
   'needy.ts': `${xstate}export function make(size) { return ${machine('size()')}; }`,
+  'example/package.json': '{}',
+  'example/.env.example': 'VITE_SIZE=5',
+  'example/main.ts': `${xstate}export const one = ${machine('Number(import.meta.env.VITE_SIZE)')};`,
+  'node_modules/native/package.json': '{ "name": "native", "type": "module" }',
+  'node_modules/native/index.js': "throw new Error('no device');\nexport const device = {};",
+  'partly/client.ts': `
+    import connect, { isAllowed, log } from 'database';
+    export const { client, pool: other } = connect(\`
+a text whose line is not indented\`);
+    export const size = 5;
+    export { isAllowed, log };`,
+  'partly/package.ts': `${xstate}import { client, size } from './client';\nclient.open();\nexport const one = ${machine('size')};`,
+  'partly/generated.ts': `${xstate}import * as schema from './schema';\nexport class Row extends schema.Base {}\nexport const one = ${machine('5')};`,
+  'partly/native.ts': `${xstate}import { device } from 'native';\ndevice.wake();\nexport const one = ${machine('5')};`,
+  'partly/page.ts': `${xstate}export const one = ${machine("Number(localStorage.getItem('size') ?? 5)")};`,
+  'partly/log.ts': `${xstate}import { log } from './client';\nexport const one = ${machine('5').replace('=> context', '=> log.info() ?? context')};`,
+  'partly/guard.ts': `${xstate}import { isAllowed } from './client';\nexport const one = ${machine('5').replace('context.size === 5', 'isAllowed(context)')};`,
+  'partly/action.ts': `${xstate}import { fill } from 'forms';
+    export const one = createMachine({ context: { form: null }, entry: fill, on: { go: { guard: ({ context }) => context.form.ok } } });`,
+  'partly/constant.ts': `${xstate}import { five } from 'sizes';\nexport const one = ${machine('5').replace('=== 5', '=== five')};`,
+  'partly/states.ts': `${xstate}import { State } from 'states';\nexport const one = createMachine({ initial: 'a', states: { a: {}, [State.B]: {} } });`,
+  'partly/typo.ts': `${xstate}import { asign } from 'xstate';\nexport const one = createMachine({ entry: asign({}) });`,
+  'random.ts': `${xstate}import { randomInt } from 'node:crypto';\nexport const one = ${machine('5').replace('=== 5', '=== randomInt(5, 6)')};`,
   'old.ts':
     "import { createModel } from 'xstate/lib/model';\nexport const model = createModel({});",
 };
@@ -58,6 +81,8 @@ describe('a file with a machine', () => {
   it.each([
     'commonjs.ts',
     'vite.ts',
+    'example/main.ts',
+    'random.ts',
     'alias.ts',
     'decorated/main.ts',
     'glob.ts',
@@ -73,6 +98,11 @@ describe('a file with a machine', () => {
     expect([code, says]).toEqual([0, expect.stringContaining('visited: 2 states')]);
   });
 
+  it('ends with a test, also if the context has nothing to ask about', async () => {
+    const { says } = await check('vite.ts');
+    expect(says).toMatch(/expectNever\(one, \(state\) => state\.matches\('b'\)\)\); $/);
+  });
+
   it('gets made-up arguments if a function makes the machine', async () => {
     const { code, says } = await check('options.ts');
     expect([code, says]).toEqual([0, expect.stringContaining('Made with make({"size":')]);
@@ -84,5 +114,33 @@ describe('a file with a machine', () => {
   ])('is refused with the reason: %s', async (file, reason) => {
     const { code, says } = await check(file);
     expect([code, says]).toEqual([2, expect.stringContaining(reason)]);
+  });
+});
+
+describe('a file that can be loaded only in part', () => {
+  it.each([
+    [
+      'package.ts',
+      "Cannot find package 'database' Assumed to make no difference: connect, isAllowed, log.",
+    ],
+    ['generated.ts', "Cannot find module '"],
+    ['native.ts', 'no device Assumed to make no difference: device.'],
+    ['page.ts', 'localStorage is that of an empty page'],
+    ['log.ts', "Cannot find package 'database'"],
+  ])('is checked, with the assumption: %s', async (file, reason) => {
+    const { code, says } = await check(`partly/${file}`);
+    expect(says).toContain(`loaded only in part: ${reason}`);
+    expect([code, says]).toEqual([0, expect.stringContaining('visited: 2 states')]);
+  });
+
+  it.each([
+    ['guard.ts', 3, 'not explored: go in a: uses isAllowed, which is not available in a check'],
+    ['action.ts', 0, 'may throw on go'],
+    ['constant.ts', 0, 'not reached without what could not be loaded: b'],
+    ['typo.ts', 2, '"xstate" has no export "asign"'],
+    ['states.ts', 2, 'Could not resolve "states"'],
+  ])('has no certain result that depends on a stand-in: %s', async (file, expected, text) => {
+    const { code, says } = await check(`partly/${file}`);
+    expect([code, says]).toEqual([expected, expect.stringContaining(text)]);
   });
 });

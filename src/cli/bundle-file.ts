@@ -17,6 +17,8 @@ import { requireXStateOf } from './xstate-version.ts';
 /** An ES module. */
 export interface Bundle {
   readonly text: string;
+  /** The start of the text, which defines what the code needs. It has no line break. */
+  readonly prelude: string;
   /** The part of the text that comes from the user's files. */
   readonly code: string;
   /** The source map comment after the text, so that errors refer to the user's files. */
@@ -31,9 +33,14 @@ export interface Bundle {
  * `faultline` and `xstate` are the copies that run the check: a spec needs neither installed beside it.
  *
  * @param path - Absolute.
+ * @param standIns - If given, the code to use for these globals. Then imports that can't be found fail only when the
+ * bundle runs, and so do all dynamic imports.
  * @throws An error of esbuild if a file doesn't compile or an import can't be found.
  */
-export async function bundleFile(path: string): Promise<Bundle> {
+export async function bundleFile(
+  path: string,
+  standIns?: Readonly<Record<string, string>>,
+): Promise<Bundle> {
   const folder = dirname(path);
   const users = new Set<string>();
   const { outputFiles } = await build({
@@ -58,8 +65,15 @@ export async function bundleFile(path: string): Promise<Bundle> {
     define: {
       'import.meta.env': JSON.stringify(viteVariables(folder)),
       'import.meta.glob': '$glob',
+      ...standIns,
     },
-    plugins: [entryFile(path), sharedPackages(users), packagesFor('node'), userFiles(path)],
+    plugins: [
+      entryFile(path),
+      ...(standIns === undefined ? [] : [missingImports]),
+      sharedPackages(users),
+      packagesFor('node'),
+      userFiles(path),
+    ],
   }).finally(() => {
     for (const one of users) requireXStateOf(one);
   });
@@ -68,6 +82,7 @@ export async function bundleFile(path: string): Promise<Bundle> {
   const code = textOf('.mjs');
   return {
     text: requireFrom(path) + (await withSmallLibrary(code)),
+    prelude: requireFrom(path),
     code,
     map: `\n//# sourceMappingURL=${mapUrl(textOf('.map'), folder)}\n`,
   };
@@ -77,7 +92,8 @@ export async function bundleFile(path: string): Promise<Bundle> {
 function viteVariables(folder: string): Readonly<Record<string, string | boolean>> {
   let root = folder;
   while (!existsSync(join(root, 'package.json')) && root !== dirname(root)) root = dirname(root);
-  const files = ['.env', '.env.local', '.env.development', '.env.development.local']
+  // A fresh clone has only the example.
+  const files = ['.env.example', '.env', '.env.local', '.env.development', '.env.development.local']
     .map((name) => join(root, name))
     .filter((path) => existsSync(path));
   const written = files.map((path) => parseEnv(decodeText(readFileSync(path))));
@@ -124,6 +140,25 @@ function entryFile(path: string): Plugin {
     },
   };
 }
+
+/** Marks the requests of {@link missingImports}, which the other plugins answer. */
+const tried = Symbol('tried');
+
+const missingImports: Plugin = {
+  name: 'missing imports',
+  setup: (bundling) => {
+    bundling.onResolve({ filter: /./, namespace: 'file' }, async (args) => {
+      const { path, kind, importer, resolveDir, namespace } = args;
+      if (args.pluginData !== undefined) return undefined;
+      // esbuild would wrap such a module, and all that it imports, in functions that can only fail as a whole.
+      const isLate =
+        kind === 'dynamic-import' || (kind === 'require-call' && /\.tsx?$/.test(importer));
+      const options = { kind, importer, resolveDir, namespace, pluginData: tried };
+      if (!isLate && (await bundling.resolve(path, options)).errors.length === 0) return undefined;
+      return { path: path.startsWith('.') ? resolve(resolveDir, path) : path, external: true };
+    });
+  },
+};
 
 const ownFolder = fileURLToPath(new URL('../', import.meta.url));
 const isSource = import.meta.url.endsWith('.ts');

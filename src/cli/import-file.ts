@@ -1,12 +1,13 @@
 import { Console } from 'node:console';
 import { rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { dirname, join } from 'node:path';
+import { dirname, extname, join } from 'node:path';
 import { Writable } from 'node:stream';
 import { pathToFileURL } from 'node:url';
 import { cannotWrite } from '../errors.ts';
 import { bundleFile, type Bundle } from './bundle-file.ts';
 import { copyFolder } from './interference.ts';
+import { unloadedExport } from './spec-exports.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 
 const ownFolder = new URL('../', import.meta.url).href;
@@ -24,15 +25,19 @@ const bundles = new Map<string, Bundle>();
  * Imports a user's JavaScript or TypeScript file with all its imports. Types are not checked.
  *
  * @param path - Absolute.
+ * @param how - `partly` replaces what fails by stand-ins, and lists it in the export {@link unloadedExport}.
  * @throws Any error that the file throws; an error of esbuild if it doesn't compile.
  */
-export async function importFile(path: string): Promise<Exports> {
+export async function importFile(
+  path: string,
+  how: 'whole' | 'partly' = 'whole',
+): Promise<Exports> {
   // Stdout is reserved for results, which programs may read, so the file's output goes to stderr.
   globalThis.console = new Console(process.stderr);
   // XState builds charts recursively, so the line of the user's file is deep in the stack.
   Error.stackTraceLimit = 50;
   process.setSourceMapsEnabled(true);
-  const bundle = await bundleFile(path);
+  const bundle = how === 'whole' ? await bundleFile(path) : await partialBundle(path);
   bundles.set(path, bundle);
   // A program may write to stdout without the console.
   const { stdout, stderr } = process;
@@ -48,6 +53,18 @@ export async function importFile(path: string): Promise<Exports> {
   } finally {
     stdout.write = write;
   }
+}
+
+async function partialBundle(path: string): Promise<Bundle> {
+  const { withEachStatementTried } = await import('./partial-load.ts');
+  const { emptyBrowser } = await import('../statechart/browser.ts');
+  const globals = Object.keys(emptyBrowser).map((name) => [name, `$load.browser.${name}`] as const);
+  const { text, ...bundle } = await bundleFile(path, Object.fromEntries(globals));
+  const own = new URL(`./partial-load${extname(import.meta.url)}`, import.meta.url).href;
+  const start = `import{PartialLoad as $Load}from${JSON.stringify(own)};const $load=new $Load();`;
+  const tried = withEachStatementTried(text.slice(bundle.prelude.length));
+  const end = `export const ${unloadedExport}=$load.finish();`;
+  return { ...bundle, text: start + bundle.prelude + tried + end };
 }
 
 /**
@@ -99,7 +116,10 @@ function writing<Result>(path: string, write: () => Result): Result {
 }
 
 /** Imports a bundle. Each call creates new modules, because the file name is unique. */
-async function importText({ text, map }: Omit<Bundle, 'code'>, prefix: string): Promise<Exports> {
+async function importText(
+  { text, map }: Pick<Bundle, 'text' | 'map'>,
+  prefix: string,
+): Promise<Exports> {
   const folder = temporaryFolder(prefix);
   try {
     const file = join(folder, 'spec.mjs');

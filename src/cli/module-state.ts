@@ -24,6 +24,7 @@ import {
   restoreGlobals,
   type ModuleVariables,
 } from './module-variables.ts';
+import { processorLimit } from './processor-limit.ts';
 
 /** The maximum number of states to explore after a check, to find the step that depends on a variable. */
 const statesMax = 100_000;
@@ -38,6 +39,9 @@ const interleavedMax = 400;
 function statesToCompare({ machine }: Protocol): number {
   return machine === undefined ? 200 : 50;
 }
+
+/** The processor time for exploring the steps of a single machine that are compared. */
+const machineMaxMs = 500;
 
 /** A spec file whose charts must not depend on variables of its modules. */
 export interface LoadedSpec {
@@ -209,13 +213,11 @@ function exploredSteps(
 ): { readonly model: Model; readonly steps: readonly StepsOfProcess[] } | undefined {
   try {
     const model = modelOf(protocol, choices);
-    // The steps of a machine can be slow, so its search has to end after exactly these states.
-    const limits: AsyncCheckOptions = {
-      statesMax: states,
-      ...(protocol.machine !== undefined && { isOutOfTime: () => false }),
-    };
+    // The steps of a machine can be slow, and each is taken several times here.
+    const isOutOfTime = protocol.machine && processorLimit(machineMaxMs);
+    const limits: AsyncCheckOptions = { statesMax: states, ...(isOutOfTime && { isOutOfTime }) };
     const run = new CheckRun({ ...model, properties: {} }, limits);
-    while (run.advance(states));
+    while (run.advance(isOutOfTime ? 1 : states) && isOutOfTime?.() !== true);
     return { model, steps: stepsOf(run, model) };
   } catch (error) {
     // A constraint with a memory would behave differently the second time.

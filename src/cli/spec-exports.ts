@@ -15,6 +15,9 @@ type Machine = NonNullable<Protocol['machine']>['chart'];
 /** The name of the export with the machines that a file only uses itself. */
 export const hiddenMachines = 'faultline$$machines';
 
+/** The name of the export that says what is missing in a file that was loaded partly. */
+export const unloadedExport = 'faultline$$unloaded';
+
 /** The requested export of a file. */
 export interface ExportChoice {
   /** The file, as the user typed it. */
@@ -49,8 +52,9 @@ export function chosenProtocol(module: Exports, { path, id, notes }: ExportChoic
   const wantedMachines = machines.filter(isWanted);
   if (wantedMachines.length === 1 && wantedProtocols.length === 0) {
     const { name, machine } = wantedMachines[0]!;
+    const unloaded = module[unloadedExport] as MachineNotes['unloaded'];
     requireXState5(machine.config, name, machine.implementations);
-    return protocolOfMachine(machine, { ...notes, name });
+    return protocolOfMachine(machine, { ...notes, name, unloaded });
   }
   if (protocols.length + machines.length === 0) throw nothingFound(path, exports);
   throw severalFound(
@@ -65,8 +69,17 @@ export function hasProtocol(module: Exports, id: string | undefined): boolean {
   return protocolsIn(allExports(module)).some((one) => id === undefined || one.id === id);
 }
 
+/** Whether a file has a machine or a function that makes one, and no protocol. */
+export function hasMachine(module: Exports, path: string): boolean {
+  const exports = { ...hiddenIn(module), ...allExports(module) };
+  const isMaker = (value: unknown) => typeof value === 'function' && makerOf(value) !== undefined;
+  const hasOne = machinesIn(exports, path).length > 0 || Object.values(exports).some(isMaker);
+  return hasOne && !hasProtocol(module, undefined);
+}
+
 /** A CommonJS module has all its exports in one value. */
-function allExports({ default: whole, [hiddenMachines]: _, ...named }: Exports): Exports {
+function allExports(module: Exports): Exports {
+  const { default: whole, [hiddenMachines]: _, [unloadedExport]: __, ...named } = module;
   const isNamespace = isRecord(whole) && !isMachine(whole) && !isProtocol(whole);
   return { ...(isNamespace && whole), default: whole, ...named };
 }
@@ -114,7 +127,7 @@ function machinesIn(exports: Exports, path: string): readonly NamedMachine[] {
 function machinesMade(exports: Exports, path: string, notes: MachineNotes): Exports {
   const made = Object.entries(exports).map(([name, value]) => {
     if (typeof value !== 'function') return [name, machineFromConfig(value)] as const;
-    const make = machineMethodOf(value) ?? (makesMachine(value) ? value : undefined);
+    const make = makerOf(value);
     return [name, make && resultOf(make as () => Machine, notes)] as const;
   });
   const needy = made.find(([, result]) => result instanceof Error)?.[0];
@@ -128,6 +141,11 @@ function machinesMade(exports: Exports, path: string, notes: MachineNotes): Expo
     `The file "${path}" exports the function "${needy}", which makes a machine only with certain arguments.`,
     `check another file, with these two lines: import ${what} from '${file}'; export const machine = ${name}(…);`,
   );
+}
+
+/** The function itself or the method of a class, whichever makes a machine. */
+function makerOf(value: object): object | undefined {
+  return machineMethodOf(value) ?? (makesMachine(value) ? value : undefined);
 }
 
 /** The machine that a function makes, or an error if no arguments could be made up for it. */

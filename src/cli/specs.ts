@@ -8,13 +8,17 @@ import { decodeText, parseJson } from '../report/decode-text.ts';
 import type { Exports } from './import-file.ts';
 import type { ModuleState } from './module-state.ts';
 import { compareLessons, isLesson, type Lesson } from '../lessons/lesson.ts';
-import { chosenProtocol, hasProtocol } from './spec-exports.ts';
+import { chosenProtocol, hasMachine, hasProtocol } from './spec-exports.ts';
+import { processorLimit } from './processor-limit.ts';
 import { writeOut } from './terminal.ts';
 
 /** Whether it is the name of a bundled spec, or the path of a file with the name of an export. */
 export function isSpecName(word: string): boolean {
   return bundledNames().includes(word) || existsSync(splitSpec(word).path);
 }
+
+/** The processor time for making up the payloads of a machine: a part of the ten seconds that its check may take. */
+const probeMaxMs = 2500;
 
 /** A protocol, and its name on the command line. */
 export interface FoundSpec {
@@ -52,14 +56,18 @@ export async function findSpec(
 ): Promise<FoundSpec> {
   if (!/[.\\/]/.test(spec)) return bundled(spec);
   const { path, id } = splitSpec(spec);
-  const exports = await importExports(path);
+  const exports = await importExports(path).catch((error: unknown) => partOf(path, error));
   const notes =
     typeof surroundings !== 'function'
       ? surroundings
       : hasProtocol(exports, id)
         ? {}
         : await surroundings();
-  const protocol = chosenProtocol(exports, { path, id, notes });
+  const protocol = chosenProtocol(exports, {
+    path,
+    id,
+    notes: { ...notes, isOutOfTime: processorLimit(probeMaxMs) },
+  });
   const file = resolve(path);
   const readme = resolve(file, '..', 'README.md');
   const lessons = Object.values(exports).filter(isLesson).sort(compareLessons);
@@ -78,12 +86,28 @@ export async function findSpec(
     ...notes,
     events: [...(notes.events ?? []), ...(known.events ?? [])],
     actors: { ...known.actors, ...notes.actors },
+    isOutOfTime: () => protocol.machine?.madeWith === undefined,
   };
   const freshCopy = async () =>
     chosenProtocol(await importCopy(resolve(path)), { path, id, notes: all });
   const moduleState = new ModuleState({ path, protocol, freshCopy, scope: scopes.get(file) });
   await moduleState.requireNone();
   return { ...found, moduleState };
+}
+
+/**
+ * The exports of a file that can't be loaded as a whole, if its machine can.
+ *
+ * @param error - Why it can't be loaded. It is thrown again if the file has no such machine.
+ */
+async function partOf(path: string, error: unknown): Promise<Exports> {
+  const isOfLoading = error instanceof FaultlineError && error.code === 'FL603';
+  if (!isOfLoading || extensionOf(path) === '.json') throw error;
+  // A protocol is written for Faultline, so all of it has to load.
+  if (/\bdefineProtocol\b/.test(decodeText(readFileSync(path)))) throw error;
+  const exports = await importExports(path, 'partly').catch(() => undefined);
+  if (exports === undefined || !hasMachine(exports, path)) throw error;
+  return exports;
 }
 
 function importOf(exports: Exports, { machine }: Protocol, path: string): string | undefined {
@@ -167,7 +191,7 @@ async function missingFile(path: string): Promise<FaultlineError> {
  *
  * @throws FaultlineError `FL602` if there is no such file, `FL603` if it can't be loaded.
  */
-export async function importExports(path: string): Promise<Exports> {
+export async function importExports(path: string, how?: 'partly'): Promise<Exports> {
   await requireFile(path);
   if (extensionOf(path) === '.json') return importJson(path);
   const { commonJsFiles, importFile } = await import('./import-file.ts');
@@ -176,7 +200,7 @@ export async function importExports(path: string): Promise<Exports> {
   const absolute = resolve(path);
   try {
     const before = commonJsFiles().length;
-    const exports = await whileWatching(path, () => importFile(absolute));
+    const exports = await whileWatching(path, () => importFile(absolute, how));
     // Only CommonJS can be outside strict mode.
     if (commonJsFiles().length > before) noticeAllWrites();
     return exports;

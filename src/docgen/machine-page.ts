@@ -95,6 +95,7 @@ const kindTexts: Readonly<Record<MachineFindingKind, string>> = {
   neverLeft: 'never left, but not final',
   grows: 'grows without a limit',
   ignores: 'ignores',
+  notLoaded: 'not loaded, and assumed to make no difference',
   ignoredOption: 'ignored by XState 5',
   hint: 'worth a look',
 };
@@ -128,12 +129,13 @@ function capitalized(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
 }
 
-function findingRow({ kind, state, names, detail, place, path }: MachineFinding): string[] {
+function findingRow({ kind, state, names, detail, place, path, fix }: MachineFinding): string[] {
   const details = [codes(names), plain(detail ?? ''), plain(place ?? '')];
   return [
     kindTexts[kind],
     state === null ? '' : code(state),
-    details.filter((text) => text !== '').join(': '),
+    details.filter((text) => text !== '').join(': ') +
+      (fix === undefined ? '' : `. To get further, ${plain(fix)}`),
     (path ?? []).map(code).join(' → '),
   ];
 }

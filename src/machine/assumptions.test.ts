@@ -458,3 +458,109 @@ describe('a machine', () => {
     expect(check(machine as AnyStateMachine).findings).toEqual([]);
   });
 });
+
+declare const misspelled: unknown;
+declare const AudioContext: unknown;
+declare const document: { querySelector(name: string): { href: string } };
+
+describe('a made-up payload', () => {
+  type Data = Record<string, unknown>;
+  const final = { type: 'final' } as const;
+  const gate = (guard: (given: { context: Data; event: Data }) => boolean, context?: object) =>
+    createMachine({
+      context: (context ?? {}) as Data,
+      initial: 'shut',
+      states: { shut: { on: { go: { guard, target: 'open' } } }, open: final },
+    });
+
+  it('has a value for each condition of a guard', () => {
+    const machine = gate(
+      ({ context, event }) => event.user === context.owner && event.isSure === true,
+      { owner: 'ada', other: 'bob' },
+    );
+    expect(check(machine).assumed).toContainEqual({ type: 'go', user: 'ada', isSure: true });
+  });
+
+  it('is the input that gets furthest', () => {
+    const machine = gate(
+      ({ context }) => context.isDisabled === false,
+      ({ input }: { input: Data }) => ({ isDisabled: input.isDisabled }),
+    );
+    expect(protocolOfMachine(machine).machine?.assumed.input).toEqual({ isDisabled: false });
+  });
+
+  it('has the fields that the context copies from the input', () => {
+    const machine = gate(
+      ({ context }) => (context.limit as number) > 3 && context.tries === 0,
+      ({ input }: { input: Data }) => ({ ...input, tries: 0 }),
+    );
+    expect(protocolOfMachine(machine).machine?.assumed.input).toEqual({ limit: 4 });
+  });
+
+  it('names the items that other events have added', () => {
+    const machine = createMachine({
+      types: { context: {} as { players: Map<unknown, { id: unknown; isReady: boolean }> } },
+      context: { players: new Map() },
+      initial: 'lobby',
+      states: {
+        lobby: {
+          on: {
+            join: {
+              actions: assign(({ context, event }) => {
+                const { id } = event.player as Data;
+                return { players: new Map(context.players).set(id, { id, isReady: false }) };
+              }),
+            },
+            ready: {
+              actions: assign(({ context, event }) => {
+                const player = context.players.get(event.playerId);
+                if (player !== undefined) player.isReady = true;
+                return { players: new Map(context.players) };
+              }),
+            },
+          },
+          always: {
+            guard: ({ context: { players } }) =>
+              players.size > 1 && [...players.values()].every(({ isReady }) => isReady),
+            target: 'playing',
+          },
+        },
+        playing: final,
+      },
+    });
+    // Nobody; one of two players, ready or not; both, of whom at most one is ready; playing.
+    expect(check(machine).states).toBe(1 + 4 + 3 + 1);
+  });
+
+  it('is not searched for after the time is over', () => {
+    const machine = gate(({ event }) => event.code === 'FREE');
+    expect(check(machine, { isOutOfTime: () => true }).assumed).toEqual([]);
+  });
+
+  it.each([
+    [() => misspelled, 'throws shut go(code=code) misspelled is not defined'],
+    [() => AudioContext, 'notExplored shut go(code=code) AudioContext is not defined'],
+  ])('is not to blame for a name that is not defined: %#', (read, finding) => {
+    const machine = gate(({ event }) => event.code !== undefined && Boolean(read()));
+    expect(check(machine).findings).toContain(finding);
+  });
+
+  it('has no field for the storage, and what the empty page lacks is no certain error', () => {
+    const reading = gate(
+      ({ context }) => document.querySelector('a').href !== '' && context.on === true,
+    );
+    const { assumed, findings } = check(reading);
+    expect(assumed).toEqual([]);
+    expect(findings[0]).toBe("mayThrow shut go Cannot read properties of null (reading 'href')");
+  });
+});
+
+it('says that "onDone" among the states is a state', () => {
+  const machine = createMachine({
+    initial: 'done',
+    states: { done: { type: 'final' }, onDone: {} },
+  });
+  expect(check(machine).findings).toEqual([
+    'unreachable onDone it is among "states", so it is a state: move it one level up',
+  ]);
+});

@@ -42,7 +42,7 @@ export interface MachineFinding {
   readonly detail?: string;
   /** What threw the error: `guard isPaid`, or the file and line `cart.ts:41`. */
   readonly place?: string;
-  /** How to make the machine explorable. */
+  /** How to make the machine explorable, or how to reach more of it. */
   readonly fix?: string;
   /** The answer of an actor that is missing, by the name of the actor. */
   readonly answers?: NonNullable<MachineNotes['actors']>;
@@ -84,6 +84,8 @@ export type MachineFindingKind =
   | 'grows'
   /** The state has no transition for some events. */
   | 'ignores'
+  /** Parts of the machine's file could not be loaded: `names` have stand-ins, and `detail` says why. */
+  | 'notLoaded'
   /** XState 5 ignores an option of the machine. */
   | 'ignoredOption'
   /** A fact that may be a mistake, or intended: `detail` says it. */

@@ -541,6 +541,7 @@ test('states that made-up payloads do not reach are named', () => {
       names: ['enter'],
       detail: 'with made-up payloads',
       guards: ['locked.on.enter'],
+      fix: 'add a line like {"type":"enter","code":[0]} to the events file, with real values.',
     },
   ]);
   const events = [{ type: 'enter', code: '4321' }];

@@ -25,6 +25,8 @@ import { eventText, labelOf, type Action } from '../system/action.ts';
 import type { ProcessTable } from '../system/process-table.ts';
 import type { System } from '../system/system.ts';
 import { exploredStates, type Explored } from './explored-states.ts';
+import { hasStandIn } from './stand-in.ts';
+import { emptyBrowser, isOfPlatform } from '../statechart/browser.ts';
 import { hintsAbout } from './hints/hints.ts';
 import { listed } from './hints/moves.ts';
 import { writersIn } from '../statechart/local-step.ts';
@@ -86,15 +88,31 @@ export function withFindings(
   };
 }
 
-/** The codes of errors that XState raises too when the machine runs. */
-const realErrors: ReadonlySet<string> = new Set(['FL203', 'FL209']);
+/** Whether XState raises an error too when the machine runs in its application. */
+function isReal(error: FaultlineError): boolean {
+  return (error.code === 'FL203' || error.code === 'FL209') && platformNameIn(error) === undefined;
+}
+
+const undefinedName = /^([\w$]+) is not defined$/;
+
+/** The global of a browser, such as `Audio`, whose absence has caused an error. */
+function platformNameIn(error: FaultlineError): string | undefined {
+  const name = undefinedName.exec(causeOf(error).detail)?.[1];
+  return name !== undefined && isOfPlatform(name) ? name : undefined;
+}
+
+/** Whether a machine has seen the empty page, where it may miss an element that the real one has. */
+function readsBrowser({ chart }: SingleMachine): boolean {
+  return [...(clocksRead(chart) ?? [])].some((name) => name in emptyBrowser);
+}
 
 function kindOf({ code }: FaultlineError): MachineFindingKind {
   return code === 'FL209' ? 'loops' : 'throws';
 }
 
 /** Whether the start of a machine may depend on something that was made up. */
-function isStartMadeUp({ assumed, madeWith }: SingleMachine): boolean {
+function isStartMadeUp({ assumed, madeWith, unloaded, chart }: SingleMachine): boolean {
+  if (unloaded !== undefined && hasStandIn(chart)) return true;
   return assumed.input !== undefined || madeWith !== undefined;
 }
 
@@ -103,12 +121,13 @@ export function isFailedStart(
   error: unknown,
   { protocol: { machine } }: Model,
 ): error is FaultlineError {
-  const isReal = error instanceof FaultlineError && realErrors.has(error.code);
-  return isReal && machine !== undefined && !isStartMadeUp(machine);
+  if (!(error instanceof FaultlineError) || machine === undefined) return false;
+  return isReal(error) && !isStartMadeUp(machine) && !readsBrowser(machine);
 }
 
 /** The result for a machine that fails when it starts, so that there is no state to search. */
 export function failedStart(model: Model, error: FaultlineError): MachineResult {
+  const { machine } = model.protocol;
   const kind = kindOf(error);
   const finding = { ...about(kind, 'error', null), names: [], ...causeOf(error), path: [] };
   return {
@@ -135,8 +154,8 @@ export function failedStart(model: Model, error: FaultlineError): MachineResult 
     coverage: { complete: false, items: [] },
     machine: {
       reached: reachedIn([]),
-      findings: [finding],
-      assumed: model.protocol.machine?.assumed ?? {},
+      findings: [finding, ...(machine === undefined ? [] : unloadedParts(machine))],
+      assumed: machine?.assumed ?? {},
     },
   };
 }
@@ -172,6 +191,7 @@ export function machineFindings(searched: SearchedMachine): MachineFindings {
     question: explored.question,
     ...(explored.restored !== undefined && { isRestored: true }),
     findings: [
+      ...unloadedParts(machine),
       ...thrownErrors(surroundings),
       ...stuckStates(surroundings),
       ...restoreFindings(surroundings),
@@ -190,6 +210,15 @@ export function machineFindings(searched: SearchedMachine): MachineFindings {
     ].toSorted((one, other) => ranks.indexOf(one.severity) - ranks.indexOf(other.severity)),
     assumed: machine.assumed,
   };
+}
+
+/** How many of the errors of a file are shown. The later ones often follow from the first. */
+const reasonsMax = 3;
+
+function unloadedParts({ unloaded }: SingleMachine): readonly MachineFinding[] {
+  if (unloaded === undefined) return [];
+  const detail = unloaded.reasons.slice(0, reasonsMax).join('; ');
+  return [{ ...about('notLoaded', 'note', null), names: unloaded.names, detail }];
 }
 
 function reachedIn(items: SpecCoverage['items']): MachineFindings['reached'] {
@@ -217,10 +246,11 @@ function whyOpen({ machine, system }: SearchedMachine): string | undefined {
   const constants = [...(clocksRead(chart) ?? [])].filter((name) => !onlyIds.includes(name));
   const reasons = [
     areEventsMadeUp || isStartMadeUp(machine) ? 'with made-up payloads' : undefined,
-    errors.some(({ error }) => !realErrors.has(error.code))
+    errors.some(({ error }) => !isReal(error))
       ? 'without the steps that are not explored'
       : undefined,
     constants.length > 0 ? `while ${constants.join(' and ')} always returned the same` : undefined,
+    machine.unloaded === undefined ? undefined : 'without what could not be loaded',
     lacks === undefined ? undefined : `without ${lacks}`,
     unnamedTypes.length > 0 && hasGuardedWildcard(chart)
       ? `with ${unnamedTypes.join(' and ')} for wildcards`
@@ -305,9 +335,10 @@ function thrownErrors(surroundings: Surroundings): readonly MachineFinding[] {
   const { system, explored, machine } = surroundings;
   const process = system.stateSlots.processes[0] as ProcessTable;
   const found = new Map<string, MachineFinding>();
+  const isMadeUp = isStartMadeUp(machine) || readsBrowser(machine);
   const failures = process.errors.map((failed) => {
     const event = pathEvent(surroundings, process.actionOn(failed.trigger));
-    return { failed, event, isAssumed: isStartMadeUp(machine) || event.isAssumed };
+    return { failed, event, isAssumed: isMadeUp || event.isAssumed };
   });
   let pathCount = 0;
   // Certain errors first, so that possible ones don't take their places.
@@ -324,10 +355,12 @@ function thrownErrors(surroundings: Surroundings): readonly MachineFinding[] {
     if (pathCount >= limit || at === undefined) continue;
     pathCount += 1;
     const events = [...pathTo(surroundings, at), event];
-    const isOpen = isAssumed || events.some((one) => one.isAssumed);
+    const name = undefinedName.exec(cause.detail)?.[1];
+    // No payload defines a name.
+    const isOpen = name === undefined && (isAssumed || events.some((one) => one.isAssumed));
     if (known !== undefined && isOpen) continue;
     const state = stateText(failed.state.snapshot.value) || machine.chart.id;
-    const isThrown = realErrors.has(failed.error.code);
+    const isThrown = isReal(failed.error);
     found.set(key, {
       ...(!isThrown
         ? about('notExplored', 'warning', state)
@@ -348,6 +381,12 @@ function thrownErrors(surroundings: Surroundings): readonly MachineFinding[] {
 
 /** The fix for the author of a single machine, who declares answers in an events file instead of a role. */
 function fixOf(error: FaultlineError): Pick<MachineFinding, 'fix' | 'answers'> {
+  const name = platformNameIn(error);
+  if (name !== undefined) {
+    return {
+      fix: `define it before: node --import ./globals.js, with globalThis.${name} = … in that file.`,
+    };
+  }
   if (!(error instanceof UndeclaredError)) return { fix: error.fix };
   const { source, outcome } = error.undeclared;
   const answers = { [source]: { [outcome]: [error.example] } };
@@ -428,6 +467,9 @@ function hasSeveralStates({ chart }: SingleMachine): boolean {
   );
 }
 
+/** Matches a state that has the name of an option of its parent. */
+const misplaced = /(?:^|\.)(?:onDone|after|always|invoke)$/;
+
 /** States that were never entered and transitions that were never taken. */
 function neverExercised(surroundings: Surroundings): readonly MachineFinding[] {
   const { machine, coverage } = surroundings;
@@ -476,11 +518,15 @@ function neverExercised(surroundings: Surroundings): readonly MachineFinding[] {
     ...outermost(states).map((name) => ({
       ...about('unreachable', 'warning', name),
       names: [],
+      ...(misplaced.test(name) && {
+        detail: 'it is among "states", so it is a state: move it one level up',
+      }),
     })),
     ...outermost(open).map((name) => ({
       ...about('notReached', 'note', name),
       names: blocked,
       ...(detail !== undefined && { detail }),
+      ...howToGetFurther(surroundings, blocked),
       ...(guards.length > 0 && { guards: [...new Set(guards)] }),
     })),
     ...transitions.map(({ name, guard }) => {
@@ -492,6 +538,23 @@ function neverExercised(surroundings: Surroundings): readonly MachineFinding[] {
       };
     }),
   ];
+}
+
+/** @param blocked - The events with made-up payloads for which a guard was never true. */
+function howToGetFurther(
+  { machine: { assumed }, coverage }: Surroundings,
+  blocked: readonly string[],
+): Pick<MachineFinding, 'fix'> {
+  const { events = [], input, actors = {} } = assumed;
+  const event = events.find(({ type }) => type === blocked[0]);
+  if (event !== undefined) {
+    return {
+      fix: `add a line like ${JSON.stringify(event)} to the events file, with real values.`,
+    };
+  }
+  if (!coverage.complete) return { fix: 'allow more states with --states-max.' };
+  const isMadeUp = events.some(hasPayload) || input !== undefined || Object.keys(actors).length > 0;
+  return isMadeUp ? { fix: 'write real payloads to the events file.' } : {};
 }
 
 /** The transitions that an error may have prevented, by their position without an index. The error is reported already. */

@@ -8,6 +8,7 @@ import { hearsAt, invokedLogic, nodesOf, readyToExplore, stateText } from '../st
 import { scopeFor } from '../statechart/local-step.ts';
 import { outsideActor } from '../statechart/outside-actor.ts';
 import {
+  isId,
   keysRead,
   lateLists,
   numbered,
@@ -51,6 +52,9 @@ const visitsMax = 4;
 /** The maximum number of steps. */
 const stepsMax = 4000;
 
+/** The number of steps with which each example of the input is tried. */
+const stepsPerInput = 300;
+
 /**
  * Finds out which payloads a machine expects: runs it with values that record how they are used, and makes
  * examples that can be used in the same way.
@@ -63,7 +67,7 @@ const stepsMax = 4000;
 export function examplePayloads(
   chart: AnyStateMachine,
   types: readonly string[],
-  { events = [], input, actors = {} }: MachineNotes,
+  { events = [], input, actors = {}, isOutOfTime = () => false }: MachineNotes,
   parents: readonly AnyStateMachine[] = [],
 ): Probed {
   const guards = new OpenGuards();
@@ -103,9 +107,14 @@ export function examplePayloads(
     });
   const inputPayload = new Payload('input');
   const firstInput: unknown = input ?? inputPayload.asValue();
-  const run = (given: unknown, known: Pick<ExamplePayloads, 'events' | 'actors'>) => {
+  const run = (
+    given: unknown,
+    known: Pick<ExamplePayloads, 'events' | 'actors'>,
+    limit = stepsMax,
+  ) => {
     const stimuli = stimuliIn(known.events);
     return explore(machine, given, guards, {
+      isOver: (steps) => steps >= limit || isOutOfTime(),
       eventsFor: (nodes) => [
         ...stimuli,
         ...nodes.flatMap((node) =>
@@ -117,21 +126,25 @@ export function examplePayloads(
     });
   };
   lateLists.clear();
-  let { sizes, listed } = run(firstInput, { events, actors });
-  if (lateLists.size > 0) {
+  let explored = run(firstInput, { events, actors });
+  const fromInput = explored.copiesInput
+    ? partsRead(chart).filter((part) => !explored.sizes.has(part))
+    : [];
+  for (const part of fromInput) inputPayload.addField(part);
+  if (lateLists.size > 0 || fromInput.length > 0) {
     guards.tryAgain();
-    ({ sizes, listed } = run(firstInput, { events, actors }));
+    explored = run(firstInput, { events, actors });
   }
+  const { sizes, listed } = explored;
   const found = (kind: 'event' | 'output' | 'error', name: string) => {
     const payload = payloads.get(`${kind} ${name}`);
     if (payload?.isUsed !== true) return undefined;
     const found = payload.examples();
     // A list may refuse the same id twice.
-    const hasId =
-      listed.has(name) && Object.keys(found[0] ?? {}).some((field) => /id$/i.test(field));
+    const hasId = listed.has(name) && idIn(found[0]) !== undefined;
     if (kind !== 'event' || found.length > 1 || !hasId) return found;
     return Array.from({ length: itemsNeeded(machine) }, (_, index) =>
-      index === 0 ? found[0] : numbered(found[0], index),
+      index === 0 ? found[0] : numbered(found[0], index, 2),
     );
   };
   const invoked = [...invocations.values()].flat();
@@ -141,12 +154,14 @@ export function examplePayloads(
     ...Object.values(chart.implementations.actors),
   ];
   const examples = {
-    events: types.flatMap((type) =>
-      (found('event', type) ?? []).map((fields) => ({ type, ...(fields as object) })),
+    events: withListedIds(
+      types.flatMap((type) =>
+        (found('event', type) ?? []).map((fields) => ({ type, ...(fields as object) })),
+      ),
+      listed,
     ),
-    ...(inputPayload.isUsed && { input: inputPayload.examples()[0] }),
     actors: {
-      ...actorsOfChildren(children, actors, [...parents, chart]),
+      ...actorsOfChildren(children, { actors, isOutOfTime }, [...parents, chart]),
       ...Object.fromEntries(
         keys.flatMap((key) => {
           const [done, error] = [found('output', key), found('error', key)];
@@ -162,7 +177,53 @@ export function examplePayloads(
     events: [...events, ...examples.events],
     actors: { ...examples.actors, ...actors },
   };
-  return { examples, sizes: run(input ?? examples.input, known).sizes };
+  if (!inputPayload.isUsed) return { examples, sizes: run(input, known).sizes };
+  // A check has one input, so take one that gets far: not `{ disabled: true }`.
+  const inputs = inputPayload.examples();
+  const reached = guards.asWritten(() =>
+    inputs.map((one) => (inputs.length > 1 ? run(one, known, stepsPerInput).reached : 0)),
+  );
+  const best = inputs[reached.indexOf(Math.max(...reached))];
+  return { examples: { ...examples, input: best }, sizes: run(best, known).sizes };
+}
+
+/** The parts of the context that the code of a machine names, as in `context.limit`. */
+function partsRead({ config, implementations }: AnyStateMachine): readonly string[] {
+  const parts = new Set<unknown>([config, implementations.guards, implementations.actions]);
+  const names = new Set<string>();
+  // The set grows while it is visited. XState keeps the author's functions in fields of its own.
+  for (const part of parts) {
+    if (Object(part) !== part || payloadOf(part) !== undefined || isMachine(part)) continue;
+    for (const inside of Object.values(part as object)) parts.add(inside);
+    const code = typeof part === 'function' ? Function.prototype.toString.call(part) : '';
+    for (const [, name = ''] of code.matchAll(/\bcontext\d*\.(\w+)\b(?!\()/g)) names.add(name);
+  }
+  return [...names];
+}
+
+/** The id in a payload such as `{ id }` or `{ player: { id } }`. */
+function idIn(payload: unknown, depth = 1): unknown {
+  const fields = Object.entries((typeof payload === 'object' ? payload : undefined) ?? {});
+  const own = fields.find(([name]) => isId(name));
+  if (own !== undefined || depth === 0) return own?.[1];
+  return fields.map(([, part]) => idIn(part, 0)).find((id) => id !== undefined);
+}
+
+/** Lets events such as `{ type: 'ready', playerId }` name the items that other events add to a list. */
+function withListedIds(
+  events: readonly MachineEvent[],
+  listed: ReadonlySet<string>,
+): readonly MachineEvent[] {
+  const ids = events
+    .filter(({ type }) => listed.has(type))
+    .map((event) => idIn(event))
+    .filter((id) => id !== undefined);
+  const all = events.flatMap((event) => {
+    const field = Object.keys(event).find((name) => isId(name) && event[name] === name);
+    if (field === undefined || listed.has(event.type) || ids.length === 0) return [event];
+    return [...new Set(ids)].slice(0, itemsMax).map((id) => ({ ...event, [field]: id }));
+  });
+  return [...new Map(all.map((event) => [JSON.stringify(event), event])).values()];
 }
 
 /** The number of items in a part of a context, apart from payloads and actors. An object that contains itself is refused later. */
@@ -176,14 +237,14 @@ function sizeOf(value: unknown, around: readonly unknown[] = []): number {
 /** Examples for the actors of the machines that a machine invokes or spawns. */
 function actorsOfChildren(
   children: readonly unknown[],
-  actors: MachineNotes['actors'],
+  notes: MachineNotes,
   parents: readonly AnyStateMachine[],
 ): ExamplePayloads['actors'] {
   const machines = [...new Set(children)].filter(isMachine);
   const found = machines.map((machine) => {
     if (parents.some(({ config }) => config === machine.config)) return {};
     const { named, unnamed } = eventTypesOf(machine);
-    return examplePayloads(machine, [...named, ...unnamed], { actors }, parents).examples.actors;
+    return examplePayloads(machine, [...named, ...unnamed], notes, parents).examples.actors;
   });
   return Object.assign({}, ...found) as ExamplePayloads['actors'];
 }
@@ -217,23 +278,31 @@ function takeInvocations(machine: AnyStateMachine): ReadonlyMap<string, readonly
 }
 
 interface Surroundings {
+  readonly isOver: (steps: number) => boolean;
   readonly eventsFor: (active: readonly AnyStateNode[]) => readonly EventObject[];
   /** The functions that compute the inputs of the actors that a state invokes. */
   readonly inputsFor: (node: AnyStateNode) => readonly unknown[];
 }
 
+interface Explored extends Pick<Probed, 'sizes'> {
+  /** The events whose payloads the machine adds to a list. */
+  readonly listed: ReadonlySet<string>;
+  /** The number of configurations that were reached. */
+  readonly reached: number;
+  /** Whether the first context has copied all fields of the input, as in `{ ...input }`. */
+  readonly copiesInput: boolean;
+}
+
 /**
  * Runs a machine with all events in each configuration of states that it reaches, and again whenever a part of the
  * context has a new shape there: a guard may wait for the third attempt, or for an address.
- *
- * @returns See {@link Probed}.
  */
 function explore(
   machine: AnyStateMachine,
   input: unknown,
   guards: OpenGuards,
-  { eventsFor, inputsFor }: Surroundings,
-): Pick<Probed, 'sizes'> & { readonly listed: ReadonlySet<string> } {
+  { isOver, eventsFor, inputsFor }: Surroundings,
+): Explored {
   const self = selfOf(machine, machine.id, outsideActor('parent'));
   const clocks = clocksRead(machine);
   const visits = new Map<string, number>();
@@ -243,13 +312,13 @@ function explore(
   const later: AnyMachineSnapshot[] = [];
   const sizes = { first: new Map<string, number>(), gains: new Map<string, number>() };
   let steps = 0;
-  /** The events whose payloads the machine adds to a list. */
   const listed = new Set<string>();
   const attempt = (event: EventObject, step: () => unknown, before?: Context): void => {
     steps += 1;
     keysRead.length = 0;
     spreadNow.length = 0;
     const snapshot = withoutClock(step, clocks).value as AnyMachineSnapshot | undefined;
+    if (snapshot?.status === 'done') visits.set(stateText(snapshot.value), 1);
     if (snapshot?.status !== 'active') return;
     for (const compute of activeNodes(snapshot).flatMap(inputsFor)) {
       if (typeof compute !== 'function') continue;
@@ -290,11 +359,12 @@ function explore(
   attempt({ type: startType, input } as EventObject, () =>
     machine.getInitialSnapshot(scopeFor(noteEffect, self.in(undefined)), input),
   );
+  const copiesInput = spreadNow.some((one) => one === payloadOf(input));
   for (const snapshot of open) {
     for (const event of eventsFor(activeNodes(snapshot))) {
       // First as the guards say, and then as if each one that depends on a payload were the only true one.
       for (let chosen = 0; chosen <= guards.count; chosen += 1) {
-        if (steps >= stepsMax) break;
+        if (isOver(steps)) break;
         guards.choose(chosen);
         const scope = scopeFor(noteEffect, self.in(snapshot));
         const step = () => machine.transition(snapshot, event, scope);
@@ -307,6 +377,8 @@ function explore(
   const parts = [...new Set([...sizes.first.keys(), ...sizes.gains.keys()])];
   return {
     listed,
+    reached: visits.size,
+    copiesInput,
     sizes: new Map(
       parts.map((part) => [part, (sizes.first.get(part) ?? 0) + (sizes.gains.get(part) ?? 0)]),
     ),
@@ -329,9 +401,13 @@ const positionsMax = 5;
 
 /** Whether a list has gained an item with a payload. */
 function isLonger(value: unknown, before: unknown): boolean {
-  if (!Array.isArray(value) || !Array.isArray(before) || value.length <= before.length)
-    return false;
-  const item: unknown = value.at(-1);
+  const itemsOf = (list: unknown): readonly unknown[] | undefined =>
+    Array.isArray(list) || list instanceof Map
+      ? [...(list.values() as Iterable<unknown>)]
+      : undefined;
+  const items = itemsOf(value) ?? [];
+  if (items.length <= (itemsOf(before)?.length ?? Infinity)) return false;
+  const item = items.at(-1);
   if (payloadOf(item) !== undefined) return true;
   return typeof item === 'object' && item !== null && Object.values(item).some(payloadOf);
 }
@@ -427,10 +503,12 @@ class OpenGuards {
   /** The number of guards that can be chosen for the current event. */
   count = 0;
   #evaluations = 0;
+  #isAsWritten = false;
   readonly #trials = new Map<unknown, string[]>();
   readonly #depending = new Set<unknown>();
 
   resultOf(call: GuardCall): unknown {
+    if (this.#isAsWritten) return resultOf(call, askPayload);
     const { guard, given } = call;
     const [seen, ...rest] = given;
     const trials = this.#trials.get(guard) ?? [];
@@ -454,6 +532,14 @@ class OpenGuards {
     if (this.#chosen > 0) return this.#passed === this.#chosen;
     this.count = Math.min(this.#passed, guardsMax);
     return resultOf(call, askPayload);
+  }
+
+  /** Runs a function while each guard has its own result. */
+  asWritten<Value>(run: () => Value): Value {
+    this.#isAsWritten = true;
+    const value = run();
+    this.#isAsWritten = false;
+    return value;
   }
 
   /** Tries values again, now that more is known about the payloads. */

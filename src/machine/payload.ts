@@ -11,14 +11,14 @@ export function payloadOf(value: unknown): Payload | undefined {
   return typeof value === 'object' && value !== null ? payloads.get(value) : undefined;
 }
 
-const listOnly = namesIn(Array.prototype, String.prototype);
-const textOnly = namesIn(String.prototype, Array.prototype);
-const numberOnly = new Set(['toFixed', 'toPrecision', 'toExponential']);
+/** Whether one prototype has a method that the other doesn't have. */
+function isOnlyIn(name: string, prototype: object, other: object): boolean {
+  return name in prototype && !(name in other);
+}
 
-/** The methods of one prototype that the other doesn't have. */
-function namesIn(prototype: object, other: object): ReadonlySet<string> {
-  const names = Object.getOwnPropertyNames(prototype);
-  return new Set(names.filter((name) => !(name in other)));
+/** Whether a field holds the id of something. */
+export function isId(field: string): boolean {
+  return /^(?:uu)?id$|_id$|[a-z]I[Dd]$/.test(field);
 }
 
 /** The text of a payload, until its choices are known. It fits the position in a list, too. */
@@ -117,6 +117,11 @@ export class Payload {
       if (typeof value === 'number') field.useAs('number');
       if (typeof value === 'boolean') field.choose([true, false]);
     }
+  }
+
+  /** Records that the value has a field, although the machine has not read it by name. */
+  addField(name: string): void {
+    this.#child(name);
   }
 
   /** Lets one of the fields say something. Undefined if the value can't have fields. */
@@ -239,7 +244,15 @@ export class Payload {
       list: [[], ...(this.#kind === 'list' ? this.#listsOf(lengthsIn(numbers)) : [])],
       record: [],
       actor: [],
-      unknown: [false, ...texts, ...numbers, ...others],
+      // An id is first tried as the text that it will be.
+      unknown: [
+        ...(isId(this.#name) ? [this.#name] : []),
+        false,
+        ...texts,
+        ...numbers,
+        ...others,
+        true,
+      ],
     }[this.#kind ?? 'unknown'];
     const found = candidates.map((value) => {
       this.#tried = { value };
@@ -255,6 +268,8 @@ export class Payload {
       const { value, did } = best;
       this.#tried = { value };
       known.add(did);
+      // The caller goes on with the payloads that the guard reads with this value.
+      evaluate();
       if (Array.isArray(value) && value.length > 0) this.#lengths.add(value.length);
       else this.#compared.add(value);
       return true;
@@ -292,11 +307,12 @@ export class Payload {
       return () => new Payload('snapshot').asValue();
     }
     const isLengthOfList = name === 'length' && this.#kind === 'list';
-    if (listOnly.has(name) || isLengthOfList) return this.#list(name);
+    if (isOnlyIn(name, Array.prototype, String.prototype) || isLengthOfList)
+      return this.#list(name);
     if (name === 'startsWith') return this.#expect('start');
     if (name === 'endsWith') return this.#expect('end');
-    if (textOnly.has(name)) return this.#as('text', 'text', name);
-    if (numberOnly.has(name)) return this.#as('number', 1, name);
+    if (isOnlyIn(name, String.prototype, Array.prototype)) return this.#as('text', 'text', name);
+    if (isOnlyIn(name, Number.prototype, Object.prototype)) return this.#as('number', 1, name);
     if (name in Object.prototype) return Reflect.get({}, name) as unknown;
     if (name === 'includes') return this.#expect('end');
     // Lists and texts have these in common.

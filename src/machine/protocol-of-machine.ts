@@ -117,6 +117,7 @@ function declareMachine(
       itemsMax,
       unnamedTypes: unnamed,
       madeWith: madeUpArguments(machine),
+      unloaded: notes.unloaded,
       lacks: transitionsLost(machine),
     },
   };

@@ -14,6 +14,26 @@ export interface MachineNotes {
   readonly input?: unknown;
   /** The answers of the promises, observables and callbacks that the machine invokes, by name. */
   readonly actors?: Readonly<Record<string, ActorAnswers>> | undefined;
+  /**
+   * Ends the search for payloads early.
+   *
+   * @internal
+   */
+  readonly isOutOfTime?: (() => boolean) | undefined;
+  /** @internal */
+  readonly unloaded?: Unloaded | undefined;
+}
+
+/**
+ * What is missing in the file of a machine that could be loaded only in part.
+ *
+ * @internal
+ */
+export interface Unloaded {
+  /** The variables that have stand-ins. */
+  readonly names: readonly string[];
+  /** The errors that occurred. */
+  readonly reasons: readonly string[];
 }
 
 /** An event with its payload. */
@@ -35,6 +55,8 @@ export interface SingleMachine {
   readonly unnamedTypes: readonly string[];
   /** The arguments that were made up for the function that makes the machine. */
   readonly madeWith?: readonly unknown[] | undefined;
+  /** @internal */
+  readonly unloaded?: Unloaded | undefined;
   /** The transitions that it may have lost, if it comes from JSON. */
   readonly lacks?: string | undefined;
 }

@@ -58,9 +58,10 @@ export interface Use {
   /**
    * `clock`: the time, a timer, randomness or the network; `session`: the id that XState gives an
    * actor; `exit`: the end of the program; `promise`: an asynchronous guard; `listener`: a method of an actor with
-   * which a chart would leave its steps; `actor`: any other use of an actor, which the step may need.
+   * which a chart would leave its steps; `actor`: any other use of an actor, which the step may need; `missing`: a
+   * value that could not be loaded.
    */
-  readonly kind: 'clock' | 'session' | 'exit' | 'promise' | 'listener' | 'actor';
+  readonly kind: 'clock' | 'session' | 'exit' | 'promise' | 'listener' | 'actor' | 'missing';
   /** The use as the author wrote it: `Date.now()`. */
   readonly name: string;
 }
@@ -135,6 +136,10 @@ export function standingAt<Value>(
   if (typeof at === 'string') standing = { ...standing, time: Date.parse(at) };
   try {
     return { value: run(), used };
+  } catch (error) {
+    // The error may be due to what was read.
+    for (const name of used) outer?.add(name);
+    throw error;
   } finally {
     stoppedNow = outer;
     standing = before;

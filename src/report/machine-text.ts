@@ -73,7 +73,7 @@ function textNaming(
       ...restoredTexts(machine),
       ...assumedTexts(result),
     ].flatMap((text) => wrap(onOneLine(text), columns).map(palette.dim)),
-    questionLines(machine, options),
+    questionLines(result, options),
   ];
   return sectionsText(sections);
 }
@@ -136,22 +136,23 @@ function linesOf(
   namedMax: number,
   glyphs: Glyphs,
 ): readonly Line[] {
-  const [{ kind, severity, detail: why }] = found as readonly [MachineFinding];
+  const [{ kind, detail: why }] = found as readonly [MachineFinding];
   const shown = found.slice(0, namedMax);
   const more = moreTexts(found.length - namedMax).map((text) => ({ text }));
   const pathText = ({ path = [] }: MachineFinding) =>
     path.length === 0 ? 'at the start' : path.join(` ${glyphs.arrow} `);
   const names = (items: readonly string[]) => listText(items, namedMax + 3);
+  const errors = () => [
+    ...shown.map((finding) => ({
+      text: errorText(finding),
+      ...(finding.state !== null && { below: pathText(finding) }),
+    })),
+    ...more,
+  ];
   switch (kind) {
     case 'throws':
     case 'loops':
-      return [
-        ...shown.map((finding) => ({
-          text: errorText(finding),
-          ...(finding.state !== null && { below: pathText(finding) }),
-        })),
-        ...more,
-      ];
+      return errors();
     case 'notExplored':
       return [
         ...[...new Set(shown.map(({ detail }) => detail))].map((detail) => {
@@ -165,14 +166,7 @@ function linesOf(
         ...more,
       ];
     case 'mayThrow':
-      if (severity === 'warning') {
-        return [...shown.map((one) => ({ text: errorText(one), below: pathText(one) })), ...more];
-      }
-      return [
-        {
-          text: `may throw, depending on payloads: ${names(found.map((one) => `${one.names.join()} in ${one.state} (${one.detail})`))}`,
-        },
-      ];
+      return mayThrowLines(found, errors, names);
     case 'stuck':
       return [
         ...shown.map((finding) => ({
@@ -201,6 +195,13 @@ function linesOf(
       return found.map(({ state, names: [event], detail }) => ({
         text: `${event} also resets ${state} ${detail}, because it leaves and enters all regions`,
       }));
+    case 'notLoaded':
+      return found.map((one) => ({
+        text: `loaded only in part: ${why}`,
+        ...(one.names.length > 0 && {
+          below: `Assumed to make no difference: ${names(one.names)}.`,
+        }),
+      }));
     case 'ignoredOption':
       return [{ text: `ignored by XState 5: ${names(found.flatMap((one) => one.names))}` }];
     case 'unhandledFailure':
@@ -210,7 +211,12 @@ function linesOf(
         },
       ];
     case 'unreachable':
-      return [{ text: `unreachable: ${names(found.map(({ state }) => state ?? ''))}` }];
+      return [
+        {
+          text: `unreachable: ${names(found.map(({ state }) => state ?? ''))}`,
+          below: found.flatMap(({ state, detail }) => (detail ? `${state}: ${detail}.` : [])),
+        },
+      ];
     case 'notReached':
       return [notReachedLine(found, names)];
     case 'neverTaken':
@@ -236,6 +242,17 @@ function linesOf(
   }
 }
 
+/** Probable errors are shown like certain ones, and the others in one line. */
+function mayThrowLines(
+  found: readonly MachineFinding[],
+  errors: () => readonly Line[],
+  names: (items: readonly string[]) => string,
+): readonly Line[] {
+  if (found[0]?.severity === 'warning') return errors();
+  const steps = found.map((one) => `${one.names.join()} in ${one.state} (${one.detail})`);
+  return [{ text: `may throw, depending on payloads: ${names(steps)}` }];
+}
+
 /** Each hint may be the only one that matters, so few are left out, whatever fits on a screen. */
 const hintsMax = 8;
 
@@ -253,12 +270,10 @@ function notReachedLine(
   found: readonly MachineFinding[],
   names: (items: readonly string[]) => string,
 ): Line {
-  const [{ names: events, detail, guards = [] }] = found as readonly [MachineFinding];
+  const [{ detail, guards = [], fix }] = found as readonly [MachineFinding];
   const below = [
     ...(guards.length > 0 ? [`Never true: ${names(guards)}.`] : []),
-    ...(events.length > 0
-      ? [`To get further, add other payloads of ${names(events)} to the events file.`]
-      : []),
+    ...(fix === undefined ? [] : [`To get further, ${fix}`]),
   ];
   return {
     text: `not reached ${detail}: ${names(found.map(({ state }) => state ?? ''))}`,
@@ -336,14 +351,17 @@ function assumedLines(
 
 /** A test with a question of the author's own, ready to be changed. */
 function questionLines(
-  { question }: MachineFindings,
+  { machine, model }: CheckResult,
   { machineImport, columns, palette }: Options,
 ): readonly string[] {
   const name = /^import \{? ?(\w+)/.exec(machineImport ?? '')?.[1];
-  if (question === undefined || name === undefined) return [];
-  const { state, part, value } = question;
-  const field = /^[\w$]+$/.test(part) ? `.${part}` : `[${JSON.stringify(part)}]`;
+  const { question } = machine ?? {};
+  const state = question?.state ?? Object.keys(model.protocol.machine?.chart.states ?? {}).at(-1);
+  if (state === undefined || name === undefined) return [];
   const text = (one: unknown) => (typeof one === 'string' ? `'${one}'` : String(one));
+  const field = (part: string) =>
+    /^[\w$]+$/.test(part) ? `.${part}` : `[${JSON.stringify(part)}]`;
+  const asked = question && ` && state.context${field(question.part)} === ${text(question.value)}`;
   return [
     ...wrap('To ask whether it can get into a state of your choice, write a test:', columns).map(
       palette.dim,
@@ -351,7 +369,7 @@ function questionLines(
     "  import { expectNever } from 'faultline/testing';",
     `  ${machineImport}`,
     `  it('never gets there', () => expectNever(${name}, (state) =>`,
-    `    state.matches(${text(state)}) && state.context${field} === ${text(value)}));`,
+    `    state.matches(${text(state)})${asked ?? ''}));`,
   ];
 }
 

@@ -18,6 +18,20 @@ const storage = {
   clear: nothing,
 };
 
+/** An element that is not on the page. */
+class Element {
+  readonly style = {};
+  readonly dataset = {};
+  readonly classList = { add: nothing, remove: nothing, toggle: nothing, contains: () => false };
+}
+
+const methods = ['appendChild', 'click', 'focus', 'remove', 'removeAttribute', 'setAttribute'];
+Object.assign(
+  Element.prototype,
+  listeners,
+  Object.fromEntries(methods.map((one) => [one, nothing])),
+);
+
 /** What a page without content looks like to a program. */
 const page = {
   ...listeners,
@@ -25,7 +39,13 @@ const page = {
   cookie: '',
   hidden: false,
   visibilityState: 'visible',
-  body: null,
+  get body() {
+    return new Element();
+  },
+  get documentElement() {
+    return new Element();
+  },
+  createElement: () => new Element(),
   activeElement: null,
   getElementById: none,
   querySelector: none,
@@ -49,8 +69,23 @@ const objects: Readonly<Record<string, unknown>> = {
   prompt: none,
 };
 
-/** Gives the steps of single machines a browser with an empty page and an empty storage, if there is none. */
+const size = { innerWidth: 1024, innerHeight: 768, devicePixelRatio: 1 };
+
+/** The globals of a browser with an empty page and an empty storage. */
+export const emptyBrowser: Readonly<Record<string, unknown>> = {
+  ...objects,
+  window: { ...objects, ...listeners, ...size },
+};
+
+/** Gives the steps of single machines {@link emptyBrowser}, if there is no browser. */
 export function standInForBrowser(): void {
-  const size = { innerWidth: 1024, innerHeight: 768, devicePixelRatio: 1 };
-  standInForGlobals({ ...objects, window: { ...objects, ...listeners, ...size } });
+  standInForGlobals(emptyBrowser);
 }
+
+/** Whether a name probably belongs to a browser or a build tool, although Node doesn't define it. */
+export function isOfPlatform(name: string): boolean {
+  return platformNames.test(name);
+}
+
+const platformNames =
+  /^(?:(?:Audio|CSS|DOM|File|HTML|IDB|Image|Media|Notification|RTC|SVG|Speech|Web|XML)\w*|\w*(?:Canvas|Element|Event|Observer|Worker)|__\w+__|Bun|Deno|browser|cancelAnimationFrame|chrome|getComputedStyle|indexedDB|screen|self)$/;

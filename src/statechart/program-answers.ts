@@ -57,7 +57,8 @@ export function resultOf({ guard, name, given }: GuardCall, ask = answerIn): unk
     return answer ?? guard(...given);
   }
   const { value, used } = standingAt(undefined, () => guard(...given));
-  const [call] = used;
+  const call = [...used].find(isAnswer);
+  for (const one of used) if (!isAnswer(one)) noteConstant(one);
   if (call === undefined) return value;
   const at = ask(event, call, call === 'Math.random()' ? [0, 0.999] : ['2026-01-01', '2036-01-01']);
   if (at === undefined) used.forEach(noteConstant);

@@ -84,6 +84,11 @@ const refusals = {
     describe: (name) => `asks ${name}, which is asynchronous: XState takes its promise for true.`,
     fix: 'let the guard return true or false, and let what it waits for arrive as an event.',
   },
+  missing: {
+    code: 'FL210',
+    describe: (name) => `uses ${name}, which is not available in a check.`,
+    fix: 'make it available when the file is loaded, or let its result arrive in an event.',
+  },
   listener: {
     code: 'FL204',
     describe: (name) => `listens to an actor: ${name} is out of reach.`,

@@ -35,6 +35,7 @@ import {
 import { growthHint } from '../growth-hint.ts';
 import { progressLine, progressText, withProgress } from '../progress.ts';
 import { didYouMean } from '../../protocol/nearest.ts';
+import { processorLimit } from '../processor-limit.ts';
 import type { FoundSpec } from '../specs.ts';
 import { textOptions, writeOut } from '../terminal.ts';
 import {
@@ -135,7 +136,8 @@ async function moreAboutMachine(
   const answers: NonNullable<MachineNotes['actors']> = Object.fromEntries(
     missing.flatMap((one) => Object.entries(one)),
   );
-  const protocol = protocolAssuming(machine.chart, { ...found.notes, name: title }, answers);
+  const notes = { ...found.notes, name: title, unloaded: machine.unloaded };
+  const protocol = protocolAssuming(machine.chart, notes, answers);
   return withProjectEvents(await checkVisibly(protocol, options), found);
 }
 
@@ -241,17 +243,15 @@ function outputOf(given: CommandInput): Output {
 const quickMaxMs = 10_000;
 
 /** The processor time that a search gets in any case, however long a large file or a busy computer took to load it. */
-const searchMinMicroseconds = 1_500_000;
+const searchMinMs = 1500;
 
 /** Tells when to stop searching a machine. What follows the search takes up to twice as long. */
 function timeLimit(): () => boolean {
   const started = performance.now();
-  const used = process.cpuUsage();
+  const hasHadTime = processorLimit(searchMinMs);
   return () => {
     const now = performance.now();
-    return (
-      now + 2 * (now - started) > quickMaxMs && process.cpuUsage(used).user > searchMinMicroseconds
-    );
+    return now + 2 * (now - started) > quickMaxMs && hasHadTime();
   };
 }
 
