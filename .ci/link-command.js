@@ -1,4 +1,4 @@
-// Part of `npm ci`: lets `npx faultline` run this clone. npm links only the commands of dependencies. On Windows, where
+// Part of `npm run build`: lets `npx faultline` run this clone. npm links only the commands of dependencies. On Windows, where
 // a link isn't enough, `npx` makes a copy of its own, which takes some seconds.
 import { chmodSync, rmSync, symlinkSync } from 'node:fs';
 

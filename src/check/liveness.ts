@@ -158,7 +158,7 @@ export class LivenessCheck {
   /** Prepares what the properties share. */
   *#structure(open: readonly OpenProperty[]): Work<Structure> {
     const system = this.#system;
-    const found = { system, ...this.#search.explored };
+    const found = this.#search.explored;
     for (;;) {
       const { computed } = system;
       const classes = new Map<string, FairClasses>();
@@ -168,7 +168,12 @@ export class LivenessCheck {
         if (property.fairness.length > 0) classes.set(key, known);
         return known;
       });
-      const cycles = yield* cycleGraph(found, [...classes.values()], this.#cycleTest(open));
+      const cycles = yield* cycleGraph(
+        found,
+        [...classes.values()],
+        this.#cycleTest(open),
+        system.recurrence(),
+      );
       // Classes and cycles are only those of steps that had been computed.
       if (system.computed !== computed) continue;
       return { graph: new StateGraph(found), cycles, fairness };

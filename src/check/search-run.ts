@@ -283,11 +283,7 @@ export class SearchRun {
 
   /** Tells if time stops in the states found so far. Then the search misses what would follow. @internal */
   stoppedTime(): Pick<PropertyResult, 'why'> | undefined {
-    const { system, search, form } = this.#current;
-    const stops = (this.#current.timeStops ??= timeStops(system, {
-      system: form ?? system,
-      ...search.explored,
-    }));
+    const stops = (this.#current.timeStops ??= timeStops(this.system, this.search.explored));
     return stops ? { why: 'time stops, because something is always due' } : undefined;
   }
 

@@ -1,6 +1,7 @@
 import { findLasso, withoutLoops, type Lasso } from '../explore/liveness/find-lasso.ts';
 import { findTrap } from '../explore/liveness/find-trap.ts';
-import { StateGraph, type ExploredSystem } from '../explore/liveness/state-graph.ts';
+import type { Explored } from '../explore/explored.ts';
+import { StateGraph } from '../explore/liveness/state-graph.ts';
 import type { LassoQuestion } from '../explore/liveness/product.ts';
 import type { Work } from '../explore/transition-system.ts';
 import { roleOf, type Action } from '../system/action.ts';
@@ -14,7 +15,7 @@ export const trapStatesMax = 50_000;
  * Whether a timer waits in a state from which deliveries and timeouts never lead to a tick. Only these have to happen before
  * a tick. A stimulus or a fault that ends the loop could also come later, and no search finds what happens then.
  */
-export function timeStops(system: System, found: ExploredSystem): boolean {
+export function timeStops(system: System, found: Explored): boolean {
   const { model, processes } = system.stateSlots;
   if (model.time.timeouts !== 'timed') return false;
   const isWaiting = (slots: Int32Array) =>

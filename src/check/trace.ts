@@ -194,22 +194,6 @@ export function follow(
   });
 }
 
-/** Expands the explored states again, with their steps by the numbers of the actions. The next state reuses the arrays. */
-export function* exploredAgain(
-  system: System,
-  { explored: { store, expandedCount } }: BreadthFirst,
-): Generator<{ readonly slots: Int32Array; readonly actions: Int32Array }> {
-  const slots = new Int32Array(store.layout.slotCount);
-  const sink = new Successors();
-  for (let state = 0; state < expandedCount; state += 1) {
-    const [words, offset] = [store.segmentOf(state), store.offsetOf(state)];
-    sink.clear();
-    system.expand(words, offset, sink);
-    store.layout.unpack(words, offset, slots);
-    yield { slots, actions: sink.actions.subarray(0, sink.count) };
-  }
-}
-
 /** The slots of a stored state. */
 export function storedSlots(store: BreadthFirst['store'], index: number): Int32Array {
   return slotsAt(store.layout, store.segmentOf(index), store.offsetOf(index));

@@ -21,7 +21,7 @@ import { faultOf, isTimerCalled, type Action } from '../system/action.ts';
 import { compileStatePredicate } from '../system/predicate.ts';
 import { knownMoves, type KnownMove, type System } from '../system/system.ts';
 import { premisesOf, showsWitness } from '../check/property-kinds.ts';
-import { exploredAgain } from '../check/trace.ts';
+import { expandedAgain } from '../explore/explored.ts';
 import type { PropertyResult } from '../check/verdict.ts';
 
 /** The parts of a spec that a check exercised. Verdicts say nothing about unexercised parts. */
@@ -128,7 +128,7 @@ function markSteps(system: System, search: BreadthFirst, log: CoverageLog): void
     }
   }
   const open = markCertain(system, log);
-  if (open.length > 0) markTaken(system, search, log, open);
+  if (open.length > 0) markTaken(search, log, open);
 }
 
 function declareRoles({ protocol, parameters, processes }: Model, log: CoverageLog): void {
@@ -188,14 +188,13 @@ function isSettled({ marks }: Open, log: CoverageLog): boolean {
 
 /** Searches the expanded states for the open moves until all their parts are exercised. */
 function markTaken(
-  system: System,
   search: BreadthFirst,
   log: CoverageLog,
   open: readonly Open[],
 ): void {
   let waiting = byAction(open);
-  for (const { slots, actions } of exploredAgain(system, search)) {
-    for (const action of actions) {
+  for (const { slots, steps } of expandedAgain(search.explored)) {
+    for (const action of steps.actions.subarray(0, steps.count)) {
       for (const { slot, byValue } of waiting.get(action) ?? []) {
         const met = byValue.get(slots[slot] as number);
         if (met === undefined || isSettled(met, log)) continue;

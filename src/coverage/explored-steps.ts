@@ -1,3 +1,4 @@
+import { expandedAgain } from '../explore/explored.ts';
 import { modelOf, type Model, type ModelChoices } from '../protocol/model.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import { stateText } from '../statechart/chart.ts';
@@ -11,7 +12,7 @@ import { System } from '../system/system.ts';
 import type { SearchRun } from '../check/search-run.ts';
 import { CoverageLog, declareParts, keyOf, partMarks } from './coverage.ts';
 import { searchedRun } from '../run/state-graph.ts';
-import { exploredAgain, follow, type Trace } from '../check/trace.ts';
+import { follow, type Trace } from '../check/trace.ts';
 
 /**
  * How often each part of the charts was exercised, and which messages were sent between which roles.
@@ -65,8 +66,8 @@ export function exploredSteps(
 export function exploredStepsOf(run: SearchRun): ExploredSteps {
   const counts = new StepCounts(run.system);
   for (const choices of run.model.starts) counts.addStart(choices);
-  for (const { slots, actions } of exploredAgain(run.system, run.search)) {
-    for (const id of actions) counts.add(slots, id);
+  for (const { slots, steps } of expandedAgain(run.search.explored)) {
+    for (const id of steps.actions.subarray(0, steps.count)) counts.add(slots, id);
     for (const id of run.system.stutterNumbers(slots)) counts.add(slots, id);
   }
   return {

@@ -1,6 +1,7 @@
 import { FaultlineError } from '../errors.ts';
 import type { Check, Finding, StateTest, StepTest } from './checks.ts';
 import { batchSuccessorsMin, Expander, type ExpanderOptions } from './expander.ts';
+import type { Explored } from './explored.ts';
 import { Levels } from './levels.ts';
 import { pathTo, withFewestFaults, type SearchedLevels } from './paths.ts';
 import type { RemainingStates } from './remaining-states.ts';
@@ -422,10 +423,10 @@ export class BreadthFirst {
     };
   }
 
-  /** The stored states. The expanded ones come first, and the initial ones before all others. */
-  get explored() {
-    const { initialCount } = this.#levels;
-    return { store: this.store, expandedCount: this.#next, initialCount };
+  /** The states found so far. */
+  get explored(): Explored {
+    const { system, store } = this.#expander;
+    return { system, store, expandedCount: this.#next, initialCount: this.#levels.initialCount };
   }
 
   /** The stored states on a shortest path to one of them, from an initial state on. */
@@ -438,7 +439,7 @@ export class BreadthFirst {
   #searchedLevels(): SearchedLevels {
     const { starts, end } = this.#levels;
     const levels = [...starts, end, this.store.count];
-    return { system: this.#expander.system, store: this.store, levels };
+    return { ...this.explored, levels };
   }
 
   /** The state that is being expanded or checked. If a check throws, it was for this state. */

@@ -1,10 +1,7 @@
-import type { StateStore } from './state-store.ts';
-import { Successors, type TransitionSystem } from './transition-system.ts';
+import { expandedAgain, statesFrom, type Explored } from './explored.ts';
 
 /** The levels of a breadth-first search. */
-export interface SearchedLevels {
-  readonly system: TransitionSystem;
-  readonly store: StateStore;
+export interface SearchedLevels extends Explored {
   /** The first state of each level, and the index after the last state. */
   readonly levels: readonly number[];
 }
@@ -15,27 +12,26 @@ export interface SearchedLevels {
  * Cost: nothing if the store has parents. Otherwise up to one more expansion of each state in the previous levels.
  */
 export function pathTo(search: SearchedLevels, end: number): readonly number[] {
-  const { system, store } = search;
-  const sink = store.hasParents ? undefined : new Successors(system.memory);
+  const { store } = search;
   const path: number[] = [];
   for (let state = end; state >= 0;) {
     path.push(state);
-    state = sink === undefined ? store.parentOf(state) : firstParent(search, state, sink);
+    state = store.hasParents ? store.parentOf(state) : firstParent(search, state);
   }
   return path.reverse();
 }
 
 /** The first state from which a step leads to this one, or -1 for an initial state. */
-function firstParent(
-  { system, store, levels }: SearchedLevels,
-  state: number,
-  sink: Successors,
-): number {
-  const level = levels.findLastIndex((first) => first <= state);
-  for (let parent = levels[level - 1] ?? state; parent < levels[level]!; parent += 1) {
-    expand(system, store, parent, sink);
-    store.indicesOf(sink);
-    if (sink.indices.subarray(0, sink.count).includes(state)) return parent;
+function firstParent(search: SearchedLevels, child: number): number {
+  const { store, levels } = search;
+  const level = levels.findLastIndex((first) => first <= child);
+  if (level === 0) return -1;
+  for (const { state, steps } of expandedAgain(
+    search,
+    statesFrom(levels[level - 1]!, levels[level]!),
+  )) {
+    store.indicesOf(steps);
+    if (steps.indices.subarray(0, steps.count).includes(child)) return state;
   }
   return -1;
 }
@@ -71,49 +67,37 @@ export function withFewestFaults(
 }
 
 /** Whether the path to a state has a step that only a fault can take. */
-function hasFault({ system, store }: SearchedLevels, found: number): boolean {
-  const sink = new Successors(system.memory);
-  for (let state = found; store.parentOf(state) >= 0; state = store.parentOf(state)) {
-    expand(system, store, store.parentOf(state), sink);
-    store.indicesOf(sink);
+function hasFault(search: SearchedLevels, found: number): boolean {
+  const { system, store } = search;
+  const path = pathTo(search, found);
+  let at = 0;
+  for (const { steps } of expandedAgain(search, path.slice(0, -1))) {
+    at += 1;
+    store.indicesOf(steps);
     const isOther = (index: number, item: number) =>
-      index !== state || isFaultAction(system, sink.actions[item]!);
-    if (sink.indices.subarray(0, sink.count).every(isOther)) return true;
+      index !== path[at] || system.roleOf?.(steps.actions[item]!) === 'fault';
+    if (steps.indices.subarray(0, steps.count).every(isOther)) return true;
   }
   return false;
 }
 
-/**
- * For each state, the minimum number of faults on a shortest path to it, and its parent on that path.
- */
-function fewestFaults({ system, store, levels }: SearchedLevels) {
-  const faults = new Int32Array(levels.at(-1)!).fill(2 ** 31 - 1);
+/** For each state, the minimum number of faults on a shortest path to it, and its parent on that path. */
+function fewestFaults(search: SearchedLevels) {
+  const { system, store, levels } = search;
+  const faults = new Int32Array(levels.at(-1)!).fill(2 ** 31 - 1).fill(0, 0, levels[1]);
   const parents = new Int32Array(faults.length).fill(-1);
-  const sink = new Successors();
-  faults.fill(0, 0, levels[1]);
-  for (let level = 1; level < levels.length - 1; level += 1) {
-    for (let state = levels[level - 1]!; state < levels[level]!; state += 1) {
-      expand(system, store, state, sink);
-      for (let item = 0; item < sink.count; item += 1) {
-        const next = store.indexOf(sink.words, item * store.layout.wordCount, sink.hashes[item]!);
-        if (next < levels[level]! || next >= levels[level + 1]!) continue;
-        const count = faults[state]! + Number(isFaultAction(system, sink.actions[item]!));
-        if (count >= faults[next]!) continue;
-        faults[next] = count;
-        parents[next] = state;
-      }
+  let level = 1;
+  for (const { state, steps } of expandedAgain(search, statesFrom(0, levels.at(-2)!))) {
+    if (state === levels[level]) level += 1;
+    store.indicesOf(steps);
+    for (let item = 0; item < steps.count; item += 1) {
+      const next = steps.indices[item]!;
+      if (next < levels[level]! || next >= levels[level + 1]!) continue;
+      const count = faults[state]! + Number(system.roleOf?.(steps.actions[item]!) === 'fault');
+      if (count >= faults[next]!) continue;
+      faults[next] = count;
+      parents[next] = state;
     }
   }
   return { faults, parents };
-}
-
-/** The search has already expanded this state, so the layout doesn't change. */
-function expand(system: TransitionSystem, store: StateStore, state: number, sink: Successors) {
-  sink.clear();
-  system.expand(store.segmentOf(state), store.offsetOf(state), sink);
-  system.represent?.(sink, 0);
-}
-
-function isFaultAction(system: TransitionSystem, action: number): boolean {
-  return system.roleOf?.(action) === 'fault';
 }

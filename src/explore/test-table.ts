@@ -272,7 +272,8 @@ class Column {
 
   #classOf(value: number): number {
     let known = this.#answer(0, value);
-    for (const [at, combined] of this.#combined.entries()) {
+    for (let at = 0; at < this.#combined.length; at += 1) {
+      const combined = this.#combined[at]!;
       const answer = this.#answer(at + 1, value);
       const number = combined.get(known, answer);
       if (number === absent) combined.set(known, answer, combined.size);

@@ -1,5 +1,6 @@
 import type { BreadthFirst } from '../explore/breadth-first.ts';
-import { Successors } from '../explore/transition-system.ts';
+import { expandedAgain } from '../explore/explored.ts';
+import { slotsAt } from '../explore/transition-system.ts';
 import { stateText } from '../statechart/chart.ts';
 import type { LocalState } from '../statechart/local-state.ts';
 import type { MachineQuestion } from './finding.ts';
@@ -67,7 +68,6 @@ export function exploredStates(
   const { stateSlots } = system;
   const process = stateSlots.processes[0] as ProcessTable;
   const { store } = search;
-  const { distinct, frontier } = search.progress();
   const configurations = new Map<string, Configuration>();
   const left = new Set<string>();
   const firstOf = new Map<string, number>();
@@ -75,28 +75,19 @@ export function exploredStates(
   const steps: SeenStep[] = [];
   const questions = new Questions();
   const restored = restore ? new RestoredStates() : undefined;
-  const slots = new Int32Array(store.layout.slotCount);
-  const sink = new Successors();
   // An error stops the machine, so a state that leads to one is neither stuck nor never left.
   const failing = new Set(process.errors.map(({ state }) => state.key));
-  const localAt = (words: Int32Array, offset: number): LocalState => {
-    store.layout.unpack(words, offset, slots);
-    return process.local(stateSlots.pair(0, slots[0] as number).local).state;
-  };
-  for (let state = 0; state < distinct - frontier; state += 1) {
-    const segment = store.segmentOf(state);
-    const offset = store.offsetOf(state);
-    const local = localAt(segment, offset);
+  const localIn = (slots: Int32Array) => process.local(stateSlots.pair(0, slots[0]!).local).state;
+  for (const { state, slots, steps: sink } of expandedAgain(search.explored)) {
+    const local = localIn(slots);
     const { key, snapshot } = local;
     if (!firstOf.has(key)) firstOf.set(key, state);
     const stutters = system.stutterNumbers(slots);
     const configuration = configurationOf(configurations, snapshot, state);
     questions.add(configuration.leaves, snapshot.context as Readonly<Record<string, unknown>>);
     restored?.add(local, configuration.text, state);
-    sink.clear();
-    system.expand(segment, offset, sink);
     for (let item = 0; item < sink.count; item += 1) {
-      const next = localAt(sink.words, item * store.layout.wordCount);
+      const next = localIn(slotsAt(store.layout, sink.words, item * store.layout.wordCount));
       const after = activeLeaves(next.snapshot).map(stateName);
       const action = system.action(sink.actions[item]!);
       if (steps.length < stepsMax) steps.push({ from: local, action, to: next });

@@ -120,7 +120,7 @@ class Abstraction {
       if (search.ending !== 'complete') throw tooLarge(protocol.id);
     } while (new MergedForms(system.stateSlots).isMistaken());
     const { store } = search;
-    const graph = new StateGraph({ system, ...search.explored });
+    const graph = new StateGraph(search.explored);
     for (let state = 0; state < store.count; state += 1) graph.open(state);
     this.title = protocol.title;
     this.#system = system;

@@ -138,8 +138,10 @@ class AskedProperty implements Query {
     });
     this.#count += 1;
     const isOften = this.#count <= againFirst || this.#count % againEvery === 0;
-    if (propertyValues.hasOrder) this.#requireAnyOrder({ states, result });
-    else if (isOften) this.#requireSame({ states, result }, ['written']);
+    if (propertyValues.hasOrder) {
+      this.#requireSame({ states, result }, ['ascending', 'descending']);
+      if (isOften || this.#comparedInOrder.size > 0) this.#noteCompared({ states, result });
+    } else if (isOften) this.#requireSame({ states, result }, ['written']);
     if (!isOften) return result;
     this.#requireSame(this.#answered[this.#count % this.#answered.length], ['written']);
     if (this.#answered.length < againFirst) this.#answered.push({ states, result });
@@ -152,9 +154,8 @@ class AskedProperty implements Query {
     for (const one of this.#answered.toReversed()) this.#requireSame(one, ['written']);
   }
 
-  #requireAnyOrder(answered: Answered): void {
-    this.#requireSame(answered, ['ascending', 'descending']);
-    const { states, result } = answered;
+  /** Notes the equal values that the property tells apart if their orders differ. */
+  #noteCompared({ states, result }: Answered): void {
     const resultOf = (order: KeyOrder) => {
       try {
         return this.#result(states, order);

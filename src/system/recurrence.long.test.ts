@@ -90,12 +90,12 @@ function compared(sketch: Sketch) {
   const search = new BreadthFirst({ system, checks: [], limits });
   while (search.advance(statesMax));
   const { store } = search;
-  const graph = new StateGraph({ system, ...search.explored });
+  const graph = new StateGraph(search.explored);
   for (let state = 0; state < store.count; state += 1) graph.open(state);
   const firsts = Int32Array.from([...graph.firsts, graph.ends.at(-1)!]);
   const { targets } = graph;
   const components = finish(strongComponents({ firsts, targets }));
-  const reader = new StepReader({ system, ...search.explored }, system.recurrence());
+  const reader = new StepReader(search.explored, system.recurrence());
   const seen = { missed: 0, excluded: 0 };
   for (let from = 0; from < search.explored.expandedCount; from += 1) {
     reader.read(from, () => true, from + 1);

@@ -198,7 +198,7 @@ export class System {
     return numbers;
   }
 
-  /** See `CyclingSystem`. */
+  /** What the steps computed so far tell about cycles. */
   recurrence(): Recurrence {
     const { arena, actionCount } = this.moves;
     const { tables } = this.stateSlots;

@@ -1,5 +1,7 @@
 import {
   ACTIONS,
+  COUNT,
+  GENERATED,
   HASHES,
   INDICES,
   ORIGINS,
@@ -15,11 +17,43 @@ import {
   TABLE_LENGTH,
   WORDS,
 } from './fields.ts';
-import { isSame, pointer, stateIn, valueAt } from './state.ts';
+import { expand } from './expand.ts';
+import { isSame, pointer, stateAt, stateIn, valueAt } from './state.ts';
 import { find, firstEntry } from './table.ts';
 import { i32, type bool, type usize } from './words.ts';
 
 /* Steps that can be undone, see `Recurrence`. See `kernel.ts` for the rules of these files. */
+
+/**
+ * Writes all successors of the stored states in a list, from one place in it to another. Returns the place of the first state for
+ * which a table lacks an entry or the buffer lacks room.
+ *
+ * @param ends - Receives the end of each state's successors.
+ * @param stutters - Receives the number of its steps that change nothing.
+ */
+export function expandListed(
+  sink: usize,
+  store: usize,
+  states: usize,
+  ends: usize,
+  stutters: usize,
+  first: i32,
+  end: i32,
+): i32 {
+  const parents = pointer(sink + PARENTS);
+  let count = i32.load(sink, COUNT);
+  let at = first;
+  for (; at < end; at++) {
+    const state = i32.load(states + (at << 2));
+    const last = expand(sink, stateAt(store, state), count, 0, 0, 0);
+    if (last < 0) break;
+    i32.store(ends + (at << 2), last);
+    i32.store(stutters + (at << 2), i32.load(sink, GENERATED) - (last - count));
+    for (; count < last; count++) i32.store(parents + (count << 2), state);
+  }
+  i32.store(sink, count, COUNT);
+  return at;
+}
 
 /**
  * Writes the index of each state in a buffer to which a step leads that may be on a cycle, and -1 for all others. The states

@@ -14,19 +14,16 @@ function search(memory: KernelMemory) {
   const limits = { statesMax: Infinity, depthMax: Infinity, bytesMax: Infinity };
   const found = new BreadthFirst({ system, checks: [], limits });
   while (found.advance(1_000));
-  const { store, ...explored } = found.explored;
+  const { store } = found.explored;
   // Cycles never change the remainder of a number.
   const components = memory.allocate(60_000);
   for (let state = 0; state < components.length; state += 1) components[state] = state % 3;
   const actions = memory.allocate(2).fill(1);
-  const reader = new StepReader(
-    { system: Object.assign(system, { stutterNumbers: () => [] }), store, ...explored },
-    { actions, components },
-  );
+  const reader = new StepReader(found.explored, { actions, components });
   reader.read(0, () => true, 500);
   return {
     ...found.progress(),
-    recurring: [...reader.targets.subarray(0, reader.ends.at(-1))],
+    recurring: [...reader.targets.subarray(0, reader.ends[reader.count - 1])],
     states: Array.from({ length: store.count }, (_, index) => [
       numberAt(store.layout, store.segmentOf(index), store.offsetOf(index)),
       store.parentOf(index),

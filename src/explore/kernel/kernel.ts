@@ -11,7 +11,7 @@
  * `docs/how-it-works/3-search-loop.md` shows the memory.
  */
 
-export { findRecurring } from './cycles.ts';
+export { expandListed, findRecurring } from './cycles.ts';
 export { expand, expandAll, sift } from './expand.ts';
 export { arrive, countNew, numberNew } from './rounds.ts';
 export { hashOf, stateAt } from './state.ts';

@@ -1,6 +1,7 @@
 import { besides, type Work } from '../transition-system.ts';
 import { FairnessJudge, type FairClasses } from './fairness.ts';
-import { grown, StepReader, type ExploredSystem } from './state-graph.ts';
+import type { Explored } from '../explored.ts';
+import { grown, StepReader, type Recurrence } from './state-graph.ts';
 import { strongComponents } from './strong-components.ts';
 
 /**
@@ -32,20 +33,21 @@ export interface CycleGraph {
  * @param isOpen - Whether a cycle through a state could violate a property.
  */
 export function* cycleGraph(
-  found: ExploredSystem,
+  found: Explored,
   fairness: readonly FairClasses[],
   isOpen: (state: number) => boolean,
+  recurrence?: Recurrence,
 ): Work<CycleGraph> {
   const { count } = found.store;
   const judges = fairness.map((fair) => new FairnessJudge(fair));
-  const reader = new StepReader(found, found.system.recurrence?.());
+  const reader = new StepReader(found, recurrence);
   yield 5 * count;
   const isKept = new Uint8Array(count);
   const links = new TransitionList();
   for (let state = 0; state < found.expandedCount;) {
     state = reader.read(state, isOpen);
-    for (const [at, member] of reader.members.entries()) {
-      if (judges.some((judge) => reader.canStay(at, judge))) isKept[member] = 1;
+    for (let at = 0; at < reader.count; at += 1) {
+      for (const judge of judges) if (reader.canStay(at, judge)) isKept[reader.members[at]!] = 1;
       links.addLinks(reader, at);
     }
     yield 5 * count + links.bytes;
@@ -56,7 +58,7 @@ export function* cycleGraph(
   const isFair = (action: number) => fairness.some((fair) => fair.of(action).length > 0);
   for (let state = 0; state < found.expandedCount;) {
     state = reader.read(state, isOnCycle);
-    for (const at of reader.members.keys()) transitions.addAll(reader, at, isFair);
+    for (let at = 0; at < reader.count; at += 1) transitions.addAll(reader, at, isFair);
     yield 5 * count + transitions.bytes;
   }
   return transitions.graph(count);
@@ -103,13 +105,13 @@ class TransitionList {
 
   /** Adds a state with all steps that are fair or may be undone. */
   addAll(reader: StepReader, at: number, isFair: (action: number) => boolean): void {
-    const { members, ends, targets, actions, stutters } = reader;
+    const { members, ends, targets, actions } = reader;
     this.#begin(members[at]!, this.#count);
     for (let step = ends[at - 1] ?? 0; step < ends[at]!; step += 1) {
       const action = actions[step]!;
       if (targets[step]! >= 0 || isFair(action)) this.#add(targets[step]!, action);
     }
-    for (const action of stutters[at]!) this.#add(members[at]!, action);
+    for (const action of reader.stuttersOf(at)) this.#add(members[at]!, action);
   }
 
   #begin(state: number, first: number): void {

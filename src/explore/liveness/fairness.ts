@@ -32,7 +32,7 @@ export class FairnessJudge {
   readonly #last: number[] = [];
   readonly #served: number[] = [];
   /** The classes that were added, and those that are required. */
-  #classes: number[];
+  readonly #classes: number[];
 
   /** @param required - The classes that a behavior has to take, enabled or not. */
   constructor(fair: FairClasses, required: readonly number[] = []) {
@@ -44,18 +44,21 @@ export class FairnessJudge {
   /** Starts with no states and steps. */
   clear(): void {
     for (const one of this.#classes) this.#enabled[one] = this.#last[one] = this.#served[one] = 0;
-    this.#classes = [...this.#required];
+    while (this.#classes.length > this.#required.length) this.#classes.pop();
     this.#stateCount = 0;
   }
 
   /** Adds a state, given by its enabled actions: those with an index from `first` to `end`. */
   addState(actions: ArrayLike<number>, first = 0, end = actions.length): void {
-    this.#stateCount += 1;
+    const state = (this.#stateCount += 1);
+    const last = this.#last;
     for (let at = first; at < end; at += 1) {
-      for (const one of this.#fair.of(actions[at]!)) {
-        if (this.#last[one] === this.#stateCount) continue;
+      const classes = this.#fair.of(actions[at]!);
+      for (let next = 0; next < classes.length; next += 1) {
+        const one = classes[next]!;
+        if (one < last.length && last[one] === state) continue;
         this.#add(one);
-        this.#last[one] = this.#stateCount;
+        last[one] = state;
         this.#enabled[one]! += 1;
       }
     }

@@ -1,12 +1,7 @@
-import type { StateStore } from '../state-store.ts';
-import { Successors, type TransitionSystem } from '../transition-system.ts';
+import type { Explored } from '../explored.ts';
+import { CAPACITY, COUNT } from '../kernel/fields.ts';
+import { Successors } from '../transition-system.ts';
 import type { FairnessJudge } from './fairness.ts';
-
-/** A transition system that may know more about its cycles. */
-export interface CyclingSystem extends TransitionSystem {
-  /** What the steps computed so far tell about cycles. By default, any step may be on a cycle. */
-  recurrence?(): Recurrence;
-}
 
 /** Tells which steps between different states may be on a cycle. The arrays are in the system's memory. */
 export interface Recurrence {
@@ -17,14 +12,6 @@ export interface Recurrence {
    * start where `SlotTables.slotBase` says.
    */
   readonly components: Int32Array;
-}
-
-/** A system, and the states that a search has found: see `BreadthFirst.explored`. */
-export interface ExploredSystem {
-  readonly system: CyclingSystem;
-  readonly store: StateStore;
-  readonly expandedCount: number;
-  readonly initialCount: number;
 }
 
 /** The transitions between the stored states. */
@@ -66,7 +53,7 @@ export class StateGraph implements TransitionGraph {
   #count = 1;
   readonly #reader: StepReader;
 
-  constructor(found: ExploredSystem) {
+  constructor(found: Explored) {
     const { store, expandedCount, initialCount } = found;
     this.#reader = new StepReader(found);
     this.stateCount = store.count;
@@ -96,12 +83,13 @@ export class StateGraph implements TransitionGraph {
     for (let state = from; state < to;) {
       state = reader.read(state, () => true, to);
       let step = 0;
-      for (const [at, member] of reader.members.entries()) {
+      for (let at = 0; at < reader.count; at += 1) {
+        const member = reader.members[at]!;
         this.firsts[member] = this.#count;
         for (; step < reader.ends[at]!; step += 1) {
           this.#add(reader.targets[step]!, reader.actions[step]!);
         }
-        for (const action of reader.stutters[at]!) this.#add(member, action);
+        for (const action of reader.stuttersOf(at)) this.#add(member, action);
         this.ends[member] = this.#count;
       }
     }
@@ -118,25 +106,31 @@ export class StateGraph implements TransitionGraph {
   }
 }
 
-const batchSuccessorsMin = 2048;
+const batchStates = 512;
 
 /** Expands a batch of states again, and looks up the steps that may be undone. */
 export class StepReader {
-  /** The expanded states of the batch. */
-  readonly members: number[] = [];
+  /** The number of states in the batch. */
+  count = 0;
+  /** Their indices. */
+  readonly members: Int32Array;
   /** For each of them, the end of its steps in `targets` and `actions`. */
-  readonly ends: number[] = [];
-  /** For each of them, the actions that change nothing. */
-  readonly stutters: (readonly number[])[] = [];
-  readonly #found: ExploredSystem;
+  readonly ends: Int32Array;
+  /** For each of them, the number of actions that change nothing. */
+  readonly #stutterCounts: Int32Array;
+  readonly #found: Explored;
   readonly #recurrence: Recurrence | undefined;
   readonly #slots: Int32Array;
   readonly #sink: Successors;
 
   /** @param recurrence - Which steps can be on a cycle. By default, all are looked up. */
-  constructor(found: ExploredSystem, recurrence?: Recurrence) {
+  constructor(found: Explored, recurrence?: Recurrence) {
     this.#found = found;
-    this.#sink = new Successors(found.system.memory);
+    const { memory } = found.system;
+    this.#sink = new Successors(memory);
+    this.members = memory.allocate(batchStates);
+    this.ends = memory.allocate(batchStates);
+    this.#stutterCounts = memory.allocate(batchStates);
     this.#recurrence = recurrence;
     this.#slots = new Int32Array(found.store.layout.slotCount);
   }
@@ -158,27 +152,64 @@ export class StepReader {
     end = this.#found.expandedCount,
   ): number {
     const { system, store } = this.#found;
-    const sink = this.#sink;
-    const { members, ends, stutters } = this;
-    members.length = ends.length = stutters.length = 0;
-    sink.clear();
     let state = first;
-    for (; state < end && sink.count < batchSuccessorsMin; state += 1) {
-      if (!isWanted(state)) continue;
-      const { count } = sink;
-      const [words, offset] = [store.segmentOf(state), store.offsetOf(state)];
-      sink.generated = 0;
-      system.expand(words, offset, sink);
-      system.represent?.(sink, count);
-      const hasStutters = sink.generated > sink.count - count;
-      if (hasStutters) store.layout.unpack(words, offset, this.#slots);
-      stutters.push(hasStutters ? system.stutterNumbers!(this.#slots) : noActions);
-      members.push(state);
-      ends.push(sink.count);
-      sink.parents.fill(state, count, sink.count);
+    for (this.count = 0; state < end && this.count < batchStates; state += 1) {
+      if (isWanted(state)) this.members[this.count++] = state;
     }
-    store.findRecurring(sink, this.#recurrence);
+    this.#sink.clear();
+    for (let at = 0; at < this.count; at += 1) {
+      if (system.isTable === true) at = this.#expandFrom(at);
+      if (at < this.count) this.#expand(at);
+    }
+    store.findRecurring(this.#sink, this.#recurrence);
     return state;
+  }
+
+  /** Lets the kernel expand members. Returns the first one for which it lacks room or an entry of a table. */
+  #expandFrom(first: number): number {
+    const {
+      system: { memory },
+      store,
+    } = this.#found;
+    const sink = this.#sink;
+    sink.fields[CAPACITY / 4] = sink.capacity(store.layout.wordCount);
+    sink.fields[COUNT / 4] = sink.count;
+    const lists = [this.members, this.ends, this.#stutterCounts].map((list) =>
+      memory.addressOf(list),
+    );
+    const next = memory.kernel.expandListed(
+      sink.address,
+      store.address,
+      lists[0]!,
+      lists[1]!,
+      lists[2]!,
+      first,
+      this.count,
+    );
+    sink.count = sink.fields[COUNT / 4]!;
+    return next;
+  }
+
+  #expand(at: number): void {
+    const { system, store } = this.#found;
+    const sink = this.#sink;
+    const state = this.members[at]!;
+    const { count } = sink;
+    sink.generated = 0;
+    system.expand(store.segmentOf(state), store.offsetOf(state), sink);
+    system.represent?.(sink, count);
+    sink.parents.fill(state, count, sink.count);
+    this.ends[at] = sink.count;
+    this.#stutterCounts[at] = sink.generated - (sink.count - count);
+  }
+
+  /** The actions of a member that change nothing. */
+  stuttersOf(at: number): readonly number[] {
+    if (this.#stutterCounts[at] === 0) return noActions;
+    const { system, store } = this.#found;
+    const state = this.members[at]!;
+    store.layout.unpack(store.segmentOf(state), store.offsetOf(state), this.#slots);
+    return system.stutterNumbers!(this.#slots);
   }
 
   /** Whether a fair behavior can stay in a state that was read. */
@@ -190,14 +221,14 @@ export class StepReader {
     let step = first;
     while (step < end && targets[step] !== member) step += 1;
     // Most states have no step that stays there.
-    if (step === end && this.stutters[at]!.length === 0) {
+    if (step === end && this.#stutterCounts[at] === 0) {
       step = first;
       while (step < end && !judge.isFair(actions[step]!)) step += 1;
       return step === end;
     }
     judge.clear();
     judge.addState(actions, first, end);
-    for (const action of this.stutters[at]!) judge.addStep(action);
+    for (const action of this.stuttersOf(at)) judge.addStep(action);
     for (; step < end; step += 1) if (targets[step] === member) judge.addStep(actions[step]!);
     return judge.postponed().length === 0;
   }

@@ -1,0 +1,44 @@
+import type { StateStore } from './state-store.ts';
+import { Successors, type TransitionSystem } from './transition-system.ts';
+
+/** A system, and the states that a search has found. The expanded ones come first, and the initial ones before all others. */
+export interface Explored {
+  readonly system: TransitionSystem;
+  readonly store: StateStore;
+  readonly expandedCount: number;
+  readonly initialCount: number;
+}
+
+/** A stored state with its steps. The next one uses the same arrays. */
+export interface ExpandedState {
+  readonly state: number;
+  readonly slots: Int32Array;
+  /** The steps that change it. `store.indicesOf(steps)` finds where they lead. */
+  readonly steps: Successors;
+}
+
+/**
+ * Visits the states that a search has expanded, or some of them. Their steps come from tables, so the layout doesn't change.
+ *
+ * Cost: one expansion of each state.
+ */
+export function* expandedAgain(
+  { system, store, expandedCount }: Explored,
+  states: Iterable<number> = statesFrom(0, expandedCount),
+): Generator<ExpandedState, void> {
+  const slots = new Int32Array(store.layout.slotCount);
+  const steps = new Successors(system.memory);
+  for (const state of states) {
+    const [words, offset] = [store.segmentOf(state), store.offsetOf(state)];
+    steps.clear();
+    system.expand(words, offset, steps);
+    system.represent?.(steps, 0);
+    store.layout.unpack(words, offset, slots);
+    yield { state, slots, steps };
+  }
+}
+
+/** The indices from one state to another, without the last. */
+export function* statesFrom(first: number, end: number): Generator<number, void> {
+  for (let state = first; state < end; state += 1) yield state;
+}
