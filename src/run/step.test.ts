@@ -2,11 +2,12 @@ import { describe, expect, it } from 'vitest';
 import { setup } from 'xstate';
 import { modelOf } from '../protocol/model.ts';
 import { defineProtocol } from '../protocol/protocol.ts';
-import { role } from '../protocol/role.ts';
+import { role, type Received, type Sent } from '../protocol/role.ts';
+import { send } from '../authoring/send.ts';
 import { ModelStepper } from './stepper.ts';
 import { begin, tipOf, traceOf } from './run.ts';
-import { follow } from './script.ts';
-import { valueRanges } from './step.ts';
+import { follow, runOfScript } from './script.ts';
+import { endOf, stepsOf, valueRanges } from './step.ts';
 
 const lamp = setup({ types: { events: {} as { type: 'press' } } }).createMachine({
   initial: 'off',
@@ -66,6 +67,15 @@ describe('Step', () => {
     expect([...(path[1]?.charts[0]?.taken ?? [])]).toContain('off.on.press');
   });
 
+  it('answers the same when it is made from the plain data of a trace', () => {
+    const again = endOf({ ...traceOf(session) }).path;
+    const answers = (all: typeof path) =>
+      all.map(({ choice, violated, derived, partition }) => [choice, violated, derived, partition]);
+    expect(again[5]).not.toBe(path[5]);
+    expect(answers(again)).toEqual(answers(path));
+    expect(endOf(traceOf(session))).toBe(path[5]);
+  });
+
   it('is a step of the trace', () => {
     const trace = traceOf(session);
     expect(trace.steps.map(({ label }) => label)).toEqual(labels);
@@ -81,5 +91,38 @@ describe('valueRanges', () => {
       { from: 2, to: 2, value: 2 },
       { from: 3, to: 3, value: 1 },
     ]);
+  });
+});
+
+describe('The traffic of a step', () => {
+  const visitor = setup({
+    types: { events: {} as { type: 'press' }, emitted: {} as Sent<{ type: 'ring' }> },
+    actions: { ring: send('bell', { type: 'ring' }) },
+  }).createMachine({ on: { press: { actions: 'ring' } } });
+  const bell = setup({ types: { events: {} as Received<{ type: 'ring' }> } }).createMachine({
+    on: { ring: {} },
+  });
+  const door = defineProtocol({
+    id: 'door',
+    roles: () => ({ visitor: role(visitor, { stimuli: ['press'] }), bell: role(bell) }),
+    network: { order: 'unordered', loss: { max: 1 }, duplication: { max: 1 } },
+  });
+  const traceOfDoor = (steps: readonly string[]) =>
+    traceOf(runOfScript(new ModelStepper(modelOf(door, {})), { steps }));
+
+  it('tells equal messages apart by the step that sent them', () => {
+    const trace = traceOfDoor(['stimulus *', 'stimulus *', 'duplicate *', 'drop *', 'deliver *']);
+    const [first, , copying, losing, delivering] = stepsOf(trace).map(({ traffic }) => traffic);
+    expect(copying?.sent[0]?.copyOf).toBe(first?.sent[0]);
+    expect(copying?.inFlight.map(({ sentIn }) => sentIn)).toEqual([1, 3, 2]);
+    expect(losing?.lost[0]).toBe(first?.sent[0]);
+    expect(delivering?.received).toBe(copying?.sent[0]);
+    expect(delivering?.inFlight.map(({ sentIn }) => sentIn)).toEqual([2]);
+  });
+
+  it('is found at the end of a trace that is too long for a recursion', () => {
+    const { steps, ...once } = traceOfDoor(['stimulus *', 'deliver *']);
+    const end = endOf({ ...once, steps: Array.from({ length: 10_000 }, () => steps).flat() });
+    expect([end.traffic.received?.sentIn, end.traffic.inFlight]).toEqual([19_999, []]);
   });
 });
