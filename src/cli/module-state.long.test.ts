@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { assign, createMachine, fromPromise, sendTo, spawnChild } from 'xstate';
-import { checkSync, defineProtocol, role, type Protocol } from '../index.ts';
+import { assign, createMachine, emit, fromPromise, sendTo, spawnChild } from 'xstate';
+import { checkSync, defineProtocol, monitor, role, type Protocol } from '../index.ts';
 import { ModuleState } from './module-state.ts';
 
 function requireNoModuleState(copy: () => Protocol): Promise<void> {
@@ -274,6 +274,18 @@ describe('a lock that two processes share outside their charts', () => {
     );
   });
 
+  it('is found if its reader is declared first', async () => {
+    const copy = () => {
+      const protocol = sharing(2, () => {
+        let isHeld = false;
+        return { write: () => void (isHeld = true), isHeld: () => isHeld };
+      })();
+      const { reader, writer } = protocol.rolesFor({});
+      return { ...protocol, rolesFor: () => ({ reader: reader!, writer: writer! }) };
+    };
+    await expect(requireNoModuleState(copy)).rejects.toThrow('[FL214] The chart of reader');
+  });
+
   it('is found after the check if it is first taken late', async () => {
     const copy = sharing(400, () => {
       let isHeld = false;
@@ -302,4 +314,26 @@ it('refuses an input that is new each time that a file is loaded', async () => {
     });
   };
   await expect(requireNoModuleState(copy)).rejects.toThrow('[FL206] The input of role "node"');
+});
+
+it('refuses a monitor that remembers something in its module', async () => {
+  const copy = () => {
+    const seen = new Set<unknown>();
+    const watcher = createMachine({
+      initial: 'fine',
+      states: {
+        fine: {
+          on: { done: { guard: ({ event }) => seen.add(event.from).size > 1, target: 'bad' } },
+        },
+        bad: { tags: 'violation' },
+      },
+    });
+    const node = createMachine({ on: { go: { actions: emit({ type: 'done' }) } } });
+    return defineProtocol({
+      id: 'seen',
+      roles: () => ({ node: role(node, { count: 2, stimuli: [{ type: 'go' }] }) }),
+      monitors: { once: monitor('only one is done', watcher) },
+    });
+  };
+  await expect(requireNoModuleState(copy)).rejects.toThrow('[FL214] The chart of monitor once');
 });

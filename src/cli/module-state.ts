@@ -14,6 +14,8 @@ import { stepperOf, type LocalStep, type TakeStep } from '../statechart/local-st
 import type { Trigger } from '../statechart/trigger.ts';
 import { canonical } from '../statechart/plain-data.ts';
 import type { EventData } from '../system/action.ts';
+import { getOrMake } from '../system/merging.ts';
+import type { MonitorTable } from '../system/monitor-table.ts';
 import type { ProcessState, ProcessTable } from '../system/process-table.ts';
 import { knownMoves, type KnownMove } from '../system/system.ts';
 import { CheckRun, type AsyncCheckOptions, type CheckResult } from '../checker.ts';
@@ -58,8 +60,8 @@ export interface LoadedSpec {
  * Rejects a protocol whose charts depend on module variables or on `globalThis`. In production, each process has its own
  * variables. In a check, all processes share them, and they aren't part of any state.
  *
- * All processes take their steps again in a fresh copy of the modules, in another order, and the last one in a copy of
- * its own. The results are the same if a chart depends only on its context and the event.
+ * All processes and monitors take their steps again in two fresh copies of the modules, in opposite orders.
+ * The results are the same if a chart depends only on its context and the event.
  */
 export class ModuleState {
   readonly #spec: LoadedSpec;
@@ -118,12 +120,11 @@ export class ModuleState {
     const explored = exploredSteps(protocol, choices, states);
     if (explored === undefined) return [];
     const { model, steps } = explored;
-    const processes = [...model.processes.keys()];
+    const processes = [...steps.keys()];
     const followed = steps.map((ofProcess) => follow(model, ofProcess));
     const globals = globalValues();
     const changed = this.#changed();
-    const alone = processes.length > 1 ? [processes.slice(-1)] : [];
-    for (const some of [processes.toReversed(), ...alone]) {
+    for (const some of [processes.toReversed(), ...(processes.length > 1 ? [processes] : [])]) {
       restoreGlobals(this.#globals);
       const again = await freshCopy().catch((error: unknown) => {
         // Some packages, such as Firebase, can't be started twice. A machine can be checked without the comparison.
@@ -217,8 +218,11 @@ function exploredSteps(
     const isOutOfTime = protocol.machine && processorLimit(machineMaxMs);
     const limits: AsyncCheckOptions = { statesMax: states, ...(isOutOfTime && { isOutOfTime }) };
     const run = new CheckRun({ ...model, properties: {} }, limits);
+    const heard = run.system.stateSlots.monitors.map((table, at) =>
+      stepsOfMonitor(table, model.processes.length + at),
+    );
     while (run.advance(isOutOfTime ? 1 : states) && isOutOfTime?.() !== true);
-    return { model, steps: stepsOf(run, model) };
+    return { model, steps: [...stepsOf(run, model), ...heard] };
   } catch (error) {
     // A constraint with a memory would behave differently the second time.
     if (error instanceof FaultlineError && error.code === 'FL302') throw error;
@@ -260,6 +264,17 @@ function stepsOf({ system }: CheckRun, model: Model): readonly StepsOfProcess[] 
     from.set(key, ofState.set(number, step));
   }
   return found;
+}
+
+/** Collects the steps that a monitor takes from now on. Monitors are numbered after the processes. */
+function stepsOfMonitor(table: MonitorTable, index: number): StepsOfProcess {
+  const from = new Map<string, Map<number, TakenStep>>();
+  table.onStep = ({ state: value, event }) => {
+    const state = table.state(value);
+    const steps = getOrMake(from, state.key, () => new Map<number, TakenStep>());
+    steps.set(steps.size, receiving(table.owner, state, event));
+  };
+  return { index, starts: [startWith(table.owner, table.declaration.input)], stimuli: [], from };
 }
 
 function startWith(process: string, input: unknown): TakenStep {
@@ -370,7 +385,10 @@ function different(
 }
 
 function stepsIn(model: Model, index: number): TakeStep {
-  const declaration = model.processes[index]!;
+  const declaration = model.processes[index];
+  if (declaration === undefined) {
+    return stepperOf(model.monitors[index - model.processes.length]!.chart).once;
+  }
   const { once, step } = stepperOf(declaration.chart).as(declaration.id, declaration);
   // Only compared steps have constants instead of what a single machine makes up anew.
   return declaration.isSingle === true ? step : once;

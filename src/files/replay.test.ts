@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { assign, setup } from 'xstate';
+import { assign, createMachine, setup } from 'xstate';
 import { FaultlineError } from '../errors.ts';
 import type { Network } from '../protocol/faults.ts';
 import { modelOf } from '../protocol/model.ts';
@@ -666,4 +666,31 @@ describe('A trace with messages that differ only in field order', () => {
     const again = replayTrace(pairs, await traceFromJson(JSON.stringify(file)));
     expect(again.steps[0]?.state.processes[1]?.context).toEqual({ first: name });
   });
+});
+
+it('A cycle is replayed if it returns to equal data in another order', async () => {
+  const turn = assign({
+    members: ({ context }) => new Set([...(context.members as Set<string>)].reverse()),
+  });
+  const chart = createMachine({
+    context: { members: new Set(['a', 'b']) },
+    initial: 'one',
+    states: {
+      one: { after: { 1: { target: 'two', actions: turn } } },
+      two: { after: { 1: 'one' } },
+      end: {},
+    },
+  });
+  const protocol = defineProtocol({
+    id: 'members',
+    roles: () => ({ group: role(chart) }),
+    properties: ({ eventually }) => ({
+      ends: eventually('it ends', (view) => view.process('group').matches('end')),
+    }),
+  });
+  const [property] = checkSync(protocol).properties as [PropertyResult];
+  const file = await traceFromJson(
+    JSON.stringify(traceToJson(property.trace!, { spec: 'members', property })),
+  );
+  expect(replayTrace(protocol, file)).toMatchObject({ steps: { length: 2 }, cycle: { start: 0 } });
 });

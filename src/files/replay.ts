@@ -7,6 +7,7 @@ import type { Property } from '../protocol/property.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import { validateFailures } from '../protocol/validation.ts';
 import { labelOf } from '../system/action.ts';
+import { Merging } from '../system/merging.ts';
 import { System } from '../system/system.ts';
 import { stateRecord, type StateRecord } from '../system/view.ts';
 import { judges } from '../refinement/refinement.ts';
@@ -61,7 +62,24 @@ export function replayTrace(protocol: Protocol, given: TraceFile): Trace {
   }
   const property = propertyOf(protocol, file);
   const model = modelFor(protocol, file);
-  const system = new System(model);
+  const trace =
+    replayed(new System(model), file, property) ??
+    // As in a check, a cycle may return to equal data with keys in another order.
+    (file.cycleStart === undefined
+      ? undefined
+      : replayed(new System(model, undefined, Merging.ofData()), file, property));
+  if (trace === undefined) throw notShown(file);
+  verifyTrace(trace);
+  return trace;
+}
+
+/** The trace of a file. Undefined if it doesn't show the property. */
+function replayed(
+  system: System,
+  file: TraceFile,
+  property: NamedProperty | undefined,
+): Trace | undefined {
+  const { model } = system.stateSlots;
   const path = startOf(system, file);
   const sink = new Successors();
   for (const step of file.steps) take({ model, system }, path, step, sink);
@@ -73,12 +91,9 @@ export function replayTrace(protocol: Protocol, given: TraceFile): Trace {
       ? violatingCycle(system, property.name, property, { ...lasso, cycleStart })
       : undefined;
   const shows = property === undefined || cycle !== undefined;
-  if (!shows && !testPathEnd(system, property.name, property, judges)(path.slots))
-    throw notShown(file);
+  if (!shows && !testPathEnd(system, property.name, property, judges)(path.slots)) return undefined;
   const { initial, start } = file;
-  const trace = { model, initial, start, steps: path.steps, ...(cycle && { cycle }) };
-  verifyTrace(trace);
-  return trace;
+  return { model, initial, start, steps: path.steps, ...(cycle && { cycle }) };
 }
 
 function propertyOf(protocol: Protocol, { property }: TraceFile): NamedProperty | undefined {

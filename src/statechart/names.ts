@@ -1,4 +1,5 @@
 import type { AnyStateMachine } from 'xstate';
+import { FaultlineError } from '../errors.ts';
 import { invokedLogic, nodesOf, vocabularyOf } from './chart.ts';
 import { hasCode } from './environment.ts';
 import { timerId, type RaiseParams } from './timers.ts';
@@ -33,11 +34,35 @@ export function timerNamesIn(chart: AnyStateMachine): Names {
   };
 }
 
-/** The timers that a name means, as actions call them. */
+/**
+ * The timers that a name means, as actions call them.
+ *
+ * @throws FaultlineError `FL104` for a delay whose timers can't be told from others.
+ */
 export function timersCalled(chart: AnyStateMachine, name: string): readonly string[] {
-  const timers = machinesIn(chart).flatMap(timersOf);
-  const meant = timers.flatMap(({ timer, names }) => (names.includes(name) ? (timer ?? []) : []));
-  return [...new Set([name, ...meant])];
+  const known = calledTimers.get(chart) ?? new Map<string, readonly string[]>();
+  calledTimers.set(chart, known);
+  if (!known.has(name)) known.set(name, findTimers(chart, name));
+  return known.get(name)!;
+}
+
+const calledTimers = new WeakMap<AnyStateMachine, Map<string, readonly string[]>>();
+
+function findTimers(chart: AnyStateMachine, name: string): readonly string[] {
+  const machines = machinesIn(chart);
+  const timers = machines.flatMap(timersOf);
+  const meant = timers.filter(({ names }) => names.includes(name)).map(({ timer }) => timer);
+  const inCode = new RegExp(String.raw`\bdelay:\s*(['"\x60])${name.replaceAll(/\W/g, '.')}\1`);
+  const isUnclear =
+    meant.includes(undefined) ||
+    timers.some(({ timer, names }) => meant.includes(timer) && !names.includes(name)) ||
+    machines.some(({ config, implementations }) => hasCode([config, implementations], inCode));
+  if (!isUnclear) return [...new Set([name, ...(meant as readonly string[])])];
+  throw new FaultlineError(
+    'FL104',
+    `The delay "${name}" doesn't say which timers of chart "${chart.id}" are meant: a function starts one, or one shares its id or event with a timer of another delay.`,
+    `give each of them an id of its own, { delay: '${name}', id: '…' }, and name that instead.`,
+  );
 }
 
 /** A place at which a chart starts a timer. */
@@ -48,11 +73,7 @@ interface WrittenTimer {
   readonly names: readonly string[];
 }
 
-const writtenTimers = new WeakMap<AnyStateMachine, readonly WrittenTimer[]>();
-
 function timersOf(chart: AnyStateMachine): readonly WrittenTimer[] {
-  const known = writtenTimers.get(chart);
-  if (known !== undefined) return known;
   const vocabulary = vocabularyOf(chart);
   const after = nodesOf(chart).flatMap((node) =>
     node.after.map(({ eventType }) => vocabulary.timerName({ id: eventType as string })),
@@ -66,9 +87,7 @@ function timersOf(chart: AnyStateMachine): readonly WrittenTimer[] {
     const timer = vocabulary.timerName({ id: timerId({ id, event, delay } as RaiseParams) });
     return { timer, names: [name, timer, ...ofDelay] };
   });
-  const timers = [...after.map((timer) => ({ timer, names: [timer] })), ...delayed];
-  writtenTimers.set(chart, timers);
-  return timers;
+  return [...after.map((timer) => ({ timer, names: [timer] })), ...delayed];
 }
 
 /** A chart, and the machines that it or they name as actors. */

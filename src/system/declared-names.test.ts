@@ -143,6 +143,23 @@ describe('The name of a timer', () => {
     expect(verdictOf(alarm(entry), timer)).toBe('holds');
   });
 
+  it.each([
+    [
+      'a function starts the timer',
+      enqueueActions(({ enqueue }) => enqueue.raise(ring, { delay: 'patience' as never })),
+      {},
+    ],
+    [
+      'another delay has the same event',
+      raise(ring, { delay: patience }),
+      { exit: raise(ring, { delay: 9 }) },
+    ],
+  ])('is refused as a delay if %s', (_, entry, more) => {
+    expect(() => verdictOf(alarm(entry, more), 'patience')).toThrow(
+      'give each of them an id of its own',
+    );
+  });
+
   it('is refused if it is misspelled in a chart with an actor', () => {
     const invoke = { src: createMachine({}) };
     const chart = alarm(raise(ring, { delay: patience }), { invoke });

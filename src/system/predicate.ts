@@ -164,10 +164,15 @@ class AskedProperty implements Query {
         return undefined;
       }
     };
-    const mixed = resultOf('mixed');
-    // A property may compare equal values with `===`, so only the difference between the two counts.
-    if (mixed === result || mixed === resultOf('separate')) return;
-    for (const text of this.#stateSlots.propertyValues.mixed) this.#comparedInOrder.add(text);
+    const { copyCounts } = this.#stateSlots.propertyValues;
+    // Any two copies differ in one of the bits of their counts.
+    for (let bit = 1; bit === 1 || bit < Math.max(...copyCounts.values()); bit *= 2) {
+      const mixed = resultOf(bit);
+      // A property may compare equal values with `===`, so only a difference to copies in one order counts.
+      if (mixed === result || mixed === resultOf(0)) continue;
+      for (const [text, count] of copyCounts) if (count > 1) this.#comparedInOrder.add(text);
+      return;
+    }
   }
 
   requireOneOrder(): void {

@@ -46,6 +46,11 @@ describe('A property that compares equal values', () => {
   it.each([
     { name: 'a record', make: record, isSame: sameText },
     { name: 'a record in a list', make: (keys: Keys) => [record(keys)], isSame: sameText },
+    {
+      name: 'each of two records',
+      make: (keys: Keys) => [record(keys), record(keys)],
+      isSame: sameText,
+    },
     { name: 'a Set', make: (keys: Keys) => new Set(keys), isSame: sameItems },
     {
       name: 'a Map',

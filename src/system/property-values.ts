@@ -10,10 +10,10 @@ import { getOrMake } from './merging.ts';
 /**
  * The order of keys in the records that a property sees.
  *
- * Equal values are one object, so they have one order, although a chart may have written them differently. With `mixed`,
- * they are separate objects with opposite orders. With `separate`, they are separate objects with the same order.
+ * Equal values are one object, so they have one order, although a chart may have written them differently. With a number,
+ * they are separate copies, and this bit of a copy's count says whether its order is descending.
  */
-export type KeyOrder = SharedOrder | 'mixed' | 'separate';
+export type KeyOrder = SharedOrder | number;
 type SharedOrder = 'written' | 'ascending' | 'descending';
 
 /** A value, and whether the order of keys makes a difference somewhere inside it. */
@@ -59,7 +59,7 @@ export class PropertyValues {
    */
   show<Value>(value: Value, source: string, order: KeyOrder = 'written'): Value {
     if (typeof value !== 'object' || value === null) return value;
-    const isSeparate = order === 'mixed' || order === 'separate';
+    const isSeparate = typeof order === 'number';
     const shown = this.#show(value, isSeparate ? 'written' : order);
     this.hasOrder ||= shown.hasOrder;
     if (!isSeparate || !shown.hasOrder) return shown.value as Value;
@@ -72,9 +72,9 @@ export class PropertyValues {
     this.#copyCounts.clear();
   }
 
-  /** The texts of the values that have had both orders since {@link begin}. */
-  get mixed(): readonly string[] {
-    return [...this.#copyCounts].flatMap(([text, count]) => (count > 1 ? [text] : []));
+  /** The number of separate copies since {@link begin}, by the text of their value. */
+  get copyCounts(): ReadonlyMap<string, number> {
+    return this.#copyCounts;
   }
 
   /** Whether some data contains a value with one of these texts in two orders. */
@@ -95,13 +95,13 @@ export class PropertyValues {
     );
   }
 
-  /** A new copy. With `mixed`, each of its parts has the opposite order of the last equal one. */
-  #separately(value: object, order: 'mixed' | 'separate'): object {
+  /** A new copy, whose parts are new, too. */
+  #separately(value: object, bit: number): object {
     const text = this.textOf(value);
     const count = this.#copyCounts.get(text) ?? 0;
     this.#copyCounts.set(text, count + 1);
-    const isDescending = order === 'mixed' && count % 2 === 1;
-    const copyOf = (part: object) => ({ value: this.#separately(part, order), hasOrder: true });
+    const isDescending = (count & bit) !== 0;
+    const copyOf = (part: object) => ({ value: this.#separately(part, bit), hasOrder: true });
     return this.#copy(value, isDescending ? 'descending' : 'ascending', copyOf).value;
   }
 
