@@ -59,5 +59,6 @@ it('check --watch checks each version of a file and of its imports, also after a
     'Holds in all 24 states',
     'Holds in all 24 states',
   ]);
+  expect(stderr.match(/^Checking \.\/protocol\.ts/gm)).toHaveLength(4);
   expect(stderr.match(/\[FL\d+\]/g)).toEqual(['[FL603]']);
 });

@@ -53,6 +53,7 @@ export async function watchChecks(typed: CommandInput): Promise<never> {
   const check = () => {
     checking?.kill('SIGKILL');
     clearScreen();
+    writeOut(`Checking ${argument}.\n`, process.stderr);
     const child = next ?? startCheck(words);
     [checking, next] = [child, undefined];
     child.once('exit', () => {
