@@ -8,7 +8,8 @@ export const errorCodes = {
   FL101: 'A protocol, role, property or mutation has an invalid name.',
   FL102: 'A parameter is unknown, has the wrong type or is out of range.',
   FL103: "A size is unknown, or sets a parameter that the protocol doesn't have.",
-  FL104: 'The network, faults or time are declared inconsistently.',
+  FL104:
+    'The network, faults or time are declared inconsistently, or a name matches nothing in a chart, or too much.',
   FL105: "A mutation is unknown, or names a property that the protocol doesn't have.",
   FL106: 'A role has an invalid count or input.',
   FL107:
