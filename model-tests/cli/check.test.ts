@@ -59,6 +59,8 @@ Still in flight: pong returner → server (2 times)
 
 To replay or share it, save it:
   npx faultline check model-tests/cli/fixtures/ping-pong.ts --mutation twoBalls --save traces
+Or write one file that plays it:
+  npx faultline check model-tests/cli/fixtures/ping-pong.ts --mutation twoBalls --format html > bug.html
 To explore it in the lab, start \`npx faultline lab model-tests/cli/fixtures/ping-pong.ts\` and open:
   http://localhost:4173/#ping-pong/-?m=twoBalls&t=0.0.0&k=`);
   });
@@ -91,6 +93,14 @@ To explore it in the lab, start \`npx faultline lab model-tests/cli/fixtures/pin
     expect(stdout).toContain('To replay or share it, save it:');
     expect(stdout).not.toContain('http:');
   });
+
+  it.each([[['--format', 'html']], [['--format=html']]])(
+    'suggests a command without %j',
+    async (format) => {
+      const { stderr } = await faultline(['check', pingPong, ...format, '--mutation', 'twoBalls']);
+      expect(stderr).toContain(`check ${pingPong} --mutation twoBalls --save traces\nTo explore`);
+    },
+  );
 
   it('prints only the diagram with --mermaid, and the verdict to stderr', async () => {
     const words = ['check', pingPong, '--mutation', 'twoBalls', '--mermaid'];

@@ -134,6 +134,8 @@ export function replayHint(
     readonly words: readonly string[];
     readonly folder: string | undefined;
     readonly spec: string;
+    /** Whether to offer the same command with `--format html`. */
+    readonly offersPage?: boolean;
   },
 ): string | undefined {
   const property = worstViolation(result);
@@ -149,6 +151,12 @@ export function replayHint(
       ? [
           'To replay or share it, save it:',
           `  ${inShell([...words, flagFor('save', parameters), 'traces'])}`,
+          ...(given.offersPage === true
+            ? [
+                'Or write one file that plays it:',
+                `  ${inShell([...words, flagFor('format', parameters), 'html'])} > bug.html`,
+              ]
+            : []),
         ]
       : replayCommands(`${tracePath(folder, spec, result, property)}.json`);
   return [...commands, ...(inLab === undefined ? [] : [inLab])].join('\n');

@@ -22,6 +22,7 @@ import {
   choiceOption,
   countOption,
   exitCodeOf,
+  flagFor,
   heapTest,
   memoryLimit,
   refuse,
@@ -342,8 +343,22 @@ function nextStepText(
   }
   const worst = worstViolation(result);
   const shown = isShort && worst !== undefined ? { ...result, properties: [worst] } : result;
-  const words = given.words.map(withoutPassword);
-  const hint = replayHint(shown, { words, folder: output.folder, spec: given.argument });
+  const { format, folder } = output;
+  const flags = (['format', 'theme'] as const).map((name) =>
+    flagFor(name, result.model.protocol.parameters),
+  );
+  // The suggested commands write something else.
+  const words = given.words
+    .filter(
+      (word, at, all) => !flags.some((flag) => [word.split('=')[0], all[at - 1]].includes(flag)),
+    )
+    .map(withoutPassword);
+  const hint = replayHint(shown, {
+    words,
+    folder,
+    spec: given.argument,
+    offersPage: format === 'text',
+  });
   return hint && `\n${hint}`;
 }
 
