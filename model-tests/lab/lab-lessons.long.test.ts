@@ -78,6 +78,8 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
         .map(({ lesson }) => titleOnCard(lesson)),
     );
     expect(await page.locator('.course strong').allTextContents()).toEqual(numbered);
+    expect(await page.locator('.question h3').first().textContent()).toBe('Did it arrive?');
+    expect(await page.locator('.protocols > li > a').nth(1).textContent()).toBe('Raft');
     const told = await page.locator('.protocols strong').allTextContents();
     expect(told.map((title) => title.replace('▶ ', '')).sort()).toEqual(stories?.toSorted());
   });
@@ -125,7 +127,8 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
     expect(await alarmsIn('#three-phase-commit?n=never-blocked.4', 'step 13')).toEqual([0, 0, 0]);
     const [text, marks, steps] = await alarmsIn('#three-phase-commit?n=never-blocked.3', 'step 13');
     expect([text, steps]).toEqual([1, 1]);
-    expect(marks).toBeGreaterThan(1);
+    // The coordinator has committed and one participant has aborted. The other has not decided.
+    expect(marks).toBe(2);
   });
 
   it('can be reopened by address, at the same stage and with the steps taken', async () => {
@@ -153,13 +156,47 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
     await page.locator('#lesson .quiet', { hasText: 'Stage 3' }).waitFor();
   });
 
-  it('do not show what an action does before the question about it is answered', async () => {
+  it('list no actions beside a question, and keep their effects secret in the whole lab', async () => {
     const page = await opened('#ping-pong?n=state-action-trace.1');
+    expect(await page.locator('.action').count()).toBe(0);
+    await page.getByRole('button', { name: 'Show all panes' }).click();
+    await page.locator('.action').first().waitFor();
     const effects = page.locator('#actions .effect');
-    expect(await page.locator('.action').count()).toBeGreaterThan(0);
     expect(await effects.count()).toBe(0);
     await page.locator('.choices button').first().click();
     await effects.first().waitFor();
+  });
+
+  it('leave out the messages that a task is not about, and actions without effect', async () => {
+    const page = await opened('#raft?n=committed-or-not.5');
+    expect(await page.locator('#actions .what').allTextContents()).toEqual([
+      'a client sends v1 to server1',
+      'a client sends v2 to server2',
+      'server2 receives requestVote from server1',
+      'server3 hears from no leader',
+    ]);
+    const envelopes = page.locator('#network [data-messages]');
+    expect(await envelopes.count()).toBe(1);
+    await page.keyboard.press('3');
+    await page.locator('.sentence', { hasText: '17. Server2 receives requestVote' }).waitFor();
+    const other = await opened('#raft?n=committed-or-not.2');
+    const carried = other.locator('#network [data-messages]', { hasText: 'appendEntries(v2)' });
+    expect(await carried.count()).toBe(2);
+  });
+
+  it('tell of a partition that the protocol does not declare, and of the reply to a client', async () => {
+    const page = await opened('#raft?n=a-leader-is-cut-off.0');
+    for (let part = 0; part < 4; part += 1) await page.locator('button.tell').click();
+    await page.locator('.traveler', { hasText: 'to the client: v2 is committed' }).waitFor();
+    expect(await page.locator('#network .wall').count()).toBe(2);
+    expect(await page.locator('#network .process.solid').count()).toBe(2);
+  });
+
+  it('let a class choose actions in the presenter view', async () => {
+    const page = await context.newPage();
+    await page.goto(`${server.address}#raft?n=two-candidates.0&v=stage`);
+    await page.getByRole('button', { name: 'server1 hears from no leader' }).click();
+    await page.locator('.sentence', { hasText: '1. Server1 hears from no leader' }).waitFor();
   });
 
   it('report too many steps and wrong answers', async () => {

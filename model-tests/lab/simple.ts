@@ -57,6 +57,13 @@ export function testSimple(): void {
       expect(await page.locator('#run').textContent()).toContain('Run');
     });
 
+    it('plays a known weakness, too, instead of saying that nothing can go wrong', async () => {
+      const page = await openedAnew('#two-phase-commit/tiny');
+      await page.locator('#can-fail').click();
+      const said = await page.locator('.notices', { hasText: 'as is known' }).textContent();
+      expect(said).toContain('from the initial state, in size tiny, with up to 1 crash.');
+    });
+
     it('plays the shortest way to a violation, and says where it has looked', async () => {
       const page = await openedAnew('#two-phase-commit/tiny?m=send-before-log');
       await page.locator('#can-fail').click();

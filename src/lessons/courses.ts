@@ -13,7 +13,13 @@ export const courses: readonly Course[] = [
   {
     title: 'Who leads?',
     about: 'Servers elect a leader and keep one log. Then there are two leaders.',
-    lessons: ['a-command-survives', 'two-leaders', 'two-candidates', 'committed-or-not'],
+    lessons: [
+      'a-command-survives',
+      'two-leaders',
+      'a-leader-is-cut-off',
+      'two-candidates',
+      'committed-or-not',
+    ],
     picture: 'two-leaders',
   },
   {
@@ -28,4 +34,23 @@ export const courses: readonly Course[] = [
     lessons: ['both-or-none', 'one-crash-blocks-all', 'two-phase-commit-blocks', 'never-blocked'],
     picture: 'one-crash-blocks-all',
   },
+];
+
+/** The protocols to start with, by the question that each answers. Lists of protocols show the others under "More". */
+export const questions: readonly {
+  readonly question: string;
+  /** Names of folders in `specs/`. */
+  readonly protocols: readonly string[];
+}[] = [
+  { question: 'Did it arrive?', protocols: ['ping-pong'] },
+  { question: 'Who leads?', protocols: ['raft', 'leader-lease'] },
+  {
+    question: 'Who holds the lock?',
+    protocols: ['redis-lock', 'redlock', 'zookeeper-lock', 'lamport-clocks'],
+  },
+  {
+    question: 'All or nothing?',
+    protocols: ['two-phase-commit', 'three-phase-commit', 'saga'],
+  },
+  { question: 'Which value is chosen?', protocols: ['paxos', 'multi-paxos'] },
 ];

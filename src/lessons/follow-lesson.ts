@@ -131,6 +131,7 @@ export interface StageStart extends Script<string> {
     readonly size: string | undefined;
     readonly parameters: LessonParameters;
     readonly mutation: string | undefined;
+    readonly faults: { readonly partition: { readonly max: number } } | undefined;
   };
 }
 
@@ -153,7 +154,9 @@ export function stageStart(lesson: Lesson, stage: number): StageStart {
     cycleStart = one.kind === 'ask' ? one.cycleStart : undefined;
     if (index < stage) steps = [...steps, ...stepsOfStage(one)];
   }
-  return { model: { size, parameters, mutation }, steps, cycleStart };
+  const { partitions: max } = lesson;
+  const faults = max === undefined ? undefined : { partition: { max } };
+  return { model: { size, parameters, mutation, faults }, steps, cycleStart };
 }
 
 /** Whether a stage restarts the protocol instead of continuing from the previous stage. */

@@ -53,12 +53,12 @@ interface AnyStage {
   /** The lesson learned, in a sentence or two. */
   readonly because: string;
   /**
-   * Messages that the picture shows although a story neither delivers nor loses them, or although a question is answered
-   * without them, such as those that are too slow: `appendEntries* server1 → *`. None by default.
+   * Messages that the picture shows although a story neither delivers nor loses them, or although a task or a question is
+   * solved without them, such as those that are too slow: `appendEntries* server1 → *`. None by default.
    */
   readonly keeps?: readonly string[];
   readonly claims?: readonly Claim[];
-  /** The panes of the lab that are shown from this stage on, in addition to earlier ones. */
+  /** The panes of the lab that are shown from this stage on, in addition to earlier ones. Those of `foresee` don't stay. */
   readonly panes?: readonly LessonPaneName[];
 }
 
@@ -95,6 +95,8 @@ export interface StoryPart {
   readonly say: string;
   /** The labels of the steps. At least one. `*` stands for any text: `deliver vote* server2 → server1`. */
   readonly steps: readonly string[];
+  /** What a process then tells a user, who is not part of the protocol. The picture shows it leaving the process. */
+  readonly reply?: { readonly from: string; readonly text: string };
 }
 
 /** A stage in which the learner takes steps. */
@@ -189,6 +191,8 @@ export interface Lesson<SeenView = View> {
   /** The size of the protocol that the lesson uses. By default, the default parameters. */
   readonly size?: string | undefined;
   readonly parameters?: LessonParameters;
+  /** The maximum number of partitions, for a protocol that declares none. */
+  readonly partitions?: number;
   /** The labels of the steps before the lesson starts. */
   readonly start?: readonly string[];
   readonly stages: readonly Stage<SeenView>[];

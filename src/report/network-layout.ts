@@ -58,14 +58,14 @@ const margin = 14;
 const gap = { beside: 56, below: 34 };
 /** The largest height, as a multiple of the width. In a tall picture, the processes would be far apart. */
 const tallest = 1.2;
-/** The smallest picture, so that few processes do not become larger than necessary. */
-const sizeMin = { width: 560, height: 330 };
+/** The smallest picture, so that few processes do not become larger than necessary. Two fit into a flat one. */
+const sizeMin = { width: 560, height: 330, flat: 220 };
 /** The smallest number of pixels per unit at which texts are readable, and how exactly the largest is determined. */
 const [scaleMin, scaleStep] = [0.86, 0.04];
 
 /**
- * Places the processes as large as they fit into the area: in a column for each role or, if there is only one role, on a
- * ring. Then messages go between neighboring columns, and no arrow runs behind a process.
+ * Places the processes as large as they fit into the area: in a column for each role, in a narrow area in a row for each
+ * role or, if there is only one role, on a ring. Then messages go between neighboring columns, and no arrow runs behind a process.
  */
 export function processLayout(
   processes: readonly NamedProcess[],
@@ -78,7 +78,8 @@ export function processLayout(
   if (inColumns !== undefined) return inColumns;
   const room = (width / scaleMin - 2 * margin - gap.beside) / 2;
   const boxWidth = Math.min(boxWidthFor(names), room);
-  const scaleMax = Math.min(width / sizeMin.width, height / sizeMin.height);
+  const heightMin = names.length < 3 ? sizeMin.flat : sizeMin.height;
+  const scaleMax = Math.min(width / sizeMin.width, height / heightMin);
   for (let scale = scaleMax; scale > scaleMin; scale -= scaleStep) {
     const ring = clearRing(names.length, boxWidth, {
       width: width / scale,
@@ -120,11 +121,46 @@ function columnLayout(processes: readonly NamedProcess[], area: Size): ProcessLa
   while (columns.length > 1) {
     const layout = placedColumns(columns, boxWidth, area);
     if (layout.scale >= scaleMin) return layout;
-    columns = columns.some(({ shift }) => shift > 0)
-      ? columns.map(({ places }) => ({ places, shift: 0 }))
-      : merged(columns);
+    if (columns.some(({ shift }) => shift > 0)) {
+      columns = columns.map(({ places }) => ({ places, shift: 0 }));
+      continue;
+    }
+    const inRows = roles.length === 3 ? placedRows(columns, boxWidth, area) : undefined;
+    if (inRows !== undefined) return inRows;
+    columns = merged(columns);
   }
   return undefined;
+}
+
+/** The least width of a process in a row, and the least space beside it. */
+const inRow = { boxMin: 120, gap: 12 };
+
+/** Places the processes of each column side by side instead. Undefined if they don't fit. */
+function placedRows(
+  rows: readonly Column[],
+  boxMax: number,
+  area: Size,
+): ProcessLayout | undefined {
+  const { above, below, height: boxHeight } = processBox;
+  const whole = above + boxHeight + below;
+  const needed = 2 * margin + rows.length * (whole + gap.below) - gap.below;
+  const scale = Math.max(scaleMin, Math.min(area.width / sizeMin.width, area.height / needed));
+  const [width, height] = [area.width / scale, Math.max(needed, area.height / scale)];
+  const count = Math.max(...rows.map(({ places }) => places.length));
+  const boxWidth = Math.min(boxMax, (width - 2 * margin + inRow.gap) / count - inRow.gap);
+  if (boxWidth < inRow.boxMin) return undefined;
+  const middles: Point[] = [];
+  for (const [index, { places }] of rows.entries()) {
+    const y =
+      margin + above + boxHeight / 2 + (index * (height - 2 * margin - whole)) / (rows.length - 1);
+    const alongX = stretched(
+      [...places.keys()],
+      [margin + boxWidth / 2, width - margin - boxWidth / 2],
+    );
+    for (const [at, place] of places.entries()) middles[place] = { x: alongX(at), y };
+  }
+  const center = freePlace(middles, boxWidth, { width, height });
+  return { width, height, scale, boxWidth, middles, center };
 }
 
 /** The largest width of a process in a column. Longer names are smaller. */
@@ -147,7 +183,8 @@ function placedColumns(columns: readonly Column[], boxWidth: number, area: Size)
   const own = columns.map(({ shift }) => boxWidth + shift);
   const needed = own.reduce((sum, one) => sum + one, 2 * margin + (columns.length - 1) * columnGap);
   const scale = Math.min(
-    area.width / Math.max(needed, sizeMin.width),
+    area.width / needed,
+    Math.max(scaleMin, area.width / sizeMin.width),
     area.height / Math.max(rows * row, sizeMin.height),
   );
   const [width, height] = [area.width / scale, area.height / scale];

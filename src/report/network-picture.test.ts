@@ -103,6 +103,21 @@ describe('inFlightPicture', () => {
     expect(second?.x).toBeGreaterThan((first?.x ?? 0) + (first?.width ?? 0) / 2);
   });
 
+  it('has a row for each of three roles on a phone', () => {
+    const roles = ['proposer', 'proposer', 'acceptor', 'acceptor', 'acceptor', 'learner'];
+    const processes = crowd(6).processes.map((one, index) => ({
+      ...one,
+      role: roles[index] ?? '',
+    }));
+    const room = { width: 366, height: 300, isTouched: true };
+    const boxes = inFlightPicture({ processes, messages: [] }, { room }).processes;
+    const rows = [...new Set(boxes.map(({ y }) => y))].sort((one, other) => one - other);
+    expect(boxes.map(({ y }) => rows.indexOf(y))).toEqual([0, 0, 1, 1, 1, 2]);
+    expect(
+      boxes.filter((one) => boxes.some((other) => one !== other && overlaps(one, other))),
+    ).toEqual([]);
+  });
+
   it('has the same positions whatever happens', () => {
     const placesOf = (...details: Parameters<typeof inFlightPicture>) =>
       inFlightPicture(...details).processes.map(({ x, y }) => [x, y]);

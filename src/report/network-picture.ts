@@ -176,7 +176,7 @@ export function inFlightPicture(
     rowHeight: room?.isTouched === true && !isCrowd ? 44 / scale : envelope.height,
   };
   const textOf = (message: Envelope) =>
-    isBrief ? onOneLine(message.type) : shortText({ ...message }, width);
+    isBrief ? briefText({ ...message }, width) : shortText({ ...message }, width);
   const channels = channelsOf(messages, omitted).flatMap((channel): readonly PlacedChannel[] => {
     const { from, to, own } = channel;
     const [start, end] = [boxes.get(from) ?? outside(boxes.get(to)), boxes.get(to)];
@@ -208,7 +208,8 @@ export function inFlightPicture(
 
 /** The type of a message, with as many whole arguments as fit into a picture of this width. */
 export function shortText({ type, ...fields }: EventData, width: number): string {
-  let text = onOneLine(type);
+  let text = briefText({ type, ...fields }, width);
+  if (text !== onOneLine(type)) return text;
   const kept: Record<string, unknown> = {};
   for (const [name, value] of Object.entries(fields)) {
     kept[name] = value;
@@ -217,6 +218,21 @@ export function shortText({ type, ...fields }: EventData, width: number): string
     text = longer;
   }
   return text;
+}
+
+/** The type of a message and, if they fit, the values that it carries: `appendEntries(v1)`. */
+function briefText(message: EventData, width: number): string {
+  const values = Object.values(message).flatMap(carriedValues).join(' ');
+  const fits = values !== '' && textWidth(values, envelope.face) < (messagePart * width) / 2;
+  return onOneLine(fits ? `${message.type}(${values})` : message.type);
+}
+
+/** The texts in a list of records, such as the commands in the entries of a log. None for other values. */
+export function carriedValues(field: unknown): readonly string[] {
+  if (!Array.isArray(field)) return [];
+  return field
+    .flatMap((entry: unknown): unknown[] => (entry instanceof Object ? Object.values(entry) : []))
+    .filter((value) => typeof value === 'string');
 }
 
 function resourceAmong(
@@ -340,12 +356,15 @@ function outside(to: Box | undefined): Box | undefined {
   return to && { x: to.x + to.width / 2 - 30, y: to.y - 46, width: 1, height: 1 };
 }
 
-function curve(start: Box, end: Box): PlacedChannel['way'] {
+function curve(start: Box, end: PlacedProcess): PlacedChannel['way'] {
   const [a, b] = [middleOf(start), middleOf(end)];
   const length = Math.hypot(b.x - a.x, b.y - a.y) || 1;
   const aside = { x: (-(b.y - a.y) / length) * bend, y: ((b.x - a.x) / length) * bend };
   const middle = { x: (a.x + b.x) / 2 + 2 * aside.x, y: (a.y + b.y) / 2 + 2 * aside.y };
-  return [leaving(start, middle), middle, leaving(end, middle)];
+  // A badge would hide the head of the arrow.
+  const above = end.look.badge === undefined ? 0 : processBox.above;
+  const target = { ...end, y: end.y - above, height: end.height + above };
+  return [leaving(start, middle), middle, leaving(target, middle)];
 }
 
 function loop({ x, y, width, height }: Box): PlacedChannel['way'] {
@@ -394,7 +413,7 @@ const rules: Rules = {
   '.channel path': 'fill: none; stroke: var(--line); stroke-width: 1.75',
   '.channel polygon': 'fill: var(--line)',
   '.tie': 'stroke: var(--line); stroke-dasharray: 2 2',
-  '.wall': 'stroke: var(--bad); stroke-width: 12; stroke-dasharray: 9 3',
+  '.wall': 'stroke: var(--muted); stroke-width: 12; stroke-dasharray: 9 3',
   '.wall.one-way': 'stroke-width: 4; stroke-dasharray: 12 8',
   '.timer circle': 'fill: var(--surface); stroke: var(--warn); stroke-width: 2.5',
   '.timer text, .solid .timer text': 'fill: var(--ink)',

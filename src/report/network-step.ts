@@ -4,13 +4,15 @@ import type { Step } from '../run/step.ts';
 import { eventText, type Action, type EventData } from '../system/action.ts';
 import type { StateRecord } from '../system/view.ts';
 import { changesBetween } from '../check/trace.ts';
-import type { Box, Point } from './geometry.ts';
+import { envelope } from './envelope-layout.ts';
+import { fitted, type Box, type Point } from './geometry.ts';
 import {
   besideProcess,
   shortText,
   type InFlightPicture,
   type Traveler,
 } from './network-picture.ts';
+import { isSetApart } from './process-look.ts';
 
 /** A part of a step as the picture plays it: its cause travels, the state changes, new messages leave. */
 export type Beat = 'cause' | 'change' | 'sending';
@@ -85,10 +87,12 @@ const [entryHeight, fallHeight] = [60, 70];
  * The cause of a step on its way to the process.
  *
  * @param picture - The state before the step, in which the message is still in flight.
+ * @param says - The words of the protocol for the step. By default, a request or a timer has the name of its event.
  */
 export function travelerOf(
   { action, before }: StagedStep,
   picture: InFlightPicture,
+  says?: string,
 ): Traveler | undefined {
   const cause = causeOf(action);
   const receiver = picture.processes.find(({ id }) => 'process' in action && id === action.process);
@@ -100,23 +104,35 @@ export function travelerOf(
       ({ from, to, ...message }) =>
         from === action.from && to === action.process && eventText({ ...message }) === whole,
     );
-    const envelope = picture.channels
+    const placed = picture.channels
       .flatMap(({ envelopes }) => envelopes)
       .find(({ messages }) => messages.includes(index));
-    if (envelope === undefined) return undefined;
-    const from = centerOf(envelope);
-    const { color } = envelope;
+    if (placed === undefined) return undefined;
+    const from = centerOf(placed);
+    const { color } = placed;
     return action.kind === 'drop'
       ? { text: `✕ ${text}`, from, to: { x: from.x, y: from.y + fallHeight }, isLost: true }
       : { text, from, to: besideProcess(picture, receiver, { text, from }), isLost: false, color };
   }
-  // It comes from the middle of the picture, where there is space.
+  return fromOutside(picture, receiver, says ?? text);
+}
+
+/** The reply of a process to a user, who is not in the picture. Undefined if there is no such process. */
+export function replyIn(picture: InFlightPicture, id: string, text: string): Traveler | undefined {
+  const sender = picture.processes.find((process) => process.id === id);
+  const way = sender && fromOutside(picture, sender, text);
+  return way && { ...way, from: way.to, to: way.from };
+}
+
+/** A label that comes from the middle of the picture, where there is space. */
+function fromOutside(picture: InFlightPicture, receiver: Box, words: string): Traveler {
+  const text = fitted(words, picture.width - 4 * envelope.padding, envelope.face);
   const { x, y } = centerOf(receiver);
   const to = besideProcess(picture, receiver, {
     text,
     from: { x, y: y < picture.height / 2 ? picture.height : 0 },
   });
-  return { text, from: { x, y: to.y + Math.sign(to.y - y) * entryHeight }, to, isLost: false };
+  return { text, from: { ...to, y: to.y + Math.sign(to.y - y) * entryHeight }, to, isLost: false };
 }
 
 function centerOf({ x, y, width, height }: Box): Point {
@@ -180,6 +196,9 @@ export function violatorsIn(step: Step, names: readonly string[]): ReadonlySet<s
     const fields = Object.keys(context).filter((field) => context[field] !== null);
     return ['state', ...fields].some((field) => causes.has(`${id} ${field}`)) ? id : [];
   });
+  // Of several processes, those that are set apart contradict each other: two leaders, or a commit and an abort.
+  const apart = own.filter((id) => isSetApart(step.looks.processes[id] ?? {}));
+  if (apart.length > 1) return new Set(apart);
   if (own.length > 0 || causes.size === 0) return new Set(own);
   const first = step.path.find(({ violated }) => violated.some((name) => names.includes(name)));
   const action = first?.taken?.action;

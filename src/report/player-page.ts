@@ -181,6 +181,9 @@ figure { margin: 0 }
 figure svg { width: 100%; height: auto; max-height: 70vh }
 [role=status] { min-height: 5.5em }
 #caption { margin: .5rem 0; font-size: 1.15rem; font-weight: 600 }
+body:has(details) { max-width: 56em; font-size: clamp(1rem, 2vmin, 1.5rem) }
+body:has(details) :is(h1, #caption) { font-size: 1.3em }
+body:has(details) svg { max-height: 58vh }
 ol { margin: 0; padding: 0; list-style: none }
 ol.lanes { display: grid; grid-template-columns: repeat(var(--lanes), minmax(0, 1fr)); column-gap: .6rem }
 .lanes li { grid-column: 1 / -1 }
@@ -188,6 +191,7 @@ ol.lanes { display: grid; grid-template-columns: repeat(var(--lanes), minmax(0, 
 .lane { grid-row: 1; font-weight: 700 }
 button { padding: .4rem .7rem; border: 1px solid var(--line); border-radius: 5px; color: inherit; background: var(--surface); font: inherit; cursor: pointer }
 li button { display: flex; gap: .6em; width: 100%; margin: 0 0 2px; border-color: transparent; text-align: start; overflow-wrap: anywhere }
+li b { flex: none }
 li button:hover { border-color: var(--line) }
 [aria-current] { border-color: var(--accent); background: var(--accent-soft) }
 li.later button { opacity: .55 }
@@ -233,16 +237,21 @@ const show = (step, isPlayed) => {
 };
 let playing = 0;
 const stop = () => {
-  clearInterval(playing);
+  clearTimeout(playing);
   playing = 0;
   byId('play').textContent = '▶ Play';
 };
 const go = (step, isPlayed) => { stop(); show(step, isPlayed); };
+const playFrom = (step) => {
+  show(step, true);
+  const readingMs = 1000 + 240 * says[now].split(' ').length;
+  const stayMs = Math.max(readingMs, 1000 + 800 * pictures[now].length);
+  playing = setTimeout(() => now === steps.length ? stop() : playFrom(now + 1), stayMs);
+};
 const play = () => {
   if (playing) return stop();
-  show(now === steps.length ? 0 : now + 1, true);
   byId('play').textContent = '‖ Stop';
-  playing = setInterval(() => now === steps.length ? stop() : show(now + 1, true), 2600);
+  playFrom(now === steps.length ? 0 : now + 1);
 };
 byId('back').onclick = () => go(now - 1);
 byId('next').onclick = () => go(now + 1, true);

@@ -18,6 +18,7 @@ export const twoHoldersOneWriter = lesson<typeof roles>({
     'Two clients hold the same lock. Find out what saves the data, and what happens without it.',
   size: 'small',
   panes: ['network'],
+  looks: { server: { name: 'etcd' } },
   stages: [
     {
       kind: 'tell',

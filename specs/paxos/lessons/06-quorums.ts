@@ -25,6 +25,7 @@ export const quorums = lesson<typeof roles>({
   outcome: 'choose quorums that always share a member, and say how many crashes they survive',
   panes: ['network'],
   size: 'small',
+  looks: { proposer1: { icon: 'ticket' }, proposer2: { icon: 'ticket' } },
   stages: [
     {
       kind: 'tell',

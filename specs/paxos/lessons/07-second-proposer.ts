@@ -136,6 +136,7 @@ export const secondProposer = lesson<typeof roles>({
     {
       kind: 'do',
       say: 'This is safe, but does it always finish? proposer1 has two promises, and its accept messages are on their way. Let proposer2 get in between, so that every acceptor refuses them.',
+      keeps: ['accept(*) proposer1 → *'],
       start: v1Proposed,
       goal: ({ view }) => isDuel(view),
       hints: [

@@ -58,7 +58,7 @@ export const stateActionTrace = lesson<typeof roles>({
         },
       },
       because:
-        'Try it: click step 1, choose another action, and open Branches. Many traces can start in one state, and a model checker explores all of them.',
+        'Try it: click step 1, click the pinger to let its timer fire, and open Branches. Many traces can start in one state, and a model checker explores all of them.',
     },
     {
       kind: 'ask',

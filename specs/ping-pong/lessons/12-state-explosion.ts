@@ -59,16 +59,17 @@ export const stateExplosion = lesson<typeof roles>({
     {
       kind: 'ask',
       aim: 'judge',
-      say: 'In another protocol, the server with the highest number becomes the leader. Can you merge states that differ only in the names of the servers?',
+      say: 'Suppose that the pinger waits only for the pong of ponger1, and ignores the others. Can you still merge this state with the one in which ponger2 has received the ping?',
       choices: ['Yes', 'No'],
       answer: 1,
       because:
-        'Here, the names matter: if you swap two of them, another server leads. Symmetry requires that the protocol treats all processes the same.',
+        'Now the names matter: the pong that is in flight here ends the round, and that of ponger2 does not. Symmetry requires that the protocol treats all processes the same.',
     },
     {
       kind: 'ask',
       aim: 'judge',
-      say: 'A property holds in all 12,495 states with two pongers. What do you know?',
+      say: 'This is the model with two pongers, lost messages and a crash. A property holds in all its 12,495 states. What do you know?',
+      size: 'small',
       choices: [
         'It holds for any number of pongers',
         'It holds for two pongers and these failures',

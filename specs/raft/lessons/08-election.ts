@@ -97,6 +97,7 @@ export const election = lesson<typeof roles>({
     {
       kind: 'do',
       say: 'Suppose that server3 is too slow, and receives neither request. Then no leader is elected in term 1. Make server1 the leader of term 2.',
+      keeps: ['requestVote* → server3'],
       goal: ({ view }) =>
         view.process('server1').matches('leader') &&
         view.process('server1').context.currentTerm === 2,

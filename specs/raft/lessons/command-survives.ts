@@ -8,7 +8,7 @@ export const commandSurvives = lesson<typeof roles>({
   about: 'A client, a leader and its followers store a command. Then the leader crashes.',
   size: 'answering',
   parameters: { crashes: 1 },
-  panes: ['network'],
+  panes: ['network', 'scene'],
   stages: [
     {
       kind: 'tell',
@@ -33,6 +33,7 @@ export const commandSurvives = lesson<typeof roles>({
         {
           say: 'The leader hears that server2 has it. Two of three servers are a majority, so v1 is committed: it must never be lost. Now the client gets its reply.',
           steps: ['deliver appended* server2 → server1'],
+          reply: { from: 'server1', text: 'to the client: v1 is committed' },
         },
         {
           say: 'Then the leader crashes.',

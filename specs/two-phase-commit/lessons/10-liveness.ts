@@ -52,15 +52,16 @@ export const liveness = lesson<typeof roles>({
     {
       kind: 'ask',
       aim: 'judge',
-      say: 'There are two kinds of properties. Safety: something bad never happens. Liveness: something good eventually happens. Which of these is a liveness property?',
+      say: 'There are two kinds of properties. Safety: something bad never happens. Liveness: something good eventually happens. Here, both participants have sent a request for the decision. Which of these is a liveness property?',
+      start: [...waiting, ...bothAsk],
       choices: [
-        'At most one client holds the lock',
+        'No two processes decide differently',
         'A decision is never changed',
         'Every request eventually gets a reply',
       ],
       answer: 2,
       because:
-        'You can point to the step in which a second client gets the lock, or a decision changes. But there is no step in which a reply is missing for good: it may arrive in the next one.',
+        'You can point to the step in which two decisions differ, or a decision changes. But there is no step in which a reply is missing for good: it may arrive in the next one.',
     },
     {
       kind: 'do',
@@ -100,7 +101,7 @@ export const liveness = lesson<typeof roles>({
     {
       kind: 'ask',
       panes: ['check'],
-      say: 'How can a model checker find a behavior that never ends?',
+      say: 'This behavior never ends: both participants keep asking. How can a model checker find it?',
       choices: [
         'It follows very long traces, and gives up at some point',
         'It looks for a way back to an earlier state',

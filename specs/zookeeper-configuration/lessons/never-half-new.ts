@@ -8,6 +8,7 @@ export const neverHalfNew = lesson<typeof roles>({
   about: 'The settings change while a program reads them.',
   size: 'parts',
   panes: ['network'],
+  looks: { service: { name: 'ZooKeeper' } },
   stages: [
     {
       kind: 'tell',

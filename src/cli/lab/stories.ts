@@ -3,7 +3,7 @@ import type { Lesson, TellStage } from '../../lessons/lesson.ts';
 import { modelOf } from '../../protocol/model.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
 import { drawInFlight, inFlightPicture } from '../../report/network-picture.ts';
-import { storyHtml } from '../../report/network-player.ts';
+import { storyHtml, storyRoom } from '../../report/network-player.ts';
 import { unusedMessages } from '../../report/network-step.ts';
 import { element, pictureText, type Picture } from '../../report/svg.ts';
 import { branchOf } from '../../run/run.ts';
@@ -48,7 +48,7 @@ export function movingPicture({ lesson, stage, path, from }: Story): string {
     const step = path[Math.round(from + (frame / 3) * (last - from))] as Step;
     const { state, looks, partition, depth } = step;
     const omitted = unusedMessages(state.messages, actions.slice(depth), stage.keeps);
-    const details = { looks, partition, omitted, isBrief: true };
+    const details = { looks, partition, omitted, room: storyRoom, isBrief: true };
     return drawInFlight(inFlightPicture(state, details), lesson.title, partition);
   });
   const content = frames.map((one, frame) =>
@@ -64,7 +64,7 @@ export function storyPage({ protocol, lesson, stage, path, from }: Story): strin
     title: lesson.title,
     about: '',
     says: stage.say,
-    parts: stage.parts.map(({ say, steps }) => ({ says: say, steps: steps.length })),
+    parts: stage.parts.map(({ say, steps, reply }) => ({ says: say, steps: steps.length, reply })),
     because: stage.because,
     path: path.slice(from),
     kept: stage.keeps ?? [],

@@ -15,6 +15,7 @@ import { copyLink } from './export.ts';
 import {
   continueStory,
   goBackInStory,
+  listedChoices,
   nextLessons,
   nextStage,
   returnToStory,
@@ -23,7 +24,7 @@ import {
 } from './lesson.ts';
 import { writeAddress } from './open.ts';
 import { play } from './player.ts';
-import { goTo, shownOrder, takeAction } from './steps.ts';
+import { goTo, takeAction } from './steps.ts';
 
 /** Whether the list of keyboard shortcuts is open. */
 export const helpIsOpen = signal(false);
@@ -151,8 +152,7 @@ function doLetter({ key, shiftKey }: KeyboardEvent): boolean {
   const pane = panes[key];
   if (pane !== undefined) return done(() => focusPane(pane));
   if (/^[1-9]$/.test(key)) {
-    const shown = open.value;
-    const choice = shown && shownOrder(shown)[Number(key) - 1];
+    const choice = listedChoices.value[Number(key) - 1];
     return choice === undefined ? false : done(() => takeAction(choice));
   }
   switch (key.toLowerCase()) {

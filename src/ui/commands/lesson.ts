@@ -8,9 +8,16 @@ import {
   stepsOfStage,
   storyProgress,
 } from '../../lessons/follow-lesson.ts';
-import { compareLessons, type Lesson, type Refutation } from '../../lessons/lesson.ts';
+import {
+  compareLessons,
+  type Lesson,
+  type Refutation,
+  type StoryPart,
+} from '../../lessons/lesson.ts';
 import {
   isModelOfStage,
+  isWorthListing,
+  leftoverMessages,
   lessonsAfter,
   panesOfLesson,
   playOfStage,
@@ -18,11 +25,11 @@ import {
 } from '../session/lessons.ts';
 import { recordWork } from '../state/homework.ts';
 import { currentPlace, lessonPlace, open, type LessonPlace } from '../state/lab.ts';
-import { isFigure, showOnly } from '../state/layout.ts';
+import { isFigure, isGuided, isSimple, showOnly } from '../state/layout.ts';
 import { doneLessons, notices, rememberLessons, specs } from '../state/page.ts';
 import { show, showPlay, writeAddress } from './open.ts';
 import { playing, playSteps, stopPlaying } from './player.ts';
-import { goTo, inOtherModel } from './steps.ts';
+import { goTo, inOtherModel, shownOrder } from './steps.ts';
 import { channelText, unusedMessages } from '../../report/network-step.ts';
 import { begin, branchOf, select, selectedNode } from '../../run/run.ts';
 import { fitsLabel, follow } from '../../run/script.ts';
@@ -57,6 +64,8 @@ export interface StoryNow {
   /** The number of sentences after the first, and how many of them were told. */
   readonly parts: number;
   readonly told: number;
+  /** The reply to a user, after the steps of the sentence. */
+  readonly reply: StoryPart['reply'];
   /** Whether this is the end. */
   readonly isOver: boolean;
   /** The lesson learned, for the end. */
@@ -70,11 +79,12 @@ export const storyNow = computed<StoryNow | undefined>(() => {
   if (place === undefined || stage?.kind !== 'tell') return undefined;
   const progress = storyProgress(place.lesson, place.stage, labelsHere.value);
   if (progress === undefined) return undefined;
-  const { parts: told, next } = progress;
+  const { parts: told, current, next } = progress;
   return {
     said: stage.parts[told - 1]?.say ?? stage.say,
     parts: stage.parts.length,
     told,
+    reply: labelsHere.value.length === current.length ? stage.parts[told - 1]?.reply : undefined,
     isOver: next === undefined && playing.value === 'no',
     because: stage.because,
   };
@@ -120,28 +130,9 @@ const actionsOfStory = memoizeLast(({ lesson, stage }: LessonPlace, stepper: Mod
   return branchOf(session).flatMap(({ taken }) => taken?.action ?? []);
 });
 
-/**
- * The messages that a question is not about: those that were in flight before, and that no answer uses. Only networks that
- * keep messages have many of them.
- */
-const messagesBeforeQuestion = memoizeLast((place: LessonPlace, stepper: ModelStepper) => {
-  const { lesson, stage } = place;
-  const own = lesson.stages[stage];
-  if (own === undefined || stepper.model.network.delivery !== 'keeps') return new Set<string>();
-  const start = stageStart(lesson, stage);
-  const { session } = follow(begin(stepper), start);
-  const refutations = own.kind === 'ask' ? Object.values(own.refutations ?? {}) : [];
-  const taken = new Set(start.steps);
-  const next = refutations.flatMap(({ steps }) => steps.filter((step) => !taken.has(step)));
-  const uses = [...stepsOfStage(own), ...next];
-  const texts = selectedNode(session).state.messages.map(channelText);
-  const isShown = (text: string) =>
-    uses.some((step) => fitsLabel(step, `deliver ${text}`)) ||
-    own.keeps?.some((kept) => fitsLabel(kept, text)) === true;
-  return new Set(texts.filter((text) => !isShown(text)));
-});
+const leftovers = memoizeLast(leftoverMessages);
 
-/** The messages that don't matter to a story or a question, by their indices in the state; undefined without one. */
+/** The messages that don't matter to a lesson, by their indices in the state; undefined without a lesson. */
 export function omittedInLesson(step: Step): ReadonlySet<number> | undefined {
   const place = lessonPlace.value;
   const stage = place?.lesson.stages[place.stage];
@@ -151,12 +142,32 @@ export function omittedInLesson(step: Step): ReadonlySet<number> | undefined {
     const rest = actionsOfStory(place, step.stepper).slice(step.depth);
     return unusedMessages(messages, rest, stage.keeps);
   }
-  if (stage.kind !== 'ask' && stage.kind !== 'foresee') return undefined;
-  const before = messagesBeforeQuestion(place, step.stepper);
+  if (!isGuided.value) return undefined;
+  const before = leftovers(place, step.stepper);
   return new Set(
     messages.flatMap((message, index) => (before.has(channelText(message)) ? index : [])),
   );
 }
+
+/** The indices of the enabled actions that the page lists, in order. Only the view with all panes lists all. */
+export const listedChoices = computed<readonly number[]>(() => {
+  const shown = open.value;
+  if (shown === undefined) return [];
+  const order = shownOrder(shown);
+  if (!isGuided.value && !isSimple.value) return order;
+  const { enabled, stepper } = selectedNode(shown.session);
+  const place = lessonPlace.value;
+  const stage = place?.lesson.stages[place.stage];
+  const left = place && leftovers(place, stepper);
+  return order.filter((choice) => isWorthListing(enabled[choice]!, stepper.model, { stage, left }));
+});
+
+/** Whether the page lists no actions, because the stage is a question. */
+export const isOnlyAsking = computed(() => {
+  const place = lessonPlace.value;
+  const kind = place?.lesson.stages[place.stage]?.kind;
+  return isGuided.value && (kind === 'ask' || kind === 'foresee');
+});
 
 /** A text with the names that the open lesson gives to processes. */
 export function inWordsOfLesson(text: string): string {

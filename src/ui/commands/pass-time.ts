@@ -1,10 +1,12 @@
 import { signal } from '@preact/signals';
+import { allFaultKinds, budgetOf, faultKinds } from '../../protocol/faults.ts';
 import type { Envelope } from '../../protocol/role.ts';
 import { channelText } from '../../report/network-step.ts';
+import { counted } from '../../report/text-layout.ts';
 import { selectedNode, take } from '../../run/run.ts';
 import type { Step } from '../../run/step.ts';
 import { Random } from '../../walk/random-walk.ts';
-import { failuresOf } from '../session/faults.ts';
+import { sizeText } from '../session/faults.ts';
 import { PassingTime } from '../session/passing-time.ts';
 import { checking, open, type OpenProtocol } from '../state/lab.ts';
 import { notices } from '../state/page.ts';
@@ -98,45 +100,46 @@ export function tellWhatCanGoWrong(): void {
   if (shown === undefined) return;
   checkOpenModel((checked) => {
     if (open.value?.model !== shown.model) return;
-    const where = `From the initial state${boundsText(shown)}`;
+    const where = `from the initial state${boundsText(shown)}`;
     const { mutations } = shown.loaded.protocol;
     const worst = worstIn(checked, mutations[shown.settings.mutation ?? '']?.violates);
     if (worst === undefined) {
-      const isSure = checked.ending === 'complete' && checked.verdict !== 'unknown';
-      const answer = isSure ? 'It can’t go wrong.' : 'Not that we know.';
-      notices.value = [`${answer} ${where}: ${unviolatedText(checked)}`];
+      const isComplete = checked.ending === 'complete';
+      const isSure = isComplete && checked.verdict !== 'unknown';
+      const answer = isSure ? 'It can’t go wrong.' : 'That is not known.';
+      const advice = isComplete ? '' : ' Try a smaller size.';
+      notices.value = [`${answer} ${unviolatedText(checked)} The search ran ${where}.${advice}`];
       return;
     }
     loadFound(worst);
-    const { says, trace } = worst;
+    const { says, trace, expected } = worst;
+    const known = expected === 'violated' ? ', as is known of this protocol' : '';
     notices.value = [
-      `It can go wrong: not “${says}”. ${where}, these ${trace?.steps.length} steps are a shortest way there.`,
+      `It can go wrong${known}: “${says}” is violated. These ${trace?.steps.length} steps are a shortest way there, ${where}.`,
     ];
   });
 }
 
-/** An unexpected violation with its counterexample: that of the aimed property, if it has one. */
+/** A violation with its counterexample: that of the aimed property, else an unexpected one, else a known weakness. */
 function worstIn({ properties }: CheckedModel, aimed: string | undefined) {
   const found = properties.filter(
-    ({ verdict, expected, trace }) =>
-      verdict === 'violated' && expected !== 'violated' && trace !== undefined,
+    ({ verdict, trace }) => verdict === 'violated' && trace !== undefined,
   );
-  return found.find(({ name }) => name === aimed) ?? found[0];
+  return (
+    found.find(({ name }) => name === aimed) ??
+    found.find(({ expected }) => expected !== 'violated') ??
+    found[0]
+  );
 }
 
 /** The size and the failures of a model, such as `, in size tiny, with up to 1 crash`. */
-function boundsText({ model, settings: { size } }: OpenProtocol): string {
-  const counts = selectedCounts();
-  const failures = failuresOf(model, counts).flatMap(({ title, max }) => {
+function boundsText({ model, settings: { size = sizeText(model) } }: OpenProtocol): string {
+  const failures = allFaultKinds.flatMap((kind) => {
+    const max = budgetOf(model, kind)?.max;
     if (max === undefined || max === 0) return [];
-    return `${title.toLowerCase()} (${max === 'unbounded' ? 'any number' : `up to ${max}`})`;
+    const [one, many] = faultKinds[kind].noun;
+    return max === 'unbounded' ? `any number of ${many}` : `up to ${counted(max, one, many)}`;
   });
-  const inSize = size === undefined ? '' : `, in size ${size}`;
+  const inSize = size === '' ? '' : `, in size ${size}`;
   return `${inSize}, ${failures.length === 0 ? 'without failures' : `with ${failures.join(', ')}`}`;
-}
-
-function selectedCounts() {
-  const session = open.value?.session;
-  if (session === undefined) throw new Error('No protocol is open.');
-  return selectedNode(session).view.faults;
 }

@@ -1,11 +1,13 @@
 import type { Protocol } from '../../protocol/protocol.ts';
 import { modelFor, settingsFor, type Settings } from '../../files/link.ts';
 import { courses } from '../../lessons/courses.ts';
-import { stageStart } from '../../lessons/follow-lesson.ts';
+import { stageStart, stepsOfStage } from '../../lessons/follow-lesson.ts';
 import type { DoStage, Lesson, Stage } from '../../lessons/lesson.ts';
-import { ModelStepper } from '../../run/stepper.ts';
-import { begin } from '../../run/run.ts';
-import { follow } from '../../run/script.ts';
+import type { Model } from '../../protocol/model.ts';
+import { channelText } from '../../report/network-step.ts';
+import { ModelStepper, type Enabled } from '../../run/stepper.ts';
+import { begin, selectedNode } from '../../run/run.ts';
+import { fitsLabel, follow } from '../../run/script.ts';
 import { playOf, type Play } from './play.ts';
 
 /** A lesson with a single task, which can be taken without being a course: to break a rule by hand. */
@@ -82,7 +84,10 @@ export function panesOfLesson({
 }: Pick<StagePlace, 'lesson' | 'stage'>): readonly string[] | undefined {
   const { panes, stages } = lesson;
   if (panes === undefined) return undefined;
-  const added = stages.slice(0, stage + 1).flatMap((one) => one.panes ?? []);
+  // The chart in which a state is predicted would only take room from later pictures.
+  const added = stages
+    .slice(0, stage + 1)
+    .flatMap((one, index) => (one.kind === 'foresee' && index < stage ? [] : (one.panes ?? [])));
   return [...new Set(['lesson', ...panes, ...added])];
 }
 
@@ -114,12 +119,62 @@ function isDoing(stage: Stage): stage is DoStage {
   return stage.kind === 'do';
 }
 
+/**
+ * The texts of the messages that a stage is not about: those that are in flight when it starts, and that neither its
+ * solution nor an answer uses. Only networks that keep messages have many of them.
+ */
+export function leftoverMessages(
+  { lesson, stage }: Pick<StagePlace, 'lesson' | 'stage'>,
+  stepper: ModelStepper,
+): ReadonlySet<string> {
+  const own = lesson.stages[stage];
+  if (own === undefined || stepper.model.network.delivery !== 'keeps') return new Set();
+  const start = stageStart(lesson, stage);
+  const refutations = own.kind === 'ask' ? Object.values(own.refutations ?? {}) : [];
+  const next = refutations.flatMap(({ steps }) =>
+    steps.filter((one) => !start.steps.includes(one)),
+  );
+  // Another receiver often solves a task, too.
+  const solution = stepsOfStage(own).map((step) =>
+    own.kind === 'do' ? step.replace(/ → \S+$/, ' → *') : step,
+  );
+  const uses = [...solution, ...next, ...(own.keeps ?? []).map((kept) => `deliver ${kept}`)];
+  const { messages } = selectedNode(follow(begin(stepper), start).session).state;
+  return new Set(
+    messages
+      .map(channelText)
+      .filter((text) => !uses.some((step) => fitsLabel(step, `deliver ${text}`))),
+  );
+}
+
+/**
+ * Whether a short list of actions has this one. A network that keeps messages can deliver each of them forever, mostly
+ * without effect.
+ *
+ * @param left - The {@link leftoverMessages} of the stage.
+ */
+export function isWorthListing(
+  { action, label, isIdle }: Enabled,
+  { network }: Model,
+  {
+    stage,
+    left,
+  }: { readonly stage?: Stage | undefined; readonly left?: ReadonlySet<string> | undefined },
+): boolean {
+  if (network.delivery !== 'keeps') return true;
+  if (stage?.kind === 'do' && stage.solution.includes(label)) return true;
+  if (action.kind !== 'deliver') return !isIdle;
+  const text = channelText({ ...action.message, from: action.from, to: action.process });
+  return !isIdle && left?.has(text) !== true;
+}
+
 /** The model of a stage. */
 function settingsOfStage({ spec, lesson, stage }: Omit<StagePlace, 'protocol'>): Settings {
-  const { size, parameters, mutation } = stageStart(lesson, stage).model;
+  const { size, parameters, mutation, faults } = stageStart(lesson, stage).model;
   // Settings contain text, as in links.
   const texts = Object.entries(parameters).map(([name, value]) => [name, String(value)] as const);
-  return { ...settingsFor(spec, size), parameters: Object.fromEntries(texts), mutation };
+  const budgets = faults === undefined ? {} : { partition: faults.partition.max };
+  return { ...settingsFor(spec, size), parameters: Object.fromEntries(texts), budgets, mutation };
 }
 
 /** Whether a model is that of a stage, and the reader has not changed it. */

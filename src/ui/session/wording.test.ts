@@ -96,6 +96,22 @@ describe('shortNames', () => {
       'the network partitions: a | b',
     ]);
   });
+
+  it('tells messages apart by what they carry, and by no more fields than it takes', () => {
+    const carrying = (index: number, entries: readonly object[]) => ({
+      ...stepWith(),
+      action: {
+        kind: 'deliver',
+        process: 'b',
+        from: 'a',
+        message: { type: 'append', index, entries },
+      } as const,
+    });
+    expect(shortNames([carrying(0, [{ term: 1, command: 'v1' }]), carrying(1, [])])).toEqual([
+      'b receives append(entries=v1) from a',
+      'b receives append(entries=[]) from a',
+    ]);
+  });
 });
 
 describe('changesInside', () => {

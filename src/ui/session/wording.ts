@@ -6,12 +6,12 @@ import {
   eventOf,
   withEvent,
 } from '../../report/step-words.ts';
+import { carriedValues } from '../../report/network-picture.ts';
 import { glyphsFor } from '../../report/text-layout.ts';
 import { stateText } from '../../statechart/chart.ts';
 import { eventText, type EventData } from '../../system/action.ts';
 import type { StateRecord } from '../../system/view.ts';
 import type { Lesson } from '../../lessons/lesson.ts';
-import { memoizeLast } from '../../run/memoize-last.ts';
 import type { Judgement } from '../../run/stepper.ts';
 import { changesBetween, type Change } from '../../check/trace.ts';
 
@@ -82,10 +82,8 @@ export function briefSentence(step: Effects, before: StateLooks, after: StateLoo
 /**
  * Short names for the actions of a state. Of a message or an event, a name has only the fields that distinguish the
  * action from others: `server2 receives requestVote(term=1) from server1`.
- *
- * Cost: linear in the number of actions, for each list once.
  */
-export const shortNames = memoizeLast((actions: readonly Effects[]): readonly string[] => {
+export function shortNames(actions: readonly Effects[]): readonly string[] {
   const alike = new Map<string, EventData[]>();
   for (const step of actions) {
     const brief = briefActionSentence(step);
@@ -96,15 +94,22 @@ export const shortNames = memoizeLast((actions: readonly Effects[]): readonly st
     const own = eventOf(step.action);
     const others = alike.get(brief) ?? [];
     if (own === undefined || others.length < 2) return brief;
-    const fields = Object.entries(own).filter(([name, value]) =>
-      others.some((other) => JSON.stringify(other[name]) !== JSON.stringify(value)),
-    );
-    const told = { ...Object.fromEntries(fields), type: own.type };
+    const told: Record<string, unknown> & EventData = { type: own.type };
+    let rivals = others;
+    // Lists come first: a reader knows a message by what it carries.
+    const lists = Object.entries(own).filter(([, value]) => Array.isArray(value));
+    for (const [name, value] of [...lists, ...Object.entries(own)]) {
+      const same = rivals.filter((other) => JSON.stringify(other[name]) === JSON.stringify(value));
+      if (same.length === rivals.length) continue;
+      const values = carriedValues(value);
+      told[name] = values.length === 0 ? value : values.join(' ');
+      rivals = same;
+    }
     // Steps with the same sentence of the protocol differ in the fields of their events.
     if (step.says !== undefined) return `${brief}: ${eventText(told)}`;
     return actionSentence({ action: withEvent(step.action, told) });
   });
-});
+}
 
 /** A difference between two states, in words. */
 export interface Difference {

@@ -1,13 +1,18 @@
-import { signal } from '@preact/signals';
+import { computed, signal } from '@preact/signals';
 import { actionSentence, actionStyles } from '../../report/step-words.ts';
 import { isFault } from '../../system/action.ts';
 import type { Enabled } from '../../run/stepper.ts';
 import { askForHint, hint, hintHere } from '../commands/check.ts';
-import { inWordsOfLesson, isQuestionOpen } from '../commands/lesson.ts';
-import { shownOrder, takeAction } from '../commands/steps.ts';
+import {
+  inWordsOfLesson,
+  isOnlyAsking,
+  isQuestionOpen,
+  listedChoices,
+} from '../commands/lesson.ts';
+import { takeAction } from '../commands/steps.ts';
 import { guardSurroundings, closedArrows, hasClosedArrows } from '../session/charts.ts';
 import { briefEffectsOf, effectsOf, shortNames, wholeSentence } from '../session/wording.ts';
-import type { OpenProtocol } from '../state/lab.ts';
+import { open, type OpenProtocol } from '../state/lab.ts';
 import { isGuided, isSimple } from '../state/layout.ts';
 import { arrowText } from './charts-pane.tsx';
 import { OnDemand } from './deferred-render.tsx';
@@ -17,22 +22,30 @@ import { enabledHere, leadsBackTo, selectedNode } from '../../run/run.ts';
 
 const filter = signal('');
 
+/** The names of the listed actions, in their order. */
+const listedNames = computed(() => {
+  const enabled = open.value === undefined ? [] : enabledHere(open.value);
+  return shortNames(listedChoices.value.flatMap((choice) => enabled[choice] ?? []));
+});
+
 /** The enabled actions except failures. */
 export function ActionsPane({ shown }: { readonly shown: OpenProtocol }) {
   const roving = useRoving<HTMLUListElement>();
+  if (isOnlyAsking.value) return null;
   const enabled = enabledHere(shown);
-  const numbered = shownOrder(shown).flatMap((choice) => {
+  const numbered = listedChoices.value.flatMap((choice) => {
     const step = enabled[choice];
     return step === undefined ? [] : [{ step, choice }];
   });
   const all = numbered.filter(({ step }) => !isFault(step.action));
   const isLong = all.length > 6;
-  const wanted = isLong ? filter.value.toLowerCase() : '';
+  const hasFilter = all.length > (isGuided.value || isSimple.value ? 12 : 6);
+  const wanted = hasFilter ? filter.value.toLowerCase() : '';
   const listed =
     wanted === '' ? all : all.filter(({ step }) => textOf(step).toLowerCase().includes(wanted));
   return (
     <Pane id="actions" title="What happens next?" keyName="A">
-      {isLong && (
+      {hasFilter && (
         <input
           id="filter"
           type="search"
@@ -44,7 +57,11 @@ export function ActionsPane({ shown }: { readonly shown: OpenProtocol }) {
       )}
       {all.length === 0 && (
         <p class="quiet">
-          {numbered.length === 0 ? 'No action is possible.' : 'Only failures are possible.'}
+          {enabled.length === 0
+            ? 'No action is possible.'
+            : numbered.length === 0
+              ? 'No action would change anything.'
+              : 'Only failures are possible.'}
         </p>
       )}
       <ul class="actions" {...roving}>
@@ -96,10 +113,10 @@ export function ActionPreview({ shown }: { readonly shown: OpenProtocol }) {
 
 /** A button that takes an action. See also {@link ActionPreview}. */
 export function ActionButton({ shown, step, choice }: ActionButtonProps) {
-  const key = shownOrder(shown).indexOf(choice) + 1;
+  const key = listedChoices.value.indexOf(choice) + 1;
   const back = step.isIdle ? undefined : leadsBackTo(shown.session, step);
   const isHinted = hintHere(shown)?.label === step.label;
-  const name = inWordsOfLesson(shortNames(enabledHere(shown))[choice] ?? '');
+  const name = inWordsOfLesson(listedNames.value[key - 1] ?? actionSentence(step));
   const point = () => (pointed.value = step);
   return (
     <button
@@ -111,7 +128,7 @@ export function ActionButton({ shown, step, choice }: ActionButtonProps) {
       onPointerEnter={point}
       onFocus={point}
     >
-      {key <= 9 && <kbd aria-hidden="true">{key}</kbd>}
+      {key >= 1 && key <= 9 && <kbd aria-hidden="true">{key}</kbd>}
       <span>
         <span class="what">{name}</span>
         {isHinted && <span class="effect">★ next step of the shortest known counterexample</span>}
@@ -174,7 +191,7 @@ const shownMax = 12;
 /** Explains why other transitions are not possible now, starting with the nearest. */
 function NotNow({ shown }: { readonly shown: OpenProtocol }) {
   const charts = selectedNode(shown.session).charts;
-  if (!charts.some(hasClosedArrows)) return null;
+  if (isGuided.value || !charts.some(hasClosedArrows)) return null;
   return (
     <OnDemand class="not-now" summary="Why are other transitions not possible?">
       {() => <Reasons shown={shown} charts={charts} />}

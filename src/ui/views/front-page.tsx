@@ -1,4 +1,4 @@
-import { courses } from '../../lessons/courses.ts';
+import { courses, questions } from '../../lessons/courses.ts';
 import { compareLessons, numberedTitle } from '../../lessons/lesson.ts';
 import { forgetWork } from '../state/homework.ts';
 import {
@@ -242,38 +242,51 @@ function Course({ lessons }: Pick<BeginningProps, 'lessons'>) {
   );
 }
 
-/** The reader's own protocol comes before the bundled ones. */
-function ownFirst(all: typeof specs.value): typeof specs.value {
-  const isOwn = ({ path }: (typeof all)[number]) => path !== undefined;
-  return [...all.filter(isOwn), ...all.filter((one) => !isOwn(one))];
-}
-
-/** All protocols, each with its stories. */
+/** All protocols by the question that they answer, each with its stories. The reader's own come first. */
 function Protocols() {
+  const own = specs.value.filter(({ path }) => path !== undefined);
+  const bundled = specs.value.filter((one) => !own.includes(one));
+  const asked = questions.map(({ question, protocols }) => ({
+    question,
+    listed: protocols.flatMap((name) => bundled.filter((one) => one.name === name)),
+  }));
+  const others = bundled.filter((one) => !asked.some(({ listed }) => listed.includes(one)));
+  const groups = [
+    { question: 'Yours', listed: own },
+    ...asked,
+    { question: 'More', listed: others },
+  ];
   return (
     <section aria-labelledby="protocols-title">
       <h2 id="protocols-title">Protocols</h2>
       <p>Open a protocol to explore it freely, or watch its story first (▶).</p>
-      <ul class="protocols">
-        {ownFirst(specs.value).map(({ name, title, source, lessons }) => (
-          <li key={name}>
-            <a href={`#${name}`}>{title}</a>
-            {source !== undefined && <small>{source}</small>}
-            <ul class="cards">
-              {lessons
-                .filter((lesson) => lesson.number === undefined && !isTask(lesson))
-                .map((story) => (
-                  <Card
-                    key={story.id}
-                    {...story}
-                    title={`▶ ${story.title}`}
-                    link={linkOf(name, story)}
-                  />
+      {groups.map(
+        ({ question, listed }) =>
+          listed.length > 0 && (
+            <div class="question" key={question}>
+              <h3>{question}</h3>
+              <ul class="protocols">
+                {listed.map(({ name, title, lessons }) => (
+                  <li key={name}>
+                    <a href={`#${name}`}>{title}</a>
+                    <ul class="cards">
+                      {lessons
+                        .filter((lesson) => lesson.number === undefined && !isTask(lesson))
+                        .map((story) => (
+                          <Card
+                            key={story.id}
+                            id={story.id}
+                            title={`▶ ${story.title}`}
+                            link={linkOf(name, story)}
+                          />
+                        ))}
+                    </ul>
+                  </li>
                 ))}
-            </ul>
-          </li>
-        ))}
-      </ul>
+              </ul>
+            </div>
+          ),
+      )}
     </section>
   );
 }
@@ -281,7 +294,7 @@ function Protocols() {
 interface CardProps {
   readonly id: string;
   readonly title: string;
-  readonly about: string;
+  readonly about?: string;
   readonly link: string;
 }
 
@@ -292,7 +305,7 @@ function Card({ id, title, about, link }: CardProps) {
       <a href={link}>
         <strong>{title}</strong>
         {doneLessons().includes(id) && <small> ✓ done</small>}
-        <span>{about}</span>
+        {about !== undefined && <span>{about}</span>}
       </a>
     </li>
   );

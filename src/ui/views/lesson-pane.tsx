@@ -292,7 +292,7 @@ function Foreseeing({ place, stage }: ForeseeingProps) {
           <li key={path}>
             <button type="button" aria-pressed={given?.text === path} onClick={() => predict(path)}>
               {given === undefined ? '' : markOf(path)}
-              {path}
+              {path.split('.').at(-1)}
             </button>
           </li>
         ))}

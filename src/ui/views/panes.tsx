@@ -40,6 +40,7 @@ import { PropertiesPane } from './properties-pane.tsx';
 import { AboutPane, ScenePane } from './scene-pane.tsx';
 import { SourcePane } from './source-pane.tsx';
 import { SpacetimePane } from './spacetime-pane.tsx';
+import { hasFewProcesses } from './stage.tsx';
 import { StatePane } from './state-pane.tsx';
 import { selectedNode } from '../../run/run.ts';
 
@@ -113,9 +114,9 @@ function panesWhere(isWanted: (entry: PaneEntry, name: PaneName) => boolean): re
   return (Object.keys(panes) as PaneName[]).filter((name) => isWanted(panes[name], name));
 }
 
-/** The panes of a place. The one after which it is named comes first. */
+/** The panes of a place. The protocol's own overview and the one after which the place is named come first. */
 function panesIn(place: PlaceName): readonly PaneName[] {
-  const isFirst = (name: PaneName) => place.toLowerCase().startsWith(name);
+  const isFirst = (name: PaneName) => name === 'scene' || place.toLowerCase().startsWith(name);
   const own = panesWhere((entry) => entry.place === place);
   return [...own.filter(isFirst), ...own.filter((name) => !isFirst(name))];
 }
@@ -158,20 +159,27 @@ export function Panes({ shown }: { readonly shown: OpenProtocol }) {
     );
   }
   switch (paneLayout.value) {
-    case 'columns':
+    case 'columns': {
+      const below: readonly PaneName[] =
+        isGuided.value && hasFewProcesses(shown) ? ['actions', 'failures'] : [];
       return (
         <main class="columns">
           {([0, 1, 2] as const).map((index) => {
-            const names = panesWhere(({ columns }) => columns[isGuided.value ? 1 : 0] === index);
+            const names = panesWhere(
+              ({ columns }, name) =>
+                columns[isGuided.value ? 1 : 0] === index && !below.includes(name),
+            );
             return (
               <div class="column" key={index}>
                 {column(index === 0 ? [...new Set([...own, ...names])] : names)}
+                {index === 1 && below.length > 0 && <div class="side-by-side">{column(below)}</div>}
                 {index === 0 && isGuided.value && <LessonTools />}
               </div>
             );
           })}
         </main>
       );
+    }
     case 'tabs':
       return (
         <main class="columns beside-tabs">

@@ -1,6 +1,8 @@
 import { useEffect } from 'preact/hooks';
 import { advance, goBack, isAtLastStep, present } from '../commands/keyboard.ts';
 import {
+  inWordsOfLesson,
+  isReached,
   isStoryPlaying,
   nextLessons,
   playStory,
@@ -8,13 +10,15 @@ import {
   storyNow,
   toldStage,
 } from '../commands/lesson.ts';
-import { passTime } from '../commands/pass-time.ts';
+import { passTime, tellWhatCanGoWrong } from '../commands/pass-time.ts';
 import { play, playing, playSteps } from '../commands/player.ts';
 import { panesOfLesson } from '../session/lessons.ts';
 import { captionOf } from '../session/stage.ts';
 import { lessonPlace, type OpenProtocol } from '../state/lab.ts';
 import { isFigure } from '../state/layout.ts';
 import { address } from '../state/page.ts';
+import { ActionsPane } from './actions-pane.tsx';
+import { FailuresPane } from './failures-pane.tsx';
 import { LessonPane } from './lesson-pane.tsx';
 import { ActingStage } from './network-pane.tsx';
 import { Notices } from './notices.tsx';
@@ -35,9 +39,6 @@ export function Presenter({ shown }: { readonly shown: OpenProtocol }) {
     story === undefined
       ? isAtLastStep.value && nextLessons.value.length === 0
       : story.isOver && toldStage.value === undefined;
-  const place = lessonPlace.value;
-  const isTask = place !== undefined && story === undefined;
-  const hasScene = place !== undefined && panesOfLesson(place)?.includes('scene') === true;
   useEffect(() => {
     if (!isFigure || noMotion.matches) return undefined;
     if (storyNow.value === undefined) {
@@ -54,22 +55,37 @@ export function Presenter({ shown }: { readonly shown: OpenProtocol }) {
       <div class="presented">
         {isFigure || story !== undefined ? <Stage shown={shown} /> : <ActingStage shown={shown} />}
       </div>
-      {(hasScene || isTask) && (
-        <div class="beside">
-          {isTask && <LessonPane shown={shown} />}
-          {hasScene && <ScenePane shown={shown} />}
-        </div>
-      )}
+      <Beside shown={shown} />
       <div class="caption">
         <ViolationText shown={shown} />
         <p class="sentence">
           {story?.said ??
-            (taken === undefined ? 'The initial state.' : `${depth}. ${captionOf(node)}`)}
+            (taken === undefined
+              ? 'The initial state.'
+              : `${depth}. ${inWordsOfLesson(captionOf(node))}`)}
         </p>
         {story?.isOver === true && <p class="learned">{story.because}</p>}
       </div>
       <PresenterControls depth={depth} end={end} isOver={isOver} />
     </main>
+  );
+}
+
+/** What a lesson shows beside the picture: its task with the possible actions, and the protocol's own overview. */
+function Beside({ shown }: { readonly shown: OpenProtocol }) {
+  const place = lessonPlace.value;
+  if (place === undefined) return null;
+  const isTask = storyNow.value === undefined;
+  const isToDo = place.lesson.stages[place.stage]?.kind === 'do' && !isReached.value;
+  const hasScene = panesOfLesson(place)?.includes('scene') === true;
+  if (!isTask && !hasScene) return null;
+  return (
+    <div class="beside">
+      {isTask && <LessonPane shown={shown} />}
+      {hasScene && <ScenePane shown={shown} />}
+      {isToDo && <ActionsPane shown={shown} />}
+      {isToDo && <FailuresPane shown={shown} />}
+    </div>
   );
 }
 
@@ -101,6 +117,11 @@ function PresenterControls({ depth, end, isOver }: ControlsProps) {
       {!isStory && !isFigure && (
         <button type="button" aria-pressed={playing.value === 'time'} onClick={passTime}>
           {playing.value === 'time' ? '‖ Stop time' : 'Run'}
+        </button>
+      )}
+      {lessonPlace.value === undefined && !isFigure && (
+        <button type="button" onClick={tellWhatCanGoWrong}>
+          Can it go wrong?
         </button>
       )}
       <button type="button" disabled={isOver} onClick={advance}>

@@ -1,6 +1,7 @@
 import { eventText, type Action } from '../../system/action.ts';
 import type { InFlightPicture } from '../../report/network-picture.ts';
 import { enabledHere } from '../../run/run.ts';
+import { inWordsOfLesson } from '../commands/lesson.ts';
 import { allowAndTake, takeAction } from '../commands/steps.ts';
 import { faultBudgets } from '../session/faults.ts';
 import { lessonPlace, type OpenProtocol } from '../state/lab.ts';
@@ -17,9 +18,9 @@ interface ProcessCardProps {
 export function ProcessCard({ shown, picture, id }: ProcessCardProps) {
   const box = picture.processes.find((process) => process.id === id);
   if (box === undefined) return null;
-  const possible = enabledHere(shown).flatMap(({ action, label }, choice) => {
+  const possible = enabledHere(shown).flatMap(({ action, label, says }, choice) => {
     const does = verbOf(action, id);
-    return does === undefined ? [] : [{ does, label, choice }];
+    return does === undefined ? [] : [{ does, says, label, choice }];
   });
   const missing = faultBudgets(shown.model).flatMap(({ name, whyNot }) => {
     const does = name === 'crash' ? 'Stop' : name === 'pause' ? 'Pause' : undefined;
@@ -35,9 +36,11 @@ export function ProcessCard({ shown, picture, id }: ProcessCardProps) {
       </p>
       {possible.length === 0 && !box.isUp && <p class="quiet">It can't restart in this model.</p>}
       <p class="buttons">
-        {possible.map(({ does, label, choice }) => (
+        {possible.map(({ does, says, label, choice }) => (
           <button key={label} type="button" data-does={label} onClick={() => takeAction(choice)}>
-            {does}
+            {says === undefined
+              ? does
+              : inWordsOfLesson(says.charAt(0).toUpperCase() + says.slice(1))}
           </button>
         ))}
         {box.isUp &&

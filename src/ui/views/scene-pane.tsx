@@ -53,8 +53,9 @@ export function ScenePane({ shown }: { readonly shown: OpenProtocol }) {
         </table>
       </div>
       <p class="quiet">
-        <span class="cell settled">✓</span> {words.settled} <span class="cell open">…</span>{' '}
-        {words.open}
+        <span class="cell settled">✓</span> {words.settled}
+        <br />
+        <span class="cell open">…</span> {words.open}
       </p>
     </Pane>
   );

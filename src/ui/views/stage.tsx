@@ -7,12 +7,18 @@ import {
   type InFlightDetails,
   type InFlightPicture,
 } from '../../report/network-picture.ts';
-import { travelerOf, violatorsIn, type Beat } from '../../report/network-step.ts';
+import { replyIn, travelerOf, violatorsIn, type Beat } from '../../report/network-step.ts';
 import { pictureElement, type SvgElement } from '../../report/svg.ts';
 import { partitionText } from '../../system/action.ts';
 import type { StateRecord } from '../../system/view.ts';
 import { hasLetterShortcuts } from '../commands/keyboard.ts';
-import { isToJudge, omittedInLesson } from '../commands/lesson.ts';
+import {
+  inWordsOfLesson,
+  isQuestionOpen,
+  isToJudge,
+  omittedInLesson,
+  storyNow,
+} from '../commands/lesson.ts';
 import { held, heldAs, isTimeWaiting } from '../commands/pass-time.ts';
 import { beat, beatMs, playing } from '../commands/player.ts';
 import { takeAction } from '../commands/steps.ts';
@@ -61,6 +67,11 @@ export function ToldStage({ shown }: StageProps) {
   );
 }
 
+/** Whether all processes are side by side, so that the picture is flat. */
+export function hasFewProcesses({ model }: OpenProtocol): boolean {
+  return model.processes.length < 3 && model.protocol.resource === undefined;
+}
+
 interface DrawingProps extends StageProps {
   /** The messages in flight, in the order of the state. */
   readonly flying: readonly EnvelopeInFlight[];
@@ -73,7 +84,7 @@ export function OperableStage({ shown, flying }: DrawingProps) {
   const node = selectedNode(session);
   return (
     <details
-      class={`in-flight${node.state.processes.length < 3 ? ' few' : ''}`}
+      class={`in-flight${hasFewProcesses(shown) ? ' few' : ''}`}
       open={isOpen}
       onToggle={({ currentTarget }) => setOpen(currentTarget.open)}
     >
@@ -142,12 +153,19 @@ function useDrawing({ shown, flying, room }: Partial<DrawnProps> & Omit<DrawnPro
   const place = lessonPlace.value;
   return useMemo(() => {
     const isBrief = flying === undefined;
-    const omittedAt = (step: Step) =>
-      omittedInLesson(step) ??
-      (flying && new Set([...spentMessages(step, flying), ...droppedIn(step)]));
+    const omittedAt = (step: Step) => {
+      const own = omittedInLesson(step);
+      // A question shows all messages that its answers use.
+      if (flying === undefined || isQuestionOpen.value) return own;
+      return new Set([...(own ?? []), ...spentMessages(step, flying), ...droppedIn(step)]);
+    };
     const { record, details } = momentAt(shown, now, { room, isBrief, omittedAt });
     const marked = now === 'cause' || isHidden ? undefined : violatorsIn(node, alarmsAt(node));
-    const picture = inFlightPicture(record, { ...details, marked });
+    const placed = inFlightPicture(record, { ...details, marked });
+    const reply = now === undefined ? storyNow.value?.reply : undefined;
+    const picture = reply
+      ? { ...placed, traveler: replyIn(placed, reply.from, reply.text) }
+      : placed;
     const drawn = pictureElement(drawInFlight(picture, titleAt(shown), details.partition), {
       id: 'lab-in-flight',
     });
@@ -162,6 +180,8 @@ function useDrawing({ shown, flying, room }: Partial<DrawnProps> & Omit<DrawnPro
     now,
     isHidden,
     place,
+    isQuestionOpen.value,
+    isGuided.value,
     held.value,
   ]);
 }
@@ -218,7 +238,7 @@ function momentAt(
   const looks = looksInLesson(before);
   const earlier = inFlightPicture(step.before, {
     ...besides,
-    // Only a story or a question knows which messages matter.
+    // Only a lesson knows which messages matter.
     omitted: omittedInLesson(before),
     partition,
     looks,
@@ -230,7 +250,7 @@ function momentAt(
       partition,
       looks,
       changed: undefined,
-      traveler: travelerOf(step, earlier),
+      traveler: travelerOf(step, earlier, node.taken?.says && inWordsOfLesson(node.taken.says)),
     },
   };
 }

@@ -1,0 +1,59 @@
+import { lesson } from '#faultline';
+import type { roles } from '../spec.ts';
+
+/** A partition separates the leader from its majority. When it heals, the logs agree again. */
+export const leaderCutOff = lesson<typeof roles>({
+  id: 'a-leader-is-cut-off',
+  title: 'A leader is cut off',
+  about: 'The network splits, and each side has a leader. Only one of them can commit.',
+  size: 'answering',
+  partitions: 1,
+  panes: ['network', 'scene'],
+  start: [
+    'timeout electionTimeout at server1',
+    'deliver requestVote(term=1, lastLogIndex=0, lastLogTerm=0) server1 → server2',
+    'deliver vote(term=1, voteGranted=true) server2 → server1',
+  ],
+  stages: [
+    {
+      kind: 'tell',
+      say: 'server1 leads. A command is committed once a majority of the servers has it in its log.',
+      keeps: ['appendEntries*v1* server1 → *'],
+      parts: [
+        {
+          say: 'The network splits: no message gets from server1 to the others, or back.',
+          steps: ['partition server1 | server2 server3'],
+        },
+        {
+          say: 'A client sends v1 to server1. Its messages are stuck, so v1 is not committed, and the client gets no reply.',
+          steps: ['stimulus clientRequest* at server1'],
+        },
+        {
+          say: 'The others hear from no leader. They are a majority, and elect server2.',
+          steps: [
+            'timeout electionTimeout at server2',
+            'deliver requestVote* server2 → server3',
+            'deliver vote* server3 → server2',
+          ],
+        },
+        {
+          say: 'Another client sends v2 to server2. server3 stores it, too, so v2 is committed.',
+          steps: [
+            'stimulus clientRequest* at server2',
+            'deliver appendEntries*v2* server2 → server3',
+            'deliver appended* server3 → server2',
+          ],
+          reply: { from: 'server2', text: 'to the client: v2 is committed' },
+        },
+        { say: 'The network heals.', steps: ['heal*'] },
+        {
+          say: 'server1 hears of the newer term. It steps down, and replaces v1 with v2.',
+          steps: ['deliver appendEntries*v2*leaderCommit=1) server2 → server1'],
+        },
+      ],
+      goal: ({ view }) => view.all('server').every(({ context }) => context.log[0]?.term === 2),
+      because:
+        'All logs agree again. v1 is lost, but its client was never told that it is safe: only the side with a majority can commit.',
+    },
+  ],
+});
