@@ -102,7 +102,8 @@ export function tellWhatCanGoWrong(): void {
     if (open.value?.model !== shown.model) return;
     const where = `from the initial state${boundsText(shown)}`;
     const { mutations } = shown.loaded.protocol;
-    const worst = worstIn(checked, mutations[shown.settings.mutation ?? '']?.violates);
+    const aimed = mutations[shown.settings.mutation ?? '']?.violates;
+    const worst = worstIn(checked, aimed);
     if (worst === undefined) {
       const isComplete = checked.ending === 'complete';
       const isSure = isComplete && checked.verdict !== 'unknown';
@@ -112,8 +113,8 @@ export function tellWhatCanGoWrong(): void {
       return;
     }
     loadFound(worst);
-    const { says, trace, expected } = worst;
-    const known = expected === 'violated' ? ', as is known of this protocol' : '';
+    const { name, says, trace, expected } = worst;
+    const known = expected === 'violated' && name !== aimed ? ', as is known of this protocol' : '';
     notices.value = [
       `It can go wrong${known}: “${says}” is violated. These ${trace?.steps.length} steps are a shortest way there, ${where}.`,
     ];
