@@ -50,7 +50,7 @@ export function testLargeModel(): void {
     expect(text).toContain(
       `all ${distinct.toLocaleString('en')} states of this size, up to depth ${depth},`,
     );
-    expect(text).toMatch(/Unexercised so far: server: transition .*\(hasRefused\)[.;] /);
+    expect(text).toMatch(/Unexercised so far: .*server: transition on\.\S+ \(isStale\)/);
   });
 }
 
