@@ -12,6 +12,8 @@ export interface Growth {
   readonly most: number;
   /** The field of `defineProtocol` that would limit it: `network: { order: 'set' }`. */
   readonly bound: string;
+  /** A stimulus without a limit that sends these messages: `want of client`. */
+  readonly stimulus?: string;
 }
 
 /** A value that has reached a new maximum this many times probably grows forever. */
@@ -48,8 +50,17 @@ export function growthUntil(
       ([, { seen, records, lastRecord, most }]) =>
         records >= recordsMin && lastRecord > seen / 4 && most > usual,
     )
-    .map(([what, { most, boundOf }]) => ({ what, most, bound: boundOf() }))
+    .map(([what, { most, boundOf }]) => ({ what, most, bound: boundOf(), ...causeOf(what, stateSlots) }))
     .sort((one, other) => other.most - one.most);
+}
+
+function causeOf(what: string, { model, processes }: StateSlots): Pick<Growth, 'stimulus'> {
+  const receivers = model.processes.flatMap(({ id, role }) => (what === `messages to ${role}` ? id : []));
+  for (const process of processes) {
+    const type = process.endlessStimulus(receivers);
+    if (type !== undefined) return { stimulus: `${type} of ${process.declaration.role}` };
+  }
+  return {};
 }
 
 interface Sizes {

@@ -317,7 +317,14 @@ function withBound(
   const main = mainGrowth(growth);
   if (main === undefined) return [];
   const advice = `If it grows forever, the check never ends. To limit ${main.what}, add this to the protocol:`;
-  return [...wrap(onOneLine(`${text} ${advice}`), columns), `  ${onOneLine(main.bound)}`];
+  const limit = `Or limit the stimulus ${main.stimulus}: count it in the context, and give its transition a guard such as`;
+  return [
+    ...wrap(onOneLine(`${text} ${advice}`), columns),
+    `  ${onOneLine(main.bound)}`,
+    ...(main.stimulus === undefined
+      ? []
+      : [...wrap(onOneLine(limit), columns), '  guard: ({ context }) => context.count < 2']),
+  ];
 }
 
 /** Data comes first: where it grows, messages often grow because they contain it. */

@@ -7,6 +7,7 @@ import { canonical, noteConstant, requireJson, transportedCopy } from '../statec
 import type { LocalState, Timer } from '../statechart/local-state.ts';
 import {
   stillStep,
+  type Emission,
   type LocalStep,
   type Stepper,
   type TakeStep,
@@ -184,6 +185,17 @@ export class ProcessTable {
     return this.#locals.values.some(({ state }) =>
       Object.hasOwn(state.snapshot.context as object, key),
     );
+  }
+
+  /** The type of a stimulus that can send a message to one of these processes again and again, as far as steps are known. */
+  endlessStimulus(receivers: readonly string[]): string | undefined {
+    const sends = ({ event }: Emission) => 'to' in event && receivers.includes(event.to as string);
+    const isEndless = (trigger: Trigger) =>
+      this.#outcomes.some((outcomes, local) => {
+        const outcome = outcomes.get(trigger);
+        return outcome?.next === local && outcome.step.emissions.some(sends);
+      });
+    return this.declaration.stimuli[this.stimuli.findIndex(isEndless)]?.type;
   }
 
   /** The initial step for each possible input, in the order of the declaration. */
