@@ -36,6 +36,7 @@ const files = {
   'secret.ts': `${xstate}if (import.meta.env.VITE_API_KEY === undefined) throw new Error('no key');\nexport const one = ${machine('5')};`,
   'hidden.ts': `${xstate}const one = ${machine('5')};\nconsole.log(one.id);`,
   'function.ts': `${xstate}export function make(size = 5) { return ${machine('size')}; }`,
+  'dice.ts': `${xstate}export function make() { const size = 10 * Math.random(); return ${machine('size')}; }`,
   'config.ts': "export const one = { initial: 'a', states: { a: { on: { go: 'b' } }, b: {} } };",
   'ONE.JSON':
     '{ // A comment\n "initial": "a", "states": { "a": { "on": { "go": "b", }, }, "b": {}, } }',
@@ -91,6 +92,7 @@ describe('a file with a machine', () => {
     'secret.ts',
     'hidden.ts',
     'function.ts',
+    'dice.ts',
     'config.ts',
     'ONE.JSON',
   ])('is loaded as in a build: %s', async (file) => {

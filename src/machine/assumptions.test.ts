@@ -564,3 +564,26 @@ it('says that "onDone" among the states is a state', () => {
     'unreachable onDone it is among "states", so it is a state: move it one level up',
   ]);
 });
+
+it('names made-up payloads as a reason, also if the search has ended at its limit', () => {
+  const machine = createMachine({
+    context: { count: 0 },
+    initial: 'typing',
+    states: {
+      typing: {
+        on: {
+          key: {
+            actions: assign({ count: ({ context, event }) => context.count + Number(event.size) }),
+          },
+        },
+        always: { guard: ({ context }) => context.count < 0, target: 'empty' },
+      },
+      empty: { type: 'final' },
+    },
+  });
+  const { findings } = checkSync(protocolOfMachine(machine), { statesMax: 10 }).machine!;
+  expect(findings.find(({ kind }) => kind === 'notReached')).toMatchObject({
+    detail: 'within the limit and with made-up payloads',
+    fix: 'write real payloads to the events file, or allow more states with --states-max.',
+  });
+});

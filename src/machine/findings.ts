@@ -475,7 +475,10 @@ function neverExercised(surroundings: Surroundings): readonly MachineFinding[] {
   const { machine, coverage } = surroundings;
   const enterable = new Set([...enterableStates(machine.chart)].map(stateName));
   const isPossible = (state: string) => machine.lacks !== undefined || enterable.has(state);
-  const detail = coverage.complete ? surroundings.whyOpen : 'within the limit';
+  const { whyOpen: assumed } = surroundings;
+  const detail = coverage.complete
+    ? assumed
+    : `within the limit${assumed === undefined ? '' : ` and ${assumed}`}`;
   const isCertain = detail === undefined;
   const never = coverage.items.filter(({ exercised }) => !exercised);
   const states = never
@@ -552,9 +555,12 @@ function howToGetFurther(
       fix: `add a line like ${JSON.stringify(event)} to the events file, with real values.`,
     };
   }
-  if (!coverage.complete) return { fix: 'allow more states with --states-max.' };
   const isMadeUp = events.some(hasPayload) || input !== undefined || Object.keys(actors).length > 0;
-  return isMadeUp ? { fix: 'write real payloads to the events file.' } : {};
+  const ways = [
+    ...(isMadeUp ? ['write real payloads to the events file'] : []),
+    ...(coverage.complete ? [] : ['allow more states with --states-max']),
+  ];
+  return ways.length === 0 ? {} : { fix: `${ways.join(', or ')}.` };
 }
 
 /** The transitions that an error may have prevented, by their position without an index. The error is reported already. */

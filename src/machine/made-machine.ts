@@ -4,7 +4,9 @@ import { eventTypesOf } from '../statechart/event-types.ts';
 import { implementMissing } from './missing-names.ts';
 import { examplePayloads } from './payload-probe.ts';
 import { Payload } from './payload.ts';
-import { stopClocks } from '../statechart/sandbox.ts';
+import { withoutClock } from '../protocol/without-clock.ts';
+import { standInForBrowser } from '../statechart/browser.ts';
+import { clocksRead, stopClocks } from '../statechart/sandbox.ts';
 
 /** The made-up arguments of the functions that made machines, by the configuration of the machine. */
 const made = new WeakMap<object, readonly unknown[]>();
@@ -23,17 +25,27 @@ export function machineMadeBy(
   factory: (...given: unknown[]) => AnyStateMachine,
   notes: MachineNotes,
 ): AnyStateMachine {
-  const make = (...given: unknown[]) => machineIn(factory(...given));
+  const make = (...given: unknown[]) => withStoppedClocks(() => machineIn(factory(...given)));
   if (factory.length === 0) return make();
   const payloads = parameterNames(factory).map((name) => new Payload(name));
   const trial = implementMissing(make(...payloads.map((payload) => payload.asValue())));
-  stopClocks(trial);
   const { named, unnamed } = eventTypesOf(trial);
   examplePayloads(trial, [...named, ...unnamed], notes);
   const examples = payloads.map((payload) => payload.examples()[0]);
   const machine = make(...examples);
   made.set(machine.config, examples);
   return machine;
+}
+
+/** Makes a machine with the time, the random numbers and the browser that its steps get, so that it is the same each time. */
+function withStoppedClocks(make: () => AnyStateMachine): AnyStateMachine {
+  standInForBrowser();
+  const read = new Set<string>();
+  const { value, failure } = withoutClock(make, read);
+  if (failure !== undefined) throw failure.error;
+  stopClocks(value);
+  for (const name of read) clocksRead(value)?.add(name);
+  return value;
 }
 
 type Method = (...given: unknown[]) => unknown;
