@@ -182,6 +182,10 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
     const other = await opened('#raft?n=committed-or-not.2');
     const carried = other.locator('#network [data-messages]', { hasText: 'appendEntries(v2)' });
     expect(await carried.count()).toBe(2);
+    // This network delivers each message once, but the story has left many in flight.
+    const told = await opened('#replicated-service-by-lease?n=leads-without-a-lease.1');
+    await told.locator('#network .process').first().waitFor();
+    expect(await told.locator('#network [data-messages]').count()).toBe(0);
   });
 
   it('tell of a partition that the protocol does not declare, and of the reply to a client', async () => {

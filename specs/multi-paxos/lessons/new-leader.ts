@@ -52,6 +52,7 @@ export const newLeader = lesson<typeof roles>({
       kind: 'do',
       panes: ['actions'],
       say: 'This time, replica1 has crashed, and its messages with v1 are slow. Make replica2 the leader before they arrive, and send it a command. What happens to v1?',
+      keeps: ['accept(*) replica1 → *'],
       start: [
         'stimulus lead at replica1',
         'deliver prepare(ballot=1) replica1 → replica2',

@@ -119,16 +119,19 @@ function isDoing(stage: Stage): stage is DoStage {
   return stage.kind === 'do';
 }
 
+/** The largest number of messages that count as few. */
+const fewMax = 6;
+
 /**
  * The texts of the messages that a stage is not about: those that are in flight when it starts, and that neither its
- * solution nor an answer uses. Only networks that keep messages have many of them.
+ * solution nor an answer uses. A few are no clutter, unless the network keeps messages.
  */
 export function leftoverMessages(
   { lesson, stage }: Pick<StagePlace, 'lesson' | 'stage'>,
   stepper: ModelStepper,
 ): ReadonlySet<string> {
   const own = lesson.stages[stage];
-  if (own === undefined || stepper.model.network.delivery !== 'keeps') return new Set();
+  if (own === undefined) return new Set();
   const start = stageStart(lesson, stage);
   const refutations = own.kind === 'ask' ? Object.values(own.refutations ?? {}) : [];
   const next = refutations.flatMap(({ steps }) =>
@@ -140,6 +143,7 @@ export function leftoverMessages(
   );
   const uses = [...solution, ...next, ...(own.keeps ?? []).map((kept) => `deliver ${kept}`)];
   const { messages } = selectedNode(follow(begin(stepper), start).session).state;
+  if (stepper.model.network.delivery !== 'keeps' && messages.length <= fewMax) return new Set();
   return new Set(
     messages
       .map(channelText)
@@ -161,11 +165,11 @@ export function isWorthListing(
     left,
   }: { readonly stage?: Stage | undefined; readonly left?: ReadonlySet<string> | undefined },
 ): boolean {
-  if (network.delivery !== 'keeps') return true;
   if (stage?.kind === 'do' && stage.solution.includes(label)) return true;
-  if (action.kind !== 'deliver') return !isIdle;
+  if (isIdle && network.delivery === 'keeps') return false;
+  if (action.kind !== 'deliver') return true;
   const text = channelText({ ...action.message, from: action.from, to: action.process });
-  return !isIdle && left?.has(text) !== true;
+  return left?.has(text) !== true;
 }
 
 /** The model of a stage. */

@@ -74,7 +74,8 @@ export function Presenter({ shown }: { readonly shown: OpenProtocol }) {
 /** What a lesson shows beside the picture: its task with the possible actions, and the protocol's own overview. */
 function Beside({ shown }: { readonly shown: OpenProtocol }) {
   const place = lessonPlace.value;
-  if (place === undefined) return null;
+  // A figure has room only for the picture and its sentence.
+  if (place === undefined || (isFigure && storyNow.value !== undefined)) return null;
   const isTask = storyNow.value === undefined;
   const isToDo = place.lesson.stages[place.stage]?.kind === 'do' && !isReached.value;
   const hasScene = panesOfLesson(place)?.includes('scene') === true;
