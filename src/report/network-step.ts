@@ -198,7 +198,9 @@ export function violatorsIn(step: Step, names: readonly string[]): ReadonlySet<s
   });
   // Of several processes, those that are set apart contradict each other: two leaders, or a commit and an abort.
   const apart = own.filter((id) => isSetApart(step.looks.processes[id] ?? {}));
-  if (apart.length > 1) return new Set(apart);
+  const last = step.taken?.action;
+  const actors = own.filter((id) => last !== undefined && 'process' in last && id === last.process);
+  if (apart.length > 1) return new Set([...apart, ...actors]);
   if (own.length > 0 || causes.size === 0) return new Set(own);
   const first = step.path.find(({ violated }) => violated.some((name) => names.includes(name)));
   const action = first?.taken?.action;
