@@ -2,11 +2,11 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { defineConfig, type DefaultTheme } from 'vitepress';
-import { questions } from '../../src/lessons/courses.ts';
 import { showFigures } from './figures.ts';
 import { readableFromDisk } from './from-disk.ts';
 import { openInLab, slugOf, stayInside } from './links.ts';
 import { keepNumbers } from './numbers.ts';
+import { questions } from './questions.ts';
 import { beginWithStory } from './stories.ts';
 
 const docs = fileURLToPath(new URL('..', import.meta.url));

@@ -1,5 +1,5 @@
 import type { Protocol } from '#faultline';
-import { questions } from '../../src/lessons/courses.ts';
+import { questions } from '../../docs/.vitepress/questions.ts';
 import { everyLesson } from '../support/every-lesson.ts';
 import { everySpec } from '../support/every-spec.ts';
 import { withSection } from 'faultline/docgen';
