@@ -68,7 +68,11 @@ export function traceHtml(trace: Trace, { spec, property }: AboutTrace): string 
         moments: drawn?.steps[index] ?? [],
       };
     }),
-    repeat: link && `npx faultline replay ${shellWord(link)}${where}`,
+    // No command finds a machine without its file.
+    repeat:
+      isMachine && where === ''
+        ? undefined
+        : link && `npx faultline replay ${shellWord(link)}${where}`,
   });
 }
 

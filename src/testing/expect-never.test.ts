@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { assign, createMachine, setup } from 'xstate';
 import { describe, expect, it } from 'vitest';
 import { expectNever } from './expect-never.ts';
@@ -55,4 +56,14 @@ describe('expectNever', () => {
       /^The machine may get into such a state: .*\nFix: implement it/s,
     );
   });
+});
+
+it('The page of a failure names no command, because none would find the machine', async () => {
+  const machine = createMachine({ initial: 'a', states: { a: { on: { go: 'b' } }, b: {} } });
+  const message = await Promise.resolve()
+    .then(() => expectNever(machine, (state) => state.matches('b')))
+    .then(() => '', String);
+  const page = readFileSync(/\S+\.html/.exec(message)![0], 'utf8');
+  expect(page).toContain('a → b');
+  expect(page).not.toContain('npx');
 });
