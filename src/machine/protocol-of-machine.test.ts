@@ -2,7 +2,7 @@ import { createMachine } from 'xstate';
 import { expect, test } from 'vitest';
 import { modelOf } from '../protocol/model.ts';
 import type { MachineNotes } from '../protocol/machine.ts';
-import { protocolOfMachine } from './protocol-of-machine.ts';
+import { protocolAssuming, protocolOfMachine } from './protocol-of-machine.ts';
 
 const door = createMachine({
   id: 'door',
@@ -49,4 +49,19 @@ test.each([
 ])('the machine "%s" runs as the process "%s" of the protocol "%s"', (name, process, id) => {
   const protocol = protocolOfMachine(door, { name });
   expect([protocol.machine?.process, protocol.id]).toEqual([process, id]);
+});
+
+test('more answers of actors are assumed without running the machine again', () => {
+  let calls = 0;
+  const guard = ({ event }: { event: { type: string; count?: number } }) => {
+    calls += 1;
+    return event.count === 3;
+  };
+  const { machine } = protocolOfMachine(
+    createMachine({ invoke: { id: 'load', src: 'load' }, on: { add: { guard } } }),
+  );
+  calls = 0;
+  const again = protocolAssuming(machine!, {}, { load: { done: [1] } }).machine;
+  expect(again?.assumed).toEqual({ ...machine?.assumed, actors: { load: { done: [1] } } });
+  expect(calls).toBe(0);
 });

@@ -1,6 +1,11 @@
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import { FaultlineError } from '../errors.ts';
-import { itemsIn, type MachineEvent, type MachineNotes } from '../protocol/machine.ts';
+import {
+  itemsIn,
+  type MachineEvent,
+  type MachineNotes,
+  type SingleMachine,
+} from '../protocol/machine.ts';
 import { descriptorsOf, eventTypesOf, routesOf } from '../statechart/event-types.ts';
 import { defineProtocol, type Protocol } from '../protocol/protocol.ts';
 import { role, type RoleOptions } from '../protocol/role.ts';
@@ -30,30 +35,34 @@ import { implementMissing } from './missing-names.ts';
  * console.log(verdict); // holds
  */
 export function protocolOfMachine(chart: AnyStateMachine, notes: MachineNotes = {}): Protocol {
-  return protocolAssuming(chart, notes, {});
+  const machine = implementMissing(chart);
+  const { named, unnamed } = eventTypesOf(machine);
+  stopClocks(machine);
+  const known = withRoutes(machine, notes);
+  const { examples, sizes } = examplePayloads(machine, [...named, ...unnamed], known);
+  return declareMachine(machine, known, examples, sizes);
 }
 
 /**
- * The same, with answers of actors that are assumed besides those that are made up.
+ * Declares the machine of a protocol again, with more answers of actors. Its payloads aren't made up a second time,
+ * which can take seconds.
  *
  * @param answers - By the name of the actor.
  */
 export function protocolAssuming(
-  chart: AnyStateMachine,
+  { chart, assumed, sizes }: SingleMachine,
   notes: MachineNotes,
   answers: NonNullable<MachineNotes['actors']>,
 ): Protocol {
-  const machine = implementMissing(chart);
-  const { named, unnamed } = eventTypesOf(machine);
-  stopClocks(machine);
-  const events = [...routesOf(machine.root as AnyStateNode), ...(notes.events ?? [])];
-  const known = { ...notes, events };
-  const { examples, sizes } = examplePayloads(machine, [...named, ...unnamed], known);
-  const actors = { ...examples.actors };
+  const actors = { ...assumed.actors };
   for (const [name, answer] of Object.entries(answers)) {
     actors[name] = { ...answer, ...actors[name] };
   }
-  return declareMachine(machine, known, { ...examples, actors }, sizes);
+  return declareMachine(chart, withRoutes(chart, notes), { ...assumed, actors }, sizes);
+}
+
+function withRoutes({ root }: AnyStateMachine, notes: MachineNotes): MachineNotes {
+  return { ...notes, events: [...routesOf(root as AnyStateNode), ...(notes.events ?? [])] };
 }
 
 /** How many items a list of the context may gain, including the items in them. */
@@ -114,6 +123,7 @@ function declareMachine(
       chart: machine,
       process: name,
       assumed,
+      sizes,
       itemsMax,
       unnamedTypes: unnamed,
       madeWith: madeUpArguments(machine),

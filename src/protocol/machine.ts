@@ -51,6 +51,8 @@ export interface SingleMachine {
   readonly assumed: MachineNotes;
   /** How many items each part of the context may have. States with more are not explored further. */
   readonly itemsMax: (part: string) => number;
+  /** For each part of the context, how many items it has first, and how many more one step can add. */
+  readonly sizes: ReadonlyMap<string, number>;
   /** The event types that only a wildcard such as `*` or `order.*` matches. */
   readonly unnamedTypes: readonly string[];
   /** The arguments that were made up for the function that makes the machine. */

@@ -138,8 +138,10 @@ async function moreAboutMachine(
     missing.flatMap((one) => Object.entries(one)),
   );
   const notes = { ...found.notes, name: title, unloaded: machine.unloaded };
-  const protocol = protocolAssuming(machine.chart, notes, answers);
-  return withProjectEvents(await checkVisibly(protocol, options), found);
+  const protocol = protocolAssuming(machine, notes, answers);
+  // The first search may have used up its limit, and this one replaces it.
+  const again = { ...options, ...(options.isOutOfTime && { isOutOfTime: timeLimit() }) };
+  return withProjectEvents(await checkVisibly(protocol, again), found);
 }
 
 /** Tells how a check that has ended early goes on. */
