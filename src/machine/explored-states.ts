@@ -3,6 +3,7 @@ import { expandedAgain } from '../explore/explored.ts';
 import { slotsAt } from '../explore/transition-system.ts';
 import { stateText } from '../statechart/chart.ts';
 import type { LocalState } from '../statechart/local-state.ts';
+import { isMachine } from '../statechart/xstate.ts';
 import type { MachineQuestion } from './finding.ts';
 import type { ProcessTable } from '../system/process-table.ts';
 import type { System } from '../system/system.ts';
@@ -37,6 +38,8 @@ export interface Explored {
   readonly moves: readonly Moved[];
   /** The keys of the states in which a step failed. */
   readonly failing: ReadonlySet<string>;
+  /** Whether another machine has run as an actor of this one. */
+  readonly runsMachines: boolean;
   /** The first steps that change the state. */
   readonly steps: readonly SeenStep[];
   readonly question: MachineQuestion | undefined;
@@ -78,10 +81,15 @@ export function exploredStates(
   // An error stops the machine, so a state that leads to one is neither stuck nor never left.
   const failing = new Set(process.errors.map(({ state }) => state.key));
   const localIn = (slots: Int32Array) => process.local(stateSlots.pair(0, slots[0]!).local).state;
+  let runsMachines = false;
   for (const { state, slots, steps: sink } of expandedAgain(search.explored)) {
     const local = localIn(slots);
     const { key, snapshot } = local;
     if (!firstOf.has(key)) firstOf.set(key, state);
+    runsMachines ||=
+      local.actors?.actors.some(
+        ({ logic }) => isMachine(logic) && logic.config !== snapshot.machine.config,
+      ) ?? false;
     const stutters = system.stutterNumbers(slots);
     const configuration = configurationOf(configurations, snapshot, state);
     questions.add(configuration.leaves, snapshot.context as Readonly<Record<string, unknown>>);
@@ -115,6 +123,7 @@ export function exploredStates(
     firstOf,
     moves: [...moves.values()],
     failing,
+    runsMachines,
     steps,
     question: questions.best(),
     restored,

@@ -7,6 +7,7 @@ import {
   sendParent,
   sendTo,
   setup,
+  spawnChild,
   type AnyActorRef,
   type AnyStateMachine,
 } from 'xstate';
@@ -652,5 +653,49 @@ describe('an error that made-up payloads can also cause', () => {
     } as never) as AnyStateMachine;
     const { verdict, of } = checked(machine);
     expect([verdict, of('throws').length, of('mayThrow').length]).toEqual(['violated', 1, 19]);
+  });
+});
+
+describe('a machine without transitions', () => {
+  const lamp = createMachine({
+    initial: 'off',
+    states: { off: { on: { flip: 'on' } }, on: { on: { flip: 'off' } } },
+  });
+  const stuckWith = (region: object) =>
+    checked(createMachine({ type: 'parallel', states: { hall: region, porch: {} } })).of('stuck');
+
+  test('is not stuck if it invokes or spawns other machines', () => {
+    expect(stuckWith({ invoke: { src: lamp } })).toEqual([]);
+    expect(stuckWith({ entry: spawnChild(lamp) })).toEqual([]);
+  });
+
+  test('is stuck otherwise', () => {
+    expect(stuckWith({})).toHaveLength(1);
+  });
+});
+
+describe('an endless loop after a made-up payload', () => {
+  const loopsOf = (guard?: (given: { context: { name: string } }) => boolean) => {
+    const rename = assign({ name: ({ event }) => (event.name as string).trim() });
+    const { of } = checked(
+      createMachine({
+        context: { name: '' },
+        initial: 'idle',
+        states: {
+          idle: { on: { rename: { target: 'saving', actions: rename } } },
+          saving: { always: { target: 'saved', guard } },
+          saved: { initial: 'fresh', states: { fresh: {} }, always: 'saving' },
+        },
+      } as never) as AnyStateMachine,
+    );
+    return [...of('loops'), ...of('mayThrow')].map(({ kind, severity }) => `${kind} ${severity}`);
+  };
+
+  test('is an error if it has no guard', () => {
+    expect(loopsOf()).toEqual(['loops error']);
+  });
+
+  test('is a warning if another payload may end it', () => {
+    expect(loopsOf(({ context }) => context.name.length > 0)).toEqual(['mayThrow warning']);
   });
 });

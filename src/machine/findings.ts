@@ -10,6 +10,8 @@ import {
   hasGuardedWildcard,
   invokesActors,
   invokesReceivers,
+  lacksTransitions,
+  leadsToUnguardedCycle,
   siblingResets,
   stateName,
   transitionStructures,
@@ -338,11 +340,12 @@ function thrownErrors(surroundings: Surroundings): readonly MachineFinding[] {
   const isMadeUp = isStartMadeUp(machine) || readsBrowser(machine);
   const failures = process.errors.map((failed) => {
     const event = pathEvent(surroundings, process.actionOn(failed.trigger));
-    return { failed, event, isAssumed: isMadeUp || event.isAssumed };
+    const isCertain = isUnavoidable(failed);
+    return { failed, event, isCertain, isAssumed: !isCertain && (isMadeUp || event.isAssumed) };
   });
   let pathCount = 0;
   // Certain errors first, so that possible ones don't take their places.
-  for (const { failed, event, isAssumed } of failures.toSorted(
+  for (const { failed, event, isCertain, isAssumed } of failures.toSorted(
     (one, other) => Number(one.isAssumed) - Number(other.isAssumed),
   )) {
     const cause = causeOf(failed.error);
@@ -355,9 +358,7 @@ function thrownErrors(surroundings: Surroundings): readonly MachineFinding[] {
     if (pathCount >= limit || at === undefined) continue;
     pathCount += 1;
     const events = [...pathTo(surroundings, at), event];
-    const name = undefinedName.exec(cause.detail)?.[1];
-    // No payload defines a name.
-    const isOpen = name === undefined && (isAssumed || events.some((one) => one.isAssumed));
+    const isOpen = !isCertain && (isAssumed || events.some((one) => one.isAssumed));
     if (known !== undefined && isOpen) continue;
     const state = stateText(failed.state.snapshot.value) || machine.chart.id;
     const isThrown = isReal(failed.error);
@@ -365,7 +366,7 @@ function thrownErrors(surroundings: Surroundings): readonly MachineFinding[] {
       ...(!isThrown
         ? about('notExplored', 'warning', state)
         : isOpen
-          ? about('mayThrow', isNull.test(cause.detail) ? 'warning' : 'note', state)
+          ? about('mayThrow', isProbable(failed.error, machine) ? 'warning' : 'note', state)
           : about(kindOf(failed.error), 'error', state)),
       names: [event.text],
       ...cause,
@@ -377,6 +378,23 @@ function thrownErrors(surroundings: Surroundings): readonly MachineFinding[] {
     (one, other) => Number(one.severity === 'note') - Number(other.severity === 'note'),
   );
   return errors.slice(0, pathsMax);
+}
+
+/** Matches the mistakes in the use of a variable, which no value causes. */
+const misusedVariable =
+  /^(?:[\w$]+ is not defined|Assignment to constant variable\.|Cannot access '[\w$]+' before initialization)$/;
+
+/** Whether a step that gets to this error fails with any payload. */
+function isUnavoidable({ error, state, trigger }: ProcessTable['errors'][number]): boolean {
+  if (error.code !== 'FL209') return misusedVariable.test(causeOf(error).detail);
+  const type = trigger.kind === 'event' ? trigger.event.type : undefined;
+  return leadsToUnguardedCycle(state.snapshot, type);
+}
+
+/** Whether an error after made-up payloads is probably real. A loop may only wait for a clock that stands still. */
+function isProbable(error: FaultlineError, { chart }: SingleMachine): boolean {
+  if (error.code !== 'FL209') return isNull.test(causeOf(error).detail);
+  return [...(clocksRead(chart) ?? [])].every((name) => onlyIds.includes(name));
 }
 
 /** The fix for the author of a single machine, who declares answers in an events file instead of a role. */
@@ -431,6 +449,8 @@ function stuckStates(surroundings: Surroundings): readonly MachineFinding[] {
   const { explored, machine, whyOpen: detail } = surroundings;
   // A machine with a single state has nowhere to go.
   if (!hasSeveralStates(machine)) return [];
+  // Neither has one that only hosts other machines, which get their events from the program.
+  if (explored.runsMachines && lacksTransitions(machine.chart)) return [];
   return explored.configurations
     .filter(({ dead, isDone }) => dead >= 0 && !isDone)
     .slice(0, pathsMax)

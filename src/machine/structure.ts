@@ -55,6 +55,54 @@ export function hasTransitions(snapshot: AnyMachineSnapshot): boolean {
   );
 }
 
+/** Whether a chart has no transition at all. */
+export function lacksTransitions(chart: AnyStateMachine): boolean {
+  return nodesOf(chart).every(
+    ({ transitions, always = [] }) => transitions.size === 0 && always.length === 0,
+  );
+}
+
+/**
+ * Whether a step can enter a cycle of `always` transitions without guards, which no payload can end.
+ *
+ * @param type - That of the step's event. If undefined, any transition of the active states counts.
+ */
+export function leadsToUnguardedCycle(snapshot: AnyMachineSnapshot, type?: string): boolean {
+  const taken = placesIn(snapshot).active.flatMap(({ transitions }) =>
+    [...transitions].flatMap(([own, list]) => (own === (type ?? own) ? list : [])),
+  );
+  const leavesOf = ({ target = [] }: { readonly target?: readonly AnyStateNode[] | undefined }) =>
+    target.map(firstLeaf);
+  // The set grows while it is visited.
+  const entered = new Set(taken.flatMap(leavesOf));
+  for (const leaf of entered) {
+    for (const next of alwaysAround(leaf).flatMap(leavesOf)) entered.add(next);
+  }
+  const checked = new Set<AnyStateNode>();
+  return [...entered].some((start) => {
+    const path = new Set<AnyStateNode>();
+    let leaf: AnyStateNode | undefined = start;
+    while (leaf !== undefined && !checked.has(leaf)) {
+      checked.add(leaf);
+      path.add(leaf);
+      const [first] = alwaysAround(leaf);
+      leaf = first !== undefined && first.guard === undefined ? leavesOf(first)[0] : undefined;
+    }
+    return leaf !== undefined && path.has(leaf);
+  });
+}
+
+/** The `always` transitions of a state and of those around it, in the order in which XState tries them. */
+function alwaysAround({ always = [], parent }: AnyStateNode): NonNullable<AnyStateNode['always']> {
+  return parent === undefined ? always : [...always, ...alwaysAround(parent)];
+}
+
+/** The innermost initial state of a state. */
+function firstLeaf(node: AnyStateNode): AnyStateNode {
+  const [inside] = node.type === 'compound' ? node.initial.target : [];
+  return inside === undefined ? node : firstLeaf(inside);
+}
+
 /** The states that can be active if every guard is true at some time. */
 export function enterableStates(chart: AnyStateMachine): ReadonlySet<AnyStateNode> {
   // Both sets grow while they are visited. Recursion would be as deep as the longest path.

@@ -282,7 +282,9 @@ function notReachedLine(
 }
 
 function errorText({ kind, state, names, detail, place }: MachineFinding): string {
-  const verb = { loops: 'loops forever', mayThrow: 'may throw' }[kind as string] ?? 'throws';
+  const mayThrow =
+    detail?.endsWith('transitions forever') === true ? 'may loop forever' : 'may throw';
+  const verb = { loops: 'loops forever', mayThrow }[kind as string] ?? 'throws';
   const when = state === null ? `${verb} when it starts` : `${state} ${verb} on ${names.join()}`;
   return `${when}: ${detail}${place === undefined ? '' : ` (${place})`}`;
 }
