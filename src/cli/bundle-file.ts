@@ -396,7 +396,8 @@ const userFiles = (main: string, draft?: string): Plugin => ({
         Loader | undefined;
       if (loader === undefined) return asset;
       const text = typed ?? decodeText(readFileSync(path));
-      const contents = withPlaces(text, path) + (path === main ? exportOfHidden(text) : '');
+      const contents =
+        withPlaces(text, path) + immerSetup(text) + (path === main ? exportOfHidden(text) : '');
       return { contents, loader, resolveDir: dirname(path) };
     });
     // Vite's way to import the text or the address of a file, for example.
@@ -416,6 +417,12 @@ const userFiles = (main: string, draft?: string): Plugin => ({
     });
   },
 });
+
+/** Enables Immer's plugins for a file that uses Immer. An application does so when it starts, in a file that isn't loaded. */
+function immerSetup(text: string): string {
+  if (!/^import\s(?!type\b)[^;'"]*\bproduce[^;'"]*['"]immer['"]/m.test(text)) return '';
+  return `\nimport { enableMapSet as $enableMapSet, enablePatches as $enablePatches } from 'immer';\n$enableMapSet();\n$enablePatches();`;
+}
 
 /** An export of the machines that a file makes at its top level and doesn't export. */
 function exportOfHidden(text: string): string {

@@ -63,19 +63,23 @@ export async function findSpec(
       : hasProtocol(exports, id)
         ? {}
         : await surroundings();
-  const protocol = chosenProtocol(exports, {
-    path,
-    id,
-    notes: { ...notes, isOutOfTime: processorLimit(probeMaxMs) },
-  });
+  // Making a machine may leave a rejected promise, so nothing is awaited until errors are settled.
+  const interference =
+    extensionOf(path) === '.json' ? undefined : await import('./interference.ts');
+  const protocol = withoutConsole(() =>
+    chosenProtocol(exports, {
+      path,
+      id,
+      notes: { ...notes, isOutOfTime: processorLimit(probeMaxMs) },
+    }),
+  );
   const file = resolve(path);
   const readme = resolve(file, '..', 'README.md');
   const lessons = Object.values(exports).filter(isLesson).sort(compareLessons);
   const machineImport = importOf(exports, protocol, path);
   const found = { spec, protocol, file, readme, notes, lessons, machineImport };
-  if (extensionOf(path) === '.json') return found;
-  const { settleErrors } = await import('./interference.ts');
-  settleErrors(protocol.machine !== undefined);
+  if (interference === undefined) return found;
+  interference.settleErrors(protocol.machine !== undefined);
   if (!takesSteps) return found;
   const { importCopy, scopes } = await import('./import-file.ts');
   const { ModuleState } = await import('./module-state.ts');
@@ -93,6 +97,17 @@ export async function findSpec(
   const moduleState = new ModuleState({ path, protocol, freshCopy, scope: scopes.get(file) });
   await moduleState.requireNone();
   return { ...found, moduleState };
+}
+
+/** Discards what a machine logs in the thousands of steps in which its payloads are made up. */
+function withoutConsole<Value>(run: () => Value): Value {
+  const { console } = globalThis;
+  globalThis.console = new Proxy(console, { get: () => () => undefined });
+  try {
+    return run();
+  } finally {
+    globalThis.console = console;
+  }
 }
 
 /**
