@@ -587,3 +587,22 @@ it('names made-up payloads as a reason, also if the search has ended at its limi
     fix: 'write real payloads to the events file, or allow more states with --states-max.',
   });
 });
+
+describe('ids from a counter', () => {
+  it.each<[string, object, (items: never, id: string) => object]>([
+    ['keys of a Map', new Map(), (items, id) => new Map<string, object>(items).set(id, { id })],
+    ['items of a Set', new Set(), (items, id) => new Set<string>(items).add(id)],
+    ['keys of a record', {}, (items: object, id) => ({ ...items, [id]: { id } })],
+  ])('may be %s', (_, items, add) => {
+    let next = 0;
+    const machine = createMachine({
+      context: { items },
+      on: {
+        add: {
+          actions: assign({ items: ({ context }) => add(context.items as never, `id${next++}`) }),
+        },
+      },
+    });
+    expect(check(machine)).toMatchObject({ states: 2, findings: [] });
+  });
+});

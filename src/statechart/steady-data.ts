@@ -2,7 +2,7 @@ import type { AnyStateMachine } from 'xstate';
 import { withData } from './actor-step.ts';
 import type { LocalState } from './local-state.ts';
 import { isObject } from '../protocol/records.ts';
-import { withParts } from './plain-data.ts';
+import { collectionWith, isCollection, partsOf, withParts } from './plain-data.ts';
 
 /**
  * A state without what a chart makes up anew each time, such as ids from a counter in its module. Each such value becomes
@@ -28,5 +28,27 @@ function steady(one: unknown, other: unknown, name: string): unknown {
     return text === same ? text : name;
   }
   if (!isObject(one) || !isObject(other)) return one;
-  return withParts(one, (part, key) => steady(part, other[key], key));
+  if (isCollection(one)) {
+    const [parts, others] = [partsOf(one), partsOf(other)];
+    const result = parts.map((part, index) => steady(part, others[index], 'id'));
+    if (result.every((part, index) => Object.is(part, parts[index]))) return one;
+    return collectionWith(one, () => result.shift());
+  }
+  const record = withSteadyKeys(one, other);
+  const again = withSteadyKeys(other, one);
+  return withParts(record, (part, key) => steady(part, again[key], key));
+}
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/** A record in which each key that is made up anew is a constant. */
+function withSteadyKeys(one: Fields, other: Fields): Fields {
+  const newIn = (record: Fields, known: Fields) =>
+    Object.keys(record).filter((key) => !Object.hasOwn(known, key));
+  const [own, others] = [newIn(one, other), newIn(other, one)];
+  const isPlain = Object.getPrototypeOf(one) === Object.prototype;
+  if (!isPlain || own.length === 0 || own.length !== others.length) return one;
+  const keys = new Map(own.map((key, index) => [key, steady(key, others[index], 'id') as string]));
+  const entries = Object.entries(one).map(([key, part]) => [keys.get(key) ?? key, part] as const);
+  return Object.freeze(Object.fromEntries(entries));
 }
