@@ -61,3 +61,18 @@ test('an argument may be what the machine invokes', () => {
   const machine = machineMadeBy(makeLoader as never, {});
   expect(checkSync(protocolOfMachine(machine)).distinctStates).toBe(2);
 });
+
+test('a class may keep its machine in a field', () => {
+  class Lamp {
+    readonly root = 'hall';
+    readonly machine = createMachine({ id: 'lamp' });
+  }
+  class Upload {
+    readonly machine;
+    constructor(size: number) {
+      this.machine = createMachine({ id: `upload ${size * 2}` });
+    }
+  }
+  expect(machineMadeBy(Lamp as never, {}).id).toBe('lamp');
+  expect(machineMadeBy(Upload as never, {}).id).toBe('upload 2');
+});

@@ -19,13 +19,16 @@ export function madeUpArguments({ config }: AnyStateMachine): readonly unknown[]
 /**
  * Calls a function that makes a machine, with arguments that fit how the machine uses them.
  *
- * @param factory - Returns the machine, or an object with it. May throw any error if an argument doesn't fit.
+ * @param factory - Returns the machine, or an object with it, or is a class with it in a field. May throw any error if an argument doesn't fit.
  */
 export function machineMadeBy(
   factory: (...given: unknown[]) => AnyStateMachine,
   notes: MachineNotes,
 ): AnyStateMachine {
-  const make = (...given: unknown[]) => withStoppedClocks(() => machineIn(factory(...given)));
+  const make = (...given: unknown[]) =>
+    withStoppedClocks(() =>
+      machineIn(isClass(factory) ? fieldsOf(factory, given) : factory(...given)),
+    );
   if (factory.length === 0) return make();
   const payloads = parameterNames(factory).map((name) => new Payload(name));
   const trial = implementMissing(make(...payloads.map((payload) => payload.asValue())));
@@ -35,6 +38,16 @@ export function machineMadeBy(
   const machine = make(...examples);
   made.set(machine.config, examples);
   return machine;
+}
+
+function isClass(code: object): boolean {
+  return /^class\b/.test(Function.prototype.toString.call(code));
+}
+
+/** The fields of a new object of a class, and the static ones. */
+function fieldsOf(made: Method, given: readonly unknown[]): object {
+  const own: unknown = Reflect.construct(made, given);
+  return Object.assign({}, made, own);
 }
 
 /** Makes a machine with the time, the random numbers and the browser that its steps get, so that it is the same each time. */
@@ -81,17 +94,17 @@ export function makesMachine(code: object): boolean {
 }
 
 /** The machine in the result of a function, such as `{ machine, selectors }`. */
-function machineIn(result: AnyStateMachine): AnyStateMachine {
-  if ('root' in result) return result;
+function machineIn(result: object): AnyStateMachine {
   const parts: readonly unknown[] = Object.values(result);
   const isMachine = (part: unknown): part is AnyStateMachine =>
     typeof part === 'object' && part !== null && 'root' in part && 'transition' in part;
-  return parts.find(isMachine) ?? result;
+  return [result, ...parts].find(isMachine) ?? (result as AnyStateMachine);
 }
 
 /** The names of the required parameters. One that is taken apart is called `options`. */
 function parameterNames(make: (...given: unknown[]) => unknown): readonly string[] {
-  const [, list = ''] = /^[^(]*\(([^)]*)/.exec(Function.prototype.toString.call(make)) ?? [];
+  const parameters = isClass(make) ? /\bconstructor\(([^)]*)/ : /^[^(]*\(([^)]*)/;
+  const [, list = ''] = parameters.exec(Function.prototype.toString.call(make)) ?? [];
   const names = list.startsWith('{') ? [] : list.split(',').map((text) => /[\w$]+/.exec(text)?.[0]);
   return Array.from({ length: make.length }, (_, index) => names[index] ?? 'options');
 }
