@@ -1,10 +1,32 @@
 import { describe, expect, it } from 'vitest';
 import { setup } from 'xstate';
-import { modelOf } from '../protocol/model.ts';
+import { modelOf, type Model } from '../protocol/model.ts';
 import { defineProtocol } from '../protocol/protocol.ts';
 import { role } from '../protocol/role.ts';
-import { failureTexts, networkText, parametersText } from './model-text.ts';
+import {
+  effectiveParametersText,
+  failureTexts,
+  networkText,
+  parametersText,
+} from './model-text.ts';
 import { sampleModel } from './samples.ts';
+
+describe('effectiveParametersText', () => {
+  it('leaves out a limit on faults that was replaced', () => {
+    const parameters = { retries: 0, crashes: 0, partitions: 0 };
+    const faultsFor = ({ crashes, partitions }: Model['parameters']) =>
+      ({ crash: { max: crashes }, partition: { max: partitions } }) as Model['faults'];
+    const textWith = (partitions: number) =>
+      effectiveParametersText({
+        ...sampleModel,
+        protocol: { ...sampleModel.protocol, faultsFor },
+        parameters,
+        faults: faultsFor({ ...parameters, partitions }),
+      });
+    expect(textWith(0)).toBe('retries = 0, crashes = 0, partitions = 0');
+    expect(textWith(1)).toBe('retries = 0, crashes = 0');
+  });
+});
 
 describe('parametersText', () => {
   it('lists the parameters in order', () => {

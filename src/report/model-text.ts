@@ -1,6 +1,8 @@
 import {
+  allFaultKinds,
   budgetOf,
   faultKindsOn,
+  limitOf,
   type Budget,
   type CrashFault,
   type FaultKindOn,
@@ -19,6 +21,26 @@ export function parametersText({ parameters }: Model): string {
   return Object.entries(parameters)
     .map(([name, value]) => `${name} = ${value}`)
     .join(', ');
+}
+
+/** The same without the limits on faults that a mutation or an option such as `--loss 1` has replaced. */
+export function effectiveParametersText(model: Model): string {
+  const { protocol, parameters } = model;
+  const declaredWith = (name: string, value: number) => {
+    const values = { ...parameters, [name]: value };
+    return { network: protocol.networkFor(values), faults: protocol.faultsFor(values) };
+  };
+  const isReplaced = (name: string, value: number) =>
+    allFaultKinds.some((kind) => {
+      const limitWith = (given: number) => limitOf(budgetOf(declaredWith(name, given), kind));
+      if (limitOf(budgetOf(model, kind)) === value || limitWith(value) !== value) return false;
+      // The values are equal by chance unless the limit follows the parameter.
+      return limitWith(value + 1) === value + 1;
+    });
+  const effective = Object.entries(parameters).filter(
+    ([name, value]) => typeof value !== 'number' || !isReplaced(name, value),
+  );
+  return parametersText({ ...model, parameters: Object.fromEntries(effective) });
 }
 
 /**

@@ -3,7 +3,7 @@ import { partitionText } from '../../system/action.ts';
 import type { ProcessRecord } from '../../system/view.ts';
 import type { Trace } from '../../check/trace.ts';
 import { textWidth, type Box, type Point } from '../geometry.ts';
-import { changedFaultTexts, parametersText } from '../model-text.ts';
+import { changedFaultTexts, effectiveParametersText } from '../model-text.ts';
 import { cycleText, fairnessTexts } from '../step-text.ts';
 import { counted } from '../text-layout.ts';
 import { outcomeText } from '../trace-text.ts';
@@ -67,7 +67,7 @@ export function diagramHeading(plan: DiagramPlan, width: number): readonly Headi
   return placeHeading(
     [
       { kind: 'title', text: traceTitle(trace) },
-      { kind: 'model', text: parametersText(model) },
+      { kind: 'model', text: effectiveParametersText(model) },
       { kind: 'model', text: changedFaultTexts(model).join(' ').replace(/\.$/, '') },
       ...(property === undefined
         ? []
