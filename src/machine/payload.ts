@@ -44,6 +44,8 @@ const copiedMax = 12;
 
 /** The maximum number of examples of one payload. */
 const examplesMax = 16;
+/** How deep the fields of an example are nested at most. */
+const depthMax = 12;
 
 /** The keys by which XState recognizes actors and references to them. */
 const marksOfActors: ReadonlySet<string | symbol> = new Set(['sessionId', 'xstate$$type']);
@@ -167,17 +169,20 @@ export class Payload {
   }
 
   /** Examples of the value, with all choices of its fields. The first one is the simplest. */
-  examples(): readonly unknown[] {
+  examples(depth = 0): readonly unknown[] {
+    // A loop may have followed a field such as `parent` thousands of times.
+    if (depth > depthMax) return [null];
     if (this.#choices.length > 0) return this.#choices;
     // Two payloads may be compared with each other.
     if (this.#isListing) return [];
     this.#isListing = true;
     const compared = [...this.#compared].flatMap((value) => {
       const payload = payloadOf(value);
-      const values = payload === this ? [`${this.#name}2`] : (payload?.examples() ?? [value]);
+      const values =
+        payload === this ? [`${this.#name}2`] : (payload?.examples(depth + 1) ?? [value]);
       return values.filter((one) => this.#fits(one));
     });
-    const examples = [...this.#simplest(), ...compared].slice(0, examplesMax);
+    const examples = [...this.#simplest(depth), ...compared].slice(0, examplesMax);
     this.#isListing = false;
     return [...new Map(examples.map((one) => [JSON.stringify(one), one])).values()];
   }
@@ -198,7 +203,7 @@ export class Payload {
     }
   }
 
-  #simplest(): readonly unknown[] {
+  #simplest(depth: number): readonly unknown[] {
     switch (this.#kind) {
       case 'actor':
         return [outsideMark(outsideActor(this.#name))];
@@ -210,7 +215,9 @@ export class Payload {
         return [...this.#fields].reduce<readonly object[]>(
           (records, [field, payload]) =>
             records
-              .flatMap((record) => payload.examples().map((one) => ({ ...record, [field]: one })))
+              .flatMap((record) =>
+                payload.examples(depth + 1).map((one) => ({ ...record, [field]: one })),
+              )
               .slice(0, examplesMax),
           [{}],
         );
