@@ -54,7 +54,7 @@ packed() {
   # A clean clone has just been built. Packing a copy leaves package.json as it is for the steps that run meanwhile.
   mkdir "$folder/package"
   cp -r dist docs specs LICENSE README.md CHANGELOG.md "$folder/package"
-  node .ci/published-package.js write "$folder/package/package.json"
+  node .scripts/published-package.js write "$folder/package/package.json"
   npm pack --silent --ignore-scripts --pack-destination "$folder" "$folder/package" | tail -n 1
 }
 

@@ -1,22 +1,46 @@
 import {
-  checkerFolders,
-  core,
-  features,
+  engineLayers,
+  firstWithHost,
   labFolders,
   layers,
   packagesOfFew,
 } from '../model-tests/support/layer-table.ts';
 
-/** @param {string} name @returns {string} A regular expression for the files of a layer. */
-function filesOf(name) {
-  if (name === 'errors') return '^src/errors\\.ts$';
-  if (name === 'index') return '^src/(index|api|internal|authoring)\\.ts$';
-  if (name === 'checker') return '^src/(checker|fault-levels)\\.ts$';
-  return name === 'specs' || name === 'model-tests' ? `^${name}/` : `^src/${name}/`;
-}
+const inSrc = (name) => `src/${name}`;
+const pattern = (path) => `^${path.replaceAll('.', '\\.')}`;
 
-const tests = '\\.test(-d)?\\.tsx?$';
-const ownFiles = '^(src|specs|model-tests|\\.ci|\\.config)/';
+/** The layers of `src` and of its engine, in one order. */
+const ordered = layers.flatMap((layer) =>
+  layer.name === 'engine/'
+    ? engineLayers.map((inner) => ({ ...inner, name: layer.name + inner.name }))
+    : [layer],
+);
+
+/** Each folder or module, with the others and the packages that it may import. */
+const rows = [
+  ...ordered.map(({ name, packages, importsOnly }, index) => ({
+    path: inSrc(name),
+    imports: (importsOnly ?? ordered.slice(0, index).map((layer) => layer.name)).map(inSrc),
+    packages,
+  })),
+  { path: 'specs/', imports: ['src/index.ts'], packages: 'xstate' },
+  {
+    path: 'model-tests/',
+    imports: ['specs/', ...['index.ts', 'docgen/', 'testing/', 'runtime/'].map(inSrc)],
+    packages: 'any',
+  },
+];
+
+const withoutHost = layers
+  .slice(
+    0,
+    layers.findIndex(({ name }) => name === firstWithHost),
+  )
+  .map(({ name }) => name);
+
+const tests = '\\.(test|test-d|fixture)\\.tsx?$';
+const fixtures = '\\.fixture\\.ts$';
+const ownFiles = '^(src|specs|model-tests|\\.ci|\\.scripts|\\.config)/';
 const testPackages = 'node_modules/(vitest|fast-check|@fast-check|@xstate/test|xstate-oldest)/';
 const xstate = 'node_modules/xstate/';
 // A pure function without a host: errors name the nearest of several names.
@@ -26,10 +50,6 @@ const nearest = 'node_modules/fastest-levenshtein/';
 const excluded = {
   none: [{ pathNot: [ownFiles, nearest] }],
   xstate: [{ pathNot: [ownFiles, nearest, xstate] }],
-  'types of xstate': [
-    { pathNot: [ownFiles, nearest, xstate] },
-    { path: xstate, dependencyTypesNot: ['type-only'] },
-  ],
   zod: [{ pathNot: [ownFiles, nearest, 'node_modules/zod/'] }],
   'any but tests': [{ path: [xstate, testPackages] }],
   browser: [{ path: [xstate, testPackages] }, { dependencyTypes: ['core'] }],
@@ -37,23 +57,21 @@ const excluded = {
   any: [],
 };
 
-const ofLayers = Object.entries(layers).flatMap(([name, { files, packages }]) => {
-  const from = { path: filesOf(name), pathNot: tests };
-  // The commands load `faultline/docgen` as users do.
-  const asPackages = name === 'cli' ? ['^src/docgen/index\\.ts$'] : [];
-  const allowed = [...[name, ...files].map(filesOf), ...asPackages];
+const ofLayers = rows.flatMap(({ path, imports, packages }) => {
+  const from = { path: pattern(path), pathNot: tests };
   return [
     {
-      name: `${name} may import ${files.length === 0 ? 'nothing' : files.join(', ')}`,
+      name: `${path} imports only layers above it`,
       from,
-      to: { path: ownFiles, pathNot: allowed },
+      to: { path: ownFiles, pathNot: [path, ...imports].map(pattern) },
     },
-    ...excluded[packages].map((to) => ({ name: `packages of ${name}: ${packages}`, from, to })),
+    ...excluded[packages].map((to) => ({ name: `packages of ${path}: ${packages}`, from, to })),
   ];
 });
 
 const ofTests = [
-  { name: 'nothing imports a test', from: {}, to: { path: tests } },
+  { name: 'nothing imports a test', from: {}, to: { path: tests, pathNot: fixtures } },
+  { name: 'only tests import fixtures', from: { pathNot: tests }, to: { path: fixtures } },
   {
     name: 'a test in src may import src only',
     from: { path: `^src/.*${tests}` },
@@ -61,32 +79,32 @@ const ofTests = [
   },
   {
     name: 'the checker runs without Node, so its tests may import test packages only',
-    from: { path: `^src/(${checkerFolders.join('|')})/.*${tests}` },
+    from: { path: `^src/(${withoutHost.join('|')}).*${tests}` },
     to: { pathNot: [ownFiles, nearest, xstate, testPackages] },
   },
 ];
 
 const ofLab = labFolders.map((folder, index) => ({
-  name: `ui/${folder} may import ${labFolders.slice(0, index).join(', ') || 'no other part of ui'}`,
-  from: { path: `^src/ui/${folder}/`, pathNot: tests },
+  name: `lab/${folder} may import ${labFolders.slice(0, index).join(', ') || 'no other part of the lab'}`,
+  from: { path: `^src/lab/${folder}/`, pathNot: tests },
   to: {
-    path: '^src/ui/',
-    pathNot: labFolders.slice(0, index + 1).map((other) => `^src/ui/${other}/`),
+    path: '^src/lab/',
+    pathNot: labFolders.slice(0, index + 1).map((other) => `^src/lab/${other}/`),
   },
 }));
 
 const ofPackages = Object.entries(packagesOfFew).map(([name, users]) => ({
   name: `only ${users.join(', ')} import ${name}`,
-  from: { pathNot: [...users.map(filesOf), tests] },
+  from: { pathNot: [...users.map(pattern), tests] },
   to: { path: `node_modules/${name}/` },
 }));
 
 /** Files that are started or read from outside, so no file has to import them. */
 const entries = [
-  '^src/(index|authoring)\\.ts$',
+  '^src/(index|exports/for-specs)\\.ts$',
   '^src/(testing|docgen|runtime)/index\\.ts$',
-  '^src/(cli|docgen|runtime|ui|cli/lab)/main\\.tsx?$',
-  '^src/(ui/(editor|from-disk|protocol-lab)|cli/watched-check)\\.ts$',
+  '^src/(cli|docgen|runtime|lab|cli/lab)/main\\.tsx?$',
+  '^src/(lab/(editor|from-disk|protocol-lab)|cli/watched-check)\\.ts$',
   '[/-](worker|thread)\\.ts$',
   tests,
 ];
@@ -94,17 +112,12 @@ const entries = [
 export default {
   forbidden: [
     ...ofLayers,
-    {
-      name: 'the core imports no feature',
-      from: { path: `^src/(${core.join('|')})/`, pathNot: tests },
-      to: { path: `^src/(${features.join('|')})/` },
-    },
     ...ofTests,
     ...ofLab,
     ...ofPackages,
     {
-      name: 'ui/session is pure',
-      from: { path: '^src/ui/session/', pathNot: tests },
+      name: 'lab/session is pure',
+      from: { path: '^src/lab/session/', pathNot: tests },
       to: { path: 'node_modules/@?preact/' },
     },
     {

@@ -2,13 +2,13 @@ import { builtinModules } from 'node:module';
 import { defineConfig, globalIgnores } from 'eslint/config';
 import tseslint from 'typescript-eslint';
 
-const code = ['{src,specs,model-tests,.config,.ci}/**/*.{ts,tsx}'];
-const tests = ['**/*.{test,test-d}.ts', 'model-tests/**/*.ts'];
-const core = ['src/*.ts', 'src/!(cli|docgen|runtime|testing|ui)/**/*.ts'];
+const code = ['{src,specs,model-tests,.config,.ci,.scripts}/**/*.{ts,tsx}'];
+const tests = ['**/*.{test,test-d,fixture}.ts', 'model-tests/**/*.ts'];
+const core = ['src/*.ts', 'src/!(cli|docgen|races|runtime|testing|lab)/**/*.ts'];
 const configs = ['**/*.config.{js,ts}', 'docs/.vitepress/**'];
 
 /** The one core file that names the clock and `Math.random`: in order to forbid them. */
-const clockGuards = ['src/protocol/without-clock.ts', 'src/statechart/xstate.ts'];
+const clockGuards = ['src/protocol/without-clock.ts', 'src/engine/statechart/xstate.ts'];
 
 /** Bugs that neither the compiler nor the typed rules report. */
 const correctness = {
@@ -149,9 +149,9 @@ const clockInReach = {
 
 /** Where code is made of text, for one layout of the state: the inner loops. Other threads receive its text. */
 const codeGenerators = [
-  'src/system/decision-tree.ts',
-  'src/system/decision-tree.test.ts',
-  'src/threads/round-worker.ts',
+  'src/engine/system/decision-tree.ts',
+  'src/engine/system/decision-tree.test.ts',
+  'src/engine/threads/round-worker.ts',
 ];
 
 /** Rules about one size or one type that get in the way of a table of test cases. */
@@ -179,7 +179,7 @@ export default defineConfig(
     extends: [tseslint.configs.recommendedTypeChecked],
     languageOptions: {
       parserOptions: {
-        project: ['tsconfig.json', 'src/ui/tsconfig.json'],
+        project: ['tsconfig.json', 'src/lab/tsconfig.json'],
         tsconfigRootDir: `${import.meta.dirname}/..`,
       },
     },
@@ -191,13 +191,13 @@ export default defineConfig(
   { files: clockGuards, rules: clockInReach },
   // AssemblyScript has no objects without a garbage collector, and calls between its loops cost time.
   {
-    files: ['src/explore/kernel/{cycles,expand,rounds,state,table,tests}.ts'],
+    files: ['src/engine/explore/kernel/{cycles,expand,rounds,state,table,tests}.ts'],
     rules: { 'max-depth': 'off', 'max-params': 'off' },
   },
   { files: codeGenerators, rules: { '@typescript-eslint/no-implied-eval': 'off' } },
   // XState's own types hold `any`, so handing one of them on looks unsafe where it is not.
   {
-    files: ['src/{statechart,outline,reference,machine}/**/*.ts'],
+    files: ['src/{engine/statechart,engine/reference,machine}/**/*.ts'],
     rules: { '@typescript-eslint/no-unsafe-argument': 'off' },
   },
   { files: tests, rules: relaxedInTests },

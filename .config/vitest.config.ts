@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
-import { compiledKernel } from '../.ci/compiled-kernel.js';
+import { compiledKernel } from '../.scripts/compiled-kernel.js';
 
 // `source` makes `#faultline` and `faultline` mean src/, so the tests need no build.
 const conditions = ['source', 'module', 'node', 'development|production'];

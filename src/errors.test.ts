@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { createMachine } from 'xstate';
 import { errorCodes, FaultlineError, unreachable } from './errors.ts';
-import { BreadthFirst } from './explore/breadth-first.ts';
-import { KernelMemory } from './explore/kernel/memory.ts';
+import { BreadthFirst } from './engine/explore/breadth-first.ts';
+import { KernelMemory } from './engine/explore/kernel/memory.ts';
 import { modelOf } from './protocol/model.ts';
 import { defineProtocol, monitor } from './protocol/protocol.ts';
 import { role } from './protocol/role.ts';
-import { Layout } from './system/slot-tables.ts';
+import { Layout } from './engine/system/slot-tables.ts';
 
 describe('FaultlineError', () => {
   it('says the code, the problem and what to do', () => {

@@ -1,3 +1,3 @@
-export * from './api.ts';
+export * from './exports/api.ts';
 /** @internal */
-export * from './internal.ts';
+export * from './exports/internal.ts';

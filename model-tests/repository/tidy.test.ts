@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { commentViolations } from '../support/comment-habits.ts';
-import { undocumentedExports } from '../support/export-habits.ts';
-import { core, features } from '../support/layer-table.ts';
+import { repeatedExports, undocumentedExports } from '../support/export-habits.ts';
 import { leaks } from '../support/leaks.ts';
 import { badNames, strayTopLevel } from '../support/places.ts';
 import { readTree, repositoryRoot } from '../support/read-tree.ts';
@@ -13,12 +12,12 @@ describe('the repository', () => {
   const files = readTree(repositoryRoot);
   const checks: readonly (readonly [title: string, check: Check])[] = [
     ['has a summary on every export', undocumentedExports],
+    ['defines each exported name once', repeatedExports],
     ['has issue numbers for planned work, and names only existing pages', commentViolations],
     ['has descriptive file names', badNames],
     ['keeps the top level tidy', strayTopLevel],
     ['contains no trace of the machine it was written on', leaks],
     ['names the inside of XState in one module', insideOfXState],
-    ['has a core that imports no feature', featuresInCore],
   ];
 
   it.each(checks)('%s', (_title, check) => {
@@ -33,17 +32,8 @@ describe('the repository', () => {
 function insideOfXState(files: readonly SourceText[]): readonly string[] {
   return files
     .filter(({ path }) => path.startsWith('src/') && !/\.test(-d)?\.tsx?$/.test(path))
-    .filter(({ path }) => path !== 'src/statechart/xstate.ts')
+    .filter(({ path }) => path !== 'src/engine/statechart/xstate.ts')
     .filter(({ text }) => /['"`]xstate\.|xstate\\\.|^import \{[^}]*\} from 'xstate'/m.test(text))
-    .map(({ path }) => path);
-}
-
-/** The files of the core that import a feature. `npm run lint:imports` checks all layers, and takes longer. */
-function featuresInCore(files: readonly SourceText[]): readonly string[] {
-  const isInCore = new RegExp(`^src/(${core.join('|')})/(?!.*\\.test(-d)?\\.ts$)`);
-  const importsFeature = new RegExp(`from '[./]+/(${features.join('|')})/`);
-  return files
-    .filter(({ path, text }) => isInCore.test(path) && importsFeature.test(text))
     .map(({ path }) => path);
 }
 
@@ -56,7 +46,7 @@ describe('the check of exports', () => {
     ['export type T = 1;', 'T'],
     ['export class C {}', 'C'],
   ])('requires a summary in %j', (text, name) => {
-    const found = undocumentedExports([file('src/system/a.ts', text)]);
+    const found = undocumentedExports([file('src/engine/system/a.ts', text)]);
     expect(found).toEqual([expect.stringMatching(`:\\d ${name} has no TSDoc summary$`)]);
   });
 
@@ -67,11 +57,19 @@ describe('the check of exports', () => {
     '/** F. */\nexport function f(): void;\nexport function f(a?: 1): void {}',
     'function hidden() {}',
   ])('accepts %j', (text) => {
-    expect(undocumentedExports([file('src/system/a.ts', text)])).toEqual([]);
+    expect(undocumentedExports([file('src/engine/system/a.ts', text)])).toEqual([]);
+  });
+
+  it('finds a name that two modules define', () => {
+    const files = [
+      file('src/a.ts', 'export const a = 1;\nexport type a = 1;\nexport const b = 1;'),
+      file('src/b.ts', "export function b() {}\nexport { a } from './a.ts';"),
+    ];
+    expect(repeatedExports(files)).toEqual(['b is defined in src/a.ts and src/b.ts']);
   });
 
   it('covers src and specs, except for tests', () => {
-    const paths = ['src/system/a.test.ts', 'model-tests/support/a.ts', 'specs/a/spec.ts'];
+    const paths = ['src/engine/system/a.test.ts', 'model-tests/support/a.ts', 'specs/a/spec.ts'];
     const files = paths.map((path) => file(path, 'export const a = 1;'));
     expect(undocumentedExports(files)).toHaveLength(1);
   });
@@ -80,22 +78,22 @@ describe('the check of exports', () => {
 describe('the check of comments', () => {
   it('requires an issue number for planned work', () => {
     const text = '// TODO later\n/* FIXME #12 */\nf(); // TODO(#7): then\n// HACK';
-    expect(commentViolations([file('src/system/a.ts', text)])).toEqual([
-      'src/system/a.ts:1 TODO without an issue number',
-      'src/system/a.ts:4 HACK without an issue number',
+    expect(commentViolations([file('src/engine/system/a.ts', text)])).toEqual([
+      'src/engine/system/a.ts:1 TODO without an issue number',
+      'src/engine/system/a.ts:4 HACK without an issue number',
     ]);
   });
 
   it('ignores strings', () => {
     const text = "f('// TODO', `// HACK ${'// XXX'}`, /\\/* FIXME/);";
-    expect(commentViolations([file('src/system/a.ts', text)])).toEqual([]);
+    expect(commentViolations([file('src/engine/system/a.ts', text)])).toEqual([]);
   });
 
   it('requires the named pages to exist', () => {
     const text = '/** See docs/real.md and missing.md. */';
-    const files = [file('src/system/a.ts', text), file('docs/real.md', '')];
+    const files = [file('src/engine/system/a.ts', text), file('docs/real.md', '')];
     expect(commentViolations(files)).toEqual([
-      'src/system/a.ts:1 names missing.md, which is not in the repository',
+      'src/engine/system/a.ts:1 names missing.md, which is not in the repository',
     ]);
   });
 });
@@ -111,8 +109,12 @@ describe('the checks of file names', () => {
   });
 
   it('finds names that are not descriptive', () => {
-    const good = ['src/system/byte-store.test.ts', 'specs/a/lessons/01-start.ts'];
-    const bad = ['src/system/ByteStore.ts', 'src/system/byte_store.ts', 'src/system/utils.ts'];
+    const good = ['src/engine/system/byte-store.test.ts', 'specs/a/lessons/01-start.ts'];
+    const bad = [
+      'src/engine/system/ByteStore.ts',
+      'src/engine/system/byte_store.ts',
+      'src/engine/system/utils.ts',
+    ];
     const found = badNames([...good, ...bad].map((path) => file(path, '')));
     expect(found).toEqual(bad.map((path) => expect.stringContaining(path) as string));
   });

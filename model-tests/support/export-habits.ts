@@ -18,6 +18,19 @@ export function undocumentedExports(files: readonly SourceText[]): readonly stri
     );
 }
 
+/** Finds names that several modules of `src` declare and export. */
+export function repeatedExports(files: readonly SourceText[]): readonly string[] {
+  const places = new Map<string, Set<string>>();
+  for (const file of files) {
+    if (!isCode(file) || isTest(file.path) || !file.path.startsWith('src/')) continue;
+    for (const name of exportedStatements(parse(file)).map(nameOf))
+      places.set(name, (places.get(name) ?? new Set<string>()).add(file.path));
+  }
+  return [...places]
+    .filter(([, paths]) => paths.size > 1)
+    .map(([name, paths]) => `${name} is defined in ${[...paths].join(' and ')}`);
+}
+
 // For an overloaded function, the first signature has the comment.
 function exportedStatements(tree: ts.SourceFile): readonly ts.Statement[] {
   const listed = new Set(tree.statements.flatMap(locallyExportedNames));

@@ -1,123 +1,78 @@
 /** The packages and `node:` modules that the files of a layer may import. */
 export type Packages =
-  | 'none'
-  | 'xstate'
-  | 'types of xstate'
-  | 'zod'
-  | 'any but tests'
-  | 'browser'
-  | 'any but xstate'
-  | 'any';
+  'none' | 'xstate' | 'zod' | 'any but tests' | 'browser' | 'any but xstate' | 'any';
 
-interface Row {
-  /** Layers it may import besides itself. */
-  readonly files: readonly string[];
+/** A folder or module. It may import the layers before it in its list. */
+export interface Layer {
+  readonly name: string;
+  readonly job: string;
   readonly packages: Packages;
+  /** The only layers of `src` that it may import, if these are fewer than all before it. */
+  readonly importsOnly?: readonly string[];
 }
 
-/** What every check needs. It imports no feature: `src/checker.ts` passes them as arguments. */
-export const core = ['protocol', 'statechart', 'system', 'explore', 'check'] as const;
-
-/** Each feature has a folder. To remove one is to delete its folder and an option. */
-export const features = [
-  'authoring',
-  'symmetry',
-  'refinement',
-  'run',
-  'logs',
-  'coverage',
-  'machine',
-  'threads',
-  'cluster',
-  'walk',
-  'files',
-  'lessons',
-] as const;
-
-/** The checker itself, which runs in Node and in browsers. */
-export const checkerFolders = [
-  'outline',
-  'reference',
-  ...core,
-  ...features,
-  'checker',
-  'report',
-] as const;
-
-// A leaf may import anything above it, but never another leaf.
-const aboveLeaves = ['errors', 'index', ...checkerFolders] as const;
-
-const belowCheck = ['errors', 'protocol', 'statechart', 'system', 'explore'] as const;
-const belowFeatures = [...belowCheck, 'reference', 'check'] as const;
-
-/**
- * The allowed imports of each layer. `.config/dependencies.config.js` forbids everything else.
- *
- * `errors` is in every row of `src`, because each layer raises its own errors.
- */
-export const layers = {
-  errors: { files: [], packages: 'none' },
-  protocol: { files: ['errors'], packages: 'types of xstate' },
-  statechart: { files: ['errors', 'protocol'], packages: 'xstate' },
-  system: { files: ['errors', 'protocol', 'statechart', 'explore'], packages: 'none' },
-  explore: { files: ['errors'], packages: 'none' },
-  authoring: { files: ['errors', 'protocol', 'statechart'], packages: 'xstate' },
-  outline: { files: ['errors', 'protocol', 'statechart'], packages: 'xstate' },
-  reference: { files: belowCheck, packages: 'xstate' },
-  // The reference replays each counterexample.
-  check: { files: [...belowCheck, 'reference'], packages: 'none' },
-  symmetry: { files: belowFeatures, packages: 'none' },
-  refinement: { files: belowFeatures, packages: 'none' },
-  run: { files: [...belowFeatures, 'outline', 'refinement'], packages: 'none' },
-  logs: { files: belowFeatures, packages: 'none' },
-  coverage: { files: [...belowFeatures, 'outline', 'run', 'logs'], packages: 'none' },
-  machine: { files: [...belowFeatures, 'outline', 'coverage'], packages: 'xstate' },
-  checker: {
-    files: [...belowFeatures, 'symmetry', 'refinement', 'coverage', 'machine'],
-    packages: 'none',
-  },
-  threads: { files: ['errors', 'explore'], packages: 'none' },
-  cluster: { files: [...belowFeatures, 'checker', 'coverage'], packages: 'none' },
-  walk: { files: [...belowFeatures, 'refinement', 'run'], packages: 'none' },
+/** The layers of `src/`, in order. `.config/dependencies.config.js` forbids all other imports. */
+export const layers: readonly Layer[] = [
+  { name: 'errors.ts', job: 'every error code', packages: 'none' },
+  { name: 'protocol/', job: 'what you declare: roles, faults, properties', packages: 'xstate' },
+  { name: 'engine/', job: 'from a model to a verdict', packages: 'xstate' },
   // Trace files come from outside, so zod checks their shape.
-  files: { files: [...belowFeatures, 'refinement', 'run'], packages: 'zod' },
-  lessons: { files: [...belowFeatures, 'run', 'files'], packages: 'zod' },
-  report: {
-    files: [
-      'errors',
-      'protocol',
-      'statechart',
-      'system',
-      'outline',
-      'check',
-      'checker',
-      'refinement',
-      'machine',
-      'run',
-      'authoring',
-      'walk',
-      'files',
-      'coverage',
-    ],
-    packages: 'none',
+  { name: 'traces/', job: 'runs of a model: simulated, saved, or logged', packages: 'zod' },
+  { name: 'coverage/', job: 'which parts of a spec a search exercised', packages: 'none' },
+  { name: 'lessons/', job: 'what a lesson is, and how it is graded', packages: 'zod' },
+  { name: 'machine/', job: 'checks a single XState machine', packages: 'xstate' },
+  { name: 'check/', job: 'check(), random walks, clusters', packages: 'none' },
+  { name: 'report/', job: 'results as text, pictures and file formats', packages: 'none' },
+  { name: 'exports/', job: 'the names that the package exports', packages: 'none' },
+  { name: 'index.ts', job: 'the main entry point', packages: 'none' },
+  {
+    name: 'races/',
+    job: 'runs your async code in many orders',
+    packages: 'any but tests',
+    importsOnly: ['errors.ts', 'report/'],
   },
-  index: { files: ['errors', ...checkerFolders], packages: 'none' },
-  // `faultline run` starts processes.
-  cli: { files: [...aboveLeaves, 'runtime'], packages: 'any but tests' },
-  docgen: { files: aboveLeaves, packages: 'any but tests' },
-  testing: { files: aboveLeaves, packages: 'any but xstate' },
-  runtime: { files: aboveLeaves, packages: 'any but tests' },
-  ui: { files: aboveLeaves, packages: 'browser' },
-  specs: { files: ['index'], packages: 'xstate' },
-  'model-tests': { files: ['specs', 'index', 'docgen', 'testing', 'runtime'], packages: 'any' },
-} as const satisfies Readonly<Record<string, Row>>;
+  { name: 'runtime/', job: 'runs charts as real processes', packages: 'any but tests' },
+  { name: 'docgen/', job: 'generates pages from charts', packages: 'any but tests' },
+  { name: 'testing/', job: 'assertions for test runners', packages: 'any but xstate' },
+  { name: 'lab/', job: 'the lab in the browser', packages: 'browser' },
+  { name: 'cli/', job: 'the command line', packages: 'any but tests' },
+];
+
+/** The layers of `src/engine/`, in order. */
+export const engineLayers: readonly Layer[] = [
+  { name: 'statechart/', job: 'one step of one process, computed by XState', packages: 'xstate' },
+  {
+    name: 'explore/',
+    job: 'searches over integers; knows no protocol',
+    packages: 'none',
+    importsOnly: ['errors.ts'],
+  },
+  { name: 'system/', job: 'a protocol as integers', packages: 'none' },
+  {
+    name: 'reference/',
+    job: 'the slow second semantics that replays counterexamples',
+    packages: 'xstate',
+  },
+  { name: 'verdict/', job: 'properties, fairness, counterexamples', packages: 'none' },
+  { name: 'symmetry/', job: 'merges states that differ by a permutation', packages: 'none' },
+  {
+    name: 'threads/',
+    job: 'one search on several cores',
+    packages: 'none',
+    importsOnly: ['errors.ts', 'engine/explore/'],
+  },
+  { name: 'refinement.ts', job: 'compares a protocol with an abstract one', packages: 'none' },
+];
+
+/** The first layer that may use Node or the DOM. Those before it run anywhere. */
+export const firstWithHost = 'races/';
 
 /**
- * Packages restricted to a few layers. Charts are laid out only where their layouts are written to files;
+ * Packages restricted to a few folders. Charts are laid out only where their layouts are written to files;
  * a page in a browser receives coordinates.
  */
-export const packagesOfFew: Readonly<Record<string, readonly (keyof typeof layers)[]>> = {
-  elkjs: ['cli', 'docgen', 'model-tests'],
+export const packagesOfFew: Readonly<Record<string, readonly string[]>> = {
+  elkjs: ['src/cli/', 'src/docgen/', 'model-tests/'],
 };
 
 /** The folders of the lab. Each imports only from those before it. The files next to them start the page. */

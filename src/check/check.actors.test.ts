@@ -16,8 +16,8 @@ import {
 import { propertiesFor } from '../protocol/property.ts';
 import { defineProtocol } from '../protocol/protocol.ts';
 import { role, type RoleOptions, type Sent } from '../protocol/role.ts';
-import { send } from '../authoring/send.ts';
-import { checkSync } from '../checker.ts';
+import { send } from '../protocol/send.ts';
+import { checkSync } from './check.ts';
 
 interface User {
   readonly name: string;

@@ -3,7 +3,7 @@ import { assign, createMachine, fromPromise, raise, sendParent, setup } from 'xs
 import { propertiesFor } from '../protocol/property.ts';
 import { defineProtocol, type Protocol } from '../protocol/protocol.ts';
 import { role } from '../protocol/role.ts';
-import { checkSync } from '../checker.ts';
+import { checkSync } from './check.ts';
 
 /** The verdict on each property, and the length of its trace. */
 function verdictsOn(protocol: Protocol): readonly unknown[] {

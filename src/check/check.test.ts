@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine, setup } from 'xstate';
-import type { Progress } from '../explore/breadth-first.ts';
+import type { Progress } from '../engine/explore/breadth-first.ts';
 import type { Faults, Network, Time } from '../protocol/faults.ts';
 import { modelOf } from '../protocol/model.ts';
 import { integer } from '../protocol/parameters.ts';
@@ -15,11 +15,11 @@ import {
 import { defineProtocol, type Protocol } from '../protocol/protocol.ts';
 import { role, type Received, type Sent } from '../protocol/role.ts';
 import type { View } from '../protocol/view.ts';
-import { reply, send } from '../authoring/send.ts';
-import { check, checkSync, CheckRun, type CheckResult } from '../checker.ts';
-import { replayTrace, traceFromJson } from '../files/replay.ts';
-import { traceToJson } from '../files/trace-file.ts';
-import { shortenTrace } from '../run/shorten.ts';
+import { reply, send } from '../protocol/send.ts';
+import { check, checkSync, CheckRun, type CheckResult } from './check.ts';
+import { replayTrace, traceFromJson } from '../traces/files/replay.ts';
+import { traceToJson } from '../traces/files/trace-file.ts';
+import { shortenTrace } from '../traces/simulation/shorten.ts';
 
 const counter = setup({
   types: {

@@ -13,9 +13,9 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { cannotWrite, FaultlineError } from '../errors.ts';
-import type { OutdatedSearch, SavedCounters, SavedList } from '../explore/saved-search.ts';
-import type { Checkpoint, CheckSnapshot, ModelParts } from '../check/checkpoint.ts';
-import { switchOption, textOption, type CommandInput } from './options.ts';
+import type { OutdatedSearch, SavedCounters, SavedList } from '../engine/explore/saved-search.ts';
+import type { Checkpoint, CheckSnapshot, ModelParts } from '../engine/verdict/checkpoint.ts';
+import { switchOption, textOption, type CommandInput } from './options/options.ts';
 import { versionText, writeOut } from './terminal.ts';
 import { makeFolder } from './trace-files.ts';
 

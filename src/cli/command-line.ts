@@ -2,9 +2,15 @@ import { existsSync } from 'node:fs';
 import { cac } from 'cac';
 import { FaultlineError } from '../errors.ts';
 import { commands } from './command-table.ts';
-import { namesOf, type CommandDeclaration } from './declaration.ts';
-import { exitCodes, flagOf, secondName, type CommandInput, type ExitCode } from './options.ts';
-import { requireXState } from './xstate-version.ts';
+import { namesOf, type CommandDeclaration } from './options/declaration.ts';
+import {
+  exitCodes,
+  flagOf,
+  secondName,
+  type CommandInput,
+  type ExitCode,
+} from './options/options.ts';
+import { requireXState } from './load/xstate-version.ts';
 
 /** The command that the user chose. */
 export interface Chosen {
@@ -37,7 +43,9 @@ export async function chosenCommand(words: readonly string[]): Promise<Chosen> {
     run: async () => {
       try {
         requireXState();
-        return await (await command.load()).run(given);
+        return await (
+          await command.load()
+        )(given);
       } catch (error) {
         throw refusalOf(error) ?? error;
       }
@@ -161,7 +169,7 @@ function helpOn(
   return print(async () => {
     const { helpText } = await import('./help.ts');
     if (typeof spec !== 'string') return helpText(command, isWhole);
-    const { findSpec } = await import('./specs.ts');
+    const { findSpec } = await import('./load/specs.ts');
     // Help is also for those whose spec has errors.
     const found = await findSpec(spec, {}, false).catch(() => undefined);
     return helpText(command, isWhole, found?.protocol);
@@ -192,14 +200,14 @@ async function givenTo(
     // Until the parameters are known, the value of one may look like an argument.
     if (given.arguments.length === 0) return given.withParameters([]);
     if (given.arguments.length === 1) return given;
-    const { isSpecName } = await import('./specs.ts');
+    const { isSpecName } = await import('./load/specs.ts');
     const argument = given.arguments.find((one) => existsSync(one) || isSpecName(one));
     return { ...given, argument: argument ?? given.argument };
   }
   const given = inputOf(command, words, []).withParameters([]);
   const [unknown] = Object.keys(given.parameters);
   if (unknown === undefined) return given;
-  const { unknownOption } = await import('./unknown-option.ts');
+  const { unknownOption } = await import('./options/unknown-option.ts');
   throw unknownOption(given, unknown);
 }
 

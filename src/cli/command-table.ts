@@ -13,7 +13,7 @@ import {
   specNote,
   themeOption,
   type CommandDeclaration,
-} from './declaration.ts';
+} from './options/declaration.ts';
 
 const memoryOption = {
   flags: '--memory-max <MiB>',
@@ -77,7 +77,7 @@ const documentCommands: readonly CommandDeclaration[] = [
       'npx faultline graph two-phase-commit-abstract --size tiny | dot -Tsvg',
       'npx faultline graph two-phase-commit --size tiny --format svg --view charts',
     ],
-    load: () => import('./commands/graph.ts'),
+    load: async () => (await import('./commands/graph.ts')).graphCommand,
   },
   {
     name: 'draw',
@@ -141,7 +141,7 @@ const documentCommands: readonly CommandDeclaration[] = [
       '  141  the reader closed the output pipe',
     ],
     examples: ['npx faultline draw two-phase-commit --chart participant --out participant.svg'],
-    load: () => import('./commands/draw.ts'),
+    load: async () => (await import('./commands/draw.ts')).drawCommand,
   },
   {
     name: 'docs',
@@ -197,7 +197,7 @@ const documentCommands: readonly CommandDeclaration[] = [
       'npx faultline docs paxos my-protocol.ts --out docs/protocols',
       'npx faultline docs raft --size tiny --out docs/protocols',
     ],
-    load: () => import('./commands/docs.ts'),
+    load: async () => (await import('./commands/docs.ts')).docsCommand,
   },
 ];
 
@@ -232,7 +232,7 @@ const labCommand: CommandDeclaration = {
     '  130  Ctrl-C',
   ],
   examples: ['npx faultline lab my-protocol.ts'],
-  load: () => import('./commands/lab.ts'),
+  load: async () => (await import('./commands/lab.ts')).labCommand,
 };
 
 /** The command for teachers. */
@@ -259,7 +259,7 @@ const gradeCommand: CommandDeclaration = {
     '  2    error in the command line or the lesson',
   ],
   examples: ['npx faultline grade two-candidates answers'],
-  load: () => import('./commands/grade.ts'),
+  load: async () => (await import('./commands/grade.ts')).gradeCommand,
 };
 
 /** Every command, in the order of the help. */
@@ -272,7 +272,7 @@ export const commands: readonly CommandDeclaration[] = [
     sections: [{ title: 'Output', options: [json, ...layout, help] }],
     notes: specNote,
     examples: ['npx faultline list', 'npx faultline list raft'],
-    load: () => import('./commands/list.ts'),
+    load: async () => (await import('./commands/list.ts')).listCommand,
   },
   {
     name: 'check',
@@ -405,7 +405,7 @@ export const commands: readonly CommandDeclaration[] = [
       'npx faultline check two-phase-commit-abstract --size small',
       'npx faultline check my-protocol.ts --participants 4 --crashes 1 --no-restart',
     ],
-    load: () => import('./commands/check.ts'),
+    load: async () => (await import('./commands/check.ts')).checkCommand,
   },
   {
     name: 'walk',
@@ -464,7 +464,7 @@ export const commands: readonly CommandDeclaration[] = [
       '  141  the reader closed the output pipe',
     ],
     examples: ['npx faultline walk two-phase-commit --participants 9 --walks 100'],
-    load: () => import('./commands/walk.ts'),
+    load: async () => (await import('./commands/walk.ts')).walkCommand,
   },
   {
     name: 'run',
@@ -519,7 +519,7 @@ export const commands: readonly CommandDeclaration[] = [
       '  2    error in the command line or the spec, or a process cannot run',
     ],
     examples: ['npx faultline run two-phase-commit --chaos "crash 2, partition 1"'],
-    load: () => import('./commands/run.ts'),
+    load: async () => (await import('./commands/run.ts')).runCommand,
   },
   {
     name: 'validate',
@@ -546,7 +546,7 @@ export const commands: readonly CommandDeclaration[] = [
       '  2    error in the command line, the spec or the log',
     ],
     examples: ['npx faultline validate events.ndjson --spec two-phase-commit --size tiny'],
-    load: () => import('./commands/validate.ts'),
+    load: async () => (await import('./commands/validate.ts')).validateCommand,
   },
   {
     name: 'coverage',
@@ -578,7 +578,7 @@ export const commands: readonly CommandDeclaration[] = [
       '  2    error in the command line or a spec, or the file cannot be read',
     ],
     examples: ['npx faultline coverage coverage.ndjson --size tiny'],
-    load: () => import('./commands/coverage.ts'),
+    load: async () => (await import('./commands/coverage.ts')).coverageCommand,
   },
   {
     name: 'simulate',
@@ -611,7 +611,7 @@ export const commands: readonly CommandDeclaration[] = [
       '  141  the reader closed the output pipe',
     ],
     examples: ["printf '1\\n1\\nstate\\n' | npx faultline simulate two-phase-commit"],
-    load: () => import('./commands/simulate.ts'),
+    load: async () => (await import('./commands/simulate.ts')).simulateCommand,
   },
   {
     name: 'replay',
@@ -660,7 +660,7 @@ export const commands: readonly CommandDeclaration[] = [
       '  141  the reader closed the output pipe',
     ],
     examples: ['npx faultline replay traces/two-phase-commit-abstract.canCommit.json'],
-    load: () => import('./commands/replay.ts'),
+    load: async () => (await import('./commands/replay.ts')).replayCommand,
   },
   ...documentCommands,
   labCommand,

@@ -6,7 +6,7 @@ import {
   type CoverageSource,
   type VisitedParts,
 } from '../coverage/coverage-record.ts';
-import { textOption, type CommandInput } from './options.ts';
+import { textOption, type CommandInput } from './options/options.ts';
 import { writing } from './trace-files.ts';
 
 /** A file with records of coverage, one on each line. */

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { eventsIn, logFilesAt, overviewOf } from './event-logs.ts';
+import { readLogEvents, logFilesAt, overviewOf } from './event-logs.ts';
 
 let folder = '';
 beforeEach(() => {
@@ -27,7 +27,7 @@ async function read() {
   const { files, leftOut } = logFilesAt(folder);
   const { series, cutLines } = await overviewOf(files);
   const timers: string[] = [];
-  for await (const { event } of eventsIn(series)) {
+  for await (const { event } of readLogEvents(series)) {
     if (event.kind === 'timer') timers.push(event.timer);
   }
   return { leftOut, cut: cutLines.map((place) => basename(place)), timers: timers.join(' ') };

@@ -4,7 +4,7 @@ import { pipeline } from 'node:stream';
 import { createBrotliDecompress, createGunzip } from 'node:zlib';
 import { FaultlineError } from '../errors.ts';
 import { decodeChunks } from '../report/decode-text.ts';
-import type { LoggedEvent } from '../logs/logged-event.ts';
+import type { LoggedEvent } from '../traces/logs/logged-event.ts';
 
 /** Logs, and the files beside them that aren't read. */
 export interface LogFiles {
@@ -145,7 +145,9 @@ function timeOf(event: object): number | undefined {
 }
 
 /** The events of some series of files: in turn a line of each, because their clocks may differ. */
-export async function* eventsIn(series: readonly (readonly string[])[]): AsyncGenerator<LogEntry> {
+export async function* readLogEvents(
+  series: readonly (readonly string[])[],
+): AsyncGenerator<LogEntry> {
   let open = series.map((files) => inTurn(files));
   while (open.length > 0) {
     const left: typeof open = [];

@@ -1,11 +1,11 @@
 import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { FaultlineError } from '../errors.ts';
-import { SpecError } from '../check/trace.ts';
-import { writtenForXState4, type OldSyntax } from '../statechart/xstate4.ts';
+import { SpecError } from '../engine/verdict/trace.ts';
+import { writtenForXState4, type OldSyntax } from '../engine/statechart/xstate4.ts';
 import type { TextOptions } from '../report/text-layout.ts';
-import { traceText } from '../report/trace-text.ts';
-import { exitCodes, type ExitCode } from './options.ts';
+import { traceText } from '../report/text/trace-text.ts';
+import { exitCodes, type ExitCode } from './options/options.ts';
 import { fill } from '../report/text-layout.ts';
 import { textOptions, writeOut } from './terminal.ts';
 
@@ -38,7 +38,7 @@ function withPlace(error: FaultlineError): Pick<FaultlineError, 'code' | 'proble
   const { code, problem, fix } = error;
   let first: unknown = error;
   while (first instanceof Error && first.cause instanceof Error) first = first.cause;
-  const place = first instanceof Error ? placeOf(first) : '';
+  const place = first instanceof Error ? errorPlace(first) : '';
   return { code, problem: problem.replace(/\.?$/, `${place}$&`), fix };
 }
 
@@ -157,7 +157,7 @@ function firstFrame(stack: string): string {
 }
 
 /** The line of the user's files that an error comes from, as ` (spec.ts:3:5)`. Empty if none is on the stack. */
-export function placeOf({ stack = '' }: Error): string {
+export function errorPlace({ stack = '' }: Error): string {
   return placeIn(stack);
 }
 

@@ -2,14 +2,14 @@ import { createWriteStream, readFileSync, type WriteStream } from 'node:fs';
 import { finished } from 'node:stream/promises';
 import { cannotWrite } from '../errors.ts';
 import type { Model } from '../protocol/model.ts';
-import type { ReferenceState } from '../reference/reference-steps.ts';
-import { Reference } from '../reference/reference.ts';
-import type { StateRecord } from '../system/view.ts';
+import type { ReferenceState } from '../engine/reference/reference-steps.ts';
+import { Reference } from '../engine/reference/reference.ts';
+import type { StateRecord } from '../engine/system/view.ts';
 import { VisitedParts } from '../coverage/coverage-record.ts';
-import { isExplained, LogFollower, type Unexplained } from '../logs/follow-log.ts';
-import type { LoggedEvent } from '../logs/logged-event.ts';
-import { traceOfLog } from '../logs/merge-logs.ts';
-import { changesBetween, textsOf, type Trace, type TraceStep } from '../check/trace.ts';
+import { isExplained, LogFollower, type Unexplained } from '../traces/logs/follow-log.ts';
+import type { LoggedEvent } from '../traces/logs/logged-event.ts';
+import { traceOfLog } from '../traces/logs/merge-logs.ts';
+import { changesBetween, textsOf, type Trace, type TraceStep } from '../engine/verdict/trace.ts';
 
 /** Writes the log of a run, and compares it with the protocol while it grows. */
 export class FollowedRun {

@@ -2,8 +2,8 @@ import { wrap } from '../report/text-layout.ts';
 import { rangeOf } from '../protocol/parameters.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import { commands } from './command-table.ts';
-import { namesOf, type CommandDeclaration, type OptionDeclaration } from './declaration.ts';
-import { flagOf, secondName } from './options.ts';
+import { namesOf, type CommandDeclaration, type OptionDeclaration } from './options/declaration.ts';
+import { flagOf, secondName } from './options/options.ts';
 
 /**
  * The help of one command, or of `faultline` itself.

@@ -3,8 +3,8 @@ import { dirname, join, resolve } from 'node:path';
 import { FaultlineError } from '../errors.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import { compareLessons, isLesson, type Lesson } from '../lessons/lesson.ts';
-import { bundledNames, findSpec, importExports } from './specs.ts';
-import { isProtocol } from './spec-exports.ts';
+import { bundledNames, findSpec, importExports } from './load/specs.ts';
+import { isProtocol } from './load/spec-exports.ts';
 
 /** A lesson and the protocol that it is about. */
 export interface FoundLesson {

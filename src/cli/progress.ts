@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { setImmediate } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
 import { grouped, memoryText, onOneLine } from '../report/text-layout.ts';
-import type { CheckProgress } from '../check/verdict.ts';
+import type { CheckProgress } from '../engine/verdict/verdict.ts';
 import type { Output } from './terminal.ts';
 
 const redrawMs = 200;

@@ -1,11 +1,11 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, extname, join } from 'node:path';
-import { listed, movesOf, openLeaves } from '../machine/moves.ts';
+import { listed, movesOf, openLeaves } from '../machine/transitions.ts';
 import { stateName } from '../machine/structure.ts';
-import type { CheckResult } from '../checker.ts';
+import type { CheckResult } from '../check/check.ts';
 import type { MachineFinding } from '../machine/finding.ts';
-import { eventTypesOf } from '../statechart/event-types.ts';
-import type { FoundSpec } from './specs.ts';
+import { eventTypesOf } from '../engine/statechart/event-types.ts';
+import type { FoundSpec } from './load/specs.ts';
 
 /**
  * Adds to the findings about a machine which of its events nothing in its project sends, and which events its file

@@ -2,7 +2,7 @@ import { runChildProcess } from '../runtime/child-process.ts';
 import { fileStorage } from '../runtime/storage.ts';
 import type { MachineNotes } from '../protocol/machine.ts';
 import { modelOf, type ModelChoices } from '../protocol/model.ts';
-import { findSpec } from './specs.ts';
+import { findSpec } from './load/specs.ts';
 
 /** The settings that `faultline run` passes to each process as JSON. */
 export interface ChildTask {

@@ -19,9 +19,9 @@ it('prints nothing that a terminal or GitHub would obey', () => {
 
 /** They move the cursor, or print what a spec itself prints. */
 const others = [
-  'import-file.ts',
+  'load/import-file.ts',
   'interference.ts',
-  'options.ts',
+  'options/options.ts',
   'progress.ts',
   'terminal.ts',
   'watch.ts',

@@ -1,7 +1,7 @@
 import { createRequire } from 'node:module';
 import { createColors } from 'picocolors';
 import { terminalText, type TextOptions } from '../report/text-layout.ts';
-import { switchOption, type CommandInput } from './options.ts';
+import { switchOption, type CommandInput } from './options/options.ts';
 
 /** An output stream, which may be a terminal. */
 export type Output = Pick<NodeJS.WriteStream, 'write'> & {

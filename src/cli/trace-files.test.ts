@@ -2,8 +2,8 @@ import { readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Writable } from 'node:stream';
 import { afterEach, expect, it, vi } from 'vitest';
-import { paymentTrace, sampleProperty, sampleResult } from '../report/samples.ts';
-import { temporaryFolder } from './temporary-folder.ts';
+import { paymentTrace, sampleProperty, sampleResult } from '../report/samples.fixture.ts';
+import { temporaryFolder } from './load/temporary-folder.ts';
 import { printText, saveTraces } from './trace-files.ts';
 
 /** A reader that accepts one chunk at a time, and the text that it has received. */

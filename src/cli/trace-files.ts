@@ -22,16 +22,22 @@ import {
   traceFormats,
   type TraceFormat,
   type TraceFormatDeclaration,
-} from '../report/trace-formats.ts';
+} from '../report/formats/trace-formats.ts';
 import { makeFolders, replaceFile } from '../report/write-files.ts';
-import { replayTrace, traceFromJson } from '../files/replay.ts';
-import type { Trace } from '../check/trace.ts';
+import { replayTrace, traceFromJson } from '../traces/files/replay.ts';
+import type { Trace } from '../engine/verdict/trace.ts';
 import type { Protocol } from '../protocol/protocol.ts';
-import type { CheckResult } from '../checker.ts';
-import { worstViolation, type PropertyResult } from '../check/verdict.ts';
+import type { CheckResult } from '../check/check.ts';
+import { worstViolation, type PropertyResult } from '../engine/verdict/verdict.ts';
 import { labHint } from './lab/link.ts';
-import { choiceOption, flagFor, switchOption, textOption, type CommandInput } from './options.ts';
-import { isSpecName } from './specs.ts';
+import {
+  choiceOption,
+  flagFor,
+  switchOption,
+  textOption,
+  type CommandInput,
+} from './options/options.ts';
+import { isSpecName } from './load/specs.ts';
 import { writeOut } from './terminal.ts';
 
 /** The result of a check or of random walks. */

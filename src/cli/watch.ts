@@ -2,7 +2,7 @@ import { fork, type ChildProcess } from 'node:child_process';
 import { dirname, extname, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { FaultlineError } from '../errors.ts';
-import { importedFiles, stampOf } from './imported-files.ts';
+import { importedFiles, stampOf } from './load/imported-files.ts';
 import {
   exitCodes,
   flagOf,
@@ -10,8 +10,8 @@ import {
   switchOption,
   textOption,
   type CommandInput,
-} from './options.ts';
-import { findSpec, splitSpec } from './specs.ts';
+} from './options/options.ts';
+import { findSpec, splitSpec } from './load/specs.ts';
 import { clearScreen, writeOut } from './terminal.ts';
 
 /**

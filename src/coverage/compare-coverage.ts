@@ -1,6 +1,6 @@
-import type { BreadthFirst } from '../explore/breadth-first.ts';
+import type { BreadthFirst } from '../engine/explore/breadth-first.ts';
 import type { Model } from '../protocol/model.ts';
-import type { System } from '../system/system.ts';
+import type { System } from '../engine/system/system.ts';
 import {
   coverageSources,
   LocalStateHashes,
@@ -8,7 +8,7 @@ import {
   type CoverageSource,
 } from './coverage-record.ts';
 import { specCoverage } from './coverage.ts';
-import { searchedRun } from '../run/state-graph.ts';
+import { searchedRun } from '../traces/simulation/state-graph.ts';
 
 /** A state or transition of a protocol, and where it was visited. */
 export interface CoverageRow extends Readonly<Record<'checked' | CoverageSource, boolean>> {
@@ -57,7 +57,7 @@ export function compareCoverage(
   const { items } = specCoverage(system, search, {
     complete,
     results: [],
-    inHand: () => undefined,
+    onState: () => undefined,
   });
   const visits = coverageSources.map((source) => [source, visitedBy(source, records)] as const);
   const rows = items.flatMap(({ kind, role, name, exercised }): readonly CoverageRow[] => {

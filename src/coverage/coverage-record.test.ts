@@ -4,8 +4,8 @@ import { defineProtocol, reply, role, send, type Received, type Sent } from '../
 import { modelOf } from '../protocol/model.ts';
 import { compareCoverage } from './compare-coverage.ts';
 import { coverageRecordsIn, VisitedParts, type CoverageRecord } from './coverage-record.ts';
-import { LogFollower } from '../logs/follow-log.ts';
-import { modelForLogs, type LoggedEvent, type OptionalKind } from '../logs/logged-event.ts';
+import { LogFollower } from '../traces/logs/follow-log.ts';
+import { modelForLogs, type LoggedEvent, type OptionalKind } from '../traces/logs/logged-event.ts';
 
 const lamp = setup({
   types: { events: {} as Received<{ type: 'press' }>, emitted: {} as Sent<{ type: 'lit' }> },

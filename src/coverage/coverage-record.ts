@@ -1,16 +1,16 @@
 import { FaultlineError } from '../errors.ts';
-import type { Walked } from '../explore/transition-system.ts';
+import type { Walked } from '../engine/explore/transition-system.ts';
 import type { Model, ProcessDeclaration } from '../protocol/model.ts';
 import type { ParameterValues } from '../protocol/parameters.ts';
-import { canonical } from '../statechart/plain-data.ts';
-import type { LocalState } from '../statechart/local-state.ts';
-import type { LocalStep } from '../statechart/local-step.ts';
-import { partsOf } from '../statechart/parts.ts';
-import { publicStart } from '../reference/public-step.ts';
-import { labelOf } from '../system/action.ts';
-import { startedStep, TimerNames } from '../reference/reference-steps.ts';
-import type { System } from '../system/system.ts';
-import type { FollowedStep } from '../logs/explain-event.ts';
+import { canonical } from '../protocol/plain-data.ts';
+import type { LocalState } from '../engine/statechart/local-state.ts';
+import type { LocalStep } from '../engine/statechart/local-step.ts';
+import { partsOf } from '../engine/statechart/parts.ts';
+import { publicStart } from '../engine/reference/public-step.ts';
+import { labelOf } from '../engine/system/action.ts';
+import { startedStep, TimerNames } from '../engine/reference/reference-steps.ts';
+import type { System } from '../engine/system/system.ts';
+import type { FollowedStep } from '../traces/logs/explain-event.ts';
 
 /** Where the states and transitions of a protocol can be visited, apart from a check. */
 export const coverageSources = ['tests', 'runs', 'production'] as const;

@@ -4,10 +4,10 @@ import { modelOf } from '../protocol/model.ts';
 import { integer } from '../protocol/parameters.ts';
 import { defineProtocol } from '../protocol/protocol.ts';
 import { role, type Received, type Sent } from '../protocol/role.ts';
-import { reply, send } from '../authoring/send.ts';
-import { knownMoves } from '../system/system.ts';
-import { checkSync, CheckRun, type CheckResult } from '../checker.ts';
-import { SpecError } from '../check/trace.ts';
+import { reply, send } from '../protocol/send.ts';
+import { knownMoves } from '../engine/system/system.ts';
+import { checkSync, CheckRun, type CheckResult } from '../check/check.ts';
+import { SpecError } from '../engine/verdict/trace.ts';
 
 const client = setup({
   types: {

@@ -1,5 +1,5 @@
-import type { BreadthFirst } from '../explore/breadth-first.ts';
-import type { StateStore } from '../explore/state-store.ts';
+import type { BreadthFirst } from '../engine/explore/breadth-first.ts';
+import type { StateStore } from '../engine/explore/state-store.ts';
 import {
   allFaultKinds,
   budgetOf,
@@ -10,19 +10,19 @@ import {
 } from '../protocol/faults.ts';
 import type { Model, ProcessDeclaration } from '../protocol/model.ts';
 import { isLiveness, type Property } from '../protocol/property.ts';
-import { guardText } from '../outline/chart-outline.ts';
-import { hasActors, matchesType, nodesOf, stateText, vocabularyOf } from '../statechart/chart.ts';
-import type { LocalState } from '../statechart/local-state.ts';
-import type { LocalStep } from '../statechart/local-step.ts';
-import { timerNamesIn } from '../statechart/names.ts';
-import { partsOf } from '../statechart/parts.ts';
-import { isOwnType } from '../statechart/xstate.ts';
-import { faultOf, isTimerCalled, type Action } from '../system/action.ts';
-import { compileStatePredicate } from '../system/predicate.ts';
-import { knownMoves, type KnownMove, type System } from '../system/system.ts';
-import { premisesOf, showsWitness } from '../check/property-kinds.ts';
-import { expandedAgain } from '../explore/explored.ts';
-import type { PropertyResult } from '../check/verdict.ts';
+import { guardText } from '../engine/statechart/chart-outline.ts';
+import { hasActors, matchesType, nodesOf, stateText, vocabularyOf } from '../engine/statechart/chart.ts';
+import type { LocalState } from '../engine/statechart/local-state.ts';
+import type { LocalStep } from '../engine/statechart/local-step.ts';
+import { timerNamesIn } from '../engine/statechart/names.ts';
+import { partsOf } from '../engine/statechart/parts.ts';
+import { isOwnType } from '../engine/statechart/xstate.ts';
+import { faultOf, isTimerCalled, type Action } from '../engine/system/action.ts';
+import { compileStatePredicate } from '../engine/system/predicate.ts';
+import { knownMoves, type KnownMove, type System } from '../engine/system/system.ts';
+import { premisesOf, showsWitness } from '../engine/verdict/property-kinds.ts';
+import { expandedAgain } from '../engine/explore/explored.ts';
+import type { PropertyResult } from '../engine/verdict/verdict.ts';
 
 /** The parts of a spec that a check exercised. Verdicts say nothing about unexercised parts. */
 export interface SpecCoverage {
@@ -84,20 +84,20 @@ export interface CheckedFor {
   /**
    * Called with each state before a premise is evaluated there. If that throws, this was the state.
    */
-  readonly inHand: (state: number) => void;
+  readonly onState: (state: number) => void;
 }
 
 /** Measures which parts of the spec a search has exercised. The search need not be complete. */
 export function specCoverage(
   system: System,
   search: BreadthFirst,
-  { complete, results, inHand }: CheckedFor,
+  { complete, results, onState }: CheckedFor,
 ): SpecCoverage {
   const log = new CoverageLog();
   markNames(system, log);
   markSteps(system, search, log);
   markObservations(system, log);
-  markPremises(system, search.store, results, { log, inHand });
+  markPremises(system, search.store, results, { log, onState });
   return { complete, items: sorted(log.items()) };
 }
 
@@ -270,7 +270,7 @@ function markObservations(system: System, log: CoverageLog): void {
  *
  * @param results - The results of the check. If a `reachable` property has a witness, its condition is true
  * somewhere.
- * @param inHand - Called with each state before a premise is evaluated there.
+ * @param onState - Called with each state before a premise is evaluated there.
  *
  * Cost: one evaluation per state until a premise is true.
  */
@@ -278,7 +278,7 @@ function markPremises(
   system: System,
   store: StateStore,
   results: readonly PropertyResult[],
-  { log, inHand }: { readonly log: CoverageLog; readonly inHand: (state: number) => void },
+  { log, onState }: { readonly log: CoverageLog; readonly onState: (state: number) => void },
 ): void {
   const { properties } = system.stateSlots.model.protocol;
   for (const { name, kind, trace } of results) {
@@ -290,7 +290,7 @@ function markPremises(
     for (const { part, holds } of premisesOf(properties[name] as Property)) {
       const item = { kind: 'premise', role: null, name: `${name}${part}` } as const;
       log.declare(item);
-      if (isEver(store, compileStatePredicate(system, name, holds), inHand)) log.mark(item);
+      if (isEver(store, compileStatePredicate(system, name, holds), onState)) log.mark(item);
     }
   }
 }
@@ -298,10 +298,10 @@ function markPremises(
 function isEver(
   store: StateStore,
   test: (words: Int32Array, offset: number) => boolean,
-  inHand: (state: number) => void,
+  onState: (state: number) => void,
 ): boolean {
   for (let state = 0; state < store.count; state += 1) {
-    inHand(state);
+    onState(state);
     if (test(store.segmentOf(state), store.offsetOf(state))) return true;
   }
   return false;
@@ -333,7 +333,7 @@ export class CoverageLog {
 
   /** Adds a part that can be exercised. */
   declare(item: Omit<CoverageItem, 'exercised' | 'states'>): void {
-    const key = keyOf(item);
+    const key = partKey(item);
     if (this.#entries.has(key)) return;
     this.#entries.set(key, { item, states: new Map(), exercised: false });
   }
@@ -341,7 +341,7 @@ export class CoverageLog {
   /** Marks a part as exercised. */
   mark(mark: CoverageMark): void {
     this.declare({ kind: mark.kind, role: mark.role, name: mark.name });
-    const entry = this.#entries.get(keyOf(mark)) as Entry;
+    const entry = this.#entries.get(partKey(mark)) as Entry;
     entry.exercised = true;
     const { state, isHandled = false } = mark;
     if (state !== undefined) {
@@ -354,13 +354,13 @@ export class CoverageLog {
    * Removes an event type from the messages if it comes from a timer and was never delivered as a message.
    */
   #removeTimerEvent(role: string | null, name: string): void {
-    const key = keyOf({ kind: 'message', role, name });
+    const key = partKey({ kind: 'message', role, name });
     if (this.#entries.get(key)?.exercised === false) this.#entries.delete(key);
   }
 
   /** Whether a part is already marked. */
   has(mark: CoverageMark): boolean {
-    const entry = this.#entries.get(keyOf(mark));
+    const entry = this.#entries.get(partKey(mark));
     if (entry?.exercised !== true) return false;
     if (mark.state === undefined) return true;
     return (
@@ -383,7 +383,7 @@ export class CoverageLog {
 }
 
 /** Identifies a part of the spec. */
-export function keyOf({
+export function partKey({
   kind,
   role,
   name,

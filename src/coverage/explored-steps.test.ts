@@ -3,8 +3,8 @@ import { setup } from 'xstate';
 import { integer } from '../protocol/parameters.ts';
 import { defineProtocol } from '../protocol/protocol.ts';
 import { role, type Received, type Sent } from '../protocol/role.ts';
-import { broadcast, reply, send } from '../authoring/send.ts';
-import { checkSync } from '../checker.ts';
+import { broadcast, reply, send } from '../protocol/send.ts';
+import { checkSync } from '../check/check.ts';
 import { exploredSteps, mergedSteps, partsAlong, type ExploredSteps } from './explored-steps.ts';
 import { messageFields } from './message-fields.ts';
 

@@ -1,18 +1,18 @@
-import { expandedAgain } from '../explore/explored.ts';
+import { expandedAgain } from '../engine/explore/explored.ts';
 import { modelOf, type Model, type ModelChoices } from '../protocol/model.ts';
 import type { Protocol } from '../protocol/protocol.ts';
-import { stateText } from '../statechart/chart.ts';
-import { canonical } from '../statechart/plain-data.ts';
-import type { SentMessage } from '../statechart/local-state.ts';
-import type { LocalStep } from '../statechart/local-step.ts';
-import type { Action } from '../system/action.ts';
-import { getOrMake } from '../system/merging.ts';
-import type { ProcessTable } from '../system/process-table.ts';
-import { System } from '../system/system.ts';
-import type { SearchRun } from '../check/search-run.ts';
-import { CoverageLog, declareParts, keyOf, partMarks } from './coverage.ts';
-import { searchedRun } from '../run/state-graph.ts';
-import { follow, type Trace } from '../check/trace.ts';
+import { stateText } from '../engine/statechart/chart.ts';
+import { canonical } from '../protocol/plain-data.ts';
+import type { SentMessage } from '../engine/statechart/local-state.ts';
+import type { LocalStep } from '../engine/statechart/local-step.ts';
+import type { Action } from '../engine/system/action.ts';
+import { getOrMake } from '../engine/system/merging.ts';
+import type { ProcessTable } from '../engine/system/process-table.ts';
+import { System } from '../engine/system/system.ts';
+import type { SearchRun } from '../engine/verdict/search-run.ts';
+import { CoverageLog, declareParts, partKey, partMarks } from './coverage.ts';
+import { searchedRun } from '../traces/simulation/state-graph.ts';
+import { retraceActions, type Trace } from '../engine/verdict/trace.ts';
 
 /**
  * How often each part of the charts was exercised, and which messages were sent between which roles.
@@ -199,7 +199,7 @@ class StepCounts {
     declareParts(this.#system.stateSlots.model, log);
     return log.items().flatMap(({ kind, role, name }) => {
       if (role === null || (kind !== 'state' && kind !== 'transition')) return [];
-      return [{ role, kind, name, count: counts.get(keyOf({ kind, role, name })) ?? 0 }];
+      return [{ role, kind, name, count: counts.get(partKey({ kind, role, name })) ?? 0 }];
     });
   }
 
@@ -234,7 +234,7 @@ class StepCounts {
   ): StepSummary {
     const { role } = declaration;
     const summary = {
-      parts: partMarks(declaration, step).map(keyOf),
+      parts: partMarks(declaration, step).map(partKey),
       sent: this.#sentIn(role, step, state),
       received: action && 'message' in action ? [this.#receivedKey(role, action)] : [],
       state,
@@ -365,7 +365,7 @@ export function partsAlong(trace: Trace): readonly PartAlong[] {
   for (const [index, process] of processes.entries()) {
     add(index, 0, process.start(starts[index] ?? 0).step);
   }
-  for (const [index, { id, before }] of follow(system, trace).entries()) {
+  for (const [index, { id, before }] of retraceActions(system, trace).entries()) {
     const taken = system.stepIn(id, before);
     if (taken !== undefined) add(system.processOf(id)!, index + 1, taken);
   }

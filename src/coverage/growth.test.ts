@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { createMachine, emit } from 'xstate';
-import { checkSync } from '../checker.ts';
+import { checkSync } from '../check/check.ts';
 import { defineProtocol } from '../protocol/protocol.ts';
 import { role } from '../protocol/role.ts';
-import { growthLines } from '../report/check-text.ts';
+import { growthLines } from '../report/text/check-text.ts';
 
 const ask = { actions: emit({ type: 'ask', to: 'server' }) };
 

@@ -1,8 +1,8 @@
-import type { Ending } from '../explore/breadth-first.ts';
+import type { Ending } from '../engine/explore/breadth-first.ts';
 import { itemsIn } from '../protocol/machine.ts';
 import type { Model } from '../protocol/model.ts';
-import type { LocalState } from '../statechart/local-state.ts';
-import type { StateSlots } from '../system/state-slots.ts';
+import type { LocalState } from '../engine/statechart/local-state.ts';
+import type { StateSlots } from '../engine/system/state-slots.ts';
 
 /** A value in the states that kept growing during a search. */
 export interface Growth {

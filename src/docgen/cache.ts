@@ -5,10 +5,10 @@ import { dirname, extname, join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build, type Loader, type Plugin } from '#esbuild';
 import { FaultlineError } from '../errors.ts';
-import type { CheckJson } from '../report/check-json.ts';
+import type { CheckJson } from '../report/formats/check-json.ts';
 import { decodeText } from '../report/decode-text.ts';
 import {
-  hashOf,
+  textHash,
   inTheWay,
   isAsWritten,
   read,
@@ -106,7 +106,7 @@ export interface WrittenPages {
  * @returns 64 hexadecimal digits.
  */
 export function pagesKey(parts: readonly unknown[]): string {
-  return hashOf(JSON.stringify([pageToolKey(), ...parts]));
+  return textHash(JSON.stringify([pageToolKey(), ...parts]));
 }
 
 /** The cache entry for written files. */
@@ -115,7 +115,7 @@ export function writtenPages(
   files: ReadonlyMap<string, string>,
   checks: number,
 ): WrittenPages {
-  const hashes = [...files].map(([path, text]) => [path, hashOf(text)] as const);
+  const hashes = [...files].map(([path, text]) => [path, textHash(text)] as const);
   return { key, checks, files: Object.fromEntries(hashes) };
 }
 
@@ -200,7 +200,7 @@ const leaveOutMissing: Plugin = {
 };
 
 /** The folders that only present results. All other code can change them. */
-const leaves = new Set(['cli', 'docgen', 'testing', 'runtime', 'ui']);
+const leaves = new Set(['cli', 'docgen', 'testing', 'runtime', 'races', 'lab']);
 
 /** The folder of the running code: `src` in the repository, `dist/src` in a package. */
 const ownFolder = fileURLToPath(new URL('..', import.meta.url));

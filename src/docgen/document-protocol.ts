@@ -4,7 +4,7 @@ import { FaultlineError } from '../errors.ts';
 import { modelOf, type Model } from '../protocol/model.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import { requireDrawable } from '../report/chart/layout.ts';
-import { chartOutline, outlineWithCode } from '../outline/chart-outline.ts';
+import { chartOutline, outlineWithCode } from '../engine/statechart/chart-outline.ts';
 import {
   contentKey,
   keepKnown,

@@ -3,27 +3,31 @@ import type { Protocol } from '../protocol/protocol.ts';
 import type { Role } from '../protocol/role.ts';
 import type { LayoutEngine, LayoutNode } from '../report/chart/graph.ts';
 import { chartLayout } from '../report/chart/layout.ts';
-import { chartPages, type ChartPart } from '../report/chart/subcharts.ts';
+import { chartPages, type ChartScope } from '../report/chart/subcharts.ts';
 import {
   chartPicture,
   coverageOf,
   traceInChart,
   type ChartOverlay,
 } from '../report/chart/picture.ts';
-import type { CheckJson, CheckJsonProperty } from '../report/check-json.ts';
+import type { CheckJson, CheckJsonProperty } from '../report/formats/check-json.ts';
 import { flowLayout, flowPicture } from '../report/message-flow.ts';
 import { spacetimeSvgPages } from '../report/spacetime/svg.ts';
 import { graphPicture, layersPicture, statesToMergeMax } from '../report/state-graph/picture.ts';
 import { graphPictureSvg } from '../report/state-graph/svg.ts';
 import { pictureText } from '../report/svg.ts';
-import { outlineWithCode, relatedCharts, type ChartOutline } from '../outline/chart-outline.ts';
+import {
+  outlineWithCode,
+  relatedCharts,
+  type ChartOutline,
+} from '../engine/statechart/chart-outline.ts';
 import { mergedSteps, partsAlong, type ExploredSteps } from '../coverage/explored-steps.ts';
-import { replayTrace } from '../files/replay.ts';
-import type { TraceFile } from '../files/trace-file.ts';
-import { linkTextTo } from '../files/trace-link.ts';
-import { stateGraph } from '../run/state-graph.ts';
-import type { Trace } from '../check/trace.ts';
-import { image, storyOf, type Part } from './markdown.ts';
+import { replayTrace } from '../traces/files/replay.ts';
+import type { TraceFile } from '../traces/files/trace-file.ts';
+import { linkTextTo } from '../traces/files/trace-link.ts';
+import { stateGraph } from '../traces/simulation/state-graph.ts';
+import type { Trace } from '../engine/verdict/trace.ts';
+import { image, numberedSteps, type Part } from './markdown.ts';
 import { pictureMark } from './output.ts';
 import { fileName, monitorsOf, rolesOf, type Charted, type Study } from './study.ts';
 
@@ -63,7 +67,7 @@ export async function makeFigures(
   const replayed = tracesOf(protocol);
   return {
     chart: ({ picture }) => savedFigure(charts.get(picture) ?? [], keep),
-    story: ({ trace }) => (trace === null ? '' : storyOf(replayed(trace))),
+    story: ({ trace }) => (trace === null ? '' : numberedSteps(replayed(trace))),
     link: ({ trace }) => (trace === null ? undefined : linkTextTo(replayed(trace), protocol.id)),
     trace: ({ size, mutation }, { name, says, trace }) => {
       if (trace === null) return undefined;
@@ -150,7 +154,7 @@ export interface ChartFigurePart {
   readonly shown: string;
 }
 
-interface DrawnPage extends ChartPart {
+interface DrawnPage extends ChartScope {
   readonly file: string;
   readonly outline: ChartOutline;
   readonly svg: string;

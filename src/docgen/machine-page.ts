@@ -1,20 +1,20 @@
 import type { FaultlineError } from '../errors.ts';
 import type { Role } from '../protocol/role.ts';
-import { machineSummary } from '../report/machine-text.ts';
+import { machineSummary } from '../report/text/machine-text.ts';
 import { shellWord } from '../report/text-layout.ts';
-import type { ChartOutline } from '../outline/chart-outline.ts';
-import { SpecError } from '../check/trace.ts';
+import type { ChartOutline } from '../engine/statechart/chart-outline.ts';
+import { SpecError } from '../engine/verdict/trace.ts';
 import type { MachineFinding, MachineFindingKind } from '../machine/finding.ts';
 import type { ChartFigure, Figures } from './figures.ts';
 import {
-  checkCommand,
+  checkCommandLine,
   code,
   codeBlock,
   codes,
   groupedDigits,
   joined,
   plain,
-  storyOf,
+  numberedSteps,
   table,
   type Part,
 } from './markdown.ts';
@@ -69,7 +69,7 @@ export function uncheckedMachinePage(machine: UncheckedMachine): string {
     '## Why it was not checked',
     plain(error.problem),
     ...(error instanceof SpecError && error.trace.steps.length > 0
-      ? ['These steps lead there:', storyOf(error.trace)]
+      ? ['These steps lead there:', numberedSteps(error.trace)]
       : []),
     `To check it, ${plain(error.fix)}`,
     codeBlock('sh', [`npx faultline check ${shellWord(spec)}`]),
@@ -115,7 +115,7 @@ function findingsSection({ sizes: [check] }: Study): Part {
     '## What a check found',
     `${capitalized(machineSummary(check.machine, check.distinctStates))}.${isWhole ? '' : ` ${visited}, and there are more.`}`,
     table(['what', 'state', 'details', 'shortest path'], findings.map(findingRow)),
-    codeBlock('sh', [checkCommand(check)]),
+    codeBlock('sh', [checkCommandLine(check)]),
     Object.keys(notes).length === 0
       ? undefined
       : joined(

@@ -1,9 +1,9 @@
-import type { CheckJson } from '../report/check-json.ts';
+import type { CheckJson } from '../report/formats/check-json.ts';
 import { effectsText, startTexts } from '../report/step-text.ts';
 import { actionSentence } from '../report/step-words.ts';
 import { glyphsFor, onOneLine, shellWord } from '../report/text-layout.ts';
-import type { Trace } from '../check/trace.ts';
-import { stepsOf } from '../run/step.ts';
+import type { Trace } from '../engine/verdict/trace.ts';
+import { stepsOf } from '../traces/simulation/step.ts';
 import type { Study } from './study.ts';
 
 /** A part of a page, without a final line break. Undefined if it is empty. */
@@ -122,7 +122,7 @@ const glyphs = glyphsFor(true);
  * Formats the steps of a trace as a numbered list: the actions, their changes, and the messages that a partition
  * blocks.
  */
-export function storyOf(trace: Trace): string {
+export function numberedSteps(trace: Trace): string {
   const { start, steps } = trace;
   const cycleStart = trace.cycle?.start;
   const lines = stepsOf(trace).map((step, index) => {
@@ -137,7 +137,7 @@ export function storyOf(trace: Trace): string {
 }
 
 /** The command that repeats this check with the same counts. */
-export function checkCommand(check: CheckJson): string {
+export function checkCommandLine(check: CheckJson): string {
   const { spec, mutation, properties } = check;
   const isStoppedBy = ({ verdict, expected }: CheckJson['properties'][number]) =>
     verdict === 'violated' && expected === 'holds';
@@ -156,7 +156,7 @@ export function checkCommand(check: CheckJson): string {
  *
  * @param options - The options that select the picture, such as `--flow`.
  */
-export function drawCommand(check: CheckJson, ...options: readonly string[]): string {
+export function drawCommandLine(check: CheckJson, ...options: readonly string[]): string {
   const all = [...options, ...sizeOf(check), ...limitOf(check, 1_000_000)];
   return [`npx faultline draw ${shellWord(check.spec)}`, ...all].join(' ');
 }
@@ -166,14 +166,14 @@ export function drawCommand(check: CheckJson, ...options: readonly string[]): st
  *
  * @param view - The view, if it isn't the command's default.
  */
-export function graphCommand(check: CheckJson, view: string | undefined): string {
+export function graphCommandLine(check: CheckJson, view: string | undefined): string {
   const viewed = view === undefined ? [] : [`--view ${view}`];
   const all = [...sizeOf(check), '--format svg', ...viewed, ...limitOf(check, 10_000)];
   return [`npx faultline graph ${shellWord(check.spec)}`, ...all].join(' ');
 }
 
 /** The command that regenerates the page, for figures that combine several checks. */
-export function docsCommand({ sizes, mutations, leftOut }: Study): string {
+export function docsCommandLine({ sizes, mutations, leftOut }: Study): string {
   const isChosen = leftOut.sizes.length + leftOut.mutations.length > 0;
   const largest = sizes.reduce((one, other) =>
     other.distinctStates > one.distinctStates ? other : one,

@@ -47,7 +47,7 @@ export function planFiles(
 /** Whether a file exists and still has this hash. */
 export function isAsWritten(path: string, hash: string): boolean {
   const isFile = statSync(path, { throwIfNoEntry: false })?.isFile() === true;
-  return isFile && hashOf(readUtf8(path)) === hash;
+  return isFile && textHash(readUtf8(path)) === hash;
 }
 
 /** The text of a file, regardless of line endings changed by Git or the encoding of an editor. */
@@ -56,7 +56,7 @@ export function readUtf8(path: string): string {
 }
 
 /** Hashes a text. @returns 64 hexadecimal digits. */
-export function hashOf(content: string): string {
+export function textHash(content: string): string {
   return createHash('sha256').update(content).digest('hex');
 }
 

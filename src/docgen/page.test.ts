@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { CheckJson } from '../report/check-json.ts';
+import type { CheckJson } from '../report/formats/check-json.ts';
 import { defineProtocol } from '../index.ts';
 import { propertiesSection } from './page.ts';
 

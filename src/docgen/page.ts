@@ -1,19 +1,19 @@
 import { modelOf } from '../protocol/model.ts';
 import type { Protocol } from '../protocol/protocol.ts';
-import type { CheckJson, CheckJsonProperty } from '../report/check-json.ts';
-import { failureTexts, networkText } from '../report/model-text.ts';
+import type { CheckJson, CheckJsonProperty } from '../report/formats/check-json.ts';
+import { failureTexts, networkText } from '../report/text/model-text.ts';
 import { counted, shellWord } from '../report/text-layout.ts';
 import { mergedSteps } from '../coverage/explored-steps.ts';
 import { messageFields } from '../coverage/message-fields.ts';
 import type { CoverageItem } from '../coverage/coverage.ts';
 import type { Figures } from './figures.ts';
 import {
-  checkCommand,
+  checkCommandLine,
   code,
   codeBlock,
   codes,
-  docsCommand,
-  drawCommand,
+  docsCommandLine,
+  drawCommandLine,
   folded,
   groupedDigits,
   joined,
@@ -99,7 +99,7 @@ function sizesSection(protocol: Protocol, { sizes, leftOut }: Study): Part {
         : []),
       'Each row is one command:',
     ].join(' '),
-    codeBlock('sh', sizes.map(checkCommand)),
+    codeBlock('sh', sizes.map(checkCommandLine)),
     notAsked(protocol, sizes, leftOut),
     assumptions(protocol, sizes),
   );
@@ -163,7 +163,7 @@ function coverageSection(study: Study): Part {
       : 'These never happen, so that no verdict says anything of them:',
     table(['what', 'of', 'name', 'if'], never.map(row)),
     'The command that writes this page counts them again:',
-    codeBlock('sh', [docsCommand(study)]),
+    codeBlock('sh', [docsCommandLine(study)]),
   );
 }
 
@@ -195,7 +195,7 @@ function messagesSection(study: Study, figures: Figures): Part {
     more.length === 0
       ? undefined
       : `The picture shows ${size}, or the size that it names; the tables are of all that were checked.`,
-    codeBlock('sh', [drawCommand(first, '--flow')]),
+    codeBlock('sh', [drawCommandLine(first, '--flow')]),
     folded(
       'Where they are sent and received, and what they contain',
       joined(table(['message', 'from', 'to', 'sent in', 'received in'], rows), ...fieldsOf(study)),
@@ -309,7 +309,7 @@ function exampleOf(check: CheckJson, property: CheckJsonProperty, figures: Figur
     figures.trace(check, property),
     inCharts(figures.way(check, property)),
     folded('The steps in words', figures.story(property)),
-    codeBlock('sh', [checkCommand(check)]),
+    codeBlock('sh', [checkCommandLine(check)]),
     inLab(check.spec, figures.link(property)),
   );
 }

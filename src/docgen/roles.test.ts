@@ -1,6 +1,6 @@
 import { createMachine } from 'xstate';
 import { expect, it } from 'vitest';
-import { chartOutline } from '../outline/chart-outline.ts';
+import { chartOutline } from '../engine/statechart/chart-outline.ts';
 import { chartTables } from './roles.ts';
 
 it('lists what the machine itself does, its actors, and where a reset leads', () => {

@@ -2,16 +2,20 @@ import type { Monitor } from '../protocol/protocol.ts';
 import type { Role } from '../protocol/role.ts';
 import { monitorChart } from '../report/chart/graph.ts';
 import { shellWord } from '../report/text-layout.ts';
-import type { ChartOutline, OutlineArrow, OutlineState } from '../outline/chart-outline.ts';
-import { constantDelays } from '../statechart/chart.ts';
+import type {
+  ChartOutline,
+  OutlineArrow,
+  OutlineState,
+} from '../engine/statechart/chart-outline.ts';
+import { constantDelays } from '../engine/statechart/chart.ts';
 import type { ChartFigure, Figures, StateGraphFigure } from './figures.ts';
 import {
   code,
   codeBlock,
   codes,
-  drawCommand,
+  drawCommandLine,
   folded,
-  graphCommand,
+  graphCommandLine,
   groupedDigits,
   joined,
   plain,
@@ -38,7 +42,7 @@ function roleText(role: Charted<Role>, all: number, figures: Figures): string {
     description ? plain(description) : undefined,
     roleFacts(role, all),
     pictureWithLinks(figure),
-    first && codeBlock('sh', [drawCommand(first, `--chart ${shellWord(name)}`, '--coverage')]),
+    first && codeBlock('sh', [drawCommandLine(first, `--chart ${shellWord(name)}`, '--coverage')]),
     foldedTables(outline, (arrow) => isExercised('transition', arrow)),
     otherCharts(figure, '####'),
   );
@@ -62,7 +66,7 @@ export function machineSection(role: Charted<Role>, figure: ChartFigure): Part {
   return joined(
     description ? plain(description) : undefined,
     pictureWithLinks(figure),
-    first && codeBlock('sh', [drawCommand(first)]),
+    first && codeBlock('sh', [drawCommandLine(first)]),
     // Transitions that were not taken so far may still be taken.
     chartTables(outline, (arrow) => (isComplete ? isExercised('transition', arrow) : undefined)),
   );
@@ -158,7 +162,7 @@ function monitorText(monitor: Charted<Monitor>, figures: Figures): string {
     first &&
       steps &&
       codeBlock('sh', [
-        drawCommand(first, `--chart ${shellWord(monitorChart(name, steps.model))}`),
+        drawCommandLine(first, `--chart ${shellWord(monitorChart(name, steps.model))}`),
       ]),
     foldedTables(outline, () => undefined),
     otherCharts(figure, '####'),
@@ -179,7 +183,7 @@ export function statesSection({ sizes: [first] }: Study, figures: Figures): Part
     '## Its states',
     `${subject}${more} ${count}${says[graph.drawn]}`,
     shown,
-    codeBlock('sh', [graphCommand(first, graph.view)]),
+    codeBlock('sh', [graphCommandLine(first, graph.view)]),
   );
 }
 

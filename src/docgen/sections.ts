@@ -1,7 +1,7 @@
 import { FaultlineError } from '../errors.ts';
 import type { Protocol } from '../protocol/protocol.ts';
-import type { CheckJson, CheckJsonProperty } from '../report/check-json.ts';
-import { propertyText } from '../report/check-text.ts';
+import type { CheckJson, CheckJsonProperty } from '../report/formats/check-json.ts';
+import { propertyText } from '../report/text/check-text.ts';
 import { counted } from '../report/text-layout.ts';
 import { code, codes, groupedDigits, joined, plain, table, type Part } from './markdown.ts';
 

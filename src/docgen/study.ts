@@ -1,9 +1,9 @@
 import { modelOf, type Model, type ModelChoices } from '../protocol/model.ts';
 import type { Monitor, Protocol } from '../protocol/protocol.ts';
 import type { Role } from '../protocol/role.ts';
-import { checkJson, type CheckJson } from '../report/check-json.ts';
-import { outlineWithCode, type ChartOutline } from '../outline/chart-outline.ts';
-import { runToEnd, CheckRun, type AsyncCheckOptions, type CheckResult } from '../checker.ts';
+import { checkJson, type CheckJson } from '../report/formats/check-json.ts';
+import { outlineWithCode, type ChartOutline } from '../engine/statechart/chart-outline.ts';
+import { runToEnd, CheckRun, type AsyncCheckOptions, type CheckResult } from '../check/check.ts';
 import { exploredStepsOf, type ExploredSteps } from '../coverage/explored-steps.ts';
 import type { CoverageItem, CoverageKind } from '../coverage/coverage.ts';
 

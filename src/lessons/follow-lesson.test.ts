@@ -3,7 +3,7 @@ import { createMachine } from 'xstate';
 import { defineProtocol } from '../protocol/protocol.ts';
 import { role } from '../protocol/role.ts';
 import { followLesson, stageStart, storyProgress } from './follow-lesson.ts';
-import { fitsLabel } from '../run/script.ts';
+import { fitsLabel } from '../traces/simulation/script.ts';
 import { violates, type DoStage, type Lesson, type Moment, type Stage } from './lesson.ts';
 
 /** A lamp that is switched on and off, and can break, except with a mutation. */

@@ -1,4 +1,4 @@
-import { sameSlots } from '../explore/transition-system.ts';
+import { sameSlots } from '../engine/explore/transition-system.ts';
 import { FaultlineError, unreachable } from '../errors.ts';
 import { modelOf } from '../protocol/model.ts';
 import type { Protocol } from '../protocol/protocol.ts';
@@ -11,10 +11,10 @@ import type {
   Stage,
   TellStage,
 } from './lesson.ts';
-import { branchOf } from '../run/run.ts';
-import { fitsLabel, runOfScript, type Script } from '../run/script.ts';
-import type { Step } from '../run/step.ts';
-import { ModelStepper } from '../run/stepper.ts';
+import { branchOf } from '../traces/simulation/run.ts';
+import { fitsLabel, runOfScript, type Script } from '../traces/simulation/script.ts';
+import type { Step } from '../traces/simulation/step.ts';
+import { ModelStepper } from '../traces/simulation/stepper.ts';
 
 /** The result of a stage's stored solution. */
 export interface FollowedStage {

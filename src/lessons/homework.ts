@@ -1,4 +1,4 @@
-import { checkDigits } from '../files/check-digits.ts';
+import { checkDigits } from '../traces/files/check-digits.ts';
 import type { Homework } from './read-homework.ts';
 
 /** Writes homework as a file. Its check digits show whether it is edited later. */

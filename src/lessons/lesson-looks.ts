@@ -1,4 +1,4 @@
-import type { StateLooks, Step } from '../run/step.ts';
+import type { StateLooks, Step } from '../traces/simulation/step.ts';
 import type { Lesson } from './lesson.ts';
 
 /** How the processes look after a step, with what a lesson adds. The looks of the protocol take precedence. */

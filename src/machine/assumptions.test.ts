@@ -10,7 +10,7 @@ import { describe, expect, it } from 'vitest';
 import type { MachineNotes } from '../protocol/machine.ts';
 import { machineFromJson } from './json.ts';
 import { protocolOfMachine } from './protocol-of-machine.ts';
-import { checkSync } from '../checker.ts';
+import { checkSync } from '../check/check.ts';
 
 /** The findings about a machine, without ignored events, as short texts; and the number of its states. */
 function check(machine: AnyStateMachine, notes?: MachineNotes) {

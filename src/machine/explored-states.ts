@@ -1,14 +1,14 @@
-import type { BreadthFirst } from '../explore/breadth-first.ts';
-import { expandedAgain } from '../explore/explored.ts';
-import { slotsAt } from '../explore/transition-system.ts';
-import { stateText } from '../statechart/chart.ts';
-import type { LocalState } from '../statechart/local-state.ts';
-import { isMachine } from '../statechart/xstate.ts';
+import type { BreadthFirst } from '../engine/explore/breadth-first.ts';
+import { expandedAgain } from '../engine/explore/explored.ts';
+import { slotsAt } from '../engine/explore/transition-system.ts';
+import { stateText } from '../engine/statechart/chart.ts';
+import type { LocalState } from '../engine/statechart/local-state.ts';
+import { isMachine } from '../engine/statechart/xstate.ts';
 import type { MachineQuestion } from './finding.ts';
-import type { ProcessTable } from '../system/process-table.ts';
-import type { System } from '../system/system.ts';
+import type { ProcessTable } from '../engine/system/process-table.ts';
+import type { System } from '../engine/system/system.ts';
 import type { SeenStep } from './hints/steps.ts';
-import { Questions } from './question.ts';
+import { FirstValueQuestions } from './question.ts';
 import { RestoredStates } from './restored-states.ts';
 import { activeLeaves, hasTransitions, stateName } from './structure.ts';
 
@@ -28,7 +28,7 @@ export interface Configuration {
 }
 
 /** What a finished search says about the states of a machine. */
-export interface Explored {
+export interface ExploredStates {
   readonly start: LocalState;
   readonly configurations: readonly Configuration[];
   /** The states without states inside that were left at least once. */
@@ -68,7 +68,7 @@ const stepsMax = 50_000;
 export function exploredStates(
   { system, search }: { readonly system: System; readonly search: BreadthFirst },
   restore = false,
-): Explored {
+): ExploredStates {
   const { stateSlots } = system;
   const process = stateSlots.processes[0] as ProcessTable;
   const { store } = search;
@@ -77,7 +77,7 @@ export function exploredStates(
   const firstOf = new Map<string, number>();
   const moves = new Map<string, Moved>();
   const steps: SeenStep[] = [];
-  const questions = new Questions();
+  const questions = new FirstValueQuestions();
   const restored = restore ? new RestoredStates() : undefined;
   // An error stops the machine, so a state that leads to one is neither stuck nor never left.
   const failing = new Set(process.errors.map(({ state }) => state.key));

@@ -23,7 +23,7 @@ import {
   stopChild,
 } from 'xstate';
 import { expect, test } from 'vitest';
-import { checkSync } from '../checker.ts';
+import { checkSync } from '../check/check.ts';
 import { protocolOfMachine } from './protocol-of-machine.ts';
 
 const child = setup({

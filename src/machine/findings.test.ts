@@ -8,7 +8,7 @@ import {
   spawnChild,
 } from 'xstate';
 import { describe, expect, test } from 'vitest';
-import { checked } from '../testing/checked-machine.ts';
+import { checked } from '../check/checked-machine.fixture.ts';
 
 test('a machine without problems holds', () => {
   const toggle = createMachine({

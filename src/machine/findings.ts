@@ -11,16 +11,16 @@ import {
   stateName,
   unhandledFailures,
 } from './structure.ts';
-import { clocksRead } from '../statechart/sandbox.ts';
-import { isOwnType } from '../statechart/xstate.ts';
-import { leftoverOptions } from '../statechart/xstate4.ts';
-import type { Action } from '../system/action.ts';
-import type { ProcessTable } from '../system/process-table.ts';
+import { clocksRead } from '../engine/statechart/sandbox.ts';
+import { isOwnType } from '../engine/statechart/xstate.ts';
+import { leftoverOptions } from '../engine/statechart/xstate4.ts';
+import type { Action } from '../engine/system/action.ts';
+import type { ProcessTable } from '../engine/system/process-table.ts';
 import { exploredStates } from './explored-states.ts';
 import { hintsAbout } from './hints/hints.ts';
-import { listed } from './moves.ts';
-import { writersIn } from '../statechart/local-step.ts';
-import type { SearchResult } from '../check/verdict.ts';
+import { listed } from './transitions.ts';
+import { writersIn } from '../engine/statechart/local-step.ts';
+import type { SearchResult } from '../engine/verdict/verdict.ts';
 import type { SpecCoverage } from '../coverage/coverage.ts';
 import type { FindingOptions, MachineFinding, MachineFindings } from './finding.ts';
 import { causeOf, isReal, kindOf, thrownErrors } from './thrown-errors.ts';
@@ -31,11 +31,11 @@ import {
   isAllMadeUp,
   onlyIds,
   pathsMax,
-  pathTo,
+  eventsTo,
   type Measured,
   type SearchedMachine,
-  type Surroundings,
-} from './surroundings.ts';
+  type FindingContext,
+} from './finding-context.ts';
 
 /**
  * The default limit on the states of a machine: enough to try everything, few enough for a few seconds. A step
@@ -196,7 +196,7 @@ function reachedIn(items: SpecCoverage['items']): MachineFindings['reached'] {
   return { states: shareOf('state'), transitions: shareOf('transition') };
 }
 
-function stuckStates(surroundings: Surroundings): readonly MachineFinding[] {
+function stuckStates(surroundings: FindingContext): readonly MachineFinding[] {
   const { explored, machine, whyOpen: detail } = surroundings;
   // A machine with a single state has nowhere to go.
   if (!hasSeveralStates(machine)) return [];
@@ -210,12 +210,12 @@ function stuckStates(surroundings: Surroundings): readonly MachineFinding[] {
         ? about('stuck', 'warning', text)
         : { ...about('mayBeStuck', 'note', text), detail }),
       names: [],
-      path: pathTo(surroundings, dead).map((event) => event.text),
+      path: eventsTo(surroundings, dead).map((event) => event.text),
     }));
 }
 
 /** What differs after the machine was stored and restored, with the shortest path to a state where it does. */
-function restoreFindings(surroundings: Surroundings): readonly MachineFinding[] {
+function restoreFindings(surroundings: FindingContext): readonly MachineFinding[] {
   const { restored } = surroundings.explored;
   if (restored === undefined) return [];
   return [
@@ -223,7 +223,7 @@ function restoreFindings(surroundings: Surroundings): readonly MachineFinding[] 
       ...about('notRestored', 'error', state),
       names: [what],
       detail: why,
-      path: pathTo(surroundings, at).map(({ text }) => text),
+      path: eventsTo(surroundings, at).map(({ text }) => text),
     })),
     ...restored.restarts.map(({ state, actor }) => {
       return { ...about('startsAgain', 'note', state), names: [actor] };
@@ -239,7 +239,7 @@ function hasSeveralStates({ chart }: SingleMachine): boolean {
 }
 
 /** The transitions into one region of a parallel state that have changed another one, too. */
-function resetRegions({ explored, machine }: Surroundings): readonly MachineFinding[] {
+function resetRegions({ explored, machine }: FindingContext): readonly MachineFinding[] {
   // Several states may have such a transition for the same event.
   const resets = new Map(
     siblingResets(machine.chart).map((one) => [`${one.type} ${one.region.id}`, one]),
@@ -264,7 +264,7 @@ function resetRegions({ explored, machine }: Surroundings): readonly MachineFind
 }
 
 /** States that handle events but are never left. */
-function neverLeft({ explored, machine, coverage }: Surroundings): readonly MachineFinding[] {
+function neverLeft({ explored, machine, coverage }: FindingContext): readonly MachineFinding[] {
   if (!coverage.complete || !hasSeveralStates(machine)) return [];
   const alive = explored.configurations.filter(({ dead, isDone }) => dead < 0 && !isDone);
   const leaves = new Set(alive.flatMap((one) => one.leaves));
@@ -279,7 +279,7 @@ function finalStates({ chart }: SingleMachine): readonly string[] {
 }
 
 /** The numbers that kept growing until the search stopped, and the lists that it kept from growing. */
-function growingParts({ machine, system, growth }: Surroundings): readonly MachineFinding[] {
+function growingParts({ machine, system, growth }: FindingContext): readonly MachineFinding[] {
   const { stateSlots } = system;
   const process = stateSlots.processes[0] as ProcessTable;
   const sizes = new Map(growth.map(({ what, most }) => [what.replace(/ of [^ ]+$/, ''), most]));
@@ -299,7 +299,7 @@ function growingParts({ machine, system, growth }: Surroundings): readonly Machi
  * The event types that each state ignores: with the state active, no transition for them was ever taken, in any
  * region.
  */
-function ignoredEvents({ explored, model }: Surroundings): readonly MachineFinding[] {
+function ignoredEvents({ explored, model }: FindingContext): readonly MachineFinding[] {
   const types = [...new Set((model.processes[0]?.stimuli ?? []).map(({ type }) => type))];
   const going = explored.configurations.filter(
     ({ isDone, dead, handled }) => !isDone && (dead < 0 || handled.size > 0),
@@ -312,7 +312,7 @@ function ignoredEvents({ explored, model }: Surroundings): readonly MachineFindi
 }
 
 /** What may be a mistake, or intended. */
-function hints(surroundings: Surroundings): readonly MachineFinding[] {
+function hints(surroundings: FindingContext): readonly MachineFinding[] {
   const { machine, coverage, explored, assumedTypes } = surroundings;
   if (explored.firstOf.size === 0) return [];
   const taken = new Set(coverage.items.flatMap(({ name, exercised }) => (exercised ? [name] : [])));

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { createActor, createMachine, type AnyStateMachine } from 'xstate';
-import { checkSync } from '../checker.ts';
-import { chartOutline } from '../outline/chart-outline.ts';
+import { checkSync } from '../check/check.ts';
+import { chartOutline } from '../engine/statechart/chart-outline.ts';
 import { machineFromJson, missingInJson } from './json.ts';
 import { protocolOfMachine } from './protocol-of-machine.ts';
 

@@ -1,6 +1,6 @@
 import { assign, createMachine, setup, type AnyActorLogic } from 'xstate';
 import { expect, test } from 'vitest';
-import { checkSync } from '../checker.ts';
+import { checkSync } from '../check/check.ts';
 import { protocolOfMachine } from './protocol-of-machine.ts';
 import { machineMadeBy, machineMethodOf, madeUpArguments } from './made-machine.ts';
 

@@ -1,13 +1,13 @@
 import type { AnyStateMachine } from 'xstate';
 import type { MachineNotes } from '../protocol/machine.ts';
-import { eventTypesOf } from '../statechart/event-types.ts';
+import { eventTypesOf } from '../engine/statechart/event-types.ts';
 import { implementMissing } from './missing-names.ts';
 import { examplePayloads, type Probed } from './payload-probe.ts';
-import { nodesOf } from '../statechart/chart.ts';
+import { nodesOf } from '../engine/statechart/chart.ts';
 import { Payload, payloadOf } from './payload.ts';
 import { withoutClock } from '../protocol/without-clock.ts';
-import { standInForBrowser } from '../statechart/browser.ts';
-import { clocksRead, stopClocks } from '../statechart/sandbox.ts';
+import { standInForBrowser } from '../engine/statechart/browser.ts';
+import { clocksRead, stopClocks } from '../engine/statechart/sandbox.ts';
 
 /** The made-up arguments of the functions that made machines, by the configuration of the machine. */
 const made = new WeakMap<object, readonly unknown[]>();

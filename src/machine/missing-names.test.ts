@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { and, createMachine, setup, type AnyStateMachine } from 'xstate';
-import { checkSync } from '../checker.ts';
+import { checkSync } from '../check/check.ts';
 import { protocolOfMachine } from './protocol-of-machine.ts';
 import { implementMissing } from './missing-names.ts';
 

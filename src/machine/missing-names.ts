@@ -1,7 +1,7 @@
 import * as xstate from 'xstate';
 import type { AnyActorLogic, AnyStateMachine, AnyStateNode } from 'xstate';
-import { actorEvents, isMachine } from '../statechart/xstate.ts';
-import { missingNames, nodesOf, type MissingName } from '../statechart/chart.ts';
+import { actorEvents, isMachine } from '../engine/statechart/xstate.ts';
+import { missingNames, nodesOf, type MissingName } from '../engine/statechart/chart.ts';
 import { payloadOf } from './payload.ts';
 
 /**

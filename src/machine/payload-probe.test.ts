@@ -8,7 +8,7 @@ import {
   type AnyStateMachine,
 } from 'xstate';
 import { describe, expect, test } from 'vitest';
-import { checked } from '../testing/checked-machine.ts';
+import { checked } from '../check/checked-machine.fixture.ts';
 
 const form = createMachine({
   types: {} as {

@@ -1,12 +1,18 @@
 import type { AnyMachineSnapshot, AnyStateMachine, AnyStateNode, EventObject } from 'xstate';
 import type { MachineEvent, MachineNotes } from '../protocol/machine.ts';
-import { eventTypesOf } from '../statechart/event-types.ts';
+import { eventTypesOf } from '../engine/statechart/event-types.ts';
 import type { ActorAnswers } from '../protocol/role.ts';
-import { knownKind } from '../statechart/actor-logic.ts';
-import { isActor } from '../statechart/actor-tree.ts';
-import { hearsAt, invokedLogic, nodesOf, readyToExplore, stateText } from '../statechart/chart.ts';
-import { scopeFor } from '../statechart/local-step.ts';
-import { outsideActor } from '../statechart/outside-actor.ts';
+import { knownKind } from '../engine/statechart/actor-logic.ts';
+import { isActor } from '../engine/statechart/actor-tree.ts';
+import {
+  hearsAt,
+  invokedLogic,
+  nodesOf,
+  readyToExplore,
+  stateText,
+} from '../engine/statechart/chart.ts';
+import { scopeFor } from '../engine/statechart/local-step.ts';
+import { outsideActor } from '../engine/statechart/outside-actor.ts';
 import {
   isId,
   keysRead,
@@ -19,11 +25,22 @@ import {
   unnamedKey,
 } from './payload.ts';
 import { keyOfInvoke } from './structure.ts';
-import { answerIn, resultOf, type Ask, type GuardCall } from '../statechart/program-answers.ts';
-import type { Executable } from '../statechart/repeated-step.ts';
+import {
+  answerIn,
+  guardResultOf,
+  type Ask,
+  type GuardCall,
+} from '../engine/statechart/program-answers.ts';
+import type { Executable } from '../engine/statechart/repeated-step.ts';
 import { withoutClock } from '../protocol/without-clock.ts';
-import { clocksRead, selfOf } from '../statechart/sandbox.ts';
-import { actionTypes, actorEvents, isMachine, placesIn, startType } from '../statechart/xstate.ts';
+import { clocksRead, selfOf } from '../engine/statechart/sandbox.ts';
+import {
+  actionTypes,
+  actorEvents,
+  isMachine,
+  placesIn,
+  startType,
+} from '../engine/statechart/xstate.ts';
 
 /** Examples of undeclared data that a machine reads. */
 export interface ExamplePayloads {
@@ -285,7 +302,7 @@ function takeInvocations(machine: AnyStateMachine): ReadonlyMap<string, readonly
   );
 }
 
-interface Surroundings {
+interface ProbeContext {
   readonly isOver: (steps: number) => boolean;
   readonly eventsFor: (active: readonly AnyStateNode[]) => readonly EventObject[];
   /** The functions that compute the inputs of the actors that a state invokes. */
@@ -309,7 +326,7 @@ function explore(
   machine: AnyStateMachine,
   input: unknown,
   guards: OpenGuards,
-  { isOver, eventsFor, inputsFor }: Surroundings,
+  { isOver, eventsFor, inputsFor }: ProbeContext,
 ): Explored {
   const self = selfOf(machine, machine.id, outsideActor('parent'));
   const clocks = clocksRead(machine);
@@ -517,7 +534,7 @@ class OpenGuards {
   readonly #depending = new Set<unknown>();
 
   resultOf(call: GuardCall): unknown {
-    if (this.#isAsWritten) return resultOf(call, askPayload);
+    if (this.#isAsWritten) return guardResultOf(call, askPayload);
     const { guard, given } = call;
     const [seen, params] = given;
     const trials = this.#trials.get(guard) ?? [];
@@ -530,17 +547,17 @@ class OpenGuards {
     if (isOpen && this.#evaluations < evaluationsMax) {
       const evaluate = ([context, own]: readonly unknown[]) => {
         this.#evaluations += 1;
-        return resultOf({ ...call, given: [{ ...seen, context }, own] }, askPayload);
+        return guardResultOf({ ...call, given: [{ ...seen, context }, own] }, askPayload);
       };
       const code = Function.prototype.toString.call(guard);
       if (tryValues(code, [seen.context, params], evaluate)) this.#depending.add(guard);
       this.#trials.set(guard, [...trials, shape]);
     }
-    if (!this.#depending.has(guard)) return resultOf(call, askPayload);
+    if (!this.#depending.has(guard)) return guardResultOf(call, askPayload);
     this.#passed += 1;
     if (this.#chosen > 0) return this.#passed === this.#chosen;
     this.count = Math.min(this.#passed, guardsMax);
-    return resultOf(call, askPayload);
+    return guardResultOf(call, askPayload);
   }
 
   /** Runs a function while each guard has its own result. */

@@ -1,4 +1,4 @@
-import { outsideActor, outsideMark } from '../statechart/outside-actor.ts';
+import { outsideActor, outsideMark } from '../engine/statechart/outside-actor.ts';
 import { searchedBy } from './searched-values.ts';
 
 type Kind = 'text' | 'number' | 'list' | 'record' | 'actor' | 'function';

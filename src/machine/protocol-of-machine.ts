@@ -6,13 +6,13 @@ import {
   type MachineNotes,
   type SingleMachine,
 } from '../protocol/machine.ts';
-import { descriptorsOf, eventTypesOf, routesOf } from '../statechart/event-types.ts';
+import { descriptorsOf, eventTypesOf, routesOf } from '../engine/statechart/event-types.ts';
 import { defineProtocol, type Protocol } from '../protocol/protocol.ts';
 import { role, type RoleOptions } from '../protocol/role.ts';
 import { transitionsLost } from './json.ts';
 import { madeUpArguments } from './made-machine.ts';
 import { examplePayloads, namesInCode } from './payload-probe.ts';
-import { clocksRead, stopClocks } from '../statechart/sandbox.ts';
+import { clocksRead, stopClocks } from '../engine/statechart/sandbox.ts';
 import { implementMissing } from './missing-names.ts';
 
 /**

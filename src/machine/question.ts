@@ -3,7 +3,7 @@ import type { MachineQuestion } from './finding.ts';
 type Context = Readonly<Record<string, unknown>>;
 
 /** Finds out in which states a part of the context still has its first value. */
-export class Questions {
+export class FirstValueQuestions {
   #first: Context | undefined;
   /** The states in which the machine starts. They say little. */
   #start: readonly string[] | undefined;

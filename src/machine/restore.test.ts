@@ -1,6 +1,6 @@
 import { assign, createActor, createMachine, fromPromise, type AnyStateMachine } from 'xstate';
 import { expect, test, vi } from 'vitest';
-import { checkSync } from '../checker.ts';
+import { checkSync } from '../check/check.ts';
 import { protocolOfMachine } from './protocol-of-machine.ts';
 
 /** What is lost if the machine is restored, with the state and the path. */

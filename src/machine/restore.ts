@@ -1,11 +1,11 @@
 import type { AnyMachineSnapshot } from 'xstate';
-import { nodesOf, vocabularyOf } from '../statechart/chart.ts';
-import { scopeFor } from '../statechart/local-step.ts';
-import type { LocalState, RestingActor } from '../statechart/local-state.ts';
+import { nodesOf, vocabularyOf } from '../engine/statechart/chart.ts';
+import { scopeFor } from '../engine/statechart/local-step.ts';
+import type { LocalState, RestingActor } from '../engine/statechart/local-state.ts';
 import { activeLeaves, stateName } from './structure.ts';
-import { isCollection, isDate } from '../statechart/plain-data.ts';
-import { selfOf } from '../statechart/sandbox.ts';
-import { isNamed, placesIn } from '../statechart/xstate.ts';
+import { isCollection, isDate } from '../protocol/plain-data.ts';
+import { selfOf } from '../engine/statechart/sandbox.ts';
+import { isNamed, placesIn } from '../engine/statechart/xstate.ts';
 
 /** A difference between a machine and the same machine after it was stored and restored. */
 export interface RestoreLoss {

@@ -1,4 +1,4 @@
-import type { LocalState } from '../statechart/local-state.ts';
+import type { LocalState } from '../engine/statechart/local-state.ts';
 import { lostByRestoring, restartedActors, type RestoreLoss } from './restore.ts';
 
 /** Collects what a machine loses if it is restored, once for each timer, history, part of the context and actor. */

@@ -1,11 +1,17 @@
 import type { AnyMachineSnapshot, AnyStateMachine, AnyStateNode } from 'xstate';
-import { mayReject } from '../outline/code-text.ts';
-import { knownKind } from '../statechart/actor-logic.ts';
-import { ancestorsOf, hearsAt, invokedLogic, nodesOf, startOf } from '../statechart/chart.ts';
-import { nameOfInvoke } from '../statechart/environment.ts';
-import { eventTypesOf } from '../statechart/event-types.ts';
-import { partsOf } from '../statechart/parts.ts';
-import { actorEvents, isNamed, placesIn } from '../statechart/xstate.ts';
+import { mayReject } from '../engine/statechart/code-text.ts';
+import { knownKind } from '../engine/statechart/actor-logic.ts';
+import {
+  ancestorsOf,
+  hearsAt,
+  invokedLogic,
+  nodesOf,
+  startOf,
+} from '../engine/statechart/chart.ts';
+import { nameOfInvoke } from '../engine/statechart/environment.ts';
+import { eventTypesOf } from '../engine/statechart/event-types.ts';
+import { partsOf } from '../engine/statechart/parts.ts';
+import { actorEvents, isNamed, placesIn } from '../engine/statechart/xstate.ts';
 
 /** The name of a state as its author wrote it: its path from the root, `form.editing`. */
 export function stateName({ path, machine }: AnyStateNode): string {

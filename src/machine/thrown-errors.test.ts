@@ -1,7 +1,7 @@
 import { assign, createMachine, fromCallback, type AnyStateMachine } from 'xstate';
 import { describe, expect, test } from 'vitest';
 import type { MachineFinding } from './finding.ts';
-import { checked } from '../testing/checked-machine.ts';
+import { checked } from '../check/checked-machine.fixture.ts';
 
 test('a guard that throws is a violation with a shortest path, and the search continues', () => {
   const cart = createMachine(

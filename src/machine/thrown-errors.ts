@@ -1,12 +1,12 @@
 import { FaultlineError } from '../errors.ts';
 import type { SingleMachine } from '../protocol/machine.ts';
 import type { Model } from '../protocol/model.ts';
-import { stateText } from '../statechart/chart.ts';
+import { stateText } from '../engine/statechart/chart.ts';
 import { leadsToUnguardedCycle } from './structure.ts';
-import { clocksRead } from '../statechart/sandbox.ts';
-import { UndeclaredError } from '../statechart/undeclared.ts';
-import type { ProcessTable } from '../system/process-table.ts';
-import { emptyBrowser, isOfPlatform } from '../statechart/browser.ts';
+import { clocksRead } from '../engine/statechart/sandbox.ts';
+import { UndeclaredError } from '../engine/statechart/undeclared.ts';
+import type { ProcessTable } from '../engine/system/process-table.ts';
+import { emptyBrowser, isOfPlatform } from '../engine/statechart/browser.ts';
 import type { MachineFinding, MachineFindingKind } from './finding.ts';
 import {
   about,
@@ -14,15 +14,15 @@ import {
   onlyIds,
   pathEvent,
   pathsMax,
-  pathTo,
-  type Surroundings,
-} from './surroundings.ts';
+  eventsTo,
+  type FindingContext,
+} from './finding-context.ts';
 
 /**
  * The errors that guards and actions threw, one for each event and message. If a payload on the path was made up,
  * the error may be due to that.
  */
-export function thrownErrors(surroundings: Surroundings): readonly MachineFinding[] {
+export function thrownErrors(surroundings: FindingContext): readonly MachineFinding[] {
   const { system, explored, machine } = surroundings;
   const process = system.stateSlots.processes[0] as ProcessTable;
   const found = new Map<string, MachineFinding>();
@@ -46,7 +46,7 @@ export function thrownErrors(surroundings: Surroundings): readonly MachineFindin
     const limit = isAssumed ? pathsMax : 5 * pathsMax;
     if (pathCount >= limit || at === undefined) continue;
     pathCount += 1;
-    const events = [...pathTo(surroundings, at), event];
+    const events = [...eventsTo(surroundings, at), event];
     const isOpen = !isCertain && (isAssumed || events.some((one) => one.isAssumed));
     if (known !== undefined && isOpen) continue;
     const state = stateText(failed.state.snapshot.value) || machine.chart.id;

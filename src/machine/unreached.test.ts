@@ -1,7 +1,7 @@
 import { assign, createMachine, fromPromise, setup } from 'xstate';
 import { describe, expect, test } from 'vitest';
 import type { MachineNotes } from '../protocol/machine.ts';
-import { checked } from '../testing/checked-machine.ts';
+import { checked } from '../check/checked-machine.fixture.ts';
 
 test('unused states, transitions and events are named as in the file', () => {
   const machine = createMachine({

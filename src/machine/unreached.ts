@@ -1,11 +1,18 @@
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
-import { codeText } from '../outline/code-text.ts';
+import { codeText } from '../engine/statechart/code-text.ts';
 import type { MachineNotes } from '../protocol/machine.ts';
-import { invokedLogic } from '../statechart/chart.ts';
-import { actorEvents, isOwnType } from '../statechart/xstate.ts';
-import type { ProcessTable } from '../system/process-table.ts';
+import { invokedLogic } from '../engine/statechart/chart.ts';
+import { actorEvents, isOwnType } from '../engine/statechart/xstate.ts';
+import type { ProcessTable } from '../engine/system/process-table.ts';
 import type { MachineFinding } from './finding.ts';
-import { guardSource, isOpaque, movesOf, sourceOf, type Effect, type Move } from './moves.ts';
+import {
+  guardSource,
+  isOpaque,
+  movesOf,
+  sourceOf,
+  type ChartAction,
+  type Transition,
+} from './transitions.ts';
 import {
   activeLeaves,
   enterableStates,
@@ -15,13 +22,13 @@ import {
   stateName,
   transitionStructures,
 } from './structure.ts';
-import { about, hasPayload, type Surroundings } from './surroundings.ts';
+import { about, hasPayload, type FindingContext } from './finding-context.ts';
 
 /** Matches a state that has the name of an option of its parent. */
 const misplaced = /(?:^|\.)(?:onDone|after|always|invoke)$/;
 
 /** States that were never entered and transitions that were never taken. */
-export function neverExercised(surroundings: Surroundings): readonly MachineFinding[] {
+export function neverExercised(surroundings: FindingContext): readonly MachineFinding[] {
   const { machine, coverage, whyOpen: assumed } = surroundings;
   const enterable = new Set([...enterableStates(machine.chart)].map(stateName));
   const detail = coverage.complete
@@ -59,7 +66,7 @@ export function neverExercised(surroundings: Surroundings): readonly MachineFind
     ...outermost(unreached.filter(isOpen)).map((state) => {
       const barriers = barriersOf(state, outermost(unreached), untaken);
       const guarded = barriers.filter(({ guard }) => guard !== undefined);
-      const guardName = ({ name }: Move) => guards.get(name)!.replace(/^a function$/, name);
+      const guardName = ({ name }: Transition) => guards.get(name)!.replace(/^a function$/, name);
       return {
         ...about('notReached', 'note', state),
         ...(detail !== undefined && { detail }),
@@ -99,8 +106,8 @@ function outermost(states: readonly string[]): readonly string[] {
 function barriersOf(
   state: string,
   unreached: readonly string[],
-  untaken: readonly Move[],
-): readonly Move[] {
+  untaken: readonly Transition[],
+): readonly Transition[] {
   const areaOf = (node: AnyStateNode) =>
     unreached.find((one) => isInside(`${node.path.join('.')}.`, one));
   // The set grows while it is visited.
@@ -116,9 +123,9 @@ function barriersOf(
 
 /** The line of the events file on which the first of these transitions depends, or another way to get past them. */
 function howToGetFurther(
-  surroundings: Surroundings,
-  barriers: readonly Move[],
-  moves: readonly Move[],
+  surroundings: FindingContext,
+  barriers: readonly Transition[],
+  moves: readonly Transition[],
 ): Pick<MachineFinding, 'names' | 'fix' | 'line'> {
   const { machine, coverage } = surroundings;
   const lines = barriers.flatMap((barrier) =>
@@ -142,9 +149,9 @@ function howToGetFurther(
 
 /** The made-up values on which it depends whether a transition is taken, the nearest first. */
 function linesBehind(
-  { machine: { chart, assumed }, explored, system }: Surroundings,
-  barrier: Move,
-  moves: readonly Move[],
+  { machine: { chart, assumed }, explored, system }: FindingContext,
+  barrier: Transition,
+  moves: readonly Transition[],
 ): readonly MachineNotes[] {
   const parts = Object.keys(explored.start.snapshot.context as object);
   const input = assumed.input === undefined ? [] : [{ input: assumed.input }];
@@ -174,14 +181,14 @@ function linesBehind(
 }
 
 /** Whether an action may put something of its event into one of these parts of the context. */
-function storesEvent(effect: Effect, parts: readonly string[]): boolean {
+function storesEvent(effect: ChartAction, parts: readonly string[]): boolean {
   const { assigns } = effect;
   const mayAssign = (part: string) => assigns.includes(part) || isOpaque(effect);
   return parts.some(mayAssign) && readsEvent(sourceOf(effect));
 }
 
 /** Whether a transition waits for the end of a machine to which the program sends events. A check sends it none. */
-function waitsForChild(chart: AnyStateMachine, { source, type }: Move): boolean {
+function waitsForChild(chart: AnyStateMachine, { source, type }: Transition): boolean {
   return source.invoke.some(
     ({ id }, index) =>
       type === actorEvents(id).onDone && isReceiver(invokedLogic(chart, source, index)),
@@ -194,7 +201,7 @@ function readsEvent(code: string): boolean {
 }
 
 /** What was made up for the event of a transition, if anything, as the contents of an events file. */
-function lineFor({ source, type }: Move, assumed: MachineNotes): readonly MachineNotes[] {
+function lineFor({ source, type }: Transition, assumed: MachineNotes): readonly MachineNotes[] {
   const event = assumed.events?.find((one) => one.type === type && hasPayload(one));
   if (event !== undefined) return [{ events: [event] }];
   const invoked = source.invoke.find(({ id }) =>
@@ -208,7 +215,7 @@ function lineFor({ source, type }: Move, assumed: MachineNotes): readonly Machin
 }
 
 /** The transitions that an error may have prevented, by their position without an index. The error is reported already. */
-function failingTransitions({ system }: Surroundings): ReadonlySet<string> {
+function failingTransitions({ system }: FindingContext): ReadonlySet<string> {
   const process = system.stateSlots.processes[0] as ProcessTable;
   return new Set(
     process.errors.flatMap(({ state, trigger }) => {

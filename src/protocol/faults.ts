@@ -212,7 +212,7 @@ const partitionKeys: Keys<PartitionFault> = {
 const driftKeys: Keys<DriftFault> = { ...scopeKeys, ticks: true, max: true };
 
 /**
- * Everything that differs between kinds of faults, except their steps, which `src/system` defines. To add a kind, add
+ * Everything that differs between kinds of faults, except their steps, which `src/engine/system` defines. To add a kind, add
  * it to {@link FaultKind}: the compiler then reports each place that needs a decision.
  */
 export const faultKinds = {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine, emit, setup } from 'xstate';
-import { checkSync } from '../checker.ts';
+import { checkSync } from '../check/check.ts';
 import { modelOf } from './model.ts';
 import { integer } from './parameters.ts';
 import { propertiesFor, weak } from './property.ts';

@@ -78,7 +78,7 @@ export function clocksStandStill(): boolean {
 }
 
 /** Notes something outside the model that always returns the same in the current run. */
-export function noteConstant(name: string): void {
+export function noteFixedSource(name: string): void {
   stoppedNow?.add(name);
 }
 
@@ -92,7 +92,7 @@ export function standInForGlobals(values: Readonly<Record<string, unknown>>): vo
     Object.defineProperty(globalThis, name, {
       configurable: true,
       get: () => {
-        noteConstant(name);
+        noteFixedSource(name);
         return clocksStandStill() ? value : undefined;
       },
       set: (own: unknown) => {

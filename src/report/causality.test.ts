@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { causality, messageLifetimes, localRuns } from './causality.ts';
-import { messageAction, paymentTrace, sampleTrace, stimulus } from './samples.ts';
+import { messageAction, paymentTrace, sampleTrace, stimulus } from './samples.fixture.ts';
 import { spacetime } from './spacetime/spacetime.ts';
 
 describe('causality', () => {

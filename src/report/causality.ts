@@ -1,8 +1,8 @@
-import type { Trace } from '../check/trace.ts';
+import type { Trace } from '../engine/verdict/trace.ts';
 import type { Envelope } from '../protocol/role.ts';
-import { endOf, stepsOf } from '../run/step.ts';
-import type { Message } from '../run/traffic.ts';
-import type { Action } from '../system/action.ts';
+import { endOf, stepsOf } from '../traces/simulation/step.ts';
+import type { TrackedMessage } from '../traces/simulation/traffic.ts';
+import type { Action } from '../engine/system/action.ts';
 
 /** The causes and effects of a step: step numbers, counted from 1. */
 export interface Causes {
@@ -108,9 +108,9 @@ export interface MessageLifetime {
 export function messageLifetimes(trace: Trace): readonly MessageLifetime[] {
   const end = endOf(trace);
   const left = new Set(end.traffic.inFlight);
-  const found = new Map<Message, ReturnType<typeof begun>>();
-  const indices = new Map<Message, number>();
-  const begun = (message: Message) => ({
+  const found = new Map<TrackedMessage, ReturnType<typeof begun>>();
+  const indices = new Map<TrackedMessage, number>();
+  const begun = (message: TrackedMessage) => ({
     message: message.envelope,
     sentIn: message.sentIn,
     copyOf: message.copyOf && indices.get(message.copyOf),

@@ -27,7 +27,7 @@ function encodingOf([first, second]: Uint8Array): string {
  *
  * @throws SyntaxError
  */
-export function parseJson(text: string): unknown {
+export function parseLenientJson(text: string): unknown {
   // Texts come first in both patterns, so that nothing inside them matches.
   const plain = text
     .replaceAll(

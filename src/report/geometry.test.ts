@@ -3,7 +3,7 @@ import {
   around,
   baseline,
   fitted,
-  grown,
+  withMargin,
   isInside,
   overlaps,
   textWidth,
@@ -44,7 +44,7 @@ describe('around', () => {
 
 describe('grown', () => {
   it('adds a margin on every side', () => {
-    expect(grown(box(0, 0, 2, 3), 1)).toEqual(box(-1, -1, 4, 5));
+    expect(withMargin(box(0, 0, 2, 3), 1)).toEqual(box(-1, -1, 4, 5));
   });
 });
 

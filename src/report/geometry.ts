@@ -64,7 +64,7 @@ export function smallest(numbers: Iterable<number>): number {
 }
 
 /** A rectangle that is larger by a margin on every side. */
-export function grown({ x, y, width, height }: Box, margin: number): Box {
+export function withMargin({ x, y, width, height }: Box, margin: number): Box {
   return {
     x: x - margin,
     y: y - margin,

@@ -2,13 +2,13 @@ import { assign, setup, type AnyStateMachine } from 'xstate';
 import { describe, expect, it } from 'vitest';
 import { defineProtocol } from '../protocol/protocol.ts';
 import { role, type Received, type Sent } from '../protocol/role.ts';
-import { reply, send } from '../authoring/send.ts';
-import { checkSync } from '../checker.ts';
-import { stateGraph } from '../run/state-graph.ts';
-import { chartOutline } from '../outline/chart-outline.ts';
+import { reply, send } from '../protocol/send.ts';
+import { checkSync } from '../check/check.ts';
+import { stateGraph } from '../traces/simulation/state-graph.ts';
+import { chartOutline } from '../engine/statechart/chart-outline.ts';
 import { chartDot } from './chart/formats.ts';
-import { graphAut, graphDot, graphJson, graphMermaid } from './graph-formats.ts';
-import { traceFormatNames, traceFormats, type TraceFormat } from './trace-formats.ts';
+import { graphAut, graphDot, graphJson, graphMermaid } from './formats/graph-formats.ts';
+import { traceFormatNames, traceFormats, type TraceFormat } from './formats/trace-formats.ts';
 
 /** Every name is one that a plain object inherits. */
 const inherited = defineProtocol({

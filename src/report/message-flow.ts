@@ -15,12 +15,12 @@ import {
   roundedPath,
   textElement,
   type Picture,
-  type Rules,
+  type StyleRules,
   type SvgElement,
 } from './svg.ts';
 import { grouped, mermaidStateText, onOneLine } from './text-layout.ts';
 
-const rules: Rules = {
+const rules: StyleRules = {
   '.box': 'fill: var(--panel); stroke: var(--line); stroke-width: 1.5',
   '.lane': 'stroke: var(--line); stroke-dasharray: 2 4',
   '.line': 'fill: none; stroke: var(--accent); stroke-width: 1.75',

@@ -3,19 +3,19 @@ import { setup } from 'xstate';
 import { modelOf } from '../protocol/model.ts';
 import { defineProtocol } from '../protocol/protocol.ts';
 import { role, type Received, type Sent } from '../protocol/role.ts';
-import { send } from '../authoring/send.ts';
-import { stepsOf } from '../run/step.ts';
-import type { AbstractTrace } from '../refinement/refinement.ts';
-import { Simulation } from '../run/simulation.ts';
-import type { Change, Trace } from '../check/trace.ts';
-import { mermaidSequence } from './mermaid.ts';
-import { messageAction, paymentTrace, sampleTrace, stimulus } from './samples.ts';
-import { sequenceChart } from './sequence-chart.ts';
+import { send } from '../protocol/send.ts';
+import { stepsOf } from '../traces/simulation/step.ts';
+import type { AbstractTrace } from '../engine/refinement.ts';
+import { Simulation } from '../traces/simulation/simulation.ts';
+import type { Change, Trace } from '../engine/verdict/trace.ts';
+import { mermaidSequence } from './formats/mermaid.ts';
+import { messageAction, paymentTrace, sampleTrace, stimulus } from './samples.fixture.ts';
+import { sequenceChart } from './text/sequence-chart.ts';
 import { spacetime } from './spacetime/spacetime.ts';
 import { spacetimeSvg } from './spacetime/svg.ts';
 import { processChangeTexts, cycleText, omissionsOf, stepList } from './step-text.ts';
 import { plainPalette, type TextOptions } from './text-layout.ts';
-import { refinementLines, traceText } from './trace-text.ts';
+import { refinementLines, traceText } from './text/trace-text.ts';
 
 const options: TextOptions = { columns: 80, unicode: true, palette: plainPalette };
 

@@ -1,10 +1,10 @@
 import type { Envelope } from '../protocol/role.ts';
-import { stateText } from '../statechart/chart.ts';
-import { eventText } from '../system/action.ts';
-import type { StateRecord } from '../system/view.ts';
-import type { Choice } from '../run/stepper.ts';
-import { stepsOf, type TakenStep } from '../run/step.ts';
-import type { Change, Trace, TraceCycle } from '../check/trace.ts';
+import { stateText } from '../engine/statechart/chart.ts';
+import { eventText } from '../engine/system/action.ts';
+import type { StateRecord } from '../engine/system/view.ts';
+import type { Choice } from '../traces/simulation/stepper.ts';
+import { stepsOf, type TakenStep } from '../traces/simulation/step.ts';
+import type { Change, Trace, TraceCycle } from '../engine/verdict/trace.ts';
 import { briefActionSentence, stepName } from './step-words.ts';
 import {
   glyphsFor,
@@ -20,7 +20,7 @@ import {
 } from './text-layout.ts';
 
 /** How much to print of the steps of a trace. */
-export interface StepsOptions extends TextOptions {
+export interface StepTextOptions extends TextOptions {
   /** Shortens what messages contain. */
   readonly isBrief?: boolean | undefined;
   /** Cuts each step to this many rows. Its action comes first, then its effects, then the fields of its message. */
@@ -31,7 +31,7 @@ export interface StepsOptions extends TextOptions {
  * Lists the steps of a trace with their effects, for traces with too many processes for a chart. The middle of a long
  * trace is omitted.
  */
-export function stepList(trace: Trace, options: StepsOptions): readonly string[] {
+export function stepList(trace: Trace, options: StepTextOptions): readonly string[] {
   const { start, steps, cycle } = trace;
   const { columns, palette, stepRowsMax } = options;
   const glyphs = glyphsFor(options.unicode);
@@ -60,7 +60,7 @@ export function stepList(trace: Trace, options: StepsOptions): readonly string[]
 }
 
 /** A step in a list. Where space is short, the fields of its message would crowd out who receives it. */
-export function nameOf({ taken }: TakenStep, { stepRowsMax, unicode }: StepsOptions): string {
+export function nameOf({ taken }: TakenStep, { stepRowsMax, unicode }: StepTextOptions): string {
   if (stepRowsMax === undefined) return stepName(taken, glyphsFor(unicode));
   return onOneLine(briefActionSentence(taken));
 }

@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import { setup } from 'xstate';
-import { traceToJson } from '../files/trace-file.ts';
+import { traceToJson } from '../traces/files/trace-file.ts';
 import { defineProtocol } from '../protocol/protocol.ts';
 import { role, type Received, type Sent } from '../protocol/role.ts';
-import { send } from '../authoring/send.ts';
-import { checkSync } from '../checker.ts';
-import { mermaidSequence } from './mermaid.ts';
+import { send } from '../protocol/send.ts';
+import { checkSync } from '../check/check.ts';
+import { mermaidSequence } from './formats/mermaid.ts';
 import { stepList } from './step-text.ts';
 import { actionSentence } from './step-words.ts';
 import { plainPalette } from './text-layout.ts';
-import { traceText } from './trace-text.ts';
+import { traceText } from './text/trace-text.ts';
 
 const asker = setup({
   types: {

@@ -1,4 +1,4 @@
-import { answerText } from '../statechart/answer.ts';
+import { answerText } from '../engine/statechart/answer.ts';
 import {
   driftText,
   eventText,
@@ -8,9 +8,9 @@ import {
   type ActionKind,
   type CutStep,
   type EventData,
-} from '../system/action.ts';
-import type { Choice } from '../run/stepper.ts';
-import type { TakenStep } from '../run/step.ts';
+} from '../engine/system/action.ts';
+import type { Choice } from '../traces/simulation/stepper.ts';
+import type { TakenStep } from '../traces/simulation/step.ts';
 import type { Mark } from './spacetime/diagram.ts';
 import { onOneLine, type Glyphs, type Tint } from './text-layout.ts';
 
@@ -205,7 +205,8 @@ export function actionSentence({ action, says }: WordedStep): string {
 /** Describes an action without the fields of its message or event: `client1 receives ack from resource1`. */
 export function briefActionSentence({ action, says }: WordedStep): string {
   return (
-    says ?? actionSentence({ action: withEvent(action, { type: eventOf(action)?.type ?? '' }) })
+    says ??
+    actionSentence({ action: withOtherEvent(action, { type: eventOf(action)?.type ?? '' }) })
   );
 }
 
@@ -216,7 +217,7 @@ export function eventOf(action: Action): EventData | undefined {
 }
 
 /** An action with another message or event. */
-export function withEvent(action: Action, event: EventData): Action {
+export function withOtherEvent(action: Action, event: EventData): Action {
   if ('message' in action) return { ...action, message: event };
   return action.kind === 'stimulus' ? { ...action, event } : action;
 }

@@ -118,14 +118,14 @@ export interface Picture {
   readonly width: number;
   readonly height: number;
   /** Its style, over that of every picture. */
-  readonly rules: Rules;
+  readonly rules: StyleRules;
   readonly content: readonly SvgElement[];
   /** Whether its content has links. */
   readonly hasLinks?: boolean;
 }
 
 /** What all pictures have in common. */
-const commonRules: Rules = {
+const commonRules: StyleRules = {
   text: `font-family: ${fontFamily}; white-space: pre; fill: var(--ink)`,
   '.backdrop': 'fill: var(--surface)',
 };
@@ -173,9 +173,9 @@ export function pictureElement(
 }
 
 /** The style sheet that was made last for a kind of picture and a theme: its rules hardly ever change. */
-const sheets = new Map<string, { readonly rules: Rules; readonly sheet: string }>();
+const sheets = new Map<string, { readonly rules: StyleRules; readonly sheet: string }>();
 
-function sheetOf(kind: string, theme: Theme, rules: Rules): string {
+function sheetOf(kind: string, theme: Theme, rules: StyleRules): string {
   const known = sheets.get(`${kind} ${theme}`);
   if (known?.rules === rules) return known.sheet;
   const sheet = styleSheet(`.faultline-${kind}`, theme, { ...commonRules, ...rules });
@@ -362,7 +362,7 @@ export type Colour = keyof (typeof themes)['light'];
 export type Theme = keyof typeof themes | 'auto';
 
 /** Rules of a picture: declarations by selector, which has no commas but those between selectors. */
-export type Rules = Readonly<Record<string, string>>;
+export type StyleRules = Readonly<Record<string, string>>;
 
 /**
  * The style sheet of a picture: its colours, and its rules, which apply within the picture only.
@@ -375,7 +375,7 @@ export type Rules = Readonly<Record<string, string>>;
  *
  * @param selector - Matches the root of the picture.
  */
-export function styleSheet(selector: string, theme: Theme, rules: Rules): string {
+export function styleSheet(selector: string, theme: Theme, rules: StyleRules): string {
   const own = Object.entries(rules)
     .map(([inside, style]) => `${within(selector, inside)} { ${style} }\n`)
     .join('');

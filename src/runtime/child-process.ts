@@ -1,18 +1,18 @@
-import type { EventData } from '../system/action.ts';
-import type { LoggedEvent } from '../logs/logged-event.ts';
+import type { EventData } from '../engine/system/action.ts';
+import type { LoggedEvent } from '../traces/logs/logged-event.ts';
 import { runProcess, type RunOptions } from './run-process.ts';
-import type { Frame, Transport } from './transport.ts';
+import type { TransportFrame, Transport } from './transport.ts';
 
 /** What a process tells the program that started it. */
 export type FromChild =
   | { readonly kind: 'ready' }
-  | { readonly kind: 'frame'; readonly frame: Frame }
+  | { readonly kind: 'frame'; readonly frame: TransportFrame }
   | { readonly kind: 'event'; readonly event: LoggedEvent }
   | { readonly kind: 'failed'; readonly message: string };
 
 /** What the program that started a process tells it. */
 export type ToChild =
-  | { readonly kind: 'frame'; readonly frame: Frame }
+  | { readonly kind: 'frame'; readonly frame: TransportFrame }
   | { readonly kind: 'stimulus'; readonly event: EventData };
 
 /**

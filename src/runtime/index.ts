@@ -5,9 +5,14 @@
  */
 
 export { runProcess, type RunningProcess, type RunOptions } from './run-process.ts';
-export { memoryNetwork, type Frame, type MemoryNetwork, type Transport } from './transport.ts';
+export {
+  memoryNetwork,
+  type TransportFrame,
+  type MemoryNetwork,
+  type Transport,
+} from './transport.ts';
 export { tcpTransport, type TcpOptions } from './tcp.ts';
 export { natsTransport, type NatsConnection, type NatsOptions } from './nats.ts';
 export { fileStorage, memoryStorage, type Storage } from './storage.ts';
-export type { EventData } from '../system/action.ts';
-export type { LoggedEvent } from '../logs/logged-event.ts';
+export type { EventData } from '../engine/system/action.ts';
+export type { LoggedEvent } from '../traces/logs/logged-event.ts';

@@ -1,6 +1,6 @@
 import { FaultlineError } from '../errors.ts';
 import type { ProcessId } from '../protocol/role.ts';
-import { frameIn, type Frame, type Transport } from './transport.ts';
+import { frameIn, type TransportFrame, type Transport } from './transport.ts';
 
 /** The part of a connection of `@nats-io/transport-node` that is used. */
 export interface NatsConnection {
@@ -32,7 +32,7 @@ export interface NatsOptions {
 }
 
 /** What a process sends over NATS: a frame, or the answer to a frame of another protocol. */
-interface Sent extends Frame {
+interface Sent extends TransportFrame {
   readonly protocol?: string;
   readonly refused?: true;
 }
@@ -54,7 +54,7 @@ export function natsTransport({ connection, subject }: NatsOptions): Transport {
   let asking: NodeJS.Timeout | undefined;
   let payloadBytesMax = payloadBytesDefault;
   let protocol: string | undefined;
-  let refuse: (frame: Frame) => void = () => undefined;
+  let refuse: (frame: TransportFrame) => void = () => undefined;
   /** The client forgets the limit while it has no server. */
   const limit = () => (payloadBytesMax = connection.info?.max_payload ?? payloadBytesMax);
   const send = (sent: Sent) => {

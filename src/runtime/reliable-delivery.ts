@@ -1,7 +1,7 @@
 import type { ProcessId } from '../protocol/role.ts';
-import type { Frame } from './transport.ts';
+import type { TransportFrame } from './transport.ts';
 
-type Message = NonNullable<Frame['message']>;
+type Message = NonNullable<TransportFrame['message']>;
 
 /** The last message that was received from an outbox. */
 interface LastReceived {
@@ -141,7 +141,7 @@ export class ReliableDelivery {
   }
 
   /** Numbers a new message and keeps it until it is acknowledged. */
-  send(from: ProcessId, to: ProcessId, message: Message): Frame {
+  send(from: ProcessId, to: ProcessId, message: Message): TransportFrame {
     const queue = this.#queueTo(to);
     add(queue, message);
     queue.newCount += 1;
@@ -149,10 +149,10 @@ export class ReliableDelivery {
   }
 
   /** The frames to send again, in order. */
-  unacknowledged(from: ProcessId): readonly Frame[] {
+  unacknowledged(from: ProcessId): readonly TransportFrame[] {
     return [...this.#sent].flatMap(([to, queue]) => {
       const stored = queue.messages.length - queue.newCount;
-      const frames: Frame[] = [];
+      const frames: TransportFrame[] = [];
       for (let bytes = 0; frames.length < Math.min(window.messages, stored);) {
         bytes += queue.sizes[frames.length] ?? 0;
         if (frames.length > 0 && bytes > window.bytes) break;
@@ -167,7 +167,7 @@ export class ReliableDelivery {
    *
    * @returns Whether it was the first one, and there are others.
    */
-  postpone({ to, delivery }: Frame): boolean {
+  postpone({ to, delivery }: TransportFrame): boolean {
     const queue = this.#sent.get(to);
     const message = queue?.messages[0];
     const stored = (queue?.messages.length ?? 0) - (queue?.newCount ?? 0);
@@ -181,7 +181,7 @@ export class ReliableDelivery {
   }
 
   /** Forgets the messages that a frame acknowledges. Returns whether there were any. */
-  acknowledge({ from, delivery }: Frame): boolean {
+  acknowledge({ from, delivery }: TransportFrame): boolean {
     // An acknowledgment of another outbox is from before this process lost its storage.
     if (delivery?.acknowledged === undefined || delivery.outbox !== this.#outbox) return false;
     const queue = this.#sent.get(from);
@@ -195,7 +195,7 @@ export class ReliableDelivery {
    *
    * @returns Whether it is the next one of its outbox. If not, it was received before, or an earlier one is missing.
    */
-  receive({ from, delivery }: Frame): boolean {
+  receive({ from, delivery }: TransportFrame): boolean {
     if (delivery?.number === undefined) return false;
     const { outbox, number, first = 1 } = delivery;
     this.#toAcknowledge.set(outbox, from);
@@ -208,8 +208,8 @@ export class ReliableDelivery {
   }
 
   /** The acknowledgments of everything received since the last call, and of what was received again. */
-  takeAcknowledgments(from: ProcessId): readonly Frame[] {
-    const frames = [...this.#toAcknowledge].flatMap(([outbox, to]): readonly Frame[] => {
+  takeAcknowledgments(from: ProcessId): readonly TransportFrame[] {
+    const frames = [...this.#toAcknowledge].flatMap(([outbox, to]): readonly TransportFrame[] => {
       const last = this.#received.get(to)?.find((one) => one.outbox === outbox);
       return last === undefined
         ? []
@@ -265,7 +265,7 @@ export class ReliableDelivery {
     return Object.fromEntries([...this.#sent].map(([to, { first }]) => [to, first]));
   }
 
-  #frame(from: ProcessId, to: ProcessId, queue: Unacknowledged, index: number): Frame {
+  #frame(from: ProcessId, to: ProcessId, queue: Unacknowledged, index: number): TransportFrame {
     const { first, storedFirst = first, messages } = queue;
     const message = messages[index] as Message;
     const number = first + index;

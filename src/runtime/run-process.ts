@@ -8,18 +8,18 @@ import {
 } from '../protocol/model.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import { durablePart, type ProcessId } from '../protocol/role.ts';
-import { hears, unnamed } from '../statechart/chart.ts';
-import { LiveChart, type ChartState } from '../reference/live-chart.ts';
-import { isOwnType, startType } from '../statechart/xstate.ts';
-import { requireJson } from '../statechart/plain-data.ts';
-import { explain } from '../statechart/sandbox.ts';
-import type { EventData } from '../system/action.ts';
-import type { LoggedEvent } from '../logs/logged-event.ts';
+import { hears, unnamed } from '../engine/statechart/chart.ts';
+import { LiveChart, type ChartState } from '../engine/reference/live-chart.ts';
+import { isOwnType, startType } from '../engine/statechart/xstate.ts';
+import { requireJson } from '../protocol/plain-data.ts';
+import { explain } from '../engine/statechart/sandbox.ts';
+import type { EventData } from '../engine/system/action.ts';
+import type { LoggedEvent } from '../traces/logs/logged-event.ts';
 import { ProcessTimers } from './process-timers.ts';
 import { ReliableDelivery, type WaitingLimit } from './reliable-delivery.ts';
 import { StepLog } from './step-log.ts';
 import { memoryStorage, type Storage } from './storage.ts';
-import type { Frame, Transport } from './transport.ts';
+import type { TransportFrame, Transport } from './transport.ts';
 
 type Context = Readonly<Record<string, unknown>>;
 
@@ -322,7 +322,7 @@ class Running implements RunningProcess {
         steps = this.#steps;
         this.#steps = [];
         const events: LoggedEvent[] = [];
-        const frames: Frame[] = [];
+        const frames: TransportFrame[] = [];
         for (const step of steps) this.#take(step, events, frames);
         const storing = this.#store(events);
         this.#storing = storing;
@@ -349,7 +349,7 @@ class Running implements RunningProcess {
     }
   }
 
-  #take({ take }: Step, events: LoggedEvent[], frames: Frame[]): void {
+  #take({ take }: Step, events: LoggedEvent[], frames: TransportFrame[]): void {
     // An actor may have answered since the last step.
     this.#takeEmitted(events, frames);
     this.#isTaking = true;
@@ -373,7 +373,7 @@ class Running implements RunningProcess {
     }
   }
 
-  #takeEmitted(events: LoggedEvent[], frames: Frame[]): void {
+  #takeEmitted(events: LoggedEvent[], frames: TransportFrame[]): void {
     for (const emitted of this.#chart.takeEmitted()) {
       requireJson(emitted, `the event "${emitted.type}" that ${this.id} emits`);
       if (!('to' in emitted)) {
@@ -391,7 +391,7 @@ class Running implements RunningProcess {
   }
 
   /** A message that no transport can carry would be resent forever. Its step is not stored, so nothing is lost. */
-  #requireSize({ to, message, delivery }: Frame): void {
+  #requireSize({ to, message, delivery }: TransportFrame): void {
     const { frameBytesMax } = this.#options.transport;
     if (frameBytesMax === undefined) return;
     const bytes = Buffer.byteLength(JSON.stringify({ from: this.id, to, message, delivery }));
@@ -414,7 +414,7 @@ class Running implements RunningProcess {
     });
   }
 
-  #receive(frame: Frame): void {
+  #receive(frame: TransportFrame): void {
     const { from, message } = frame;
     const isKnown = this.#model.processes.some(({ id }) => id === from);
     if (this.#isStopped || !isKnown) return;
@@ -467,7 +467,7 @@ class Running implements RunningProcess {
   }
 
   /** Lets other messages pass one that the transport can't carry. */
-  #postpone(frame: Frame): void {
+  #postpone(frame: TransportFrame): void {
     const take = () => {
       this.#delivery.postpone(frame);
       return undefined;

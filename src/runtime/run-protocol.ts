@@ -1,12 +1,12 @@
 import { fork, spawn, type ChildProcess } from 'node:child_process';
 import { FaultlineError } from '../errors.ts';
-import { Random } from '../walk/random-walk.ts';
+import { Random } from '../check/walk/random-walk.ts';
 import type { Model } from '../protocol/model.ts';
 import type { ProcessId } from '../protocol/role.ts';
-import type { LoggedEvent } from '../logs/logged-event.ts';
+import type { LoggedEvent } from '../traces/logs/logged-event.ts';
 import type { ChaosEvent } from './chaos.ts';
 import type { FromChild, ToChild } from './child-process.ts';
-import type { Frame } from './transport.ts';
+import type { TransportFrame } from './transport.ts';
 
 /** The options of {@link runProtocol}. */
 export interface ProtocolRunOptions {
@@ -181,7 +181,7 @@ class ProtocolRun {
   }
 
   /** Delivers a frame after a short random delay, unless a partition is in the way. */
-  #deliver(frame: Frame): void {
+  #deliver(frame: TransportFrame): void {
     const isBetween = ({ processes }: ChaosEvent) =>
       processes.includes(frame.from) && processes.includes(frame.to);
     const isSlow = [...this.#slow].some(isBetween);

@@ -1,9 +1,15 @@
 import type { ProcessId } from '../protocol/role.ts';
-import { requireJson } from '../statechart/plain-data.ts';
-import type { LoggedEvent } from '../logs/logged-event.ts';
+import { requireJson } from '../protocol/plain-data.ts';
+import type { LoggedEvent } from '../traces/logs/logged-event.ts';
 import type { ReliableDelivery } from './reliable-delivery.ts';
 import type { Storage } from './storage.ts';
-import { changesIn, partsOf, Recovery, type Deadlines, type StoredStep } from './stored-step.ts';
+import {
+  changesIn,
+  splitRecord,
+  Recovery,
+  type Deadlines,
+  type StoredStep,
+} from './stored-step.ts';
 
 type Context = Readonly<Record<string, unknown>>;
 
@@ -127,7 +133,7 @@ export class StepLog {
     if (large === undefined) {
       this.#writtenBytes = JSON.stringify(whole).length;
       await this.#storage.replace(whole);
-    } else await large.replace(partsOf(whole));
+    } else await large.replace(splitRecord(whole));
     this.#bytesMax = 2 * (large?.bytes() ?? this.#writtenBytes) + historyBytesMax;
   }
 

@@ -1,5 +1,5 @@
-import { deepFreeze } from '../statechart/plain-data.ts';
-import type { LoggedEvent } from '../logs/logged-event.ts';
+import { deepFreeze } from '../protocol/plain-data.ts';
+import type { LoggedEvent } from '../traces/logs/logged-event.ts';
 import type { DeliveryChange } from './reliable-delivery.ts';
 
 type Context = Readonly<Record<string, unknown>>;
@@ -70,7 +70,7 @@ function isChange(before: unknown, { kept, items, value }: FieldChange): boolean
 const itemsMax = 50;
 
 /** Splits a record with all data into several, none of which is too large for a text. */
-export function* partsOf({ record, events, ...whole }: StoredStep): Generator<StoredStep> {
+export function* splitRecord({ record, events, ...whole }: StoredStep): Generator<StoredStep> {
   const { durable = {}, delivery, deadlines } = whole;
   const isLong = (value: unknown): value is readonly unknown[] =>
     Array.isArray(value) && value.length > itemsMax;

@@ -2,13 +2,13 @@ import { createHmac, timingSafeEqual } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { createInterface, type Interface } from 'node:readline';
 import type { ProcessId } from '../protocol/role.ts';
-import type { Frame } from './transport.ts';
+import type { TransportFrame } from './transport.ts';
 
 /**
  * The start of the first line that a listening process sends. Another version of the format has another number.
  *
  * After it, the process that has connected says who it is and sends frames, and the other one answers with
- * {@link Answer}s.
+ * {@link ListenerReply}s.
  */
 export const greeting = 'faultline 2 ';
 
@@ -20,7 +20,7 @@ export interface Hello {
 }
 
 /** What a listening process answers, as a line of JSON. */
-export type Answer =
+export type ListenerReply =
   /** It takes frames up to this size. */
   | { readonly frameBytesMax: number }
   /** It takes none, for this reason. */
@@ -63,7 +63,7 @@ export interface OutgoingOptions {
   /** Reports why nothing gets through, and what to do about it. */
   readonly report: (why: string, fix: string) => void;
   /** Takes a frame that the receiver refuses because of its size. */
-  readonly refuse: (frame: Frame, frameBytesMax: number) => void;
+  readonly refuse: (frame: TransportFrame, frameBytesMax: number) => void;
 }
 
 /** A connection to another process. It reconnects when it breaks, or when nothing gets through. */
@@ -75,7 +75,7 @@ export class Outgoing {
   /** The bytes that were sent over this connection, and how many of them have arrived. */
   #sentBytes = 0;
   #arrivedBytes = 0;
-  readonly #waiting: Frame[] = [];
+  readonly #waiting: TransportFrame[] = [];
   #reconnect: NodeJS.Timeout | undefined;
   #silence: NodeJS.Timeout | undefined;
   /** Since when no connection has succeeded. */
@@ -86,7 +86,7 @@ export class Outgoing {
     this.#options = options;
   }
 
-  send(frame: Frame): void {
+  send(frame: TransportFrame): void {
     const socket = this.#socket;
     if (this.#seal !== undefined && socket?.writable === true) {
       if (socket.writableLength < unsentBytesMax) this.#write(socket, this.#seal, frame);
@@ -103,7 +103,7 @@ export class Outgoing {
     this.#socket?.destroy();
   }
 
-  #write(socket: Socket, seal: Seal, frame: Frame): void {
+  #write(socket: Socket, seal: Seal, frame: TransportFrame): void {
     const text = JSON.stringify(frame);
     if (Buffer.byteLength(text) > this.#frameBytesMax) {
       this.#options.refuse(frame, this.#frameBytesMax);
@@ -192,9 +192,9 @@ export class Outgoing {
   }
 }
 
-function answerIn(line: string): Answer {
+function answerIn(line: string): ListenerReply {
   try {
-    return JSON.parse(line) as Answer;
+    return JSON.parse(line) as ListenerReply;
   } catch {
     return { refused: 'version' };
   }

@@ -10,11 +10,11 @@ import {
   Outgoing,
   refusals,
   Seal,
-  type Answer,
+  type ListenerReply,
   type Hello,
   type Refusal,
 } from './tcp-connection.ts';
-import { frameIn, type Frame, type Transport, type TransportUser } from './transport.ts';
+import { frameIn, type TransportFrame, type Transport, type TransportUser } from './transport.ts';
 
 /** The options of {@link tcpTransport}. */
 export interface TcpOptions {
@@ -66,7 +66,7 @@ class TcpTransport implements Transport {
 
   async start(
     process: ProcessId,
-    receive: (frame: Frame) => void,
+    receive: (frame: TransportFrame) => void,
     _fail: (error: Error) => void,
     user?: TransportUser,
   ): Promise<void> {
@@ -117,7 +117,7 @@ class TcpTransport implements Transport {
     });
   }
 
-  send(frame: Frame): void {
+  send(frame: TransportFrame): void {
     const known = this.#outgoing.get(frame.to);
     if (known !== undefined) {
       known.send(frame);
@@ -159,7 +159,7 @@ class TcpTransport implements Transport {
       : tls.connect({ ...address, ...certificates, checkServerIdentity: () => undefined });
   }
 
-  #accept(socket: Socket, receive: (frame: Frame) => void): void {
+  #accept(socket: Socket, receive: (frame: TransportFrame) => void): void {
     const { framesPerSecondMax = 20_000, secret } = this.#options;
     const lineBytesMax = this.frameBytesMax + codeBytesMax;
     this.#sockets.add(socket);
@@ -167,7 +167,7 @@ class TcpTransport implements Transport {
     const first = `${greeting}${randomBytes(16).toString('hex')}`;
     socket.write(`${first}\n`);
     const seal = new Seal(secret, first);
-    const answer = (one: Answer) => socket.write(`${JSON.stringify(one)}\n`);
+    const answer = (one: ListenerReply) => socket.write(`${JSON.stringify(one)}\n`);
     let [bytes, lineBytes, count] = [0, 0, 0];
     socket.on('data', (chunk: Buffer) => {
       bytes += chunk.length;

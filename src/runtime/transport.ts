@@ -1,7 +1,7 @@
 import type { ProcessId } from '../protocol/role.ts';
 
 /** What processes send each other: a message, or the acknowledgment of earlier ones. */
-export interface Frame {
+export interface TransportFrame {
   readonly from: ProcessId;
   readonly to: ProcessId;
   /** The message with its fields, without `from` and `to`. Absent from a mere acknowledgment. */
@@ -39,12 +39,12 @@ export interface Transport {
    */
   start(
     process: ProcessId,
-    receive: (frame: Frame) => void,
+    receive: (frame: TransportFrame) => void,
     fail: (error: Error) => void,
     user?: TransportUser,
   ): Promise<void>;
   /** Sends a frame, if possible. It returns immediately and never throws. */
-  send(frame: Frame): void;
+  send(frame: TransportFrame): void;
   /** Stops receiving and closes all connections. */
   stop(): Promise<void>;
 }
@@ -56,7 +56,7 @@ export interface TransportUser {
   /** Reports a problem that doesn't end the process, such as a peer with another secret. */
   readonly report: (error: Error) => void;
   /** Says that a frame can never reach its receiver, so that others needn't wait for it. */
-  readonly refuse: (frame: Frame) => void;
+  readonly refuse: (frame: TransportFrame) => void;
 }
 
 /** A network within one program, for tests. */
@@ -64,12 +64,12 @@ export interface MemoryNetwork {
   /** Makes the transport of one process. */
   transport(): Transport;
   /** Whether a frame gets through. Assign a function to cut links or lose messages. */
-  passes: (frame: Frame) => boolean;
+  passes: (frame: TransportFrame) => boolean;
 }
 
 /** Makes a network within one program. Each frame is copied, as a real network does. */
 export function memoryNetwork(): MemoryNetwork {
-  const receivers = new Map<ProcessId, (frame: Frame) => void>();
+  const receivers = new Map<ProcessId, (frame: TransportFrame) => void>();
   const network: MemoryNetwork = {
     passes: () => true,
     transport() {
@@ -81,7 +81,7 @@ export function memoryNetwork(): MemoryNetwork {
           return Promise.resolve();
         },
         send: (frame) => {
-          const copy = JSON.parse(JSON.stringify(frame)) as Frame;
+          const copy = JSON.parse(JSON.stringify(frame)) as TransportFrame;
           setImmediate(() => {
             if (network.passes(copy)) receivers.get(copy.to)?.(copy);
           });
@@ -97,11 +97,11 @@ export function memoryNetwork(): MemoryNetwork {
 }
 
 /** The frame in a text. Undefined if it has none. */
-export function frameIn(text: string): Frame | undefined {
+export function frameIn(text: string): TransportFrame | undefined {
   try {
-    const frame = JSON.parse(text) as Partial<Frame> | null;
+    const frame = JSON.parse(text) as Partial<TransportFrame> | null;
     return typeof frame?.from === 'string' && typeof frame.to === 'string'
-      ? (frame as Frame)
+      ? (frame as TransportFrame)
       : undefined;
   } catch {
     return undefined;

@@ -1,9 +1,9 @@
 import { modelOf } from '../protocol/model.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import type { ContextOf, ProcessId } from '../protocol/role.ts';
-import { LiveChart, xstateTestModel, type Inspector } from '../reference/live-chart.ts';
-import { canonical } from '../statechart/plain-data.ts';
-import type { EventData } from '../system/action.ts';
+import { LiveChart, xstateTestModel, type Inspector } from '../engine/reference/live-chart.ts';
+import { canonical } from '../protocol/plain-data.ts';
+import type { EventData } from '../engine/system/action.ts';
 import { testCoverage } from './coverage-file.ts';
 import { coverSteps, repeatSteps, shortcuts } from './cover-steps.ts';
 import { Handlers, type ServiceAnswer } from './handlers.ts';

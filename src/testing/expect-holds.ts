@@ -1,8 +1,8 @@
 import type { Protocol } from '../protocol/protocol.ts';
-import { worstViolation } from '../check/verdict.ts';
-import { checkText } from '../report/check-text.ts';
+import { worstViolation } from '../engine/verdict/verdict.ts';
+import { checkText } from '../report/text/check-text.ts';
 import { plainPalette } from '../report/text-layout.ts';
-import { checkSync, type CheckOptions, type CheckResult } from '../checker.ts';
+import { checkSync, type CheckOptions, type CheckResult } from '../check/check.ts';
 import { shareTraceText } from './shared-page.ts';
 
 /**

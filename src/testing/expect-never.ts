@@ -2,11 +2,11 @@ import type { AnyStateMachine } from 'xstate';
 import type { MachineNotes } from '../protocol/machine.ts';
 import { propertiesFor } from '../protocol/property.ts';
 import type { ProcessView } from '../protocol/view.ts';
-import { traceHtml } from '../report/network-player.ts';
-import { unnamed } from '../statechart/chart.ts';
+import { traceHtml } from '../report/network/network-player.ts';
+import { unnamed } from '../engine/statechart/chart.ts';
 import { protocolOfMachine } from '../machine/protocol-of-machine.ts';
-import { checkSync, type CheckOptions, type CheckResult } from '../checker.ts';
-import { machineEventText } from '../machine/surroundings.ts';
+import { checkSync, type CheckOptions, type CheckResult } from '../check/check.ts';
+import { machineEventText } from '../machine/finding-context.ts';
 import { shareText } from './shared-page.ts';
 
 /** What to assume about a machine, and how many of its states to try. */

@@ -2,20 +2,20 @@ import { existsSync, mkdirSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { cannotWrite } from '../errors.ts';
 import type { IRawProperty, Parameters, RunDetails } from 'fast-check';
-import type { Chooser, WalkFinding } from '../walk/random-walk.ts';
+import type { Chooser, WalkFinding } from '../check/walk/random-walk.ts';
 import { modelOf, type Model, type ModelChoices } from '../protocol/model.ts';
 import type { Property } from '../protocol/property.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import { counted, plainPalette, shellWord } from '../report/text-layout.ts';
-import { traceText } from '../report/trace-text.ts';
+import { traceText } from '../report/text/trace-text.ts';
 import { makeFolders } from '../report/write-files.ts';
-import { isFault, labelOf, type Action } from '../system/action.ts';
-import { traceToJson } from '../files/trace-file.ts';
+import { isFault, labelOf, type Action } from '../engine/system/action.ts';
+import { traceToJson } from '../traces/files/trace-file.ts';
 import type { VisitedParts } from '../coverage/coverage-record.ts';
-import { shortenTrace } from '../run/shorten.ts';
-import type { Trace } from '../check/trace.ts';
-import { isEnough } from '../check/verdict.ts';
-import { WalkedModel } from '../walk/walk.ts';
+import { shortenTrace } from '../traces/simulation/shorten.ts';
+import type { Trace } from '../engine/verdict/trace.ts';
+import { endsSearch } from '../engine/verdict/verdict.ts';
+import { WalkedModel } from '../check/walk/walk.ts';
 import { testCoverage } from './coverage-file.ts';
 import { fileOf, testFolder } from './shared-page.ts';
 
@@ -229,7 +229,7 @@ export class ChosenRuns {
    */
   follow(choices: readonly RunChoice[]): FoundInRun | undefined {
     const { names } = this.#walked;
-    const isLookedFor = ({ check }: WalkFinding) => isEnough(this.#model, names[check]!);
+    const isLookedFor = ({ check }: WalkFinding) => endsSearch(this.#model, names[check]!);
     const pick = this.#picking(choices);
     const walk = this.#walked.walk({
       plan: { seed: 0, walks: 1, depth: Infinity, guided: 'none' },

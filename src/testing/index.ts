@@ -21,9 +21,9 @@ export {
   expectEveryInterleaving,
   InterleavingError,
   type InterleavingOptions,
-} from './interleavings.ts';
-export type { InterleavingResult } from './schedule/explain.ts';
-export type { Queue, RunTaskOptions, Store, World } from './schedule/world.ts';
+} from './expect-every-interleaving.ts';
+export type { InterleavingResult } from '../races/explain.ts';
+export type { Queue, RunTaskOptions, Store, World } from '../races/world.ts';
 export { liveActor, type Implementation } from './expect-conforms.ts';
 export type { ServiceAnswer } from './handlers.ts';
 export type { Cause, ExpectedStep as ProcessStep } from './local-steps.ts';

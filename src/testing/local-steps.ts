@@ -1,4 +1,4 @@
-import { Successors } from '../explore/transition-system.ts';
+import { Successors } from '../engine/explore/transition-system.ts';
 import {
   modelOf,
   type Model,
@@ -7,17 +7,17 @@ import {
 } from '../protocol/model.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import type { ProcessId } from '../protocol/role.ts';
-import type { ChartState } from '../reference/live-chart.ts';
-import { canonical } from '../statechart/plain-data.ts';
-import type { Timer } from '../statechart/local-state.ts';
-import type { LocalStep } from '../statechart/local-step.ts';
-import { labelOf, type Action, type EventData } from '../system/action.ts';
-import type { ProcessState, ProcessTable } from '../system/process-table.ts';
-import type { System } from '../system/system.ts';
-import type { SearchRun } from '../check/search-run.ts';
-import { searchedRun } from '../run/state-graph.ts';
+import type { ChartState } from '../engine/reference/live-chart.ts';
+import { canonical } from '../protocol/plain-data.ts';
+import type { Timer } from '../engine/statechart/local-state.ts';
+import type { LocalStep } from '../engine/statechart/local-step.ts';
+import { labelOf, type Action, type EventData } from '../engine/system/action.ts';
+import type { ProcessState, ProcessTable } from '../engine/system/process-table.ts';
+import type { System } from '../engine/system/system.ts';
+import type { SearchRun } from '../engine/verdict/search-run.ts';
+import { searchedRun } from '../traces/simulation/state-graph.ts';
 import type { VisitedParts } from '../coverage/coverage-record.ts';
-import { storedSlots } from '../check/trace.ts';
+import { storedSlots } from '../engine/verdict/trace.ts';
 
 /** An XState chart. */
 export type Chart = ProcessDeclaration['chart'];

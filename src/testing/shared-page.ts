@@ -3,9 +3,9 @@ import { existsSync, mkdirSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { PropertyResult } from '../check/verdict.ts';
+import type { PropertyResult } from '../engine/verdict/verdict.ts';
 import { declarationStack, type Protocol } from '../protocol/protocol.ts';
-import { traceHtml } from '../report/network-player.ts';
+import { traceHtml } from '../report/network/network-player.ts';
 import { makeFolders } from '../report/write-files.ts';
 
 /** Where failed tests save traces and pages. */

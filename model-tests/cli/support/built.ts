@@ -38,8 +38,8 @@ interface Source {
 
 function sourcesIn(folder: string): readonly string[] {
   return readdirSync(join(top, folder), { recursive: true, encoding: 'utf8' })
-    .filter((path) => path.endsWith('.ts') && !/\.test(-d)?\.ts$/.test(path))
-    .filter((path) => !/^ui[\\/]/.test(path))
+    .filter((path) => path.endsWith('.ts') && !/\.(test|test-d|fixture)\.ts$/.test(path))
+    .filter((path) => !/^lab[\\/]/.test(path))
     .map((path) => `${folder}/${path}`)
     .sort();
 }
@@ -61,7 +61,7 @@ async function build(sources: readonly Source[], folder: string): Promise<void> 
   }
   cpSync(join(top, 'package.json'), join(unfinished, 'package.json'));
   for (const step of ['write-esbuild.js', 'join-modules.js']) {
-    execFileSync(process.execPath, [join(top, '.ci', step), join(unfinished, 'dist')]);
+    execFileSync(process.execPath, [join(top, '.scripts', step), join(unfinished, 'dist')]);
   }
   removeOld();
   try {

@@ -1,22 +1,26 @@
 import { Worker } from 'node:worker_threads';
 import { FaultlineError } from '../../errors.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
-import { checkJson, levelsJson } from '../../report/check-json.ts';
-import { checkSummary } from '../../report/check-summary.ts';
-import { checkText, growingLines, levelsText } from '../../report/check-text.ts';
+import { checkJson, levelsJson } from '../../report/formats/check-json.ts';
+import { checkSummary } from '../../report/text/check-summary.ts';
+import { checkText, growingLines, levelsText } from '../../report/text/check-text.ts';
 import type { Theme } from '../../report/svg.ts';
 import { jsonText } from '../../report/text-layout.ts';
-import { isExchangeFormat, traceFormats, type TraceFormat } from '../../report/trace-formats.ts';
+import {
+  isExchangeFormat,
+  traceFormats,
+  type TraceFormat,
+} from '../../report/formats/trace-formats.ts';
 import {
   check,
   type AsyncCheckOptions,
   type CheckOptions,
   type CheckResult,
-} from '../../checker.ts';
-import { worstViolation, type CheckProgress } from '../../check/verdict.ts';
-import type { FaultLevelOptions } from '../../fault-levels.ts';
+} from '../../check/check.ts';
+import { worstViolation, type CheckProgress } from '../../engine/verdict/verdict.ts';
+import type { FaultLevelOptions } from '../../check/fault-levels.ts';
 import { failureText } from '../failure.ts';
-import { modelChoices, openSpec } from '../model-options.ts';
+import { modelChoices, openSpec } from '../options/model-options.ts';
 import {
   choiceOption,
   countOption,
@@ -31,12 +35,12 @@ import {
   type CommandInput,
   type ExitCode,
   type CommandRun,
-} from '../options.ts';
+} from '../options/options.ts';
 import { growthHint } from '../growth-hint.ts';
 import { progressLine, progressText, withProgress } from '../progress.ts';
 import { didYouMean } from '../../protocol/nearest.ts';
-import { processorLimit } from '../processor-limit.ts';
-import type { FoundSpec } from '../specs.ts';
+import { processorLimit } from '../load/processor-limit.ts';
+import type { FoundSpec } from '../load/specs.ts';
 import { textOptions, writeOut } from '../terminal.ts';
 import {
   makeFolder,
@@ -50,7 +54,7 @@ import {
 } from '../trace-files.ts';
 
 /** `faultline check`. */
-export const run: CommandRun = async (typed) => {
+export const checkCommand: CommandRun = async (typed) => {
   if (typed.options.watch !== undefined) {
     const { asksToWatch, watchChecks } = await import('../watch.ts');
     if (await asksToWatch(typed)) return watchChecks(typed);
@@ -67,7 +71,7 @@ export const run: CommandRun = async (typed) => {
   const has = (...names: readonly string[]) =>
     names.some((name) => given.options[name] !== undefined);
   const shared = has('cluster', 'job', 'shards', 'clusterShards')
-    ? await import('../cluster.ts')
+    ? await import('../cluster/cluster.ts')
     : undefined;
   const cluster = shared?.clusterOf(given, found.protocol);
   const faultsMax = countOption(given, 'faultsUpTo', 0);
@@ -210,7 +214,7 @@ function continuation({ ending, frontier }: CheckResult): string | undefined {
 /** The code that a checkpoint depends on. */
 async function codeToSave(given: CommandInput): Promise<string | undefined> {
   if (textOption(given, 'checkpoint') === undefined) return undefined;
-  const { importedCode } = await import('../import-file.ts');
+  const { importedCode } = await import('../load/import-file.ts');
   return importedCode();
 }
 
@@ -228,7 +232,7 @@ async function limitsOf(given: CommandInput): Promise<CheckOptions> {
     workers:
       workers === 1
         ? undefined
-        : (await import('../../threads/parallel-rounds.ts')).searchWorkers(Worker, workers),
+        : (await import('../../engine/threads/parallel-rounds.ts')).searchWorkers(Worker, workers),
     stuck: choiceOption<'warning' | 'error'>(given, 'stuck', ['warning', 'error']),
     ignored: choiceOption<'note' | 'error'>(given, 'ignored', ['note', 'error']),
     restore: switchOption(given, 'restore'),
@@ -393,7 +397,7 @@ async function checkLevels(
   if (isExchangeFormat(format)) {
     return refuse('format', format, 'use text or json with --faults-up-to.');
   }
-  const { checkFaultLevels } = await import('../../fault-levels.ts');
+  const { checkFaultLevels } = await import('../../check/fault-levels.ts');
   const started = performance.now();
   const levels = await withProgress(progressLine(process.stderr, progressText), (visible) =>
     checkFaultLevels(protocol, { ...options, ...visible, isShortOfMemory: heapTest() }),

@@ -1,11 +1,17 @@
 import { modelOf } from '../../protocol/model.ts';
-import { coverageText } from '../../report/coverage-text.ts';
+import { coverageText } from '../../report/text/coverage-text.ts';
 import { jsonText } from '../../report/text-layout.ts';
 import { compareCoverage, type CoverageOverview } from '../../coverage/compare-coverage.ts';
 import type { CoverageRecord } from '../../coverage/coverage-record.ts';
 import { readCoverage } from '../coverage-file.ts';
-import { modelChoices, openSpec } from '../model-options.ts';
-import { countOption, exitCodes, switchOption, textOption, type CommandRun } from '../options.ts';
+import { modelChoices, openSpec } from '../options/model-options.ts';
+import {
+  countOption,
+  exitCodes,
+  switchOption,
+  textOption,
+  type CommandRun,
+} from '../options/options.ts';
 import { textOptions } from '../terminal.ts';
 import { printText } from '../trace-files.ts';
 
@@ -15,7 +21,7 @@ const statesMaxDefault = 1_000_000;
 const otherOptions = ['spec', 'statesMax', 'events', 'json', 'ascii', 'color'];
 
 /** `faultline coverage`. */
-export const run: CommandRun = async (typed) => {
+export const coverageCommand: CommandRun = async (typed) => {
   const records = readCoverage(typed.argument);
   const openFor = (group: readonly CoverageRecord[]) => {
     // Tests know only the id of a protocol, and the others its file.

@@ -5,7 +5,7 @@ import { FaultlineError } from '../../errors.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
 import { counted, fill, grouped, shellWord } from '../../report/text-layout.ts';
 import { machineStatesMax } from '../../machine/findings.ts';
-import { machineNotes } from '../events-file.ts';
+import { machineNotes } from '../options/events-file.ts';
 import { reportFailure } from '../failure.ts';
 import {
   countOption,
@@ -19,9 +19,9 @@ import {
   type CommandInput,
   type ExitCode,
   type CommandRun,
-} from '../options.ts';
+} from '../options/options.ts';
 import { progressLine, withProgress } from '../progress.ts';
-import { findSpec, type FoundSpec } from '../specs.ts';
+import { findSpec, type FoundSpec } from '../load/specs.ts';
 import { textOptions, versionText, writeOut } from '../terminal.ts';
 import { makeFolder, writeText } from '../trace-files.ts';
 
@@ -32,7 +32,7 @@ import { makeFolder, writeText } from '../trace-files.ts';
 const defaultLimits = { statesMax: 200_000, mutationStatesMax: 5_000_000 };
 
 /** `faultline docs`. */
-export const run: CommandRun = async (given) => {
+export const docsCommand: CommandRun = async (given) => {
   const folder = textOption(given, 'out') ?? 'docs';
   const compares = switchOption(given, 'check') === true;
   const statesMax = countOption(given, 'statesMax');

@@ -14,10 +14,10 @@ import {
   relatedCharts,
   type ChartOutline,
   type RelatedChart,
-} from '../../outline/chart-outline.ts';
+} from '../../engine/statechart/chart-outline.ts';
 import { exploredSteps, partsAlong } from '../../coverage/explored-steps.ts';
-import type { Trace } from '../../check/trace.ts';
-import { modelChoices, openSpec } from '../model-options.ts';
+import type { Trace } from '../../engine/verdict/trace.ts';
+import { modelChoices, openSpec } from '../options/model-options.ts';
 import {
   choiceOption,
   countOption,
@@ -27,12 +27,12 @@ import {
   textOption,
   type CommandInput,
   type CommandRun,
-} from '../options.ts';
-import type { FoundSpec } from '../specs.ts';
+} from '../options/options.ts';
+import type { FoundSpec } from '../load/specs.ts';
 import { printText, savedTrace, writeText } from '../trace-files.ts';
 
 /** `faultline draw`. */
-export const run: CommandRun = async (typed) => {
+export const drawCommand: CommandRun = async (typed) => {
   const takesSteps = ['trace', 'coverage', 'flow'].some(
     (name) => typed.options[name] !== undefined,
   );

@@ -19,7 +19,7 @@ import {
   type StageResult,
 } from '../../lessons/grade-lesson.ts';
 import { findLesson, type FoundLesson } from '../lessons.ts';
-import { exitCodes, switchOption, type CommandRun } from '../options.ts';
+import { exitCodes, switchOption, type CommandRun } from '../options/options.ts';
 import { textOptions, writeOut } from '../terminal.ts';
 import { readText } from '../trace-files.ts';
 
@@ -37,7 +37,7 @@ interface RejectedFile {
 }
 
 /** `faultline grade`. */
-export const run: CommandRun = async (given) => {
+export const gradeCommand: CommandRun = async (given) => {
   const [name = '', ...paths] = given.arguments;
   if (paths.length === 0) {
     throw new FaultlineError(

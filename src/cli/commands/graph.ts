@@ -5,7 +5,7 @@ import {
   graphDotLines,
   graphJsonLines,
   graphMermaidLines,
-} from '../../report/graph-formats.ts';
+} from '../../report/formats/graph-formats.ts';
 import {
   findPath,
   type GraphView,
@@ -13,9 +13,9 @@ import {
 } from '../../report/state-graph/merge-states.ts';
 import { graphSvg } from '../../report/state-graph/svg.ts';
 import type { Theme } from '../../report/svg.ts';
-import { stateGraph, type StateGraph } from '../../run/state-graph.ts';
-import type { Trace } from '../../check/trace.ts';
-import { modelChoices, openSpec } from '../model-options.ts';
+import { stateGraph, type StateGraph } from '../../traces/simulation/state-graph.ts';
+import type { Trace } from '../../engine/verdict/trace.ts';
+import { modelChoices, openSpec } from '../options/model-options.ts';
 import {
   choiceOption,
   countOption,
@@ -25,7 +25,7 @@ import {
   textOption,
   type CommandInput,
   type CommandRun,
-} from '../options.ts';
+} from '../options/options.ts';
 import { printText, savedTrace, themeOf, writeText } from '../trace-files.ts';
 import { writeOut } from '../terminal.ts';
 
@@ -39,7 +39,7 @@ const texts = {
 type Format = keyof typeof texts | 'svg';
 
 /** `faultline graph`. */
-export const run: CommandRun = async (typed) => {
+export const graphCommand: CommandRun = async (typed) => {
   const open = await openSpec(typed);
   const { found, given } = open;
   const format = formatOf(given);

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { escaped } from '../../report/svg.ts';
 import { makeFolders, replaceFile } from '../../report/write-files.ts';
-import { machineNotes } from '../events-file.ts';
+import { machineNotes } from '../options/events-file.ts';
 import { labPort } from '../lab/link.ts';
 import { serveLab, type OwnFiles } from '../lab/serve.ts';
 import { labSite, type LabSite } from '../lab/site.ts';
@@ -15,13 +15,13 @@ import {
   textOption,
   type CommandInput,
   type CommandRun,
-} from '../options.ts';
-import { findSpec } from '../specs.ts';
+} from '../options/options.ts';
+import { findSpec } from '../load/specs.ts';
 import { writing } from '../trace-files.ts';
 import { writeOut } from '../terminal.ts';
 
 /** `faultline lab`. */
-export const run: CommandRun = async (given) => {
+export const labCommand: CommandRun = async (given) => {
   const port = portOf(given);
   const out = textOption(given, 'out');
   const found =

@@ -1,13 +1,13 @@
 import { resolveParameters, type Parameter } from '../../protocol/parameters.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
-import { propertyText } from '../../report/check-text.ts';
+import { propertyText } from '../../report/text/check-text.ts';
 import { hang, onOneLine, type TextOptions } from '../../report/text-layout.ts';
-import { exitCodes, flagOf, switchOption, type CommandRun } from '../options.ts';
-import { bundledSpecs, findSpec } from '../specs.ts';
+import { exitCodes, flagOf, switchOption, type CommandRun } from '../options/options.ts';
+import { bundledSpecs, findSpec } from '../load/specs.ts';
 import { textOptions, writeOut } from '../terminal.ts';
 
 /** `faultline list`. */
-export const run: CommandRun = async (given) => {
+export const listCommand: CommandRun = async (given) => {
   const { argument } = given;
   const found = argument === '' ? await bundledSpecs() : [await findSpec(argument, {}, false)];
   const protocols = found.map(({ protocol }) => protocol);

@@ -1,13 +1,13 @@
 import { existsSync } from 'node:fs';
 import { FaultlineError } from '../../errors.ts';
-import { traceFormats, type TraceFormat } from '../../report/trace-formats.ts';
-import { linkIn, unreadStep, type Link } from '../../files/link.ts';
-import { replayItf } from '../../files/replay-itf.ts';
-import { anyTraceFromJson, replayTrace } from '../../files/replay.ts';
-import type { AboutTrace, ItfTrace, TraceFile } from '../../files/trace-file.ts';
-import { traceOfLink } from '../../files/trace-link.ts';
-import type { Trace } from '../../check/trace.ts';
-import { modelChoices, openSpec } from '../model-options.ts';
+import { traceFormats, type TraceFormat } from '../../report/formats/trace-formats.ts';
+import { linkIn, unreadStep, type Link } from '../../traces/files/link.ts';
+import { replayItf } from '../../traces/files/replay-itf.ts';
+import { anyTraceFromJson, replayTrace } from '../../traces/files/replay.ts';
+import type { AboutTrace, ItfTrace, TraceFile } from '../../traces/files/trace-file.ts';
+import { traceOfLink } from '../../traces/files/trace-link.ts';
+import type { Trace } from '../../engine/verdict/trace.ts';
+import { modelChoices, openSpec } from '../options/model-options.ts';
 import {
   countOption,
   exitCodes,
@@ -15,8 +15,8 @@ import {
   writtenOption,
   type CommandInput,
   type CommandRun,
-} from '../options.ts';
-import { findSpec, type FoundSpec } from '../specs.ts';
+} from '../options/options.ts';
+import { findSpec, type FoundSpec } from '../load/specs.ts';
 import { textOptions, writeOut } from '../terminal.ts';
 import { aboutFile, printText, readText, themeOf, tooLong, traceFormatOf } from '../trace-files.ts';
 
@@ -27,7 +27,7 @@ interface Replayed {
 }
 
 /** `faultline replay`. */
-export const run: CommandRun = async (given) => {
+export const replayCommand: CommandRun = async (given) => {
   const format = traceFormatOf(given);
   const theme = themeOf(given, format);
   const link = linkOf(given.argument);
@@ -117,7 +117,7 @@ async function refuseChoices(given: CommandInput): Promise<void> {
   const { options, parameters, words } = plain;
   const [unknown] = Object.keys(parameters);
   if (unknown !== undefined) {
-    const { unknownOption } = await import('../unknown-option.ts');
+    const { unknownOption } = await import('../options/unknown-option.ts');
     throw unknownOption(plain, unknown);
   }
   const [chosen] = Object.keys(options).filter((name) => !ownOptions.includes(name));

@@ -5,19 +5,19 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { modelOf } from '../../protocol/model.ts';
 import { isLiveness, type Property } from '../../protocol/property.ts';
-import { stepsOf } from '../../run/step.ts';
-import { LiveSequenceChart } from '../../report/sequence-chart.ts';
+import { stepsOf } from '../../traces/simulation/step.ts';
+import { LiveSequenceChart } from '../../report/text/sequence-chart.ts';
 import { counted, onOneLine } from '../../report/text-layout.ts';
-import { traceText } from '../../report/trace-text.ts';
+import { traceText } from '../../report/text/trace-text.ts';
 import { chaosCounts, planChaos, type ChaosEvent, type ChaosKind } from '../../runtime/chaos.ts';
 import { runProtocol } from '../../runtime/run-protocol.ts';
-import { modelForLogs, type LoggedEvent } from '../../logs/logged-event.ts';
-import type { PropertyResult } from '../../check/verdict.ts';
+import { modelForLogs, type LoggedEvent } from '../../traces/logs/logged-event.ts';
+import type { PropertyResult } from '../../engine/verdict/verdict.ts';
 import { coverageFile } from '../coverage-file.ts';
 import { failureText } from '../failure.ts';
 import { FollowedRun } from '../followed-run.ts';
 import type { LiveRun } from '../lab/live-run.ts';
-import { modelChoices, openSpec } from '../model-options.ts';
+import { modelChoices, openSpec } from '../options/model-options.ts';
 import {
   countOption,
   exitCodes,
@@ -26,10 +26,10 @@ import {
   textOption,
   type CommandInput,
   type CommandRun,
-} from '../options.ts';
+} from '../options/options.ts';
 import type { ChildTask } from '../run-child.ts';
-import type { FoundSpec } from '../specs.ts';
-import { temporaryFolder } from '../temporary-folder.ts';
+import type { FoundSpec } from '../load/specs.ts';
+import { temporaryFolder } from '../load/temporary-folder.ts';
 import { textOptions, writeOut } from '../terminal.ts';
 import { makeFolder, printText, replayHint, saveTraces } from '../trace-files.ts';
 
@@ -39,7 +39,7 @@ const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 const extension = import.meta.url.endsWith('.ts') ? 'ts' : 'js';
 
 /** `faultline run`. */
-export const run: CommandRun = async (typed) => {
+export const runCommand: CommandRun = async (typed) => {
   const open = await openSpec(typed);
   const { found, given } = open;
   const plan = planOf(given);

@@ -6,11 +6,11 @@ import {
   takenStepText,
   violationsText,
   wholeStateText,
-} from '../../report/simulation-text.ts';
+} from '../../report/text/simulation-text.ts';
 import { jsonText, onOneLine, shellWord, type TextOptions } from '../../report/text-layout.ts';
-import { traceText } from '../../report/trace-text.ts';
-import { traceToJson } from '../../files/trace-file.ts';
-import type { Simulation } from '../../run/simulation.ts';
+import { traceText } from '../../report/text/trace-text.ts';
+import { traceToJson } from '../../traces/files/trace-file.ts';
+import type { Simulation } from '../../traces/simulation/simulation.ts';
 import { failureText } from '../failure.ts';
 import { writeText } from '../trace-files.ts';
 

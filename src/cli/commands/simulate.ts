@@ -1,8 +1,8 @@
 import { createInterface } from 'node:readline';
 import { FaultlineError } from '../../errors.ts';
 import { modelOf } from '../../protocol/model.ts';
-import { Simulation } from '../../run/simulation.ts';
-import { modelChoices, openSpec } from '../model-options.ts';
+import { Simulation } from '../../traces/simulation/simulation.ts';
+import { modelChoices, openSpec } from '../options/model-options.ts';
 import {
   exitCodes,
   flagOf,
@@ -10,14 +10,14 @@ import {
   type CommandInput,
   type ExitCode,
   type CommandRun,
-} from '../options.ts';
-import type { FoundSpec } from '../specs.ts';
+} from '../options/options.ts';
+import type { FoundSpec } from '../load/specs.ts';
 import { textOptions, writeOut } from '../terminal.ts';
 import { savedTrace } from '../trace-files.ts';
 import { SimulationSession } from './simulate-session.ts';
 
 /** `faultline simulate`. */
-export const run: CommandRun = async (typed) => {
+export const simulateCommand: CommandRun = async (typed) => {
   const open = await openSpec(typed);
   const { found, given } = open;
   const from = textOption(given, 'from');

@@ -1,17 +1,27 @@
 import { FaultlineError } from '../../errors.ts';
 import { counted, onOneLine } from '../../report/text-layout.ts';
 import { VisitedParts } from '../../coverage/coverage-record.ts';
-import { LogFollower, type Unexplained } from '../../logs/follow-log.ts';
-import { modelForLogs, type LoggedEvent, type OptionalKind } from '../../logs/logged-event.ts';
-import { LogMerger } from '../../logs/merge-logs.ts';
+import { LogFollower, type Unexplained } from '../../traces/logs/follow-log.ts';
+import {
+  modelForLogs,
+  type LoggedEvent,
+  type OptionalKind,
+} from '../../traces/logs/logged-event.ts';
+import { LogMerger } from '../../traces/logs/merge-logs.ts';
 import { coverageFile } from '../coverage-file.ts';
-import { eventsIn, logFilesAt, overviewOf } from '../event-logs.ts';
-import { modelChoices, openSpec } from '../model-options.ts';
-import { exitCodes, refuse, textOption, type CommandRun, type ExitCode } from '../options.ts';
+import { readLogEvents, logFilesAt, overviewOf } from '../event-logs.ts';
+import { modelChoices, openSpec } from '../options/model-options.ts';
+import {
+  exitCodes,
+  refuse,
+  textOption,
+  type CommandRun,
+  type ExitCode,
+} from '../options/options.ts';
 import { printText } from '../trace-files.ts';
 
 /** `faultline validate`. */
-export const run: CommandRun = async (typed) => {
+export const validateCommand: CommandRun = async (typed) => {
   const spec = textOption(typed, 'spec') ?? refuse('spec', true, 'give the spec: --spec raft.');
   const open = await openSpec(typed, spec);
   const { found, given } = open;
@@ -86,7 +96,7 @@ async function validated(
   // An event may wait for others, so it need not be the last one that was read.
   const places = new WeakMap<LoggedEvent, string>();
   let last = '';
-  for await (const { event, file, line } of eventsIn(series)) {
+  for await (const { event, file, line } of readLogEvents(series)) {
     last = `${file}:${line}`;
     places.set(event, last);
     unexplained = merger.take(event);

@@ -1,10 +1,10 @@
 import { randomInt } from 'node:crypto';
-import type { WalkProgress } from '../../walk/random-walk.ts';
-import { walkJson } from '../../report/check-json.ts';
+import type { WalkProgress } from '../../check/walk/random-walk.ts';
+import { walkJson } from '../../report/formats/check-json.ts';
 import { counted, grouped } from '../../report/text-layout.ts';
-import { walkText } from '../../report/walk-text.ts';
-import { walk, type WalkOptions } from '../../walk/walk.ts';
-import { modelChoices, openSpec } from '../model-options.ts';
+import { walkText } from '../../report/text/walk-text.ts';
+import { walk, type WalkOptions } from '../../check/walk/walk.ts';
+import { modelChoices, openSpec } from '../options/model-options.ts';
 import {
   choiceOption,
   countOption,
@@ -15,13 +15,13 @@ import {
   textOption,
   type CommandInput,
   type CommandRun,
-} from '../options.ts';
+} from '../options/options.ts';
 import { progressLine, withProgress } from '../progress.ts';
 import { textOptions } from '../terminal.ts';
 import { makeFolder, saveAndPrint } from '../trace-files.ts';
 
 /** `faultline walk`. */
-export const run: CommandRun = async (typed) => {
+export const walkCommand: CommandRun = async (typed) => {
   const open = await openSpec(typed);
   const { found, given } = open;
   const plan = planOf(given);

@@ -12,7 +12,7 @@ import {
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build, transform, type BuildOptions, type Plugin } from '#esbuild';
-import { kernelCode } from '../../explore/kernel/code.ts';
+import { kernelCode } from '../../engine/explore/kernel/code.ts';
 import { modelOf, type ModelChoices } from '../../protocol/model.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
 import { briefName, briefOutline } from '../../report/chart/brief.ts';
@@ -20,13 +20,13 @@ import type { LayoutEngine, LayoutNode } from '../../report/chart/graph.ts';
 import { chartLayout, chartName } from '../../report/chart/layout.ts';
 import { themes } from '../../report/svg.ts';
 import { replaceFile } from '../../report/write-files.ts';
-import { chartOutline, type ChartOutline } from '../../outline/chart-outline.ts';
+import { chartOutline, type ChartOutline } from '../../engine/statechart/chart-outline.ts';
 import { courses } from '../../lessons/courses.ts';
 import { stageStart } from '../../lessons/follow-lesson.ts';
 import type { Lesson } from '../../lessons/lesson.ts';
 import { layoutEngine } from '../layout-engine.ts';
 import { lessonsOf } from '../lessons.ts';
-import { bundledSpecs, type FoundSpec } from '../specs.ts';
+import { bundledSpecs, type FoundSpec } from '../load/specs.ts';
 import { chartTexts, fileText, type ChartText } from './chart-source.ts';
 import { movingPicture, storyOf, storyPage, type Story } from './stories.ts';
 
@@ -37,7 +37,7 @@ interface Results {
   readonly sizes: Counted;
 }
 
-/** An entry of `specs.json`. See `SpecEntry` in `src/ui`. */
+/** An entry of `specs.json`. See `SpecEntry` in `src/lab`. */
 export interface ListedSpec {
   readonly name: string;
   readonly title: string;
@@ -99,11 +99,11 @@ function replaceFolder(folder: string, by: string): void {
 }
 
 async function writeLab(top: string, folder: string) {
-  const source = join(top, 'src/ui');
+  const source = join(top, 'src/lab');
   const names = readdirSync(join(top, 'specs')).filter((name) =>
     existsSync(join(top, 'specs', name, 'spec.ts')),
   );
-  const authoring = join(top, 'src/authoring.ts');
+  const forSpecs = join(top, 'src/exports/for-specs.ts');
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true });
   const { metafile } = await build({
@@ -115,7 +115,7 @@ async function writeLab(top: string, folder: string) {
       { in: join(source, 'protocol-lab.ts'), out: 'protocol-lab' },
       { in: join(source, 'from-disk.ts'), out: 'from-disk' },
       { in: join(source, 'editor.ts'), out: 'editor' },
-      { in: authoring, out: 'faultline' },
+      { in: forSpecs, out: 'faultline' },
       { in: 'xstate', out: 'xstate' },
       { in: join(source, 'style.css'), out: 'style' },
       ...names.map((name) => ({ in: `lab-spec:${name}`, out: `specs/${name}` })),
@@ -124,7 +124,7 @@ async function writeLab(top: string, folder: string) {
     outdir: folder,
     splitting: true,
     metafile: true,
-    plugins: [specModules(top, authoring)],
+    plugins: [specModules(top, forSpecs)],
   });
   writeFileSync(join(folder, 'colours.css'), coloursCss());
   const listed = await listedSpecs(top);
@@ -161,7 +161,7 @@ async function writeLab(top: string, folder: string) {
   const texts = { 'specs.json': JSON.stringify(listed), ...Object.fromEntries(files) };
   const whole = await wholeLab(
     { source, names, texts },
-    { ...browserOptions, absWorkingDir: top, plugins: [specModules(top, authoring)] },
+    { ...browserOptions, absWorkingDir: top, plugins: [specModules(top, forSpecs)] },
   );
   writeFileSync(join(folder, 'whole.js'), whole);
   return metafile;
@@ -173,11 +173,11 @@ async function writeLab(top: string, folder: string) {
  * Charts show the names of functions, so those of specs are kept. In other code they are not: naming each new function
  * took a sixth of the time to show a step.
  */
-function specModules(top: string, authoring: string): Plugin {
+function specModules(top: string, forSpecs: string): Plugin {
   return {
     name: 'specs',
     setup: (bundling) => {
-      bundling.onResolve({ filter: /^#faultline$/ }, () => ({ path: authoring }));
+      bundling.onResolve({ filter: /^#faultline$/ }, () => ({ path: forSpecs }));
       // A check is three times as fast in WebAssembly.
       bundling.onLoad({ filter: /[\\/]kernel[\\/]code\.ts$/ }, () => {
         const contents = `export const kernelCode = Uint8Array.of(${kernelCode?.join()});`;

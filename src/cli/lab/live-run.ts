@@ -1,9 +1,9 @@
 import type { ServerResponse } from 'node:http';
 import type { Model } from '../../protocol/model.ts';
-import { traceToJson } from '../../files/trace-file.ts';
-import type { TraceStep } from '../../check/trace.ts';
-import type { StateRecord } from '../../system/view.ts';
-import type { FoundSpec } from '../specs.ts';
+import { traceToJson } from '../../traces/files/trace-file.ts';
+import type { TraceStep } from '../../engine/verdict/trace.ts';
+import type { StateRecord } from '../../engine/system/view.ts';
+import type { FoundSpec } from '../load/specs.ts';
 import { serveLab } from './serve.ts';
 import { labSite } from './site.ts';
 
@@ -43,12 +43,12 @@ export async function serveRun(
   let isOver = false;
   const update = (page: ServerResponse) => {
     const sent = pages.get(page) ?? 0;
-    if (sent < labels.length) page.write(eventText('steps', labels.slice(sent)));
+    if (sent < labels.length) page.write(serverSentEvent('steps', labels.slice(sent)));
     pages.set(page, labels.length);
-    if (isOver) page.write(eventText('end', labels.length < stepsMax));
+    if (isOver) page.write(serverSentEvent('end', labels.length < stepsMax));
   };
   const follow = (page: ServerResponse) => {
-    page.write(eventText('trace', trace));
+    page.write(serverSentEvent('trace', trace));
     pages.set(page, 0);
     page.on('close', () => pages.delete(page));
     update(page);
@@ -78,6 +78,6 @@ export async function serveRun(
 }
 
 /** A server-sent event. */
-export function eventText(name: string, data: unknown): string {
+export function serverSentEvent(name: string, data: unknown): string {
   return `event: ${name}\ndata: ${JSON.stringify(data)}\n\n`;
 }

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { build, type BuildOptions, type Plugin } from '#esbuild';
-import { browserPlugins, entry } from '../bundle-file.ts';
+import { browserPlugins, entry } from '../load/bundle-file.ts';
 import { loadError } from '../failure.ts';
-import { hiddenMachines } from '../spec-exports.ts';
-import type { FoundSpec } from '../specs.ts';
+import { hiddenMachines } from '../load/spec-exports.ts';
+import type { FoundSpec } from '../load/specs.ts';
 import { browserOptions, chartFiles, listedLessons, textFile, type ListedSpec } from './build.ts';
 import type { OwnFiles } from './serve.ts';
 

@@ -2,9 +2,9 @@ import { resolve } from 'node:path';
 import { FaultlineError } from '../../errors.ts';
 import type { MachineNotes } from '../../protocol/machine.ts';
 import { plainPalette } from '../../report/text-layout.ts';
-import { failureText, near, placeOf } from '../failure.ts';
-import { endAtOnce, exitCodes } from '../options.ts';
-import { findSpec } from '../specs.ts';
+import { failureText, near, errorPlace } from '../failure.ts';
+import { endAtOnce, exitCodes } from '../options/options.ts';
+import { findSpec } from '../load/specs.ts';
 import { chartTexts } from './chart-source.ts';
 import { ownFiles } from './own-spec.ts';
 
@@ -41,7 +41,7 @@ function problemText(error: unknown, file: string): string {
     return failureText(error, { columns: 100, unicode: true, palette: plainPalette });
   }
   const { code, problem, fix } = error;
-  const place = placeOf(error).trim().slice(1, -1) || chartPlace(problem, file);
+  const place = errorPlace(error).trim().slice(1, -1) || chartPlace(problem, file);
   return problem.includes(place)
     ? error.message
     : new FaultlineError(code, `${place}: ${problem}`, fix).message;

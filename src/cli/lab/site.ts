@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { bundledNames, type FoundSpec } from '../specs.ts';
+import { bundledNames, type FoundSpec } from '../load/specs.ts';
 import { buildLab, topFolder } from './build.ts';
 import { ownFiles } from './own-spec.ts';
 import type { OwnFiles } from './serve.ts';

@@ -2,15 +2,15 @@ import { stageStart, stepsOfStage } from '../../lessons/follow-lesson.ts';
 import type { Lesson, TellStage } from '../../lessons/lesson.ts';
 import { modelOf } from '../../protocol/model.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
-import { drawInFlight } from '../../report/network-drawing.ts';
-import { inFlightPicture } from '../../report/network-picture.ts';
-import { storyHtml, storyRoom } from '../../report/network-player.ts';
-import { unusedMessages } from '../../report/network-step.ts';
+import { drawInFlight } from '../../report/network/network-drawing.ts';
+import { inFlightPicture } from '../../report/network/network-picture.ts';
+import { storyHtml, storyRoom } from '../../report/network/network-player.ts';
+import { unusedMessages } from '../../report/network/network-step.ts';
 import { element, pictureText, type Picture } from '../../report/svg.ts';
-import { branchOf } from '../../run/run.ts';
-import { runOfScript } from '../../run/script.ts';
-import type { Step } from '../../run/step.ts';
-import { ModelStepper } from '../../run/stepper.ts';
+import { branchOf } from '../../traces/simulation/run.ts';
+import { runOfScript } from '../../traces/simulation/script.ts';
+import type { Step } from '../../traces/simulation/step.ts';
+import { ModelStepper } from '../../traces/simulation/stepper.ts';
 import { findLesson } from '../lessons.ts';
 
 /** A lesson that begins with a story, and the steps of the story. */

@@ -8,15 +8,15 @@ import { fileURLToPath } from 'node:url';
 import { build, type BuildFailure } from '#esbuild';
 import { FaultlineError } from '../../errors.ts';
 import { replaceFile } from '../../report/write-files.ts';
-import { importedFiles, stampOf } from '../imported-files.ts';
-import type { FoundSpec } from '../specs.ts';
-import { eventText } from './live-run.ts';
+import { importedFiles, stampOf } from '../load/imported-files.ts';
+import type { FoundSpec } from '../load/specs.ts';
+import { serverSentEvent } from './live-run.ts';
 import { draftModule, ownAddress, ownBundle, ownModule } from './own-spec.ts';
 import type { RebuildResult, RebuildTask } from './rebuild.ts';
 import type { OwnFiles, Services } from './serve.ts';
 import type { LabSite } from './site.ts';
 
-/** What the page is told about the file. See `FileNews` in `src/ui`. */
+/** What the page is told about the file. See `FileNews` in `src/lab`. */
 interface FileNews {
   /** The path of the newest version that works. */
   readonly module: string;
@@ -52,7 +52,7 @@ export function watchSpec(found: FoundSpec, site: LabSite): WatchedSpec {
         for (const [path, text] of result.files) files.set(path, text);
         news = { module: ownAddress(files) };
       } else news = { ...news, problem: result.problem };
-      for (const page of pages) page.write(eventText('file', news));
+      for (const page of pages) page.write(serverSentEvent('file', news));
     });
   };
   const stop = watch(found, files.get(`${ownModule}.map`), rebuild);
@@ -65,7 +65,7 @@ export function watchSpec(found: FoundSpec, site: LabSite): WatchedSpec {
           (page) => {
             pages.add(page);
             page.on('close', () => pages.delete(page));
-            page.write(eventText('file', news));
+            page.write(serverSentEvent('file', news));
           },
         ],
       ]),
@@ -145,7 +145,7 @@ function startRebuild(task: RebuildTask, tell: (result: RebuildResult) => void):
   return child;
 }
 
-/** A mistake in the text of the editor. See `DraftProblem` in `src/ui`. */
+/** A mistake in the text of the editor. See `DraftProblem` in `src/lab`. */
 interface DraftProblem {
   readonly says: string;
   /** Relative to the folder of the spec. */

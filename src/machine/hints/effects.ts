@@ -1,7 +1,7 @@
 import type { AnyStateMachine } from 'xstate';
-import { codeText } from '../../outline/code-text.ts';
-import { nodesOf } from '../../statechart/chart.ts';
-import { eventTypesOf } from '../../statechart/event-types.ts';
+import { codeText } from '../../engine/statechart/code-text.ts';
+import { nodesOf } from '../../engine/statechart/chart.ts';
+import { eventTypesOf } from '../../engine/statechart/event-types.ts';
 import { nearest } from '../../protocol/nearest.ts';
 import { stateName } from '../structure.ts';
 import { isAsFirst, isEmpty, type SeenSteps } from './steps.ts';
@@ -10,16 +10,16 @@ import {
   isOpaque,
   isPlainFunction,
   listed,
-  placeOf,
+  transitionPlace,
   sourceOf,
-  type Effect,
+  type ChartAction,
   type Hint,
-  type Move,
-} from '../moves.ts';
-import { endIn } from '../../statechart/xstate.ts';
+  type Transition,
+} from '../transitions.ts';
+import { endIn } from '../../engine/statechart/xstate.ts';
 
 /** Actions whose code doesn't fit the place in which they run. */
-export function effectHints(chart: AnyStateMachine, moves: readonly Move[]): readonly Hint[] {
+export function effectHints(chart: AnyStateMachine, moves: readonly Transition[]): readonly Hint[] {
   return [
     ...ignoredResults(chart, moves),
     ...otherEvents(chart, moves),
@@ -32,12 +32,12 @@ export function effectHints(chart: AnyStateMachine, moves: readonly Move[]): rea
 
 /** An action where it runs. */
 interface Placed {
-  readonly effect: Effect;
+  readonly effect: ChartAction;
   readonly state: string;
   readonly place: string;
 }
 
-function placedEffects(chart: AnyStateMachine, moves: readonly Move[]): readonly Placed[] {
+function placedEffects(chart: AnyStateMachine, moves: readonly Transition[]): readonly Placed[] {
   return [
     ...nodesOf(chart).flatMap((node) =>
       (['entry', 'exit'] as const).flatMap((kind) =>
@@ -48,7 +48,7 @@ function placedEffects(chart: AnyStateMachine, moves: readonly Move[]): readonly
     ),
     ...moves.flatMap((move) =>
       move.effects.map((effect) => {
-        return { effect, state: stateName(move.source), place: placeOf(move) };
+        return { effect, state: stateName(move.source), place: transitionPlace(move) };
       }),
     ),
   ];
@@ -59,7 +59,7 @@ function effectName({ effect, place }: Placed): string {
 }
 
 /** Plain functions that return new values for the context: XState only takes them from `assign`. */
-function ignoredResults(chart: AnyStateMachine, moves: readonly Move[]): readonly Hint[] {
+function ignoredResults(chart: AnyStateMachine, moves: readonly Transition[]): readonly Hint[] {
   const all = placedEffects(chart, moves);
   const { context } = chart.config as { readonly context?: unknown };
   const parts = new Set([
@@ -88,14 +88,14 @@ function typesTested(source: string): readonly string[] {
 }
 
 /** Actions and guards that ask for another event than the one with which they run. */
-function otherEvents(chart: AnyStateMachine, moves: readonly Move[]): readonly Hint[] {
+function otherEvents(chart: AnyStateMachine, moves: readonly Transition[]): readonly Hint[] {
   const { named } = eventTypesOf(chart);
   const stays = new Set(
     nodesOf(chart).flatMap((node) =>
       [...effectsIn(chart, node.entry), ...effectsIn(chart, node.exit)].map(({ code }) => code),
     ),
   );
-  const uses = new Map<Effect['code'], Move[]>();
+  const uses = new Map<ChartAction['code'], Transition[]>();
   for (const move of moves) {
     for (const { code } of move.effects) uses.set(code, [...(uses.get(code) ?? []), move]);
   }
@@ -117,20 +117,23 @@ function otherEvents(chart: AnyStateMachine, moves: readonly Move[]): readonly H
 }
 
 /** Code for the result of an actor that reads it as in XState 4. */
-function oldOutput(moves: readonly Move[]): readonly Hint[] {
+function oldOutput(moves: readonly Transition[]): readonly Hint[] {
   return moves
     .filter(({ type }) => endIn(type) !== undefined)
     .flatMap((move) => {
       const isOld = move.effects.some((effect) => /\bevent\.data\b/.test(sourceOf(effect)));
       const now = move.event === 'onDone' ? 'output' : 'error';
-      const text = `${placeOf(move)} reads event.data, which XState 5 calls event.${now}`;
+      const text = `${transitionPlace(move)} reads event.data, which XState 5 calls event.${now}`;
       return isOld ? [{ state: stateName(move.source), names: [move.event], text }] : [];
     });
 }
 
 /** Actions that read a part of the context before one transition changes it, and after another one has. */
-function mixedOrder(moves: readonly Move[]): readonly Hint[] {
-  const orders = new Map<Effect['code'], Map<string, { before?: Move; after?: Move }>>();
+function mixedOrder(moves: readonly Transition[]): readonly Hint[] {
+  const orders = new Map<
+    ChartAction['code'],
+    Map<string, { before?: Transition; after?: Transition }>
+  >();
   for (const move of moves) {
     for (const [index, effect] of move.effects.entries()) {
       if (!isPlainFunction(effect)) continue;
@@ -139,7 +142,8 @@ function mixedOrder(moves: readonly Move[]): readonly Hint[] {
         const read = assigns.filter((part) => new RegExp(`\\bcontext\\.${part}\\b`).test(source));
         for (const part of read) {
           const known =
-            orders.get(effect.code) ?? new Map<string, { before?: Move; after?: Move }>();
+            orders.get(effect.code) ??
+            new Map<string, { before?: Transition; after?: Transition }>();
           const order = known.get(part) ?? {};
           orders.set(effect.code, known.set(part, order));
           order[other < index ? 'after' : 'before'] ??= move;
@@ -151,14 +155,14 @@ function mixedOrder(moves: readonly Move[]): readonly Hint[] {
     [...parts].flatMap(([part, { before, after }]) => {
       if (before === undefined || after === undefined) return [];
       const name = after.effects.find((effect) => effect.code === code)?.name ?? 'a function';
-      const text = `${name} reads ${part} after ${placeOf(after)} has changed it, but before ${placeOf(before)} does`;
+      const text = `${name} reads ${part} after ${transitionPlace(after)} has changed it, but before ${transitionPlace(before)} does`;
       return [{ state: stateName(after.source), names: [after.event], text }];
     }),
   );
 }
 
 /** Actions that a transition runs, and the state that it enters runs again. */
-function repeatedEffects(chart: AnyStateMachine, moves: readonly Move[]): readonly Hint[] {
+function repeatedEffects(chart: AnyStateMachine, moves: readonly Transition[]): readonly Hint[] {
   return moves.flatMap((move) => {
     const [target] = move.target;
     if (target === undefined || target === move.source) return [];
@@ -167,7 +171,7 @@ function repeatedEffects(chart: AnyStateMachine, moves: readonly Move[]): readon
     return move.effects.flatMap(({ code, name, assigns }) => {
       if (name === undefined || assigns.length > 0 || !entry.some((effect) => effect.code === code))
         return [];
-      const text = `${name} runs twice on ${placeOf(move)}, because ${stateName(target)} runs it on entry, too`;
+      const text = `${name} runs twice on ${transitionPlace(move)}, because ${stateName(target)} runs it on entry, too`;
       return [{ state: stateName(move.source), names: [move.event], text }];
     });
   });
@@ -175,7 +179,7 @@ function repeatedEffects(chart: AnyStateMachine, moves: readonly Move[]): readon
 
 /** Parts that an action assigns and the context lacks, if it has one of a similar name. */
 export function misspelledParts(
-  moves: readonly Move[],
+  moves: readonly Transition[],
   first: Readonly<Record<string, unknown>>,
 ): readonly Hint[] {
   const known = Object.keys(first);
@@ -185,7 +189,7 @@ export function misspelledParts(
         const meant = part in first || part.length < 5 ? undefined : nearest(part, known);
         const isOther = meant === undefined || meant.startsWith(part) || part.startsWith(meant);
         if (isOther || assigns.includes(meant)) return [];
-        const text = `${placeOf(move)} assigns ${part}, but the context has ${meant}`;
+        const text = `${transitionPlace(move)} assigns ${part}, but the context has ${meant}`;
         return [{ state: stateName(move.source), names: [move.event], text }];
       }),
     ),
@@ -195,7 +199,7 @@ export function misspelledParts(
 /** Parts of the context that are empty at first and that no action fills. More than a few belong to a sketch of a machine. */
 export function neverFilled(
   chart: AnyStateMachine,
-  moves: readonly Move[],
+  moves: readonly Transition[],
   seen: SeenSteps,
 ): readonly Hint[] {
   const first = seen.start.snapshot.context as Readonly<Record<string, unknown>>;
@@ -219,7 +223,7 @@ const emptyMax = 2;
 const unusedMax = 2;
 
 /** Guards and actions that are implemented, but that nothing uses. */
-function unusedNames(chart: AnyStateMachine, moves: readonly Move[]): readonly Hint[] {
+function unusedNames(chart: AnyStateMachine, moves: readonly Transition[]): readonly Hint[] {
   const { guards, actions } = chart.implementations as Readonly<
     Record<'guards' | 'actions', Readonly<Record<string, unknown>>>
   >;

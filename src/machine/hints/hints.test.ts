@@ -1,6 +1,6 @@
 import { assign, createMachine, fromPromise, setup, type AnyStateMachine } from 'xstate';
 import { expect, test } from 'vitest';
-import { checkSync } from '../../checker.ts';
+import { checkSync } from '../../check/check.ts';
 import { protocolOfMachine } from '../protocol-of-machine.ts';
 
 function hintsFor(machine: AnyStateMachine): readonly (string | undefined)[] {

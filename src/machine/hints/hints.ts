@@ -1,6 +1,6 @@
 import type { AnyStateMachine } from 'xstate';
 import { effectHints, misspelledParts, neverFilled } from './effects.ts';
-import { movesOf, type Hint } from '../moves.ts';
+import { movesOf, type Hint } from '../transitions.ts';
 import { peerHints } from './peers.ts';
 import { stepHints, type SeenSteps } from './steps.ts';
 import { targetHints } from './targets.ts';

@@ -1,16 +1,16 @@
 import type { AnyStateMachine } from 'xstate';
-import { ancestorsOf } from '../../statechart/chart.ts';
-import { isOwnType } from '../../statechart/xstate.ts';
+import { ancestorsOf } from '../../engine/statechart/chart.ts';
+import { isOwnType } from '../../engine/statechart/xstate.ts';
 import {
   effectsIn,
   groupedBy,
   isOpaque,
   listed,
-  placeOf,
-  type Effect,
+  transitionPlace,
+  type ChartAction,
   type Hint,
-  type Move,
-} from '../moves.ts';
+  type Transition,
+} from '../transitions.ts';
 import { isActive, stateName } from '../structure.ts';
 import { isAsFirst, triggerName, type SeenSteps } from './steps.ts';
 
@@ -20,7 +20,7 @@ import { isAsFirst, triggerName, type SeenSteps } from './steps.ts';
  */
 export function peerHints(
   chart: AnyStateMachine,
-  moves: readonly Move[],
+  moves: readonly Transition[],
   seen: SeenSteps,
 ): readonly Hint[] {
   const named = moves.filter(({ type }) => type !== '');
@@ -44,17 +44,20 @@ export function peerHints(
 }
 
 interface Compared {
-  readonly move: Move;
+  readonly move: Transition;
   /** At least one. */
-  readonly peers: readonly Move[];
+  readonly peers: readonly Transition[];
 }
 
 interface Difference {
-  readonly move: Move;
+  readonly move: Transition;
   readonly text: string;
 }
 
-function withPeers(moves: readonly Move[], keyOf: (move: Move) => string): readonly Compared[] {
+function withPeers(
+  moves: readonly Transition[],
+  keyOf: (move: Transition) => string,
+): readonly Compared[] {
   return [...groupedBy(moves, keyOf).values()]
     .filter((group) => group.length > 1)
     .flatMap((group) =>
@@ -62,18 +65,20 @@ function withPeers(moves: readonly Move[], keyOf: (move: Move) => string): reado
     );
 }
 
-function targetOf({ target }: Move): string {
+function targetOf({ target }: Transition): string {
   return listed(target.map(stateName));
 }
 
 function peersText({ move, peers }: Compared): string {
-  const places = [...new Set(peers.map(placeOf))].filter((place) => place !== placeOf(move));
+  const places = [...new Set(peers.map(transitionPlace))].filter(
+    (place) => place !== transitionPlace(move),
+  );
   if (places.length === 0) return 'its other alternatives';
   return places.length > 2 ? `${places[0]} and ${places.length - 1} others` : listed(places);
 }
 
 /** What actions do, in words that follow "doesn't": `set error`, `run notify`. */
-function operationsOf(effects: readonly Effect[]): readonly string[] {
+function operationsOf(effects: readonly ChartAction[]): readonly string[] {
   return effects.flatMap(({ name, assigns }) =>
     assigns.length > 0 || name === undefined ? assigns.map((part) => `set ${part}`) : `run ${name}`,
   );
@@ -109,7 +114,9 @@ function forgottenEffects(
   if (missing === undefined || more.length > 0 || !isAlike || isAlternative) return [];
   // Nothing has to be reset that has its first value anyway.
   if (partsIn([missing]).some((part) => isResetAfter([move, ...peers], part, seen))) return [];
-  return [{ move, text: `${placeOf(move)} doesn't ${missing}, unlike ${peersText(compared)}` }];
+  return [
+    { move, text: `${transitionPlace(move)} doesn't ${missing}, unlike ${peersText(compared)}` },
+  ];
 }
 
 /** Parts of the context that all other ways into a state reset, and this one doesn't. */
@@ -123,7 +130,7 @@ function forgottenResets(
     (part) => isResetAfter(peers, part, seen) && isResetAfter([move], part, seen) === false,
   );
   if (kept.length === 0 || kept.length > keptMax) return [];
-  const text = `${placeOf(move)} enters ${targetOf(move)} without resetting ${listed(kept)}, unlike ${peersText(compared)}`;
+  const text = `${transitionPlace(move)} enters ${targetOf(move)} without resetting ${listed(kept)}, unlike ${peersText(compared)}`;
   return [{ move, text }];
 }
 
@@ -132,7 +139,11 @@ function partsIn(operations: readonly string[]): readonly string[] {
 }
 
 /** Whether a part of the context always has its first value after these transitions. Undefined if none was seen. */
-function isResetAfter(moves: readonly Move[], part: string, seen: SeenSteps): boolean | undefined {
+function isResetAfter(
+  moves: readonly Transition[],
+  part: string,
+  seen: SeenSteps,
+): boolean | undefined {
   const steps = seen.steps.filter(({ from, action, to }) =>
     moves.some(
       ({ event, source, target: [target = source] }) =>
@@ -150,7 +161,7 @@ const keptMax = 2;
 /** An event that leads to the same state from everywhere else. */
 function otherTarget(compared: Compared): readonly Difference[] {
   const { move, peers } = compared;
-  const [first] = peers as [Move];
+  const [first] = peers as [Transition];
   const [usual, own] = [targetOf(first), targetOf(move)];
   const isAgreed = usual !== '' && usual !== own && peers.every((one) => targetOf(one) === usual);
   const isThere = [...ancestorsOf(move.source), move.source].includes(first.target[0]!);
@@ -161,5 +172,7 @@ function otherTarget(compared: Compared): readonly Difference[] {
   const isCopy = operationsOf(move.effects).join() === operationsOf(first.effects).join();
   if (!isAgreed || isThere || isMeant || (own === '' ? !isCopy : peers.length < 2)) return [];
   const leads = own === '' ? 'has no target' : `leads to ${own}`;
-  return [{ move, text: `${placeOf(move)} ${leads}, but everywhere else it leads to ${usual}` }];
+  return [
+    { move, text: `${transitionPlace(move)} ${leads}, but everywhere else it leads to ${usual}` },
+  ];
 }

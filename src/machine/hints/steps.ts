@@ -1,7 +1,7 @@
-import type { LocalState } from '../../statechart/local-state.ts';
-import type { Action } from '../../system/action.ts';
+import type { LocalState } from '../../engine/statechart/local-state.ts';
+import type { Action } from '../../engine/system/action.ts';
 import { activeLeaves, stateName } from '../structure.ts';
-import { groupedBy, listed, type Hint } from '../moves.ts';
+import { groupedBy, listed, type Hint } from '../transitions.ts';
 import { outcomeIn, wordsOf } from './targets.ts';
 
 /** A step that changes the state of a machine. */

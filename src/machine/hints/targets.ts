@@ -1,15 +1,15 @@
 import type { AnyStateMachine } from 'xstate';
-import { nodesOf } from '../../statechart/chart.ts';
+import { nodesOf } from '../../engine/statechart/chart.ts';
 import { stateName } from '../structure.ts';
-import { listed, placeOf, type Hint, type Move } from '../moves.ts';
+import { listed, transitionPlace, type Hint, type Transition } from '../transitions.ts';
 
 /** Transitions that probably lead elsewhere than their author thinks. */
-export function targetHints(chart: AnyStateMachine, moves: readonly Move[]): readonly Hint[] {
+export function targetHints(chart: AnyStateMachine, moves: readonly Transition[]): readonly Hint[] {
   return [...moves.flatMap(notEnteredAgain), ...unusedHistory(chart, moves), ...tinyDelays(chart)];
 }
 
 /** A history state only has an effect as a target. */
-function unusedHistory(chart: AnyStateMachine, moves: readonly Move[]): readonly Hint[] {
+function unusedHistory(chart: AnyStateMachine, moves: readonly Transition[]): readonly Hint[] {
   return nodesOf(chart)
     .filter((node) => node.type === 'history' && node.parent?.config.initial !== node.key)
     .filter((node) => !moves.some(({ target }) => target.includes(node)))
@@ -18,7 +18,7 @@ function unusedHistory(chart: AnyStateMachine, moves: readonly Move[]): readonly
 }
 
 /** A transition to the state that it starts in. XState 4 entered the state again, and XState 5 doesn't. */
-function notEnteredAgain(move: Move): readonly Hint[] {
+function notEnteredAgain(move: Transition): readonly Hint[] {
   const { source, target, reenters, type } = move;
   if (reenters || type === '' || !target.includes(source) || source.path.length === 0) return [];
   const timers = source.after.map(({ delay }) => String(delay));
@@ -34,7 +34,7 @@ function notEnteredAgain(move: Move): readonly Hint[] {
     {
       state: name,
       names: [move.event],
-      text: `${placeOf(move)} leads to ${name} itself, but doesn't enter it again, so ${first}: see reenter`,
+      text: `${transitionPlace(move)} leads to ${name} itself, but doesn't enter it again, so ${first}: see reenter`,
     },
   ];
 }

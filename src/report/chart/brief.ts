@@ -1,4 +1,4 @@
-import type { ChartOutline, OutlineArrow } from '../../outline/chart-outline.ts';
+import type { ChartOutline, OutlineArrow } from '../../engine/statechart/chart-outline.ts';
 
 /** The name of the layout of a brief chart, by that of the whole one. */
 export function briefName(name: string): string {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { lampOutline } from '../samples.ts';
+import { lampOutline } from '../samples.fixture.ts';
 import { chartDot, chartMermaid } from './formats.ts';
 
 describe('chartMermaid', () => {

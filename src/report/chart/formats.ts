@@ -1,4 +1,4 @@
-import type { ChartOutline, OutlineState } from '../../outline/chart-outline.ts';
+import type { ChartOutline, OutlineState } from '../../engine/statechart/chart-outline.ts';
 import { mermaidStateText, onOneLine } from '../text-layout.ts';
 import {
   arrowTexts,

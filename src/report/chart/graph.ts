@@ -1,5 +1,9 @@
 import type { Model } from '../../protocol/model.ts';
-import type { ChartOutline, OutlineArrow, OutlineState } from '../../outline/chart-outline.ts';
+import type {
+  ChartOutline,
+  OutlineArrow,
+  OutlineState,
+} from '../../engine/statechart/chart-outline.ts';
 import { largest, type Point } from '../geometry.ts';
 import {
   arrowContent,

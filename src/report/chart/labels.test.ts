@@ -1,8 +1,8 @@
 import { createMachine } from 'xstate';
 import { describe, expect, it } from 'vitest';
-import { chartOutline } from '../../outline/chart-outline.ts';
+import { chartOutline } from '../../engine/statechart/chart-outline.ts';
 import { drawnOutline, everything } from './simplify.ts';
-import { lampOutline } from '../samples.ts';
+import { lampOutline } from '../samples.fixture.ts';
 import { arrowLines, arrowTexts, happeningLines, nameLines, type Line, noNotes } from './labels.ts';
 
 const texts = (lines: readonly Line[]) =>

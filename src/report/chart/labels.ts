@@ -3,7 +3,7 @@ import type {
   OutlineActor,
   OutlineArrow,
   OutlineState,
-} from '../../outline/chart-outline.ts';
+} from '../../engine/statechart/chart-outline.ts';
 import {
   around,
   baseline,
@@ -150,7 +150,7 @@ function joined(lines: readonly Line[], width: number): readonly Line[] {
   return found;
 }
 
-function withGuard(head: readonly Run[], guard: string): readonly Line[] {
+function withGuard(head: readonly LabelPiece[], guard: string): readonly Line[] {
   if (guard === '') return [{ runs: head }];
   const [line = '', ...more] = linesOf('plain', guard).map(({ runs }) => runs[0]?.text ?? '');
   // A short guard stands behind what it guards.
@@ -172,7 +172,7 @@ function withTarget(lines: readonly Line[], leadsTo: string | undefined): readon
 }
 
 /** Of a closed state, usually not every state inside handles the event. */
-function originRuns({ source, origin }: DrawnArrow): readonly Run[] {
+function originRuns({ source, origin }: DrawnArrow): readonly LabelPiece[] {
   if (origin === undefined) return [];
   return [run('word', ` in ${source === '' ? origin : origin.slice(source.length + 1)}`)];
 }
@@ -211,7 +211,7 @@ function guardOf({ guard, ...arrow }: DrawnArrow, all: readonly DrawnArrow[]): s
 }
 
 /** The place among those that are tried one after the other. */
-function orderRuns(arrow: OutlineArrow, all: readonly OutlineArrow[]): readonly Run[] {
+function orderRuns(arrow: OutlineArrow, all: readonly OutlineArrow[]): readonly LabelPiece[] {
   const rivals = rivalsOf(arrow, all);
   const place = rivals.findIndex(({ name }) => name === arrow.name) + 1;
   return rivals.length > 1 ? [run('word', `${place}. `)] : [];
@@ -231,7 +231,10 @@ function rivalsOf(
   );
 }
 
-function triggerRuns({ kind }: OutlineArrow, trigger: readonly Run[]): readonly Run[] {
+function triggerRuns(
+  { kind }: OutlineArrow,
+  trigger: readonly LabelPiece[],
+): readonly LabelPiece[] {
   switch (kind) {
     case 'event':
       return trigger;
@@ -249,7 +252,7 @@ function linesOf(face: FaceName, text: string, prefix = ''): readonly Line[] {
   return lines.map((line) => ({ runs: [run(face, line)] }));
 }
 
-function run(face: FaceName, text: string): Run {
+function run(face: FaceName, text: string): LabelPiece {
   return { face, text };
 }
 
@@ -273,14 +276,14 @@ export const faces = {
 export type FaceName = keyof typeof faces;
 
 /** A piece of text before it has a place. */
-export interface Run {
+export interface LabelPiece {
   readonly text: string;
   readonly face: FaceName;
 }
 
 /** A line of text, of several pieces. */
 export interface Line {
-  readonly runs: readonly Run[];
+  readonly runs: readonly LabelPiece[];
   /** The arrow of which the line is all that is drawn: one that changes no state. */
   readonly arrow?: string;
   /** The chart of which the line is all that is drawn here. */

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { setup } from 'xstate';
 import { FaultlineError } from '../../errors.ts';
-import { chartOutline } from '../../outline/chart-outline.ts';
-import { lampOutline, plainEngine } from '../samples.ts';
+import { chartOutline } from '../../engine/statechart/chart-outline.ts';
+import { lampOutline, plainEngine } from '../samples.fixture.ts';
 import { chartLayout, headerPlace, rowsPassed } from './layout.ts';
 
 describe('chartLayout', () => {

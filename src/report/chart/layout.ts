@@ -1,6 +1,10 @@
 import { FaultlineError } from '../../errors.ts';
-import type { ChartOutline, OutlineArrow, OutlineState } from '../../outline/chart-outline.ts';
-import { checkDigits } from '../../files/check-digits.ts';
+import type {
+  ChartOutline,
+  OutlineArrow,
+  OutlineState,
+} from '../../engine/statechart/chart-outline.ts';
+import { checkDigits } from '../../traces/files/check-digits.ts';
 import { largest, type Box, type Point } from '../geometry.ts';
 import {
   contentOf,
@@ -205,7 +209,7 @@ function read(placed: LayoutNode, outline: ChartOutline, notes: Notes): Reading 
 
 type Boxes = (id: string) => Box;
 
-interface Surroundings {
+interface PlacedParts {
   readonly notes: Notes;
   readonly boxes: Boxes;
   readonly ways: readonly (readonly Point[])[];
@@ -214,7 +218,7 @@ interface Surroundings {
 function placedState(
   outline: ChartOutline,
   state: OutlineState,
-  { notes, boxes, ways }: Surroundings,
+  { notes, boxes, ways }: PlacedParts,
 ): PlacedState & Pick<HeaderPlace, 'needed'> {
   const { path, key, kind, parent } = state;
   const box = boxes(idOf.state(path));

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { OutlineState } from '../../outline/chart-outline.ts';
+import type { OutlineState } from '../../engine/statechart/chart-outline.ts';
 import type { ExploredSteps } from '../../coverage/explored-steps.ts';
-import { lampOutline, plainEngine, sampleTrace } from '../samples.ts';
+import { lampOutline, plainEngine, sampleTrace } from '../samples.fixture.ts';
 import { pictureText } from '../svg.ts';
 import { chartLayout } from './layout.ts';
 import { chartPicture, coverageOf, traceInChart, type ChartMarks } from './picture.ts';

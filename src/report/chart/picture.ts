@@ -1,6 +1,6 @@
-import { stateText } from '../../statechart/chart.ts';
+import { stateText } from '../../engine/statechart/chart.ts';
 import type { ExploredSteps, PartAlong } from '../../coverage/explored-steps.ts';
-import type { Trace } from '../../check/trace.ts';
+import type { Trace } from '../../engine/verdict/trace.ts';
 import { wrapped, type Point } from '../geometry.ts';
 import {
   arrowHead,
@@ -10,7 +10,7 @@ import {
   runsElement,
   textElement,
   type Picture,
-  type Rules,
+  type StyleRules,
   type SvgElement,
 } from '../svg.ts';
 import { counted, grouped, onOneLine } from '../text-layout.ts';
@@ -105,7 +105,7 @@ function rankOf({ name }: PlacedArrow, { taken, never }: ChartMarks): number {
 
 const captionHeight = 16;
 
-const rules: Rules = {
+const rules: StyleRules = {
   '.box': 'fill: var(--panel); stroke: var(--line); stroke-width: 1.5',
   '.container > .box': 'fill: var(--surface)',
   '.region > .box': 'stroke-dasharray: 6 4',
@@ -125,7 +125,7 @@ const rules: Rules = {
   '.never > .head': 'fill: var(--warn)',
 };
 
-const rulesWithLinks: Rules = {
+const rulesWithLinks: StyleRules = {
   ...rules,
   '.link text, .link tspan': 'fill: var(--accent); text-decoration: underline',
 };

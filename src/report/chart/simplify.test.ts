@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { lampOutline } from '../samples.ts';
+import { lampOutline } from '../samples.fixture.ts';
 import { arrowTexts, noNotes, stateTexts } from './labels.ts';
 import { drawnOutline, everything, insideOf, moreClosed, simplification } from './simplify.ts';
 

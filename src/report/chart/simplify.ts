@@ -1,4 +1,8 @@
-import type { ChartOutline, OutlineArrow, OutlineState } from '../../outline/chart-outline.ts';
+import type {
+  ChartOutline,
+  OutlineArrow,
+  OutlineState,
+} from '../../engine/statechart/chart-outline.ts';
 import { largest, type Box, type Point } from '../geometry.ts';
 import { isContainer, type DrawnArrow, type DrawnState } from './labels.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { RelatedChart } from '../../outline/chart-outline.ts';
-import { lampOutline, plainEngine } from '../samples.ts';
+import type { RelatedChart } from '../../engine/statechart/chart-outline.ts';
+import { lampOutline, plainEngine } from '../samples.fixture.ts';
 import { pictureText } from '../svg.ts';
 import type { LayoutEngine } from './graph.ts';
 import { chartPages, pagesPicture } from './subcharts.ts';

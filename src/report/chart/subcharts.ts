@@ -1,4 +1,4 @@
-import type { ChartOutline, RelatedChart } from '../../outline/chart-outline.ts';
+import type { ChartOutline, RelatedChart } from '../../engine/statechart/chart-outline.ts';
 import { element, textElement, type Picture, type SvgElement } from '../svg.ts';
 import type { LayoutEngine } from './graph.ts';
 import { faces, type Subchart } from './labels.ts';
@@ -7,7 +7,7 @@ import { chartPicture, subchartsIn, type ChartOverlay } from './picture.ts';
 import { insideOf } from './simplify.ts';
 
 /** A chart, or the inside of a state that another picture leaves out. */
-export interface ChartPart {
+export interface ChartScope {
   /** The name of the chart. */
   readonly chart: string;
   /** The path of the state; undefined for the whole chart. */
@@ -15,7 +15,7 @@ export interface ChartPart {
 }
 
 /** The picture of a chart or of a part of it. */
-export interface ChartPage extends ChartPart {
+export interface ChartPage extends ChartScope {
   readonly outline: ChartOutline;
   readonly layout: ChartLayout;
   /** What is known of the chart besides what its author wrote. */
@@ -37,7 +37,7 @@ export interface ChartPage extends ChartPart {
  * Cost: one layout for each of at most 50 pages.
  */
 export async function chartPages(
-  first: ChartPart,
+  first: ChartScope,
   family: ReadonlyMap<string, RelatedChart>,
   engine: LayoutEngine,
   overlay?: ChartOverlay,
@@ -50,7 +50,7 @@ export async function chartPages(
     const outline = outlineOf(part, family);
     const known = part.chart === first.chart ? overlay : undefined;
     const layout = await chartLayout(outline, engine, known?.notes);
-    const partOf = ({ kind, name }: Subchart): ChartPart | undefined => {
+    const partOf = ({ kind, name }: Subchart): ChartScope | undefined => {
       if (kind === 'inside') return { chart: part.chart, inside: name };
       const child = children.get(name);
       return child === undefined ? undefined : { chart: child, inside: undefined };
@@ -73,14 +73,14 @@ export async function chartPages(
 const pagesMax = 50;
 
 function outlineOf(
-  { chart, inside }: ChartPart,
+  { chart, inside }: ChartScope,
   family: ReadonlyMap<string, RelatedChart>,
 ): ChartOutline {
   const { outline } = family.get(chart) as RelatedChart;
   return inside === undefined ? outline : (insideOf(outline, inside) ?? outline);
 }
 
-function keyOf({ chart, inside }: ChartPart): string {
+function keyOf({ chart, inside }: ChartScope): string {
   return JSON.stringify([chart, inside ?? null]);
 }
 

@@ -1,8 +1,8 @@
 import { separates, type Partition } from '../../protocol/faults.ts';
-import { eventText } from '../../system/action.ts';
-import type { TraceProperty } from '../../files/trace-file.ts';
-import type { Trace } from '../../check/trace.ts';
-import type { TakenStep } from '../../run/step.ts';
+import { eventText } from '../../engine/system/action.ts';
+import type { TraceProperty } from '../../traces/files/trace-file.ts';
+import type { Trace } from '../../engine/verdict/trace.ts';
+import type { TakenStep } from '../../traces/simulation/step.ts';
 import type { LocalRun, MessageLifetime } from '../causality.ts';
 import type { Point } from '../geometry.ts';
 import { placeLabel, fontSize, lineHeight, type MessageArrow, type StepRow } from './diagram.ts';

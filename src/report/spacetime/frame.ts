@@ -1,12 +1,12 @@
 import type { Partition } from '../../protocol/faults.ts';
-import { partitionText } from '../../system/action.ts';
-import type { ProcessRecord } from '../../system/view.ts';
-import type { Trace } from '../../check/trace.ts';
+import { partitionText } from '../../engine/system/action.ts';
+import type { ProcessRecord } from '../../engine/system/view.ts';
+import type { Trace } from '../../engine/verdict/trace.ts';
 import { textWidth, type Box, type Point } from '../geometry.ts';
-import { changedFaultTexts, effectiveParametersText } from '../model-text.ts';
+import { changedFaultTexts, effectiveParametersText } from '../text/model-text.ts';
 import { cycleText, fairnessTexts } from '../step-text.ts';
 import { counted } from '../text-layout.ts';
-import { outcomeText } from '../trace-text.ts';
+import { outcomeText } from '../text/trace-text.ts';
 import { partitionStrips, type Grid, type DiagramPlan } from './arrows.ts';
 import {
   placeLabel,

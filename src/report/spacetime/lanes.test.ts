@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { sampleTrace, stimulus } from '../samples.ts';
+import { sampleTrace, stimulus } from '../samples.fixture.ts';
 import type { Spacetime } from './diagram.ts';
 import { spacetimePages } from './pages.ts';
 import { spacetime } from './spacetime.ts';

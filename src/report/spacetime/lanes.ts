@@ -1,10 +1,10 @@
 import { valueText } from '../step-text.ts';
-import { stateText } from '../../statechart/chart.ts';
-import type { Action } from '../../system/action.ts';
-import type { ProcessRecord } from '../../system/view.ts';
-import type { Change, Trace } from '../../check/trace.ts';
-import { stepsOf, type TakenStep } from '../../run/step.ts';
-import { begunIn } from '../../run/traffic.ts';
+import { stateText } from '../../engine/statechart/chart.ts';
+import type { Action } from '../../engine/system/action.ts';
+import type { ProcessRecord } from '../../engine/system/view.ts';
+import type { Change, Trace } from '../../engine/verdict/trace.ts';
+import { stepsOf, type TakenStep } from '../../traces/simulation/step.ts';
+import { begunIn } from '../../traces/simulation/traffic.ts';
 import { runText, type LocalRun } from '../causality.ts';
 import { fitted, textWidth } from '../geometry.ts';
 import { actionText } from '../step-words.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { messageAction, sampleTrace, stimulus } from '../samples.ts';
+import { messageAction, sampleTrace, stimulus } from '../samples.fixture.ts';
 import { pictureText } from '../svg.ts';
 import { spacetimePages } from './pages.ts';
 import { diagramPicture } from './svg.ts';

@@ -1,6 +1,6 @@
-import type { TraceProperty } from '../../files/trace-file.ts';
-import type { Trace } from '../../check/trace.ts';
-import type { ProcessRecord } from '../../system/view.ts';
+import type { TraceProperty } from '../../traces/files/trace-file.ts';
+import type { Trace } from '../../engine/verdict/trace.ts';
+import type { ProcessRecord } from '../../engine/system/view.ts';
 import { movedBy, placeLabel, type Heading, type Spacetime, type StepRow } from './diagram.ts';
 import { diagramFoot, headBounds, pictureMargin, traceTitle } from './frame.ts';
 import { laneHead } from './lanes.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { messageAction, paymentTrace, sampleTrace, stimulus } from '../samples.ts';
+import { messageAction, paymentTrace, sampleTrace, stimulus } from '../samples.fixture.ts';
 import type { MessageArrow, Spacetime } from './diagram.ts';
 import { spacetime } from './spacetime.ts';
 

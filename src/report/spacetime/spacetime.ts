@@ -1,7 +1,7 @@
-import type { Action } from '../../system/action.ts';
-import type { TraceProperty } from '../../files/trace-file.ts';
-import type { Trace } from '../../check/trace.ts';
-import { stepsOf, type TakenStep } from '../../run/step.ts';
+import type { Action } from '../../engine/system/action.ts';
+import type { TraceProperty } from '../../traces/files/trace-file.ts';
+import type { Trace } from '../../engine/verdict/trace.ts';
+import { stepsOf, type TakenStep } from '../../traces/simulation/step.ts';
 import { runsByStep, messageLifetimes, type LocalRun, type MessageLifetime } from '../causality.ts';
 import type { Box, Point } from '../geometry.ts';
 import { actionStyles } from '../step-words.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { paymentTrace, sampleTrace, stimulus } from '../samples.ts';
+import { paymentTrace, sampleTrace, stimulus } from '../samples.fixture.ts';
 import { spacetimeSvg, spacetimeSvgPages } from './svg.ts';
 
 const property = { name: 'safe', kind: 'invariant', says: 'nothing bad happens' } as const;

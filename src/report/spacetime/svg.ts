@@ -1,4 +1,4 @@
-import type { Trace } from '../../check/trace.ts';
+import type { Trace } from '../../engine/verdict/trace.ts';
 import { baseline, type Point } from '../geometry.ts';
 import {
   arrowHead,
@@ -10,7 +10,7 @@ import {
   textElement,
   type Picture,
   type PictureOptions,
-  type Rules,
+  type StyleRules,
   type SvgElement,
 } from '../svg.ts';
 import {
@@ -354,7 +354,7 @@ function path(mark: Mark, d: string): SvgElement {
 const processes = Array.from({ length: 8 }, (_, index) => index + 1);
 
 /** The styles of a space-time diagram. */
-const spacetimeRules: Rules = {
+const spacetimeRules: StyleRules = {
   '.model, .muted, .note, .number': 'fill: var(--muted)',
   '.violated': 'fill: var(--bad)',
   '.witnessed': 'fill: var(--good)',

@@ -1,8 +1,8 @@
-import { stateText } from '../../statechart/chart.ts';
-import { canonical } from '../../statechart/plain-data.ts';
-import type { ProcessRecord, StateRecord } from '../../system/view.ts';
-import type { GraphEdge, GraphState, StateGraph } from '../../run/state-graph.ts';
-import type { Trace } from '../../check/trace.ts';
+import { stateText } from '../../engine/statechart/chart.ts';
+import { canonical } from '../../protocol/plain-data.ts';
+import type { ProcessRecord, StateRecord } from '../../engine/system/view.ts';
+import type { GraphEdge, GraphState, StateGraph } from '../../traces/simulation/state-graph.ts';
+import type { Trace } from '../../engine/verdict/trace.ts';
 import type { Box, Point } from '../geometry.ts';
 import type { Heading, Label } from '../spacetime/diagram.ts';
 import { onOneLine } from '../text-layout.ts';

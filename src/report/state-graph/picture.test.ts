@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { GraphState, StateGraph } from '../../run/state-graph.ts';
-import { lampGraph, sampleTrace } from '../samples.ts';
+import type { GraphState, StateGraph } from '../../traces/simulation/state-graph.ts';
+import { lampGraph, sampleTrace } from '../samples.fixture.ts';
 import { mergeStates, findPath, longestPath } from './merge-states.ts';
 import { graphPicture, layersPicture } from './picture.ts';
 

@@ -1,8 +1,8 @@
 import type { ExploredSteps } from '../../coverage/explored-steps.ts';
-import type { GraphState, StateGraph } from '../../run/state-graph.ts';
-import type { Trace } from '../../check/trace.ts';
-import { grown, largest, overlaps, textWidth, type Box, type Point } from '../geometry.ts';
-import { parametersText } from '../model-text.ts';
+import type { GraphState, StateGraph } from '../../traces/simulation/state-graph.ts';
+import type { Trace } from '../../engine/verdict/trace.ts';
+import { withMargin, largest, overlaps, textWidth, type Box, type Point } from '../geometry.ts';
+import { parametersText } from '../text/model-text.ts';
 import { placeLabel, fontSize, lineHeight } from '../spacetime/diagram.ts';
 import { placeHeading, pictureMargin, type HeadingText } from '../spacetime/frame.ts';
 import { counted } from '../text-layout.ts';
@@ -284,7 +284,7 @@ export function placeEdgeLabels(
   edges: readonly (UnplacedEdge & Pick<GraphPictureEdge, 'way'>)[],
   nodes: readonly GraphPictureNode[],
 ): readonly GraphPictureEdge['label'][] {
-  const taken: Box[] = nodes.map((node) => grown(node, 4));
+  const taken: Box[] = nodes.map((node) => withMargin(node, 4));
   return edges.map(({ actions, way, from, to }) => {
     if (from === to) return undefined;
     const text = actionsText(actions);
@@ -293,7 +293,7 @@ export function placeEdgeLabels(
       const room = { widthMax: 150, linesMax: 4, size: labelSize };
       const label = placeLabel(text, { x, y, align: 'middle', at: 'middle', ...room });
       if (taken.some((box) => overlaps(box, label))) continue;
-      taken.push(grown(label, 2));
+      taken.push(withMargin(label, 2));
       return label;
     }
     return undefined;

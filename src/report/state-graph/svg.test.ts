@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { lampGraph } from '../samples.ts';
+import { lampGraph } from '../samples.fixture.ts';
 import { graphSvg } from './svg.ts';
 
 describe('graphSvg', () => {

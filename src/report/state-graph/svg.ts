@@ -1,4 +1,4 @@
-import type { StateGraph } from '../../run/state-graph.ts';
+import type { StateGraph } from '../../traces/simulation/state-graph.ts';
 import { baseline, type Box, type Point } from '../geometry.ts';
 import { labelElements, markElement } from '../spacetime/svg.ts';
 import {
@@ -9,7 +9,7 @@ import {
   pointsText,
   textElement,
   type PictureOptions,
-  type Rules,
+  type StyleRules,
   type SvgElement,
 } from '../svg.ts';
 import { nodeText } from './layers.ts';
@@ -224,7 +224,7 @@ function meaningElements({ sign, at, label, kind: own }: LegendEntry): readonly 
 }
 
 /** The styles of a state graph. */
-const graphRules: Rules = {
+const graphRules: StyleRules = {
   '.model, .note, .muted': 'fill: var(--muted)',
   '.node rect, .node circle': 'fill: var(--panel); stroke: var(--line); stroke-width: 1.5',
   '.node.stem rect': 'fill: var(--accent-soft); stroke: var(--accent); stroke-width: 3',
@@ -245,7 +245,7 @@ const graphRules: Rules = {
 };
 
 /** The colors of kinds, which are those of processes. */
-const kindRules: Rules = Object.fromEntries(
+const kindRules: StyleRules = Object.fromEntries(
   [1, 2, 3, 4, 5, 6, 7, 8].flatMap((colour) => [
     [`.kind-${colour} rect, .kind-${colour} circle`, `stroke: var(--process-${colour})`],
     // The outline shows the path of a trace, and violations override the fill.
@@ -257,7 +257,7 @@ const kindRules: Rules = Object.fromEntries(
 );
 
 /** The styles of kinds and of the selected state, which only some graphs need. */
-const markRules: Rules = {
+const markRules: StyleRules = {
   ...kindRules,
   '.pointer': 'fill: var(--accent); stroke: var(--surface)',
   '.node.here rect': 'stroke: var(--accent); stroke-width: 4',

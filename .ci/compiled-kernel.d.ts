@@ -1,2 +1,0 @@
-/** Compiles the loops in src/explore/kernel into WebAssembly, unless that has been done before. Returns the bytes. */
-export function compiledKernel(): Promise<Uint8Array>;

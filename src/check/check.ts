@@ -1,0 +1,256 @@
+import { requireKeys, type Keys } from '../errors.ts';
+import { SearchRun } from '../engine/verdict/search-run.ts';
+import { runInSlices, type SliceOptions } from '../engine/verdict/slices.ts';
+import type { CheckProgress, SearchOptions, SearchResult } from '../engine/verdict/verdict.ts';
+import { specCoverage, type SpecCoverage } from '../coverage/coverage.ts';
+import { growthUntil, type Growth } from '../coverage/growth.ts';
+import { failedStart, machineStatesMax, withFindings } from '../machine/findings.ts';
+import { isFailedStart } from '../machine/thrown-errors.ts';
+import type { FindingOptions, MachineFindings } from '../machine/finding.ts';
+import { choiceKeys, modelOf, type Model, type ModelChoices } from '../protocol/model.ts';
+import type { Protocol } from '../protocol/protocol.ts';
+import { judges } from '../engine/refinement.ts';
+import { symmetryReduction } from '../engine/symmetry/representatives.ts';
+
+const statesPerSlice = 1000;
+/** With a time limit, slices are shorter: a state with many events can take a tenth of a second. */
+const statesPerTimedSlice = 5;
+
+/** The number of states after which a search looks for what grows. */
+const growthAfter = 10_000;
+
+/**
+ * Checks every property of a protocol in every reachable state, and finds shortest counterexamples.
+ *
+ * @param protocol - Made by `defineProtocol`.
+ * @param options - Size, parameters, mutation, faults, limits.
+ * @throws FaultlineError `FL1xx` for an invalid option; SpecError for an error in a chart (`FL2xx`)
+ * or a property (`FL3xx`), with the trace that leads to it.
+ *
+ * @example
+ * const result = checkSync(twoPhaseCommit, { size: 'tiny' });
+ */
+export function checkSync(protocol: Protocol, options: CheckOptions = {}): CheckResult {
+  const run = runFor(protocol, options);
+  if (!(run instanceof CheckRun)) return run;
+  try {
+    while (run.advance(statesPerSlice)) saveIfDue(run, options);
+  } finally {
+    run.close();
+  }
+  saveAtEnd(run, options);
+  return run.result();
+}
+
+/**
+ * Like {@link checkSync}, but runs in slices, reports progress and can be interrupted.
+ *
+ * @returns The result. If `options.signal` interrupts the check, the result so far.
+ */
+export async function check(
+  protocol: Protocol,
+  options: AsyncCheckOptions = {},
+): Promise<CheckResult> {
+  const run = runFor(protocol, options);
+  return run instanceof CheckRun ? runToEnd(run, options) : run;
+}
+
+/**
+ * Runs a check to its end in slices, like {@link check}, for callers that also need the search.
+ *
+ * @returns The result. If `options.signal` interrupts the check, the result so far.
+ * @internal
+ */
+export async function runToEnd(run: CheckRun, options: AsyncCheckOptions): Promise<CheckResult> {
+  const { isShortOfMemory, isOutOfTime, onProgress, onGrowth } = options;
+  const isOver = () => {
+    const isFull = isShortOfMemory?.() === true;
+    if (!isFull && isOutOfTime?.() !== true) return false;
+    run.stop(isFull ? 'bytesMax' : 'statesMax');
+    return true;
+  };
+  const search = {
+    advance: (states: number) => run.advance(states) && !isOver(),
+    progress: () => run.progress(),
+  };
+  let lookAt = growthAfter;
+  const note = (progress: CheckProgress) => {
+    onProgress?.(progress);
+    if (onGrowth !== undefined && progress.distinct >= lookAt) {
+      lookAt = 1.5 * progress.distinct;
+      onGrowth(() => growthUntil('interrupted', run.system.stateSlots));
+    }
+    saveIfDue(run, options);
+  };
+  try {
+    const states = isOutOfTime === undefined ? statesPerSlice : statesPerTimedSlice;
+    await runInSlices(search, states, { ...options, onProgress: note });
+  } finally {
+    run.close();
+  }
+  saveAtEnd(run, options);
+  return run.result();
+}
+
+function saveIfDue(run: CheckRun, { checkpoint }: CheckOptions): void {
+  if (checkpoint?.isDue() !== true) return;
+  const snapshot = run.snapshot();
+  if (snapshot !== undefined) checkpoint.save(snapshot);
+}
+
+/**
+ * Saves a check that a limit has ended. Keeps the last checkpoint if the check can't continue from its end, for example
+ * after a failed allocation.
+ */
+function saveAtEnd(run: CheckRun, { checkpoint }: CheckOptions): void {
+  if (run.isDecided) {
+    checkpoint?.remove();
+    return;
+  }
+  const snapshot = checkpoint && run.snapshot();
+  if (snapshot !== undefined) checkpoint?.save(snapshot);
+}
+
+/** Begins a check. A machine that throws an error when it starts has no states, so its result is known. */
+function runFor(protocol: Protocol, options: CheckOptions): CheckRun | CheckResult {
+  requireKeys('What a check is given', options, checkOptionKeys);
+  const model = modelOf(protocol, options);
+  try {
+    return new CheckRun(model, options);
+  } catch (error) {
+    if (isFailedStart(error, model)) return failedStart(model, error);
+    throw error;
+  }
+}
+
+/** The features that options choose, for a search by one process or by several. */
+export function featuresFor({ symmetry }: Pick<CheckOptions, 'symmetry'>) {
+  return { ...judges, canonicalForm: symmetry === true ? symmetryReduction() : undefined };
+}
+
+/** A check that advances in slices. It connects the search with the features, which don't know each other. */
+export class CheckRun extends SearchRun {
+  readonly #options: CheckOptions;
+
+  /**
+   * @throws FaultlineError `FL303` or `FL305` for an invalid liveness property, `FL403` for a checkpoint of a search that
+   * can't save one, `FL404` for processes that are not interchangeable, `FL406` for a checkpoint of another model.
+   */
+  constructor(model: Model, options: CheckOptions = {}) {
+    const { machine } = model.protocol;
+    const limits = {
+      statesMax: options.statesMax ?? (machine && machineStatesMax(machine)),
+      // Some steps of a machine take milliseconds, and it has to stop in time.
+      batchMin: 'isOutOfTime' in options ? 1 : undefined,
+    };
+    super(model, { ...options, ...limits }, featuresFor(options));
+    this.#options = options;
+  }
+
+  override result(): CheckResult {
+    const found = super.result();
+    const { system, search, model } = this;
+    let known: SpecCoverage | undefined;
+    // The closure holds the whole search in memory, so it is released after its only call.
+    let compute: (() => SpecCoverage) | undefined = () => this.#coverage(found);
+    const result = {
+      ...found,
+      growth: growthUntil(search.ending ?? found.ending, system.stateSlots),
+      get coverage() {
+        known ??= (compute as () => SpecCoverage)();
+        compute = undefined;
+        return known;
+      },
+    };
+    const { machine } = model.protocol;
+    if (machine !== undefined) {
+      return withFindings(result, { model, machine, system, search }, this.#options);
+    }
+    if (this.#options.ignored !== 'error') return result;
+    const isIgnored = result.coverage.items.some(({ ignoredIn = [] }) => ignoredIn.length > 0);
+    return isIgnored ? { ...result, verdict: 'violated' } : result;
+  }
+
+  #coverage({ properties: results, isExplored }: SearchResult): SpecCoverage {
+    // With symmetry, the premise of a property may hold only in a state that is not stored.
+    if (this.#options.symmetry === true) return { complete: false, items: [] };
+    const { system, search } = this;
+    const complete = isExplored && !search.depthCut && search.constrained === 0;
+    let currentState = 0;
+    const onState = (state: number) => {
+      currentState = state;
+    };
+    try {
+      return specCoverage(system, search, { complete, results, onState });
+    } catch (error) {
+      throw this.withTraceToState(error, currentState);
+    }
+  }
+}
+
+/** The result of a check. */
+export interface CheckResult extends SearchResult {
+  /**
+   * What kept growing until the check was stopped, which may be the reason for it. Empty after a complete
+   * check.
+   */
+  readonly growth: readonly Growth[];
+  /**
+   * Which parts of the spec were exercised. It is computed on first access. Until then, the result keeps all
+   * states in memory.
+   *
+   * Empty with symmetry, because not every state is stored.
+   *
+   * @throws SpecError for an error in the premise of a property.
+   */
+  readonly coverage: SpecCoverage;
+  /** The findings about a single machine, if the protocol was made by `protocolOfMachine`. */
+  readonly machine?: MachineFindings | undefined;
+}
+
+/** The options of a check. */
+export interface CheckOptions
+  extends ModelChoices, Omit<SearchOptions, 'batchMin'>, FindingOptions {
+  /** Has no effect: the traces of a check are the shortest. */
+  readonly shorten?: boolean | undefined;
+  /**
+   * Merges states that differ only by a permutation of processes whose role is declared `symmetric`. False by
+   * default. Liveness properties then stay undecided.
+   */
+  readonly symmetry?: boolean | undefined;
+}
+
+/** The additional options of an asynchronous check. */
+export interface AsyncCheckOptions extends CheckOptions, SliceOptions<CheckProgress> {
+  /** Called after 10 000 states and whenever their number has grown by half, with a function that finds out what keeps growing. */
+  readonly onGrowth?: ((findGrowth: () => readonly Growth[]) => void) | undefined;
+  /** Called regularly. If it returns true, the check stops as it does at `bytesMax`. */
+  readonly isShortOfMemory?: (() => boolean) | undefined;
+  /** Called regularly. If it returns true, the check stops as it does at `statesMax`. */
+  readonly isOutOfTime?: (() => boolean) | undefined;
+}
+
+/** The keys of {@link AsyncCheckOptions}. */
+export const checkOptionKeys: Keys<AsyncCheckOptions> = {
+  ...choiceKeys,
+  statesMax: true,
+  depthMax: true,
+  bytesMax: true,
+  keepGoing: true,
+  search: true,
+  shorten: true,
+  symmetry: true,
+  compareAll: true,
+  stuck: true,
+  ignored: true,
+  restore: true,
+  checkpoint: true,
+  shape: true,
+  workers: true,
+  onProgress: true,
+  onGrowth: true,
+  signal: true,
+  isShortOfMemory: true,
+  isOutOfTime: true,
+  pause: true,
+};

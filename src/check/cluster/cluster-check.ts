@@ -1,0 +1,183 @@
+import type { Ending } from '../../engine/explore/breadth-first.ts';
+import type { Check } from '../../engine/explore/checks.ts';
+import type { ShardLink } from './shard-notes.ts';
+import { SearchRun } from '../../engine/verdict/search-run.ts';
+import { trapStatesMax } from '../../engine/verdict/time.ts';
+import { ShardSearch, type PathFound } from './shard-search.ts';
+import { modelOf, type Model } from '../../protocol/model.ts';
+import { isLiveness } from '../../protocol/property.ts';
+import type { Protocol } from '../../protocol/protocol.ts';
+import { MergedForms } from '../../engine/system/merged-forms.ts';
+import { Merging } from '../../engine/system/merging.ts';
+import type { System } from '../../engine/system/system.ts';
+import { modelParts } from '../../engine/verdict/checkpoint.ts';
+import { safetyOf } from '../../engine/verdict/property-kinds.ts';
+import {
+  prepareSearch,
+  realPath,
+  resultOf,
+  type CanonicalForm,
+  type Features,
+} from '../../engine/verdict/search-result.ts';
+import { featuresFor, type AsyncCheckOptions, type CheckResult } from '../check.ts';
+import { growthUntil } from '../../coverage/growth.ts';
+import { betweenSlices } from '../../engine/verdict/slices.ts';
+import { SpecError, traceAlong, verifyTrace, type Trace } from '../../engine/verdict/trace.ts';
+
+/** The options of {@link checkTogether}. */
+export interface ClusterOptions extends AsyncCheckOptions {
+  readonly link: ShardLink;
+  /** What else has to be the same for all processes, by name. */
+  readonly inputs?: Readonly<Record<string, string>>;
+  /** A short text that differs for different texts, so that the spec itself isn't sent. */
+  readonly digest: (text: string) => string;
+  /** The number of states that every process explores first. Only tests change it. */
+  readonly sampledStates?: number;
+}
+
+/**
+ * Checks a protocol together with other processes, which are given the same protocol and options. It decides the same
+ * as `check`, except liveness properties. All processes return the same result.
+ *
+ * A search that finds a violation finishes its level, so its counts can be higher than those of `check`.
+ *
+ * @throws FaultlineError `FL407` if the processes can't work together, and whatever `check` throws.
+ */
+export async function checkTogether(
+  protocol: Protocol,
+  options: ClusterOptions,
+): Promise<CheckResult> {
+  const run = new ClusterRun(modelOf(protocol, options), options);
+  await run.run();
+  return run.result();
+}
+
+/** Ends a search that was interrupted. */
+class Interrupted extends Error {}
+
+class ClusterRun {
+  readonly #model: Model;
+  readonly #options: ClusterOptions;
+  readonly #features: Features;
+  readonly #merging: Merging;
+  #system!: System;
+  #search!: ShardSearch;
+  #form: CanonicalForm | undefined;
+  #checks: readonly Check[] = [];
+  #ending: Ending | undefined;
+
+  constructor(model: Model, options: ClusterOptions) {
+    this.#model = model;
+    this.#options = options;
+    this.#features = featuresFor(options);
+    this.#merging = Merging.ofData(options.compareAll);
+  }
+
+  /** Searches until the processes agree that no chart or property distinguishes merged states. */
+  async run(): Promise<void> {
+    try {
+      for (let round = 0; ; round += 1) {
+        this.#begin(round);
+        await this.#search.run();
+        for (const owner of this.#search.separated) this.#merging.separate(owner);
+        if (this.#search.separated.length === 0 && this.#form?.isMistaken !== true) break;
+      }
+    } catch (error) {
+      if (error instanceof Interrupted) return;
+      throw error;
+    }
+    // What traces need is of no concern to the others.
+    this.#system.isFrozen = false;
+    const { failure, ending } = this.#search;
+    if (failure !== undefined) throw new SpecError(failure.error, this.#traceTo(failure));
+    this.#ending = ending;
+  }
+
+  #begin(round: number): void {
+    const { link, digest, isShortOfMemory, sampledStates } = this.#options;
+    const prepared = prepareSearch(this.#model, this.#options, this.#features, this.#merging);
+    const { system } = prepared;
+    this.#system = system;
+    this.#form = prepared.form;
+    this.#checks = prepared.search.checks;
+    this.#search = new ShardSearch({
+      ...prepared.search,
+      link,
+      round,
+      about: this.#about(digest),
+      isShortOfMemory,
+      compare: () => {
+        const known = this.#merging.apart;
+        new MergedForms(system.stateSlots).finish();
+        return this.#merging.apart.filter((owner) => !known.includes(owner));
+      },
+      pause: async () => {
+        const progress = { ...this.#search.progress(), liveness: undefined };
+        if (!(await betweenSlices(progress, this.#options))) throw new Interrupted();
+      },
+      sampledStates,
+    });
+  }
+
+  /** The inputs that the result depends on. */
+  #about(digest: (text: string) => string): Readonly<Record<string, string>> {
+    const { statesMax, depthMax, keepGoing, symmetry, compareAll, link, inputs } = this.#options;
+    const shards = link.shardCount;
+    const options = { statesMax, depthMax, keepGoing, symmetry, compareAll, shards };
+    const parts = Object.entries({
+      ...inputs,
+      ...modelParts(this.#model),
+      ...Object.fromEntries(
+        Object.entries(options).map(([name, value]) => [`the option "${name}"`, String(value)]),
+      ),
+    });
+    return Object.fromEntries(parts.map(([name, text]) => [name, digest(text)]));
+  }
+
+  /** The result. If the check was interrupted, the result so far. */
+  result(): CheckResult {
+    const ending = this.#ending ?? 'interrupted';
+    const { stateSlots } = this.#system;
+    const stopped = ending === 'complete' ? this.#stoppedTime() : undefined;
+    return {
+      ...resultOf({
+        model: this.#model,
+        system: this.#system,
+        form: this.#form,
+        search: this.#search,
+        forms: new MergedForms(stateSlots),
+        ending,
+        traceAbout: (name) => this.#traceAbout(name),
+        undecided: (_name, property) =>
+          isLiveness(property)
+            ? { why: 'a search of several processes decides no liveness properties' }
+            : stopped,
+      }),
+      growth: growthUntil(this.#search.ending ?? ending, stateSlots),
+      coverage: { complete: false, items: [] },
+    };
+  }
+
+  /** No process has the whole graph, so each one searches the first states again. */
+  #stoppedTime(): ReturnType<SearchRun['stoppedTime']> {
+    if (this.#model.time.timeouts !== 'timed') return undefined;
+    const limits = { statesMax: 2 * trapStatesMax, depthMax: this.#options.depthMax };
+    const run = new SearchRun({ ...this.#model, properties: {} }, limits, featuresFor({}));
+    while (run.advance(trapStatesMax));
+    return run.stoppedTime();
+  }
+
+  #traceAbout(name: string): Trace | undefined {
+    const index = safetyOf(this.#model).findIndex(([other]) => other === name);
+    const finding = this.#search.findings.find(({ check }) => check === index);
+    if (finding === undefined) return undefined;
+    const trace = this.#traceTo(finding, this.#checks[index]);
+    verifyTrace(trace);
+    return trace;
+  }
+
+  /** @param check - The check with a finding at the end of the path. */
+  #traceTo({ path, last }: PathFound, check?: Check): Trace {
+    return traceAlong(this.#model, this.#system, realPath(this.#form, { path, last, check }));
+  }
+}

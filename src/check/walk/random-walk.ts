@@ -1,0 +1,367 @@
+import { FaultlineError } from '../../errors.ts';
+import { Checker, type Check, type StateTest } from '../../engine/explore/checks.ts';
+import { nothingInside } from '../../engine/explore/stored-checks.ts';
+import {
+  Deadlocks,
+  expandSlots,
+  slotsAt,
+  Successors,
+  type Walked,
+  type TransitionSystem,
+} from '../../engine/explore/transition-system.ts';
+import { WalkGraph, type BehaviorCheck } from './walk-graph.ts';
+
+type WalkedSystem = TransitionSystem & Required<Pick<TransitionSystem, 'stutterNumbers'>>;
+
+/** A condition that a random walk checks: on a state, a step or a whole behavior. */
+export type WalkCheck = Check | ({ readonly kind: 'behavior' } & BehaviorCheck);
+
+/** The result of a check. */
+export interface WalkFinding extends Walked {
+  /** The index of the check. */
+  readonly check: number;
+  /** For a behavior, the index in `path` at which its cycle starts. */
+  readonly cycleStart?: number;
+}
+
+/** The settings of random walks. */
+export interface WalkPlan {
+  /** The same seed produces the same walks. */
+  readonly seed: number;
+  /** The number of walks. */
+  readonly walks: number;
+  /** The maximum number of states on a walk, including the initial state. */
+  readonly depth: number;
+  /** Which walks prefer actions that have rarely been taken. */
+  readonly guided: 'all' | 'half' | 'none';
+}
+
+/**
+ * Chooses the next action or the initial state of a walk.
+ *
+ * @param actions - The numbers of the available actions, -1 for an initial state.
+ * @param count - The number of available actions.
+ * @returns The index of the chosen action, or -1 to end the walk.
+ */
+export type Chooser = (actions: Int32Array, count: number) => number;
+
+/** What random walks are given. */
+export interface RandomWalkOptions {
+  readonly system: WalkedSystem;
+  readonly checks: readonly WalkCheck[];
+  readonly plan: WalkPlan;
+  /**
+   * If the walk chooses a state outside the constraint, it checks that state and then chooses another one.
+   */
+  readonly constraint?: StateTest | undefined;
+  /** The relative probability of an action, 1 by default. Actions with 0 are never taken. */
+  readonly weightOf?: (action: number) => number;
+  /** Replaces the random choice. */
+  readonly pick?: Chooser;
+  /** Whether to stop at this finding. */
+  readonly stopAfter?: (finding: WalkFinding) => boolean;
+}
+
+/** The progress of random walks. */
+export interface WalkProgress {
+  /** The number of walks started. */
+  readonly walks: number;
+  readonly steps: number;
+  /** The number of distinct actions taken. */
+  readonly actions: number;
+  /** The number of states on the longest walk. */
+  readonly depth: number;
+}
+
+/**
+ * Takes random steps from an initial state and checks every state and step on the way. It also checks the
+ * infinite behaviors that each walk shows. It stores no states, so it can reach parts that an exhaustive
+ * search can't, but it never knows whether it has seen everything.
+ *
+ * Steps that change nothing aren't taken. `WalkGraph` has them for fairness.
+ *
+ * Cost: one expansion per step, and memory for one walk.
+ * Source: West, "Protocol Validation by Random State Exploration", Protocol Specification, Testing and
+ * Verification VI, 1986.
+ */
+export class RandomWalk {
+  readonly findings: WalkFinding[] = [];
+  ending: 'complete' | 'stopped' | undefined;
+  readonly #system: WalkedSystem;
+  readonly #plan: WalkPlan;
+  readonly #inside: StateTest | undefined;
+  readonly #weightOf: (action: number) => number;
+  readonly #stopAfter: (finding: WalkFinding) => boolean;
+  readonly #random: Random;
+  readonly #deadlocks: Deadlocks;
+  readonly #pick: Chooser | undefined;
+  readonly #sink = new Successors();
+  readonly #behaviors: readonly {
+    readonly index: number;
+    readonly check: BehaviorCheck;
+    /** For each state of the graph. */
+    labels: number[];
+    judged: number;
+  }[];
+  readonly #checks: Checker;
+  /** The current state, packed. */
+  #words: Int32Array = new Int32Array();
+  #path: Int32Array[] = [];
+  #pathActions: number[] = [];
+  #graph = new WalkGraph();
+  /** How often each action was taken, by number. */
+  readonly #taken: number[] = [];
+  #weights = new Float64Array(64);
+  #walks = 0;
+  #steps = 0;
+  #actions = 0;
+  #depth = 0;
+
+  constructor(options: RandomWalkOptions) {
+    this.#system = options.system;
+    this.#plan = options.plan;
+    this.#inside = options.constraint;
+    this.#weightOf = options.weightOf ?? (() => 1);
+    this.#stopAfter = options.stopAfter ?? (() => false);
+    this.#random = new Random(options.plan.seed);
+    this.#deadlocks = new Deadlocks(options.system);
+    this.#pick = options.pick;
+    this.#checks = new Checker(options.checks);
+    this.#behaviors = options.checks.flatMap((check, index) =>
+      check.kind === 'behavior' ? [{ index, check, labels: [], judged: 0 }] : [],
+    );
+  }
+
+  /** The current walk. If a check throws, it was for the last state. */
+  get walked(): Walked {
+    return { path: [...this.#path], actions: [...this.#pathActions] };
+  }
+
+  /** The current progress and results. */
+  progress(): WalkProgress {
+    return {
+      walks: this.#walks,
+      steps: this.#steps,
+      actions: this.#actions,
+      depth: this.#depth,
+    };
+  }
+
+  /** The number of walks with fair behaviors that were checked. */
+  judgedFor(check: number): number {
+    return this.#behaviors.find(({ index }) => index === check)?.judged ?? 0;
+  }
+
+  /**
+   * Takes more steps, until the last walk ends.
+   *
+   * @returns Whether there is more to do.
+   */
+  advance(steps: number): boolean {
+    for (let step = 0; step < steps && this.ending === undefined; step += 1) {
+      if (this.#path.length === 0) this.#begin();
+      else this.#go();
+    }
+    return this.ending === undefined;
+  }
+
+  #begin(): void {
+    if (this.#walks === this.#plan.walks) {
+      this.ending = 'complete';
+      return;
+    }
+    this.#walks += 1;
+    this.#sink.clear();
+    this.#system.initial(this.#sink);
+    if (this.#sink.count === 0) {
+      throw new FaultlineError('FL401', 'There is no initial state.', 'give each role an input.');
+    }
+    while (this.#sink.count > 0) {
+      const { actions, count } = this.#sink;
+      const item = this.#pick?.(actions, count) ?? Math.floor(this.#random.fraction() * count);
+      if (item < 0 || this.#arrive(item)) return;
+    }
+    throw nothingInside();
+  }
+
+  #go(): void {
+    const sink = this.#sink;
+    this.#expand();
+    if (this.#isDeadlocked()) this.#runChecks('deadlock', this.#words, 0);
+    if (this.#behaviors.length > 0) {
+      const { actions, count, generated } = sink;
+      const stutters = generated === count ? [] : this.#system.stutterNumbers(this.#last);
+      this.#graph.expand(actions.subarray(0, count), stutters);
+    }
+    // A deadlock that ends the search also ends behaviors, which may be violated by that.
+    if (this.ending !== undefined) this.#end();
+    while (this.ending === undefined) {
+      const item = this.#choose();
+      if (item < 0) {
+        this.#end();
+        return;
+      }
+      const action = sink.actions[item]!;
+      const times = this.#taken[action] ?? 0;
+      if (times === 0) this.#actions += 1;
+      this.#taken[action] = times + 1;
+      this.#steps += 1;
+      if (this.#arrive(item)) return;
+    }
+  }
+
+  /** Whether the current state is deadlocked. Its successors are in the buffer. */
+  #isDeadlocked(): boolean {
+    const sink = this.#sink;
+    if (sink.generated === 0) return true;
+    if (this.#deadlocks.hasProgress(sink, 0)) return false;
+    const { layout } = this.#system;
+    const isDeadlocked = this.#deadlocks.isDeadlocked(this.#last);
+    if (this.#system.layout !== layout) this.#expand();
+    return isDeadlocked;
+  }
+
+  /** Ends the walk, and checks the infinite behaviors that it shows. */
+  #end(): void {
+    for (const behavior of this.#behaviors) {
+      const { index, check, labels } = behavior;
+      const isDecided = this.findings.some((finding) => finding.check === index);
+      if (!isDecided) {
+        const { isFair, found } = check.search(this.#graph.part(labels));
+        if (isFair) behavior.judged += 1;
+        if (found !== undefined) {
+          const path = found.states.map((state) => this.#graph.states[state]!);
+          const { actions, cycleStart } = found;
+          this.#found({ check: index, path, actions, cycleStart });
+        }
+      }
+      behavior.labels = [];
+    }
+    this.#path = [];
+    this.#pathActions = [];
+    this.#graph = new WalkGraph();
+  }
+
+  /** The slots of the current state. */
+  get #last(): Int32Array {
+    return this.#path.at(-1)!;
+  }
+
+  #expand(): void {
+    this.#words = expandSlots(this.#system, this.#last, this.#sink);
+  }
+
+  /** Chooses a successor, or returns -1 if there is none. */
+  #choose(): number {
+    const { actions, count } = this.#sink;
+    if (this.#pick !== undefined) return this.#pick(actions, count);
+    if (count > this.#weights.length) this.#weights = new Float64Array(2 * count);
+    const weights = this.#weights;
+    const { guided } = this.#plan;
+    const isGuided = guided === 'all' || (guided === 'half' && this.#walks % 2 === 0);
+    let total = 0;
+    for (let item = 0; item < count; item += 1) {
+      const action = actions[item]!;
+      const times = isGuided ? 1 + (this.#taken[action] ?? 0) : 1;
+      const weight = this.#weightOf(action) / times;
+      weights[item] = weight;
+      total += weight;
+    }
+    let left = this.#random.fraction() * total;
+    let chosen = -1;
+    for (let item = 0; item < count; item += 1) {
+      if (weights[item] === 0) continue;
+      // After rounding errors, the last possible item is chosen.
+      chosen = item;
+      left -= weights[item]!;
+      if (left < 0) break;
+    }
+    return chosen;
+  }
+
+  /**
+   * Goes to a state in the buffer and checks it. If the state is outside the constraint, the walk returns to
+   * the previous state and the buffer no longer contains the rejected one.
+   *
+   * @returns Whether the state satisfies the constraint.
+   */
+  #arrive(item: number): boolean {
+    const { layout } = this.#system;
+    const { words, actions } = this.#sink;
+    const offset = item * layout.wordCount;
+    const slots = slotsAt(layout, words, offset);
+    const isFirst = this.#path.length === 0;
+    const action = isFirst ? -1 : actions[item]!;
+    this.#path.push(slots);
+    if (!isFirst) this.#pathActions.push(action);
+    this.#depth = Math.max(this.#depth, this.#path.length);
+    if (!isFirst && this.#isOther(words, offset)) this.#runChecks('step', words, offset);
+    this.#runChecks('state', words, offset);
+    if (this.#inside?.(words, offset) === false) {
+      this.#path.pop();
+      this.#pathActions.pop();
+      this.#sink.remove(item, layout.wordCount);
+      return false;
+    }
+    if (this.#behaviors.length > 0) {
+      const isNew = this.#graph.arrive(slots, this.#system.hashOf(words, offset), action);
+      if (isNew)
+        for (const { check, labels } of this.#behaviors) labels.push(check.labelOf(words, offset));
+    }
+    if (this.#path.length >= this.#plan.depth) this.#end();
+    return true;
+  }
+
+  #isOther(words: Int32Array, offset: number): boolean {
+    return this.#words.some((word, index) => word !== words[offset + index]);
+  }
+
+  /** Runs the open checks of one kind. */
+  #runChecks(kind: Check['kind'], words: Int32Array, offset: number): void {
+    const before = kind === 'step' ? this.#words : words;
+    const start = kind === 'step' ? 0 : offset;
+    for (const check of this.#checks.find(kind, before, start, words, offset)) {
+      this.#found({ check, ...this.walked });
+    }
+  }
+
+  #found(finding: WalkFinding): void {
+    this.findings.push(finding);
+    this.#checks.close(finding.check);
+    if (this.#stopAfter(finding)) this.ending = 'stopped';
+  }
+}
+
+/**
+ * A pseudorandom number generator that produces the same sequence for a seed on every machine.
+ *
+ * Source: Marsaglia, "Xorshift RNGs", Journal of Statistical Software 8(14), 2003, §4: `xor128`.
+ */
+export class Random {
+  #x: number;
+  #y: number;
+  #z = 521_288_629;
+  #w = 88_675_123;
+
+  /** @param seed - A whole number, 0 or more. 0 produces the published sequence. */
+  constructor(seed: number) {
+    // The golden ratio separates the sequences of neighboring seeds.
+    this.#x = 123_456_789 ^ Math.imul(seed, 0x9e37_79b1);
+    this.#y = 362_436_069 ^ Math.floor(seed / 2 ** 32);
+  }
+
+  /** A whole number from 0 to 2^32 - 1. */
+  next(): number {
+    const mixed = this.#x ^ (this.#x << 11);
+    this.#x = this.#y;
+    this.#y = this.#z;
+    this.#z = this.#w;
+    this.#w = this.#w ^ (this.#w >>> 19) ^ (mixed ^ (mixed >>> 8));
+    return this.#w >>> 0;
+  }
+
+  /** A number from 0 (inclusive) to 1 (exclusive). */
+  fraction(): number {
+    return this.next() / 2 ** 32;
+  }
+}

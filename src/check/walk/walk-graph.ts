@@ -1,0 +1,82 @@
+import type { Lasso } from '../../engine/explore/liveness/find-lasso.ts';
+import type { LassoQuestion } from '../../engine/explore/liveness/product.ts';
+import { listedGraph } from '../../engine/explore/liveness/stored-graph.ts';
+import { sameSlots } from '../../engine/explore/transition-system.ts';
+
+/** What a check looks for in the behaviors that a walk shows. */
+export interface BehaviorCheck {
+  /** The propositions that are true in a state, as bits. */
+  readonly labelOf: (words: Int32Array, offset: number) => number;
+  /** Looks for a fair behavior in the graph of a walk. */
+  readonly search: (walked: WalkedPart) => BehaviorResult;
+}
+
+/** The part of a protocol that a walk has seen, with the labels of one check. */
+export type WalkedPart = Pick<LassoQuestion, 'graph' | 'cycles' | 'labels'>;
+
+/** Whether a walk shows a fair behavior, and the one that the check finds. */
+export interface BehaviorResult {
+  readonly isFair: boolean;
+  readonly found: Lasso | undefined;
+}
+
+/**
+ * The states that a walk has visited, the steps that it has taken between them, and the other enabled actions. Infinite
+ * behaviors are found in it as in the graph of a complete search.
+ */
+export class WalkGraph {
+  /** The slots of each state. */
+  readonly states: Int32Array[] = [];
+  /** By hash. Another state with the same hash is a new one at each visit. */
+  readonly #numbers = new Map<number, number>();
+  /** For each state, pairs of a target and an action. Actions that weren't taken have the target -1. */
+  readonly #steps: number[][] = [];
+  #expandedCount = 0;
+  #last = -1;
+
+  /**
+   * Adds the next state of the walk.
+   *
+   * @param action - The number of the action that led to it. Ignored for the first state.
+   * @returns Whether the state is new.
+   */
+  arrive(slots: Int32Array, hash: number, action: number): boolean {
+    const known = this.#numbers.get(hash);
+    const isNew = known === undefined || !sameSlots(this.states[known]!, slots);
+    const state = isNew ? this.states.push(slots) - 1 : known;
+    if (isNew) this.#steps.push([]);
+    if (known === undefined) this.#numbers.set(hash, state);
+    if (this.#last >= 0) this.#steps[this.#last]!.push(state, action);
+    this.#last = state;
+    return isNew;
+  }
+
+  /** Adds the enabled actions of the last state, and those of them that change nothing. */
+  expand(moves: Int32Array, stutters: readonly number[]): void {
+    if (this.#last < this.#expandedCount) return;
+    this.#expandedCount += 1;
+    const steps = this.#steps[this.#last]!;
+    for (const action of moves) steps.push(-1, action);
+    for (const action of stutters) steps.push(this.#last, action);
+  }
+
+  /** The graph so far. */
+  part(labels: readonly number[]): WalkedPart {
+    const firsts = new Int32Array(this.states.length + 1);
+    for (const [state, steps] of this.#steps.entries()) {
+      firsts[state + 1] = firsts[state]! + steps.length / 2;
+    }
+    const steps = this.#steps.flat();
+    const transitions = {
+      firsts,
+      targets: Int32Array.from(steps.filter((_, at) => at % 2 === 0)),
+      actions: Int32Array.from(steps.filter((_, at) => at % 2 === 1)),
+    };
+    const counts = { expandedCount: this.#expandedCount, initialCount: 1 };
+    return {
+      graph: listedGraph(transitions, counts),
+      cycles: { ...transitions, states: Int32Array.from(this.states.keys()) },
+      labels: Int32Array.from(labels),
+    };
+  }
+}

@@ -1,0 +1,307 @@
+import { FaultlineError, requireKeys, type Keys } from '../../errors.ts';
+import {
+  RandomWalk,
+  type RandomWalkOptions,
+  type WalkCheck,
+  type WalkFinding,
+  type WalkProgress,
+} from './random-walk.ts';
+import { anyBehavior, findLasso } from '../../engine/explore/liveness/find-lasso.ts';
+import { finish, type Walked } from '../../engine/explore/transition-system.ts';
+import { choiceKeys, modelOf, type Model, type ModelChoices } from '../../protocol/model.ts';
+import { isLiveness, type LivenessProperty, type Property } from '../../protocol/property.ts';
+import type { Protocol } from '../../protocol/protocol.ts';
+import { isFault } from '../../engine/system/action.ts';
+import { compileStatePredicate } from '../../engine/system/predicate.ts';
+import { System } from '../../engine/system/system.ts';
+import { judges } from '../../engine/refinement.ts';
+import { ActionClasses } from '../../engine/verdict/fairness.ts';
+import {
+  checkOf,
+  compileLiveness,
+  showsWitness,
+  violatingCycle,
+} from '../../engine/verdict/property-kinds.ts';
+import { shortenTrace } from '../../traces/simulation/shorten.ts';
+import { runInSlices, type SliceOptions } from '../../engine/verdict/slices.ts';
+import { lassoInTime } from '../../engine/verdict/time.ts';
+import { SpecError, traceAlong, verifyTrace, type Trace } from '../../engine/verdict/trace.ts';
+import {
+  declaredOf,
+  expectedOf,
+  endsSearch,
+  type PropertyResult,
+  type Verdict,
+} from '../../engine/verdict/verdict.ts';
+
+/** The result of random walks for one property. */
+export interface WalkedProperty extends PropertyResult {
+  /**
+   * For a liveness property, the number of walks that showed a fair behavior: they returned to a state or could stay in
+   * one. Undefined for other properties.
+   */
+  readonly behaviors: number | undefined;
+}
+
+/** The result of random walks. */
+export interface WalkResult {
+  readonly model: Model;
+  /** Declared violations don't count. */
+  readonly verdict: 'violated' | 'no violation found';
+  readonly properties: readonly WalkedProperty[];
+  /** Pass it as `seed` to repeat the walks. */
+  readonly seed: number;
+  /** The number of walks started. */
+  readonly walks: number;
+  readonly steps: number;
+  /** The number of distinct actions taken. */
+  readonly actions: number;
+  /** The number of states on the longest walk, including the initial state. */
+  readonly depth: number;
+  /** Why the walks ended. */
+  readonly ending: 'complete' | 'stopped' | 'interrupted';
+}
+
+const stepsPerSlice = 1000;
+
+/**
+ * Takes random walks through a protocol and looks for violations. Counterexamples are shortened and replayed
+ * through XState.
+ *
+ * Use it for protocols that are too large to check. It never proves that a property holds. A liveness
+ * property is checked only on fair behaviors that the walks show: those that return to an earlier state or
+ * can stay in a state forever.
+ *
+ * @param protocol - Made by `defineProtocol`.
+ * @param options - Size, parameters, mutation and faults. Seed, number and depth of the walks.
+ * @returns After an interruption by `options.signal`, the results so far.
+ * @throws FaultlineError for an invalid option (`FL1xx`). SpecError for an error in a chart (`FL2xx`) or a
+ * property (`FL3xx`), with the trace that leads to it.
+ *
+ * @example
+ * const result = await walk(twoPhaseCommit, { size: 'medium', seed: 7 });
+ */
+export async function walk(
+  protocol: Protocol,
+  options: AsyncWalkOptions = {},
+): Promise<WalkResult> {
+  const run = new WalkRun(protocol, options);
+  await runInSlices(run, stepsPerSlice, options);
+  return run.result();
+}
+
+/** The synchronous version of {@link walk}. */
+export function walkSync(protocol: Protocol, options: WalkOptions = {}): WalkResult {
+  const run = new WalkRun(protocol, options);
+  while (run.advance(stepsPerSlice));
+  return run.result();
+}
+
+/** A series of random walks that can be run in parts. */
+class WalkRun {
+  readonly walk: RandomWalk;
+  readonly #walked: WalkedModel;
+  readonly #options: WalkOptions;
+  readonly #seed: number;
+
+  constructor(protocol: Protocol, options: WalkOptions) {
+    requireKeys('What a walk is given', options, walkOptionKeys);
+    const model = modelOf(protocol, options);
+    const { seed = 1, walks = 1000, depth = 100, guided = 'half', faultWeight = 1 } = options;
+    const walked = new WalkedModel(model);
+    this.#walked = walked;
+    this.#options = options;
+    this.#seed = seed;
+    this.walk = walked.walk({
+      plan: { seed, walks, depth, guided },
+      weightOf: (action) => (isFault(walked.system.action(action)) ? faultWeight : 1),
+      stopAfter: ({ check }) =>
+        options.keepGoing !== true && endsSearch(model, walked.names[check] as string),
+    });
+  }
+
+  /** Takes more steps. */
+  advance(steps: number): boolean {
+    return this.#walked.advance(this.walk, steps);
+  }
+
+  progress(): WalkProgress {
+    return this.walk.progress();
+  }
+
+  /** The results so far. */
+  result(): WalkResult {
+    const { model, names } = this.#walked;
+    const properties = names.map((name, check) => this.#propertyResult(name, check));
+    const declared = declaredOf(model);
+    const isViolated = properties.some(
+      ({ name, verdict }) => verdict === 'violated' && declared[name] !== 'violated',
+    );
+    return {
+      model,
+      verdict: isViolated ? 'violated' : 'no violation found',
+      properties,
+      seed: this.#seed,
+      ...this.walk.progress(),
+      ending: this.walk.ending ?? 'interrupted',
+    };
+  }
+
+  #propertyResult(name: string, check: number): WalkedProperty {
+    const property = this.#walked.model.protocol.properties[name] as Property;
+    const finding = this.walk.findings.find((one) => one.check === check);
+    const behaviors = isLiveness(property) ? this.walk.judgedFor(check) : undefined;
+    return {
+      name,
+      kind: property.kind,
+      says: property.says,
+      source: property.source,
+      verdict: walkVerdict(property, finding !== undefined, behaviors),
+      expected: expectedOf(this.#walked.model, name),
+      trace: finding && this.#counterexample(name, finding),
+      behaviors,
+    };
+  }
+
+  #counterexample(name: string, finding: WalkFinding): Trace {
+    const trace = this.#walked.traceTo(finding);
+    if (this.#options.shorten !== false) return shortenTrace(trace, name);
+    verifyTrace(trace);
+    return trace;
+  }
+}
+
+function walkVerdict(property: Property, found: boolean, behaviors: number | undefined): Verdict {
+  if (showsWitness(property.kind)) return found ? 'holds' : 'unknown';
+  if (found) return 'violated';
+  return behaviors === 0 ? 'unknown' : 'no violation found';
+}
+
+/** The options of random walks. */
+export interface WalkOptions extends ModelChoices {
+  /** A whole number, 0 or more. The same seed produces the same walks. 1 by default. */
+  readonly seed?: number | undefined;
+  /** The number of walks, 1000 by default. */
+  readonly walks?: number | undefined;
+  /** The maximum number of states on a walk, including the initial state. 100 by default. */
+  readonly depth?: number | undefined;
+  /** The probability of a fault relative to other actions: 1 by default, 0 for no faults. */
+  readonly faultWeight?: number | undefined;
+  /**
+   * Which walks are guided. Guided walks prefer actions that have rarely been taken, so they reach unusual
+   * states. The others choose all actions with equal probability. Each kind finds some bugs sooner than the
+   * other, so by default (`half`) every second walk is guided.
+   */
+  readonly guided?: 'all' | 'half' | 'none' | undefined;
+  /** Continues after an unexpected violation until all walks are finished. False by default. */
+  readonly keepGoing?: boolean | undefined;
+  /** Removes unnecessary steps from traces. True by default. */
+  readonly shorten?: boolean | undefined;
+}
+
+/** The additional options of asynchronous walks. */
+export interface AsyncWalkOptions extends WalkOptions, SliceOptions<WalkProgress> {}
+
+/** The keys of {@link AsyncWalkOptions}. */
+const walkOptionKeys: Keys<AsyncWalkOptions> = {
+  ...choiceKeys,
+  seed: true,
+  walks: true,
+  depth: true,
+  faultWeight: true,
+  guided: true,
+  keepGoing: true,
+  shorten: true,
+  onProgress: true,
+  signal: true,
+  pause: true,
+};
+
+/** A compiled model for random walks, with its properties and findings. */
+export class WalkedModel {
+  readonly model: Model;
+  readonly system: System;
+  /** The names of the properties, in the order of the checks. */
+  readonly names: readonly string[];
+  readonly #checks: readonly WalkCheck[];
+  readonly #constraint: RandomWalkOptions['constraint'];
+
+  constructor(model: Model) {
+    const { properties } = model;
+    const { constraint } = model.protocol;
+    const system = new System(model);
+    this.model = model;
+    this.system = system;
+    this.names = Object.keys(properties);
+    this.#checks = Object.entries(properties).map((entry) => walkCheckOf(system, entry));
+    this.#constraint = constraint && compileStatePredicate(system, 'constraint', constraint);
+  }
+
+  /** Prepares a series of walks. */
+  walk(options: Omit<RandomWalkOptions, 'system' | 'checks' | 'constraint'>): RandomWalk {
+    const { system } = this;
+    return new RandomWalk({
+      system,
+      checks: this.#checks,
+      constraint: this.#constraint,
+      ...options,
+    });
+  }
+
+  /**
+   * Takes more steps.
+   *
+   * @returns Whether there is more to do.
+   * @throws SpecError for an error in a chart or a property, with the walk that leads to it.
+   */
+  advance(walk: RandomWalk, steps: number): boolean {
+    try {
+      return walk.advance(steps);
+    } catch (error) {
+      const { walked } = walk;
+      if (!(error instanceof FaultlineError) || walked.path.length === 0) throw error;
+      throw new SpecError(error, this.#traceOf(walked));
+    }
+  }
+
+  /** The trace to a finding, not shortened. */
+  traceTo(finding: WalkFinding): Trace {
+    const name = this.names[finding.check]!;
+    const property = this.model.protocol.properties[name] as Property;
+    return isLiveness(property) ? this.#lassoOf(name, property, finding) : this.#traceOf(finding);
+  }
+
+  #traceOf({ path, actions }: Walked): Trace {
+    const taken = actions.map((action) => this.system.action(action));
+    return traceAlong(this.model, this.system, path, taken);
+  }
+
+  #lassoOf(name: string, property: LivenessProperty, finding: WalkFinding): Trace {
+    const trace = this.#traceOf(finding);
+    const { path, cycleStart = path.length - 1 } = finding;
+    const actions = trace.steps.map(({ action }) => action);
+    const cycle = violatingCycle(this.system, name, property, { path, actions, cycleStart });
+    if (cycle !== undefined) return { ...trace, cycle };
+    throw new FaultlineError(
+      'FL901',
+      `The walk found against "${name}" does not violate it.`,
+      'please report this.',
+    );
+  }
+}
+
+function walkCheckOf(system: System, [name, property]: readonly [string, Property]): WalkCheck {
+  if (!isLiveness(property)) return checkOf(system, [name, property], judges);
+  const { violations: automaton, read, fairness } = compileLiveness(system, name, property);
+  const fair = new ActionClasses(system, fairness);
+  return {
+    kind: 'behavior',
+    labelOf: read,
+    search: (walked) => {
+      const question = { ...walked, automaton, fair };
+      const found = finish(lassoInTime(system, question));
+      const any = found ?? finish(findLasso({ ...question, automaton: anyBehavior }));
+      return { isFair: any !== undefined, found };
+    },
+  };
+}

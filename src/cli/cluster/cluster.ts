@@ -1,0 +1,268 @@
+import { createHash } from 'node:crypto';
+import { extname } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { Worker } from 'node:worker_threads';
+import { FaultlineError } from '../../errors.ts';
+import { threadProgram } from '../../engine/threads/thread-program.ts';
+import type { Protocol } from '../../protocol/protocol.ts';
+import { checkTogether } from '../../check/cluster/cluster-check.ts';
+import { SpecError } from '../../engine/verdict/trace.ts';
+import type { AsyncCheckOptions, CheckOptions, CheckResult } from '../../check/check.ts';
+import { connectCluster, urlOf, type Cluster, type ClusterLink } from './nats-link.ts';
+import {
+  countOption,
+  flagOf,
+  heapTest,
+  refuse,
+  textOption,
+  type CommandInput,
+} from '../options/options.ts';
+import { progressLine, progressText, withProgress } from '../progress.ts';
+import type { FoundSpec } from '../load/specs.ts';
+import { fill } from '../../report/text-layout.ts';
+import { textOptions, versionText, writeOut } from '../terminal.ts';
+
+/** A job, and the part of it that this process takes. */
+export interface ClusterShare extends Cluster {
+  /** The number of shards that this process searches, each in a thread. */
+  readonly workers: number;
+}
+
+/** Options of `check` that a check on several machines can't have. */
+const excluded = [
+  'depthFirst',
+  'checkpoint',
+  'resume',
+  'faultsUpTo',
+  'stuck',
+  'ignored',
+  'restore',
+] as const;
+
+/** The job that `--cluster`, `--job`, `--shards` and `--workers` describe. */
+export function clusterOf(given: CommandInput, protocol: Protocol): ClusterShare | undefined {
+  const url = textOption(given, 'cluster');
+  const job = textOption(given, 'job');
+  // `--shards` can be a parameter of the spec.
+  const countName = Object.hasOwn(protocol.parameters, 'shards') ? 'clusterShards' : 'shards';
+  const shardCount = countOption(given, 'clusterShards') ?? countOption(given, 'shards');
+  if (url === undefined) {
+    if (job === undefined && shardCount === undefined) return undefined;
+    throw new FaultlineError(
+      'FL601',
+      `The option "${job === undefined ? flagOf(countName) : '--job'}" is for a check on several machines.`,
+      'name the server as well: --cluster nats://<host>:4222.',
+    );
+  }
+  if (job === undefined || !/^[\w-]+$/.test(job)) {
+    throw new FaultlineError(
+      'FL601',
+      job === undefined ? 'The job has no name.' : `"${job}" can't be the name of a job.`,
+      'add --job <name>, with letters, digits, "-" and "_", the same on every machine.',
+    );
+  }
+  const option = excluded.find((name) => given.options[name] !== undefined);
+  if (option !== undefined) {
+    refuse(option, given.options[option], 'leave it out, or leave out --cluster.');
+  }
+  if (protocol.machine !== undefined) {
+    refuse('cluster', url, 'leave it out: the check of a machine takes seconds.');
+  }
+  urlOf(url);
+  const total = `add ${flagOf(countName)} <n>, the number of workers on all machines together.`;
+  const share = {
+    url,
+    job,
+    shardCount: shardCount ?? 2,
+    workers: countOption(given, 'workers') ?? 1,
+  };
+  return share.workers > share.shardCount ? refuse('workers', share.workers, total) : share;
+}
+
+/**
+ * Checks a protocol together with other processes. All have the same result, so only one of them prints it.
+ *
+ * @throws FaultlineError `FL408` if the server can't be used or every shard has a process, and whatever `checkTogether`
+ * throws.
+ */
+export async function checkInCluster(
+  { spec, protocol }: FoundSpec,
+  options: CheckOptions,
+  cluster: ClusterShare,
+): Promise<{ readonly result: CheckResult; readonly isPrinted: boolean }> {
+  const link = await connectCluster(cluster);
+  if (link === undefined) throw noShard(cluster);
+  const task = taskOf(spec, options, cluster);
+  const threads = new ShardThreads(task, cluster.workers - 1);
+  const line = progressLine(process.stderr, progressText);
+  const say = (text: string) => {
+    line.erase();
+    const { columns } = textOptions(undefined, process.stderr);
+    writeOut(`${fill(text.split(' '), columns).join('\n')}\n`, process.stderr);
+  };
+  const isPrinted = link.shard === 0;
+  let shards: readonly number[] = [];
+  let reminder: NodeJS.Timeout | undefined;
+  let isDecided = false;
+  try {
+    shards = [link.shard, ...(await threads.shards())];
+    const printer = isPrinted ? 'this process' : 'the process with shard 1';
+    say(`Searching ${shardsText(shards)} of ${cluster.shardCount}; ${printer} prints the result.`);
+    reminder = remind(link, say);
+    const result = await withProgress(line, ({ signal, onProgress, pause }) => {
+      const shown = { ...task.options, signal, onProgress: isPrinted ? onProgress : undefined };
+      return searchShard(protocol, shown, link, async () => {
+        threads.requireWorking();
+        await pause();
+      });
+    });
+    isDecided = result.ending !== 'interrupted';
+    return { result, isPrinted };
+  } catch (error) {
+    // All processes find the same error in a spec.
+    isDecided = error instanceof SpecError;
+    throw error;
+  } finally {
+    clearInterval(reminder);
+    threads.stop();
+    await (isDecided ? link.finish(shards) : link.leave());
+  }
+}
+
+/** Searches one shard. Returns the result of all. */
+export async function searchShard(
+  protocol: Protocol,
+  options: AsyncCheckOptions,
+  link: ClusterLink,
+  pause: () => Promise<void>,
+): Promise<CheckResult> {
+  const { importedCode } = await import('../load/import-file.ts');
+  return checkTogether(protocol, {
+    ...options,
+    isShortOfMemory: heapTest(),
+    pause: async () => {
+      await pause();
+      while (link.isBusy() && options.signal?.aborted !== true) {
+        await delay(1);
+        await pause();
+      }
+    },
+    link,
+    inputs: { 'the version of Faultline': versionText(), 'the code of the spec': importedCode() },
+    digest: (text) => createHash('sha256').update(text).digest('base64url').slice(0, 16),
+  });
+}
+
+function noShard({ shardCount, job }: Cluster): FaultlineError {
+  return new FaultlineError(
+    'FL408',
+    `Each of the ${shardCount} shards of the job "${job}" has a process.`,
+    'wait for the result of the others, or name another job.',
+  );
+}
+
+const lookEveryMs = 3000;
+const remindEveryMs = 60_000;
+
+/** Tells the user now and then what the job waits for. */
+function remind(link: ClusterLink, say: (text: string) => void): NodeJS.Timeout {
+  let [before, said, saidMs] = ['', '', 0];
+  const look = async () => {
+    const vacant = await link.vacantShards();
+    const text = waitingText(vacant, link.shardCount);
+    // Processes may be connecting again, so a single look is not enough.
+    const isNew = text !== said || performance.now() - saidMs >= remindEveryMs;
+    if (text === before && isNew) {
+      if (text !== '') say(text);
+      [said, saidMs] = [text, performance.now()];
+    }
+    before = text;
+  };
+  return setInterval(() => void look(), lookEveryMs);
+}
+
+function waitingText(vacant: readonly number[] | undefined, shardCount: number): string {
+  if (vacant === undefined) return "The server doesn't answer. The search continues when it does.";
+  if (vacant.length === 0) return '';
+  const joined = shardCount - vacant.length;
+  return `${joined} of ${shardCount} shards ${joined === 1 ? 'has' : 'have'} a process. Run the same command again for ${shardsText(vacant)}, here or on another machine.`;
+}
+
+/** `shard 1`, or `shards 1, 3 and 4`. */
+function shardsText(shards: readonly number[]): string {
+  const numbers = shards.map((shard) => shard + 1);
+  if (numbers.length === 1) return `shard ${numbers[0]}`;
+  return `shards ${numbers.slice(0, -1).join(', ')} and ${numbers.at(-1)}`;
+}
+
+/** What a thread needs to search a shard. */
+export interface ShardTask {
+  readonly spec: string;
+  readonly options: CheckOptions;
+  readonly cluster: Cluster;
+}
+
+/** What a thread says: its shard, if there was one, or why it has stopped. */
+export type FromShardThread =
+  | { readonly shard: number | undefined }
+  | { readonly error: Pick<FaultlineError, 'code' | 'problem' | 'fix'> };
+
+/** The options that threads can receive. Each thread has a part of the memory. */
+function taskOf(
+  spec: string,
+  options: CheckOptions,
+  { workers, ...cluster }: ClusterShare,
+): ShardTask {
+  const { checkpoint: _, workers: __, bytesMax = Infinity, ...others } = options;
+  return { spec, cluster, options: { ...others, bytesMax: bytesMax / workers } };
+}
+
+/** The threads of this process that search further shards. Each has tables of its own. */
+class ShardThreads {
+  readonly #workers: readonly Worker[];
+  readonly #shards: Promise<readonly (number | undefined)[]>;
+  #error: Error | undefined;
+
+  constructor(task: ShardTask, count: number) {
+    const file = `shard-thread${extname(import.meta.url)}`;
+    const program = threadProgram(new URL(file, import.meta.url).href);
+    this.#workers = Array.from(
+      { length: count },
+      // What the spec prints, this thread prints as well.
+      () => new Worker(program, { eval: true, workerData: task, stdout: true, stderr: true }),
+    );
+    this.#shards = Promise.all(this.#workers.map((worker) => this.#shardOf(worker)));
+  }
+
+  /** The shards of the threads, once they have joined. There may be fewer than threads. */
+  async shards(): Promise<readonly number[]> {
+    const shards = await this.#shards;
+    return shards.filter((shard) => shard !== undefined).sort((one, other) => one - other);
+  }
+
+  /** @throws The error that has ended a thread. */
+  requireWorking(): void {
+    if (this.#error !== undefined) throw this.#error;
+  }
+
+  stop(): void {
+    for (const worker of this.#workers) void worker.terminate();
+  }
+
+  #shardOf(worker: Worker): Promise<number | undefined> {
+    return new Promise((resolve, reject) => {
+      const fail = (error: Error) => {
+        this.#error ??= error;
+        reject(error);
+      };
+      worker.on('message', (message: FromShardThread) => {
+        if ('shard' in message) return resolve(message.shard);
+        const { code, problem, fix } = message.error;
+        fail(new FaultlineError(code, problem, fix));
+      });
+      worker.on('error', fail);
+      worker.stdout.resume();
+      worker.stderr.resume();
+    });
+  }
+}

@@ -1,0 +1,23 @@
+import { setImmediate } from 'node:timers/promises';
+import { parentPort, workerData } from 'node:worker_threads';
+import { FaultlineError } from '../../errors.ts';
+import { SpecError } from '../../engine/verdict/trace.ts';
+import { searchShard, type FromShardThread, type ShardTask } from './cluster.ts';
+import { connectCluster } from './nats-link.ts';
+import { findSpec } from '../load/specs.ts';
+
+// The thread stays connected until the one that has started it ends it.
+const { spec, options, cluster } = workerData as ShardTask;
+const tell = (message: FromShardThread) => parentPort?.postMessage(message);
+try {
+  const { protocol } = await findSpec(spec);
+  // The first shard is for a main thread, which prints the result.
+  const link = await connectCluster(cluster, 1);
+  tell({ shard: link?.shard });
+  if (link !== undefined) await searchShard(protocol, options, link, () => setImmediate());
+} catch (error) {
+  if (!(error instanceof FaultlineError)) throw error;
+  const { code, problem, fix } = error;
+  // All processes find the same error in a spec.
+  if (!(error instanceof SpecError)) tell({ error: { code, problem, fix } });
+}

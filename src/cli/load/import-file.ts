@@ -1,0 +1,145 @@
+import { Console } from 'node:console';
+import { rmSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { dirname, extname, join } from 'node:path';
+import { Writable } from 'node:stream';
+import { pathToFileURL, URL } from 'node:url';
+import { cannotWrite } from '../../errors.ts';
+import { bundleFile, bundlePartly, type Bundle } from './bundle-file.ts';
+import { copyFolder } from './interference.ts';
+import { unloadedExport } from './spec-exports.ts';
+import { temporaryFolder } from './temporary-folder.ts';
+
+const ownFolder = new URL('../../', import.meta.url).href;
+
+/** For each file that was imported, a function at its top level. */
+export const scopes = new Map<string, () => unknown>();
+
+/** The exports of a module, by name. */
+export type Exports = Readonly<Record<string, unknown>>;
+
+/** The bundles of the files that were imported, by path. */
+const bundles = new Map<string, Bundle>();
+
+/**
+ * Imports a user's JavaScript or TypeScript file with all its imports. Types are not checked.
+ *
+ * @param path - Absolute.
+ * @param how - `partly` replaces what fails by stand-ins, and lists it in the export {@link unloadedExport}.
+ * @throws Any error that the file throws; an error of esbuild if it doesn't compile.
+ */
+export async function importFile(
+  path: string,
+  how: 'whole' | 'partly' = 'whole',
+): Promise<Exports> {
+  // Stdout is reserved for results, which programs may read, so the file's output goes to stderr.
+  globalThis.console = new Console(process.stderr);
+  // XState builds charts recursively, so the line of the user's file is deep in the stack.
+  Error.stackTraceLimit = 50;
+  process.setSourceMapsEnabled(true);
+  const bundle = how === 'whole' ? await bundleFile(path) : await partialBundle(path);
+  bundles.set(path, bundle);
+  // A program may write to stdout without the console.
+  const { stdout, stderr } = process;
+  const write = stdout.write.bind(stdout);
+  stdout.write = stderr.write.bind(stderr);
+  try {
+    const { faultline$$scope, ...exports } = await importText(
+      { ...bundle, text: `${bundle.text}\nexport const faultline$$scope = () => undefined;` },
+      'faultline-spec-',
+    );
+    scopes.set(path, faultline$$scope as () => unknown);
+    return exports;
+  } finally {
+    stdout.write = write;
+    // Some packages for browsers replace it with an imitation.
+    globalThis.URL = URL;
+  }
+}
+
+async function partialBundle(path: string): Promise<Bundle> {
+  const { withEachStatementTried } = await import('./partial-load.ts');
+  const { emptyBrowser } = await import('../../engine/statechart/browser.ts');
+  const globals = Object.keys(emptyBrowser).map((name) => [name, `$load.browser.${name}`] as const);
+  const { text, ...bundle } = await bundlePartly(path, Object.fromEntries(globals));
+  const own = new URL(`./partial-load${extname(import.meta.url)}`, import.meta.url).href;
+  const start = `import{PartialLoad as $Load}from${JSON.stringify(own)};const $load=new $Load();`;
+  const tried = withEachStatementTried(text.slice(bundle.prelude.length));
+  const end = `export const ${unloadedExport}=$load.finish();`;
+  return { ...bundle, text: start + bundle.prelude + tried + end };
+}
+
+/**
+ * The code of all files imported so far, with the modules that they import, except packages. It doesn't depend on
+ * where the files are.
+ */
+export function importedCode(): string {
+  // esbuild names each module in a comment, and removes all others.
+  return [...bundles]
+    .map(([path, { code }]) => withoutFolders(code, path).replaceAll(/^\/\/ .*\n/gm, ''))
+    .join('');
+}
+
+/** A bundle without the folders of packages, of Faultline and of the project, which other installations have elsewhere. */
+function withoutFolders(code: string, path: string): string {
+  const folders: string[] = [];
+  for (let at = dirname(path); at !== dirname(at); at = dirname(at)) folders.push(at);
+  const places = [ownFolder, ...folders.flatMap((at) => [pathToFileURL(at).href, at])];
+  return places
+    .map((place) => JSON.stringify(place).slice(0, -1))
+    .reduce((text, place) => text.replaceAll(place, '"'), code)
+    .replaceAll(/"[^"\n]*\/node_modules\//g, '"');
+}
+
+/**
+ * Imports a file again, with fresh copies of all its modules except packages. Output of the copies during loading is
+ * discarded, because the user has already seen it.
+ */
+export async function importCopy(path: string): Promise<Exports> {
+  const { text } = bundles.get(path) ?? (await bundleFile(path));
+  const { console } = globalThis;
+  const discarded = new Writable({ write: (_chunk, _encoding, done) => done() });
+  globalThis.console = new Console(discarded);
+  try {
+    // Without a source map, errors show that they come from a copy.
+    return await importText({ text, map: '' }, copyFolder);
+  } finally {
+    globalThis.console = console;
+  }
+}
+
+/** Writes a temporary file. A full disk is no error of the spec. */
+function writing<Result>(path: string, write: () => Result): Result {
+  try {
+    return write();
+  } catch (error) {
+    throw cannotWrite(path, error);
+  }
+}
+
+/** Imports a bundle. Each call creates new modules, because the file name is unique. */
+async function importText(
+  { text, map }: Pick<Bundle, 'text' | 'map'>,
+  prefix: string,
+): Promise<Exports> {
+  const folder = temporaryFolder(prefix);
+  try {
+    const file = join(folder, 'spec.mjs');
+    writing(file, () => {
+      writeFileSync(file, text + map);
+    });
+    const { default: whole, ...named } = (await import(pathToFileURL(file).href)) as Exports;
+    return whole === undefined ? named : { default: whole, ...named };
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+const { cache } = createRequire(import.meta.url);
+
+/** The loaded CommonJS files, except for those of XState, esbuild and the TypeScript compiler. */
+export function commonJsFiles(): readonly string[] {
+  const own =
+    /[\\/](?:node_modules[\\/](?:xstate|tsx|esbuild|get-tsconfig|resolve-pkg-maps)|dist[\\/]esbuild)[\\/]/;
+  return Object.keys(cache).filter((file) => !own.test(file));
+}

@@ -1,0 +1,281 @@
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { basename, extname, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { FaultlineError } from '../../errors.ts';
+import type { MachineNotes } from '../../protocol/machine.ts';
+import type { Protocol } from '../../protocol/protocol.ts';
+import { decodeText, parseLenientJson } from '../../report/decode-text.ts';
+import type { Exports } from './import-file.ts';
+import type { ModuleState } from './module-state.ts';
+import { compareLessons, isLesson, type Lesson } from '../../lessons/lesson.ts';
+import { chosenProtocol, hasMachine, hasProtocol } from './spec-exports.ts';
+import { processorLimit } from './processor-limit.ts';
+import { writeOut } from '../terminal.ts';
+
+/** Whether it is the name of a bundled spec, or the path of a file with the name of an export. */
+export function isSpecName(word: string): boolean {
+  return bundledNames().includes(word) || existsSync(splitSpec(word).path);
+}
+
+/** The processor time for making up the payloads of a machine: a part of the ten seconds that its check may take. */
+const probeMaxMs = 2500;
+
+/** A protocol, and its name on the command line. */
+export interface FoundSpec {
+  readonly protocol: Protocol;
+  readonly spec: string;
+  /** Absolute path of the file that exports the protocol. */
+  readonly file: string;
+  /** Absolute path of the spec's README, if any. */
+  readonly readme: string;
+  /** What to assume about the surroundings of a machine. */
+  readonly notes?: MachineNotes;
+  /** The lessons that the user's file exports. */
+  readonly lessons?: readonly Lesson[];
+  /** The statement that imports the machine, if the file exports it as it is. */
+  readonly machineImport?: string | undefined;
+  /** What the modules of the user's file remember. */
+  readonly moduleState?: ModuleState;
+}
+
+/**
+ * Finds the protocol or machine that the user requested.
+ *
+ * @param spec - The name of a bundled spec, or the path of a file, or `path#name`.
+ * @param surroundings - What to assume about those of a machine, or a function that reads it. It isn't called for a file
+ * with a protocol, which declares its own.
+ * @param takesSteps - Whether the command runs the charts. Only then are they compared with a fresh copy, which loads
+ * the file again and can be slow.
+ * @throws FaultlineError `FL602` for an unknown spec, `FL603` if the file can't be loaded or the protocol is ambiguous;
+ * the spec's own error for an invalid declaration.
+ */
+export async function findSpec(
+  spec: string,
+  surroundings: MachineNotes | (() => Promise<MachineNotes>) = {},
+  takesSteps = true,
+): Promise<FoundSpec> {
+  if (!/[.\\/]/.test(spec)) return bundled(spec);
+  const { path, id } = splitSpec(spec);
+  const exports = await importExports(path).catch((error: unknown) => partOf(path, error));
+  const notes =
+    typeof surroundings !== 'function'
+      ? surroundings
+      : hasProtocol(exports, id)
+        ? {}
+        : await surroundings();
+  // Making a machine may leave a rejected promise, so nothing is awaited until errors are settled.
+  const interference =
+    extensionOf(path) === '.json' ? undefined : await import('./interference.ts');
+  let protocol: Protocol;
+  try {
+    const timed = { ...notes, isOutOfTime: processorLimit(probeMaxMs) };
+    protocol = withoutConsole(() => chosenProtocol(exports, { path, id, notes: timed }));
+  } catch (error) {
+    // An actor that the file has started may fail for the same reason, and says less about it.
+    interference?.settleErrors(true);
+    throw error;
+  }
+  const file = resolve(path);
+  const readme = resolve(file, '..', 'README.md');
+  const lessons = Object.values(exports).filter(isLesson).sort(compareLessons);
+  const machineImport = importOf(exports, protocol, path);
+  const found = { spec, protocol, file, readme, notes, lessons, machineImport };
+  if (interference === undefined) return found;
+  interference.settleErrors(protocol.machine !== undefined);
+  if (!takesSteps) return found;
+  const { importCopy, scopes } = await import('./import-file.ts');
+  const { ModuleState } = await import('./module-state.ts');
+  // What was made up for the machine doesn't have to be found again.
+  const known = protocol.machine?.assumed ?? {};
+  const all = {
+    ...known,
+    ...notes,
+    events: [...(notes.events ?? []), ...(known.events ?? [])],
+    actors: { ...known.actors, ...notes.actors },
+    madeWith: protocol.machine?.madeWith,
+    isOutOfTime: () => true,
+  };
+  const freshCopy = async () =>
+    chosenProtocol(await importCopy(resolve(path)), { path, id, notes: all });
+  const moduleState = new ModuleState({ path, protocol, freshCopy, scope: scopes.get(file) });
+  await moduleState.requireNone();
+  return { ...found, moduleState };
+}
+
+/** Discards what a machine logs in the thousands of steps in which its payloads are made up. */
+function withoutConsole<Value>(run: () => Value): Value {
+  const { console } = globalThis;
+  globalThis.console = new Proxy(console, { get: () => () => undefined });
+  try {
+    return run();
+  } finally {
+    globalThis.console = console;
+  }
+}
+
+/**
+ * The exports of a file that can't be loaded as a whole, if its machine can.
+ *
+ * @param error - Why it can't be loaded. It is thrown again if the file has no such machine.
+ */
+async function partOf(path: string, error: unknown): Promise<Exports> {
+  const isOfLoading = error instanceof FaultlineError && error.code === 'FL603';
+  if (!isOfLoading || extensionOf(path) === '.json') throw error;
+  // A protocol is written for Faultline, so all of it has to load.
+  if (/\bdefineProtocol\b/.test(decodeText(readFileSync(path)))) throw error;
+  const exports = await importExports(path, 'partly').catch(() => undefined);
+  if (exports === undefined || !hasMachine(exports, path)) throw error;
+  return exports;
+}
+
+function importOf(exports: Exports, { machine }: Protocol, path: string): string | undefined {
+  if (machine === undefined) return undefined;
+  const isSame = (value: unknown) =>
+    (value as Partial<typeof machine.chart> | undefined)?.config === machine.chart.config;
+  const names = Object.keys(exports).filter((name) => isSame(exports[name]));
+  const name = names.find((one) => one !== 'default') ?? names[0];
+  const what = name === 'default' ? 'machine' : `{ ${name} }`;
+  return name && `import ${what} from './${basename(path)}';`;
+}
+
+/**
+ * Lists the bundled specs, in order.
+ */
+export async function bundledSpecs(): Promise<readonly FoundSpec[]> {
+  return Promise.all(bundledNames().map(bundled));
+}
+
+async function bundled(name: string): Promise<FoundSpec> {
+  const names = bundledNames();
+  if (names.includes(name)) {
+    const exports = await importBundled(name);
+    const protocol = chosenProtocol(exports, { path: name, id: undefined, notes: {} });
+    return { spec: name, protocol, file: bundledFile(name), readme: bundledReadme(name) };
+  }
+  const { didYouMean } = await import('../../protocol/nearest.ts');
+  throw new FaultlineError(
+    'FL602',
+    `There is no spec "${name}".`,
+    didYouMean(
+      name,
+      names,
+      `see \`npx faultline list\`; for a file, write its path, such as ./${name}.ts.`,
+    ),
+  );
+}
+
+/** The path of a file, and the name of an export after `#`. */
+export function splitSpec(spec: string): { path: string; id: string | undefined } {
+  const at = spec.lastIndexOf('#');
+  if (at < 0 || existsSync(spec)) return { path: spec, id: undefined };
+  return { path: spec.slice(0, at), id: spec.slice(at + 1) };
+}
+
+/** The extension of a file. Windows users write it in any case. */
+function extensionOf(path: string): string {
+  return extname(path).toLowerCase();
+}
+
+const extensions = ['.ts', '.tsx', '.mts', '.cts', '.js', '.jsx', '.mjs', '.cjs', '.json'];
+
+async function requireFile(path: string): Promise<void> {
+  const stats = statSync(path, { throwIfNoEntry: false });
+  if (stats?.isFile() === true && extensions.includes(extensionOf(path))) return;
+  if (stats === undefined) throw await missingFile(path);
+  const [what, fix] = stats.isDirectory()
+    ? [`"${path}" is a folder.`, 'write the path of the file in it that exports the protocol.']
+    : [`"${path}" is not a spec file.`, `use a file that ends in ${extensions.join(', ')}.`];
+  throw new FaultlineError('FL602', what, fix);
+}
+
+async function missingFile(path: string): Promise<FaultlineError> {
+  const folder = path.slice(0, path.length - basename(path).length);
+  const names = existsSync(resolve(folder)) ? readdirSync(resolve(folder)) : [];
+  const files = names.filter((name) => extensions.includes(extensionOf(name)));
+  const { didYouMean } = await import('../../protocol/nearest.ts');
+  return new FaultlineError(
+    'FL602',
+    `There is no file "${path}".`,
+    didYouMean(
+      path,
+      files.map((name) => folder + name),
+      'check the path; it is relative to the current folder.',
+    ),
+  );
+}
+
+/**
+ * Imports a file of the user.
+ *
+ * @throws FaultlineError `FL602` if there is no such file, `FL603` if it can't be loaded.
+ */
+export async function importExports(path: string, how?: 'partly'): Promise<Exports> {
+  await requireFile(path);
+  if (extensionOf(path) === '.json') return importJson(path);
+  const { commonJsFiles, importFile } = await import('./import-file.ts');
+  const { noticeAllWrites } = await import('../../engine/statechart/chart.ts');
+  const { whileWatching } = await import('./interference.ts');
+  const absolute = resolve(path);
+  try {
+    const before = commonJsFiles().length;
+    const exports = await whileWatching(path, () => importFile(absolute, how));
+    // Only CommonJS can be outside strict mode.
+    if (commonJsFiles().length > before) noticeAllWrites();
+    return exports;
+  } catch (error) {
+    const { loadError } = await import('../failure.ts');
+    throw loadError(path, error);
+  }
+}
+
+async function importJson(path: string): Promise<Exports> {
+  const { machineFromJson, missingInJson } = await import('../../machine/json.ts');
+  try {
+    const json = parseLenientJson(decodeText(readFileSync(path)));
+    const machine = machineFromJson(json);
+    const missing = machine && missingInJson(json);
+    if (missing !== undefined) {
+      writeOut(
+        `${path} lacks ${missing}.\nTo see them, use the file that creates the machine.\n\n`,
+        process.stderr,
+      );
+    }
+    return machine === undefined ? {} : { default: machine };
+  } catch (error) {
+    const { loadError } = await import('../failure.ts');
+    throw loadError(path, error);
+  }
+}
+
+const folder = new URL('../../../specs/', import.meta.url);
+const file = import.meta.url.endsWith('.ts') ? 'spec.ts' : 'spec.js';
+
+/** The names of the bundled specs, in order. */
+export function bundledNames(): readonly string[] {
+  if (!existsSync(folder)) return [];
+  return readdirSync(folder, { withFileTypes: true })
+    .filter((entry) => entry.isDirectory() && existsSync(urlOf(entry.name)))
+    .map(({ name }) => name)
+    .sort();
+}
+
+/** Imports a bundled spec. */
+async function importBundled(name: string): Promise<Exports> {
+  return (await import(urlOf(name).href)) as Exports;
+}
+
+/** Absolute path of the file of a bundled spec. */
+function bundledFile(name: string): string {
+  return fileURLToPath(urlOf(name));
+}
+
+/** Absolute path of the README of a bundled spec. */
+function bundledReadme(name: string): string {
+  // The package has it next to the source. `dist` is one folder deeper.
+  const specs = file === 'spec.ts' ? folder : new URL('../../specs/', folder);
+  return fileURLToPath(new URL(`${name}/README.md`, specs));
+}
+
+function urlOf(name: string): URL {
+  return new URL(`${name}/${file}`, folder);
+}

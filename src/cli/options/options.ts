@@ -1,0 +1,258 @@
+import { totalmem } from 'node:os';
+import { setImmediate } from 'node:timers/promises';
+import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8';
+import type { CheckResult } from '../../check/check.ts';
+import { FaultlineError } from '../../errors.ts';
+import type { Budget } from '../../protocol/faults.ts';
+
+/** The parsed arguments of a command. */
+export interface CommandInput {
+  /** The name of the command. */
+  readonly command: string;
+  /** The spec or the file. Empty for a command without an argument. */
+  readonly argument: string;
+  /** All arguments, for a command that accepts several. */
+  readonly arguments: readonly string[];
+  /** The values of the command's own options, by name in camelCase. Missing options are omitted. */
+  readonly options: Readonly<Record<string, unknown>>;
+  /** The other options: parameters of the spec, or mistakes. */
+  readonly parameters: Readonly<Record<string, unknown>>;
+  /** The names of the command's own options, in camelCase. */
+  readonly known: readonly string[];
+  /** All arguments of `faultline`, as typed. */
+  readonly words: readonly string[];
+  /**
+   * Reads the words again for a spec with these parameters, each of which wins over an option of the same name.
+   *
+   * @throws FaultlineError `FL601` for too many or too few arguments.
+   */
+  readonly withParameters: (parameters: readonly string[]) => CommandInput;
+}
+
+/** Runs a command. */
+export type CommandRun = (given: CommandInput) => Promise<ExitCode>;
+
+/** Formats an option as on the command line: `statesMax` is `--states-max`. */
+export function flagOf(name: string): string {
+  return `--${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
+}
+
+/**
+ * The name under which an option can always be given, even if the spec has a parameter of the same name. No parameter
+ * can have such a name.
+ */
+export function secondName(option: string): string {
+  return `option:${option}`;
+}
+
+/** Formats an option for a spec with these parameters. */
+export function flagFor(name: string, parameters: object): string {
+  return flagOf(Object.hasOwn(parameters, name) ? secondName(name) : name);
+}
+
+/**
+ * Finds an option as the user typed it: `--Participants`, `-p`.
+ *
+ * @param words - The command line.
+ * @param name - The name as parsed by cac.
+ */
+export function writtenOption(words: readonly string[], name: string): string {
+  const plain = (word: string) => word.toLowerCase().replaceAll('-', '').replace(/=.*/s, '');
+  const written = words.find((word) => word.startsWith('-') && plain(word) === plain(name));
+  return written?.replace(/=.*/s, '') ?? (name.length === 1 ? `-${name}` : flagOf(name));
+}
+
+/** An argument of the command line, to print it where others may read it. */
+export function withoutPassword(word: string): string {
+  return word.replace(/((?:nats|tls):\/\/[^:@/]*:)[^@/]*@/, '$1<password>@');
+}
+
+/** Whether a switch is on; `undefined` if it was not given. */
+export function switchOption({ options }: CommandInput, name: string): boolean | undefined {
+  const value = options[name];
+  if (value === undefined || typeof value === 'boolean') return value;
+  return refuse(name, value, 'write it without a value.');
+}
+
+/** The text given to an option. */
+export function textOption({ options }: CommandInput, name: string): string | undefined {
+  const value = options[name];
+  if (value === undefined) return undefined;
+  if (typeof value === 'string' || typeof value === 'number') return String(value);
+  return refuse(name, value, 'give one value after it.');
+}
+
+/** The comma-separated names given to an option. */
+export function namesOption(given: CommandInput, name: string): readonly string[] | undefined {
+  const text = textOption(given, name);
+  if (text === undefined) return undefined;
+  const names = text.split(',').map((one) => one.trim());
+  if (names.includes('')) return refuse(name, text, 'give names with commas between them.');
+  return names;
+}
+
+/** The whole number given to an option, `min` or more. */
+export function countOption({ options }: CommandInput, name: string, min = 1): number | undefined {
+  const value = options[name];
+  if (value === undefined) return undefined;
+  if (Number.isSafeInteger(value) && Number(value) >= min) return Number(value);
+  return refuse(name, value, `give a whole number, ${min} or more.`);
+}
+
+/** The maximum number of faults: a whole number, 0 or more, or `unbounded`. */
+export function budgetOption({ options }: CommandInput, name: string): Budget['max'] | undefined {
+  const value = options[name];
+  if (value === undefined || value === 'unbounded') return value;
+  if (Number.isSafeInteger(value) && Number(value) >= 0) return Number(value);
+  return refuse(name, value, 'give a whole number, 0 or more, or "unbounded".');
+}
+
+/** One of the allowed words for an option. */
+export function choiceOption<Choice extends string>(
+  given: CommandInput,
+  name: string,
+  choices: readonly [Choice, ...Choice[]],
+): Choice {
+  const value = textOption(given, name) ?? choices[0];
+  const choice = choices.find((one) => one === value);
+  return choice ?? refuse(name, value, `give one of ${choices.join(', ')}.`);
+}
+
+/**
+ * Rejects the value of an option.
+ *
+ * @throws FaultlineError `FL601` always.
+ */
+export function refuse(name: string, value: unknown, fix: string): never {
+  throw new FaultlineError('FL601', `The option "${flagOf(name)}" ${whatIsWrong(value)}.`, fix);
+}
+
+function whatIsWrong(value: unknown): string {
+  if (Array.isArray(value)) return 'is given more than once';
+  if (value === true) return 'has no value';
+  return value === false ? 'cannot be switched off' : `has the value ${JSON.stringify(value)}`;
+}
+
+/** The exit codes of `faultline`. The help and the reference list the same ones. */
+export const exitCodes = {
+  /** Every property has its expected verdict, possibly in bounds, or walks found no unexpected violation. */
+  holds: 0,
+  /** A property is violated. */
+  violated: 1,
+  /** The command line, the spec or a file is invalid, or Faultline has a bug. */
+  refused: 2,
+  /** A limit was reached before every verdict was known. */
+  unknown: 3,
+  /** Ctrl-C. The results so far have been printed. */
+  interrupted: 130,
+  /** The reader closed the pipe. Shells use this code for a program ended by SIGPIPE. */
+  closedPipe: 141,
+} as const;
+
+/** One of {@link exitCodes}. */
+export type ExitCode = (typeof exitCodes)[keyof typeof exitCodes];
+
+/** The exit code for the result of a check or of random walks. */
+export function exitCodeOf({ ending, verdict }: Pick<CheckResult, 'ending' | 'verdict'>): ExitCode {
+  if (ending === 'interrupted') return exitCodes.interrupted;
+  if (verdict === 'violated') return exitCodes.violated;
+  return verdict === 'unknown' ? exitCodes.unknown : exitCodes.holds;
+}
+
+let hasResult = false;
+
+/** Whether the command has ended or is about to. */
+export function isEnding(): boolean {
+  return hasResult;
+}
+
+/**
+ * Exits the program once everything is printed, even if a spec has left a timer, a server or an actor running. Exit
+ * handlers of a spec can't change the exit code.
+ */
+export async function endWhenPrinted(code: ExitCode): Promise<never> {
+  // A promise rejected in the meantime is reported now, and exits the program with an error.
+  await setImmediate();
+  hasResult = true;
+  for (const stream of [process.stdout, process.stderr]) {
+    await new Promise<void>((resolve) => stream.write('', () => resolve()));
+  }
+  return endAtOnce(code);
+}
+
+/** Exits the program without waiting for buffered output to a pipe. */
+export function endAtOnce(code: ExitCode): never {
+  hasResult = true;
+  const exit = process.exit.bind(process);
+  process.exit = () => undefined as never;
+  // The last listener determines the exit code.
+  process.on('exit', () => (process.exitCode = code));
+  return exit(code);
+}
+
+/**
+ * From now on, ends the program when its output cannot be written: silently if the reader has closed the
+ * pipe, with an error if, for example, the disk is full.
+ */
+export function endOnLostOutput(): void {
+  for (const stream of [process.stdout, process.stderr]) {
+    stream.on('error', ({ code, message }: NodeJS.ErrnoException) => {
+      if (code === 'EPIPE') endAtOnce(exitCodes.closedPipe);
+      if (stream === process.stdout) {
+        const problem = `The output cannot be written: ${message}.`;
+        const error = new FaultlineError('FL604', problem, 'make room, or send it elsewhere.');
+        process.stderr.write(`${error.message}\n`);
+      }
+      endAtOnce(exitCodes.refused);
+    });
+  }
+}
+
+/**
+ * Above this share, V8 spends its time on garbage collection and finally crashes. The rest of a container's memory is
+ * needed at the end of a check, to reconstruct and print the traces.
+ */
+const fullShare = 0.8;
+
+/** The memory available to this process, in bytes: that of the container (cgroup v1 or v2) or the machine. */
+export function availableMemory(): number {
+  // Without a limit, this is 0 or more than the machine has.
+  const limit = process.constrainedMemory();
+  return limit > 0 ? Math.min(limit, totalmem()) : totalmem();
+}
+
+/** The rest is for XState, the tables and other programs. */
+const shareOfStates = 0.6;
+
+/** The bytes that the states of a search may take: `--memory-max`, or a share of the available memory. */
+export function memoryLimit(given: CommandInput): number {
+  const mebibytes =
+    countOption(given, 'memoryMax') ?? Math.floor((shareOfStates * availableMemory()) / 2 ** 20);
+  return mebibytes * 2 ** 20;
+}
+
+/** The heap can't grow much in this time. */
+const heapTestMs = 10;
+
+/**
+ * Creates a function that reports whether memory is low: V8's heap, or all memory of the process.
+ *
+ * States and tables are outside the heap, but the results of XState are in it, and a context may grow forever. Together
+ * they can exceed the limit of a container, which would kill the process.
+ */
+export function heapTest(available = availableMemory()): () => boolean {
+  let youngMax = 0;
+  let last = -Infinity;
+  return () => {
+    // To ask the operating system takes as long as to expand a hundred states.
+    const now = performance.now();
+    if (now < last + heapTestMs) return false;
+    last = now;
+    if (process.memoryUsage.rss() > fullShare * available) return true;
+    const { heap_size_limit: limit, used_heap_size: used } = getHeapStatistics();
+    const young = getHeapSpaceStatistics().find(({ space_name: name }) => name === 'new_space');
+    // The limit includes young objects: both halves of their space, and half as much for large ones.
+    youngMax = Math.max(youngMax, 1.5 * (young?.space_size ?? 0));
+    return used - (young?.space_used_size ?? 0) > fullShare * (limit - youngMax);
+  };
+}

@@ -1,0 +1,498 @@
+import { FaultlineError } from '../../errors.ts';
+import type { Check, Finding, StateTest, StepTest } from './checks.ts';
+import { batchSuccessorsMin, Expander, type ExpanderOptions } from './expander.ts';
+import type { Explored } from './explored.ts';
+import { Levels } from './levels.ts';
+import { pathTo, withFewestFaults, type SearchedLevels } from './paths.ts';
+import type { RemainingStates } from './remaining-states.ts';
+import type { SavedSearch, SearchSnapshot } from './saved-search.ts';
+import { SearchRounds } from './search-rounds.ts';
+import { Snapshots, type BatchStart } from './snapshots.ts';
+import type { StateStore } from './state-store.ts';
+import { nothingInside, StoredChecks } from './stored-checks.ts';
+import type { Questions } from './test-table.ts';
+import { slotsAt } from './transition-system.ts';
+import type { Workers } from './workers.ts';
+
+/** The limits that can end a search early. */
+export interface Limits {
+  readonly statesMax: number;
+  /** The maximum number of states on a path, including the initial state. */
+  readonly depthMax: number;
+  /** The memory for states, parents and hash table. */
+  readonly bytesMax: number;
+  /** The number of successors after which the search can stop. 2048 by default, which is fast. */
+  readonly batchMin?: number | undefined;
+}
+
+/**
+ * Why a search ended. `complete` means that every reachable state within the depth and the constraint was
+ * found.
+ */
+export type Ending = 'complete' | 'stopped' | 'statesMax' | 'bytesMax';
+
+/** The progress of a search. */
+export interface Progress {
+  readonly distinct: number;
+  readonly generated: number;
+  /** The number of states found but not yet expanded. */
+  readonly frontier: number;
+  /**
+   * The number of states on the longest of all shortest paths, including the initial state, as in TLC.
+   */
+  readonly depth: number;
+  readonly bytes: number;
+  /** How many states are probably still to be found. Undefined if unknown. */
+  readonly remaining?: RemainingStates | undefined;
+}
+
+/**
+ * Visits every reachable state in breadth-first order, so that each finding has a shortest path.
+ *
+ * The search expands a batch of states into a buffer, removes recently visited states, and inserts the rest
+ * in order. The loops are short, so that the processor can overlap waits for memory. The result is the same
+ * as when states are expanded one by one.
+ *
+ * Cost: one probe of the store for each generated state, and `StateStore` bytes for each distinct state.
+ * Source: Holzmann, "Explicit-State Model Checking", Handbook of Model Checking, 2018, ch. 5.
+ */
+export class BreadthFirst {
+  readonly store: StateStore;
+  readonly findings: Finding[] = [];
+  /** How often a state was rejected by the constraint. */
+  constrained = 0;
+  /** Whether states at the maximum depth were not expanded. */
+  depthCut = false;
+  /** The number of deadlocked states. See `Deadlocks`. */
+  stuck = 0;
+  ending: Ending | undefined;
+
+  readonly #limits: Limits;
+  readonly #stopAfter: (finding: Finding) => boolean;
+  readonly #checks: StoredChecks;
+  readonly #expander: Expander;
+  /** Uses other threads, if there are any. */
+  readonly #rounds: SearchRounds | undefined;
+  readonly #levels = new Levels();
+  /** The first state that isn't expanded. */
+  #next = 0;
+  /** The first state after the last batch or level. Before `#next` if threads have expanded a part of a batch. */
+  #batchStart = 0;
+  /** The first state that isn't checked. */
+  #checked = 0;
+  /** The current state, or the one before it: see `Checker.item`. */
+  #indexInHand = -1;
+  /** The index after the last deadlocked state. */
+  #deadlockEnd = 0;
+  /** The first deadlock of each check. Another one in the same level may need fewer faults. */
+  #deadlocksFound: { readonly at: number; readonly finds: StepTest }[] = [];
+  /** The number of states on the path to the finding that ended the search. */
+  #depthFound = 0;
+  /** False before the first call of `advance`, and after one that threw an error. */
+  #isBetweenBatches = false;
+  readonly #snapshots = new Snapshots();
+  /** The counters before the present batch. If a limit ends the search in it, a later one repeats the batch. */
+  #beforeBatch: BatchStart | undefined;
+
+  constructor(
+    options: ExpanderOptions & {
+      readonly checks: readonly Check[];
+      readonly limits: Limits;
+      /** States outside the constraint are checked, but neither counted nor expanded. */
+      readonly constraint?: StateTest | undefined;
+      /** What the constraint asks about slots. Its result must depend on nothing else. */
+      readonly constraintQuestions?: Questions | undefined;
+      /** Whether the search can stop at this finding. */
+      readonly stopAfter?: (finding: Finding) => boolean;
+      /** Other threads to use. They change nothing but the time that the search takes. */
+      readonly workers?: Workers | undefined;
+    },
+  ) {
+    const { system, checks, limits, workers, saved, shape } = options;
+    const { constraint: includes, constraintQuestions: questions } = options;
+    this.#limits = limits;
+    this.#stopAfter = options.stopAfter ?? (() => false);
+    const constraint = includes && { includes, questions };
+    const testsMin = shape?.testsMin ?? workers?.shape.testsMin;
+    this.#checks = new StoredChecks(system, checks, constraint, testsMin);
+    this.#expander = new Expander(options);
+    this.store = this.#expander.store;
+    this.#rounds = workers && new SearchRounds(workers, this.#expander, this.#checks, limits);
+    if (saved !== undefined) this.#restore(saved);
+  }
+
+  /**
+   * Continues until about this many more states have been expanded, or the search ends.
+   *
+   * @returns Whether there is more to do.
+   */
+  advance(states: number): boolean {
+    // After an error, successors that weren't stored are still in the cache.
+    if (!this.#isBetweenBatches && this.#levels.depth > 0) {
+      this.#expander.recent.clear(this.store.layout);
+    }
+    this.#isBetweenBatches = false;
+    if (this.#levels.depth === 0) this.#begin();
+    const until = this.#next + states;
+    while (this.ending === undefined && this.#next < until) {
+      if (!this.#expandRound()) this.#expandBatch();
+      this.#endLevel();
+    }
+    this.#avoidFaults();
+    this.#isBetweenBatches = true;
+    if (this.ending !== undefined) this.close();
+    return this.ending === undefined;
+  }
+
+  /** Ends the threads that help. The search can still continue in this one. */
+  close(): void {
+    this.#rounds?.close();
+  }
+
+  /** Stores and checks the initial states. */
+  #begin(): void {
+    const { sink } = this.#expander;
+    if (sink.count === 0) {
+      throw new FaultlineError('FL401', 'There is no initial state.', 'give each role an input.');
+    }
+    this.#levels.depth = 1;
+    sink.parents.fill(-1, 0, sink.count);
+    this.#insertAll(0);
+    if (this.store.count === 0 && this.constrained > 0) {
+      // The error is about the first initial state.
+      this.#checks.item = 0;
+      throw nothingInside();
+    }
+    sink.clear();
+    this.#levels.end = this.store.count;
+    this.#checkNew();
+    this.#cutAtDepth();
+  }
+
+  /** Expands many states at once with several threads. Returns false if this thread has to go on alone. */
+  #expandRound(): boolean {
+    const isInBatch = this.#batchStart < this.#next;
+    const round = this.#rounds?.run(this.#next, this.#levels.end, isInBatch);
+    if (round === undefined) return false;
+    this.#next = this.#deadlockEnd = round.next;
+    this.stuck += round.stuck;
+    this.constrained += round.constrained;
+    // The threads have checked the new states.
+    this.#checked = this.store.count;
+    return true;
+  }
+
+  /** Expands the next states into the buffer, stores those that are new, and checks them. */
+  #expandBatch(): void {
+    this.#beforeBatch = this.#batchNow();
+    const { store } = this;
+    const { sink } = this.#expander;
+    const end = this.#fillBatch(this.#expander.batchCount(this.#batchStart, this.#next));
+    if (this.ending === undefined) {
+      if (
+        this.#checks.constraint === undefined &&
+        store.count + sink.count <= this.#limits.statesMax
+      ) {
+        store.addAll(sink);
+        this.#next = end;
+      } else this.#next = this.#insertAll(end);
+    }
+    sink.clear();
+    this.#checkNew();
+    this.#batchStart = this.#next;
+  }
+
+  /**
+   * Expands states of the current level until the buffer is nearly full. Returns the state after them.
+   *
+   * @param known - The number of successors that the batch already has.
+   */
+  #fillBatch(known: number): number {
+    const { store } = this;
+    const expander = this.#expander;
+    const { sink, system, recent } = expander;
+    const start = sink.generated;
+    const enough = Math.max(1, (this.#limits.batchMin ?? batchSuccessorsMin) - known);
+    const isTable = system.isTable === true;
+    const { end } = this.#levels;
+    // A state outside the constraint isn't stored, so each occurrence counts.
+    const storesAll = this.#checks.constraint === undefined;
+    let index = this.#next;
+    while (index < end && this.ending === undefined) {
+      const more = enough - sink.droppedCount;
+      if (sink.count >= more) break;
+      const { steps } = this.#checks.results;
+      const isKernelEnough = isTable && (steps !== 0 || this.#checks.open.step.length === 0);
+      if (isKernelEnough) {
+        const next = store.expandAll(sink, {
+          first: index,
+          end,
+          enough: more,
+          recent,
+          steps,
+          storesAll,
+        });
+        if (next > index) {
+          index = next;
+          continue;
+        }
+      }
+      const { count, generated } = sink;
+      const { computed } = system;
+      this.#indexInHand = index;
+      const isDeadlocked = expander.expand(index);
+      if (expander.isOutgrown) {
+        expander.relayout();
+        sink.generated = start;
+        index = this.#next;
+        continue;
+      }
+      // The tables are complete for this state now, so the kernel can go on.
+      if (isKernelEnough && computed !== system.computed && !isDeadlocked) {
+        sink.count = count;
+        sink.generated = generated;
+        continue;
+      }
+      if (isDeadlocked) this.#checkDeadlock(index);
+      this.#checks.findInSteps(store, index, { sink, first: count }, (check, offset) => {
+        this.#found({ check, from: index, slots: this.#slotsOf(offset) });
+      });
+      system.represent?.(sink, count);
+      sink.parents.fill(index, count, sink.count);
+      recent.dropRecent(sink, count, storesAll);
+      index += 1;
+    }
+    return index;
+  }
+
+  #checkDeadlock(index: number): void {
+    // A restarted batch expands the same states again.
+    if (index < this.#deadlockEnd) return;
+    this.#deadlockEnd = index + 1;
+    this.stuck += 1;
+    const segment = this.store.segmentOf(index);
+    const offset = this.store.offsetOf(index);
+    for (const { index: check, finds } of this.#checks.open.deadlock) {
+      if (!finds(segment, offset, segment, offset)) continue;
+      this.#deadlocksFound.push({ at: this.findings.length, finds });
+      this.#found({ check, from: index, slots: undefined });
+    }
+  }
+
+  /** Replaces each new deadlock by the one in its level that needs the fewest faults. */
+  #avoidFaults(): void {
+    const { store } = this;
+    for (const { at, finds } of this.#deadlocksFound) {
+      const finding = this.findings[at]!;
+      const from = withFewestFaults(this.#searchedLevels(), finding.from, (state) => {
+        const [segment, offset] = [store.segmentOf(state), store.offsetOf(state)];
+        return finds(segment, offset, segment, offset) && this.#expander.isDeadlocked(state);
+      });
+      this.findings[at] = { ...finding, from };
+    }
+    this.#deadlocksFound = [];
+  }
+
+  /**
+   * Stores the new states of a batch that satisfy the constraint, as far as the limit allows.
+   *
+   * @param end - The state after those that were expanded.
+   * @returns The same, or the state in which the search has ended.
+   */
+  #insertAll(end: number): number {
+    const { store } = this;
+    const { sink } = this.#expander;
+    let last = end;
+    store.readAhead(sink);
+    for (let item = this.#nextNew(0); item < sink.count; item = this.#nextNew(item)) {
+      const parent = sink.parents[item]!;
+      // The successors of one state are stored together.
+      if (this.ending !== undefined && parent !== last) return last;
+      last = parent;
+      if (this.#checks.constraint === undefined || this.#isInside(item)) {
+        if (store.count >= this.#limits.statesMax) {
+          this.ending ??= 'statesMax';
+          return parent;
+        }
+        store.addNew(sink, item);
+      }
+      item += 1;
+    }
+    return this.ending === undefined ? end : last;
+  }
+
+  /** The first new state of the batch from an item on for which the constraint has to be tested. Stores those before it. */
+  #nextNew(item: number): number {
+    const { store } = this;
+    const { sink } = this.#expander;
+    const { states: tests, isConstrained } = this.#checks.results;
+    const more = sink.count - item;
+    const isAllowed = store.hasRoomFor(more) && store.count + more <= this.#limits.statesMax;
+    if (!isConstrained || tests === 0 || !isAllowed || this.ending !== undefined) {
+      return store.nextNew(sink, item);
+    }
+    const [next, outside] = store.addInside(sink, item, tests, this.#expander.recent);
+    this.constrained += outside;
+    return next;
+  }
+
+  /** Whether a new state satisfies the constraint. If not, it is checked but not stored. */
+  #isInside(item: number): boolean {
+    const { words, parents } = this.#expander.sink;
+    const offset = item * this.store.layout.wordCount;
+    this.#indexInHand = parents[item]!;
+    this.#checks.item = item;
+    const inside = this.#checks.includes(words, offset);
+    if (!inside) {
+      this.constrained += 1;
+      this.#checkState(words, offset, false);
+    }
+    this.#checks.item = -1;
+    return inside;
+  }
+
+  /** Checks the states that were added since the last call. */
+  #checkNew(): void {
+    const { store } = this;
+    for (let index = this.#checked; ; index += 1) {
+      if (this.#checks.open.state.length === 0 || this.ending === 'stopped') break;
+      const { states: tests } = this.#checks.results;
+      if (tests !== 0) index = store.nextOpen(index, tests);
+      if (index >= store.count) break;
+      this.#indexInHand = index;
+      this.#checkState(store.segmentOf(index), store.offsetOf(index), true);
+    }
+    this.#checked = store.count;
+  }
+
+  #checkState(words: Int32Array, offset: number, isInside: boolean): void {
+    for (const check of this.#checks.findInState(words, offset, isInside)) {
+      this.#found({ check, ...this.current });
+    }
+  }
+
+  /** The slots of a state in the buffer. */
+  #slotsOf(offset: number): Int32Array {
+    return slotsAt(this.store.layout, this.#expander.sink.words, offset);
+  }
+
+  #found(finding: Finding): void {
+    this.findings.push(finding);
+    this.#checks.close(finding.check);
+    if (!this.#stopAfter(finding)) return;
+    this.ending = 'stopped';
+    const isInNextLevel =
+      finding.from >= this.#levels.end || (finding.from >= 0 && finding.slots !== undefined);
+    this.#depthFound = Math.max(this.#depthFound, this.#levels.depth + Number(isInNextLevel));
+  }
+
+  /** Starts the next level if the current one is finished and the limits allow it. */
+  #endLevel(): void {
+    if (this.ending !== undefined) return;
+    // The next batch may double the table, which can be a third of the memory.
+    if (this.store.bytesAfter(2 * batchSuccessorsMin) > this.#limits.bytesMax) {
+      this.ending = 'bytesMax';
+    }
+    if (this.#next < this.#levels.end) return;
+    if (this.store.count === this.#levels.end) {
+      this.ending = 'complete';
+      return;
+    }
+    this.#levels.next(this.store.count);
+    this.#batchStart = this.#next;
+    this.#cutAtDepth();
+  }
+
+  /** States at the maximum depth are checked but not expanded. */
+  #cutAtDepth(): void {
+    if (this.#levels.depth < this.#limits.depthMax) return;
+    this.depthCut = true;
+    this.ending ??= 'complete';
+  }
+
+  /** The current progress and results. */
+  progress(): Progress {
+    const { count, bytes } = this.store;
+    return {
+      distinct: count,
+      generated: this.#expander.sink.generated,
+      frontier: count - this.#next,
+      depth: Math.max(this.#levels.depth, this.#depthFound),
+      bytes,
+      remaining: this.ending === undefined ? this.#levels.remaining(count) : undefined,
+    };
+  }
+
+  /** The states found so far. */
+  get explored(): Explored {
+    const { system, store } = this.#expander;
+    return { system, store, expandedCount: this.#next, initialCount: this.#levels.initialCount };
+  }
+
+  /** The stored states on a shortest path to one of them, from an initial state on. */
+  pathTo(state: number): readonly number[] {
+    // The caller may have computed more steps since the search.
+    if (!this.store.hasParents && this.#expander.isOutgrown) this.#expander.relayout();
+    return pathTo(this.#searchedLevels(), state);
+  }
+
+  #searchedLevels(): SearchedLevels {
+    const { starts, end } = this.#levels;
+    const levels = [...starts, end, this.store.count];
+    return { ...this.explored, levels };
+  }
+
+  /** The state that is being expanded or checked. If a check throws, it was for this state. */
+  get current(): Omit<Finding, 'check'> {
+    const { item } = this.#checks;
+    const slots = item < 0 ? undefined : this.#slotsOf(item * this.store.layout.wordCount);
+    return { from: this.#indexInHand, slots };
+  }
+
+  /** The search as it is now. Undefined if it can't continue from here, because it has found enough. */
+  snapshot(): SearchSnapshot | undefined {
+    const { steps } = this.#expander;
+    if (steps === undefined || !this.#isBetweenBatches) return undefined;
+    const at = this.ending === 'statesMax' ? this.#beforeBatch : this.#batchNow();
+    if (at === undefined || this.ending === 'stopped') return undefined;
+    return this.#snapshots.take(at, {
+      store: this.store,
+      steps,
+      levels: this.#levels,
+      findings: this.findings,
+    });
+  }
+
+  #batchNow(): BatchStart {
+    return {
+      count: this.store.count,
+      next: this.#next,
+      batchStart: this.#batchStart,
+      generated: this.#expander.sink.generated,
+      constrained: this.constrained,
+      stuck: this.stuck,
+      findingCount: this.findings.length,
+    };
+  }
+
+  #restore(saved: SavedSearch): void {
+    const { counters } = saved;
+    this.store.restore(saved);
+    this.#next = this.#deadlockEnd = counters.next;
+    this.#batchStart = counters.batchStart ?? counters.next;
+    this.#checked = counters.count;
+    this.#levels.depth = counters.depth;
+    this.#levels.starts.splice(0, 1, ...counters.levels);
+    this.#levels.end = counters.levelEnd;
+    this.#expander.sink.generated = counters.generated;
+    this.constrained = counters.constrained;
+    this.stuck = counters.stuck;
+    this.#checks.repeat(this.store, new Set(counters.findings.map(({ check }) => check)));
+    for (const { slots, ...finding } of counters.findings) {
+      this.findings.push({ ...finding, slots: slots && Int32Array.from(slots) });
+      this.#checks.close(finding.check);
+    }
+    this.#cutAtDepth();
+    this.#isBetweenBatches = true;
+  }
+}

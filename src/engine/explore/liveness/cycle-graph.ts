@@ -1,0 +1,151 @@
+import { besides, type Work } from '../transition-system.ts';
+import { FairnessJudge, type FairClasses } from './fairness.ts';
+import type { Explored } from '../explored.ts';
+import { grown, StepReader, type Recurrence } from './stored-graph.ts';
+import { strongComponents } from './strong-components.ts';
+
+/**
+ * The part of a state graph in which fair cycles can lie. Its states have their own numbers, and a state's transitions
+ * start at index `firsts[number]`.
+ */
+export interface CycleGraph {
+  /** The number of each state in the whole graph, ascending. */
+  readonly states: Int32Array;
+  /** The index of each state's first transition, and at the end the number of transitions. */
+  readonly firsts: Int32Array;
+  /** The target of each transition, or -1 if no cycle can continue there. */
+  readonly targets: Int32Array;
+  /** The action number of each transition. Actions that are never fair are listed only if they have a target. */
+  readonly actions: Int32Array;
+}
+
+/**
+ * Finds the states that are on cycles, or in which a behavior can stay, with their transitions.
+ *
+ * Most steps can never be undone. `recurrence` tells this for many of them, and only the others are looked up. The
+ * states on cycles are then expanded again, because fairness depends on all their actions.
+ *
+ * Cost: one or two expansions per open state, one or two probes for each step that may be undone, 5 bytes per state,
+ * 8 bytes for each of these steps, and 8 bytes for each transition of the states that remain.
+ *
+ * @param fairness - The fair classes of each property that will be checked. Without fairness, a behavior can stay in any
+ * state, so these needn't be listed.
+ * @param isOpen - Whether a cycle through a state could violate a property.
+ */
+export function* cycleGraph(
+  found: Explored,
+  fairness: readonly FairClasses[],
+  isOpen: (state: number) => boolean,
+  recurrence?: Recurrence,
+): Work<CycleGraph> {
+  const { count } = found.store;
+  const judges = fairness.map((fair) => new FairnessJudge(fair));
+  const reader = new StepReader(found, recurrence);
+  yield 5 * count;
+  const isKept = new Uint8Array(count);
+  const links = new TransitionList();
+  for (let state = 0; state < found.expandedCount;) {
+    state = reader.read(state, isOpen);
+    for (let at = 0; at < reader.count; at += 1) {
+      for (const judge of judges) if (reader.canStay(at, judge)) isKept[reader.members[at]!] = 1;
+      links.addLinks(reader, at);
+    }
+    yield 5 * count + links.bytes;
+  }
+  yield* besides(5 * count + links.bytes, markCycles(links.graph(count), isKept));
+  const transitions = new TransitionList();
+  const isOnCycle = (state: number) => isKept[state] === 1;
+  const isFair = (action: number) => fairness.some((fair) => fair.of(action).length > 0);
+  for (let state = 0; state < found.expandedCount;) {
+    state = reader.read(state, isOnCycle);
+    for (let at = 0; at < reader.count; at += 1) transitions.addAll(reader, at, isFair);
+    yield 5 * count + transitions.bytes;
+  }
+  return transitions.graph(count);
+}
+
+/** Marks the states that are on a cycle with other states. */
+function* markCycles(links: CycleGraph, isOnCycle: Uint8Array): Work<void> {
+  const components = yield* strongComponents(links);
+  const sizes = new Int32Array(components.length);
+  for (const component of components) sizes[component]! += 1;
+  for (let node = 0; node < components.length; node += 1) {
+    if (sizes[components[node]!]! > 1) isOnCycle[links.states[node]!] = 1;
+  }
+}
+
+/** The memory for a cycle graph, in bytes. */
+export function bytesOf({ states, firsts, targets, actions }: CycleGraph): number {
+  return states.byteLength + firsts.byteLength + targets.byteLength + actions.byteLength;
+}
+
+/** The transitions of some states, in the order in which they are added. */
+class TransitionList {
+  #states = new Int32Array(0);
+  #firsts = new Int32Array(0);
+  #targets = new Int32Array(0);
+  #actions = new Int32Array(0);
+  #stateCount = 0;
+  #count = 0;
+
+  /** The present memory, and what the arrays need when they grow next. */
+  get bytes(): number {
+    return 8 * 2.5 * (this.#states.length + this.#targets.length);
+  }
+
+  /** Adds the steps to other states that may be undone, and the state if it has any. */
+  addLinks({ members, ends, targets }: StepReader, at: number): void {
+    const state = members[at]!;
+    const before = this.#count;
+    for (let step = ends[at - 1] ?? 0; step < ends[at]!; step += 1) {
+      if (targets[step]! >= 0 && targets[step] !== state) this.#add(targets[step]!, 0);
+    }
+    if (this.#count > before) this.#begin(state, before);
+  }
+
+  /** Adds a state with all steps that are fair or may be undone. */
+  addAll(reader: StepReader, at: number, isFair: (action: number) => boolean): void {
+    const { members, ends, targets, actions } = reader;
+    this.#begin(members[at]!, this.#count);
+    for (let step = ends[at - 1] ?? 0; step < ends[at]!; step += 1) {
+      const action = actions[step]!;
+      if (targets[step]! >= 0 || isFair(action)) this.#add(targets[step]!, action);
+    }
+    for (const action of reader.stuttersOf(at)) this.#add(members[at]!, action);
+  }
+
+  #begin(state: number, first: number): void {
+    if (this.#stateCount === this.#states.length) {
+      this.#states = grown(this.#states);
+      this.#firsts = grown(this.#firsts);
+    }
+    this.#states[this.#stateCount] = state;
+    this.#firsts[this.#stateCount] = first;
+    this.#stateCount += 1;
+  }
+
+  #add(target: number, action: number): void {
+    if (this.#count === this.#targets.length) {
+      this.#targets = grown(this.#targets);
+      this.#actions = grown(this.#actions);
+    }
+    this.#targets[this.#count] = target;
+    this.#actions[this.#count] = action;
+    this.#count += 1;
+  }
+
+  /** The graph of the added states, with their own numbers. `count` is the number of all states. */
+  graph(count: number): CycleGraph {
+    const states = this.#states.subarray(0, this.#stateCount);
+    const targets = this.#targets.subarray(0, this.#count);
+    const numbers = new Int32Array(count).fill(-1);
+    for (let number = 0; number < states.length; number += 1) numbers[states[number]!] = number;
+    for (let edge = 0; edge < targets.length; edge += 1) {
+      if (targets[edge]! >= 0) targets[edge] = numbers[targets[edge]!]!;
+    }
+    const firsts = new Int32Array(states.length + 1);
+    firsts.set(this.#firsts.subarray(0, states.length));
+    firsts[states.length] = this.#count;
+    return { states, firsts, targets, actions: this.#actions.subarray(0, this.#count) };
+  }
+}

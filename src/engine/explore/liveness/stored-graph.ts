@@ -1,0 +1,262 @@
+import type { Explored } from '../explored.ts';
+import { CAPACITY, COUNT } from '../kernel/fields.ts';
+import { Successors } from '../transition-system.ts';
+import type { FairnessJudge } from './fairness.ts';
+
+/** Tells which steps between different states may be on a cycle. The arrays are in the system's memory. */
+export interface Recurrence {
+  /** For each action, 1 if a step with it may be on a cycle. */
+  readonly actions: Int32Array;
+  /**
+   * For each value of each slot, the number of its component. A step that leaves one isn't on a cycle. The values of a slot
+   * start where `SlotTables.slotBase` says.
+   */
+  readonly components: Int32Array;
+}
+
+/** The transitions between the stored states. */
+export interface TransitionGraph {
+  readonly stateCount: number;
+  /** The number of expanded states. The transitions of the others are unknown. */
+  readonly expandedCount: number;
+  readonly initialCount: number;
+  /** For each open state, the index of its first transition, and the index after its last one. */
+  readonly firsts: Int32Array;
+  readonly ends: Int32Array;
+  /** The target of each transition, or -1 for a state outside the constraint. */
+  readonly targets: Int32Array;
+  /** The action number of each transition. */
+  readonly actions: Int32Array;
+  readonly bytes: number;
+  /** Makes the transitions of a state available. This can replace the arrays. */
+  open(state: number): void;
+}
+
+/** States are expanded in groups of this size, so that the waits for memory overlap. */
+const groupSize = 256;
+
+/**
+ * The graph of a finished search. It expands states again when their transitions are needed, including those that
+ * change nothing. Most questions need few.
+ *
+ * Cost: 8 bytes per state, and 8 bytes per transition of the states that were needed.
+ */
+export class StoredGraph implements TransitionGraph {
+  readonly stateCount: number;
+  readonly expandedCount: number;
+  readonly initialCount: number;
+  readonly firsts: Int32Array;
+  /** 0 for states that aren't open: the first transition has index 1. */
+  readonly ends: Int32Array;
+  targets = new Int32Array(16);
+  actions = new Int32Array(16);
+  #count = 1;
+  readonly #reader: StepReader;
+
+  constructor(found: Explored) {
+    const { store, expandedCount, initialCount } = found;
+    this.#reader = new StepReader(found);
+    this.stateCount = store.count;
+    this.expandedCount = expandedCount;
+    this.firsts = new Int32Array(store.count);
+    this.ends = new Int32Array(store.count);
+    this.initialCount = initialCount;
+  }
+
+  /** The present memory, and what the arrays need when they grow next. */
+  get bytes(): number {
+    return 8 * this.stateCount + 2.5 * (this.targets.byteLength + this.actions.byteLength);
+  }
+
+  open(state: number): void {
+    if (this.ends[state] !== 0) return;
+    const from = state - (state % groupSize);
+    const to = Math.min(from + groupSize, this.stateCount);
+    const expanded = Math.max(from, Math.min(to, this.expandedCount));
+    this.#expand(from, expanded);
+    this.firsts.fill(this.#count, expanded, to);
+    this.ends.fill(this.#count, expanded, to);
+  }
+
+  #expand(from: number, to: number): void {
+    const reader = this.#reader;
+    for (let state = from; state < to;) {
+      state = reader.read(state, () => true, to);
+      let step = 0;
+      for (let at = 0; at < reader.count; at += 1) {
+        const member = reader.members[at]!;
+        this.firsts[member] = this.#count;
+        for (; step < reader.ends[at]!; step += 1) {
+          this.#add(reader.targets[step]!, reader.actions[step]!);
+        }
+        for (const action of reader.stuttersOf(at)) this.#add(member, action);
+        this.ends[member] = this.#count;
+      }
+    }
+  }
+
+  #add(target: number, action: number): void {
+    if (this.#count === this.targets.length) {
+      this.targets = grown(this.targets);
+      this.actions = grown(this.actions);
+    }
+    this.targets[this.#count] = target;
+    this.actions[this.#count] = action;
+    this.#count += 1;
+  }
+}
+
+const batchStates = 512;
+
+/** Expands a batch of states again, and looks up the steps that may be undone. */
+export class StepReader {
+  /** The number of states in the batch. */
+  count = 0;
+  /** Their indices. */
+  readonly members: Int32Array;
+  /** For each of them, the end of its steps in `targets` and `actions`. */
+  readonly ends: Int32Array;
+  /** For each of them, the number of actions that change nothing. */
+  readonly #stutterCounts: Int32Array;
+  readonly #found: Explored;
+  readonly #recurrence: Recurrence | undefined;
+  readonly #slots: Int32Array;
+  readonly #sink: Successors;
+
+  /** @param recurrence - Which steps can be on a cycle. By default, all are looked up. */
+  constructor(found: Explored, recurrence?: Recurrence) {
+    this.#found = found;
+    const { memory } = found.system;
+    this.#sink = new Successors(memory);
+    this.members = memory.allocate(batchStates);
+    this.ends = memory.allocate(batchStates);
+    this.#stutterCounts = memory.allocate(batchStates);
+    this.#recurrence = recurrence;
+    this.#slots = new Int32Array(found.store.layout.slotCount);
+  }
+
+  /** The action of each step. */
+  get actions(): Int32Array {
+    return this.#sink.actions;
+  }
+
+  /** The target of each step, or -1 if no cycle contains the step. */
+  get targets(): Int32Array {
+    return this.#sink.indices;
+  }
+
+  /** Reads a batch of the wanted states from an index on. Returns the index after the last one. */
+  read(
+    first: number,
+    isWanted: (state: number) => boolean,
+    end = this.#found.expandedCount,
+  ): number {
+    const { system, store } = this.#found;
+    let state = first;
+    for (this.count = 0; state < end && this.count < batchStates; state += 1) {
+      if (isWanted(state)) this.members[this.count++] = state;
+    }
+    this.#sink.clear();
+    for (let at = 0; at < this.count; at += 1) {
+      if (system.isTable === true) at = this.#expandFrom(at);
+      if (at < this.count) this.#expand(at);
+    }
+    store.findRecurring(this.#sink, this.#recurrence);
+    return state;
+  }
+
+  /** Lets the kernel expand members. Returns the first one for which it lacks room or an entry of a table. */
+  #expandFrom(first: number): number {
+    const {
+      system: { memory },
+      store,
+    } = this.#found;
+    const sink = this.#sink;
+    sink.fields[CAPACITY / 4] = sink.capacity(store.layout.wordCount);
+    sink.fields[COUNT / 4] = sink.count;
+    const lists = [this.members, this.ends, this.#stutterCounts].map((list) =>
+      memory.addressOf(list),
+    );
+    const next = memory.kernel.expandListed(
+      sink.address,
+      store.address,
+      lists[0]!,
+      lists[1]!,
+      lists[2]!,
+      first,
+      this.count,
+    );
+    sink.count = sink.fields[COUNT / 4]!;
+    return next;
+  }
+
+  #expand(at: number): void {
+    const { system, store } = this.#found;
+    const sink = this.#sink;
+    const state = this.members[at]!;
+    const { count } = sink;
+    sink.generated = 0;
+    system.expand(store.segmentOf(state), store.offsetOf(state), sink);
+    system.represent?.(sink, count);
+    sink.parents.fill(state, count, sink.count);
+    this.ends[at] = sink.count;
+    this.#stutterCounts[at] = sink.generated - (sink.count - count);
+  }
+
+  /** The actions of a member that change nothing. */
+  stuttersOf(at: number): readonly number[] {
+    if (this.#stutterCounts[at] === 0) return noActions;
+    const { system, store } = this.#found;
+    const state = this.members[at]!;
+    store.layout.unpack(store.segmentOf(state), store.offsetOf(state), this.#slots);
+    return system.stutterNumbers!(this.#slots);
+  }
+
+  /** Whether a fair behavior can stay in a state that was read. */
+  canStay(at: number, judge: FairnessJudge): boolean {
+    const { actions, targets } = this;
+    const member = this.members[at]!;
+    const first = this.ends[at - 1] ?? 0;
+    const end = this.ends[at]!;
+    let step = first;
+    while (step < end && targets[step] !== member) step += 1;
+    // Most states have no step that stays there.
+    if (step === end && this.#stutterCounts[at] === 0) {
+      step = first;
+      while (step < end && !judge.isFair(actions[step]!)) step += 1;
+      return step === end;
+    }
+    judge.clear();
+    judge.addState(actions, first, end);
+    for (const action of this.stuttersOf(at)) judge.addStep(action);
+    for (; step < end; step += 1) if (targets[step] === member) judge.addStep(actions[step]!);
+    return judge.postponed().length === 0;
+  }
+}
+
+const noActions: readonly number[] = [];
+
+/** A graph whose transitions are all known. Those of a state start at its index in `firsts`. */
+export function listedGraph(
+  { firsts, targets, actions }: Pick<TransitionGraph, 'firsts' | 'targets' | 'actions'>,
+  counts: Pick<TransitionGraph, 'expandedCount' | 'initialCount'>,
+): TransitionGraph {
+  const bytes = firsts.byteLength + targets.byteLength + actions.byteLength;
+  return {
+    ...counts,
+    stateCount: firsts.length - 1,
+    firsts,
+    ends: firsts.subarray(1),
+    targets,
+    actions,
+    bytes,
+    open: () => undefined,
+  };
+}
+
+/** A copy of an array with room for half as many entries more, and at least 16. */
+export function grown(array: Int32Array<ArrayBuffer>): Int32Array<ArrayBuffer> {
+  const larger = new Int32Array(Math.ceil(array.length * 1.5) + 16);
+  larger.set(array);
+  return larger;
+}

@@ -1,0 +1,149 @@
+import * as xstate from 'xstate';
+import type { AnyActorScope, AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
+import { readyToExplore } from '../statechart/chart.ts';
+import type { LocalState } from '../statechart/local-state.ts';
+import {
+  aloneOrWithActors,
+  allowingWrites,
+  restingStep,
+  stepOf,
+  stepInput,
+  stillStep,
+  type LocalStep,
+  type StepInput,
+  type StepRunner,
+} from '../statechart/local-step.ts';
+import type { Trigger } from '../statechart/trigger.ts';
+import { PassedParts, reportParts } from '../statechart/parts.ts';
+import { frozenCopy } from '../../protocol/plain-data.ts';
+import type { Executable } from '../statechart/repeated-step.ts';
+import { attempt, selfOf } from '../statechart/sandbox.ts';
+import { startType, transitionsIn } from '../statechart/xstate.ts';
+
+/**
+ * Computes the first step of a chart with XState's public `initialTransition`. It is slow but
+ * independent of `stepperOf`, so tests compare the two. Steps that need several actors are computed in
+ * the same way by both.
+ *
+ * @throws FaultlineError `FL2xx` when the chart does something that a role may not do.
+ */
+export function publicStart(
+  chart: AnyStateMachine,
+  input: unknown,
+  runner: StepRunner = {},
+): LocalStep {
+  const copy = copyOf(chart, runner.id ?? chart.id);
+  const { machine, initialMachine } = copy;
+  const { isSingle } = runner;
+  const place = { chart: machine, from: undefined, event: { type: startType }, isSingle };
+  const given = stepInput(undefined, { kind: 'start', input });
+  return aloneOrWithActors(machine, runner, given, () => {
+    const [snapshot, executed] = attempt(place, () =>
+      xstate.initialTransition(initialMachine, input as never),
+    );
+    return stepOf(place, {
+      snapshot: snapshot as AnyMachineSnapshot,
+      executed: copy.effectsIn(executed),
+      parts: copy.parts,
+    });
+  });
+}
+
+/** Computes a step with XState's public `transition`. See {@link publicStart}. */
+export function publicStep(
+  chart: AnyStateMachine,
+  state: LocalState,
+  trigger: Trigger,
+  runner: StepRunner = {},
+): LocalStep {
+  const finalStep = restingStep(state);
+  if (finalStep !== undefined) return finalStep;
+  const isEvent = trigger.kind === 'event';
+  const own = isEvent ? { ...trigger, event: frozenCopy(trigger.event) } : trigger;
+  const given = stepInput(state, own);
+  const { event, isFromOutside } = given;
+  const from = given.from!;
+  const copy = copyOf(chart, runner.id ?? chart.id);
+  const { machine, stepMachine } = copy;
+  const place = { chart: machine, from, event, isSingle: runner.isSingle };
+  const stepAlone = ({ copies }: StepInput): LocalStep => {
+    const { snapshot: kept } = from;
+    const read = copies?.read({ context: kept.context as unknown, event }) ?? { event };
+    const before =
+      copies === undefined ? kept : Object.assign({ ...kept }, read, { event: undefined });
+    const { hasActed, result } = attempt(place, () => ({
+      hasActed: before.can(read.event),
+      result: xstate.transition(stepMachine, before as never, read.event as never),
+    }));
+    const snapshot = result[0] as AnyMachineSnapshot;
+    const executed = copy.effectsIn(result[1]);
+    const parts = { all: copy.parts.all, hasActed };
+    // XState returns the identical snapshot when the chart has no transition.
+    const isUnchanged = isFromOutside && snapshot === kept && executed.length === 0;
+    return isUnchanged ? stillStep(from, parts) : stepOf(place, { snapshot, executed, parts });
+  };
+  return aloneOrWithActors(machine, runner, given, () =>
+    allowingWrites({ chart: machine, isSingle: runner.isSingle }, given, stepAlone),
+  );
+}
+
+interface Copy {
+  readonly machine: AnyStateMachine;
+  /** The same machine, run by the process, for `initialTransition` only. */
+  readonly initialMachine: AnyStateMachine;
+  /** The same machine, run by the process, for `transition` only. */
+  readonly stepMachine: AnyStateMachine;
+  /** The parts that the last step has passed. */
+  readonly parts: PassedParts;
+  /** The effects of a step, apart from those that report its parts. */
+  effectsIn(executed: readonly Executable[]): readonly Executable[];
+}
+
+/** For each chart, one copy per process: making a copy is slow. */
+const copies = new WeakMap<AnyStateMachine, Map<string, Copy>>();
+
+function copyOf(chart: AnyStateMachine, process: string): Copy {
+  const ofChart = copies.get(chart) ?? new Map<string, Copy>();
+  copies.set(chart, ofChart);
+  const cached = ofChart.get(process);
+  if (cached !== undefined) return cached;
+  const machine = readyToExplore(chart);
+  reportParts(machine);
+  const self = selfOf(machine, process);
+  let parts = new PassedParts();
+  const scopeIn = (scope: AnyActorScope, snapshot?: AnyMachineSnapshot): AnyActorScope => {
+    const passed = new PassedParts();
+    parts = passed;
+    const own = self.in(snapshot, (event) => {
+      passed.take(transitionsIn(event));
+    });
+    return { ...scope, self: own, system: own.system };
+  };
+  const initialMachine = Object.create(machine, {
+    getInitialSnapshot: {
+      value: (scope: AnyActorScope, input: unknown) =>
+        machine.getInitialSnapshot(scopeIn(scope), input),
+    },
+  }) as typeof machine;
+  // On each step, `transition` creates an actor and an initial snapshot that it never reads.
+  const none = { status: 'stopped', output: undefined, error: undefined };
+  const stepMachine = Object.create(machine, {
+    getInitialSnapshot: { value: () => none },
+    transition: {
+      value: (snapshot: AnyMachineSnapshot, event: EventObject, scope: AnyActorScope) =>
+        machine.transition(snapshot, event, scopeIn(scope, snapshot)),
+    },
+  }) as typeof machine;
+  const copy: Copy = {
+    machine,
+    initialMachine,
+    stepMachine,
+    get parts() {
+      return parts;
+    },
+    effectsIn: (executed) =>
+      executed.flatMap((effect) => (parts.pass(effect) ? [] : [{ ...effect, state: parts.state }])),
+  };
+  ofChart.set(process, copy);
+  return copy;
+}

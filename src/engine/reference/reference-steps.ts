@@ -1,0 +1,669 @@
+import {
+  budgetOf,
+  canFail,
+  isCounted,
+  isInScope,
+  limitOf,
+  separates,
+  type FaultKind,
+  type Partition,
+} from '../../protocol/faults.ts';
+import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
+import { emptyDisk } from '../../protocol/role.ts';
+import { vocabularyOf, type Vocabulary } from '../statechart/chart.ts';
+import { canonical, isSameData, jsonData, transportedCopy } from '../../protocol/plain-data.ts';
+import type { LocalState, Timer } from '../statechart/local-state.ts';
+import { publicStart, publicStep } from './public-step.ts';
+import type { LocalStep } from '../statechart/local-step.ts';
+import { partitionText, type Action, type EventData } from '../system/action.ts';
+import { passedStates } from '../statechart/passed-states.ts';
+import { awaitingName } from '../system/declared-names.ts';
+import { requireSilent } from '../system/monitor-table.ts';
+import type { StateRecord } from '../system/view.ts';
+
+/** The context of a chart. */
+export type Context = Readonly<Record<string, unknown>>;
+
+/** A process in a state of the reference interpreter. */
+export interface ReferenceProcess {
+  readonly declaration: ProcessDeclaration;
+  /**
+   * The chart's state. For a crashed process: the state after a restart, with the durable context
+   * as the crash left it.
+   */
+  readonly state: LocalState;
+  /** The durable context and the step of a restart. Undefined while the process is up. */
+  readonly wake: { readonly recovered: Context; readonly step: LocalStep } | undefined;
+  readonly paused: boolean;
+  /** The index of the input with which it started. */
+  readonly input: number;
+  /**
+   * The ticks until each running timer is due, by timer ID; negative for those that were due before.
+   * Empty unless timeouts are timed.
+   */
+  readonly ticks: Readonly<Record<string, number>>;
+  /** The IDs of these timers, in the order in which they were started. */
+  readonly order: readonly string[];
+  /**
+   * The possible offsets of its clock from true time, in ticks, ascending. Its timers cannot
+   * distinguish them.
+   */
+  readonly offsets: readonly number[];
+  /**
+   * For each running timer that awaits processes, those that have crashed or lost a message since it was started. Empty
+   * unless timeouts are accurate.
+   */
+  readonly suspects: Readonly<Record<string, readonly string[]>>;
+}
+
+/** A message in flight. */
+export interface ReferenceMessage {
+  readonly from: string;
+  readonly to: string;
+  readonly message: EventData;
+  /** Identifies the message: equal for equal messages between the same two processes. */
+  readonly key: string;
+  /** The ticks until it is due; Infinity when delays are unlimited. */
+  readonly due: number;
+  /** Whether it was received, although the network keeps it. Recorded only if timeouts are accurate. */
+  readonly isReceived: boolean;
+}
+
+/** A state of the reference interpreter, as immutable plain objects. */
+export interface ReferenceState {
+  readonly processes: readonly ReferenceProcess[];
+  /** The messages in flight, in the order of sending. */
+  readonly letters: readonly ReferenceMessage[];
+  /** The number of faults so far, for each limited budget. */
+  readonly used: Readonly<Record<string, number>>;
+  readonly partition: Partition | undefined;
+  readonly monitors: readonly LocalState[];
+  /** For each monitor, whether it has cooled an odd number of times within a step: see `MonitorTable.phaseOf`. */
+  readonly phases?: readonly boolean[];
+}
+
+/**
+ * Creates text keys for states: equal exactly for equal states.
+ *
+ * Local states and messages have long texts, so they are numbered in the order in which they are
+ * found. Keys are therefore comparable only within one instance.
+ */
+export class StateKeys {
+  readonly #model: Model;
+  readonly #numbers = new Map<string, number>();
+
+  constructor(model: Model) {
+    this.#model = model;
+  }
+
+  /** The key of a state. */
+  of({ processes, letters, used, partition, monitors, phases }: ReferenceState): string {
+    const isFifo = this.#model.network.order === 'fifo';
+    const inFlight = letters.map(({ from, to, key, due, isReceived }) => ({
+      channel: isFifo ? this.#numberOf(`${from} ${to}`) : 0,
+      number: this.#numberOf(
+        `${key}${due === Infinity ? '' : ` ${due}`}${isReceived ? ' received' : ''}`,
+      ),
+    }));
+    // Sorting is stable, so the messages of a queue keep their order.
+    const sorted = inFlight.sort(
+      (left, right) => left.channel - right.channel || (isFifo ? 0 : left.number - right.number),
+    );
+    const locals = processes.map((process) => {
+      const { state, wake, paused, offsets } = process;
+      const text = wake === undefined ? state.key : `down ${diskText(wake.recovered)}`;
+      const input = canFail(this.#model, 'crash', process.declaration) ? process.input : 0;
+      return `${this.#numberOf(text)} ${input} ${paused} ${clockText(process)} ${offsets.join()} ${suspectsText(process)}`;
+    });
+    const world = `${canonical(used, 'budgets')} ${partition && partitionText(partition)}`;
+    const watching = monitors.map(({ key }, index) => {
+      return `${this.#numberOf(key)}${phases?.[index] === true ? '*' : ''}`;
+    });
+    return [locals, sorted.map(({ number }) => number), world, watching].join('|');
+  }
+
+  #numberOf(text: string): number {
+    const known = this.#numbers.get(text);
+    if (known !== undefined) return known;
+    this.#numbers.set(text, this.#numbers.size);
+    return this.#numbers.size - 1;
+  }
+}
+
+/** What is durable, as text: equal exactly for equal data. */
+export function diskText(durable: Context): string {
+  return durable === emptyDisk ? 'empty' : canonical(durable, 'what is durable');
+}
+
+/** When the timers fire, as text. Of those that are due, only the order matters. */
+function clockText(process: ReferenceProcess): string {
+  const { ticks, order } = process;
+  const due = [...new Set(Object.values(ticks).filter((left) => left <= 0))].sort(
+    (one, other) => other - one,
+  );
+  const times = Object.entries(ticks).map(([id, left]) => {
+    const turn = order.filter((other) => isStartedBefore(process, other, id)).length;
+    return [id, left > 0 ? left : -due.indexOf(left), turn];
+  });
+  return JSON.stringify(times.sort(([one = ''], [other = '']) => (one < other ? -1 : 1)));
+}
+
+function suspectsText({ suspects }: ReferenceProcess): string {
+  const known = Object.entries(suspects).filter(([, others]) => others.length > 0);
+  const sorted = known.map(([timer, others]) => `${timer}: ${[...others].sort().join()}`);
+  return sorted.sort().join(' ');
+}
+
+/** Whether two timers have the same delay and are due at the same time, and the first one was started first. */
+function isStartedBefore(
+  { ticks, order, state: { timers } }: ReferenceProcess,
+  one: string,
+  other: string,
+): boolean {
+  const delayOf = (timer: string) => timers.find(({ id }) => id === timer)?.delay;
+  const areAlike = ticks[one] === ticks[other] && delayOf(one) === delayOf(other);
+  return areAlike && order.indexOf(one) < order.indexOf(other);
+}
+
+/**
+ * Whether a timer is the next to fire. Timers fire in the order in which they are due, and those of the same delay in the
+ * order in which they were started.
+ */
+function isNext(process: ReferenceProcess, id: string): boolean {
+  const { ticks, order } = process;
+  const left = ticks[id] ?? Infinity;
+  const isBefore = (other: string) =>
+    (ticks[other] as number) < left || isStartedBefore(process, other, id);
+  return left <= 0 && !order.some(isBefore);
+}
+
+/** Looks up the names of timers in their charts. */
+export class TimerNames {
+  readonly #words: ReadonlyMap<unknown, Vocabulary>;
+
+  constructor({ processes }: Model) {
+    this.#words = new Map(processes.map(({ chart }) => [chart, vocabularyOf(chart)]));
+  }
+
+  /** The name of a timer in the chart of a process. */
+  nameOf({ declaration }: ReferenceProcess, timer: Timer): string {
+    return (this.#words.get(declaration.chart) as Vocabulary).timerName(timer);
+  }
+}
+
+/** The state as plain data, in the format of `stateRecord`. */
+export function referenceRecord(
+  { monitors, time }: Model,
+  names: TimerNames,
+  state: ReferenceState,
+): StateRecord {
+  const { letters, partition } = state;
+  return {
+    processes: state.processes.map((process) => {
+      const { declaration, wake, paused, offsets } = process;
+      const ahead = (offsets[0] as number) + (offsets.at(-1) as number);
+      const { value, context } = valueOf(process.state);
+      const alive = wake === undefined;
+      const running = alive ? process.state.timers : [];
+      return {
+        id: declaration.id,
+        role: declaration.role,
+        alive,
+        state: alive ? value : null,
+        context,
+        timers: running.map((timer) => names.nameOf(process, timer)),
+        ...(time.timeouts === 'timed' && {
+          ticks: Object.fromEntries(
+            running.map((timer) => {
+              return [names.nameOf(process, timer), Math.max(0, process.ticks[timer.id] ?? 0)];
+            }),
+          ),
+        }),
+        ...(paused && { paused }),
+        ...(ahead !== 0 && { ahead }),
+      };
+    }),
+    messages: letters.map(({ from, to, message }) => ({ ...message, from, to })),
+    ...(time.delayMax !== undefined && { due: letters.map(({ due }) => due) }),
+    ...(monitors.length > 0 && {
+      monitors: monitors.map(({ id }, index) => {
+        const { value, context } = valueOf(state.monitors[index] as LocalState);
+        return { id, state: value, context };
+      }),
+    }),
+    ...(partition !== undefined && { partition: partitionText(partition) }),
+  };
+}
+
+function valueOf({ snapshot }: LocalState): { readonly value: unknown; readonly context: Context } {
+  const { value, context } = snapshot as { readonly value: unknown; readonly context: unknown };
+  return { value, context: jsonData(context) as Context };
+}
+
+/**
+ * Whether a fault cannot affect a process. True when the model excludes the fault or `id` is not a
+ * process.
+ */
+export function isSpared(model: Model, fault: FaultKind, id: string): boolean {
+  const budget = budgetOf(model, fault);
+  const process = model.processes.find((each) => each.id === id);
+  if (budget === undefined || process === undefined || limitOf(budget) === 0) return true;
+  return !isInScope(budget, process);
+}
+
+/** The state after one more fault of a kind; undefined when that exceeds a budget. */
+export function spendBudget(
+  model: Model,
+  state: ReferenceState,
+  fault: FaultKind,
+  id: string,
+): ReferenceState | undefined {
+  const budget = budgetOf(model, fault);
+  const limits = {
+    [fault]: isCounted(model, fault)
+      ? Math.min(limitOf(budget), model.faults.total ?? Infinity)
+      : Infinity,
+    [`${fault} at ${id}`]: budget?.maxEach ?? Infinity,
+    all: model.faults.total ?? Infinity,
+  };
+  const used: Record<string, number> = { ...state.used };
+  for (const [name, limit] of Object.entries(limits)) {
+    if (limit === Infinity) continue;
+    used[name] = (used[name] ?? 0) + 1;
+    if (used[name] > limit) return undefined;
+  }
+  return { ...state, used };
+}
+
+/** A step that a process is about to take. None of its effects are in `state` yet. */
+export interface Emitted {
+  readonly state: ReferenceState;
+  readonly process: ReferenceProcess;
+  readonly step: LocalStep;
+}
+
+/** Shared by all processes, so that its text is computed only once. */
+const noTicks: ReferenceProcess['ticks'] = {};
+
+/**
+ * The state after a complete step: the process is in its next state, its timers run, and its
+ * messages are in flight.
+ */
+export function emitAll(model: Model, { state, process, step }: Emitted): ReferenceState {
+  const isTimed = model.time.timeouts === 'timed';
+  const { tick = 1 } = model.time;
+  const { timers } = step.next;
+  // A timer that goes on may have another ID after the step.
+  const kept = process.order.flatMap((id) => timers[step.timersBefore.indexOf(id)]?.id ?? []);
+  const order = isTimed ? [...kept, ...step.timersStarted] : process.order;
+  const ticks = isTimed
+    ? Object.fromEntries(
+        step.next.timers.map(({ id, delay }, at) => {
+          const before = step.timersBefore[at];
+          return [id, before === undefined ? delay / tick : (process.ticks[before] as number)];
+        }),
+      )
+    : noTicks;
+  const suspects = Object.fromEntries(
+    timers.map(({ id }, at) => [id, process.suspects[step.timersBefore[at] ?? ''] ?? []]),
+  );
+  const about = { ticks, order, suspects };
+  const next = { ...process, state: step.next, wake: undefined, paused: false, ...about };
+  const moved = { ...state, processes: replaced(state.processes, process, next) };
+  const passed = [moved];
+  for (const { event } of step.emissions) pass(model, passed, process.declaration.id, event);
+  return afterStep(passed);
+}
+
+/** Adds what follows an emission to the states that a step passes. Monitors hear only observations. */
+export function pass(model: Model, passed: ReferenceState[], from: string, event: EventData): void {
+  if ('to' in event) {
+    passed.push(send(model, passed.pop()!, from, event));
+    return;
+  }
+  for (const [index, { id, chart }] of model.monitors.entries()) {
+    const state = passed.at(-1)!;
+    const before = state.monitors[index]!;
+    const step = publicStep(chart, before, {
+      kind: 'event',
+      event: { ...event, from } as EventData,
+    });
+    requireSilent(id, step);
+    for (const heard of passedStates(before, step)) {
+      passed.push({ ...state, monitors: state.monitors.with(index, heard) });
+    }
+  }
+}
+
+/**
+ * The last of the states that a step passes. Its monitors remember the violation that they passed, and whether they left
+ * the states tagged `hot`.
+ */
+export function afterStep(passed: readonly ReferenceState[]): ReferenceState {
+  const last = passed.at(-1) as ReferenceState;
+  const pathOf = (index: number) => passed.map(({ monitors }) => monitors[index] as LocalState);
+  const isIn = (tag: string) => (state: LocalState) => state.snapshot.hasTag(tag);
+  const monitors = last.monitors.map((state, index) => {
+    if (isIn('violation')(state)) return state;
+    return pathOf(index).slice(1).find(isIn('violation')) ?? state;
+  });
+  const phases = monitors.map((state, index) => {
+    if (!isIn('hot')(state)) return false;
+    const path = pathOf(index);
+    const cools = isIn('hot')(path[0] as LocalState) && !path.every(isIn('hot'));
+    return (last.phases?.[index] === true) !== cools;
+  });
+  return { ...last, monitors, phases };
+}
+
+/** Every possible offset of a clock from true time, in ticks, ascending. */
+export function offsetsWithin({ faults }: Model): readonly number[] {
+  const { ticks = 0 } = faults.drift ?? {};
+  return Array.from({ length: 2 * ticks + 1 }, (_, at) => at - ticks);
+}
+
+/** The state after a message is sent. */
+function send(model: Model, state: ReferenceState, from: string, event: EventData): ReferenceState {
+  // The network sets the sender, so a `from` in the message is ignored.
+  const { to, from: _from, ...sent } = event as EventData & { readonly to: string };
+  const message = transportedCopy<EventData>(sent);
+  const key = messageKey(from, to, message);
+  const isThere = state.letters.some((queued) => queued.key === key);
+  if (model.network.order === 'set' && isThere) return state;
+  const drops = model.faults.partition?.messages === 'dropped';
+  if (drops && isCut(state, from, to)) return state;
+  const { delayMax: due = Infinity } = model.time;
+  return {
+    ...state,
+    letters: [...state.letters, { from, to, message, key, due, isReceived: false }],
+  };
+}
+
+/** Whether the active partition blocks messages from one process to another. */
+export function isCut({ partition }: ReferenceState, from: string, to: string): boolean {
+  return partition !== undefined && separates(partition, from, to);
+}
+
+/** A text key for a message between two processes. */
+export function messageKey(from: string, to: string, message: EventData): string {
+  return JSON.stringify([from, to, canonical(message, `the message "${message.type}"`)]);
+}
+
+/** A copy of a list with one item replaced. */
+export function replaced<Item>(items: readonly Item[], old: Item, made: Item): readonly Item[] {
+  return items.map((item) => (item === old ? made : item));
+}
+
+/**
+ * A step that a process is about to take, with the context that a crash before its first write
+ * would preserve.
+ */
+export interface StartedStep extends Emitted {
+  readonly durable: Context;
+}
+
+type MessageAction = Action & { readonly kind: 'deliver' | 'drop' | 'duplicate' | 'reorder' };
+
+/**
+ * Prepares the step that an action starts: the message is removed and budgets are spent, but the
+ * step has no effects yet.
+ *
+ * @returns Undefined when the action is not enabled or starts no step.
+ */
+export function startedStep(
+  model: Model,
+  names: TimerNames,
+  state: ReferenceState,
+  action: Action,
+): StartedStep | undefined {
+  switch (action.kind) {
+    case 'deliver':
+    case 'duplicate':
+      return received(model, state, action);
+    case 'timeout': {
+      const process = awake(state, action.process);
+      const timer = process?.state.timers.find(
+        (running) => names.nameOf(process, running) === action.timer,
+      );
+      if (process === undefined || timer === undefined) return undefined;
+      const isEarly = model.time.timeouts === 'timed' && !isNext(process, timer.id);
+      if (isEarly || !mayTimeOut(model, state, process, { id: timer.id, name: action.timer }))
+        return undefined;
+      const { chart } = process.declaration;
+      const trigger = { kind: 'timer', id: timer.id } as const;
+      return stepOf(state, process, publicStep(chart, process.state, trigger, process.declaration));
+    }
+    case 'stimulus': {
+      const process = awake(state, action.process);
+      if (process === undefined || !isStimulus(process, action.event)) return undefined;
+      const { chart } = process.declaration;
+      const trigger = { kind: 'event', event: action.event } as const;
+      const step = publicStep(chart, process.state, trigger, process.declaration);
+      return step.taken ? stepOf(state, process, step) : undefined;
+    }
+    case 'answer': {
+      const process = awake(state, action.process);
+      const { kind, process: id, ...answer } = action;
+      const isPossible = process?.state.answers.some((one) => isSameData({ ...one }, answer));
+      if (process === undefined || isPossible !== true) return undefined;
+      const { declaration } = process;
+      const trigger = { kind: 'answer', answer } as const;
+      const step = publicStep(declaration.chart, process.state, trigger, declaration);
+      return step.taken ? stepOf(state, process, step) : undefined;
+    }
+    case 'restart':
+      return restarted(model, state, action);
+    default:
+      return undefined;
+  }
+}
+
+/** The state after a message is dropped, duplicated or moved to the head of its queue. */
+export function networkFault(
+  model: Model,
+  state: ReferenceState,
+  action: MessageAction,
+): ReferenceState | undefined {
+  const queued = queuedMessageOf(model, state, action);
+  const { kind, process } = action;
+  if (queued === undefined || kind === 'deliver' || isSpared(model, kind, process)) {
+    return undefined;
+  }
+  const { letters } = state;
+  const rest = letters.filter((other) => other !== queued);
+  const used = spendBudget(model, state, kind, process);
+  switch (kind) {
+    case 'drop':
+      return used && withLoss(model, { ...used, letters: rest }, action.from, process);
+    case 'duplicate': {
+      const doubled = letters.flatMap((one) => (one === queued ? [one, { ...one }] : [one]));
+      return used && { ...used, letters: doubled };
+    }
+    case 'reorder': {
+      const [head] = channelOf(state, action.from, process);
+      if (model.network.order !== 'fifo' || head === queued) return undefined;
+      return used && { ...used, letters: [queued, ...rest] };
+    }
+  }
+}
+
+/** The messages in flight from one process to another, in the order of sending. */
+export function channelOf(
+  { letters }: ReferenceState,
+  sender: string,
+  receiver: string,
+): readonly ReferenceMessage[] {
+  return letters.filter(({ from, to }) => from === sender && to === receiver);
+}
+
+/** The process with this ID; undefined when it is down, paused or unknown. */
+export function awake(state: ReferenceState, id: string): ReferenceProcess | undefined {
+  const process = state.processes.find(({ declaration }) => declaration.id === id);
+  return process?.wake === undefined && process?.paused === false ? process : undefined;
+}
+
+function received(
+  model: Model,
+  state: ReferenceState,
+  action: MessageAction,
+): StartedStep | undefined {
+  const { order, delivery, ignored } = model.network;
+  const { from, process: to, message, kind } = action;
+  const queued = queuedMessageOf(model, state, action);
+  const process = awake(state, to);
+  if (queued === undefined || process === undefined || isCut(state, from, to)) return undefined;
+  if (order === 'fifo' && channelOf(state, from, to)[0] !== queued) return undefined;
+  // Check the budget first: a step costs far more, and most models have no duplicates.
+  const used = kind === 'duplicate' ? duplicated(model, state, to) : state;
+  if (used === undefined) return undefined;
+  const event: EventData = { ...message, from };
+  const { chart } = process.declaration;
+  const trigger = { kind: 'event', event } as const;
+  const step = publicStep(chart, process.state, trigger, process.declaration);
+  if ((delivery === 'keeps' || ignored === 'deferred') && !step.taken) return undefined;
+  if (kind === 'duplicate') return stepOf(used, process, step);
+  if (delivery === 'keeps') {
+    const isReceived = model.time.timeouts === 'accurate';
+    const kept = replaced(state.letters, queued, { ...queued, isReceived });
+    return stepOf({ ...state, letters: kept }, process, step);
+  }
+  const letters = state.letters.filter((other) => other !== queued);
+  return stepOf({ ...state, letters }, process, step);
+}
+
+/** The state after one more duplicate to a process; undefined when this is not allowed. */
+function duplicated(model: Model, state: ReferenceState, to: string): ReferenceState | undefined {
+  return isSpared(model, 'duplicate', to) ? undefined : spendBudget(model, state, 'duplicate', to);
+}
+
+/** The message that an action refers to. Among equal messages, the one that is due first. */
+function queuedMessageOf(
+  { network }: Model,
+  state: ReferenceState,
+  { from, process, message, place }: MessageAction,
+): ReferenceMessage | undefined {
+  const channel = channelOf(state, from, process);
+  // Actions generated from a state contain the same message object, whose key is already known.
+  const same = channel.find((queued) => queued.message === message);
+  const key = same?.key ?? messageKey(from, process, message);
+  const equal = channel.filter(
+    (queued, at) => queued.key === key && (place === undefined || place === at + 1),
+  );
+  if (network.order === 'fifo') return equal[0];
+  return equal.toSorted((left, right) => left.due - right.due)[0];
+}
+
+function restarted(
+  model: Model,
+  state: ReferenceState,
+  { process: id, amnesia }: Action & { readonly kind: 'restart' },
+): StartedStep | undefined {
+  const process = state.processes.find(({ declaration }) => declaration.id === id);
+  if (process?.wake === undefined || model.faults.crash?.restart !== true) return undefined;
+  const { chart, inputs } = process.declaration;
+  const { recovered, step } = process.wake;
+  if (amnesia !== true) return { state, process, step, durable: recovered };
+  const used = isSpared(model, 'amnesia', id)
+    ? undefined
+    : spendBudget(model, state, 'amnesia', id);
+  return (
+    used && {
+      state: used,
+      process,
+      step: publicStart(chart, inputs[process.input], process.declaration),
+      durable: emptyDisk,
+    }
+  );
+}
+
+/** The state after a message between two processes is lost, or when it could have been. */
+export function withLoss(
+  model: Model,
+  state: ReferenceState,
+  one: string,
+  other: string,
+): ReferenceState {
+  return suspecting(model, suspecting(model, state, one, other), other, one);
+}
+
+/** The state after something happened to `other` that may keep it from answering. */
+export function suspecting(
+  model: Model,
+  state: ReferenceState,
+  waiting: string,
+  other: string,
+): ReferenceState {
+  const process = state.processes.find(({ declaration }) => declaration.id === waiting);
+  const isIdle = process === undefined || process.wake !== undefined || waiting === other;
+  if (model.time.timeouts !== 'accurate' || isIdle) return state;
+  const vocabulary = vocabularyOf(process.declaration.chart);
+  const awaiting = process.state.timers.filter((timer) =>
+    awaitsOf(process, vocabulary.timerName(timer)),
+  );
+  const suspects = Object.fromEntries(
+    awaiting.map(({ id }) => [id, [...new Set([...(process.suspects[id] ?? []), other])]]),
+  );
+  return { ...state, processes: replaced(state.processes, process, { ...process, suspects }) };
+}
+
+function awaitsOf({ declaration }: ReferenceProcess, timer: string) {
+  const name = awaitingName(declaration, timer);
+  return name === undefined ? undefined : declaration.awaits[name];
+}
+
+/**
+ * Whether a timer may fire. Always true unless timeouts are accurate and the timer awaits a
+ * process. Then none of these processes can answer any more, and no message from them is on its way.
+ */
+function mayTimeOut(
+  model: Model,
+  state: ReferenceState,
+  process: ReferenceProcess,
+  timer: { readonly id: string; readonly name: string },
+): boolean {
+  const awaits = awaitsOf(process, timer.name);
+  if (model.time.timeouts !== 'accurate' || awaits === undefined) return true;
+  const { id } = process.declaration;
+  const context = process.state.snapshot.context as Context;
+  const awaited = awaits({ ...process.declaration, context }).filter((other) => other !== id);
+  const isFinal = model.faults.partition?.heal === false;
+  const canAnswer = (other: string): boolean => {
+    const isDown = state.processes.some(
+      ({ declaration, wake }) => declaration.id === other && wake !== undefined,
+    );
+    const isCutOff = isCut(state, id, other) || isCut(state, other, id);
+    if (isDown || (isCutOff && isFinal)) return false;
+    const isSuspect = isCutOff || process.suspects[timer.id]?.includes(other) === true;
+    return !isSuspect || isOnItsWay(model, state, id, other);
+  };
+  return (
+    awaited.length > 0 &&
+    !awaited.some((other) => canAnswer(other) || isOnItsWay(model, state, other, id))
+  );
+}
+
+/** Whether a message between two processes can still arrive. */
+function isOnItsWay(model: Model, state: ReferenceState, from: string, to: string): boolean {
+  const { delivery, ignored } = model.network;
+  if (isCut(state, from, to) && model.faults.partition?.heal === false) return false;
+  const receiver = state.processes.find(({ declaration }) => declaration.id === to);
+  return channelOf(state, from, to).some(({ message, isReceived }) => {
+    if (isReceived || receiver === undefined) return false;
+    if (delivery !== 'keeps' && ignored !== 'deferred') return true;
+    const { chart } = receiver.declaration;
+    const event = { ...message, from };
+    return (
+      receiver.wake === undefined &&
+      publicStep(chart, receiver.state, { kind: 'event', event }, receiver.declaration).taken
+    );
+  });
+}
+
+function stepOf(state: ReferenceState, process: ReferenceProcess, step: LocalStep): StartedStep {
+  return { state, process, step, durable: process.state.snapshot.context as Context };
+}
+
+function isStimulus({ declaration }: ReferenceProcess, event: EventData): boolean {
+  const text = canonical(event, 'a stimulus');
+  return declaration.stimuli.some((stimulus) => canonical(stimulus, 'a stimulus') === text);
+}

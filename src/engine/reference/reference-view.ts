@@ -1,0 +1,71 @@
+import { FaultlineError } from '../../errors.ts';
+import { faultCounts } from '../../protocol/faults.ts';
+import type { Model } from '../../protocol/model.ts';
+import type { ProcessView, View } from '../../protocol/view.ts';
+import {
+  isCut,
+  type ReferenceProcess,
+  type ReferenceState,
+  type TimerNames,
+} from './reference-steps.ts';
+
+/** A state as properties see it. */
+export function viewOfReference(model: Model, names: TimerNames, state: ReferenceState): View {
+  const processes = state.processes.map((process) => processView(names, process));
+  // Few properties read them, and there can be thousands.
+  const messages = () => state.letters.map(({ from, to, message }) => ({ ...message, from, to }));
+  const named = <Item extends { readonly id: string }>(
+    items: readonly Item[],
+    name: string,
+  ): Item => {
+    const found = items.find(({ id }) => id === name);
+    if (found !== undefined) return found;
+    throw new FaultlineError(
+      'FL301',
+      `A property asks for "${name}", which does not exist.`,
+      `use ${items.map(({ id }) => id).join(', ')}.`,
+    );
+  };
+  const monitors = model.monitors.map(({ id }, index) => {
+    const { snapshot } = state.monitors[index] as ReferenceState['monitors'][number];
+    return {
+      id,
+      matches: (value: string | object) => snapshot.matches(value),
+      hasTag: (tag: string) => snapshot.hasTag(tag),
+      context: snapshot.context as Readonly<Record<string, unknown>>,
+    };
+  });
+  return {
+    parameters: model.parameters,
+    processes,
+    process: (id: string) => named(processes, id) as never,
+    all: (role: string) => processes.filter((process) => process.role === role) as never,
+    get messages() {
+      return messages() as never;
+    },
+    inFlight: (type: string) => messages().filter((message) => message.type === type) as never,
+    monitor: (name: string) => named(monitors, name),
+    reaches: (from: string, to: string) => !isCut(state, from, to),
+    // Faults without any limit are not counted.
+    faults: faultCounts((kind) => state.used[kind] ?? 0),
+  };
+}
+
+function processView(names: TimerNames, process: ReferenceProcess): ProcessView {
+  const { declaration, state, wake, paused } = process;
+  const { snapshot } = state;
+  const alive = wake === undefined;
+  const isRunning = (name: string) =>
+    state.timers.some((timer) => names.nameOf(process, timer) === name);
+  return {
+    id: declaration.id,
+    role: declaration.role,
+    alive,
+    paused,
+    done: alive && snapshot.status === 'done',
+    matches: (value) => alive && snapshot.matches(value as never),
+    hasTag: (tag) => alive && snapshot.hasTag(tag as never),
+    ticksUntil: (name) => (alive && isRunning(name) ? 0 : undefined),
+    context: snapshot.context as ProcessView['context'],
+  };
+}

@@ -1,0 +1,660 @@
+import { FaultlineError } from '../../errors.ts';
+import {
+  canFail,
+  faultKindsOn,
+  limitOf,
+  partitionsOf,
+  separates,
+  subsetsOf,
+  type FaultKindOn,
+  type Partition,
+} from '../../protocol/faults.ts';
+import type { Model } from '../../protocol/model.ts';
+import { durablePart, emptyDisk, restartInput } from '../../protocol/role.ts';
+import { hears } from '../statechart/chart.ts';
+import { transportedCopy } from '../../protocol/plain-data.ts';
+import { publicStart } from './public-step.ts';
+import type { Emission, LocalStep } from '../statechart/local-step.ts';
+import type { LocalState } from '../statechart/local-state.ts';
+import { cutText, labelOf, partitionText, type Action, type CutStep } from '../system/action.ts';
+import { choicesFrom, resultsInAnyOrder } from '../system/any-order.ts';
+import { monitorStart } from '../system/monitor-table.ts';
+import {
+  afterStep,
+  awake,
+  channelOf,
+  diskText,
+  emitAll,
+  pass,
+  isCut,
+  isSpared,
+  networkFault,
+  offsetsWithin,
+  referenceRecord,
+  replaced,
+  spendBudget,
+  suspecting,
+  withLoss,
+  startedStep,
+  StateKeys,
+  TimerNames,
+  type Context,
+  type Emitted,
+  type ReferenceMessage,
+  type ReferenceProcess,
+  type ReferenceState,
+  type StartedStep,
+} from './reference-steps.ts';
+import type { StateRecord } from '../system/view.ts';
+
+/**
+ * A second, simple implementation of a model's semantics, used to verify results of the fast search
+ * before they are shown.
+ *
+ * It has no tables or integers. It applies one action at a time and takes each local step with
+ * XState's public `transition`.
+ */
+export class Reference {
+  readonly #model: Model;
+  readonly #names: TimerNames;
+  readonly #keys: StateKeys;
+
+  constructor(model: Model) {
+    this.#model = model;
+    this.#names = new TimerNames(model);
+    this.#keys = new StateKeys(model);
+  }
+
+  /** The initial states. */
+  starts(): readonly ReferenceState[] {
+    const starts = this.#model.starts.map((choices) => this.#startStates(choices));
+    return [
+      ...starts.map(([first]) => first as ReferenceState),
+      ...starts.flatMap(([, ...more]) => more),
+    ];
+  }
+
+  /** The initial state with this index. */
+  start(initial: number): ReferenceState {
+    const choices = this.#model.starts[initial];
+    const states = choices === undefined ? this.starts() : this.#startStates(choices);
+    return states[choices === undefined ? initial : 0] as ReferenceState;
+  }
+
+  /** The initial states for a choice of inputs: the processes take their first steps in any order. */
+  #startStates(chosen: readonly number[]): readonly ReferenceState[] {
+    const steps = this.#model.processes.map((declaration, index) =>
+      publicStart(declaration.chart, declaration.inputs[chosen[index] ?? 0], declaration),
+    );
+    const empty: ReferenceState = {
+      processes: this.#model.processes.map((declaration, index) => {
+        const { next } = steps[index] as LocalStep;
+        const offsets = offsetsWithin(this.#model);
+        return {
+          declaration,
+          state: next,
+          wake: undefined,
+          paused: false,
+          input: chosen[index] ?? 0,
+          ticks: {},
+          order: [],
+          suspects: {},
+          offsets,
+        };
+      }),
+      letters: [],
+      used: {},
+      partition: undefined,
+      monitors: this.#model.monitors.map(({ id, chart, input }) =>
+        monitorStart(id, publicStart(chart, input)),
+      ),
+    };
+    const firstSteps = empty.processes.map((process, index) =>
+      firstStepsOf(this.#model, { state: empty, process, step: steps[index] as LocalStep }),
+    );
+    return choicesFrom(firstSteps, limitOf(this.#model.faults.crash)).flatMap((cuts) =>
+      this.#statesAfter(empty, steps, cuts),
+    );
+  }
+
+  /** The states after these first steps, in any order. Empty if the crashes that cut them aren't allowed. */
+  #statesAfter(
+    empty: ReferenceState,
+    steps: readonly LocalStep[],
+    cuts: readonly (StepCut | undefined)[],
+  ): readonly ReferenceState[] {
+    let isAllowed = true;
+    const after = (state: ReferenceState, index: number): ReferenceState => {
+      const process = state.processes[index] as ReferenceProcess;
+      const started = { state, process, step: steps[index] as LocalStep, durable: emptyDisk };
+      const cut = cuts[index];
+      const next = cut ? cutOff(this.#model, started, cut) : emitAll(this.#model, started);
+      if (next === undefined) {
+        isAllowed = false;
+        return state;
+      }
+      // What the others do first doesn't undo a violation.
+      const monitors = next.monitors.map((heard, at) => {
+        const before = state.monitors[at] as LocalState;
+        return before.snapshot.hasTag('violation') ? before : heard;
+      });
+      return { ...next, monitors };
+    };
+    const isHeard = ({ event }: Emission) =>
+      !('to' in event) && this.#model.monitors.some(({ chart }) => hears(chart, event.type));
+    const indices = [...steps.keys()];
+    const announcing = indices.filter((index) => steps[index]?.emissions.some(isHeard));
+    const silent = indices.filter((index) => !announcing.includes(index)).reduce(after, empty);
+    const found = resultsInAnyOrder(silent, announcing, after, (state) => this.key(state));
+    // The first steps have no order, so no wait has begun before a crash in them.
+    const begun = found.map((state) => ({
+      ...state,
+      processes: state.processes.map((process) => ({ ...process, suspects: {} })),
+    }));
+    return isAllowed ? begun : [];
+  }
+
+  /**
+   * The state after an action.
+   *
+   * @throws FaultlineError `FL402` when the action is not enabled.
+   */
+  apply(state: ReferenceState, action: Action): ReferenceState {
+    const next = this.#after(state, action);
+    if (next !== undefined) return next;
+    throw new FaultlineError(
+      'FL402',
+      `The action "${labelOf(action)}" is not enabled here.`,
+      'let guards and effects depend on context and event only; or, when the trace is from a file, find it again with the present spec.',
+    );
+  }
+
+  /**
+   * Every enabled action and the state after it.
+   *
+   * Cost: tries every action that could be enabled.
+   */
+  successors(
+    state: ReferenceState,
+  ): readonly { readonly action: Action; readonly state: ReferenceState }[] {
+    const started = (action: Action) => this.#started(state, action);
+    return candidatesOf(this.#model, this.#names, state, started).flatMap((action) => {
+      const next = this.#after(state, action);
+      return next === undefined ? [] : [{ action, state: next }];
+    });
+  }
+
+  /** A text key for a state: equal exactly for equal states. */
+  key(state: ReferenceState): string {
+    return this.#keys.of(state);
+  }
+
+  /** The state as plain data, in the format of `stateRecord`. */
+  record(state: ReferenceState): StateRecord {
+    return referenceRecord(this.#model, this.#names, state);
+  }
+
+  /**
+   * The state after an action; undefined when the action is not enabled. The functions below follow
+   * the same convention.
+   */
+  #after(state: ReferenceState, action: Action): ReferenceState | undefined {
+    const model = this.#model;
+    switch (action.kind) {
+      case 'deliver':
+      case 'timeout':
+      case 'stimulus':
+      case 'answer':
+      case 'restart':
+        return this.#done(this.#started(state, action));
+      case 'drop':
+      case 'reorder':
+        return networkFault(model, state, action);
+      case 'duplicate':
+        // A set cannot hold a message twice, so a duplicate is a delivery that leaves the message
+        // in flight.
+        return model.network.order === 'set'
+          ? this.#done(this.#started(state, action))
+          : networkFault(model, state, action);
+      case 'crash':
+        if (action.during === undefined) return crashOrPause(model, state, action);
+        return cutOff(model, this.#started(state, action.during.action), action.during);
+      case 'pause':
+      case 'resume':
+        return crashOrPause(model, state, action);
+      case 'partition':
+        return partitioned(model, state, action);
+      case 'heal':
+        return healed(model, state);
+      case 'tick': {
+        const later = tickLater(model, state, action.drift ?? {});
+        return later !== undefined && this.key(later) !== this.key(state) ? later : undefined;
+      }
+    }
+  }
+
+  #started(state: ReferenceState, action: Action): StartedStep | undefined {
+    return startedStep(this.#model, this.#names, state, action);
+  }
+
+  #done(started: Emitted | undefined): ReferenceState | undefined {
+    return started && emitAll(this.#model, started);
+  }
+}
+
+/** The clocks that drift during a tick: see `Action`. */
+type Drift = Readonly<Record<string, 1 | -1>>;
+
+/** How a crash interrupts a step. */
+type StepCut = Omit<CutStep, 'action'>;
+
+/** The whole first step (undefined), and every way in which a crash can interrupt it. */
+function firstStepsOf(
+  model: Model,
+  started: Emitted,
+): readonly [undefined, ...(StepCut | undefined)[]] {
+  const mayBeCut =
+    model.faults.crash?.cutsBroadcast === true &&
+    canFail(model, 'crash', started.process.declaration) &&
+    started.step.emissions.length > 0;
+  if (!mayBeCut) return [undefined];
+  const cuts = cutsOf(model, { ...started, durable: emptyDisk });
+  return [undefined, ...cuts.sort((one, other) => (cutText(one) < cutText(other) ? -1 : 1))];
+}
+
+/** The actions for each kind of process fault, including the repair. */
+const processFaults: Readonly<
+  Record<FaultKindOn<'process'>, (process: string) => readonly Action[]>
+> = {
+  crash: (process) => [
+    { kind: 'crash', process },
+    { kind: 'restart', process },
+  ],
+  amnesia: (process) => [{ kind: 'restart', process, amnesia: true }],
+  pause: (process) => [
+    { kind: 'pause', process },
+    { kind: 'resume', process },
+  ],
+  // Clocks drift while time passes: see `ticksOf`.
+  drift: () => [],
+};
+
+/**
+ * Every action that could be enabled in a state; `started` computes the step that an action starts.
+ */
+function candidatesOf(
+  model: Model,
+  names: TimerNames,
+  state: ReferenceState,
+  started: (action: Action) => StartedStep | undefined,
+): readonly Action[] {
+  const byNetwork = state.letters.flatMap((queued) => choicesOf(model, state, queued));
+  const byProcess = state.processes.flatMap((process): Action[] => {
+    const { id, stimuli } = process.declaration;
+    return [
+      ...process.state.timers.map((timer): Action => {
+        return { kind: 'timeout', process: id, timer: names.nameOf(process, timer) };
+      }),
+      ...stimuli.map((event): Action => ({ kind: 'stimulus', process: id, event })),
+      ...process.state.answers.map((answer): Action => ({
+        kind: 'answer',
+        process: id,
+        ...answer,
+      })),
+      ...faultKindsOn('process').flatMap((kind) => processFaults[kind](id)),
+    ];
+  });
+  const { partition } = model.faults;
+  const partitions = partition === undefined ? [] : partitionsOf(partition, model.processes);
+  const byEnvironment: readonly Action[] = [
+    ...partitions.map((each): Action => ({ kind: 'partition', ...each })),
+    { kind: 'heal' },
+    ...ticksOf(model),
+  ];
+  const all = [...byNetwork, ...byProcess, ...byEnvironment];
+  if (model.faults.crash?.cutsBroadcast !== true) return all;
+  return [...all, ...all.flatMap((action) => cutsDuring(model, action, started))];
+}
+
+function cutsDuring(
+  model: Model,
+  action: Action,
+  started: (action: Action) => StartedStep | undefined,
+): readonly Action[] {
+  // Only in a set does a duplicate start a step.
+  const isCopied = action.kind === 'duplicate' && model.network.order !== 'set';
+  if (!isStep(action) || isCopied) return [];
+  const step = started(action);
+  if (step === undefined) return [];
+  const { id: process } = step.process.declaration;
+  return cutsOf(model, step).map((cut) => ({ kind: 'crash', process, during: { action, ...cut } }));
+}
+
+function isStep(action: Action): action is CutStep['action'] {
+  return ['deliver', 'duplicate', 'timeout', 'stimulus', 'answer', 'restart'].includes(action.kind);
+}
+
+/**
+ * The actions on a message in flight. Equal messages count as one choice, except in a fifo queue,
+ * where their positions matter.
+ */
+function choicesOf(
+  { network }: Model,
+  state: ReferenceState,
+  queued: ReferenceMessage,
+): readonly Action[] {
+  const { from, to, message, key } = queued;
+  const channel = channelOf(state, from, to);
+  const at = channel.indexOf(queued);
+  const subject = { process: to, from, message };
+  if (channel.findIndex((other) => other.key === key) === at) {
+    const kinds = ['deliver', ...faultKindsOn('message')] as const;
+    return kinds.map((kind) => ({ kind, ...subject }));
+  }
+  if (network.order !== 'fifo') return [];
+  return faultKindsOn('message').map((kind) => ({ kind, ...subject, place: at + 1 }));
+}
+
+/** The state after a process crashes between two steps, pauses or resumes. */
+function crashOrPause(
+  model: Model,
+  state: ReferenceState,
+  { kind, process: id }: Action & { readonly kind: 'crash' | 'pause' | 'resume' },
+): ReferenceState | undefined {
+  const process = state.processes.find(({ declaration }) => declaration.id === id);
+  if (process === undefined || process.wake !== undefined) return undefined;
+  if (kind === 'crash') {
+    return crashed(model, state, process, process.state.snapshot.context as Context);
+  }
+  if (process.paused !== (kind === 'resume')) return undefined;
+  const changed = { ...process, paused: kind === 'pause' };
+  const next = { ...state, processes: replaced(state.processes, process, changed) };
+  if (kind === 'resume') return next;
+  return isSpared(model, 'pause', id) ? undefined : spendBudget(model, next, 'pause', id);
+}
+
+/**
+ * The state after a process crashes with the context `written`; undefined when this crash is not
+ * allowed.
+ */
+function crashed(
+  model: Model,
+  state: ReferenceState,
+  process: ReferenceProcess,
+  written: Context,
+): ReferenceState | undefined {
+  const { id, durable, inputs, chart } = process.declaration;
+  const { atOnce = Infinity } = model.faults.crash ?? {};
+  const down = state.processes.filter((other) => other !== process && other.wake !== undefined);
+  if (isSpared(model, 'crash', id) || down.length >= atOnce) return undefined;
+  const used = spendBudget(model, state, 'crash', id);
+  if (used === undefined) return undefined;
+  // A real process reads its durable context from disk, so it gets new objects.
+  const isEmpty = written === emptyDisk && durable.length > 0;
+  const recovered = isEmpty ? emptyDisk : transportedCopy(durablePart(written, durable));
+  const input = restartInput(inputs[process.input], recovered);
+  const step = publicStart(chart, input, process.declaration);
+  const { snapshot } = step.next;
+  // The restart step has not run yet, so the durable context is still unchanged.
+  const downSnapshot = { ...snapshot, context: { ...(snapshot.context as object), ...recovered } };
+  const downProcess = {
+    ...process,
+    state: { ...step.next, snapshot: downSnapshot },
+    wake: { recovered, step },
+    paused: false,
+    ticks: {},
+    order: [],
+    suspects: {},
+  };
+  const next = { ...used, processes: replaced(used.processes, process, downProcess) };
+  // Without a restart, the process stays down, which says enough.
+  if (model.faults.crash?.restart !== true) return next;
+  return model.processes.reduce((before, other) => suspecting(model, before, other.id, id), next);
+}
+
+/** The state after a partition begins. */
+function partitioned(
+  model: Model,
+  state: ReferenceState,
+  { groups, oneWay }: Action & { readonly kind: 'partition' },
+): ReferenceState | undefined {
+  const { partition: fault } = model.faults;
+  const partition: Partition = { groups, oneWay };
+  if (fault === undefined || state.partition !== undefined) return undefined;
+  const declared = partitionsOf(fault, model.processes).map(partitionText);
+  if (!declared.includes(partitionText(partition))) return undefined;
+  const isKept = ({ from, to }: ReferenceState['letters'][number]) =>
+    fault.messages !== 'dropped' || !separates(partition, from, to);
+  const parted = { ...state, partition, letters: state.letters.filter(isKept) };
+  const next = withLossesAcross(model, parted, partition);
+  return fault.max === 0 ? undefined : spendBudget(model, next, 'partition', 'all');
+}
+
+/** The state after the partition heals. */
+function healed(model: Model, state: ReferenceState): ReferenceState | undefined {
+  const { partition: fault } = model.faults;
+  if (state.partition === undefined || fault?.heal === false) return undefined;
+  return { ...withLossesAcross(model, state, state.partition), partition: undefined };
+}
+
+/** A partition that drops messages counts as a loss between the processes that it separates. */
+function withLossesAcross(
+  model: Model,
+  state: ReferenceState,
+  partition: Partition,
+): ReferenceState {
+  if (model.faults.partition?.messages !== 'dropped') return state;
+  const ids = model.processes.map(({ id }) => id);
+  const pairs = ids.flatMap((one) => ids.map((other) => [one, other] as const));
+  return pairs
+    .filter(([one, other]) => separates(partition, one, other))
+    .reduce((before, [one, other]) => withLoss(model, before, one, other), state);
+}
+
+/** Every way in which the clocks can move during a tick. */
+function ticksOf(model: Model): readonly Action[] {
+  const drifting = model.processes.filter((process) => canFail(model, 'drift', process));
+  return drifting
+    .reduce<readonly Drift[]>(
+      (drifts, { id }) =>
+        drifts.flatMap((drift) => [drift, { ...drift, [id]: 1 }, { ...drift, [id]: -1 }]),
+      [{}],
+    )
+    .map((drift) => ({
+      kind: 'tick',
+      ...(Object.keys(drift).length > 0 && { drift }),
+    }));
+}
+
+/**
+ * The state one tick later; undefined while a timer or a message is due, because that comes first,
+ * or if a clock can't drift like this.
+ */
+function tickLater(model: Model, state: ReferenceState, drift: Drift): ReferenceState | undefined {
+  if (model.time.timeouts !== 'timed') return undefined;
+  const isTimerDue = ({ wake, paused, ticks }: ReferenceProcess) =>
+    wake === undefined && !paused && Object.values(ticks).some((left) => left <= 0);
+  const isMessageDue = ({ due, from, to }: ReferenceState['letters'][number]) =>
+    due === 0 && awake(state, to) !== undefined && !isCut(state, from, to);
+  if (state.processes.some(isTimerDue) || state.letters.some(isMessageDue)) return undefined;
+  const processes = state.processes.map((process) =>
+    withClockLater(model, process, drift[process.declaration.id] ?? 0),
+  );
+  if (processes.includes(undefined)) return undefined;
+  return Object.keys(drift).reduce<ReferenceState | undefined>(
+    (before, id) => before && spendBudget(model, before, 'drift', id),
+    {
+      ...state,
+      processes: processes as readonly ReferenceProcess[],
+      letters: state.letters.map((queued) => ({ ...queued, due: Math.max(0, queued.due - 1) })),
+    },
+  );
+}
+
+/**
+ * The process after its clock has moved by 1 + `drift` ticks while one tick passed; undefined if the clock would be too
+ * far off whatever its offset was, or if it drifts and no timer notices.
+ */
+function withClockLater(
+  model: Model,
+  process: ReferenceProcess,
+  drift: number,
+): ReferenceProcess | undefined {
+  const isNoticed = Object.keys(process.ticks).length > 0;
+  const moves = isNoticed ? [drift] : [-1, 0, 1];
+  const offsets = offsetsWithin(model).filter((offset) =>
+    moves.some((move) => process.offsets.includes(offset - move)),
+  );
+  if (offsets.length === 0 || (drift !== 0 && !isNoticed)) return undefined;
+  if (drift !== 0 && !canFail(model, 'drift', process.declaration)) return undefined;
+  const ticks = Object.entries(process.ticks).map(([id, left]) => [id, left - 1 - drift] as const);
+  return { ...process, offsets, ticks: Object.fromEntries(ticks) };
+}
+
+/** One effect of a step: a change of the durable context, or an emission. */
+type StepEffect =
+  | { readonly kind: 'write'; readonly written: Context }
+  | {
+      readonly kind: 'emission';
+      readonly emission: Emission;
+      /** Its position among the messages of the step, counted from 1; 0 for an observation. */
+      readonly message: number;
+      /** Whether it is an observation that a monitor handles. */
+      readonly isHeard: boolean;
+    };
+
+/** The state after a crash in the middle of a step. */
+function cutOff(
+  model: Model,
+  started: StartedStep | undefined,
+  cut: StepCut,
+): ReferenceState | undefined {
+  if (started === undefined || model.faults.crash?.cutsBroadcast !== true) return undefined;
+  const stepEffects = effectsOf(model, started);
+  const done = shortestWith(stepEffects, cut);
+  if (done === undefined || isWhole(stepEffects, done, cut)) return undefined;
+  const { state, process } = started;
+  const { id } = process.declaration;
+  const runningProcess = { ...process, wake: undefined };
+  const up = { ...state, processes: replaced(state.processes, process, runningProcess) };
+  const written = done.reduce(
+    (before, effect) => (effect.kind === 'write' ? effect.written : before),
+    started.durable,
+  );
+  const downProcess = crashed(model, up, runningProcess, written);
+  if (downProcess === undefined) return undefined;
+  const passed = [downProcess];
+  for (const effect of done) {
+    if (effect.kind === 'write') continue;
+    const { emission, message } = effect;
+    const isLost = message > 0 && !cut.sent.includes(message);
+    if (!isLost) pass(model, passed, id, emission.event);
+  }
+  return afterStep(passed);
+}
+
+/** Every crash that can interrupt this step. */
+function cutsOf(model: Model, started: StartedStep): StepCut[] {
+  const stepEffects = effectsOf(model, started);
+  const cuts = new Map<string, StepCut>();
+  for (let length = 0; length <= stepEffects.length; length += 1) {
+    const done = stepEffects.slice(0, length);
+    const heard = heardIn(done);
+    const writes = writesIn(done);
+    for (const sent of subsetsOf(messagesIn(done))) {
+      if (model.network.order === 'fifo' && !isInOrder(stepEffects, sent)) continue;
+      const fewest = heardIn(shortestWith(stepEffects, { sent, writes }) ?? []);
+      const isMore = heard.length > fewest.length;
+      const cut = { sent, writes, ...(isMore && { heard }) };
+      cuts.set(`${sent.join()} ${writes} ${isMore ? heard.length : ''}`, cut);
+    }
+  }
+  return [...cuts.values()].filter((cut) => {
+    const done = shortestWith(stepEffects, cut);
+    return done !== undefined && !isWhole(stepEffects, done, cut);
+  });
+}
+
+/** Whether each receiver gets no message without those before it. */
+function isInOrder(stepEffects: readonly StepEffect[], sent: readonly number[]): boolean {
+  const missed = new Set<unknown>();
+  return stepEffects.every((effect) => {
+    if (effect.kind === 'write' || effect.message === 0) return true;
+    const { to } = effect.emission.event as { readonly to?: unknown };
+    if (!sent.includes(effect.message)) missed.add(to);
+    return !sent.includes(effect.message) || !missed.has(to);
+  });
+}
+
+/** The shortest prefix of a step that contains the given messages, writes and observations. */
+function shortestWith(
+  stepEffects: readonly StepEffect[],
+  { sent, writes, heard }: Omit<CutStep, 'action'>,
+): readonly StepEffect[] | undefined {
+  for (let length = 0; length <= stepEffects.length; length += 1) {
+    const done = stepEffects.slice(0, length);
+    const emitted = messagesIn(done);
+    const areSent = sent.every((message) => emitted.includes(message));
+    const isHeard = heard === undefined || heardIn(done).join() === heard.join();
+    if (writesIn(done) === writes && areSent && isHeard) return done;
+  }
+  return undefined;
+}
+
+/** Whether the interrupted step is in fact complete. Such a crash counts as one after the step. */
+function isWhole(
+  stepEffects: readonly StepEffect[],
+  done: readonly StepEffect[],
+  { sent }: StepCut,
+): boolean {
+  const missing = stepEffects.slice(done.length);
+  return (
+    sent.length === messagesIn(stepEffects).length &&
+    writesIn(missing) === 0 &&
+    heardIn(missing).length === 0
+  );
+}
+
+function writesIn(stepEffects: readonly StepEffect[]): number {
+  return stepEffects.filter(({ kind }) => kind === 'write').length;
+}
+
+/** The types of the observations that monitors handle. */
+function heardIn(stepEffects: readonly StepEffect[]): readonly string[] {
+  return stepEffects.flatMap((effect) =>
+    effect.kind === 'emission' && effect.isHeard ? [effect.emission.event.type] : [],
+  );
+}
+
+function messagesIn(stepEffects: readonly StepEffect[]): readonly number[] {
+  return stepEffects.flatMap((effect) =>
+    effect.kind === 'emission' && effect.message > 0 ? [effect.message] : [],
+  );
+}
+
+function effectsOf(
+  { monitors }: Model,
+  { process, step, durable: before }: StartedStep,
+): readonly StepEffect[] {
+  const { durable } = process.declaration;
+  const textOf = (context: Context) =>
+    diskText(
+      context === emptyDisk && durable.length > 0 ? emptyDisk : durablePart(context, durable),
+    );
+  let written = before;
+  let messages = 0;
+  const writing = (context: Context): StepEffect[] => {
+    if (textOf(context) === textOf(written)) return [];
+    written = context;
+    return [{ kind: 'write', written }];
+  };
+  const emitting = step.emissions.flatMap((emission): StepEffect[] => {
+    const isMessage = 'to' in emission.event;
+    if (isMessage) messages += 1;
+    const message = isMessage ? messages : 0;
+    const { type } = emission.event;
+    const isHeard = !isMessage && monitors.some(({ chart }) => hears(chart, type));
+    return [...writing(emission.context), { kind: 'emission', emission, message, isHeard }];
+  });
+  return [...emitting, ...writing(step.next.snapshot.context as Context)];
+}

@@ -1,0 +1,561 @@
+import type { AnyMachineSnapshot, AnyStateMachine, AnyStateNode, EventObject } from 'xstate';
+import { FaultlineError } from '../../errors.ts';
+import { ignoresEntryOrder, noteSnapshotRead } from './entry-order.ts';
+import { explorable, type EnvironmentKind } from './actor-logic.ts';
+import { LiveActors, placeOf, unpacker } from './actor-tree.ts';
+import type { Answer } from './answer.ts';
+import { vocabularyOf } from './chart.ts';
+import {
+  actorNames,
+  answersIn,
+  declaredEvents,
+  invokedIn,
+  undeclaredValues,
+  type DeclaredEnvironment,
+} from './environment.ts';
+import { frozenCopy, isSameData, type Named } from '../../protocol/plain-data.ts';
+import {
+  localState,
+  positionsOf,
+  sortedPositionsOf,
+  textsFor,
+  type ActorTree,
+  type LocalState,
+  type RestingActor,
+  type Timer,
+} from './local-state.ts';
+import type { Trigger } from './trigger.ts';
+import { outsideActor, outsideMark } from './outside-actor.ts';
+import { PassedParts } from './parts.ts';
+import { withContextIn, type Executable, type WritableCopies } from './repeated-step.ts';
+import { explain, placeText, type Place } from './sandbox.ts';
+import { StandIn, UndeclaredError, type Undeclared } from './undeclared.ts';
+import { actorEvents, isOwnType, placesIn, resultEvents } from './xstate.ts';
+
+/** The process that takes a step, and its chart. */
+export interface ActorRunner {
+  /** Made by `readyToExplore`. */
+  readonly machine: AnyStateMachine;
+  readonly process: string;
+  readonly surroundings: DeclaredEnvironment;
+}
+
+/** The result of a step of a process with actors. */
+export interface ActorReaction {
+  readonly next: LocalState;
+  /** The events that the root emits and logs, and the plain functions of all actors. */
+  readonly executed: readonly (Executable & { readonly chart: AnyStateMachine })[];
+  readonly parts: PassedParts;
+  /** See `LocalStep`. */
+  readonly timersBefore: readonly (string | undefined)[];
+  /** See `LocalStep`. */
+  readonly timersStarted: readonly string[];
+  /** See `LocalStep`. */
+  readonly actorsStarted: readonly string[];
+}
+
+/**
+ * Computes what an event does to a process with actors. XState runs all of them until no event is
+ * left.
+ *
+ * @param place - Names the step in errors.
+ * @param copies - If given, the charts read writable copies of their data.
+ * @throws UndeclaredError when the chart reads an answer that its role doesn't declare.
+ *
+ * Cost: 30-100 µs, depending on the number of actors.
+ */
+export function reactWithActors(
+  runner: ActorRunner,
+  place: ActorPlace,
+  trigger: Trigger,
+  copies?: WritableCopies,
+): ActorReaction {
+  const { machine, surroundings } = runner;
+  const { actors, tree, executed, parts } = run(runner, place, trigger, copies);
+  const { tree: rest, isNew } = actors.rest();
+  const next = stateOf(machine, rest, surroundings);
+  const namesBefore = tree === undefined ? [] : timerNames(tree);
+  const names = timerNames(rest);
+  const before = new Map(
+    names.map((name, index) => [name, namesBefore[actors.timers[index]!.before]]),
+  );
+  const timersBefore = next.timers.map(({ id }) => before.get(id));
+  const timersStarted = names.filter((name) => before.get(name) === undefined);
+  const actorsStarted = actorNames(rest).filter((_, index) => isNew(index));
+  return { next, executed, parts, timersBefore, timersStarted, actorsStarted };
+}
+
+type ActorPlace = Place & { readonly from: LocalState | undefined };
+
+/** Lets the actors of a process take a step. */
+function run(
+  { machine, process, surroundings }: ActorRunner,
+  { from, ...place }: ActorPlace,
+  trigger: Trigger,
+  copies?: WritableCopies,
+) {
+  const executed: ActorReaction['executed'][number][] = [];
+  const parts = new PassedParts();
+  const standIns = new StandIns();
+  let failure: ActorFailure | undefined;
+  const where = { ...place, from };
+  const tree = from && treeOf(from);
+  const actors: LiveActors = new LiveActors({
+    machine: copies && from === undefined ? withContextIn(machine, copies) : machine,
+    process,
+    isSingle: surroundings.isSingle === true,
+    copies,
+    parts,
+    onAction: (action, actor) => {
+      if (parts.pass(action)) return;
+      executed.push({ ...action, chart: actor.logic as AnyStateMachine, state: parts.state });
+    },
+    onEvent: (event, target) => {
+      const given = standIns.watch(event);
+      if (target === actors.root && event.type.startsWith(failed)) {
+        failure = { id: event.type.slice(failed.length), event: given };
+      }
+      return given;
+    },
+    onRead: (read, index) => {
+      // XState itself reads the snapshots of children. Only those that list several actors show an order.
+      const { children = {} } = read as { readonly children?: object };
+      if (index === 0 || Object.keys(children).length > 1) noteSnapshotRead(machine.config);
+      if (index === 0) return read;
+      const before = tree?.actors[index];
+      if (tree === undefined || before === undefined) return standIns.hide(read);
+      if ('context' in before.data)
+        return standIns.hide(read, undeclaredValues(surroundings, tree, index));
+      return withoutAnswers(read, before, (key) => {
+        const error = notStored(where, before, key);
+        actors.refuse(error);
+        throw error;
+      });
+    },
+  });
+  if (tree !== undefined) actors.continue(tree);
+  take(actors, { tree, trigger, surroundings, standIns });
+  const snapshot = actors.rootSnapshot;
+  if (snapshot.status === 'error' && failure !== undefined && actors.refusal === undefined) {
+    requireHandled(where, failure, snapshot);
+  }
+  standIns.requireUnread(where);
+  if (actors.refusal !== undefined) {
+    const { error, actor } = actors.refusal;
+    throw explain(actor === actors.root ? where : placeOf(actor, place.event), error);
+  }
+  if (snapshot.status === 'error') throw explain(where, snapshot.error);
+  return { actors, tree, executed, parts };
+}
+
+/**
+ * The snapshot of an actor whose answers are not part of the state, because no reference to it is stored.
+ *
+ * @param refuse - Called when a chart reads an answer.
+ */
+function withoutAnswers(
+  read: object,
+  { logic }: RestingActor,
+  refuse: (key: string) => never,
+): object {
+  const isActive = (read as AnyMachineSnapshot).status === 'active';
+  const ofActive = explorable(logic).kind === 'observable' ? ['context'] : [];
+  const keys = isActive ? ofActive : ['output', 'error', 'context'];
+  const getters = keys.map((key) => [key, { get: () => refuse(key), enumerable: true }] as const);
+  return Object.defineProperties({ ...read }, Object.fromEntries(getters));
+}
+
+function notStored(place: Place, { id }: RestingActor, key: string): FaultlineError {
+  return new FaultlineError(
+    'FL204',
+    `${placeText(place)} reads the ${key} of the actor "${id}" through self or system.`,
+    'take it from the event in onDone, onError or onSnapshot, and store it with assign().',
+  );
+}
+
+/** The start of the types of events that report a failure. The id of the actor follows. */
+const failed = actorEvents('').onError;
+
+/** The last failure of an actor that was reported to the root. */
+interface ActorFailure {
+  readonly id: string;
+  readonly event: EventObject;
+}
+
+/** @throws FaultlineError `FL203` when the root has stopped because it doesn't handle the failure. */
+function requireHandled(place: Place, { id, event }: ActorFailure, { error }: AnyMachineSnapshot) {
+  const { error: given } = event as EventObject & { readonly error: unknown };
+  if (error !== given) return;
+  const message = given instanceof Error ? `: ${given.message}` : '';
+  throw new FaultlineError(
+    'FL203',
+    `${placeText(place)} stops: its actor "${invokedIn(place.chart, id) ?? id}" fails, and there is no onError${message}.`,
+    invokedIn(place.chart, id) === undefined
+      ? `handle it: on: { '${failed}${id}': … }.`
+      : 'add onError to the invoke.',
+  );
+}
+
+interface Taking {
+  readonly tree: ActorTree | undefined;
+  readonly trigger: Trigger;
+  readonly surroundings: DeclaredEnvironment;
+  readonly standIns: StandIns;
+}
+
+/** Runs the actors until no event is left. */
+function take(actors: LiveActors, { tree, trigger, surroundings, standIns }: Taking): void {
+  switch (trigger.kind) {
+    case 'start':
+      actors.start(trigger.input);
+      break;
+    case 'event':
+      actors.send(actors.root, unpacker([])(trigger.event) as EventObject);
+      break;
+    case 'timer':
+      actors.fire(actors.timers[timerNames(tree!).indexOf(trigger.id)]!);
+      break;
+    case 'answer':
+      give(actors, tree!, trigger.answer, { surroundings, standIns });
+  }
+}
+
+/** Lets an actor of the environment answer, as its own code would. */
+function give(
+  actors: LiveActors,
+  tree: ActorTree,
+  answer: Answer,
+  { surroundings, standIns }: Pick<Taking, 'surroundings' | 'standIns'>,
+): void {
+  const index = actorNames(tree).indexOf(answer.actor);
+  const { parent, logic } = tree.actors[index]!;
+  const actor = actors.at(index);
+  const { kind } = explorable(logic);
+  const { outcome } = answer;
+  if (outcome === 'sends') {
+    const event = answer.value as EventObject;
+    const declared = declaredEvents(surroundings, tree, index);
+    const isDeclared = declared?.some((one) => isSameData(one, event)) ?? false;
+    const given = isDeclared
+      ? actors.readable({ event: frozenCopy(event) }).event
+      : standIns.event(answer.actor, event);
+    actors.send(actors.at(parent), given, actor);
+    return;
+  }
+  const { data } = actors.readable({
+    data: 'value' in answer ? frozenCopy(answer.value) : undeclaredValue(answer),
+  });
+  actors.send(
+    actor,
+    { type: resultEvents[kind as EnvironmentKind][outcome as never], data } as EventObject,
+    actor,
+  );
+}
+
+/** A placeholder in an actor's data for a value that the role doesn't declare. */
+interface UndeclaredValue {
+  readonly faultline$$undeclared: Undeclared;
+}
+
+function undeclaredValue({ actor, outcome }: Answer): UndeclaredValue {
+  return { faultline$$undeclared: { source: actor, outcome } };
+}
+
+function undeclaredIn(value: unknown): Undeclared | undefined {
+  const is = typeof value === 'object' && value !== null && 'faultline$$undeclared' in value;
+  return is ? (value as UndeclaredValue).faultline$$undeclared : undefined;
+}
+
+/** Detects whether a chart reads undeclared values. */
+class StandIns {
+  readonly #read = new Map<StandIn, Undeclared>();
+  /** The types of the events whose fields are undeclared. */
+  readonly #types = new Map<StandIn, string>();
+
+  /** Replaces an undeclared value in an event by a stand-in. */
+  watch(event: EventObject): EventObject {
+    // Only XState's own events contain answers, and looking into another counts as reading it.
+    if (!isOwnType(event.type)) return event;
+    const { snapshot } = event as EventObject & { readonly snapshot?: unknown };
+    if (typeof snapshot !== 'object' || snapshot === null) return this.hide(event);
+    const hidden = this.hide(snapshot);
+    return hidden === snapshot ? event : ({ ...event, snapshot: hidden } as EventObject);
+  }
+
+  /**
+   * Replaces the undeclared value in an event or a snapshot by a stand-in.
+   *
+   * @param ofContext - Given if the context is undeclared, whatever it is now.
+   */
+  hide<Value extends object>(value: Value, ofContext?: Undeclared): Value {
+    const { output, error, context } = value as Readonly<Record<string, unknown>>;
+    const [inOutput, inError, inContext = ofContext] = [output, error, context].map(undeclaredIn);
+    if (inOutput !== undefined) return this.#hide(value, 'output', inOutput);
+    if (inError !== undefined) return this.#hide(value, 'error', inError);
+    return inContext === undefined ? value : this.#hide(value, 'context', inContext);
+  }
+
+  /** An event that a chart can read only by its type. */
+  event(source: string, event: EventObject): EventObject {
+    const standIn = new StandIn(event.type);
+    this.#types.set(standIn, event.type);
+    const read = (key: string): unknown => {
+      this.#read.set(standIn, { source, outcome: 'sends' });
+      return (standIn.value as Readonly<Record<string, unknown>>)[key];
+    };
+    return new Proxy(event, {
+      get: (_, key) =>
+        (typeof key === 'symbol' || key in event ? Reflect.get(event, key) : read(key)) as unknown,
+      has: (_, key) => key in event || (typeof key === 'string' && read(key) !== undefined),
+    });
+  }
+
+  /** @throws UndeclaredError when the chart has read an undeclared value. */
+  requireUnread(place: Place): void {
+    const [first] = this.#read;
+    if (first === undefined) return;
+    const [standIn, undeclared] = first;
+    const type = this.#types.get(standIn);
+    const fields = standIn.example;
+    const example = type === undefined ? fields : { type, ...(fields as object) };
+    throw new UndeclaredError(placeText(place), undeclared, example);
+  }
+
+  #hide<Value extends object>(value: Value, key: string, undeclared: Undeclared): Value {
+    const standIn = new StandIn('value');
+    const get = (): unknown => {
+      this.#read.set(standIn, undeclared);
+      return standIn.value;
+    };
+    return Object.defineProperty({ ...value }, key, { get, enumerable: true });
+  }
+}
+
+/** A local state as a tree of actors, even if the root is the only one. */
+function treeOf({ actors, snapshot, timers }: LocalState): ActorTree {
+  if (actors !== undefined) return actors;
+  const { status } = snapshot;
+  const context = snapshot.context as unknown;
+  const root: RestingActor = {
+    id: '',
+    src: undefined,
+    logic: snapshot.machine,
+    parent: -1,
+    systemId: undefined,
+    isSynced: false,
+    isRunning: true,
+    machineSnapshot: snapshot,
+    data: { status, context },
+    children: [],
+  };
+  const own = timers.map(({ id, event, delay }) => ({
+    source: 0,
+    target: 0,
+    sendId: id,
+    event,
+    delay,
+  }));
+  return { actors: [root], timers: own };
+}
+
+/** The local state in which the actors rest. */
+function stateOf(
+  chart: AnyStateMachine,
+  tree: ActorTree,
+  surroundings: DeclaredEnvironment,
+): LocalState {
+  const { actors } = tree;
+  const [{ data, machineSnapshot }] = actors as readonly [RestingActor];
+  // Properties and traces show a reference to an actor as its id.
+  const shown = unpacker(
+    actors.map(({ id }) => id),
+    (id) => id,
+  )(data) as typeof data;
+  const snapshot = { ...machineSnapshot, ...shown, children: {} } as AnyMachineSnapshot;
+  if (snapshot.status !== 'active') return localState(chart, snapshot, []);
+  const names = timerNames(tree);
+  const timers = tree.timers.map(({ event, delay }, index): Timer => {
+    return { id: names[index]!, event: event as EventObject, delay };
+  });
+  if (actors.length === 1 && shown === data) return localState(chart, snapshot, timers);
+  return {
+    ...textsOf(chart, tree, names),
+    snapshot,
+    timers: timers.sort((left, right) => (left.id < right.id ? -1 : 1)),
+    answers: answersIn(chart, tree, surroundings),
+    actors: tree,
+  };
+}
+
+/**
+ * The same local state with changed data: `change` is applied to the context of each actor, to each
+ * timer's event and to each answer.
+ */
+export function withData(
+  chart: AnyStateMachine,
+  state: LocalState,
+  change: (data: unknown) => unknown,
+): LocalState {
+  const { actors: tree, snapshot, timers, answers } = state;
+  if (tree === undefined) {
+    const running = timers.map((timer) => ({
+      ...timer,
+      event: change(timer.event) as EventObject,
+    }));
+    return localState(chart, { ...snapshot, context: change(snapshot.context) }, running);
+  }
+  // A copy of a mark must be the same object again wherever it refers to the same actor.
+  const marks = unpacker(
+    tree.actors.map((_, index) => Object.freeze({ xstate$$type: 1, index })),
+    (id) => outsideMark(outsideActor(id)),
+  );
+  const changed = (data: unknown) => marks(change(data));
+  const actors = tree.actors.map((actor) => ({
+    ...actor,
+    id: change(actor.id) as string,
+    children: actor.children.map(([name, child]) => [change(name) as string, child] as const),
+    data: changed(actor.data) as RestingActor['data'],
+  }));
+  const running = tree.timers.map((timer) => ({ ...timer, event: changed(timer.event) }));
+  const next = stateOf(chart, { actors, timers: running }, {});
+  return { ...next, answers: change(answers) as LocalState['answers'] };
+}
+
+/** The key and the form of a tree: see `LocalState`. */
+function textsOf(
+  chart: AnyStateMachine,
+  tree: ActorTree,
+  names: readonly string[],
+): Pick<LocalState, 'key' | 'form'> {
+  const sorted = sortedByName(tree);
+  // A chart that reads its own snapshot can see the order in which actors were started.
+  const shown = ignoresEntryOrder(chart) ? sorted : tree;
+  const { exact, canonical } = textsFor(chart).ofAll(dataIn(chart, shown, names));
+  const dataText =
+    shown === sorted ? canonical : textsFor(chart).ofAll(dataIn(chart, sorted, names)).canonical;
+  const visible = (nodes: readonly AnyStateNode[]) => {
+    const [first] = nodes;
+    const isIgnored = first !== undefined && ignoresEntryOrder(first.machine);
+    return isIgnored ? sortedPositionsOf(nodes) : positionsOf(nodes);
+  };
+  return {
+    key: treeText(sorted, names, sortedPositionsOf, dataText),
+    form: `=${treeText(shown, names, visible, exact)}`,
+  };
+}
+
+/** All data in a tree, with what errors call it. */
+function dataIn(
+  chart: AnyStateMachine,
+  { actors, timers }: ActorTree,
+  names: readonly string[],
+): readonly Named[] {
+  const data = actors.flatMap(({ data: { status, ...values }, id, parent }): readonly Named[] => {
+    const owner = parent < 0 ? `chart "${chart.id}"` : `the actor "${id}" of chart "${chart.id}"`;
+    return Object.entries(values)
+      .filter(([, value]) => value !== undefined)
+      .map(([name, value]) => [value, `the ${name} of ${owner}`]);
+  });
+  const events = inOrder(names).map((index): Named => [
+    timers[index]!.event,
+    `the event of timer "${names[index]!}"`,
+  ]);
+  return [...data, ...events];
+}
+
+/** The indices of the texts in alphabetical order. */
+function inOrder(texts: readonly string[]): readonly number[] {
+  return [...texts.keys()].sort((one, other) => (texts[one]! < texts[other]! ? -1 : 1));
+}
+
+/** The same tree with its actors in alphabetical order, whatever the order in which they were started. */
+function sortedByName(tree: ActorTree): ActorTree {
+  const { actors, timers } = tree;
+  const order = inOrder(actorNames(tree));
+  const isSorted = order.every((from, to) => from === to);
+  const isInOrder = ({ children }: RestingActor) =>
+    children.every(([name], at) => at === 0 || children[at - 1]![0] < name);
+  if (isSorted && actors.every(isInOrder)) return tree;
+  const places = actors.map((_, index) => order.indexOf(index));
+  const moved = unpacker(
+    places.map((index) => Object.freeze({ xstate$$type: 1, index })),
+    (id) => outsideMark(outsideActor(id)),
+  );
+  return {
+    actors: order.map((index) => {
+      const { parent, children, data, ...actor } = actors[index]!;
+      return {
+        ...actor,
+        parent: places[parent] ?? -1,
+        data: moved(data) as RestingActor['data'],
+        children: inOrder(children.map(([name]) => name)).map((at) => {
+          const [name, child] = children[at]!;
+          return [name, places[child]!] as const;
+        }),
+      };
+    }),
+    timers: timers.map(({ source, target, event, ...timer }) => ({
+      ...timer,
+      source: places[source]!,
+      target: places[target]!,
+      event: moved(event),
+    })),
+  };
+}
+
+function treeText(
+  { actors, timers }: ActorTree,
+  names: readonly string[],
+  positions: (nodes: readonly AnyStateNode[]) => readonly number[],
+  text: string,
+): string {
+  const each = actors.map(({ machineSnapshot, src, logic, data: values, ...actor }) => [
+    ...[
+      actor.parent < 0 ? '' : actor.id,
+      actor.parent,
+      actor.systemId,
+      actor.isSynced,
+      actor.isRunning,
+      actor.children,
+    ],
+    // Each search has its own copy of the root's chart, and keys must stay comparable.
+    actor.parent < 0 ? '' : typeof src === 'string' ? src : numberOf(logic),
+    ...[values.status, Object.keys(values)],
+    machineSnapshot && placesText(machineSnapshot, positions),
+  ]);
+  const running = inOrder(names).map((index) => {
+    const { source, target, delay } = timers[index]!;
+    return [names[index], source, target, delay];
+  });
+  return JSON.stringify({ each, running, text });
+}
+
+function placesText(
+  snapshot: AnyMachineSnapshot,
+  positions: (nodes: readonly AnyStateNode[]) => readonly number[],
+): unknown {
+  const { active, history } = placesIn(snapshot);
+  const ids = Object.keys(history).sort();
+  return [positions(active), ids.map((id) => [id, positions(history[id] ?? [])])];
+}
+
+const logicNumbers = new WeakMap<object, number>();
+let logicCount = 0;
+
+/** A number for logic without a name. */
+function numberOf(logic: object): number {
+  const known = logicNumbers.get(logic) ?? logicCount++;
+  logicNumbers.set(logic, known);
+  return known;
+}
+
+/** The ids of the timers of a tree, each unique. The root's timers keep the ids of the chart. */
+function timerNames(tree: ActorTree): readonly string[] {
+  const names = actorNames(tree);
+  return tree.timers.map(({ source, sendId }) => {
+    if (source === 0) return sendId;
+    const machine = tree.actors[source]!.machineSnapshot?.machine as AnyStateMachine | undefined;
+    const name = machine === undefined ? sendId : vocabularyOf(machine).timerName({ id: sendId });
+    return `${name} in ${names[source]!}`;
+  });
+}

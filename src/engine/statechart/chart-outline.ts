@@ -1,0 +1,442 @@
+import * as xstate from 'xstate';
+import type { AnyStateMachine, AnyStateNode, AnyTransitionDefinition } from 'xstate';
+import { nodesOf, startOf } from './chart.ts';
+import { codeText, type CodeText } from './code-text.ts';
+import { partsOf, type ChartPart } from './parts.ts';
+import { actionTypes, actorEvents, isAfter, stateDoneType } from './xstate.ts';
+import { isRecord } from '../../protocol/records.ts';
+
+/** A chart as data for drawing: its states and arrows as text, without code. */
+export interface ChartOutline {
+  readonly id: string;
+  /** In document order, the root first. */
+  readonly states: readonly OutlineState[];
+  /** In document order. */
+  readonly arrows: readonly OutlineArrow[];
+}
+
+/** A state of a chart. It may contain other states. */
+export interface OutlineState {
+  /** The path from the root: `working.waiting`. Empty for the root. */
+  readonly path: string;
+  readonly key: string;
+  /** The path of the parent state; null for the root. */
+  readonly parent: string | null;
+  readonly kind: 'atomic' | 'compound' | 'parallel' | 'final' | 'shallow history' | 'deep history';
+  /**
+   * The path of the initial state of a compound state, or of the default target of a history state.
+   * Null for other kinds.
+   */
+  readonly initial: string | null;
+  readonly tags: readonly string[];
+  readonly entry: readonly string[];
+  readonly exit: readonly string[];
+  /** The actors that run while the state is active; left out when there are none. */
+  readonly invokes?: readonly OutlineActor[];
+  /** Of the root: the state machines that are named to be spawned; left out when there are none. */
+  readonly spawns?: readonly OutlineActor[];
+  /** The author's description. */
+  readonly description: string | null;
+}
+
+/** An actor that a chart runs. */
+export interface OutlineActor {
+  /** The name of its logic in the chart; of inline logic its id, if it has one. */
+  readonly name: string;
+  /** The id of its chart if it is a state machine. */
+  readonly chart: string | null;
+}
+
+/** A transition of a chart. */
+export interface OutlineArrow {
+  /** The position in the chart, in the format of {@link ChartPart}: `prepared.on.commit[1]`. */
+  readonly name: string;
+  readonly kind: 'event' | 'after' | 'always' | 'done';
+  /** The type of the event, or the delay: `commit`, `1000`. Empty for the other kinds. */
+  readonly trigger: string;
+  readonly guard: string | null;
+  readonly effects: readonly string[];
+  readonly source: string;
+  /** Empty when the transition changes no state and only runs its effects. */
+  readonly targets: readonly string[];
+  /**
+   * Whether the transition leaves and re-enters its source even if the target is the source or
+   * inside it.
+   */
+  readonly reenters: boolean;
+  readonly description: string | null;
+}
+
+/**
+ * Extracts the states and arrows of a chart for drawing. Inline functions are all called "a function", so that the
+ * outline is the same in a browser, whose code is minified.
+ *
+ * @throws FaultlineError `FL211` when an initial state does not exist.
+ */
+export function chartOutline(chart: AnyStateMachine): ChartOutline {
+  return outlineOf(chart, () => undefined);
+}
+
+/**
+ * The same with the code of inline functions: `[context.retries > 3]`. For code that is not minified.
+ *
+ * @throws FaultlineError `FL211` when an initial state does not exist.
+ */
+export function outlineWithCode(chart: AnyStateMachine): ChartOutline {
+  return outlineOf(chart, codeText);
+}
+
+type ReadCode = typeof codeText;
+
+function outlineOf(chart: AnyStateMachine, read: ReadCode): ChartOutline {
+  return {
+    id: `${chart.id as string | number}`,
+    states: nodesOf(chart).map((node) => outlineState(node, read)),
+    arrows: partsOf(chart).flatMap((part) => outlineArrow(part, read)),
+  };
+}
+
+function outlineState(node: AnyStateNode, read: ReadCode): OutlineState {
+  const { key, parent, tags, entry, exit, description } = node;
+  const invokes = invokedBy(node).map(actorOf);
+  const spawns = parent === undefined ? spawnedBy(node.machine).map(actorOf) : [];
+  const effectsIn = (effects: readonly unknown[]) =>
+    effects.filter((effect) => !isTimerEffect(effect)).map((effect) => effectText(effect, read));
+  return {
+    path: pathOf(node),
+    // That of the root is the machine's id, which XState takes in any type.
+    key: `${key as string | number}`,
+    parent: parent === undefined ? null : pathOf(parent),
+    kind: kindOf(node),
+    initial: initialOf(node),
+    tags,
+    // XState stores an `after` as an entry effect that starts its timer and an exit effect that
+    // stops it.
+    entry: effectsIn(entry),
+    exit: effectsIn(exit),
+    ...(invokes.length > 0 && { invokes }),
+    ...(spawns.length > 0 && { spawns }),
+    description: description ?? null,
+  };
+}
+
+function kindOf({ type, history }: AnyStateNode): OutlineState['kind'] {
+  if (type !== 'history') return type;
+  return history === 'deep' ? 'deep history' : 'shallow history';
+}
+
+function initialOf(node: AnyStateNode): string | null {
+  if (node.type === 'compound') return pathOf(startOf(node).target[0] as AnyStateNode);
+  if (node.type !== 'history') return null;
+  const { target } = node.config as { readonly target?: string };
+  const parentNode = node.parent as AnyStateNode;
+  // Without a default target, a history state leads to the initial state of its parent.
+  if (target === undefined) return initialOf(parentNode);
+  if (target.startsWith('#')) return pathOf(node.machine.getStateNodeById(target));
+  return [...parentNode.path, target].join('.');
+}
+
+function outlineArrow(
+  { name, node, transition }: ChartPart,
+  read: ReadCode,
+): readonly OutlineArrow[] {
+  if (transition === undefined) return [];
+  return [
+    {
+      name,
+      ...triggerOf(node, transition),
+      guard: transition.guard === undefined ? null : guardText(transition.guard, read),
+      effects: transition.actions.map((effect) => effectText(effect, read)),
+      source: pathOf(node),
+      targets: (transition.target ?? []).map(pathOf),
+      reenters: transition.reenter,
+      description: transition.description ?? null,
+    },
+  ];
+}
+
+function triggerOf(
+  node: AnyStateNode,
+  { eventType }: AnyTransitionDefinition,
+): Pick<OutlineArrow, 'kind' | 'trigger'> {
+  const { id, after } = node;
+  const delayed = after.find((other) => other.eventType === eventType);
+  if (delayed !== undefined) return { kind: 'after', trigger: String(delayed.delay) };
+  if (eventType === '') return { kind: 'always', trigger: '' };
+  if (eventType === stateDoneType(id)) return { kind: 'done', trigger: '' };
+  return { kind: 'event', trigger: actorEventText(node, String(eventType)) ?? String(eventType) };
+}
+
+/** Formats an event of an invoked actor: `load done`. */
+function actorEventText(node: AnyStateNode, eventType: string): string | undefined {
+  const names = invokedBy(node);
+  const texts = node.invoke.flatMap(({ id }, index) => {
+    const { onDone, onError, onSnapshot } = actorEvents(id);
+    const words = { [onDone]: 'done', [onError]: 'error', [onSnapshot]: 'snapshot' };
+    return words[eventType] === undefined ? [] : [`${names[index]!.name} ${words[eventType]}`];
+  });
+  return texts[0];
+}
+
+function actorOf({ name, logic }: NamedLogic): OutlineActor {
+  return { name, chart: chartIdOf(logic) ?? null };
+}
+
+interface NamedLogic {
+  readonly name: string;
+  readonly logic: unknown;
+}
+
+function invokedBy(node: AnyStateNode): readonly NamedLogic[] {
+  // XState replaces inline logic by a name; only the author's declaration still has it.
+  const { invoke: declared = [] } = node.config as { readonly invoke?: unknown };
+  const sources = [declared].flat() as readonly { readonly src?: unknown; readonly id?: string }[];
+  const actors = node.machine.implementations.actors as Readonly<Record<string, unknown>>;
+  return node.invoke.map((_, index) => {
+    const { src, id } = sources[index] ?? {};
+    if (typeof src === 'string') return { name: src, logic: actors[src] };
+    return { name: id ?? chartIdOf(src) ?? 'actor', logic: src };
+  });
+}
+
+/**
+ * The state machines that a chart can spawn: those that it names and doesn't invoke. Logic that an inline function
+ * spawns without a name is unknown.
+ */
+function spawnedBy(chart: AnyStateMachine): readonly NamedLogic[] {
+  const invoked = new Set(
+    nodesOf(chart).flatMap((node) => invokedBy(node).map(({ logic }) => logic)),
+  );
+  return Object.entries(chart.implementations.actors as Readonly<Record<string, unknown>>)
+    .filter(([, logic]) => chartIdOf(logic) !== undefined && !invoked.has(logic))
+    .map(([name, logic]) => ({ name, logic }));
+}
+
+/** A chart, and the names of the charts that run within it. */
+export interface RelatedChart {
+  readonly outline: ChartOutline;
+  /** The names of the state machines that it invokes or spawns among all related charts, by their names in its picture. */
+  readonly children: ReadonlyMap<string, string>;
+}
+
+/**
+ * The outlines of some charts, with their code, and those of the state machines that they invoke or spawn. Each has a
+ * name of its own.
+ *
+ * @throws FaultlineError `FL211` when an initial state does not exist.
+ */
+export function relatedCharts(
+  charts: ReadonlyMap<string, AnyStateMachine>,
+): ReadonlyMap<string, RelatedChart> {
+  const names = new Map([...charts].map(([name, chart]) => [chart, name]));
+  const found = new Map<string, RelatedChart>();
+  const taken = new Set(charts.keys());
+  const pending = [...charts];
+  for (const [name, chart] of pending) {
+    const children = new Map<string, string>();
+    const ambiguous = new Set<string>();
+    for (const actor of [...nodesOf(chart).flatMap(invokedBy), ...spawnedBy(chart)]) {
+      if (chartIdOf(actor.logic) === undefined) continue;
+      const child = actor.logic as AnyStateMachine;
+      const known = names.get(child) ?? freeName(actor.name, name, taken);
+      if (!names.has(child)) pending.push([known, child]);
+      names.set(child, known);
+      taken.add(known);
+      if (children.has(actor.name) && children.get(actor.name) !== known) ambiguous.add(actor.name);
+      children.set(actor.name, known);
+    }
+    for (const actor of ambiguous) children.delete(actor);
+    found.set(name, { outline: titled(outlineWithCode(chart), name), children });
+  }
+  return found;
+}
+
+/** XState calls a chart without an id "(machine)". */
+function titled(outline: ChartOutline, name: string): ChartOutline {
+  if (outline.id !== '(machine)') return outline;
+  const [root, ...states] = outline.states as [OutlineState, ...OutlineState[]];
+  return { ...outline, id: name, states: [{ ...root, key: name }, ...states] };
+}
+
+function freeName(name: string, parent: string, taken: ReadonlySet<string>): string {
+  return taken.has(name) ? freeName(`${parent}.${name}`, parent, taken) : name;
+}
+
+function pathOf({ path }: AnyStateNode): string {
+  return path.join('.');
+}
+
+/** The properties that XState stores on its built-in effects and guards. */
+interface BuiltIn {
+  readonly name: string;
+  readonly type?: string;
+  readonly event?: unknown;
+  readonly assignment?: unknown;
+  readonly id?: unknown;
+  readonly sendId?: unknown;
+  readonly to?: unknown;
+  readonly src?: unknown;
+  readonly actorRef?: unknown;
+  readonly collect?: unknown;
+  readonly value?: unknown;
+  readonly label?: unknown;
+  readonly guards?: readonly unknown[];
+  readonly stateValue?: unknown;
+}
+
+/** Describes an effect briefly: by its name, or by its code if it is inline. */
+function effectText(effect: unknown, read: ReadCode): string {
+  if (typeof effect !== 'function') return namedText(effect);
+  const { type, event, assignment, sendId, collect, label } = effect as unknown as BuiltIn;
+  switch (type) {
+    case actionTypes.assign: {
+      const keys = isRecord(assignment) ? Object.keys(assignment) : codeOf(assignment, read)?.keys;
+      return words('assign', keys?.join(', '));
+    }
+    case actionTypes.raise:
+      return words('raise', eventName(event, read));
+    case actionTypes.emit:
+      return words('emit', eventName(event, read));
+    case actionTypes.cancel:
+      return words('cancel', textOf(sendId, read));
+    case actionTypes.log:
+      return words('log', textOf(label, read));
+    case actionTypes.enqueueActions:
+      return textOf(collect, read) ?? 'enqueueActions';
+    case undefined:
+      return functionText(effect, read);
+    default:
+      return actorEffectText(effect, read);
+  }
+}
+
+/** Describes an effect on another actor. */
+function actorEffectText({ type = '', to, event, src, actorRef }: BuiltIn, read: ReadCode): string {
+  switch (type) {
+    case actionTypes.sendTo:
+      return sendText(to, event, read);
+    case actionTypes.spawnChild:
+      return words('spawn', typeof src === 'string' ? src : chartIdOf(src));
+    case actionTypes.stopChild:
+      return words('stop', actorName(actorRef, read));
+    default:
+      return type;
+  }
+}
+
+function textOf(value: unknown, read: ReadCode): string | undefined {
+  return typeof value === 'string' ? value : codeOf(value, read)?.text;
+}
+
+function words(...texts: readonly (string | undefined)[]): string {
+  return texts.filter((text) => text !== undefined && text !== '').join(' ');
+}
+
+function codeOf(code: unknown, read: ReadCode): CodeText | undefined {
+  return typeof code === 'function' ? read(code as (...args: never[]) => unknown) : undefined;
+}
+
+/** `send NEXT to parent`, with as much of it as is known. */
+function sendText(to: unknown, event: unknown, read: ReadCode): string {
+  const receiver = actorName(to, read);
+  const name = eventName(event, read);
+  if (receiver === undefined) return words('send', name);
+  return name === 'event' ? `forward to ${receiver}` : words('send', name, 'to', receiver);
+}
+
+/** The name of an actor: its id, or `form` for `({ context }) => context.form`. */
+function actorName(actor: unknown, read: ReadCode): string | undefined {
+  if (typeof actor === 'string') return actor.replace(/^#_/, '');
+  const text = codeOf(actor, read)?.text;
+  return text?.replace(/^context\./, '').replace(/^system\.get\('(.*)'\)$/, '$1');
+}
+
+/** The type of an event; the code for it if the type is not constant. */
+function eventName(event: unknown, read: ReadCode): string | undefined {
+  const type = isRecord(event) ? event.type : event;
+  if (typeof type === 'string') return type;
+  const { type: known, text } = codeOf(event, read) ?? {};
+  return known ?? (text?.startsWith('{') === true ? undefined : text);
+}
+
+function chartIdOf(logic: unknown): string | undefined {
+  return isRecord(logic) && 'root' in logic ? String(logic.id) : undefined;
+}
+
+/** The name of a function; of one without a name its code. */
+function functionText(code: unknown, read: ReadCode): string {
+  const { name } = code as BuiltIn;
+  // JavaScript names an inline function after its key.
+  if (!keysOfCode.has(name)) return name;
+  const text = codeOf(code, read)?.text ?? '';
+  return text === '' ? 'a function' : text;
+}
+
+const keysOfCode = new Set(['', 'actions', 'entry', 'exit', 'guard']);
+
+/** Whether an effect starts or stops the timer of an `after`. */
+function isTimerEffect(effect: unknown): boolean {
+  if (typeof effect !== 'function') return false;
+  const { id, sendId } = effect as unknown as BuiltIn;
+  return isAfter(id) || isAfter(sendId);
+}
+
+/** Describes a guard briefly: by its name, by the guards that it combines, or by its code. */
+export function guardText(guard: unknown, read: ReadCode = () => undefined): string {
+  if (typeof guard !== 'function') return namedText(guard);
+  const { guards, stateValue } = guard as unknown as BuiltIn;
+  const inside = guards?.map((one) => {
+    const text = guardText(one, read);
+    return isCombined(one) ? `(${text})` : text;
+  });
+  if (inside !== undefined) {
+    const combinator = combinatorOf(guard);
+    return combinator === 'not' ? `not ${inside.join(' ')}` : inside.join(` ${combinator} `);
+  }
+  if (stateValue !== undefined) return `in ${valueText(stateValue)}`;
+  return functionText(guard, read);
+}
+
+function isCombined(guard: unknown): boolean {
+  return typeof guard === 'function' && ((guard as Partial<BuiltIn>).guards?.length ?? 0) > 1;
+}
+
+/** A name with its constant parameters. Parameters computed by a function are unknown here. */
+function namedText(named: unknown): string {
+  if (typeof named === 'string') return named;
+  const { type, params } = named as { readonly type: string; readonly params?: unknown };
+  if (params === undefined || typeof params === 'function') return type;
+  return `${type}(${isRecord(params) ? fieldsText(params) : valueText(params)})`;
+}
+
+function fieldsText(fields: Readonly<Record<string, unknown>>): string {
+  return Object.entries(fields)
+    .map(([name, value]) => `${name}=${valueText(value)}`)
+    .join(', ');
+}
+
+function valueText(value: unknown): string {
+  return typeof value === 'string' ? value : JSON.stringify(value);
+}
+
+/** The ways in which XState combines guards. */
+export type Combinator = 'and' | 'or' | 'not';
+
+/** Made on first use: a version of XState without them is refused with a reason before that. */
+let combinators: ReadonlyMap<unknown, Combinator> | undefined;
+
+/** The way in which a guard combines others; undefined when it combines none. */
+export function combinatorOf(guard: unknown): Combinator | undefined {
+  // Compare the functions themselves: a minifier changes their names.
+  combinators ??= new Map([
+    [checkOf(xstate.and([])), 'and'],
+    [checkOf(xstate.or([])), 'or'],
+    [checkOf(xstate.not(() => true)), 'not'],
+  ]);
+  return combinators.get(checkOf(guard));
+}
+
+/** The function that XState calls to evaluate a built-in guard. Each kind of guard has one. */
+function checkOf(guard: unknown): unknown {
+  return typeof guard === 'function' && 'check' in guard ? guard.check : guard;
+}

@@ -1,0 +1,285 @@
+import type { AnyStateMachine, AnyStateNode, EventObject } from 'xstate';
+import { FaultlineError } from '../../errors.ts';
+import { eventTypesOf } from './event-types.ts';
+import type { ActorAnswers } from '../../protocol/role.ts';
+import { explorable } from './actor-logic.ts';
+import type { Answer } from './answer.ts';
+import { canBeTogether, hearsIn, nodesOf } from './chart.ts';
+import type { ActorTree, RestingActor } from './local-state.ts';
+import type { Undeclared } from './undeclared.ts';
+import { actorEvents, isMachine, isNamed, ownCodeFields } from './xstate.ts';
+
+/** The possible actions of a process's environment, as its role declares them. */
+export interface DeclaredEnvironment {
+  /** The answers of the actors, by name or source. */
+  readonly actors?: Readonly<Record<string, ActorAnswers>> | undefined;
+  /** The events that the process receives from outside. Callbacks send the same. */
+  readonly stimuli?: readonly EventObject[] | undefined;
+  /** Whether a machine is checked on its own: what it emits, or sends to its parent, reaches no process. */
+  readonly isSingle?: boolean | undefined;
+}
+
+/**
+ * Lists the possible next actions of the environment's actors.
+ *
+ * @param chart - The chart of the root.
+ */
+export function answersIn(
+  chart: AnyStateMachine,
+  tree: ActorTree,
+  surroundings: DeclaredEnvironment,
+): readonly Answer[] {
+  const names = actorNames(tree);
+  return tree.actors.flatMap((actor, index): readonly Answer[] => {
+    const { kind } = explorable(actor.logic);
+    if (!actor.isRunning || kind === 'machine' || kind === 'reducer') return [];
+    const name = names[index]!;
+    const declared = declaredFor(surroundings, tree, index);
+    const parent = tree.actors[actor.parent]!.machineSnapshot;
+    const isHeard = (type: string) => parent === undefined || hearsIn(parent, type);
+    const answers = (
+      outcome: Answer['outcome'],
+      values: readonly unknown[] | undefined,
+      byDefault: boolean,
+    ) =>
+      values?.map((value): Answer => ({ actor: name, outcome, value })) ??
+      (byDefault ? [{ actor: name, outcome } as const] : []);
+    const sends = (): readonly Answer[] => {
+      const events = declaredEvents(surroundings, tree, index) ?? [];
+      const named =
+        parent === undefined || declared?.sends !== undefined ? [] : typesHeardBy(parent.machine);
+      const bare = named.filter((type) => !events.some((event) => event.type === type));
+      return [...events, ...bare.map((type) => ({ type }))]
+        .filter(({ type }) => isHeard(type))
+        .map((value): Answer => ({ actor: name, outcome: 'sends', value }));
+    };
+    const mayFail = isHeard(actorEvents(actor.id).onError);
+    if (!mayFail && declared?.error === undefined && kind !== 'callback') {
+      (neverFailing(chart) as Set<string>).add(name);
+    }
+    const fails = answers('error', declared?.error, mayFail);
+    switch (kind) {
+      case 'promise':
+        return [...answers('done', declared?.done, true), ...fails];
+      case 'observable':
+        return [
+          ...answers('next', declared?.next, actor.isSynced),
+          ...answers('done', undefined, true),
+          ...fails,
+        ];
+      case 'events':
+        return [...sends(), ...answers('done', undefined, true), ...fails];
+      case 'callback':
+        return sends();
+    }
+  });
+}
+
+/** The answers that the role declares for an actor: by its full name, its id or its source. */
+function declaredFor(
+  { actors: declared }: DeclaredEnvironment,
+  tree: ActorTree,
+  index: number,
+): ActorAnswers | undefined {
+  if (declared === undefined) return undefined;
+  const { id, src } = tree.actors[index]!;
+  const names = [actorNames(tree)[index]!, id, ...(typeof src === 'string' ? [src] : [])];
+  const name = names.find((one) => Object.hasOwn(declared, one));
+  return name === undefined ? undefined : declared[name];
+}
+
+/** The events that a callback is declared to send. The stimuli of the process count as declared. */
+export function declaredEvents(
+  surroundings: DeclaredEnvironment,
+  tree: ActorTree,
+  index: number,
+): readonly EventObject[] | undefined {
+  const declared = declaredFor(surroundings, tree, index)?.sends;
+  return declared ?? (tree.actors[index]!.parent === 0 ? surroundings.stimuli : undefined);
+}
+
+/** Names the values of an observable if the role doesn't declare them, so that no chart reads them. */
+export function undeclaredValues(
+  surroundings: DeclaredEnvironment,
+  tree: ActorTree,
+  index: number,
+): Undeclared | undefined {
+  const { kind } = explorable(tree.actors[index]!.logic);
+  if (kind !== 'observable' || declaredFor(surroundings, tree, index)?.next) return undefined;
+  return { source: actorNames(tree)[index]!, outcome: 'next' };
+}
+
+const typesHeard = new WeakMap<AnyStateMachine, readonly string[]>();
+
+/** The event types that a machine handles, with one example for each wildcard. */
+function typesHeardBy(machine: AnyStateMachine): readonly string[] {
+  const known = typesHeard.get(machine);
+  if (known !== undefined) return known;
+  const { named, unnamed } = eventTypesOf(machine);
+  const types = [...named, ...unnamed];
+  typesHeard.set(machine, types);
+  return types;
+}
+
+const failuresLeftOut = new WeakMap<AnyStateMachine, Set<string>>();
+
+/**
+ * The promises and observables whose failure was not explored so far, by name: the role declares no
+ * error, and the chart has no `onError`.
+ */
+export function neverFailing(chart: AnyStateMachine): ReadonlySet<string> {
+  const known = failuresLeftOut.get(chart) ?? new Set<string>();
+  failuresLeftOut.set(chart, known);
+  return known;
+}
+
+/**
+ * The names of all actors in a tree, each unique: `fetchUser`, or `session.fetchUser` below a child.
+ *
+ * An actor that its parent has replaced by another with the same id gets a number.
+ */
+export function actorNames({ actors }: ActorTree): readonly string[] {
+  const names: string[] = [];
+  const taken = new Set<string>();
+  const isReplaced = (index: number): boolean => {
+    const { parent } = actors[index]!;
+    if (parent < 0) return false;
+    return isReplaced(parent) || !actors[parent]!.children.some(([, child]) => child === index);
+  };
+  const nameAt = (index: number): string => {
+    const actor = actors[index]!;
+    const { parent, id } = actor;
+    if (parent < 0) return '';
+    const above = (names[parent] ??= nameAt(parent));
+    const own = ownName(actor, actors[parent]!);
+    const name = above === '' ? own : `${above}.${own}`;
+    let unique = name;
+    if (taken.has(unique) && own !== id) unique = `${name} (${id})`;
+    for (let number = 2; taken.has(unique); number += 1) unique = `${name} #${number}`;
+    taken.add(unique);
+    return unique;
+  };
+  // Sorted by id, so that the names don't depend on which actor was started first.
+  const order = [...actors.keys()].sort(
+    (one, other) =>
+      Number(isReplaced(one)) - Number(isReplaced(other)) ||
+      (actors[one]!.id < actors[other]!.id ? -1 : 1),
+  );
+  for (const index of order) names[index] ??= nameAt(index);
+  return names;
+}
+
+/** Matches the ids that XState makes up: `0.machine.state` for an invoke, `x:1` for a spawned actor. */
+const madeUpId = /^(?:\d+\.|x:\d+$)/;
+
+function ownName({ id, src }: RestingActor, parent: RestingActor): string {
+  const machine = parent.machineSnapshot?.machine as AnyStateMachine | undefined;
+  const node = machine && nodesOf(machine).find((one) => one.invoke.some((each) => each.id === id));
+  return nameOfInvoke({ id, src }, node);
+}
+
+/** The name of the actor that a chart invokes with this id. Undefined if it invokes none. */
+export function invokedIn(chart: AnyStateMachine, id: string): string | undefined {
+  for (const node of nodesOf(chart)) {
+    const invoked = node.invoke.find((one) => one.id === id);
+    if (invoked !== undefined) return nameOfInvoke(invoked, node);
+  }
+  return undefined;
+}
+
+/**
+ * The name of an invoked actor: its id, the name of its source, or the state that invokes it. If another state can
+ * run an actor with the same source at the same time, its state is added: `fetchUser in mail.loading`.
+ */
+export function nameOfInvoke(
+  { id, src }: { readonly id: string; readonly src: unknown },
+  node: AnyStateNode | undefined,
+): string {
+  if (!madeUpId.test(id)) return id;
+  const place = node && (node.path.join('.') || node.key);
+  if (isNamed(src)) {
+    return node !== undefined && isInvokedBeside(src, node) ? `${src} in ${place!}` : src;
+  }
+  return place === undefined ? id : `invoke in ${place}`;
+}
+
+function isInvokedBeside(src: string, node: AnyStateNode): boolean {
+  return nodesOf(node.machine).some(
+    (other) =>
+      other !== node &&
+      other.invoke.some((one) => one.src === src && madeUpId.test(one.id)) &&
+      canBeTogether(other, node),
+  );
+}
+
+/**
+ * Checks that a role declares answers only for actors that its chart can run.
+ *
+ * @throws FaultlineError `FL108`.
+ */
+export function requireActors(
+  chart: AnyStateMachine,
+  declared: DeclaredEnvironment['actors'],
+): void {
+  const keys = Object.keys(declared ?? {});
+  if (keys.length === 0) return;
+  const { names, isOpen } = actorsOf(chart, new Set());
+  const isKnown = (key: string) => names.has(key) || names.has(key.split('.').at(-1)!);
+  // Of several actors with one source, all but the first have an id or a number in their names.
+  const unknown = keys.find(
+    (key) => !isKnown(key) && !isKnown(key.replace(/ \(\d+\..*\)$| #\d+$/, '')),
+  );
+  // Actors that an action spawns in place get their names only when they run.
+  if (unknown === undefined || isOpen) return;
+  const known = [...names].filter((name) => !madeUpId.test(name));
+  throw new FaultlineError(
+    'FL108',
+    `A role declares answers of the actor "${unknown}", which chart "${chart.id}" does not have.`,
+    known.length === 0 ? 'leave it out.' : `use ${known.join(', ')}.`,
+  );
+}
+
+interface KnownActors {
+  readonly names: ReadonlySet<string>;
+  /** Whether an action may spawn logic that has no name in `setup`. */
+  readonly isOpen: boolean;
+}
+
+function actorsOf(chart: AnyStateMachine, seen: Set<unknown>): KnownActors {
+  seen.add(chart.config);
+  const names = new Set<string>();
+  const { actors, actions } = chart.implementations as unknown as Readonly<
+    Record<'actors' | 'actions', Readonly<Record<string, unknown>>>
+  >;
+  const nodes = nodesOf(chart);
+  for (const node of nodes) {
+    for (const invoked of node.invoke) names.add(nameOfInvoke(invoked, node)).add(invoked.id);
+  }
+  const inPlace = nodes.flatMap(({ config }) => [(config as { invoke?: unknown }).invoke].flat());
+  const logic = [
+    ...Object.values(actors),
+    ...inPlace.map((one) => (one as { readonly src?: unknown } | undefined)?.src),
+  ];
+  let isOpen = [chart.config, actions].some((code) => hasCode(code, /\bspawn/));
+  for (const name of Object.keys(actors)) names.add(name);
+  for (const one of logic) {
+    if (!isMachine(one) || seen.has(one.config)) continue;
+    const below = actorsOf(one, seen);
+    for (const name of below.names) names.add(name);
+    isOpen ||= below.isOpen;
+  }
+  return { names, isOpen };
+}
+
+/** Whether a function in a configuration matches a pattern. */
+export function hasCode(config: unknown, pattern: RegExp, seen = new Set<unknown>()): boolean {
+  if (typeof config === 'function' && pattern.test(Function.prototype.toString.call(config))) {
+    return true;
+  }
+  const isObject = typeof config === 'function' || (typeof config === 'object' && config !== null);
+  if (!isObject || seen.has(config) || isMachine(config)) return false;
+  seen.add(config);
+  return Object.entries(config).some(
+    ([key, part]) => !ownCodeFields.includes(key) && hasCode(part, pattern, seen),
+  );
+}

@@ -1,0 +1,142 @@
+import type { AnyStateMachine } from 'xstate';
+import { FaultlineError } from '../../errors.ts';
+import { invokedLogic, nodesOf, vocabularyOf } from './chart.ts';
+import { hasCode } from './environment.ts';
+import { timerId, type RaiseParams } from './timers.ts';
+import { actionTypes, isAfter, isMachine } from './xstate.ts';
+
+/** Names in a chart, as far as they can be read from it. */
+export interface Names {
+  readonly known: readonly string[];
+  /** Whether steps may make names that can't be read: with a function, or in another actor. */
+  readonly mayGrow: boolean;
+}
+
+/** What XState stores on its effects. */
+interface Effect {
+  readonly type?: string;
+  readonly id?: unknown;
+  readonly event?: unknown;
+  readonly delay?: unknown;
+  readonly src?: unknown;
+  readonly assignment?: unknown;
+}
+
+/** The names by which a declaration can mean a chart's timers, and those of the machines that it runs. */
+export function timerNamesIn(chart: AnyStateMachine): Names {
+  const machines = machinesIn(chart);
+  const timers = machines.flatMap(timersOf);
+  const mayStartMore = (machine: AnyStateMachine) =>
+    callsIn(machine, '(?:raise|sendTo|sendParent|spawn|spawnChild)');
+  return {
+    known: [...new Set(timers.flatMap(({ names }) => names))],
+    mayGrow: timers.some(({ timer }) => timer === undefined) || machines.some(mayStartMore),
+  };
+}
+
+/**
+ * The timers that a name means, as actions call them.
+ *
+ * @throws FaultlineError `FL104` for a delay whose timers can't be told from others.
+ */
+export function timersCalled(chart: AnyStateMachine, name: string): readonly string[] {
+  const known = calledTimers.get(chart) ?? new Map<string, readonly string[]>();
+  calledTimers.set(chart, known);
+  if (!known.has(name)) known.set(name, findTimers(chart, name));
+  return known.get(name)!;
+}
+
+const calledTimers = new WeakMap<AnyStateMachine, Map<string, readonly string[]>>();
+
+function findTimers(chart: AnyStateMachine, name: string): readonly string[] {
+  const machines = machinesIn(chart);
+  const timers = machines.flatMap(timersOf);
+  const meant = timers.filter(({ names }) => names.includes(name)).map(({ timer }) => timer);
+  const inCode = new RegExp(String.raw`\bdelay:\s*(['"\x60])${name.replaceAll(/\W/g, '.')}\1`);
+  const isUnclear =
+    meant.includes(undefined) ||
+    timers.some(({ timer, names }) => meant.includes(timer) && !names.includes(name)) ||
+    machines.some(({ config, implementations }) => hasCode([config, implementations], inCode));
+  if (!isUnclear) return [...new Set([name, ...(meant as readonly string[])])];
+  throw new FaultlineError(
+    'FL104',
+    `The delay "${name}" doesn't say which timers of chart "${chart.id}" are meant: a function starts one, or one shares its id or event with a timer of another delay.`,
+    `give each of them an id of its own, { delay: '${name}', id: '…' }, and name that instead.`,
+  );
+}
+
+/** A place at which a chart starts a timer. */
+interface WrittenTimer {
+  /** See `Vocabulary.timerName`. Undefined if a function makes its id. */
+  readonly timer: string | undefined;
+  /** The names for it: that one, its named delay, and the type of its event if it has no id. */
+  readonly names: readonly string[];
+}
+
+function timersOf(chart: AnyStateMachine): readonly WrittenTimer[] {
+  const vocabulary = vocabularyOf(chart);
+  const after = nodesOf(chart).flatMap((node) =>
+    node.after.map(({ eventType }) => vocabulary.timerName({ id: eventType as string })),
+  );
+  const sent = [actionTypes.raise, actionTypes.sendTo].flatMap((type) => effectsIn(chart, type));
+  const delayed = sent.flatMap(({ id, event, delay }): WrittenTimer | [] => {
+    if (delay === undefined) return [];
+    const name = id ?? (event as { readonly type?: unknown } | undefined)?.type;
+    const ofDelay = typeof delay === 'string' ? [delay] : [];
+    if (typeof name !== 'string') return { timer: undefined, names: ofDelay };
+    const timer = vocabulary.timerName({ id: timerId({ id, event, delay } as RaiseParams) });
+    return { timer, names: [name, timer, ...ofDelay] };
+  });
+  return [...after.map((timer) => ({ timer, names: [timer] })), ...delayed];
+}
+
+/** A chart, and the machines that it or they name as actors. */
+function machinesIn(chart: AnyStateMachine): readonly AnyStateMachine[] {
+  const machines = new Set([chart]);
+  for (const machine of machines) {
+    const logics = [
+      ...Object.values<unknown>(machine.implementations.actors),
+      ...nodesOf(machine).flatMap((node) =>
+        node.invoke.map((_, index) => invokedLogic(machine, node, index)),
+      ),
+      ...effectsIn(machine, actionTypes.spawnChild).map(({ src }) => src),
+    ];
+    for (const logic of logics) if (isMachine(logic)) machines.add(logic);
+  }
+  return [...machines];
+}
+
+/** The keys that a chart's context has as it is written, and those that its steps add. */
+export function assignedKeysIn(chart: AnyStateMachine): Names {
+  const assignments = effectsIn(chart, actionTypes.assign).map(({ assignment }) => assignment);
+  const { context } = chart.config as { readonly context?: unknown };
+  return {
+    known: [context, ...assignments].flatMap((one) =>
+      typeof one === 'object' && one ? Object.keys(one) : [],
+    ),
+    mayGrow: assignments.some((one) => typeof one === 'function') || callsIn(chart, 'assign'),
+  };
+}
+
+/** Whether a function in the chart calls XState's function of this name, as one in `enqueueActions` can. */
+function callsIn({ config, implementations }: AnyStateMachine, name: string): boolean {
+  // XState's own effect is a function of the same name.
+  return hasCode([config, implementations], new RegExp(String.raw`(?<!function )\b${name}\s*\(`));
+}
+
+/** The effects of a type, whether named or written in place. */
+function effectsIn(chart: AnyStateMachine, type: string): readonly Effect[] {
+  const inPlace = nodesOf(chart).flatMap(({ entry, exit, transitions, always = [] }) => [
+    ...entry,
+    ...exit,
+    ...[...transitions.values(), always].flat().flatMap(({ actions }) => actions),
+  ]);
+  const named: readonly unknown[] = Object.values(chart.implementations.actions);
+  return [...inPlace, ...named].filter(
+    (effect): effect is Effect & (() => void) =>
+      typeof effect === 'function' &&
+      (effect as Effect).type === type &&
+      // The event of an `after` is raised, too.
+      !isAfter((effect as Effect).id),
+  );
+}

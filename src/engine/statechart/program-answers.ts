@@ -1,0 +1,81 @@
+import { clocksStandStill, noteFixedSource, standingAt } from '../../protocol/without-clock.ts';
+import { isObject } from '../../protocol/records.ts';
+
+/** A guard that XState evaluates. */
+export interface GuardCall {
+  readonly name: string;
+  readonly guard: (...given: unknown[]) => unknown;
+  readonly given: readonly [seen: GuardEvent, ...unknown[]];
+}
+
+interface GuardEvent {
+  readonly context?: unknown;
+  readonly event?: Fields;
+}
+
+/** The event that a guard sees. */
+export type Fields = Readonly<Record<string, unknown>>;
+
+/**
+ * Asks what the program answers in a step. Undefined if the event doesn't say it.
+ *
+ * @param name - The name of a call, as in {@link isAnswer}.
+ */
+export type Ask = (event: Fields, name: string, choices: readonly unknown[]) => unknown;
+
+/**
+ * Whether a field of an event isn't part of its payload, but what a call in the program returns while the machine
+ * handles the event: `{ type: 'send', 'isOnline()': true }`.
+ */
+export function isAnswer(field: string): boolean {
+  return field.endsWith(')');
+}
+
+/** What an event says that the program answers. */
+export const answerIn: Ask = (event, name) => {
+  // The events of actors have no fields of their own.
+  const holders = [event, event.output, event.error, event.input];
+  const names = [name, name.replace(/\(\)$/, '')];
+  for (const holder of holders.filter(isObject)) {
+    const said = names.find((one) => Object.hasOwn(holder, one));
+    if (said !== undefined) return holder[said];
+  }
+  return undefined;
+};
+
+/**
+ * What a guard returns. In a machine that is checked alone, a guard without parameters asks the program, which may say
+ * yes or no, and a guard that reads the clock may be evaluated at any time. The event says which.
+ */
+export function guardResultOf({ guard, name, given }: GuardCall, ask = answerIn): unknown {
+  if (!clocksStandStill()) return guard(...given);
+  const { event = {} } = given[0];
+  if (asksProgram(guard)) {
+    const call = /^[\w$]+$/.test(name) ? `${name}()` : `(${name})`;
+    const answer = ask(event, call, [true, false]);
+    if (answer === undefined) noteFixedSource(call);
+    return answer ?? guard(...given);
+  }
+  const { value, used } = standingAt(undefined, () => guard(...given));
+  const call = [...used].find(isAnswer);
+  for (const one of used) if (!isAnswer(one)) noteFixedSource(one);
+  if (call === undefined) return value;
+  const at = ask(event, call, call === 'Math.random()' ? [0, 0.999] : ['2026-01-01', '2036-01-01']);
+  if (at === undefined) used.forEach(noteFixedSource);
+  return at === undefined ? value : standingAt(at, () => guard(...given)).value;
+}
+
+const withoutParameters = /^(?:function\b[^(]*|[\w$]*)\(\s*\)/;
+const isConstant = /(?:=>|\breturn)\s*(?:true|false|!0|!1)\s*;?\s*\}?$/;
+
+function asksProgram(guard: GuardCall['guard']): boolean {
+  const code = Function.prototype.toString.call(guard);
+  return guard.length === 0 && withoutParameters.test(code) && !isConstant.test(code);
+}
+
+/** The name of a guard that stands in a transition: that of the function, or its code. */
+export function nameOfGuard(guard: GuardCall['guard']): string {
+  if (guard.name !== '' && guard.name !== 'guard') return guard.name;
+  const code = Function.prototype.toString.call(guard);
+  return code.replace(/^[^]*?=>\s*/, '').replaceAll(/\s+/g, ' ');
+}

@@ -1,0 +1,402 @@
+import * as xstate from 'xstate';
+import type {
+  AnyActor,
+  AnyMachineSnapshot,
+  AnyStateMachine,
+  AnyStateNode,
+  EventObject,
+  InspectionEvent,
+} from 'xstate';
+import { FaultlineError, type ErrorCode } from '../../errors.ts';
+import { standInForBrowser } from './browser.ts';
+import { noteSnapshotRead } from './entry-order.ts';
+import { noteUse, refusal, withoutClock, type Use } from '../../protocol/without-clock.ts';
+import { nameOfGuard, guardResultOf, type GuardCall } from './program-answers.ts';
+import type { LocalState } from './local-state.ts';
+import { errorTexts, selfProperties, systemProperties } from './xstate.ts';
+
+/**
+ * Runs an XState computation without access to the clock, and explains in plain words any error
+ * that it throws.
+ *
+ * @throws FaultlineError `FL203`, `FL204`, `FL206`, `FL207`, `FL209`, `FL210`, `FL214`, `FL215` or
+ * `FL607`.
+ */
+export function attempt<Value>(place: Place, compute: () => Value): Value {
+  const { value, failure, used } = withoutClock(compute, stoppedClocks.get(place.chart.config));
+  // Reported even if the chart itself has caught the error.
+  if (used?.kind === 'actor') throw needsActors;
+  // XState starts a timer to report an error in a listener, such as that of an endless step.
+  const isEndless = failure?.error instanceof FaultlineError && failure.error.code === 'FL209';
+  if (used !== undefined && !isEndless && (used.kind !== 'listener' || failure === undefined)) {
+    const { code, describe, fix } = refusals[used.kind];
+    throw new FaultlineError(code, `${placeText(place)} ${describe(used.name)}`, fix);
+  }
+  if (failure !== undefined) throw explain(place, failure.error);
+  return value;
+}
+
+/** For each chart whose clocks stand still, the clocks that it has read. */
+const stoppedClocks = new WeakMap<object, Set<string>>();
+
+/**
+ * Gives a chart a clock that stands still, random numbers that are always the same, and an empty browser, instead of
+ * refusing them.
+ * Applies to all copies of the chart.
+ */
+export function stopClocks({ config }: AnyStateMachine): void {
+  if (!stoppedClocks.has(config)) stoppedClocks.set(config, new Set());
+  standInForBrowser();
+}
+
+/**
+ * The clocks and sources of randomness that a chart has read since {@link stopClocks}. Undefined for other charts.
+ */
+export function clocksRead({ config }: AnyStateMachine): Set<string> | undefined {
+  return stoppedClocks.get(config);
+}
+
+interface Refusal {
+  readonly code: ErrorCode;
+  readonly describe: (name: string) => string;
+  readonly fix: string;
+}
+
+/** The error for each kind of use that leaves the model. */
+const refusals = {
+  clock: {
+    code: 'FL206',
+    describe: (name) => `reads ${name}.`,
+    fix: 'use a timer (`after`), or take the value from the event or the input.',
+  },
+  session: {
+    code: 'FL214',
+    describe: (name) => `reads ${name}, which XState makes up anew for each actor that runs.`,
+    fix: 'use self.id: it is the id of the process.',
+  },
+  exit: {
+    code: 'FL607',
+    describe: (name) => `ends the program with ${name}.`,
+    fix: 'let the chart enter a final state instead.',
+  },
+  promise: {
+    code: 'FL215',
+    describe: (name) => `asks ${name}, which is asynchronous: XState takes its promise for true.`,
+    fix: 'let the guard return true or false, and let what it waits for arrive as an event.',
+  },
+  missing: {
+    code: 'FL210',
+    describe: (name) => `uses ${name}, which is not available in a check.`,
+    fix: 'make it available when the file is loaded, or let its result arrive in an event.',
+  },
+  listener: {
+    code: 'FL204',
+    describe: (name) => `listens to an actor: ${name} is out of reach.`,
+    fix: 'let the actor send events to its parent, with sendParent() or sendBack().',
+  },
+} satisfies Record<Exclude<Use['kind'], 'actor'>, Refusal>;
+
+/** Matches the errors of browsers and Node for a write to frozen data. */
+const changesFrozen =
+  /read[- ]?only|not extensible|(cannot|can't|unable to) (delete|redefine|define) property|can't be (deleted|redefined)/i;
+
+/**
+ * Converts an error to one that explains the mistake in the chart.
+ *
+ * @param error - The value that XState or the author's code threw.
+ */
+export function explain(place: Place, error: unknown): FaultlineError {
+  if (error instanceof FaultlineError) return error;
+  const where = placeText(place);
+  const message = oneLine(error);
+  const unimplemented = errorTexts.missingGuard.exec(message)?.[1];
+  const toError = (
+    code: 'FL203' | 'FL204' | 'FL207' | 'FL209' | 'FL210',
+    what: string,
+    fix: string,
+  ) => new FaultlineError(code, `${where} ${what}`, fix, { cause: error });
+  if (unimplemented !== undefined) {
+    return toError(
+      'FL210',
+      `uses the guard "${unimplemented}", which is not implemented.`,
+      implementing('guards', unimplemented),
+    );
+  }
+  if (errorTexts.endless.test(message)) {
+    // Many states may lead to the same loop, so look for it in a tenth of the time from now on.
+    place.chart.options = { ...place.chart.options, maxIterations: 1000 };
+    return toError(
+      'FL209',
+      'takes eventless or raised transitions forever.',
+      'add a guard to the `always` or `raise` that becomes false.',
+    );
+  }
+  if (errorTexts.noParent.test(message)) {
+    return toError(
+      'FL204',
+      'sends an event to its parent, but it runs without one.',
+      'check the machine that invokes it; or send a message to a process: emit({ type, to }).',
+    );
+  }
+  const unreachable = errorTexts.missingReceiver.exec(message)?.[1];
+  if (unreachable !== undefined) {
+    return toError(
+      'FL203',
+      `sends an event to "${unreachable}", which is no actor of this machine.`,
+      `to send a message to another process, use send('${unreachable}', { type: … }) from faultline instead of sendTo; to an actor, invoke or spawn it with this id first.`,
+    );
+  }
+  const missing = errorTexts.missingActor.exec(message)?.[1];
+  if (missing !== undefined) {
+    return toError(
+      'FL210',
+      `spawns the actor "${missing}", which is not implemented.`,
+      implementing('actors', missing),
+    );
+  }
+  if (message.includes('getSnapshot() is out of reach')) {
+    return toError(
+      'FL204',
+      'reads the snapshot of an actor outside the machine.',
+      'take what it needs from the input or from an event.',
+    );
+  }
+  if (message.includes('is out of reach')) {
+    return toError('FL204', `listens to an actor: ${message}`, refusals.listener.fix);
+  }
+  if (changesFrozen.test(message)) {
+    return toError(
+      'FL207',
+      `changes its context, its input or an event in place: ${message}.`,
+      'return the new value from assign() instead: assign({ list: ({ context }) => [...context.list, item] }).',
+    );
+  }
+  const lacksEvent = /of undefined|is undefined/.test(message)
+    ? " If it gets the event as its second argument, refer to it by withEvent('name')."
+    : '';
+  return toError(
+    'FL203',
+    `threw an error: ${message}`,
+    place.from === undefined
+      ? 'correct the context or the entry action; to give the chart an input, write role(chart, { input: { … } }).'
+      : `correct the guard or action; it must work for every event that can arrive here.${lacksEvent}`,
+  );
+}
+
+/** An implementation of each kind that a chart can name. */
+const implementations = {
+  guards: '() => true',
+  actions: '() => undefined',
+  delays: '1000',
+  actors: 'fromPromise(async () => undefined)',
+} as const;
+
+/** The fix for a name in a chart that has no implementation. */
+export function implementing(section: keyof typeof implementations, name: string): string {
+  const key = /^[\w$]+$/.test(name) ? name : `'${name}'`;
+  return `implement it: setup({ ${section}: { ${key}: ${implementations[section]} } }).createMachine({ … }).`;
+}
+
+function oneLine(error: unknown): string {
+  const message = error instanceof Error ? error.message : String(error);
+  return message.trim().replace(/\s*\n\s*/g, ' ');
+}
+
+/** The local step that an error message refers to. */
+export interface Place {
+  readonly chart: AnyStateMachine;
+  /** The local state before the step; undefined when the process starts. */
+  readonly from: Pick<LocalState, 'snapshot'> | undefined;
+  readonly event: EventObject;
+}
+
+/** The start of an error message: `Chart "server", in state "idle" on event "request",`. */
+export function placeText({ chart, from, event }: Place): string {
+  if (from === undefined) return `Chart "${chart.id}", starting,`;
+  const state = JSON.stringify(from.snapshot.value).replaceAll('"', '');
+  return `Chart "${chart.id}", in state "${state}" on event "${event.type}",`;
+}
+
+/**
+ * The function that XState calls to evaluate a guard or an action, with the properties that XState
+ * stores on it.
+ */
+type Callable = ((...given: unknown[]) => unknown) & {
+  /** The guards that `and`, `or` or `not` combines. */
+  readonly guards?: readonly unknown[];
+  /** The author's function in `enqueueActions`. */
+  readonly collect?: (given: { readonly check: Check }, params: unknown) => unknown;
+};
+type Check = (guard: unknown) => unknown;
+
+/** The parts of a chart that hold guards and actions, as XState stores them. */
+interface Transition {
+  guard?: unknown;
+  actions: readonly unknown[];
+}
+interface Node {
+  entry: readonly unknown[];
+  exit: readonly unknown[];
+  readonly always?: readonly Transition[];
+  readonly transitions: ReadonlyMap<string, readonly Transition[]>;
+}
+interface Implementations {
+  readonly guards: Record<string, unknown>;
+  readonly actions: Record<string, unknown>;
+}
+
+/**
+ * Lets the guards of a chart ask for their result, and refuse a promise, which XState would treat as true.
+ *
+ * @param machine - A copy of the author's chart. Its guards are replaced.
+ * @param nodes - All state nodes of `machine`.
+ * @param result - What a guard returns.
+ */
+export function wrapGuards(
+  machine: AnyStateMachine,
+  nodes: readonly AnyStateNode[],
+  result: GuardResult = guardResultOf,
+): void {
+  const { guards, actions } = machine.implementations as unknown as Implementations;
+  for (const name of Object.keys(guards)) guards[name] = wrapped(guards[name], result, name);
+  for (const name of Object.keys(actions)) actions[name] = withSyncChecks(actions[name]);
+  for (const node of nodes as unknown as readonly Node[]) {
+    node.entry = node.entry.map(withSyncChecks);
+    node.exit = node.exit.map(withSyncChecks);
+    for (const transition of [...[...node.transitions.values()].flat(), ...(node.always ?? [])]) {
+      if (transition.guard !== undefined) transition.guard = wrapped(transition.guard, result);
+      transition.actions = transition.actions.map(withSyncChecks);
+    }
+  }
+}
+
+/** Decides what a guard returns. */
+export type GuardResult = (call: GuardCall) => unknown;
+
+/** Wraps a guard. One that is not a function is a reference by name, and stays as it is. */
+function wrapped(guard: unknown, result: GuardResult, name?: string): unknown {
+  if (typeof guard !== 'function') return guard;
+  const evaluate = guard as Callable;
+  if (evaluate.guards !== undefined) {
+    return copyWith(evaluate, { guards: evaluate.guards.map((one) => wrapped(one, result)) });
+  }
+  if ('check' in evaluate) return guard;
+  const refuse = refusal(name === undefined ? 'a guard' : `the guard "${name}"`, 'promise');
+  const call = { guard: evaluate, name: name ?? nameOfGuard(evaluate) };
+  return copyWith(evaluate, {}, (...given) =>
+    requireSync(result({ ...call, given: given as unknown as GuardCall['given'] }), refuse),
+  );
+}
+
+/** Wraps an action so that the guards that `enqueueActions` checks refuse to return a promise. */
+function withSyncChecks(action: unknown): unknown {
+  const { collect } = (typeof action === 'function' ? action : {}) as Partial<Callable>;
+  if (collect === undefined) return action;
+  const refuse = refusal('a guard', 'promise');
+  return copyWith(action as Callable, {
+    collect: (given: Parameters<typeof collect>[0], params: unknown) =>
+      collect({ ...given, check: (guard) => requireSync(given.check(guard), refuse) }, params),
+  });
+}
+
+function requireSync(answer: unknown, refuse: () => never): unknown {
+  if (!(answer instanceof Promise)) return answer;
+  // The promise itself is the error: a rejection must not be reported as unhandled as well.
+  answer.catch(() => undefined);
+  return refuse();
+}
+
+/** A function with the name and the properties of another function, apart from `changes`. */
+function copyWith(
+  source: Callable,
+  changes: Readonly<Record<string, unknown>>,
+  call: Callable = source.bind(undefined),
+): Callable {
+  const made = Object.assign(call, source, changes);
+  return Object.defineProperty(made, 'name', { value: source.name });
+}
+
+/** The `self` that a chart reads while a process takes its steps. */
+export interface ProcessSelf {
+  /**
+   * The actor with the snapshot before the next step.
+   *
+   * @param snapshot - Undefined when the process starts: then `self.getSnapshot()` throws, as in
+   * XState.
+   * @param inspect - Called with what XState does in the step.
+   */
+  in(
+    snapshot: AnyMachineSnapshot | undefined,
+    inspect?: (event: InspectionEvent) => void,
+  ): AnyActor;
+}
+
+/**
+ * Makes the actor that a chart reads as `self`. Like a running actor, it has the id of the process
+ * and the snapshot before the step. Sending to it or subscribing to it would leave the model, so
+ * both throw.
+ *
+ * @param process - The id of the process, as passed to `createActor(chart, { id })` in production.
+ * @param parent - If given, a step may send events to it, and create actors, which never run. Otherwise, such a step
+ * throws {@link needsActors}.
+ */
+export function selfOf(chart: AnyStateMachine, process: string, parent?: AnyActor): ProcessSelf {
+  let current: AnyMachineSnapshot | undefined;
+  let inspectNow: ((event: InspectionEvent) => void) | undefined;
+  const system = systemProperties({
+    newActor: throwNeedsActors,
+    inspection: (event) => inspectNow?.(event),
+  });
+  const self = Object.create(emptyActor, {
+    ...Object.fromEntries(methodsOutOfReach.map((name) => [name, { value: outOfReach(name) }])),
+    id: { value: process },
+    sessionId: { get: refuseSessionId },
+    logic: { value: chart },
+    ...selfProperties({
+      parent: parent === undefined ? { get: throwNeedsActors } : { value: parent },
+      snapshot: () => {
+        noteSnapshotRead(chart.config);
+        return current;
+      },
+    }),
+    ...(parent === undefined && {
+      send: { value: throwNeedsActors },
+      system: { value: Object.create(emptyActor.system, system) as object },
+    }),
+  }) as AnyActor;
+  Object.defineProperty(self, 'ref', { value: self });
+  return {
+    in: (snapshot, inspect) => {
+      current = snapshot;
+      inspectNow = inspect;
+      return self;
+    },
+  };
+}
+
+const emptyActor = xstate.createEmptyActor();
+
+/**
+ * Thrown when a step that is computed with the chart alone creates an actor or uses one. Then the step
+ * has to be computed with all actors of the process.
+ */
+export const needsActors = new FaultlineError(
+  'FL901',
+  'A step needs the actors of its process.',
+  'please report this.',
+);
+
+/** The methods of an actor with which a chart would leave its steps. */
+export const methodsOutOfReach = ['subscribe', 'on', 'select', 'start', 'stop'] as const;
+
+/** Makes a method that throws an error, which `explain` converts to `FL204`. */
+export function outOfReach(method: string): () => never {
+  return refusal(`${method}()`, 'listener');
+}
+
+function throwNeedsActors(): never {
+  noteUse({ kind: 'actor', name: 'an actor' });
+  throw needsActors;
+}
+
+const refuseSessionId = refusal('self.sessionId', 'session');

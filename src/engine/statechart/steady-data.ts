@@ -1,0 +1,54 @@
+import type { AnyStateMachine } from 'xstate';
+import { withData } from './actor-step.ts';
+import type { LocalState } from './local-state.ts';
+import { isObject } from '../../protocol/records.ts';
+import { collectionWith, isCollection, membersOf, withParts } from '../../protocol/plain-data.ts';
+
+/**
+ * A state without what a chart makes up anew each time, such as ids from a counter in its module. Each such value becomes
+ * a constant, like the ids of `crypto.randomUUID()`.
+ *
+ * @param other - The result of the same step, computed a second time.
+ */
+export function steadied(chart: AnyStateMachine, state: LocalState, other: LocalState): LocalState {
+  const again: unknown[] = [];
+  withData(chart, other, (data) => {
+    again.push(data);
+    return data;
+  });
+  let at = 0;
+  return withData(chart, state, (data) => steady(data, again[at++], 'value'));
+}
+
+function steady(one: unknown, other: unknown, name: string): unknown {
+  if (Object.is(one, other)) return one;
+  if (typeof one === 'number' && typeof other === 'number') return 1;
+  if (typeof one === 'string' && typeof other === 'string') {
+    const [text, same] = [one, other].map((value) => value.replaceAll(/\d+/g, '1'));
+    return text === same ? text : name;
+  }
+  if (!isObject(one) || !isObject(other)) return one;
+  if (isCollection(one)) {
+    const [parts, others] = [membersOf(one), membersOf(other)];
+    const result = parts.map((part, index) => steady(part, others[index], 'id'));
+    if (result.every((part, index) => Object.is(part, parts[index]))) return one;
+    return collectionWith(one, () => result.shift());
+  }
+  const record = withSteadyKeys(one, other);
+  const again = withSteadyKeys(other, one);
+  return withParts(record, (part, key) => steady(part, again[key], key));
+}
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/** A record in which each key that is made up anew is a constant. */
+function withSteadyKeys(one: Fields, other: Fields): Fields {
+  const newIn = (record: Fields, known: Fields) =>
+    Object.keys(record).filter((key) => !Object.hasOwn(known, key));
+  const [own, others] = [newIn(one, other), newIn(other, one)];
+  const isPlain = Object.getPrototypeOf(one) === Object.prototype;
+  if (!isPlain || own.length === 0 || own.length !== others.length) return one;
+  const keys = new Map(own.map((key, index) => [key, steady(key, others[index], 'id') as string]));
+  const entries = Object.entries(one).map(([key, part]) => [keys.get(key) ?? key, part] as const);
+  return Object.freeze(Object.fromEntries(entries));
+}

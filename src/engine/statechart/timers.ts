@@ -1,0 +1,59 @@
+import type { EventObject } from 'xstate';
+import { FaultlineError } from '../../errors.ts';
+import type { Timer } from './local-state.ts';
+import { placeText, type Place } from './sandbox.ts';
+import { isAfter } from './xstate.ts';
+
+/** What XState's `raise` and `after` give to a timer. */
+export interface RaiseParams {
+  readonly event: EventObject;
+  readonly id?: string;
+  readonly delay: unknown;
+}
+
+/**
+ * The running timers, plus the one that a `raise` starts. A `raise` without a delay starts none.
+ *
+ * @throws FaultlineError `FL212` when the delay is no duration, or the timer is already running.
+ */
+export function withTimer(
+  place: Place,
+  timers: readonly Timer[],
+  raised: RaiseParams,
+): readonly Timer[] {
+  const { event, delay } = raised;
+  // XState has already handled an event raised without a delay. An `after` without a delay is a
+  // mistake, refused below.
+  if (delay === undefined && !isAfter(event.type)) return timers;
+  if (typeof delay !== 'number' || !Number.isFinite(delay) || delay < 0) {
+    throw new FaultlineError(
+      'FL212',
+      `${placeText(place)} starts a timer with the delay ${String(delay)}.`,
+      'let the delay be a number, 0 or more.',
+    );
+  }
+  const id = timerId(raised);
+  if (timers.some((other) => other.id === id)) throw duplicateTimer(place, event.type);
+  return [...timers, { id, event, delay }];
+}
+
+/** The key of a timer. XState gives an event without an id a random one, so nothing can cancel it. */
+export function timerId({ id, event }: RaiseParams): string {
+  return id ?? `anonymous ${event.type}`;
+}
+
+function duplicateTimer(place: Place, type: string): FaultlineError {
+  if (isAfter(type)) {
+    // XState does this when a transition re-enters its source state through a history state.
+    return new FaultlineError(
+      'FL212',
+      `${placeText(place)} starts the timer "${type}" again without leaving its state, and XState would let both fire.`,
+      'let the transition leave the state first, with "reenter: true".',
+    );
+  }
+  return new FaultlineError(
+    'FL212',
+    `${placeText(place)} raises "${type}" after a delay while an earlier one waits, and XState would let both come.`,
+    `give it an id, and cancel it first: [cancel('${type}'), raise({ type: '${type}' }, { delay, id: '${type}' })].`,
+  );
+}

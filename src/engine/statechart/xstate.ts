@@ -1,0 +1,408 @@
+import type * as xstate from 'xstate';
+import type {
+  AnyActor,
+  AnyActorLogic,
+  AnyActorScope,
+  AnyMachineSnapshot,
+  AnyStateMachine,
+  AnyStateNode,
+  AnyTransitionDefinition,
+  EventObject,
+  InspectionEvent,
+} from 'xstate';
+import { FaultlineError } from '../../errors.ts';
+
+// Everything that Faultline uses of XState, but XState doesn't document: fields, names of events and texts of errors. Any
+// version may change it, so no other file names it, and a contract test tries it with the oldest and the newest version.
+
+/** The oldest supported version. Earlier ones lack functions that are used here, or take some steps differently. */
+export const oldestXState = [5, 32, 4] as const;
+
+/** The states of a snapshot, in the order in which XState entered them. */
+export interface Places {
+  readonly active: readonly AnyStateNode[];
+  /** For each history state, by id, the states that it would enter again. */
+  readonly history: Readonly<Record<string, readonly AnyStateNode[]>>;
+}
+
+interface SnapshotInside {
+  readonly _nodes: Places['active'];
+  readonly historyValue: Places['history'];
+}
+
+/** The states of a snapshot. */
+export function placesIn(snapshot: AnyMachineSnapshot): Places {
+  const { _nodes: active, historyValue: history } = snapshot as unknown as SnapshotInside;
+  return { active, history };
+}
+
+/** The same snapshot with other states, which may be those of another copy of its machine. */
+export function withPlaces(
+  snapshot: AnyMachineSnapshot,
+  machine: AnyStateMachine,
+  { active: _nodes, history: historyValue }: Places,
+): AnyMachineSnapshot {
+  const inside: SnapshotInside = { _nodes, historyValue };
+  return Object.assign({ ...snapshot }, { machine, ...inside });
+}
+
+interface ActorInside {
+  id: string;
+  logic: AnyActorLogic;
+  _snapshot: unknown;
+  _parent: AnyActor | undefined;
+  readonly _syncSnapshot: boolean | undefined;
+  /** 0 before the start, 1 while running, 2 when stopped. */
+  readonly _processingStatus: number;
+  readonly _actorScope: AnyActorScope & { id: string };
+  readonly options: { readonly id?: string; readonly systemId?: string };
+  _stop(): void;
+}
+
+function inside(actor: AnyActor): ActorInside {
+  return actor as unknown as ActorInside;
+}
+
+/** The snapshot of an actor. Undefined until the first one is complete. */
+export function snapshotOf(actor: AnyActor): AnyMachineSnapshot | undefined {
+  return inside(actor)._snapshot as AnyMachineSnapshot | undefined;
+}
+
+/** Lets an actor continue from another snapshot. */
+export function setSnapshot(actor: AnyActor, snapshot: unknown): void {
+  inside(actor)._snapshot = snapshot;
+}
+
+/** The actor that created this one. */
+export function creatorOf(actor: AnyActor): AnyActor | undefined {
+  return inside(actor)._parent;
+}
+
+/** Gives a root a parent to which it can send events. */
+export function setCreator(actor: AnyActor, parent: AnyActor): void {
+  inside(actor)._parent = parent;
+}
+
+/** Lets an actor run other logic. */
+export function setLogic(actor: AnyActor, logic: AnyActorLogic): void {
+  inside(actor).logic = logic;
+}
+
+/** Whether an actor has started and not stopped. */
+export function isRunning(actor: AnyActor): boolean {
+  return inside(actor)._processingStatus === 1;
+}
+
+/** Whether an actor has stopped, so that XState sends nothing to it. */
+export function hasStopped(actor: AnyActor | undefined): boolean {
+  return actor !== undefined && inside(actor)._processingStatus === 2;
+}
+
+/** The fields by which XState takes an object for an actor that has stopped. */
+export const stoppedActor = { _processingStatus: 2 } as const;
+
+/** Stops an actor without telling its parent. */
+export function stopSilently(actor: AnyActor): void {
+  inside(actor)._stop();
+}
+
+/** Whether the parent of an actor receives each of its snapshots: `onSnapshot`. */
+export function isSynced(actor: AnyActor): boolean {
+  return inside(actor)._syncSnapshot === true;
+}
+
+/** The ids that a chart gave an actor, if any. */
+export function givenIds(actor: AnyActor): ActorInside['options'] {
+  return inside(actor).options;
+}
+
+/** Replaces the id that XState made up for an actor. */
+export function rename(actor: AnyActor, id: string): void {
+  inside(actor).id = id;
+  inside(actor)._actorScope.id = id;
+}
+
+/** What the logic of an actor uses to perform actions. */
+export function scopeOf(actor: AnyActor): AnyActorScope {
+  return inside(actor)._actorScope;
+}
+
+/** The parts of a system that deliver events and run timers. */
+export interface SystemInside {
+  get: (systemId: string) => AnyActor | undefined;
+  _relay: (source: AnyActor | undefined, target: AnyActor, event: EventObject) => void;
+  readonly scheduler: {
+    schedule: (
+      ...given: [source: AnyActor, target: AnyActor, event: EventObject, delay: number, id?: string]
+    ) => void;
+    cancel: (source: AnyActor, id: string) => void;
+    cancelAll: (source: AnyActor) => void;
+  };
+}
+
+/** The system of an actor. */
+export function systemOf(actor: AnyActor): SystemInside {
+  return actor.system as unknown as SystemInside;
+}
+
+/** The timers that the system of an actor runs. */
+export function scheduledIn(
+  actor: AnyActor,
+): readonly { readonly id: string; readonly event: EventObject; readonly delay: number }[] {
+  return Object.values(actor.system.getSnapshot()._scheduledEvents);
+}
+
+/** Delivers an event in the name of another actor. */
+export function relay(source: AnyActor | undefined, target: AnyActor, event: EventObject): void {
+  systemOf(target)._relay(source, target, event);
+}
+
+/** Lets a function deliver all events of a system. It receives XState's own one. */
+export function interceptEvents(
+  system: SystemInside,
+  deliver: (relay: SystemInside['_relay'], ...given: Parameters<SystemInside['_relay']>) => void,
+): void {
+  const original = system._relay;
+  system._relay = (...given) => {
+    deliver(original, ...given);
+  };
+}
+
+/** The transitions that a machine has taken in a microstep. None for other events. */
+export function transitionsIn(event: InspectionEvent): readonly AnyTransitionDefinition[] {
+  return event.type === '@xstate.microstep' ? event._transitions : [];
+}
+
+/** The properties of `self` that XState reads when a machine takes a step without an actor. */
+export function selfProperties(of: {
+  readonly parent: PropertyDescriptor;
+  readonly snapshot: () => AnyMachineSnapshot | undefined;
+}): PropertyDescriptorMap {
+  return { _parent: of.parent, _snapshot: { get: of.snapshot } };
+}
+
+/** The properties of a system that XState calls for each new actor, and for what happens in an actor. */
+export function systemProperties(on: {
+  readonly newActor: () => never;
+  readonly inspection: (event: InspectionEvent) => void;
+}): PropertyDescriptorMap {
+  return { _bookId: { value: on.newActor }, _sendInspectionEvent: { value: on.inspection } };
+}
+
+/** Whether a value is a machine. */
+export function isMachine(value: unknown): value is AnyStateMachine {
+  return typeof value === 'object' && value !== null && '__xstatenode' in value;
+}
+
+/** The snapshot of an observable that nothing subscribes to. */
+export const noSubscription = { _subscription: { unsubscribe: (): void => undefined } };
+
+/** The fields in which XState stores its own code on an action. */
+export const ownCodeFields: readonly string[] = ['execute', 'resolve', 'retryResolve'];
+
+/** Whether a type of events or actions belongs to XState itself. */
+export function isOwnType(type: string): boolean {
+  return type.startsWith('xstate.');
+}
+
+/** The type of the event with which a machine starts. */
+export const startType = 'xstate.init';
+
+/** The type of the event with which a program enters a state that has a `route`. */
+export const routeType = 'xstate.route';
+
+/** The type of the event that tells an actor to stop. */
+export const stopType = 'xstate.stop';
+
+/** The types of the events that report what an actor does, by the keys of the transitions that handle them. */
+export function actorEvents(id: string) {
+  return {
+    onDone: `xstate.done.actor.${id}`,
+    onError: `xstate.error.actor.${id}`,
+    onSnapshot: `xstate.snapshot.${id}`,
+  } as const;
+}
+
+/** What an event says of an actor that has ended. Undefined for other events. */
+export function endIn(type: string): 'done' | 'error' | undefined {
+  return /^xstate\.(done|error)\.actor\./.exec(type)?.[1] as 'done' | 'error' | undefined;
+}
+
+/** The key under which a state handles an event of XState, such as `onDone`. Undefined for other events. */
+export function handlerOf(type: string): keyof ReturnType<typeof actorEvents> | undefined {
+  const what = /^xstate\.(done|error|snapshot)\./.exec(type)?.[1];
+  return ({ done: 'onDone', error: 'onError', snapshot: 'onSnapshot' } as const)[what ?? ''];
+}
+
+/** The type of the event that XState raises when a state is done. */
+export function stateDoneType(id: string): string {
+  return `xstate.done.state.${id}`;
+}
+
+/** Whether a type or an id is that of a timer of `after`. */
+export function isAfter(name: unknown): boolean {
+  return typeof name === 'string' && name.startsWith('xstate.after.');
+}
+
+/** Whether the source of an actor is a name. XState makes up names for logic that a state invokes in place. */
+export function isNamed(src: unknown): src is string {
+  return typeof src === 'string' && !src.startsWith('xstate.invoke.');
+}
+
+/** The types of the actions that XState makes or performs. */
+export const actionTypes = {
+  assign: 'xstate.assign',
+  cancel: 'xstate.cancel',
+  emit: 'xstate.emit',
+  enqueueActions: 'xstate.enqueueActions',
+  log: 'xstate.log',
+  raise: 'xstate.raise',
+  sendTo: 'xstate.sendTo',
+  spawnChild: 'xstate.spawnChild',
+  stopChild: 'xstate.stopChild',
+} as const;
+
+/** The events by which XState's own logic handles the results of promises and observables. */
+export const resultEvents = {
+  promise: { done: 'xstate.promise.resolve', error: 'xstate.promise.reject' },
+  observable: {
+    next: 'xstate.observable.next',
+    done: 'xstate.observable.complete',
+    error: 'xstate.observable.error',
+  },
+  events: { done: 'xstate.observable.complete', error: 'xstate.observable.error' },
+  callback: {},
+} as const satisfies Readonly<Record<string, Readonly<Record<string, string>>>>;
+
+/** XState's errors for mistakes in a chart. The first group of some is a name. */
+export const errorTexts = {
+  missingGuard: /Guard '(.+?)' is not implemented/,
+  missingActor: /Actor logic '(.+?)' not implemented/,
+  endless: /Infinite loop detected/,
+  noParent: /Unable to send event to actor '#_parent'/,
+  missingReceiver: /Unable to send event to actor '(.+?)' from machine/,
+} as const;
+
+let isTried = false;
+
+/**
+ * Checks once that this version of XState has everything above.
+ *
+ * @throws FaultlineError `FL608`.
+ */
+export function requireXStateInside(version: XState): void {
+  if (isTried) return;
+  const missing = missingIn(version);
+  if (missing.length > 0) throw lacking(missing);
+  isTried = true;
+}
+
+/** The error for a version of XState that lacks something. */
+export function lacking(missing: readonly string[], version = installedVersion()): FaultlineError {
+  return new FaultlineError(
+    'FL608',
+    `XState ${version} doesn't work with Faultline, which doesn't find ${missing.join(', ')} in it. It needs ${oldestXState.join('.')} or newer, but not XState 6.`,
+    `run npm install xstate@${oldestXState.join('.')}.`,
+  );
+}
+
+/** The installed version, if the program runs on Node. */
+function installedVersion(): string {
+  const { process } = globalThis as {
+    readonly process?: {
+      getBuiltinModule?: (name: string) => {
+        createRequire: (url: string) => (id: string) => unknown;
+      };
+    };
+  };
+  try {
+    const require = process?.getBuiltinModule?.('node:module').createRequire(import.meta.url);
+    return (require?.('xstate/package.json') as { readonly version: string }).version;
+  } catch {
+    return '(unknown version)';
+  }
+}
+
+type XState = Pick<typeof xstate, 'createActor' | 'createMachine' | 'fromPromise' | 'sendParent'>;
+
+/** What {@link missingIn} looks for. */
+const contract = [
+  'the transitions of a microstep',
+  'a clock that can be replaced',
+  'the delivery of events',
+  'the fields of an actor',
+  'the active states',
+  'the mark of a machine',
+  'the options of a machine',
+  'the end of an actor',
+  'the error without a parent',
+] as const;
+
+/**
+ * Tries everything above.
+ *
+ * @returns What this version of XState lacks.
+ */
+export function missingIn(version: XState): readonly string[] {
+  const found = new Set<string>();
+  try {
+    tryAll(version, (name, isFound) => isFound && found.add(name));
+  } catch {
+    // What is missing has caused the error, or comes after it.
+  }
+  return contract.filter((name) => !found.has(name));
+}
+
+function tryAll(
+  { createActor, createMachine, fromPromise, sendParent }: XState,
+  note: (name: (typeof contract)[number], isFound: boolean) => void,
+): void {
+  const machine = createMachine({
+    initial: 'a',
+    invoke: {
+      id: 'job',
+      src: fromPromise(() => new Promise<never>(() => undefined)),
+      onSnapshot: {},
+    },
+    states: {
+      a: { on: { go: 'b' }, after: { 1000: 'b' } },
+      b: { type: 'parallel', states: { c: {} } },
+    },
+  });
+  note('the mark of a machine', isMachine(machine));
+  note('the options of a machine', 'options' in machine && 'implementations' in machine);
+  const actor = createActor(machine, {
+    id: 'root',
+    inspect: (event) => {
+      const isTaken = transitionsIn(event).some(({ eventType }) => eventType === 'go');
+      if (isTaken) note('the transitions of a microstep', '_sendInspectionEvent' in actor.system);
+    },
+  });
+  const system = systemOf(actor);
+  let timers = 0;
+  system.scheduler.schedule = () => void (timers += 1);
+  let delivered = 0;
+  interceptEvents(system, (deliver, ...given) => {
+    delivered += 1;
+    deliver(...given);
+  });
+  actor.start();
+  note('a clock that can be replaced', timers === 1);
+  const job = actor.getSnapshot().children.job as AnyActor;
+  const isChild = creatorOf(job) === actor && isSynced(job) && givenIds(job).id === 'job';
+  const runs = isRunning(actor) && !hasStopped(actor);
+  note('the fields of an actor', isChild && runs && 'actionExecutor' in scopeOf(actor));
+  const before = delivered;
+  relay(undefined, actor, { type: 'go' });
+  note('the delivery of events', delivered > before);
+  const { active, history } = placesIn(snapshotOf(actor)!);
+  const keys = active.map(({ key }) => key).join();
+  note('the active states', keys === '(machine),b,c' && typeof history === 'object');
+  stopSilently(actor);
+  note('the end of an actor', hasStopped(actor));
+  const orphan = createActor(createMachine({ entry: sendParent({ type: 'lost' }) }));
+  orphan.subscribe({ error: () => undefined });
+  orphan.start();
+  const { error } = orphan.getSnapshot() as { readonly error?: unknown };
+  note('the error without a parent', errorTexts.noParent.exec(String(error)) !== null);
+}

@@ -1,0 +1,240 @@
+import { FaultlineError } from '../../errors.ts';
+import { allFaultKinds, budgetOf, isInScope, limitOf } from '../../protocol/faults.ts';
+import { durablePart } from '../../protocol/role.ts';
+import { canonical } from '../../protocol/plain-data.ts';
+import { queuesIn, renamed, type ProcessNames } from './permutation.ts';
+import type { Trigger } from '../statechart/trigger.ts';
+import { labelOf, type EventData } from '../system/action.ts';
+import type { HeardStep } from '../system/monitor-table.ts';
+import type { TabledStep } from '../system/process-table.ts';
+import type { StateSlots } from '../system/state-slots.ts';
+import type { Exchange, Exchanges } from './process-exchange.ts';
+
+type Context = Readonly<Record<string, unknown>>;
+
+interface ProcessStep extends TabledStep {
+  readonly process: number;
+}
+
+interface MonitorStep extends HeardStep {
+  readonly monitor: number;
+}
+
+/**
+ * Verifies that charts don't distinguish interchangeable processes: exchanging two processes in a local state
+ * and an event must exchange them in the result.
+ *
+ * Each step that a search stores is compared with its images under all permutations: an image is stored in turn, so
+ * exchanges of neighbors suffice. The rest of the system is the same for all processes by construction.
+ *
+ * Cost: the local steps of the whole system, which a search without symmetry would compute, too.
+ */
+export class Interchangeability {
+  /** The paths of lists that turned out to be queues: they are not always in the order of the processes. */
+  readonly newQueues = new Set<string>();
+  readonly #stateSlots: StateSlots;
+  readonly #exchanges: readonly Exchange[];
+  /** The steps that were stored and not compared yet. */
+  readonly #taken: ProcessStep[] = [];
+  readonly #heard: MonitorStep[] = [];
+
+  /** @throws FaultlineError `FL404` if the model treats some interchangeable processes differently. */
+  constructor(stateSlots: StateSlots, exchanges: Exchanges) {
+    this.#stateSlots = stateSlots;
+    this.#exchanges = exchanges.ofNeighbors;
+    const { model, processes, monitors } = stateSlots;
+    for (const kind of allFaultKinds) {
+      const budget = budgetOf(model, kind);
+      if (budget === undefined || limitOf(budget) === 0) continue;
+      for (const group of exchanges.groups) {
+        const inScope = group.filter((index) => isInScope(budget, model.processes[index]!));
+        if (inScope.length === 0 || inScope.length === group.length) continue;
+        throw notInterchangeable(`the fault "${kind}" can only affect some of them`);
+      }
+    }
+    for (const { permutation } of this.#exchanges) {
+      for (const [index, { id, stimuli }] of model.processes.entries()) {
+        const there = model.processes[permutation.places[index]!]!;
+        const expected = stimuli.map((one) => textOf(renamed(one, permutation.names))).sort();
+        if (expected.join() === there.stimuli.map(textOf).sort().join()) continue;
+        throw notInterchangeable(`${id} and ${there.id} have different stimuli`);
+      }
+    }
+    for (const [process, table] of processes.entries()) {
+      table.onStep = (step) => this.#taken.push({ process, ...step });
+    }
+    for (const [monitor, table] of monitors.entries()) {
+      table.onStep = (step) => this.#heard.push({ monitor, ...step });
+    }
+    // The shapes with a name treat all processes alike.
+    if (model.faults.partition?.shapes?.some((shape) => typeof shape !== 'string') !== true) return;
+    for (const exchange of this.#exchanges) {
+      for (const at of stateSlots.partitions.keys()) exchange.partition(at + 1);
+    }
+  }
+
+  /** Compares the steps stored since the last call. @throws FaultlineError `FL404` for one that distinguishes processes. */
+  verify(): void {
+    // The lists grow during the loops.
+    for (const step of this.#taken) {
+      for (const exchange of this.#exchanges) this.#compare(step, exchange);
+    }
+    this.#taken.length = 0;
+    for (const step of this.#heard) {
+      for (const exchange of this.#exchanges) this.#compareHeard(step, exchange);
+    }
+    this.#heard.length = 0;
+  }
+
+  #compare(own: ProcessStep, exchange: Exchange): void {
+    const image = this.#imageOf(own, exchange);
+    if (image !== undefined && this.#isImage(own, image, exchange)) return;
+    for (const { outcome } of image === undefined ? [] : [own, image]) {
+      const { next, emissions } = outcome.step;
+      // With actors, each one's context is a part of its data: see `withData`.
+      const contexts: readonly unknown[] = next.actors?.actors.map(({ data }) => data) ?? [
+        next.snapshot.context,
+      ];
+      this.#noteQueues([...contexts, ...emissions.map(({ event }) => event)]);
+    }
+    throw notInterchangeable(
+      `"${this.#labelOf(own)}" is different when the processes are exchanged`,
+    );
+  }
+
+  /** The image of a step. Undefined if the other process can't take it. */
+  #imageOf(own: ProcessStep, exchange: Exchange): ProcessStep | undefined {
+    const { names, places } = exchange.permutation;
+    const process = places[own.process]!;
+    const there = this.#stateSlots.processes[process]!;
+    const local = exchange.local(own.process, own.local);
+    const message = this.#stateSlots.messageTable.messageOn(own.trigger);
+    const trigger =
+      message === undefined
+        ? there.triggerLike(triggerWith(own.trigger, names))
+        : this.#stateSlots.messageTable.message(exchange.message(message)).trigger;
+    try {
+      return { process, local, trigger, outcome: there.take(local, trigger) };
+    } catch {
+      // The step itself caused no error.
+      return undefined;
+    }
+  }
+
+  #isImage(own: ProcessStep, image: ProcessStep, exchange: Exchange): boolean {
+    if (own.outcome.step.taken !== image.outcome.step.taken) return false;
+    if (exchange.local(own.process, own.outcome.next) !== image.outcome.next) return false;
+    if (!this.#areAwaitedAlike(own, image, exchange)) return false;
+    const { names, places } = exchange.permutation;
+    const expected = this.#emittedBy(own).map(({ stage, to, message, data }) => ({
+      stage,
+      to: places[to] ?? to,
+      message: message < 0 ? message : exchange.message(message),
+      data: renamed(data, names),
+    }));
+    return textOfAll(expected) === textOfAll(this.#emittedBy(image));
+  }
+
+  #compareHeard({ monitor, state, event, next }: MonitorStep, exchange: Exchange): void {
+    const table = this.#stateSlots.monitors[monitor]!;
+    const slot = this.#stateSlots.monitorSlot(monitor);
+    const there = renamed(event, exchange.permutation.names) as EventData;
+    const after = table.hear(exchange.value(slot, state), table.observation(there));
+    if (after === exchange.value(slot, next)) return;
+    this.#noteQueues([next, after].map((one): unknown => table.state(one).snapshot.context));
+    throw notInterchangeable(
+      `the monitor "${table.declaration.id}" treats "${event.type}" differently when the processes are exchanged`,
+    );
+  }
+
+  #noteQueues(data: readonly unknown[]): void {
+    const { names } = this.#exchanges[0]!.permutation;
+    for (const one of data) {
+      for (const path of queuesIn(one, names)) {
+        if (names.queues?.has(path) !== true) this.newQueues.add(path);
+      }
+    }
+  }
+
+  /** The emissions of a step, with the details that a crash in the middle of the step could reveal. */
+  #emittedBy({ process, local, outcome: { step } }: ProcessStep): readonly Emitted[] {
+    const { model, messageTable } = this.#stateSlots;
+    const { durable } = model.processes[process]!;
+    const isCut = model.faults.crash?.cutsBroadcast === true;
+    const durableOf = (context: Context) => durablePart(context, durable);
+    let before = durableOf(
+      this.#stateSlots.processes[process]!.local(local).state.snapshot.context as Context,
+    );
+    let stage = 0;
+    return step.emissions.map(({ event, context }): Emitted => {
+      const isMessage = 'to' in event;
+      const written = isCut ? durableOf(context) : before;
+      if (isCut && (!isMessage || textOf(written) !== textOf(before))) stage += 1;
+      before = written;
+      if (!isMessage) return { stage, to: -1, message: -1, data: event };
+      const message = messageTable.number(process, event as never);
+      return { stage, to: messageTable.message(message).to, message, data: isCut ? written : null };
+    });
+  }
+
+  /** Whether the timers of both processes await corresponding processes. */
+  #areAwaitedAlike(own: ProcessStep, image: ProcessStep, { permutation }: Exchange): boolean {
+    if (this.#stateSlots.model.time.timeouts !== 'accurate') return true;
+    const awaited = ({ process, local }: ProcessStep) => {
+      const table = this.#stateSlots.processes[process]!;
+      const context = table.local(local).state.snapshot.context as Context;
+      return Object.values(table.declaration.awaits).map((of) =>
+        [...new Set(of({ ...table.declaration, context }))].sort(),
+      );
+    };
+    const expected = awaited(own).map((ids) => ids.map((id) => permutation.names.get(id)).sort());
+    return textOf(expected) === textOf(awaited(image));
+  }
+
+  #labelOf({ process, trigger }: ProcessStep): string {
+    return labelOf(this.#stateSlots.processes[process]!.actionOn(trigger));
+  }
+}
+
+/** A trigger under a permutation of processes. Timers are part of a chart and keep their names. */
+function triggerWith(trigger: Trigger, names: ProcessNames): Trigger {
+  switch (trigger.kind) {
+    case 'event':
+      return { ...trigger, event: renamed(trigger.event, names) as EventData };
+    case 'answer':
+      return { ...trigger, answer: renamed(trigger.answer, names) as typeof trigger.answer };
+    default:
+      return trigger;
+  }
+}
+
+/** An emission of a step. */
+interface Emitted {
+  /** Emissions of the same stage to different receivers can be in any order. */
+  readonly stage: number;
+  /** The index of the receiver; -1 for an observation. */
+  readonly to: number;
+  /** The number of the message; -1 for an observation. */
+  readonly message: number;
+  readonly data: unknown;
+}
+
+function textOfAll(emitted: readonly Emitted[]): string {
+  return emitted
+    .toSorted((one, other) => one.stage - other.stage || one.to - other.to)
+    .map(({ stage, to, message, data }) => `${stage} ${to} ${message} ${textOf(data)}`)
+    .join();
+}
+
+function textOf(value: unknown): string {
+  return canonical(value, 'a step');
+}
+
+/** The error for processes that are declared interchangeable and aren't. */
+export function notInterchangeable(because: string): FaultlineError {
+  return new FaultlineError(
+    'FL404',
+    `Processes that are declared "symmetric" are not interchangeable: ${because}.`,
+    'let charts only compare the names of processes, never order them, and treat none differently; or check without symmetry.',
+  );
+}

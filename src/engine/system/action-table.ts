@@ -1,0 +1,150 @@
+import type { FaultKindOn, Partition } from '../../protocol/faults.ts';
+import type { Trigger } from '../statechart/trigger.ts';
+import { cutText, type Action, type CutStep, type EventData } from './action.ts';
+import { getOrMake } from './merging.ts';
+import type { MessageTable } from './network.ts';
+import type { ProcessTable } from './process-table.ts';
+
+/** The kinds of actions on a message in flight. */
+export type MessageActionKind = 'deliver' | FaultKindOn<'message'>;
+
+/** The step of a process that an action starts. */
+interface Started {
+  /** The index of the process. */
+  readonly process: number;
+  readonly trigger: Trigger;
+}
+
+/** Numbers actions, so that tables can store them as integers. Equal actions share a number. */
+export class ActionTable {
+  readonly #actions: Action[] = [];
+  /** For each action number, the step that it starts. */
+  readonly #started: (Started | undefined)[] = [];
+  /** For each action number, the timeouts whose timers the step starts anew: see {@link restarting}. */
+  readonly #restarted: (readonly number[])[] = [];
+  readonly #numbers = new Map<string, number>();
+  readonly #messageTable: MessageTable;
+  readonly #processes: readonly ProcessTable[];
+  /** For each process, the numbers of its steps. */
+  readonly #steps: Map<Trigger, number>[] = [];
+
+  constructor(messageTable: MessageTable, processes: readonly ProcessTable[]) {
+    this.#messageTable = messageTable;
+    this.#processes = processes;
+  }
+
+  get count(): number {
+    return this.#actions.length;
+  }
+
+  /** The action with this number. */
+  action(id: number): Action {
+    return this.#actions[id] as Action;
+  }
+
+  /** The step of a process that an action starts. Undefined for faults, and for actions of the environment. */
+  startedBy(id: number): Started | undefined {
+    return this.#started[id];
+  }
+
+  /**
+   * The number of an action on a message.
+   *
+   * @param place - The position among equal messages in a queue, see `Action`.
+   */
+  message(kind: MessageActionKind, message: number, place?: number): number {
+    const { event, from, to, trigger } = this.#messageTable.message(message);
+    if (kind === 'deliver') return this.step(to, trigger);
+    return this.#number(`${kind} ${message} ${place}`, () => {
+      const subject = { from: this.#id(from), message: withoutFrom(event) };
+      return { kind, process: this.#id(to), ...subject, ...(place !== undefined && { place }) };
+    });
+  }
+
+  /** The number of the action in which a process takes a step on a trigger, such as a timeout. */
+  step(process: number, trigger: Trigger): number {
+    return getOrMake((this.#steps[process] ??= new Map()), trigger, () =>
+      this.#add(this.#processes[process]!.actionOn(trigger), { process, trigger }),
+    );
+  }
+
+  /**
+   * The number of an action in a step that starts running timers anew, which interrupts the wait for them. The same
+   * action has another number in the steps that don't.
+   *
+   * @param timeouts - The numbers of the timeouts of these timers.
+   */
+  restarting(action: number, timeouts: readonly number[]): number {
+    if (timeouts.length === 0) return action;
+    const make = (): Action => this.action(action);
+    const number = this.#number(
+      `${action} restarts ${timeouts.join()}`,
+      make,
+      this.startedBy(action),
+    );
+    this.#restarted[number] = timeouts;
+    return number;
+  }
+
+  /** The numbers of the timeouts whose timers a step with this action starts anew. */
+  restartedBy(action: number): readonly number[] {
+    return this.#restarted[action] ?? [];
+  }
+
+  /** The number of a crash, pause or resume. */
+  life(kind: 'crash' | 'pause' | 'resume', process: number): number {
+    return this.#number(`${kind} ${process}`, () => ({ kind, process: this.#id(process) }));
+  }
+
+  /** The number of a crash in the middle of a step; `step` is the number of the step's action. */
+  cut(process: number, step: number, cut: Omit<CutStep, 'action'>): number {
+    const { sent, writes, heard } = cut;
+    const key = `cut ${process} ${step} ${cutText(cut)}`;
+    return this.#number(key, () => {
+      const action = this.action(step) as CutStep['action'];
+      const during = { action, sent, writes, ...(heard && { heard }) };
+      return { kind: 'crash', process: this.#id(process), during };
+    });
+  }
+
+  /**
+   * The number of a tick.
+   *
+   * @param drift - The indices of the processes whose clocks drift, each with the direction: see `Action`.
+   */
+  tick(drift: readonly (readonly [process: number, ticks: 1 | -1])[]): number {
+    return this.#number(`tick ${drift.join(' ')}`, () => {
+      if (drift.length === 0) return { kind: 'tick' };
+      const named = drift.map(([process, ticks]) => [this.#id(process), ticks] as const);
+      return { kind: 'tick', drift: Object.fromEntries(named) };
+    });
+  }
+
+  /** The number of the start of a partition; `at` is its index among the model's partitions. */
+  partition(partition: Partition, at: number): number {
+    return this.#number(`partition ${at}`, () => ({ kind: 'partition', ...partition }));
+  }
+
+  /** The number of the action that heals a partition. */
+  heal(): number {
+    return this.#number('heal', () => ({ kind: 'heal' }));
+  }
+
+  #number(key: string, make: () => Action, started?: Started): number {
+    return getOrMake(this.#numbers, key, () => this.#add(make(), started));
+  }
+
+  #add(action: Action, started?: Started): number {
+    const number = this.#actions.push(action) - 1;
+    this.#started[number] = started;
+    return number;
+  }
+
+  #id(process: number): string {
+    return this.#processes[process]!.declaration.id;
+  }
+}
+
+function withoutFrom({ from, ...message }: EventData): EventData {
+  return message;
+}

@@ -1,0 +1,199 @@
+import {
+  allFaultKinds,
+  faultKinds,
+  type FaultKind,
+  type Partition,
+} from '../../protocol/faults.ts';
+import type { ProcessId } from '../../protocol/role.ts';
+import { answerText, type Answer } from '../statechart/answer.ts';
+
+/** The type and fields of a message or an event. */
+export interface EventData {
+  readonly type: string;
+  readonly [field: string]: unknown;
+}
+
+/** One atomic action that may change the state. */
+export type Action =
+  | {
+      readonly kind: 'deliver' | 'drop' | 'duplicate' | 'reorder';
+      /** The receiver. */
+      readonly process: ProcessId;
+      readonly from: ProcessId;
+      readonly message: EventData;
+      /**
+       * The position in the queue, counted from 1, of the message that is dropped, duplicated or
+       * reordered. Used when a fifo channel holds several equal messages; omitted for the first.
+       */
+      readonly place?: number;
+    }
+  | {
+      readonly kind: 'timeout';
+      readonly process: ProcessId;
+      /** The timer's name in the chart. */
+      readonly timer: string;
+    }
+  | { readonly kind: 'stimulus'; readonly process: ProcessId; readonly event: EventData }
+  /** A promise, an observable or a callback that the process has invoked does something. */
+  | ({ readonly kind: 'answer'; readonly process: ProcessId } & Answer)
+  | {
+      readonly kind: 'crash';
+      readonly process: ProcessId;
+      /** The step that the crash interrupts. Omitted for a crash between two steps. */
+      readonly during?: CutStep;
+    }
+  | {
+      readonly kind: 'restart';
+      readonly process: ProcessId;
+      /** Present when the process has lost its durable context too. */
+      readonly amnesia?: true;
+    }
+  | { readonly kind: 'pause' | 'resume'; readonly process: ProcessId }
+  | ({ readonly kind: 'partition' } & Partition)
+  | { readonly kind: 'heal' }
+  | {
+      readonly kind: 'tick';
+      /**
+       * The processes whose clocks drift during this tick: they move by two ticks (1) or by none (-1). Omitted if all
+       * clocks move by one.
+       */
+      readonly drift?: Readonly<Record<ProcessId, 1 | -1>>;
+    };
+
+/** A step that a crash interrupts. */
+export interface CutStep {
+  /** The action that started the step, such as the delivery of a message. */
+  readonly action: Action & {
+    readonly kind: 'deliver' | 'duplicate' | 'timeout' | 'stimulus' | 'answer' | 'restart';
+  };
+  /**
+   * The messages of the step that were sent, by position in the order of sending, counted from 1.
+   */
+  readonly sent: readonly number[];
+  /** The number of changes of the durable context in the step before the crash. */
+  readonly writes: number;
+  /**
+   * The types of the step's observations that monitors handled before the crash, in order. Omitted
+   * when they are the fewest that are consistent with `sent` and `writes`.
+   */
+  readonly heard?: readonly string[];
+}
+
+/**
+ * Whether an author means a timer by this name. A delay that several states use names all their timers: `patience` is
+ * also `patience in door.closed`.
+ */
+export function isTimerCalled(timer: string, name: string): boolean {
+  return timer === name || timer.startsWith(`${name} in `);
+}
+
+/** The kind of an action. */
+export type ActionKind = Action['kind'];
+
+/**
+ * The stable one-line label of an action: `deliver voteYes participant2 → coordinator`.
+ */
+export function labelOf(action: Action): string {
+  switch (action.kind) {
+    case 'deliver':
+    case 'drop':
+    case 'duplicate':
+    case 'reorder':
+      return `${action.kind} ${eventText(action.message)} ${action.from} → ${action.process}${placeText(action.place)}`;
+    case 'timeout':
+      return `timeout ${action.timer} at ${action.process}`;
+    case 'stimulus':
+      return `stimulus ${eventText(action.event)} at ${action.process}`;
+    case 'answer':
+      return `${answerText(action)} at ${action.process}`;
+    case 'crash':
+      return `crash ${action.process}${action.during ? duringText(action.during) : ''}`;
+    case 'restart':
+      return `restart ${action.process}${action.amnesia ? ' without what was durable' : ''}`;
+    case 'pause':
+    case 'resume':
+      return `${action.kind} ${action.process}`;
+    case 'partition':
+      return `partition ${partitionText(action)}`;
+    case 'heal':
+      return action.kind;
+    case 'tick':
+      return action.drift === undefined ? 'tick' : `tick, drift ${driftText(action.drift)}`;
+  }
+}
+
+/** A partition as text: `a b | c`, or `a ↛ b c` when only one direction is blocked. */
+export function partitionText({ groups, oneWay }: Partition): string {
+  return groups.map((group) => group.join(' ')).join(oneWay ? ' ↛ ' : ' | ');
+}
+
+/** The clocks that drift during a tick, as text: `worker +1, server -1`. */
+export function driftText(drift: Readonly<Record<ProcessId, 1 | -1>>): string {
+  return Object.entries(drift)
+    .map(([process, ticks]) => `${process} ${ticks > 0 ? '+1' : '-1'}`)
+    .join(', ');
+}
+
+function duringText({ action, sent, writes, heard }: CutStep): string {
+  const sentText = sent.length === 0 ? 'nothing sent' : `message ${sent.join(' and ')} sent`;
+  const writesText = `, ${writes} ${writes === 1 ? 'write' : 'writes'} made`;
+  const written = writes > 0 ? writesText : heard ? ', nothing written' : '';
+  return ` during ${labelOf(action)}, ${sentText}${heardText(heard)}${written}`;
+}
+
+/** Identifies a crash in the middle of a given step. */
+export function cutText({ sent, writes, heard }: Omit<CutStep, 'action'>): string {
+  return `${sent.join()} ${writes} ${heard?.join()}`;
+}
+
+/** The observations before a crash, as a suffix for the list of sent messages: `, paid heard`. */
+export function heardText(heard: CutStep['heard']): string {
+  return heard === undefined ? '' : `, ${heard.join(' and ')} heard`;
+}
+
+function placeText(place: number | undefined): string {
+  return place === undefined ? '' : `, number ${place} in the queue`;
+}
+
+/**
+ * An event as text, with its fields in parentheses: `promise(ballot=1, value=null)`. Omits the
+ * addresses `from` and `to`.
+ */
+export function eventText(event: EventData): string {
+  const fields = Object.entries(event)
+    .filter(([key]) => key !== 'type' && key !== 'from' && key !== 'to')
+    .map(([key, value]) => `${key}=${typeof value === 'string' ? value : JSON.stringify(value)}`);
+  return fields.length === 0 ? event.type : `${event.type}(${fields.join(', ')})`;
+}
+
+const faultByAction: ReadonlyMap<ActionKind, FaultKind> = new Map(
+  allFaultKinds.map((kind) => [faultKinds[kind].action, kind]),
+);
+
+const repairs: ReadonlySet<ActionKind> = new Set(
+  allFaultKinds.flatMap((kind) => {
+    const entry = faultKinds[kind];
+    return 'repair' in entry ? [entry.repair.action] : [];
+  }),
+);
+
+/**
+ * The kind of fault whose budget an action spends; undefined for progress and plain repairs. A
+ * restart with amnesia repairs a crash but is also a fault.
+ */
+export function faultOf(action: Action): FaultKind | undefined {
+  if (action.kind === 'restart' && action.amnesia !== true) return undefined;
+  if (action.kind === 'tick' && action.drift === undefined) return undefined;
+  return faultByAction.get(action.kind);
+}
+
+/** Whether an action makes progress, repairs a fault, or is a fault. */
+export function roleOf(action: Action): 'progress' | 'repair' | 'fault' {
+  if (repairs.has(action.kind)) return 'repair';
+  return faultOf(action) === undefined ? 'progress' : 'fault';
+}
+
+/** Whether an action is a fault. False for repairs. */
+export function isFault(action: Action): boolean {
+  return roleOf(action) === 'fault';
+}

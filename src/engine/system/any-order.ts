@@ -1,0 +1,78 @@
+import { FaultlineError } from '../../errors.ts';
+
+/** The maximum number of situations that first steps in any order may lead through. */
+const situationsMax = 2 ** 17;
+
+/**
+ * The different results of some changes in any order. The first one is for the given order.
+ *
+ * @param textOf - Identifies a state.
+ * @throws FaultlineError `FL109` for too many situations.
+ *
+ * Cost: one change for each different situation, at most as many as there are subsets of the changes.
+ */
+export function resultsInAnyOrder<State>(
+  start: State,
+  changes: readonly number[],
+  after: (state: State, change: number) => State,
+  textOf: (state: State) => string,
+): readonly [State, ...State[]] {
+  const results = new Map<string, State>();
+  const seen = new Set<string>();
+  const visit = (state: State, left: readonly number[]): void => {
+    const text = textOf(state);
+    const situation = `${left.join()} ${text}`;
+    if (seen.has(situation)) return;
+    seen.add(situation);
+    if (seen.size > situationsMax) throw tooManyOrders(changes.length);
+    if (left.length === 0) results.set(text, state);
+    for (const change of left) {
+      visit(
+        after(state, change),
+        left.filter((other) => other !== change),
+      );
+    }
+  };
+  visit(start, changes);
+  return [...results.values()] as [State, ...State[]];
+}
+
+function tooManyOrders(count: number): FaultlineError {
+  return new FaultlineError(
+    'FL109',
+    `The first steps of ${count} processes can be observed in too many orders.`,
+    'have fewer processes, or let them emit what monitors hear in a later step.',
+  );
+}
+
+/**
+ * Every way to choose one item from each list. The first one has the first item of each list.
+ *
+ * @param othersMax - How many items other than the first ones may be chosen.
+ * @throws FaultlineError `FL109` for too many ways.
+ */
+export function choicesFrom<Item>(
+  lists: readonly (readonly [Item, ...Item[]])[],
+  othersMax: number,
+): readonly (readonly Item[])[] {
+  let choices: readonly { readonly items: readonly Item[]; readonly others: number }[] = [
+    { items: [], others: 0 },
+  ];
+  for (const [first, ...others] of lists) {
+    choices = choices.flatMap((choice) => [
+      { ...choice, items: [...choice.items, first] },
+      ...(choice.others < othersMax ? others : []).map((item) => ({
+        items: [...choice.items, item],
+        others: choice.others + 1,
+      })),
+    ]);
+    if (choices.length > situationsMax) {
+      throw new FaultlineError(
+        'FL109',
+        `A crash can interrupt the first steps of ${lists.length} processes in too many ways.`,
+        'let fewer processes crash, or leave cutsBroadcast out.',
+      );
+    }
+  }
+  return choices.map(({ items }) => items);
+}

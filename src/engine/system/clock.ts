@@ -1,0 +1,148 @@
+import { FaultlineError } from '../../errors.ts';
+import type { Time } from '../../protocol/faults.ts';
+import type { Timer } from '../statechart/local-state.ts';
+import type { LocalStep } from '../statechart/local-step.ts';
+
+/**
+ * The clock of a process: its running timers, and how far it may be off true time.
+ *
+ * With each tick of true time, a clock moves by one tick. If it drifts, it moves by none or by two. It is never further
+ * off than the bound. How far it is off at the start isn't known, and doesn't matter until a timer measures it. So the
+ * clock has a range of possible offsets. Drift that a timer measures moves the range, and the bound cuts it off. While
+ * no timer runs, each tick widens the range by one at both ends.
+ */
+export interface Clock {
+  /**
+   * The ticks until each running timer is due, in the order of the timer IDs. Empty when untimed. A timer is due at 0.
+   * Those due before have negative numbers, as far as their order needs them.
+   */
+  readonly remaining: readonly number[];
+  /**
+   * For each running timer, how many others of the same delay are due at the same time and were started before it.
+   * Empty if there are none.
+   */
+  readonly turns: readonly number[];
+  /** Ticks from the lowest offset within the bound to the lowest possible offset. */
+  readonly gained: number;
+  /** Ticks from the highest possible offset to the highest offset within the bound. */
+  readonly lost: number;
+}
+
+/** By how many ticks a clock moves while one tick passes. */
+export type ClockMove = 0 | 1 | 2;
+
+const noTurns: readonly number[] = [];
+
+/** A clock that no timer reads and that can have any offset. */
+export const freeClock: Clock = { remaining: [], turns: noTurns, gained: 0, lost: 0 };
+
+/** The clock of a process whose timers have stopped. */
+export function withoutTimers({ gained, lost }: Clock): Clock {
+  return gained === 0 && lost === 0 ? freeClock : { ...freeClock, gained, lost };
+}
+
+type TimerChanges = Pick<LocalStep, 'next' | 'timersBefore' | 'timersStarted'>;
+
+/**
+ * The clock after a step of its process.
+ *
+ * @param before - The timers that ran before the step.
+ * @throws FaultlineError `FL213` when a delay is not a whole number of ticks.
+ */
+export function clockAfterStep(
+  clock: Clock,
+  before: readonly Timer[],
+  { next, timersBefore, timersStarted }: TimerChanges,
+  time: Time,
+): Clock {
+  if (next.timers.length === 0 || time.timeouts !== 'timed') return withoutTimers(clock);
+  const running = next.timers.map((timer, index) => {
+    const at = before.findIndex(({ id }) => id === timersBefore[index]);
+    const isNew = at < 0;
+    return {
+      delay: timer.delay,
+      left: isNew ? ticksOf(timer, time) : (clock.remaining[at] as number),
+      order: isNew ? before.length + timersStarted.indexOf(timer.id) : (clock.turns[at] ?? 0),
+    };
+  });
+  const turns = running.map(
+    (one) =>
+      running.filter(
+        ({ delay, left, order }) => delay === one.delay && left === one.left && order < one.order,
+      ).length,
+  );
+  return {
+    ...clock,
+    remaining: ranked(running.map(({ left }) => left)),
+    turns: turns.some((turn) => turn > 0) ? turns : noTurns,
+  };
+}
+
+/** A text key for a clock: equal exactly for equal clocks, and empty for a free one. */
+export function clockText({ remaining, turns, gained, lost }: Clock): string {
+  if (remaining.length === 0 && gained === 0 && lost === 0) return '';
+  return `${remaining.join()} ${turns.join()} ${gained} ${lost}`;
+}
+
+/** The ticks that a clock is certainly ahead of true time; negative when it is behind. */
+export function aheadOf({ gained, lost }: Clock): number {
+  return gained - lost;
+}
+
+/**
+ * The duration of a timer in ticks.
+ *
+ * @throws FaultlineError `FL213` when the delay is not a whole number of ticks.
+ */
+export function ticksOf({ id, delay }: Timer, { tick = 1 }: Time): number {
+  const ticks = delay / tick;
+  if (Number.isInteger(ticks)) return ticks;
+  throw new FaultlineError(
+    'FL213',
+    `The timer "${id}" has the delay ${delay}, which is no whole number of ticks of ${tick}.`,
+    'let time.tick divide the delays of all charts.',
+  );
+}
+
+/**
+ * Whether a running timer is the next to fire, given its index. Timers fire in the order in which they are due, and
+ * those of the same delay in the order in which they were started. Always true when untimed.
+ */
+export function isNext({ remaining, turns }: Clock, at: number): boolean {
+  const left = remaining[at] ?? 0;
+  return left <= 0 && (turns[at] ?? 0) === 0 && remaining.every((other) => other >= left);
+}
+
+/** Whether time can't pass for a running process, because a timer has to fire first. */
+export function hasDueTimer({ remaining }: Clock): boolean {
+  return remaining.some((left) => left <= 0);
+}
+
+/**
+ * The clock one tick of true time later. Undefined when the bound forbids this move, or when no timer measures it.
+ *
+ * @param move - By how many ticks the clock moves.
+ * @param driftMax - The largest offset from true time, in ticks.
+ */
+export function tickLater(clock: Clock, move: ClockMove, driftMax: number): Clock | undefined {
+  const { remaining, gained, lost } = clock;
+  if (remaining.length === 0) {
+    if (move !== 1) return undefined;
+    return withoutTimers({
+      ...clock,
+      gained: Math.max(0, gained - 1),
+      lost: Math.max(0, lost - 1),
+    });
+  }
+  const drift = move - 1;
+  const next = { gained: Math.max(0, gained + drift), lost: Math.max(0, lost - drift) };
+  if (next.gained + next.lost > 2 * driftMax) return undefined;
+  return { ...clock, ...next, remaining: ranked(remaining.map((left) => left - move)) };
+}
+
+/** Of timers that are due, only the order matters. The last one gets 0. */
+function ranked(remaining: readonly number[]): readonly number[] {
+  if (remaining.every((left) => left >= 0)) return remaining;
+  const due = [...new Set(remaining.filter((left) => left <= 0))].sort((one, other) => other - one);
+  return remaining.map((left) => (left > 0 ? left : 0 - due.indexOf(left)));
+}

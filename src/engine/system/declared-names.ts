@@ -1,0 +1,108 @@
+import { FaultlineError, type ErrorCode } from '../../errors.ts';
+import { chartsEver, type Model, type ProcessDeclaration } from '../../protocol/model.ts';
+import { didYouMean } from '../../protocol/nearest.ts';
+import { matchesType } from '../statechart/chart.ts';
+import { hasCode } from '../statechart/environment.ts';
+import { descriptorsOf } from '../statechart/event-types.ts';
+import { assignedKeysIn, timerNamesIn, timersCalled, type Names } from '../statechart/names.ts';
+import { isOwnType } from '../statechart/xstate.ts';
+import { isTimerCalled } from './action.ts';
+
+type Chart = ProcessDeclaration['chart'];
+
+/** A name that a declaration uses for something in a chart. */
+export interface UsedName {
+  readonly name: string;
+  /** What uses it, and for what, as the start of a sentence: `The stimuli of "client" name the event`. */
+  readonly use: string;
+  readonly code: ErrorCode;
+  /** The role that has to know it. By default, any role can. */
+  readonly role?: string;
+  /** The names that a chart has. */
+  readonly namesIn: (chart: Chart, name: string) => Names;
+  /** Whether one of them is meant. */
+  readonly isMeant: (known: string, name: string) => boolean;
+}
+
+/**
+ * Requires that a chart has a name. A misspelled one would do nothing, and the protocol would hold. A name is known if a
+ * chart has it with any size, parameter value or mutation.
+ *
+ * @throws FaultlineError with the nearest name.
+ */
+export function requireKnownName(model: Model, used: UsedName): void {
+  const { name, use, code, role, namesIn, isMeant } = used;
+  const all = new Set<string>();
+  const isIn = (chart: Chart): boolean => {
+    const { known, mayGrow } = namesIn(chart, name);
+    for (const one of known) if (!isOwnType(one)) all.add(one);
+    return mayGrow || known.some((one) => isMeant(one, name));
+  };
+  const players = model.processes.filter((process) => role === undefined || process.role === role);
+  if (players.some(({ chart }) => isIn(chart))) return;
+  for (const chart of chartsEver(model.protocol, role)) if (isIn(chart)) return;
+  const owner = role === undefined ? 'no chart has' : `the chart of "${role}" doesn't have`;
+  const names = [...all];
+  const fix = names.length === 0 ? 'leave it out.' : `use ${names.join(', ')}.`;
+  throw new FaultlineError(code, `${use} "${name}", which ${owner}.`, didYouMean(name, names, fix));
+}
+
+/** The key in a role's `awaits` that means a timer, if any. */
+export function awaitingName(
+  { awaits, chart }: ProcessDeclaration,
+  timer: string,
+): string | undefined {
+  if (Object.hasOwn(awaits, timer)) return timer;
+  return Object.keys(awaits).find((name) =>
+    timersCalled(chart, name).some((one) => isTimerCalled(timer, one)),
+  );
+}
+
+/** The events for which a chart has a transition. The guard of an `always` may also read others. */
+export function eventsIn({ config, implementations, events, root }: Chart, name: string): Names {
+  const quoted = name.replaceAll(/[^\w]/g, String.raw`\$&`);
+  const mayGrow = hasCode([config, implementations], new RegExp(`['"\`]${quoted}['"\`]`));
+  // XState's list lacks events that a state ignores on purpose: `ring: {}`.
+  return {
+    known: [...new Set([...(events as readonly string[]), ...descriptorsOf(root)])],
+    mayGrow,
+  };
+}
+
+/**
+ * Checks the names that roles use for parts of their charts: stimuli, awaited timers and durable keys.
+ *
+ * @param contextOf - The first context of the process with this index.
+ * @throws FaultlineError `FL104`.
+ */
+export function requireRoleNames(model: Model, contextOf: (index: number) => object): void {
+  for (const [index, { role, isSingle, stimuli, awaits, durable }] of model.processes.entries()) {
+    if (isSingle === true) continue;
+    const require = (
+      names: readonly string[],
+      use: string,
+      { namesIn, isMeant }: Pick<UsedName, 'namesIn' | 'isMeant'>,
+    ): void => {
+      for (const name of names) {
+        requireKnownName(model, { name, use, code: 'FL104', role, namesIn, isMeant });
+      }
+    };
+    require(stimuli.map(({ type }) => type), `The stimuli of "${role}" name the event`, {
+      namesIn: eventsIn,
+      isMeant: matchesType,
+    });
+    require(Object.keys(awaits), `"awaits" of "${role}" names the timer`, {
+      namesIn: timerNamesIn,
+      isMeant: isTimerCalled,
+    });
+    if (durable.length === 0) continue;
+    const first = Object.keys(contextOf(index));
+    require(durable, `"durable" of "${role}" names the context key`, {
+      namesIn: (chart) => {
+        const { known, mayGrow } = assignedKeysIn(chart);
+        return { known: [...first, ...known], mayGrow };
+      },
+      isMeant: (known, name) => known === name,
+    });
+  }
+}

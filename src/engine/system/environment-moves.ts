@@ -1,0 +1,295 @@
+import { canFail, faultKindsOn, type FaultKindOn } from '../../protocol/faults.ts';
+import type { ActionTable } from './action-table.ts';
+import type { ClockMove } from './clock.ts';
+import type { Channel } from './network.ts';
+import type { ProcessSteps } from './process-steps.ts';
+import type { NumberedStep } from './process-table.ts';
+import { disabled, type Effect, type Move } from './slot-tables.ts';
+import type { ChannelSlot, Pair, StateSlots } from './state-slots.ts';
+
+type FindMoves = (stateSlots: StateSlots, actions: ActionTable, value: number) => readonly Move[];
+
+/** The moves for each kind of network fault, including its repair. */
+const networkFaults: Readonly<Record<FaultKindOn<'network'>, FindMoves>> = {
+  partition: partitionMoves,
+};
+
+/**
+ * The moves that affect the whole system, ticks and partitions, when the environment slot has this
+ * value.
+ */
+export function environmentMoves(
+  stateSlots: StateSlots,
+  actions: ActionTable,
+  value: number,
+): readonly Move[] {
+  return [
+    ...(stateSlots.isTimed ? tickMoves(stateSlots, actions, value) : []),
+    ...faultKindsOn('network').flatMap((kind) => networkFaults[kind](stateSlots, actions, value)),
+  ];
+}
+
+function partitionMoves(
+  stateSlots: StateSlots,
+  actions: ActionTable,
+  value: number,
+): readonly Move[] {
+  const { faults, partitions, model } = stateSlots;
+  const activePartition = faults.partition(value);
+  if (activePartition > 0) {
+    if (model.faults.partition?.heal === false) return [];
+    const own = stateSlots.environmentValue(faults.partitioned(value, 0));
+    const effects = partitionEffects(stateSlots, activePartition, false);
+    return [{ own, action: actions.heal(), effects }];
+  }
+  const spent = faults.after('partition', undefined, value);
+  if (spent === disabled) return [];
+  return partitions.map((partition, at) => ({
+    own: stateSlots.environmentValue(faults.partitioned(spent, at + 1)),
+    action: actions.partition(partition, at),
+    effects: partitionEffects(stateSlots, at + 1, true),
+  }));
+}
+
+/** The clocks that drift during a tick, and the fault record after it. */
+interface Drift {
+  readonly clocks: readonly (readonly [process: number, ticks: 1 | -1])[];
+  readonly record: number;
+}
+
+/** A tick moves each clock by one tick. A clock that drifts moves by none or by two. */
+function tickMoves(stateSlots: StateSlots, actions: ActionTable, value: number): readonly Move[] {
+  const { faults, model } = stateSlots;
+  let drifts: readonly Drift[] = [{ clocks: [], record: value }];
+  for (const [index, process] of model.processes.entries()) {
+    if (!canFail(model, 'drift', process)) continue;
+    drifts = drifts.flatMap((drift) => {
+      const record = faults.after('drift', index, drift.record);
+      const directions = record === disabled ? [] : ([1, -1] as const);
+      const others = directions.map((ticks) => ({
+        clocks: [...drift.clocks, [index, ticks] as const],
+        record,
+      }));
+      return [drift, ...others];
+    });
+  }
+  return drifts.map(({ clocks, record }) => ({
+    own: stateSlots.environmentValue(record),
+    action: actions.tick(clocks),
+    effects: tickEffects(stateSlots, new Map(clocks)),
+  }));
+}
+
+/**
+ * The effects of one tick on all clocks and messages in flight. They are disabled while a timer or
+ * a message is due, because that comes first.
+ *
+ * @param drift - The processes whose clocks drift, by index.
+ */
+function tickEffects(
+  stateSlots: StateSlots,
+  drift: ReadonlyMap<number, 1 | -1>,
+): readonly Effect[] {
+  const { processes, inboxes, messageTable, channels, model } = stateSlots;
+  const aged = [...processes.entries()].map(([index, table]) => {
+    const move = (1 + (drift.get(index) ?? 0)) as ClockMove;
+    return stateSlots.effect(`tick ${move}`, index, (value) => {
+      const { local, inbox } = stateSlots.pair(index, value);
+      const { alive, paused, blockedSenders } = table.local(local);
+      const ticked = table.ticked(local, move);
+      const later = inboxes.tickLater(
+        inbox,
+        (message) =>
+          !alive || paused || blockedSenders.includes(messageTable.message(message).from),
+      );
+      return ticked < 0 || later < 0 ? disabled : stateSlots.pairValue(index, ticked, later);
+    });
+  });
+  if (model.time.delayMax === undefined) return aged;
+  return [
+    ...aged,
+    ...channels.map(({ slot, channel }) =>
+      stateSlots.effect('tick', slot, (value) => {
+        const later = channel.tickLater(value);
+        return later < 0 ? disabled : stateSlots.queueValue(slot, later);
+      }),
+    ),
+  ];
+}
+
+/** The effects on processes and channels when a partition begins or heals. */
+function partitionEffects(
+  stateSlots: StateSlots,
+  partition: number,
+  begins: boolean,
+): readonly Effect[] {
+  const { processes, inboxes, messageTable, channels, model } = stateSlots;
+  const drops = model.faults.partition?.messages === 'dropped';
+  const words = begins ? `part ${partition}` : `join ${partition}`;
+  const indices = [...processes.keys()];
+  const processEffects = [...processes.entries()].flatMap(([index, table]) => {
+    const senders = indices.filter((from) => stateSlots.isCut(partition, from, index));
+    if (senders.length === 0) return [];
+    return stateSlots.effect(words, index, (value) => {
+      const { local, inbox } = stateSlots.pair(index, value);
+      const isKept = (message: number) => !senders.includes(messageTable.message(message).from);
+      const rest = begins && drops ? inboxes.keep(inbox, isKept) : inbox;
+      const next = table.with(local, { blockedSenders: begins ? senders : [] });
+      return stateSlots.pairValue(index, next, rest);
+    });
+  });
+  const suspicions = drops
+    ? indices.flatMap((index) => {
+        const apart = indices.filter(
+          (other) =>
+            stateSlots.isCut(partition, index, other) || stateSlots.isCut(partition, other, index),
+        );
+        return stateSlots.suspectAt(index, apart);
+      })
+    : [];
+  // A channel needs to know about a partition only if messages are dropped or have a due time.
+  if (!drops && model.time.delayMax === undefined) return processEffects;
+  const cut = channels
+    .filter(({ from, to }) => stateSlots.isCut(partition, from, to))
+    .map(({ slot, channel }) =>
+      stateSlots.effect(words, slot, (value) =>
+        stateSlots.queueValue(slot, channel.cut(value, begins, !(begins && drops))),
+      ),
+    );
+  return [...processEffects, ...suspicions, ...cut];
+}
+
+/** Sender and receiver may now wait for an answer in vain. */
+function lossEffects(stateSlots: StateSlots, lost: number): readonly Effect[] {
+  const { from, to } = stateSlots.messageTable.message(lost);
+  return [...stateSlots.suspectAt(from, [to]), ...stateSlots.suspectAt(to, [from])];
+}
+
+/** Finds the moves of the messages in an inbox: delivery, loss and duplication. */
+export class InboxMoves {
+  readonly #steps: ProcessSteps;
+  /** The moves for each kind of message fault. */
+  readonly #faults: Readonly<
+    Record<FaultKindOn<'message'>, (index: number, pair: Pair, item: number) => readonly Move[]>
+  > = {
+    drop: (index, pair, item) => this.#losses(index, pair, item),
+    duplicate: (index, pair, item) => this.#duplications(index, pair, item),
+    // An inbox is unordered.
+    reorder: () => [],
+  };
+  /** Whether a message stays in flight while its receiver would ignore it. */
+  readonly #waits: boolean;
+
+  constructor(steps: ProcessSteps) {
+    this.#steps = steps;
+    const { delivery, ignored } = steps.stateSlots.model.network;
+    this.#waits = delivery === 'keeps' || ignored === 'deferred';
+  }
+
+  /** The moves of an item in the inbox of the process at `index`. */
+  moves(index: number, pair: Pair, item: number): readonly Move[] {
+    const faults = faultKindsOn('message').filter((kind) => this.#steps.canFail(kind, index));
+    return [
+      ...this.#deliveries(index, pair, item),
+      ...faults.flatMap((kind) => this.#faults[kind](index, pair, item)),
+    ];
+  }
+
+  #deliveries(index: number, { local, inbox }: Pair, item: number): readonly Move[] {
+    const { stateSlots, actions } = this.#steps;
+    const keeps = stateSlots.model.network.delivery === 'keeps';
+    const message = stateSlots.messageTable.messageOf(item);
+    const outcome = this.#received(index, local, message);
+    if (outcome === undefined) return [];
+    const { inboxes } = stateSlots;
+    const rest = keeps ? inboxes.received(inbox, item) : inboxes.remove(inbox, item);
+    const action = actions.message('deliver', message);
+    return this.#steps.movesOf({ index, local, outcome, inbox: rest, action });
+  }
+
+  #losses(index: number, { local, inbox }: Pair, item: number): readonly Move[] {
+    const { stateSlots, actions } = this.#steps;
+    const own = stateSlots.pairValue(index, local, stateSlots.inboxes.remove(inbox, item));
+    const message = stateSlots.messageTable.messageOf(item);
+    const action = actions.message('drop', message);
+    const effects = [...stateSlots.use('drop', index), ...lossEffects(stateSlots, message)];
+    return [{ own, action, effects }];
+  }
+
+  #duplications(index: number, { local, inbox }: Pair, item: number): readonly Move[] {
+    const { stateSlots, actions } = this.#steps;
+    const message = stateSlots.messageTable.messageOf(item);
+    const action = actions.message('duplicate', message);
+    const effects = stateSlots.use('duplicate', index);
+    if (stateSlots.model.network.order === 'unordered') {
+      const own = stateSlots.pairValue(index, local, stateSlots.inboxes.add(inbox, item));
+      return [{ own, action, effects }];
+    }
+    // A set cannot hold a message twice, so a duplicate is a delivery that leaves the message in
+    // flight.
+    const outcome = this.#received(index, local, message);
+    if (outcome === undefined) return [];
+    return this.#steps.movesOf({ index, local, outcome, inbox, action, before: effects });
+  }
+
+  /** The step that handles a message; undefined when the message cannot be delivered now. */
+  #received(index: number, local: number, message: number): NumberedStep | undefined {
+    const now = this.#steps.table(index).local(local);
+    const { from } = this.#steps.stateSlots.messageTable.message(message);
+    if (!this.#steps.isAwake(now) || now.blockedSenders.includes(from)) return undefined;
+    const outcome = this.#steps.receive(index, local, message);
+    return this.#waits && !outcome.step.taken ? undefined : outcome;
+  }
+}
+
+/** The queue after each kind of message fault at an index, counted from 0. */
+const queueAfter: Readonly<
+  Record<FaultKindOn<'message'>, (channel: Channel, queue: number, at: number) => number>
+> = {
+  drop: (channel, queue, at) => channel.without(queue, at),
+  duplicate: (channel, queue, at) => channel.doubled(queue, at),
+  reorder: (channel, queue, at) => channel.overtaken(queue, at),
+};
+
+/** Finds the moves of a fifo channel: delivery of its head, loss, duplication and reordering. */
+export class ChannelMoves {
+  readonly #steps: ProcessSteps;
+
+  constructor(steps: ProcessSteps) {
+    this.#steps = steps;
+  }
+
+  /** The moves that deliver the head of a channel when the receiver's slot has this value. */
+  delivery(item: number, value: number, channel: ChannelSlot): readonly Move[] {
+    const { stateSlots, actions } = this.#steps;
+    const { to, from } = channel;
+    const { local, inbox } = stateSlots.pair(to, value);
+    const now = this.#steps.table(to).local(local);
+    if (!this.#steps.isAwake(now) || now.blockedSenders.includes(from)) return [];
+    const message = stateSlots.messageTable.messageOf(item);
+    const outcome = this.#steps.receive(to, local, message);
+    const action = actions.message('deliver', message);
+    const before = [stateSlots.pop(channel)];
+    return this.#steps.movesOf({ index: to, local, outcome, inbox, action, before });
+  }
+
+  /** The moves for faults of the messages in a channel, at any position in the queue. */
+  faults({ slot, to, channel }: ChannelSlot, value: number): readonly Move[] {
+    const { stateSlots, actions } = this.#steps;
+    const messages = channel.items(value).map((item) => stateSlots.messageTable.messageOf(item));
+    const fault = (kind: FaultKindOn<'message'>, at: number, next: number): Move => {
+      const message = messages[at] as number;
+      const place = messages.indexOf(message) < at ? at + 1 : undefined;
+      const action = actions.message(kind, message, place);
+      const losses = kind === 'drop' ? lossEffects(stateSlots, message) : [];
+      const effects = [...stateSlots.use(kind, to), ...losses];
+      return { own: stateSlots.queueValue(slot, next), action, effects };
+    };
+    const kinds = faultKindsOn('message').filter((kind) => this.#steps.canFail(kind, to));
+    return [...messages.keys()].flatMap((at) =>
+      kinds
+        .filter((kind) => kind !== 'reorder' || at > 0)
+        .map((kind) => fault(kind, at, queueAfter[kind](channel, value, at))),
+    );
+  }
+}

@@ -1,0 +1,209 @@
+import { FaultlineError } from '../../errors.ts';
+import type { MonitorDeclaration } from '../../protocol/model.ts';
+import { vocabularyOf, type Vocabulary } from '../statechart/chart.ts';
+import { canonical, noteConstant } from '../../protocol/plain-data.ts';
+import type { LocalState } from '../statechart/local-state.ts';
+import { stepperOf, type LocalStep, type Stepper } from '../statechart/local-step.ts';
+import { passedStates } from '../statechart/passed-states.ts';
+import type { Trigger } from '../statechart/trigger.ts';
+import type { EventData } from './action.ts';
+import { Forms, getOrMake, Merging, type Form, type Trial } from './merging.ts';
+import { Interner } from './slot-tables.ts';
+import { StepTable } from './step-table.ts';
+
+/** An event that a monitor observes. */
+interface Observation extends Form {
+  readonly event: EventData;
+  readonly trigger: Trigger;
+}
+
+/** A step of a monitor, between two states by number. */
+export interface HeardStep {
+  readonly state: number;
+  readonly event: EventData;
+  readonly next: number;
+}
+
+/** Numbers the states of one monitor and its observations. The initial state is 0. */
+export class MonitorTable {
+  readonly declaration: MonitorDeclaration;
+  readonly vocabulary: Vocabulary;
+  readonly #stepper: Stepper;
+  readonly #states = new Interner<string, LocalState>();
+  /** For each state number, its phase: see {@link phaseOf}. */
+  readonly #phases: (0 | 1)[] = [];
+  readonly #observations = new Interner<string, Observation>();
+  readonly #steps: StepTable;
+  readonly #observationForms: Forms<Observation>;
+  /** The observations so far, by form. */
+  readonly #known = new Map<string, Observation>();
+  /** The same by trigger. */
+  readonly #onTrigger = new Map<Trigger, Observation>();
+  /** Called with each step when it is first taken. */
+  onStep: ((step: HeardStep) => void) | undefined;
+
+  /** The name under which its states and observations are merged. */
+  readonly owner: string;
+
+  /** @param merging - Decides whether states and observations are merged. */
+  constructor(declaration: MonitorDeclaration, merging = Merging.none) {
+    const { id, chart, input } = declaration;
+    this.owner = `monitor ${id}`;
+    this.#steps = new StepTable(this.owner, chart, merging);
+    this.#observationForms = new Forms(this.owner, merging);
+    noteConstant(input);
+    this.declaration = declaration;
+    this.vocabulary = vocabularyOf(chart);
+    this.#stepper = stepperOf(chart);
+    this.numberOf(monitorStart(id, this.#stepper.step(undefined, { kind: 'start', input })));
+  }
+
+  /** The number of steps computed by XState. */
+  get stepsComputed(): number {
+    return this.#steps.count;
+  }
+
+  /** The state with this number. */
+  state(value: number): LocalState {
+    return this.#states.valueOf(value);
+  }
+
+  /**
+   * The phase of a state. It changes if a step leaves the states tagged `hot` and enters one again, because the states
+   * before and after the step don't show that.
+   */
+  phaseOf(value: number): 0 | 1 {
+    return this.#phases[value] as 0 | 1;
+  }
+
+  /** Whether a state has a tag. */
+  hasTag(value: number, tag: string): boolean {
+    return this.vocabulary.tags.has(tag) && this.state(value).snapshot.hasTag(tag);
+  }
+
+  /** The types of the observations so far. */
+  get observedTypes(): readonly string[] {
+    return [...new Set([...this.#known.values()].map(({ event }) => event.type))];
+  }
+
+  /** The number of an observation, which is added if it is new. */
+  observation(event: EventData): number {
+    const observed = this.#observed(event);
+    return this.#observations.intern(this.#observationForms.meet(observed), () => observed);
+  }
+
+  /**
+   * The number of the state that follows `value` after the observations of a step. If they lead through a state tagged
+   * `violation`, the monitor stays there.
+   */
+  hearAll(value: number, observations: readonly number[]): number {
+    const passed = [this.state(value)];
+    let next = value;
+    for (const observation of observations) {
+      const step = this.#step(next, observation);
+      passed.push(...passedStates(this.state(next), step));
+      next = this.numberOf(step.next, this.phaseOf(next));
+    }
+    const phase = this.phaseOf(value);
+    const isHot = passed.map(({ snapshot }) => snapshot.hasTag('hot'));
+    const hasCooled = isHot[0] === true && isHot.includes(false);
+    return this.numberOf(stayingState(passed.slice(1)), hasCooled === (phase === 0) ? 1 : 0);
+  }
+
+  /** The number of the state that follows `value` after an observation. */
+  hear(value: number, observation: number): number {
+    return this.numberOf(this.#step(value, observation).next, this.phaseOf(value));
+  }
+
+  #step(value: number, observation: number): LocalStep {
+    const { event, trigger } = this.#observations.valueOf(observation);
+    const { state, steps } = this.#steps.from(this.state(value));
+    const known = steps.get(trigger);
+    if (known !== undefined) return known;
+    const step = this.#stepper.step(state, trigger);
+    const next = this.numberOf(requireSilent(this.declaration.id, step), this.phaseOf(value));
+    this.#steps.count += 1;
+    steps.set(trigger, step);
+    this.onStep?.({ state: value, event, next });
+    return step;
+  }
+
+  /** The text that identifies this observation in a new search. */
+  textNow(event: EventData): string {
+    return this.#observationForms.textNow(this.#observed(event));
+  }
+
+  /** The steps to compare between merged forms. */
+  trials(): Generator<Trial> {
+    return this.#steps.trials({
+      formsOf: (trigger) => this.#observationForms.like(this.#onTrigger.get(trigger)!),
+      take: this.#stepper.once,
+      textOf: (step) => this.#steps.forms.textNow(requireSilent(this.declaration.id, step)),
+    });
+  }
+
+  /** See `ProcessTable`. */
+  get isOutdated(): boolean {
+    return this.#steps.isOutdated;
+  }
+
+  /** See `ProcessTable`. */
+  get areSingle(): boolean {
+    return this.#steps.forms.areSingle && this.#observationForms.areSingle;
+  }
+
+  /** The contexts in each form in which they were found. */
+  get data(): readonly unknown[] {
+    return [...this.#steps.forms.all].flat().map(({ snapshot }): unknown => snapshot.context);
+  }
+
+  #observed(event: EventData): Observation {
+    const form = `=${JSON.stringify(event)}`;
+    const key = () => canonical(event, `the observation "${event.type}"`);
+    return getOrMake(this.#known, form, () => {
+      const observation = { event, trigger: { kind: 'event', event }, key: key(), form } as const;
+      this.#onTrigger.set(observation.trigger, observation);
+      return observation;
+    });
+  }
+
+  /** The number of a state, which is added if it is new. For phases, see {@link phaseOf}. */
+  numberOf(state: LocalState, phase: 0 | 1 = 0): number {
+    const form = this.#steps.forms.meet(state);
+    const now = phase === 1 && state.snapshot.hasTag('hot') ? 1 : 0;
+    const number = this.#states.intern(now === 1 ? `${form} again` : form, () => state);
+    this.#phases[number] = now;
+    return number;
+  }
+}
+
+/** The first state of a monitor. */
+export function monitorStart(id: string, step: LocalStep): LocalState {
+  requireSilent(id, step);
+  return stayingState(passedStates(undefined, step));
+}
+
+/** Of the states that a monitor passes, the one in which it stays: the last one, unless that would hide a violation. */
+function stayingState(passed: readonly LocalState[]): LocalState {
+  const isViolation = ({ snapshot }: LocalState) => snapshot.hasTag('violation');
+  const last = passed.at(-1)!;
+  return isViolation(last) ? last : (passed.find(isViolation) ?? last);
+}
+
+/**
+ * The state after a step of a monitor, which may only change its own state.
+ *
+ * @throws FaultlineError `FL107` when the step emits an event or starts a timer.
+ */
+export function requireSilent(id: string, { next, emissions }: LocalStep): LocalState {
+  const [emission] = emissions;
+  const [timer] = next.timers;
+  if (emission === undefined && timer === undefined) return next;
+  throw new FaultlineError(
+    'FL107',
+    emission === undefined
+      ? `The monitor "${id}" starts a timer.`
+      : `The monitor "${id}" emits "${emission.event.type}".`,
+    'let a monitor only change its own state: it is no part of the protocol.',
+  );
+}

@@ -1,0 +1,367 @@
+import { FaultlineError } from '../../errors.ts';
+import type { Envelope } from '../../protocol/role.ts';
+import { canonical, transportedCopy } from '../../protocol/plain-data.ts';
+import type { SentMessage } from '../statechart/local-state.ts';
+import type { Trigger } from '../statechart/trigger.ts';
+import type { EventData } from './action.ts';
+import { Forms, getOrMake, Merging, type Form } from './merging.ts';
+import { absent, PairMap } from '../explore/pair-map.ts';
+import { Interner } from './slot-tables.ts';
+
+/** A message, with its sender and receiver as process indices. */
+export interface Message extends Form {
+  /** The event that the receiving chart gets: the message and `from`. */
+  readonly event: EventData;
+  readonly trigger: Trigger;
+  /** The index of the sender. */
+  readonly from: number;
+  /** The index of the receiver. */
+  readonly to: number;
+}
+
+/**
+ * Numbers all messages that are sent, each with its sender and receiver.
+ *
+ * Inboxes and channels hold items. An item combines a message with the ticks until it is due. The
+ * items of one message have consecutive numbers, the earliest due first. When delays are unlimited,
+ * an item is the number of its message.
+ */
+export class MessageTable {
+  readonly #messages = new Interner<string, Message>();
+  /** The forms of the messages to each process. */
+  readonly #forms: readonly Forms<Message>[];
+  /** The messages found so far, by form. */
+  readonly #known = new Map<string, Message>();
+  readonly #numbers = new Map<Trigger, number>();
+  readonly #envelopes: Envelope[] = [];
+  readonly #indexOf: ReadonlyMap<string, number>;
+  readonly #ids: readonly string[];
+  readonly #delayMax: number | undefined;
+
+  /**
+   * @param ids - The process IDs, in the order of their indices.
+   * @param delayMax - The maximum delay of a message in ticks. Default: unlimited.
+   * @param merging - Decides which messages are merged.
+   * @param roles - The role of each process. Default: its ID.
+   */
+  constructor(
+    ids: readonly string[],
+    delayMax?: number,
+    merging = Merging.none,
+    roles: readonly string[] = ids,
+  ) {
+    this.#forms = roles.map((role) => new Forms(role, merging));
+    this.#ids = ids;
+    this.#indexOf = new Map(ids.map((id, index) => [id, index]));
+    this.#delayMax = delayMax;
+  }
+
+  /** The message with this number. */
+  message(message: number): Message {
+    return this.#messages.valueOf(message);
+  }
+
+  /** The number of the message that is a trigger. Undefined for other triggers. */
+  messageOn(trigger: Trigger): number | undefined {
+    return this.#numbers.get(trigger);
+  }
+
+  /** The message with the names of its sender and receiver, as properties and traces show it. */
+  envelope(message: number): Envelope {
+    const { event, from, to } = this.message(message);
+    return (this.#envelopes[message] ??= Object.freeze({
+      ...event,
+      from: this.#ids[from]!,
+      to: this.#ids[to]!,
+    }));
+  }
+
+  /** The item of a newly sent message. */
+  itemOf(message: number): number {
+    const delayMax = this.#delayMax;
+    return delayMax === undefined ? message : message * (delayMax + 1) + delayMax;
+  }
+
+  /** The number of an item's message. */
+  messageOf(item: number): number {
+    return this.#delayMax === undefined ? item : Math.floor(item / (this.#delayMax + 1));
+  }
+
+  /** The ticks until an item is due; undefined when delays are unlimited. */
+  ticksLeft(item: number): number | undefined {
+    return this.#delayMax === undefined ? undefined : item % (this.#delayMax + 1);
+  }
+
+  /** The item one tick later. An item that is due stays due. */
+  tickLater(item: number): number {
+    return (this.ticksLeft(item) ?? 0) === 0 ? item : item - 1;
+  }
+
+  /**
+   * The number of a message that process `from` sends.
+   *
+   * @throws FaultlineError `FL201` when the receiver does not exist.
+   */
+  number(from: number, sent: SentMessage): number {
+    return this.#numberOf(this.#sent(from, sent));
+  }
+
+  /** The text that would identify a message in a new search: see `Forms`. */
+  textNow(from: number, sent: SentMessage): string {
+    const message = this.#sent(from, sent);
+    return this.#forms[message.to]!.textNow(message);
+  }
+
+  /** All forms merged with a message, its own first. */
+  formsOf(message: number): readonly Message[] {
+    const entry = this.message(message);
+    return this.#forms[entry.to]!.like(entry);
+  }
+
+  /** All messages in each form in which they were found, as properties see them. */
+  get data(): readonly object[] {
+    return [...this.#known.values()].map(({ event, to }) => ({ ...event, to: this.#ids[to] }));
+  }
+
+  /** Whether all messages were found in a single form. */
+  get areSingle(): boolean {
+    return this.#forms.every(({ areSingle }) => areSingle);
+  }
+
+  #sent(from: number, sent: SentMessage): Message {
+    const to = this.#indexOf.get(sent.to);
+    const sender = this.#ids[from] as string;
+    if (to === undefined) {
+      throw new FaultlineError(
+        'FL201',
+        `${sender} sends "${sent.type}" to "${sent.to}", which does not exist.`,
+        `send to one of ${this.#ids.join(', ')}.`,
+      );
+    }
+    const { to: _to, ...body } = sent;
+    return this.#message({ ...body, from: sender }, from, to);
+  }
+
+  #numberOf(entry: Message): number {
+    const number = this.#messages.intern(this.#forms[entry.to]!.meet(entry), () => entry);
+    this.#numbers.set(entry.trigger, number);
+    return number;
+  }
+
+  #message(event: EventData, from: number, to: number): Message {
+    // A real network carries text, so no two parts of a received message are the same object.
+    const form = `=${to} ${JSON.stringify(event)}`;
+    return getOrMake(this.#known, form, () => {
+      const key = `${to} ${canonical(event, `the message "${event.type}"`)}`;
+      const sent = transportedCopy(event);
+      return { event: sent, trigger: { kind: 'event', event: sent }, from, to, key, form };
+    });
+  }
+}
+
+/** The part of a message table that inboxes use. */
+type Items = Pick<MessageTable, 'messageOf' | 'ticksLeft' | 'tickLater'>;
+
+/**
+ * Numbers the possible contents of inboxes: sorted lists of items, see {@link MessageTable}. The
+ * empty inbox is 0.
+ */
+export class Inboxes {
+  readonly #inboxes = new Interner<string, readonly number[]>();
+  readonly #isSet: boolean;
+  readonly #messageTable: Items;
+  /** The results of adding and removing an item, by inbox and item. */
+  readonly #added = new PairMap();
+  readonly #removed = new PairMap();
+
+  /** @param isSet - Whether adding a message that the inbox already holds has no effect. */
+  constructor(isSet: boolean, messageTable: Items) {
+    this.#isSet = isSet;
+    this.#messageTable = messageTable;
+    this.#intern([]);
+  }
+
+  /** The items of an inbox, sorted, including repeated ones. */
+  items(inbox: number): readonly number[] {
+    return this.#inboxes.valueOf(inbox);
+  }
+
+  /** The inbox that holds these items. */
+  holding(items: readonly number[]): number {
+    return this.#intern(items.toSorted((left, right) => left - right));
+  }
+
+  /** The inbox after an item is added. */
+  add(inbox: number, item: number): number {
+    return remembered(this.#added, inbox, item, () => {
+      const before = this.items(inbox);
+      if (this.#isSet && this.#holds(before, this.#messageTable.messageOf(item))) return inbox;
+      const larger = before.findIndex((one) => one > item);
+      const after = this.#intern(before.toSpliced(larger < 0 ? before.length : larger, 0, item));
+      // Most messages are received later.
+      this.#removed.set(after, item, inbox);
+      return after;
+    });
+  }
+
+  /** The inbox after one copy of an item is removed. */
+  remove(inbox: number, item: number): number {
+    return remembered(this.#removed, inbox, item, () => {
+      const before = this.items(inbox);
+      return this.#intern(before.toSpliced(before.indexOf(item), 1));
+    });
+  }
+
+  /** The inbox after a message that it keeps was received: from now on, the item counts as due. */
+  received(inbox: number, item: number): number {
+    const left = this.#messageTable.ticksLeft(item) ?? 0;
+    return left === 0 ? inbox : this.add(this.remove(inbox, item), item - left);
+  }
+
+  /** The inbox with only the messages for which `isKept` is true. */
+  keep(inbox: number, isKept: (message: number) => boolean): number {
+    return this.#intern(
+      this.items(inbox).filter((item) => isKept(this.#messageTable.messageOf(item))),
+    );
+  }
+
+  /**
+   * The inbox one tick later, or -1 while a message is due.
+   *
+   * @param mayWait - Whether a message may stay in the inbox although it is due.
+   */
+  tickLater(inbox: number, mayWait: (message: number) => boolean): number {
+    const messageTable = this.#messageTable;
+    const items = this.items(inbox);
+    const isOverdue = (item: number) =>
+      messageTable.ticksLeft(item) === 0 && !mayWait(messageTable.messageOf(item));
+    if (items.some(isOverdue)) return -1;
+    return this.holding(items.map((item) => messageTable.tickLater(item)));
+  }
+
+  #holds(items: readonly number[], message: number): boolean {
+    return items.some((item) => this.#messageTable.messageOf(item) === message);
+  }
+
+  /** The number of an inbox with these items, which are sorted. */
+  #intern(items: readonly number[]): number {
+    return this.#inboxes.intern(items.join(','), () => items);
+  }
+}
+
+function remembered(known: PairMap, inbox: number, item: number, make: () => number): number {
+  const before = known.get(inbox, item);
+  if (before !== absent) return before;
+  const made = make();
+  known.set(inbox, item, made);
+  return made;
+}
+
+/** The contents and condition of a fifo channel. */
+interface Content {
+  /** The items in the queue, head first: see {@link MessageTable}. */
+  readonly items: readonly number[];
+  /** Whether a partition blocks the channel. Recorded only if that affects its items. */
+  readonly cut: boolean;
+  /** Whether its receiver is down or paused. Recorded only if that affects its items. */
+  readonly deaf: boolean;
+}
+
+/** Numbers the possible values of one fifo channel. The empty channel is 0. */
+export class Channel {
+  readonly #contents = new Interner<string, Content>();
+  readonly #messageTable: Pick<MessageTable, 'ticksLeft' | 'tickLater'>;
+
+  constructor(messageTable: Pick<MessageTable, 'ticksLeft' | 'tickLater'>) {
+    this.#messageTable = messageTable;
+    this.#intern({ items: [], cut: false, deaf: false });
+  }
+
+  /** The items in the queue, head first. */
+  items(value: number): readonly number[] {
+    return this.#contents.valueOf(value).items;
+  }
+
+  /** Whether a partition blocks the channel, as far as this is recorded. */
+  isCut(value: number): boolean {
+    return this.#contents.valueOf(value).cut;
+  }
+
+  /** The channel after an item is added at the end. */
+  push(value: number, item: number): number {
+    return this.#with(value, [...this.items(value), item]);
+  }
+
+  /** The channel after its head is removed. */
+  pop(value: number): number {
+    return this.#with(value, this.items(value).slice(1));
+  }
+
+  /** The channel without the item at `index`, counted from 0. */
+  without(value: number, index: number): number {
+    return this.#with(
+      value,
+      this.items(value).filter((_, at) => at !== index),
+    );
+  }
+
+  /** The channel after the item at `index` is duplicated. The copy comes directly behind it. */
+  doubled(value: number, index: number): number {
+    return this.#with(
+      value,
+      this.items(value).flatMap((item, at) => (at === index ? [item, item] : [item])),
+    );
+  }
+
+  /** The channel after the item at `index` moves to the head. */
+  overtaken(value: number, index: number): number {
+    const items = this.items(value);
+    return this.#with(value, [items[index] as number, ...items.toSpliced(index, 1)]);
+  }
+
+  /**
+   * The channel after a partition that blocks it begins or heals.
+   *
+   * @param keepsItems - Whether the items stay in the channel. Otherwise they are dropped.
+   */
+  cut(value: number, cut: boolean, keepsItems: boolean): number {
+    const { items, deaf } = this.#contents.valueOf(value);
+    return this.#intern({ items: keepsItems ? items : [], cut, deaf });
+  }
+
+  /** The channel after its receiver stops (`true`) or resumes (`false`) receiving. */
+  deaf(value: number, deaf: boolean): number {
+    return this.#intern({ ...this.#contents.valueOf(value), deaf });
+  }
+
+  /** The channel one tick later, or -1 while an item is due and can be delivered. */
+  tickLater(value: number): number {
+    const { items, cut, deaf } = this.#contents.valueOf(value);
+    const isDue = items.some((item) => this.#messageTable.ticksLeft(item) === 0);
+    if (isDue && !cut && !deaf) return -1;
+    return this.#with(
+      value,
+      items.map((item) => this.#messageTable.tickLater(item)),
+    );
+  }
+
+  /**
+   * The value of this channel that corresponds to `value` of another channel.
+   *
+   * @param itemLike - Maps an item to the corresponding one.
+   */
+  like(other: Channel, value: number, itemLike: (item: number) => number): number {
+    const { items, ...rest } = other.#contents.valueOf(value);
+    return this.#intern({ ...rest, items: items.map(itemLike) });
+  }
+
+  #with(value: number, items: readonly number[]): number {
+    return this.#intern({ ...this.#contents.valueOf(value), items });
+  }
+
+  #intern(content: Content): number {
+    const { items, cut, deaf } = content;
+    const key = `${items.join(',')}${cut ? ' cut' : ''}${deaf ? ' deaf' : ''}`;
+    return this.#contents.intern(key, () => content);
+  }
+}

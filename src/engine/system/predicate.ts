@@ -1,0 +1,252 @@
+import { FaultlineError } from '../../errors.ts';
+import type { StateTest, StepTest } from '../explore/checks.ts';
+import type { View } from '../../protocol/view.ts';
+import { DecisionTree, type Examine, type SlotQuestion } from './decision-tree.ts';
+import type { KeyOrder } from './property-values.ts';
+import type { Query, StateSlots } from './state-slots.ts';
+import type { System } from './system.ts';
+import { viewOf, type Seen } from './view.ts';
+
+/** What a compiled function has learned. */
+export interface Learned {
+  readonly tree: DecisionTree;
+}
+
+/**
+ * Compiles a predicate over views to one over packed states; see {@link DecisionTree}.
+ *
+ * @param name - The name of the predicate in error messages.
+ * @throws FaultlineError `FL302` when `predicate` is not a function. The compiled predicate throws
+ * it when the author's predicate throws or does not return a boolean.
+ */
+export function compileStatePredicate(
+  system: System,
+  name: string,
+  predicate: (view: View) => boolean,
+): StateTest & Learned {
+  requireFunction(name, predicate);
+  const tree = compile(system, name, predicate);
+  const test = (words: Int32Array, offset: number) => tree.test(words, offset, words, offset);
+  return Object.assign(test, { tree });
+}
+
+/** Like {@link compileStatePredicate}, for a predicate over steps. */
+export function compileStepPredicate(
+  system: System,
+  name: string,
+  predicate: (before: View, after: View) => boolean,
+): StepTest & Learned {
+  requireFunction(name, predicate);
+  const tree = compile(system, name, predicate);
+  const test: StepTest = (before, beforeOffset, after, afterOffset) =>
+    tree.test(before, beforeOffset, after, afterOffset);
+  return Object.assign(test, { tree });
+}
+
+/**
+ * Like {@link compileStatePredicate}, for a function that returns an integer of 0 or more for each
+ * state.
+ *
+ * @param name - The name of the property in error messages.
+ */
+export function compileStateNumber(
+  system: System,
+  name: string,
+  numberOf: (view: View) => number,
+): ((words: Int32Array, offset: number) => number) & Learned {
+  const tree = compile(system, name, numberOf, 'number');
+  const number = (words: Int32Array, offset: number) => tree.number(words, offset);
+  return Object.assign(number, { tree });
+}
+
+/** Spec files run without a type check, so a property may not be a function. */
+function requireFunction(name: string, predicate: unknown): void {
+  if (typeof predicate === 'function') return;
+  throw new FaultlineError(
+    'FL302',
+    `The property "${name}" has no function that can be asked about states.`,
+    'give it one, `(view) => …`; for leadsTo two, `{ whenever: (view) => …, eventually: (view) => … }`.',
+  );
+}
+
+function compile(
+  system: System,
+  name: string,
+  ask: (before: View, after: View) => boolean | number,
+  type: 'boolean' | 'number' = 'boolean',
+): DecisionTree {
+  const asked = new AskedProperty(name, system.stateSlots, ask, type);
+  return new DecisionTree(() => system.layout, asked.examine);
+}
+
+/** Every property is asked again about this many states, and then about one in `againEvery`. */
+const againFirst = 1_000;
+const againEvery = 16;
+
+/** A result of a property, and the states that it was asked about. */
+interface Answered {
+  readonly states: readonly Int32Array[];
+  readonly result: boolean | number;
+}
+
+/**
+ * Asks a property about states.
+ *
+ * A result stands for all states with the same answers to the property's questions, see {@link DecisionTree}. So it must
+ * depend on these alone. The property is therefore asked again: with the keys of all records in other orders, and later,
+ * when it has been asked about other states.
+ */
+class AskedProperty implements Query {
+  readonly asked = new Map<string, SlotQuestion>();
+  readonly #name: string;
+  readonly #stateSlots: StateSlots;
+  readonly #ask: () => boolean | number;
+  readonly #type: 'boolean' | 'number';
+  readonly #seen: readonly Seen[];
+  readonly #answered: Answered[] = [];
+  /** The texts of values that it takes for equal only if their keys are in the same order. */
+  readonly #comparedInOrder = new Set<string>();
+  #count = 0;
+  /** The count when the property was last asked about all earlier states again. */
+  #countAsked = 0;
+
+  constructor(
+    name: string,
+    stateSlots: StateSlots,
+    ask: (before: View, after: View) => boolean | number,
+    type: 'boolean' | 'number',
+  ) {
+    const none = new Int32Array();
+    this.#seen = ([0, 1] as const).map((side) => {
+      return { stateSlots, side, slots: none, ask: () => undefined };
+    });
+    const [before, after] = this.#seen.map(viewOf) as [View, View];
+    this.#name = name;
+    this.#type = type;
+    this.#stateSlots = stateSlots;
+    this.#ask = () => ask(before, after);
+    stateSlots.queries.push(this);
+  }
+
+  /** @throws FaultlineError `FL302` if the result depends on anything else than the data of the states. */
+  readonly examine: Examine = (states, ask) => {
+    const { propertyValues } = this.#stateSlots;
+    propertyValues.hasOrder = false;
+    const result = this.#result(states, 'written', (asked) => {
+      this.asked.set(asked.key, asked.question);
+      ask(asked);
+    });
+    this.#count += 1;
+    const isOften = this.#count <= againFirst || this.#count % againEvery === 0;
+    if (propertyValues.hasOrder) {
+      this.#requireSame({ states, result }, ['ascending', 'descending']);
+      if (isOften || this.#comparedInOrder.size > 0) this.#noteCompared({ states, result });
+    } else if (isOften) this.#requireSame({ states, result }, ['written']);
+    if (!isOften) return result;
+    this.#requireSame(this.#answered[this.#count % this.#answered.length], ['written']);
+    if (this.#answered.length < againFirst) this.#answered.push({ states, result });
+    return result;
+  };
+
+  askAgain(): void {
+    if (this.#countAsked === this.#count) return;
+    this.#countAsked = this.#count;
+    for (const one of this.#answered.toReversed()) this.#requireSame(one, ['written']);
+  }
+
+  /** Notes the equal values that the property tells apart if their orders differ. */
+  #noteCompared({ states, result }: Answered): void {
+    const resultOf = (order: KeyOrder) => {
+      try {
+        return this.#result(states, order);
+      } catch {
+        // It may look for an equal value by identity, and not find it.
+        return undefined;
+      }
+    };
+    const { copyCounts } = this.#stateSlots.propertyValues;
+    // Any two copies differ in one of the bits of their counts.
+    for (let bit = 1; bit === 1 || bit < Math.max(...copyCounts.values()); bit *= 2) {
+      const mixed = resultOf(bit);
+      // A property may compare equal values with `===`, so only a difference to copies in one order counts.
+      if (mixed === result || mixed === resultOf(0)) continue;
+      for (const [text, count] of copyCounts) if (count > 1) this.#comparedInOrder.add(text);
+      return;
+    }
+  }
+
+  requireOneOrder(): void {
+    if (this.#comparedInOrder.size === 0) return;
+    const { propertyValues, processes, monitors, messageTable } = this.#stateSlots;
+    const data = [...processes, ...monitors, messageTable].map((table) => table.data);
+    if (!propertyValues.hasTwoOrders(this.#comparedInOrder, data)) return;
+    this.#comparedInOrder.clear();
+    throw this.#dependsOnOrder();
+  }
+
+  #requireSame(answered: Answered | undefined, orders: readonly KeyOrder[]): void {
+    if (answered === undefined) return;
+    const { states, result } = answered;
+    for (const order of orders) {
+      if (this.#result(states, order) === result) continue;
+      const isOrder = order !== 'written' && this.#result(states, 'written') === result;
+      throw isOrder ? this.#dependsOnOrder() : this.#remembers();
+    }
+  }
+
+  #result(
+    states: readonly Int32Array[],
+    order: KeyOrder,
+    ask: Seen['ask'] = () => undefined,
+  ): boolean | number {
+    for (const seen of this.#seen) {
+      // The search may have added slots since it stored the state.
+      seen.slots = new Int32Array(this.#stateSlots.tables.slotCount);
+      seen.slots.set(states[seen.side]!);
+      seen.ask = ask;
+      seen.order = order;
+    }
+    this.#stateSlots.propertyValues.begin();
+    const result = guarded(this.#name, this.#ask);
+    if (typeof result === this.#type) return result;
+    throw new FaultlineError(
+      'FL302',
+      `The property "${this.#name}" gave ${String(result)}, which is not a ${this.#type}.`,
+      this.#type === 'boolean' ? 'return true or false.' : 'return a number.',
+    );
+  }
+
+  #dependsOnOrder(): FaultlineError {
+    return new FaultlineError(
+      'FL302',
+      `The property "${this.#name}" gives another answer when the keys of a record are in another order.`,
+      'compare the values of single keys, not texts such as JSON.stringify(record), and keep an order that matters in a list.',
+    );
+  }
+
+  #remembers(): FaultlineError {
+    return new FaultlineError(
+      'FL302',
+      `The property "${this.#name}" gave two answers for the same state.`,
+      'let it depend on the state only: no counters or caches outside it, and no regular expression with the flag g. To compare a state with the one before it, use stepInvariant.',
+    );
+  }
+}
+
+function guarded<Result>(name: string, ask: () => Result): Result {
+  try {
+    return ask();
+  } catch (error) {
+    if (error instanceof FaultlineError) {
+      const { code, problem, fix } = error;
+      const named = problem.replace(/^A property\b/, `The property "${name}"`);
+      throw named === problem ? error : new FaultlineError(code, named, fix, { cause: error });
+    }
+    throw new FaultlineError(
+      'FL302',
+      `The property "${name}" threw an error: ${error instanceof Error ? error.message : String(error)}`,
+      'correct it: it must work in every reachable state.',
+      { cause: error },
+    );
+  }
+}

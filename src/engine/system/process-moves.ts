@@ -1,0 +1,120 @@
+import { faultKindsOn, type FaultKindOn } from '../../protocol/faults.ts';
+import { emptyDisk } from '../../protocol/role.ts';
+import type { Timer } from '../statechart/local-state.ts';
+import type { Trigger } from '../statechart/trigger.ts';
+import { accurateTimeout } from './accurate-timeouts.ts';
+import { amnesia, restart } from './process-table.ts';
+import type { Move } from './slot-tables.ts';
+import type { ProcessSteps } from './process-steps.ts';
+import type { Pair } from './state-slots.ts';
+
+/** Finds the moves of a process that need no message: timers, stimuli, restarts and faults. */
+export class ProcessMoves {
+  readonly #steps: ProcessSteps;
+  /** The moves for each kind of fault of a running process. */
+  readonly #faults: Readonly<
+    Record<FaultKindOn<'process'>, (index: number, pair: Pair) => readonly Move[]>
+  > = {
+    crash: (index, pair) => this.#crashes(index, pair),
+    // Amnesia occurs during a restart: see `#restarts`.
+    amnesia: () => [],
+    pause: (index, pair) => this.#pauses(index, pair),
+    // Clocks drift while time passes: see `environmentMoves`.
+    drift: () => [],
+  };
+
+  constructor(steps: ProcessSteps) {
+    this.#steps = steps;
+  }
+
+  /** The moves of the process at `index` with this local state and inbox. */
+  moves(index: number, pair: Pair): readonly Move[] {
+    const table = this.#steps.table(index);
+    const { alive, paused, state } = table.local(pair.local);
+    if (!alive) return this.#restarts(index, pair);
+    if (paused) return [...this.#crashes(index, pair), this.#resumption(index, pair)];
+    return [
+      ...state.timers.flatMap((timer) => this.#timeouts(index, pair, timer)),
+      ...table.stimuli.flatMap((trigger) => this.#offers(index, pair, trigger)),
+      ...state.answers.flatMap((answer) =>
+        this.#offers(index, pair, table.triggerLike({ kind: 'answer', answer })),
+      ),
+      ...faultKindsOn('process').flatMap((kind) => this.#faults[kind](index, pair)),
+    ];
+  }
+
+  #timeouts(index: number, { local, inbox }: Pair, timer: Timer): readonly Move[] {
+    const table = this.#steps.table(index);
+    if (!table.isDue(local, timer)) return [];
+    const trigger = table.triggerLike({ kind: 'timer', id: timer.id });
+    const action = this.#steps.actions.step(index, trigger);
+    const outcome = table.take(local, trigger);
+    // Only a step that threw an error leaves the timer running: see `ProcessTable.errors`.
+    if (outcome.next === local && !outcome.step.taken) return [];
+    const step = { index, local, outcome, inbox, action };
+    return accurateTimeout(this.#steps, { index, local, inbox }, timer).flatMap((before) =>
+      this.#steps.movesOf({ ...step, before }),
+    );
+  }
+
+  /** The moves for a stimulus or an answer, if the chart doesn't ignore it. */
+  #offers(index: number, { local, inbox }: Pair, trigger: Trigger): readonly Move[] {
+    const outcome = this.#steps.table(index).take(local, trigger);
+    if (!outcome.step.taken) return [];
+    const action = this.#steps.actions.step(index, trigger);
+    return this.#steps.movesOf({ index, local, outcome, inbox, action });
+  }
+
+  #crashes(index: number, { local, inbox }: Pair): readonly Move[] {
+    if (!this.#steps.canFail('crash', index)) return [];
+    const { stateSlots, actions } = this.#steps;
+    const own = stateSlots.pairValue(index, this.#steps.table(index).crash(local), inbox);
+    const effects = this.#steps.crashEffects(index);
+    return [{ own, action: actions.life('crash', index), effects }];
+  }
+
+  #restarts(index: number, { local, inbox }: Pair): readonly Move[] {
+    const { stateSlots, actions } = this.#steps;
+    const { crash } = stateSlots.model.faults;
+    const table = this.#steps.table(index);
+    if (crash?.restart !== true) return [];
+    const before = [...stateSlots.use('restart', index), ...this.#steps.resumeReceiving(index)];
+    const recovered = table.local(local).wake?.recovered ?? {};
+    const step = { index, local, inbox };
+    return [
+      ...this.#steps.movesOf({
+        ...step,
+        outcome: table.take(local, restart),
+        action: actions.step(index, restart),
+        durable: recovered,
+        before,
+      }),
+      ...(this.#steps.canFail('amnesia', index)
+        ? this.#steps.movesOf({
+            ...step,
+            outcome: table.take(local, amnesia),
+            action: actions.step(index, amnesia),
+            durable: emptyDisk,
+            before: [...stateSlots.use('amnesia', index), ...before],
+          })
+        : []),
+    ];
+  }
+
+  #pauses(index: number, { local, inbox }: Pair): readonly Move[] {
+    if (!this.#steps.canFail('pause', index)) return [];
+    const { stateSlots, actions } = this.#steps;
+    const paused = this.#steps.table(index).with(local, { paused: true });
+    const own = stateSlots.pairValue(index, paused, inbox);
+    const effects = [...stateSlots.use('pause', index), ...this.#steps.stopReceiving(index)];
+    return [{ own, action: actions.life('pause', index), effects }];
+  }
+
+  #resumption(index: number, { local, inbox }: Pair): Move {
+    const { stateSlots, actions } = this.#steps;
+    const resumed = this.#steps.table(index).with(local, { paused: false });
+    const own = stateSlots.pairValue(index, resumed, inbox);
+    const effects = this.#steps.resumeReceiving(index);
+    return { own, action: actions.life('resume', index), effects };
+  }
+}

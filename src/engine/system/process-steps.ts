@@ -1,0 +1,310 @@
+import { FaultlineError } from '../../errors.ts';
+import { canFail, subsetsOf, type FaultKind } from '../../protocol/faults.ts';
+import { durablePart, emptyDisk } from '../../protocol/role.ts';
+import { hears } from '../statechart/chart.ts';
+import { canonical } from '../../protocol/plain-data.ts';
+import type { Timer } from '../statechart/local-state.ts';
+import type { LocalStep } from '../statechart/local-step.ts';
+import type { Trigger } from '../statechart/trigger.ts';
+import type { ActionTable } from './action-table.ts';
+import { cutText } from './action.ts';
+import type { NumberedStep, ProcessState, ProcessTable } from './process-table.ts';
+import type { Effect, Move } from './slot-tables.ts';
+import type { StateSlots } from './state-slots.ts';
+
+/** A step of a process, with everything needed to turn it into a move. */
+export interface ProcessStep {
+  readonly index: number;
+  /** The local state before the step. */
+  readonly local: number;
+  readonly outcome: NumberedStep;
+  /** The durable context before the step. Default: the current context of the process. */
+  readonly durable?: Context;
+  /** The inbox after the step. */
+  readonly inbox: number;
+  /** The number of the action. */
+  readonly action: number;
+  /**
+   * Effects applied before those of the step, so that a forbidden fault is rejected before any
+   * other work.
+   */
+  readonly before?: readonly Effect[];
+}
+
+type Context = Readonly<Record<string, unknown>>;
+
+/** What the first step of a process leads to. */
+export interface FirstStep {
+  /** The local state after it. */
+  readonly next: number;
+  readonly effects: readonly Effect[];
+}
+
+/** Turns steps of processes into moves. Shared by all classes that find moves. */
+export class ProcessSteps {
+  readonly stateSlots: StateSlots;
+  readonly actions: ActionTable;
+
+  constructor(stateSlots: StateSlots, actions: ActionTable) {
+    this.stateSlots = stateSlots;
+    this.actions = actions;
+  }
+
+  /** The table of a process. */
+  table(index: number): ProcessTable {
+    return this.stateSlots.processes[index] as ProcessTable;
+  }
+
+  /** Whether the model allows a fault at a process. Ignores how much of the budget is spent. */
+  canFail(fault: FaultKind, index: number): boolean {
+    return canFail(this.stateSlots.model, fault, this.table(index).declaration);
+  }
+
+  /** Whether the process is up and not paused, so that it can act and receive. */
+  isAwake({ alive, paused }: ProcessState): boolean {
+    return alive && !paused;
+  }
+
+  /** The step that handles a received message. */
+  receive(index: number, local: number, message: number): NumberedStep {
+    return this.table(index).take(local, this.stateSlots.messageTable.message(message).trigger);
+  }
+
+  /** The move for a complete step. */
+  moveOf(step: ProcessStep): Move {
+    const { index, outcome, inbox, before = [] } = step;
+    const sends = this.stateSlots.sends(index, outcome.step);
+    const effects = before.length === 0 ? sends : [...before, ...sends];
+    const action = this.actions.restarting(step.action, this.#restartedBy(step));
+    return { own: this.stateSlots.pairValue(index, outcome.next, inbox), action, effects };
+  }
+
+  /** The timeouts and answers of what runs before and after a step, but is started anew by it. */
+  #restartedBy({ index, local, outcome, action }: ProcessStep): readonly number[] {
+    const { timersBefore, actorsStarted, next } = outcome.step;
+    const started = next.timers.filter(({ id }, at) => timersBefore[at] !== id);
+    if (started.length === 0 && actorsStarted.length === 0) return [];
+    const table = this.table(index);
+    const { alive, state } = table.local(local);
+    if (!alive) return [];
+    // Two states can have a timer of the same name. Then the step ends one and starts the other.
+    const nameOf = (timer: Timer) => table.vocabulary.timerName(timer);
+    const before = new Set(state.timers.map(nameOf));
+    const fired = this.actions.action(action);
+    if (fired.kind === 'timeout') before.delete(fired.timer);
+    const actionOn = (trigger: Trigger) => this.actions.step(index, table.triggerLike(trigger));
+    const timeouts = started
+      .filter((timer) => before.has(nameOf(timer)))
+      .map(({ id }) => actionOn({ kind: 'timer', id }));
+    const answers = state.answers
+      .filter(({ actor }) => actorsStarted.includes(actor))
+      .map((answer) => actionOn({ kind: 'answer', answer }));
+    return [...timeouts, ...answers.filter((one) => one !== action)];
+  }
+
+  /**
+   * The move for a complete step and, if the model allows it, the moves for crashes in the middle
+   * of the step.
+   */
+  movesOf(step: ProcessStep): readonly Move[] {
+    const { index } = step;
+    const whole = this.moveOf(step);
+    const mayBeCut = this.stateSlots.model.faults.crash?.cutsBroadcast === true;
+    if (!mayBeCut || !this.canFail('crash', index)) return [whole];
+    return [whole, ...this.#cutMoves(step)];
+  }
+
+  /** The effects on fifo channels when their receiver stops receiving. Empty when delays are unlimited. */
+  stopReceiving(index: number): readonly Effect[] {
+    return this.#channelEffects(index, true);
+  }
+
+  /** Undoes {@link stopReceiving}. */
+  resumeReceiving(index: number): readonly Effect[] {
+    return this.#channelEffects(index, false);
+  }
+
+  #channelEffects(index: number, deaf: boolean): readonly Effect[] {
+    const { model, channels } = this.stateSlots;
+    if (model.time.delayMax === undefined) return [];
+    return channels
+      .filter(({ to }) => to === index)
+      .map(({ slot, channel }) =>
+        this.stateSlots.effect(`deaf ${deaf}`, slot, (value) =>
+          this.stateSlots.queueValue(slot, channel.deaf(value, deaf)),
+        ),
+      );
+  }
+
+  /** The effects of a crash on everything but the process itself. */
+  crashEffects(index: number): readonly Effect[] {
+    const { stateSlots } = this;
+    return [
+      ...stateSlots.use('crash', index),
+      ...this.stopReceiving(index),
+      ...stateSlots.crashed(index),
+    ];
+  }
+
+  /**
+   * The first steps that a process can take: the whole one, and those that a crash interrupts. A step that emits nothing
+   * isn't interrupted, because the process would only seem to start later.
+   */
+  firstSteps(index: number, choice: number): readonly [FirstStep, ...FirstStep[]] {
+    const { stateSlots } = this;
+    const { next, step } = this.table(index).start(choice);
+    const whole = { next, effects: stateSlots.sends(index, step) };
+    const mayBeCut = stateSlots.model.faults.crash?.cutsBroadcast === true;
+    if (!mayBeCut || !this.canFail('crash', index) || step.emissions.length === 0) return [whole];
+    const cuts = this.#cutsOf(index, step, emptyDisk).map((cut) => ({
+      text: cutText(cut),
+      next: this.table(index).crash(next, cut.written),
+      effects: [
+        ...stateSlots.use('crash', index),
+        ...this.stopReceiving(index),
+        ...stateSlots.emissions(index, step, cut.emitted, (at) => cut.sentIndices.has(at)),
+      ],
+    }));
+    return [whole, ...cuts.sort((one, other) => (one.text < other.text ? -1 : 1))];
+  }
+
+  /** Every way in which a crash can interrupt a step. In a fifo network, no message arrives without those before it. */
+  #cutsOf(index: number, step: LocalStep, written: Context): readonly CutOff[] {
+    const { monitors, network } = this.stateSlots.model;
+    const isHeard = (type: string) => monitors.some(({ chart }) => hears(chart, type));
+    const cuts = cutSteps(step, written, this.table(index).declaration.durable, isHeard);
+    if (network.order !== 'fifo') return cuts;
+    const receiverOf = (at: number) => (step.emissions[at]?.event as { to?: string }).to;
+    return cuts.filter(({ sentIndices }) =>
+      [...sentIndices].every((sent) =>
+        step.emissions.every(
+          (_, at) => at >= sent || receiverOf(at) !== receiverOf(sent) || sentIndices.has(at),
+        ),
+      ),
+    );
+  }
+
+  #cutMoves({ index, local, outcome, inbox, action, ...step }: ProcessStep): readonly Move[] {
+    const { stateSlots, actions } = this;
+    const { before = [] } = step;
+    const table = this.table(index);
+    const { state } = table.local(local);
+    const written = step.durable ?? (state.snapshot.context as Context);
+    return this.#cutsOf(index, outcome.step, written).map((cut) => {
+      const down = table.crash(local, cut.written);
+      // Even if it was down: its restart has made the channels listen again.
+      const sends = stateSlots.emissions(index, outcome.step, cut.emitted, (at) =>
+        cut.sentIndices.has(at),
+      );
+      return {
+        own: stateSlots.pairValue(index, down, inbox),
+        action: actions.cut(index, action, cut),
+        effects: [...before, ...this.crashEffects(index), ...sends],
+      };
+    });
+  }
+}
+
+/** A step that a crash interrupts. */
+interface CutOff {
+  /** The context at the time of the crash. */
+  readonly written: Context;
+  /** The number of changes of the durable context before the crash. */
+  readonly writes: number;
+  /** The number of emissions before the crash. */
+  readonly emitted: number;
+  /** The messages that were sent, by index among the emissions. */
+  readonly sentIndices: ReadonlySet<number>;
+  /** The same messages by position among the messages of the step, counted from 1. */
+  readonly sent: readonly number[];
+  /** See `CutStep`. */
+  readonly heard?: readonly string[];
+}
+
+/**
+ * The maximum number of messages in a step that a crash can interrupt. Any subset may have been
+ * sent: 2^16 cases.
+ */
+const messagesMax = 16;
+
+/**
+ * Lists every way in which a crash can interrupt a step.
+ *
+ * A step consists of stages, separated by changes of the durable context. In each stage, any subset
+ * of the messages emitted so far may have been sent. All writes between two emissions happen at
+ * once. The crash comes after the last message sent, or after a later observation in the same
+ * stage. The complete step is not included, because a crash after it is a separate action.
+ *
+ * @param before - The context before the step.
+ * @param isHeard - Whether a monitor handles observations of a type. Other observations are
+ * ignored.
+ * @throws FaultlineError `FL109` when the step sends more than 16 messages.
+ */
+function cutSteps(
+  step: LocalStep,
+  before: Context,
+  durable: readonly string[],
+  isHeard: (type: string) => boolean,
+): readonly CutOff[] {
+  const { emissions } = step;
+  const stages = stagesOf(step, before, durable);
+  const messages = [...emissions.keys()].filter((at) => isMessage(step, at));
+  if (messages.length > messagesMax) throw sendsTooMuch(messages.length);
+  const heard = emissions.flatMap(({ event: { type } }, at) =>
+    !isMessage(step, at) && isHeard(type) ? [{ type, at }] : [],
+  );
+  return stages.flatMap(({ written, start, end }, writes) =>
+    subsetsOf(messages.filter((at) => at < end)).flatMap((sentIndices) => {
+      const sent = sentIndices.map((at) => messages.indexOf(at) + 1);
+      const first = Math.max(start, (sentIndices.at(-1) ?? -1) + 1);
+      const later = heard.filter(({ at }) => at >= first && at < end).map(({ at }) => at + 1);
+      const cuts = [first, ...later].map((emitted) => {
+        const soFar = heard.filter(({ at }) => at < emitted).map(({ type }) => type);
+        const cut = { written, writes, emitted, sentIndices: new Set(sentIndices), sent };
+        return emitted === first ? cut : { ...cut, heard: soFar };
+      });
+      const mayBeComplete = writes === stages.length - 1 && sentIndices.length === messages.length;
+      return mayBeComplete ? cuts.slice(0, -1) : cuts;
+    }),
+  );
+}
+
+function sendsTooMuch(count: number): FaultlineError {
+  return new FaultlineError(
+    'FL109',
+    `A step sends ${count} messages, of which a crash with "cutsBroadcast" may cut off any part: at most ${messagesMax} can be checked.`,
+    'have fewer processes, or leave cutsBroadcast out.',
+  );
+}
+
+/** A part of a step during which the durable context does not change. */
+interface Stage {
+  readonly written: Context;
+  /** The emissions of the stage: from index `start` (inclusive) to `end` (exclusive). */
+  readonly start: number;
+  readonly end: number;
+}
+
+function stagesOf(
+  { emissions, next }: LocalStep,
+  before: Context,
+  durable: readonly string[],
+): readonly Stage[] {
+  const textOf = (context: Context) =>
+    context === emptyDisk && durable.length > 0
+      ? ''
+      : canonical(durablePart(context, durable), 'what is durable in the middle of a step');
+  const last = next.snapshot.context as Context;
+  const seen = [before, ...emissions.map(({ context }) => context), last];
+  // Emission `i` has the context `seen[i + 1]`.
+  return seen.flatMap((written, at): Stage[] => {
+    if (at > 0 && textOf(written) === textOf(seen[at - 1] as Context)) return [];
+    const changed = seen.findIndex((later, i) => i > at && textOf(later) !== textOf(written));
+    const end = changed < 0 ? emissions.length : changed - 1;
+    return [{ written, start: Math.max(0, at - 1), end }];
+  });
+}
+
+function isMessage({ emissions }: LocalStep, at: number): boolean {
+  return 'to' in (emissions[at]?.event ?? {});
+}

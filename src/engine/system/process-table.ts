@@ -1,0 +1,581 @@
+import { FaultlineError } from '../../errors.ts';
+import { isInScope, limitOf } from '../../protocol/faults.ts';
+import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
+import { durablePart, emptyDisk, restartInput } from '../../protocol/role.ts';
+import { vocabularyOf, type Vocabulary } from '../statechart/chart.ts';
+import {
+  canonical,
+  noteConstant,
+  requireJson,
+  transportedCopy,
+} from '../../protocol/plain-data.ts';
+import type { LocalState, Timer } from '../statechart/local-state.ts';
+import {
+  stillStep,
+  type Emission,
+  type LocalStep,
+  type Stepper,
+  type TakeStep,
+} from '../statechart/local-step.ts';
+import type { Trigger } from '../statechart/trigger.ts';
+import type { Action, EventData } from './action.ts';
+import {
+  clockAfterStep,
+  clockText,
+  freeClock,
+  hasDueTimer,
+  isNext,
+  tickLater,
+  withoutTimers,
+  type Clock,
+  type ClockMove,
+} from './clock.ts';
+import { awaitingName } from './declared-names.ts';
+import { Forms, getOrMake, Merging, type Form, type Trial } from './merging.ts';
+import type { MessageTable } from './network.ts';
+import { Interner } from './slot-tables.ts';
+import { StepTable } from './step-table.ts';
+
+/** The part of a global state that belongs to one process. */
+export interface ProcessState {
+  readonly alive: boolean;
+  readonly paused: boolean;
+  /**
+   * The chart's state. For a crashed process: the state after a restart, with the durable context
+   * as the crash left it.
+   */
+  readonly state: LocalState;
+  /** The durable context and the step that a restart takes. Undefined while the process is up. */
+  readonly wake: Wake | undefined;
+  readonly clock: Clock;
+  /** The index of the input with which it restarts. 0 if it can't crash. */
+  readonly input: number;
+  /** The indices of the processes whose messages a partition blocks, ascending. */
+  readonly blockedSenders: readonly number[];
+  /**
+   * For each running timer, the processes that have crashed, or missed or lost a message, since it was started:
+   * see `accurateTimeout`. Empty if there are none.
+   */
+  readonly suspects: readonly (readonly number[])[];
+}
+
+type Context = Readonly<Record<string, unknown>>;
+
+interface Wake {
+  readonly recovered: Context;
+  readonly step: LocalStep;
+}
+
+/** The durable part of a context, as a crash leaves it. */
+interface Recovered extends Form {
+  readonly recovered: Context;
+}
+
+/** What {@link ProcessTable.trials} needs to know about messages and monitors. */
+interface TrialTables {
+  readonly messageTable: MessageTable;
+  /** The step's emissions as text. Emissions that a new search would merge have the same text. */
+  readonly emitted: (process: ProcessTable, step: LocalStep) => string;
+}
+
+/** A step that threw an error. */
+export interface StepError {
+  /** The chart's state before the step. */
+  readonly state: LocalState;
+  readonly trigger: Trigger;
+  readonly error: FaultlineError;
+}
+
+/** A local step, with the number of the local state it leads to. */
+export interface NumberedStep {
+  /** The number of the next local state. */
+  readonly next: number;
+  readonly step: LocalStep;
+}
+
+/** A step from a local state. */
+export interface TabledStep {
+  readonly local: number;
+  readonly trigger: Trigger;
+  readonly outcome: NumberedStep;
+}
+
+/** The state of a process apart from its chart: pause, clock and blocked senders. */
+type Condition = Pick<ProcessState, 'input' | 'paused' | 'clock' | 'blockedSenders' | 'suspects'>;
+
+const noSuspects: ProcessState['suspects'] = [];
+
+const healthy: Condition = {
+  input: 0,
+  paused: false,
+  clock: freeClock,
+  blockedSenders: [],
+  suspects: noSuspects,
+};
+
+/**
+ * Numbers the local states of one process and caches the steps between them.
+ *
+ * Cost: each step is computed once per chart state and trigger.
+ */
+export class ProcessTable {
+  readonly declaration: ProcessDeclaration;
+  readonly vocabulary: Vocabulary;
+  readonly #stepper: Stepper;
+  readonly #model: Pick<Model, 'time' | 'faults'>;
+  readonly #locals = new Interner<string, ProcessState>();
+  readonly #steps: StepTable;
+  /** Whether the process can crash. */
+  readonly #crashes: boolean;
+  readonly #recovered: Forms<Recovered>;
+  /** The durable contexts found so far, by form. */
+  readonly #durables = new Map<string, Recovered>();
+  /** How many merged forms of a durable context were compared: see `Trial`. */
+  readonly #restartsCompared = new Map<Recovered, number[]>();
+  /** For each local state, its steps. */
+  readonly #outcomes: Map<Trigger, NumberedStep>[] = [];
+  /** For each local state, the step that leaves it unchanged. */
+  readonly #stays: NumberedStep[] = [];
+  readonly #starts: NumberedStep[] = [];
+  /** The declared stimuli. */
+  readonly stimuli: readonly Trigger[];
+  /** All triggers except messages, by their text. */
+  readonly #triggers = new Map<string, Trigger>();
+  /** Called with each step from a local state when it is first taken. */
+  onStep: ((step: TabledStep) => void) | undefined;
+  /** The errors that guards and actions threw, if the process records them. */
+  readonly errors: StepError[] = [];
+
+  constructor(
+    declaration: ProcessDeclaration,
+    stepper: Stepper,
+    model: Pick<Model, 'time' | 'faults'>,
+    merging = Merging.none,
+  ) {
+    this.#steps = new StepTable(declaration.role, declaration.chart, merging);
+    this.#recovered = new Forms(declaration.role, merging);
+    // The inputs are created once, so a chart gets the same objects each time it starts.
+    noteConstant(declaration.inputs);
+    this.declaration = declaration;
+    this.stimuli = declaration.stimuli.map((event) => ({ kind: 'event', event }));
+    this.vocabulary = vocabularyOf(declaration.chart, declaration.role);
+    this.#stepper = stepper;
+    this.#model = model;
+    const { crash } = model.faults;
+    this.#crashes = crash !== undefined && limitOf(crash) > 0 && isInScope(crash, declaration);
+  }
+
+  /** The number of local steps computed by XState. */
+  get stepsComputed(): number {
+    return this.#steps.count;
+  }
+
+  /** The plain functions that the chart's steps would have called: see `Stepper.assumed`. */
+  get assumed(): ReadonlySet<string> {
+    return this.#stepper.assumed;
+  }
+
+  /** The invoked actors whose failure was not explored: see `Stepper.unfailing`. */
+  get unfailing(): ReadonlySet<string> {
+    return this.#stepper.unfailing;
+  }
+
+  /** The local state with this number. */
+  local(id: number): ProcessState {
+    return this.#locals.valueOf(id);
+  }
+
+  /** Whether any state found so far has this key in its context. */
+  hasEverKey(key: string): boolean {
+    return this.#locals.values.some(({ state }) =>
+      Object.hasOwn(state.snapshot.context as object, key),
+    );
+  }
+
+  /** The type of a stimulus that can send a message to one of these processes again and again, as far as steps are known. */
+  endlessStimulus(receivers: readonly string[]): string | undefined {
+    const sends = ({ event }: Emission) => 'to' in event && receivers.includes(event.to as string);
+    const isEndless = (trigger: Trigger) =>
+      this.#outcomes.some((outcomes, local) => {
+        const outcome = outcomes.get(trigger);
+        return outcome?.next === local && outcome.step.emissions.some(sends);
+      });
+    return this.declaration.stimuli[this.stimuli.findIndex(isEndless)]?.type;
+  }
+
+  /** The initial step for each possible input, in the order of the declaration. */
+  starts(): readonly NumberedStep[] {
+    return this.declaration.inputs.map(
+      (input, index) =>
+        (this.#starts[index] ??= this.#outcome(this.#computed(this.#started(input)), {
+          ...healthy,
+          input: this.#crashes ? index : 0,
+          timers: [],
+        })),
+    );
+  }
+
+  #started(input: unknown): LocalStep {
+    try {
+      return this.#stepper.step(undefined, { kind: 'start', input });
+    } catch (error) {
+      const isOfMachine = this.declaration.isSingle === true;
+      if (!isOfMachine || !(error instanceof FaultlineError) || error.code !== 'FL203') throw error;
+      throw new FaultlineError(
+        'FL203',
+        error.problem,
+        'correct what throws it; if it needs an input, write { "input": { … } } to a file, such as events.json, and add --events events.json.',
+        { cause: error.cause },
+      );
+    }
+  }
+
+  /** The initial step for the input at index `choice`. */
+  start(choice: number): NumberedStep {
+    return this.starts()[choice] as NumberedStep;
+  }
+
+  /**
+   * The step that the process takes on a trigger.
+   *
+   * @param trigger - One of `stimuli`, the trigger of a message, {@link restart}, {@link amnesia}, or from `triggerLike`.
+   * @throws FaultlineError `FL901` for a restart of a process that is not down.
+   */
+  take(local: number, trigger: Trigger): NumberedStep {
+    const outcomes = (this.#outcomes[local] ??= new Map());
+    const known = outcomes.get(trigger);
+    if (known !== undefined) return known;
+    const isStart = trigger.kind === 'start';
+    const outcome = isStart ? this.#restarted(local, trigger) : this.#taken(local, trigger);
+    outcomes.set(trigger, outcome);
+    this.onStep?.({ local, trigger, outcome });
+    return outcome;
+  }
+
+  /** The trigger of this process with the same data, which is always the same object. */
+  triggerLike(trigger: Trigger): Trigger {
+    if (trigger.kind === 'start') return trigger;
+    for (const own of trigger.kind === 'event' ? this.stimuli : []) {
+      getOrMake(this.#triggers, triggerText(own), () => own);
+    }
+    return getOrMake(this.#triggers, triggerText(trigger), () => trigger);
+  }
+
+  /** The action in which the process takes a step on a trigger. */
+  actionOn(trigger: Trigger): Action {
+    const { id: process } = this.declaration;
+    switch (trigger.kind) {
+      case 'start':
+        return { kind: 'restart', process, ...(trigger === amnesia && { amnesia: true }) };
+      case 'timer':
+        return { kind: 'timeout', process, timer: this.vocabulary.timerName(trigger) };
+      case 'answer':
+        return { kind: 'answer', process, ...trigger.answer };
+      case 'event': {
+        const event: EventData = trigger.event;
+        if (this.stimuli.includes(trigger)) return { kind: 'stimulus', process, event };
+        const { from, ...message } = event;
+        return { kind: 'deliver', process, from: String(from), message };
+      }
+    }
+  }
+
+  /**
+   * Whether the clock allows a running timer to fire now. Always true when timeouts are untimed.
+   */
+  isDue(local: number, timer: Timer): boolean {
+    const { state, clock } = this.local(local);
+    return isNext(
+      clock,
+      state.timers.findIndex(({ id }) => id === timer.id),
+    );
+  }
+
+  /**
+   * The local state after a crash: it keeps the durable context and the step of a later restart.
+   *
+   * @param context - The context at the time of the crash, or `emptyDisk`. Default: the current context.
+   */
+  crash(local: number, context?: Context): number {
+    const { durable } = this.declaration;
+    const { state, clock, blockedSenders, input } = this.local(local);
+    const recovered =
+      context === emptyDisk && durable.length > 0
+        ? emptyDisk
+        : durablePart(context ?? (state.snapshot.context as Context), durable);
+    return this.#down(recovered, {
+      ...healthy,
+      clock: withoutTimers(clock),
+      blockedSenders,
+      input,
+    });
+  }
+
+  /** The number of a local state, which is added if it is new. */
+  numberOf(state: ProcessState): number {
+    const { wake } = state;
+    return wake === undefined ? this.#up(state.state, state) : this.#down(wake.recovered, state);
+  }
+
+  /** The local state with another condition, such as after a pause. */
+  with(local: number, change: Partial<Condition>): number {
+    const next = { ...this.local(local), ...change };
+    if (next.wake === undefined) return this.#up(next.state, next);
+    return this.#locals.intern(this.#downKey(next.wake.recovered, next), () => next);
+  }
+
+  /** The name by which the role declares the processes that a timer awaits, if any. */
+  awaitsOf(timer: Timer): string | undefined {
+    return awaitingName(this.declaration, this.vocabulary.timerName(timer));
+  }
+
+  /** The local state after these processes have crashed, or the network has lost a message of theirs. */
+  suspecting(local: number, others: readonly number[]): number {
+    const { state, wake, suspects } = this.local(local);
+    if (wake !== undefined || others.length === 0) return local;
+    const next = state.timers.map((timer, at) => {
+      const before = suspects[at] ?? [];
+      if (this.awaitsOf(timer) === undefined) return before;
+      return [...new Set([...before, ...others])].sort((one, other) => one - other);
+    });
+    return next.some((each) => each.length > 0) ? this.with(local, { suspects: next }) : local;
+  }
+
+  /**
+   * The local state one tick later, or -1 while a timer is due, or if the clock can't move like this.
+   *
+   * @param move - By how many ticks the clock moves.
+   */
+  ticked(local: number, move: ClockMove): number {
+    const { alive, paused, clock } = this.local(local);
+    if (clock === freeClock) return move === 1 ? local : -1;
+    if (alive && !paused && hasDueTimer(clock)) return -1;
+    const later = tickLater(clock, move, this.#model.faults.drift?.ticks ?? 0);
+    return later === undefined ? -1 : this.with(local, { clock: later });
+  }
+
+  /** The name under which its states are merged. */
+  get owner(): string {
+    return this.declaration.role;
+  }
+
+  /** See {@link StepTable.isOutdated}. */
+  get isOutdated(): boolean {
+    return this.#steps.isOutdated;
+  }
+
+  /** Whether the search found every state in a single form, so that nothing was merged. */
+  get areSingle(): boolean {
+    return this.#steps.forms.areSingle && this.#recovered.areSingle;
+  }
+
+  /** The contexts in each form in which they were found. */
+  get data(): readonly unknown[] {
+    return [...this.#steps.forms.all].flat().map(({ snapshot }): unknown => snapshot.context);
+  }
+
+  /** The steps to compare between merged forms. */
+  *trials(surroundings: TrialTables): Generator<Trial> {
+    const { messageTable } = surroundings;
+    const awaits = Object.values(this.declaration.awaits);
+    yield* this.#steps.trials({
+      formsOf: (trigger) => {
+        const message = messageTable.messageOn(trigger);
+        return message === undefined ? [{ trigger }] : messageTable.formsOf(message);
+      },
+      take: (state, trigger) => this.#attempt(state, trigger, this.#stepper.once),
+      textOf: (step) => this.#textNow(step, surroundings),
+      // The context that a crash would leave, and the processes that the timers await.
+      restingText: ({ snapshot }) => {
+        const context = snapshot.context as Context;
+        const awaited = awaits.map((of) => of({ ...this.declaration, context }));
+        return `${this.#durableNow(context)} ${JSON.stringify(awaited)}`;
+      },
+    });
+    for (const durable of this.#recovered.all) {
+      if (durable.length === 1) continue;
+      yield {
+        stateCount: () => 1,
+        eventCount: () => durable.length,
+        counts: getOrMake(this.#restartsCompared, durable[0]!, () => []),
+        take: (_, at) =>
+          this.#textNow(
+            this.#restartStep(durable[at]!.recovered, healthy, this.#stepper.once),
+            surroundings,
+          ),
+      };
+    }
+  }
+
+  /** The results of a step as text. Results that a new search would merge have the same text. */
+  #textNow(step: LocalStep, { emitted }: TrialTables): string {
+    const { next, taken, timersBefore, timersStarted, emissions } = step;
+    const isCut = this.#model.faults.crash?.cutsBroadcast === true;
+    const written = isCut ? emissions.map(({ context }) => this.#durableNow(context)) : [];
+    const texts = [this.#steps.forms.textNow(next), taken, timersBefore, timersStarted];
+    return [...texts, emitted(this, step), written].join(' ');
+  }
+
+  /**
+   * The durable context after a crash, as text of the same kind. Empty when the model has no
+   * crashes.
+   */
+  #durableNow(context: Context): string {
+    if (this.#model.faults.crash === undefined) return '';
+    return this.#recovered.textNow(this.#durable(durablePart(context, this.declaration.durable)));
+  }
+
+  #restarted(local: number, trigger: Trigger): NumberedStep {
+    const from = this.local(local);
+    const step = trigger === amnesia ? this.start(from.input).step : from.wake?.step;
+    if (step === undefined) throw notDown(this.declaration.id);
+    return this.#outcome(step, { ...from, timers: [] });
+  }
+
+  #taken(local: number, trigger: Trigger): NumberedStep {
+    const from = this.local(local);
+    const { state, steps } = this.#steps.from(from.state);
+    const step = steps.get(trigger) ?? this.#computed(this.#attempt(state, trigger));
+    const stays = step === stillStep(state) && !from.paused;
+    const outcome = stays
+      ? (this.#stays[local] ??= { next: local, step })
+      : this.#outcome(step, { ...from, timers: from.state.timers });
+    steps.set(trigger, outcome.step);
+    return outcome;
+  }
+
+  /** Computes a step. If the process records errors, one that throws is not enabled. */
+  #attempt(state: LocalState, trigger: Trigger, step: TakeStep = this.#stepper.step): LocalStep {
+    if (this.declaration.isSingle !== true) return step(state, trigger);
+    try {
+      return step(state, trigger);
+    } catch (error) {
+      if (!(error instanceof FaultlineError) || !error.code.startsWith('FL2')) throw error;
+      this.errors.push({ state, trigger, error });
+      return stillStep(state);
+    }
+  }
+
+  #computed(step: LocalStep): LocalStep {
+    this.#steps.count += 1;
+    return step;
+  }
+
+  /** @param from - The condition and the running timers before the step. */
+  #outcome(step: LocalStep, from: Condition & { readonly timers: readonly Timer[] }): NumberedStep {
+    const clock = clockAfterStep(from.clock, from.timers, step, this.#model.time);
+    const kept = step.timersBefore.map((id) => {
+      return from.suspects[from.timers.findIndex((timer) => timer.id === id)] ?? [];
+    });
+    const suspects = kept.some((each) => each.length > 0) ? kept : noSuspects;
+    const next = this.#up(step.next, { ...from, paused: false, clock, suspects });
+    const { state } = this.local(next);
+    // Many steps lead to the same state. Only one copy of it is kept.
+    const isCopy = state !== step.next && state.form === step.next.form;
+    return { next, step: isCopy ? { ...step, next: state } : step };
+  }
+
+  #down(recovered: Context, condition: Condition): number {
+    return this.#locals.intern(this.#downKey(recovered, condition), () => {
+      const step = this.#restartStep(recovered, condition);
+      const wake = { recovered, step };
+      return { ...condition, alive: false, state: stateWhileDown(step, recovered), wake };
+    });
+  }
+
+  /**
+   * The step of a restart. A real process reads its durable context from disk, so it gets new
+   * objects.
+   */
+  #restartStep(
+    recovered: Context,
+    { input }: Pick<Condition, 'input'>,
+    step: TakeStep = this.#stepper.step,
+  ): LocalStep {
+    const copy = recovered === emptyDisk ? recovered : transportedCopy(recovered);
+    const restarted = restartInput(this.declaration.inputs[input], copy);
+    return step(undefined, { kind: 'start', input: restarted });
+  }
+
+  #downKey(recovered: Context, condition: Condition): string {
+    const text = recovered === emptyDisk ? 'empty' : this.#recovered.meet(this.#durable(recovered));
+    return `down ${text}${conditionText(condition)}`;
+  }
+
+  #durable(recovered: Context): Recovered {
+    const key = requireJson(recovered, `the durable context of ${this.declaration.id}`);
+    const form = `=${JSON.stringify(recovered)}`;
+    return getOrMake(this.#durables, form, () => ({ recovered, key, form }));
+  }
+
+  #up(state: LocalState, condition: Condition): number {
+    const { paused, clock, blockedSenders, input, suspects } = condition;
+    return this.#locals.intern(
+      `up ${this.#steps.forms.meet(state)}${conditionText(condition)}`,
+      () => {
+        // A real process would write it now, whether it crashes or not.
+        const { durable } = this.declaration;
+        if (durable.length > 0) {
+          this.#durable(durablePart(state.snapshot.context as Context, durable));
+        }
+        return {
+          alive: true,
+          state,
+          wake: undefined,
+          paused,
+          clock,
+          blockedSenders,
+          input,
+          suspects,
+        };
+      },
+    );
+  }
+}
+
+/**
+ * The visible state of a crashed process. The restart step has not run yet, so the durable context
+ * is still unchanged.
+ */
+function stateWhileDown({ next }: LocalStep, recovered: Context): LocalState {
+  const context = { ...(next.snapshot.context as Context), ...recovered };
+  return { ...next, snapshot: { ...next.snapshot, context } as LocalState['snapshot'] };
+}
+
+/** The ticks until a timer fires: 0 when it may fire now, undefined when it is not running. */
+export function ticksUntil(
+  { state, clock }: Pick<ProcessState, 'state' | 'clock'>,
+  { id }: Pick<Timer, 'id'>,
+): number | undefined {
+  const at = state.timers.findIndex((timer) => timer.id === id);
+  return at < 0 ? undefined : Math.max(0, clock.remaining[at] ?? 0);
+}
+
+/**
+ * The part of a local state's key that describes its condition. Empty when no fault is active and
+ * no clock runs.
+ */
+function conditionText({ paused, clock, blockedSenders, input, suspects }: Condition): string {
+  const time = clockText(clock);
+  const about = suspects.length === 0 ? '' : ` ${JSON.stringify(suspects)}`;
+  if (!paused && time === '' && blockedSenders.length === 0 && input === 0) return about;
+  return ` ${paused ? 'paused' : ''} ${time} ${blockedSenders.join()} ${input}${about}`;
+}
+
+/** The trigger of a restart. The input depends on what is durable. */
+export const restart: Trigger = { kind: 'start' };
+
+/** The trigger of a restart that has lost its durable context: the process starts anew. */
+export const amnesia: Trigger = { kind: 'start' };
+
+function triggerText(trigger: Trigger): string {
+  return canonical({ ...trigger }, 'a trigger');
+}
+
+function notDown(process: string): FaultlineError {
+  return new FaultlineError(
+    'FL901',
+    `${process} restarts without having crashed.`,
+    'please report this.',
+  );
+}

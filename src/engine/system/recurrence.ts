@@ -1,0 +1,143 @@
+import type { Recurrence } from '../explore/liveness/stored-graph.ts';
+import { strongComponents, type Edges } from '../explore/liveness/strong-components.ts';
+import { finish } from '../explore/transition-system.ts';
+import { effectCount, moveLength, runLength, type Arena, type SlotTables } from './slot-tables.ts';
+
+/** The moves of a slot value. */
+export interface KnownRun {
+  readonly slot: number;
+  readonly value: number;
+  /** Its start in the arena. */
+  readonly run: number;
+}
+
+/** The tables that a search has filled. */
+export interface KnownTables {
+  readonly tables: SlotTables;
+  readonly arena: Arena;
+  readonly runs: Iterable<KnownRun>;
+  readonly actionCount: number;
+}
+
+/**
+ * Finds out from the tables which steps may be on a cycle of the state graph.
+ *
+ * A cycle returns every slot to its value. So each change of a slot is on a cycle of that slot's values. Moves with
+ * another change are removed. Then their changes of other slots are missing there, which may leave more changes without
+ * a way back, and so on.
+ *
+ * Cost: one pass over the tables per round. Few rounds are needed.
+ */
+export function recurrenceIn(known: KnownTables): Recurrence {
+  const { tables, actionCount } = known;
+  const changes = new Changes(known);
+  let components = changes.components();
+  while (changes.removeOthers(components)) components = changes.components();
+  const { memory } = tables;
+  const actions = memory.allocate(actionCount);
+  for (const { action } of changes.moves) actions[action] = 1;
+  const shared = memory.allocate(components.length, false);
+  shared.set(components);
+  return { actions, components: shared };
+}
+
+/** A move: a step of its own slot between two numbered values, and operators that change other slots. */
+interface KnownMove {
+  readonly action: number;
+  readonly from: number;
+  readonly to: number;
+  readonly effects: readonly OperatorSteps[];
+}
+
+/** The known steps of an operator between numbered values of its slot: each value is followed by the result. */
+interface OperatorSteps {
+  readonly steps: Int32Array;
+  /** The round in which a move used the operator last. */
+  usedIn: number;
+}
+
+/** The changes of slots that may be on cycles. Slot values are numbered over all slots. */
+class Changes {
+  moves: KnownMove[] = [];
+  readonly #valueCount: number;
+  #round = 0;
+
+  constructor({ tables, arena: { cells }, runs }: KnownTables) {
+    this.#valueCount = tables.zobrist.length;
+    const operators = new Map<number, OperatorSteps>();
+    for (const { slot, value, run } of runs) {
+      const base = tables.slotBase[slot]!;
+      for (let at = run + runLength; at < cells[run]!;) {
+        const effects: OperatorSteps[] = [];
+        const end = at + moveLength + 2 * effectCount(cells, at);
+        for (let effect = at + moveLength; effect < end; effect += 2) {
+          const operator = cells[effect + 1]!;
+          let found = operators.get(operator);
+          if (found === undefined) {
+            const start = tables.slotBase[cells[effect]!]!;
+            found = { steps: tables.results(operator).map((each) => start + each), usedIn: 0 };
+            operators.set(operator, found);
+          }
+          effects.push(found);
+        }
+        this.moves.push({
+          action: cells[at + 1]!,
+          from: base + value,
+          to: base + cells[at]!,
+          effects,
+        });
+        at = end;
+      }
+    }
+  }
+
+  /** For each slot value, the number of the strongly connected component of its slot's changes. */
+  components(): Int32Array {
+    return finish(strongComponents(this.#edges()));
+  }
+
+  /** Removes the moves with a change that leaves a component. Returns whether there were any. */
+  removeOthers(components: Int32Array): boolean {
+    const { length } = this.moves;
+    const canRecur = new Map<OperatorSteps, boolean>();
+    const mayRecur = (operator: OperatorSteps): boolean => {
+      let isPossible = canRecur.get(operator);
+      if (isPossible !== undefined) return isPossible;
+      const { steps } = operator;
+      let at = 0;
+      while (at < steps.length && components[steps[at]!] !== components[steps[at + 1]!]) at += 2;
+      isPossible = at < steps.length;
+      canRecur.set(operator, isPossible);
+      return isPossible;
+    };
+    this.moves = this.moves.filter(
+      ({ from, to, effects }) => components[from] === components[to] && effects.every(mayRecur),
+    );
+    return this.moves.length < length;
+  }
+
+  #edges(): Edges {
+    this.#round += 1;
+    const used: OperatorSteps[] = [];
+    const firsts = new Int32Array(this.#valueCount + 1);
+    for (const { from, effects } of this.moves) {
+      firsts[from + 1]! += 1;
+      for (const operator of effects) {
+        if (operator.usedIn === this.#round) continue;
+        operator.usedIn = this.#round;
+        used.push(operator);
+      }
+    }
+    for (const { steps } of used) {
+      for (let at = 0; at < steps.length; at += 2) firsts[steps[at]! + 1]! += 1;
+    }
+    for (let value = 0; value < this.#valueCount; value += 1) firsts[value + 1]! += firsts[value]!;
+    const targets = new Int32Array(firsts[this.#valueCount]!);
+    const free = firsts.slice();
+    for (const { from, to } of this.moves) targets[free[from]!++] = to;
+    for (const { steps } of used) {
+      for (let at = 0; at < steps.length; at += 2) targets[free[steps[at]!]!++] = steps[at + 1]!;
+    }
+    return { firsts, targets };
+  }
+}

@@ -1,0 +1,488 @@
+import {
+  allFaultKinds,
+  budgetOf,
+  faultCounts,
+  isInScope,
+  limitOf,
+  partitionsOf,
+  separates,
+  type FaultKind,
+  type Partition,
+} from '../../protocol/faults.ts';
+import type { Model } from '../../protocol/model.ts';
+import type { FaultCounts } from '../../protocol/view.ts';
+import type { SentMessage } from '../statechart/local-state.ts';
+import {
+  stepperOf,
+  type LocalStep,
+  type RecheckOptions,
+  type Stepper,
+} from '../statechart/local-step.ts';
+import type { ValueParts } from '../explore/test-table.ts';
+import type { EventData } from './action.ts';
+import type { SlotQuestion } from './decision-tree.ts';
+import { getOrMake, Merging } from './merging.ts';
+import { Channel, Inboxes, MessageTable } from './network.ts';
+import { absent, PairMap } from '../explore/pair-map.ts';
+import { MonitorTable } from './monitor-table.ts';
+import { ProcessTable } from './process-table.ts';
+import { PropertyValues } from './property-values.ts';
+import { disabled, Interner, SlotTables, type Effect, type Operator } from './slot-tables.ts';
+
+/** The value of a process slot: a local state of the process and its inbox, both by number. */
+export interface Pair {
+  readonly local: number;
+  readonly inbox: number;
+}
+
+/** The local state and the inbox of each value of a process slot. */
+class PairValues {
+  readonly locals = { table: new Int32Array(32) };
+  readonly inboxes = { table: new Int32Array(32) };
+  readonly #values = new PairMap();
+  #count = 0;
+
+  /** The value for a local state and an inbox. A new pair gets the next value. */
+  valueOf(local: number, inbox: number): number {
+    const known = this.#values.get(local, inbox);
+    if (known !== absent) return known;
+    const value = this.#count;
+    this.#count += 1;
+    for (const part of [this.locals, this.inboxes]) {
+      if (value < part.table.length) continue;
+      const larger = new Int32Array(2 * part.table.length);
+      larger.set(part.table);
+      part.table = larger;
+    }
+    this.locals.table[value] = local;
+    this.inboxes.table[value] = inbox;
+    this.#values.set(local, inbox, value);
+    return value;
+  }
+}
+
+/** A function of states, such as a property or a constraint. */
+export interface Query {
+  /** Asks about earlier states again. @throws FaultlineError `FL302` for another answer. */
+  askAgain(): void;
+  /** @throws FaultlineError `FL302` if it can tell equal values apart that charts have written in different orders. */
+  requireOneOrder(): void;
+  /** Every question that the function has asked so far, by key. */
+  readonly asked: ReadonlyMap<string, SlotQuestion>;
+}
+
+/** The fifo channel from one process to another, and its slot. */
+export interface ChannelSlot {
+  readonly slot: number;
+  readonly from: number;
+  readonly to: number;
+  readonly channel: Channel;
+}
+
+/**
+ * Defines the slots of a state and the operators that change them.
+ *
+ * The order of the slots: one per process; one for the environment (fault record and time), if the
+ * model needs it; one per monitor; one per fifo channel, in the order of first use.
+ */
+export class StateSlots {
+  readonly model: Model;
+  readonly merging: Merging;
+  readonly tables = new SlotTables();
+  readonly processes: readonly ProcessTable[];
+  readonly monitors: readonly MonitorTable[];
+  readonly messageTable: MessageTable;
+  readonly faults: FaultBudgets;
+  /** The partitions that can occur. The fault record numbers them from 1. */
+  readonly partitions: readonly Partition[];
+  /** The properties and constraints that are compiled for this system. */
+  readonly queries: Query[] = [];
+  /** The data that they see. */
+  readonly propertyValues = new PropertyValues();
+  /**
+   * The slot of the fault record, whose moves include ticks, or -1 when the model needs neither.
+   */
+  readonly environmentSlot: number;
+  readonly isTimed: boolean;
+  /** The inboxes of all processes. A fifo network does not use them. */
+  readonly inboxes: Inboxes;
+  readonly channels: ChannelSlot[] = [];
+  /** Creates the run of moves that delivers an item to a process slot value. `Moves` sets it. */
+  deliveryRun: (item: number, pair: number, slot: ChannelSlot) => number = () => -1;
+
+  readonly #pairs: readonly PairValues[];
+  readonly #sendsOf = new Map<LocalStep, readonly Effect[]>();
+  /** Effects by slot and description. */
+  readonly #effects = new Map<string, Effect>();
+  readonly #deliveries = new Map<number, number>();
+
+  /**
+   * @param merging - Decides which states and messages are merged. Default: only those that
+   * nothing can distinguish.
+   */
+  constructor(model: Model, recheck?: RecheckOptions, merging = Merging.none) {
+    const { network, faults, time } = model;
+    this.model = model;
+    this.merging = merging;
+    const steppers = new Map<unknown, Stepper>();
+    this.processes = model.processes.map((declaration) => {
+      const { chart, id, role } = declaration;
+      const stepper = steppers.get(chart) ?? stepperOf(chart, { ...recheck, name: role });
+      steppers.set(chart, stepper);
+      return new ProcessTable(declaration, stepper.as(id, declaration), model, merging);
+    });
+    this.monitors = model.monitors.map((declaration) => new MonitorTable(declaration, merging));
+    this.messageTable = new MessageTable(
+      model.processes.map(({ id }) => id),
+      // Of a message that is kept, an accurate timer needs to know whether it was received.
+      time.timeouts === 'accurate' && network.delivery === 'keeps' ? 1 : time.delayMax,
+      merging,
+      model.processes.map(({ role }) => role),
+    );
+    this.isTimed = time.timeouts === 'timed';
+    const mayPart = limitOf(faults.partition) > 0;
+    this.partitions =
+      mayPart && faults.partition ? partitionsOf(faults.partition, model.processes) : [];
+    this.faults = new FaultBudgets(model);
+    this.inboxes = new Inboxes(network.order === 'set', this.messageTable);
+    this.#pairs = model.processes.map(() => new PairValues());
+    model.processes.forEach(() => this.tables.addSlot(false));
+    this.environmentSlot = this.faults.isNeeded || this.isTimed ? this.tables.addSlot(false) : -1;
+    this.monitors.forEach(() => this.tables.addSlot(false));
+    const needsAll = mayPart || time.delayMax !== undefined || time.timeouts === 'accurate';
+    if (network.order === 'fifo' && needsAll) this.#addAllChannels();
+  }
+
+  /** The slot of a monitor. */
+  monitorSlot(monitor: number): number {
+    return this.processes.length + Number(this.environmentSlot >= 0) + monitor;
+  }
+
+  /** The local state and the inbox behind a value of a process slot. */
+  pair(process: number, value: number): Pair {
+    const { locals, inboxes } = this.partsOf(process);
+    return { local: locals.table[value] as number, inbox: inboxes.table[value] as number };
+  }
+
+  /** The local states and the inboxes behind all values of a process slot. */
+  partsOf(process: number): Readonly<Record<'locals' | 'inboxes', ValueParts>> {
+    return this.#pairs[process] as PairValues;
+  }
+
+  /** The value of a process slot for a local state and an inbox. */
+  pairValue(process: number, local: number, inbox: number): number {
+    const value = (this.#pairs[process] as PairValues).valueOf(local, inbox);
+    this.tables.require(process, value);
+    return value;
+  }
+
+  /** The items in a slot with this value: those of a process's inbox or of a channel. */
+  itemsAt(slot: number, value: number): readonly number[] {
+    if (slot < this.processes.length) return this.inboxes.items(this.pair(slot, value).inbox);
+    return this.channels.find((each) => each.slot === slot)?.channel.items(value) ?? [];
+  }
+
+  /** The effects of all emissions of a step, in order. */
+  sends(from: number, step: LocalStep): readonly Effect[] {
+    const known = this.#sendsOf.get(step);
+    if (known !== undefined) return known;
+    const effects = this.emissions(from, step, step.emissions.length, () => true);
+    this.#sendsOf.set(step, effects);
+    return effects;
+  }
+
+  /**
+   * The effects of the first `count` emissions of a step, without the messages that were not sent.
+   *
+   * @param isSent - Whether the message at this index among the emissions was sent.
+   */
+  emissions(
+    from: number,
+    step: LocalStep,
+    count: number,
+    isSent: (at: number) => boolean,
+  ): readonly Effect[] {
+    const emitted = step.emissions.slice(0, count).map(({ event }) => event);
+    return [
+      ...emitted.flatMap((event, at) =>
+        'to' in event && isSent(at) ? [this.#send(from, event as SentMessage)] : [],
+      ),
+      ...this.#observe(
+        from,
+        emitted.filter((event) => !('to' in event)),
+      ),
+    ];
+  }
+
+  /** The effects of a crash on the processes with accurate timers that may wait for an answer. */
+  crashed(other: number): readonly Effect[] {
+    // Without a restart, the process stays down, which says enough.
+    if (this.model.faults.crash?.restart !== true) return [];
+    return [...this.processes.keys()].flatMap((index) => this.suspectAt(index, [other]));
+  }
+
+  /** The effect on one process if it may wait for an answer of these others. */
+  suspectAt(index: number, others: readonly number[]): readonly Effect[] {
+    const table = this.processes[index] as ProcessTable;
+    const isWaiting =
+      this.model.time.timeouts === 'accurate' && Object.keys(table.declaration.awaits).length > 0;
+    if (!isWaiting || others.length === 0 || others.includes(index)) return [];
+    return [
+      this.effect(`suspect ${others.join()}`, index, (value) => {
+        const { local, inbox } = this.pair(index, value);
+        return this.pairValue(index, table.suspecting(local, others), inbox);
+      }),
+    ];
+  }
+
+  /** The effect of a fault on the fault record; empty when no budget limits the fault. */
+  use(fault: FaultUse, process: number): readonly Effect[] {
+    if (!this.faults.isNoted(fault, process)) return [];
+    return [
+      this.effect(`${fault} ${process}`, this.environmentSlot, (value) =>
+        this.environmentValue(this.faults.after(fault, process, value)),
+      ),
+    ];
+  }
+
+  /** Makes room for a value of the environment slot and returns it. Ignores negative values. */
+  environmentValue(value: number): number {
+    if (value >= 0) this.tables.require(this.environmentSlot, value);
+    return value;
+  }
+
+  /**
+   * An effect on a slot. Calls with the same slot and `words` return the same effect.
+   *
+   * @param words - A short description, unique among the effects on this slot.
+   */
+  effect(words: string, slot: number, apply: Operator): Effect {
+    return getOrMake(this.#effects, `${slot} ${words}`, () => ({
+      slot,
+      operator: this.tables.addOperator(slot, apply),
+    }));
+  }
+
+  /** The effect that removes the head of a channel. */
+  pop({ slot, channel }: ChannelSlot): Effect {
+    return this.effect('pop', slot, (queue) => this.queueValue(slot, channel.pop(queue)));
+  }
+
+  /**
+   * Makes room for a value of a channel, registers the operator that delivers its head, and returns
+   * the value.
+   */
+  queueValue(slot: number, value: number): number {
+    const { tables } = this;
+    tables.require(slot, value);
+    const owner = this.channels.find((channel) => channel.slot === slot) as ChannelSlot;
+    const [head] = owner.channel.items(value);
+    const operator = getOrMake(this.#deliveries, head ?? -1 - owner.to, () =>
+      tables.addOperator(owner.to, (pair) =>
+        head === undefined ? disabled : this.deliveryRun(head, pair, owner),
+      ),
+    );
+    tables.heads[(tables.slotBase[slot] as number) + value] = operator;
+    return value;
+  }
+
+  /** The channel from one process to another. The first call adds its slot. */
+  channelFrom(from: number, to: number): ChannelSlot {
+    const known = this.channels.find((channel) => channel.from === from && channel.to === to);
+    if (known !== undefined) return known;
+    const added = {
+      slot: this.tables.addSlot(true),
+      from,
+      to,
+      channel: new Channel(this.messageTable),
+    };
+    this.channels.push(added);
+    return added;
+  }
+
+  /**
+   * Whether a partition, counted from 1, blocks messages from one process to another. False for 0.
+   */
+  isCut(partition: number, from: number, to: number): boolean {
+    const relation = this.partitions[partition - 1];
+    const idOf = (index: number) => (this.processes[index] as ProcessTable).declaration.id;
+    return relation !== undefined && separates(relation, idOf(from), idOf(to));
+  }
+
+  /** The effect of sending a message: it is added to an inbox or a channel. */
+  #send(from: number, sent: SentMessage): Effect {
+    const message = this.messageTable.number(from, sent);
+    const { to } = this.messageTable.message(message);
+    const item = this.messageTable.itemOf(message);
+    if (this.model.network.order === 'fifo') {
+      const { slot, channel } = this.channelFrom(from, to);
+      return this.effect(`push ${item}`, slot, (value) => {
+        const isLost = channel.isCut(value) && this.#dropsAcross;
+        return isLost ? value : this.queueValue(slot, channel.push(value, item));
+      });
+    }
+    const table = this.processes[to]!;
+    const isDropped = (local: number) =>
+      this.#dropsAcross && table.local(local).blockedSenders.includes(from);
+    return this.effect(`add ${item}`, to, (value) => {
+      const { local, inbox } = this.pair(to, value);
+      return isDropped(local) ? value : this.pairValue(to, local, this.inboxes.add(inbox, item));
+    });
+  }
+
+  get #dropsAcross(): boolean {
+    return this.model.faults.partition?.messages === 'dropped';
+  }
+
+  /** The effects of the observations of a step on the monitors. */
+  #observe(from: number, events: readonly EventData[]): readonly Effect[] {
+    if (events.length === 0) return [];
+    const { id } = (this.processes[from] as ProcessTable).declaration;
+    return this.monitors.map((monitor, index) => {
+      const slot = this.monitorSlot(index);
+      const heard = events.map((event) => monitor.observation({ ...event, from: id }));
+      return this.effect(`hear ${heard.join()}`, slot, (value) => {
+        const next = monitor.hearAll(value, heard);
+        this.tables.require(slot, next);
+        return next;
+      });
+    });
+  }
+
+  #addAllChannels(): void {
+    for (const from of this.processes.keys()) {
+      for (const to of this.processes.keys()) this.channelFrom(from, to);
+    }
+  }
+}
+
+/** An entry in the fault record: a fault, or the restart of a crashed process. */
+export type FaultUse = FaultKind | 'restart';
+
+/** A limit on the number of faults. */
+interface Counter {
+  /** The limited fault; undefined for the total of all faults. */
+  readonly use: FaultKind | undefined;
+  /** The index of the process to which the limit applies; undefined for all processes together. */
+  readonly process: number | undefined;
+  readonly max: number;
+}
+
+/** The faults so far, as far as a limit depends on them. */
+interface FaultRecord {
+  /** The number of faults for each counter. */
+  readonly counts: readonly number[];
+  /** The number of processes that are down. Always 0 when no limit is set. */
+  readonly down: number;
+  /** The active partition, counted from 1, or 0 for none. */
+  readonly partition: number;
+}
+
+/**
+ * Numbers the values of the fault record: the faults used from each budget, and the active
+ * partition.
+ *
+ * Faults without a budget are not counted, because a count would split otherwise equal states.
+ */
+export class FaultBudgets {
+  readonly #records = new Interner<string, FaultRecord>();
+  readonly counters: readonly Counter[];
+  readonly #atOnce: number;
+  readonly #partitions: boolean;
+
+  constructor(model: Model) {
+    const { crash, partition } = model.faults;
+    this.counters = countersOf(model);
+    this.#atOnce = limitOf(crash) > 0 ? (crash?.atOnce ?? Infinity) : Infinity;
+    this.#partitions = limitOf(partition) > 0;
+    this.numberOf({ counts: this.counters.map(() => 0), down: 0, partition: 0 });
+  }
+
+  /** Whether the model needs a fault record. */
+  get isNeeded(): boolean {
+    return this.counters.length > 0 || this.#atOnce < Infinity || this.#partitions;
+  }
+
+  /** Whether a fault or restart changes the record. If not, it is always allowed. */
+  isNoted(use: FaultUse, process: number | undefined): boolean {
+    if (use === 'restart') return this.#atOnce < Infinity;
+    const counts = this.counters.some((counter) => isCountedBy(counter, use, process));
+    return counts || (use === 'crash' && this.#atOnce < Infinity);
+  }
+
+  /** The number of faults of each kind. Faults without any limit aren't counted: see `isCounted`. */
+  counts(value: number): FaultCounts {
+    const { counts } = this.#records.valueOf(value);
+    const timesOf = (use: FaultKind): number => {
+      const own = [...this.counters.entries()].filter(([, counter]) => counter.use === use);
+      const together = own.filter(([, { process }]) => process === undefined);
+      return (together.length > 0 ? together : own).reduce(
+        (total, [at]) => total + (counts[at] as number),
+        0,
+      );
+    };
+    return faultCounts(timesOf);
+  }
+
+  /** The active partition, counted from 1, or 0 for none. */
+  partition(value: number): number {
+    return this.#records.valueOf(value).partition;
+  }
+
+  /**
+   * The record after one more fault or restart, or `disabled` when a budget forbids it.
+   *
+   * @param process - The index of the affected process.
+   */
+  after(use: FaultUse, process: number | undefined, value: number): number {
+    const before = this.#records.valueOf(value);
+    const counts = before.counts.map((count, at) =>
+      isCountedBy(this.counters[at] as Counter, use, process) ? count + 1 : count,
+    );
+    const isOver = counts.some((count, at) => count > (this.counters[at] as Counter).max);
+    const step = use === 'crash' ? 1 : use === 'restart' ? -1 : 0;
+    const down = this.#atOnce === Infinity ? 0 : before.down + step;
+    return isOver || down > this.#atOnce ? disabled : this.numberOf({ ...before, counts, down });
+  }
+
+  /** The record after a partition begins, counted from 1, or heals (0). */
+  partitioned(value: number, partition: number): number {
+    return this.numberOf({ ...this.#records.valueOf(value), partition });
+  }
+
+  /** The faults so far, by counter, and the processes that are down. */
+  record(value: number): FaultRecord {
+    return this.#records.valueOf(value);
+  }
+
+  /** The number of a record, which is added if it is new. */
+  numberOf(record: FaultRecord): number {
+    const { counts, down, partition } = record;
+    return this.#records.intern(`${counts.join(' ')} ${down} ${partition}`, () => record);
+  }
+}
+
+function isCountedBy(counter: Counter, use: FaultUse, process: number | undefined): boolean {
+  if (use === 'restart') return false;
+  if (counter.use !== undefined && counter.use !== use) return false;
+  return counter.process === undefined || counter.process === process;
+}
+
+function countersOf(model: Model): readonly Counter[] {
+  const { total } = model.faults;
+  const counters = allFaultKinds.flatMap((use): Counter[] => {
+    const budget = budgetOf(model, use);
+    const max = Math.min(limitOf(budget), total ?? Infinity);
+    if (budget === undefined || max === 0) return [];
+    const { maxEach } = budget;
+    const each = [...model.processes.entries()].filter(
+      ([, process]) => maxEach !== undefined && isInScope(budget, process),
+    );
+    return [
+      ...(max < Infinity ? [{ use, process: undefined, max }] : []),
+      ...each.map(([process]) => ({ use, process, max: maxEach as number })),
+    ];
+  });
+  if (total === undefined) return counters;
+  return [...counters, { use: undefined, process: undefined, max: total }];
+}

@@ -1,0 +1,462 @@
+import {
+  GENERATED,
+  IS_MISSING,
+  MISSING,
+  MISSING_VALUE,
+  OWNER_COUNT,
+  OWNERS,
+} from '../explore/kernel/fields.ts';
+import type { KernelMemory } from '../explore/kernel/memory.ts';
+import { NotComputed, Successors, type Missing } from '../explore/transition-system.ts';
+import type { Recurrence } from '../explore/liveness/stored-graph.ts';
+import { limitOf } from '../../protocol/faults.ts';
+import type { Model } from '../../protocol/model.ts';
+import { hears } from '../statechart/chart.ts';
+import type { LocalStep, RecheckOptions } from '../statechart/local-step.ts';
+import { ActionTable } from './action-table.ts';
+import { choicesFrom, resultsInAnyOrder } from './any-order.ts';
+import { roleOf, type Action } from './action.ts';
+import type { NumberedStep } from './process-table.ts';
+import { ChannelMoves, environmentMoves } from './environment-moves.ts';
+import { requireRoleNames } from './declared-names.ts';
+import type { Merging } from './merging.ts';
+import { PairMoves } from './pair-moves.ts';
+import { ProcessSteps, type FirstStep } from './process-steps.ts';
+import { Arena, disabled, unknown, type Layout, type Move } from './slot-tables.ts';
+import { recurrenceIn, type KnownRun } from './recurrence.ts';
+import { StateSlots, type ChannelSlot } from './state-slots.ts';
+
+/** A protocol as a transition system whose states are packed into a few 32-bit words. */
+export class System {
+  readonly isTable = true;
+  readonly stateSlots: StateSlots;
+  readonly moves: Moves;
+  readonly memory: KernelMemory;
+  #owners: readonly Owner[] = [];
+  #ownersLayout: Layout | undefined;
+  /** The state that is being expanded. */
+  #state: Int32Array;
+  /** Successors for a buffer in another memory. */
+  readonly #found: Successors;
+  #hasKnownNames = false;
+  /** The number of table entries that expansions found missing and computed. */
+  computed = 0;
+  /** See `TransitionSystem`. */
+  isFrozen = false;
+
+  /**
+   * @param merging - Decides which states and messages are merged. For a search of all states, pass
+   * `Merging.ofData()` and check its claim with `MergedForms`. Default: only states and messages that
+   * nothing can distinguish are merged.
+   */
+  constructor(model: Model, recheck?: RecheckOptions, merging?: Merging) {
+    this.stateSlots = new StateSlots(model, recheck, merging);
+    this.moves = new Moves(this.stateSlots);
+    this.memory = this.stateSlots.tables.memory;
+    this.#state = this.memory.allocate(0);
+    this.#found = new Successors(this.memory);
+    this.refresh();
+  }
+
+  /** The current packing of slots into words. It changes when a slot outgrows its bits. */
+  get layout(): Layout {
+    return this.stateSlots.tables.layout;
+  }
+
+  /** The number of values of a slot so far. */
+  valueCount(slot: number): number {
+    return this.stateSlots.tables.valueCount(slot);
+  }
+
+  /** The number of local steps computed by XState. */
+  get localSteps(): number {
+    return this.stateSlots.processes.reduce((sum, process) => sum + process.stepsComputed, 0);
+  }
+
+  /**
+   * The plain functions that charts use as actions, sorted. They are not called: a verdict assumes
+   * that they do nothing to the protocol.
+   */
+  get assumed(): readonly string[] {
+    const { processes } = this.stateSlots;
+    return [...new Set(processes.flatMap(({ assumed }) => [...assumed]))].sort();
+  }
+
+  /**
+   * The promises and observables whose failure was not explored, sorted: no role declares their errors,
+   * and the chart has no `onError`.
+   */
+  get unfailing(): readonly string[] {
+    const { processes } = this.stateSlots;
+    return [...new Set(processes.flatMap(({ unfailing }) => [...unfailing]))].sort();
+  }
+
+  /** The action with this number. */
+  action(id: number): Action {
+    return this.moves.action(id);
+  }
+
+  /** The index of the process that takes a step in an action. Undefined for faults, and for actions of the environment. */
+  processOf(id: number): number | undefined {
+    return this.moves.steps.actions.startedBy(id)?.process;
+  }
+
+  /**
+   * The step that a process takes in an action. Undefined if none does: see `processOf`.
+   *
+   * @param slots - The state before it, or only the slot of the process. The action must be enabled there.
+   */
+  stepIn(id: number, slots: Readonly<Record<number, number>>): LocalStep | undefined {
+    const started = this.moves.steps.actions.startedBy(id);
+    if (started === undefined) return undefined;
+    const { process, trigger } = started;
+    const { local } = this.stateSlots.pair(process, slots[process]!);
+    return this.stateSlots.processes[process]!.take(local, trigger).step;
+  }
+
+  /** The timeouts whose timers a step with this action starts anew, by number. */
+  restartedBy(id: number): readonly number[] {
+    return this.moves.restartedBy(id);
+  }
+
+  /** Whether the action with this number makes progress, repairs a fault, or is a fault. */
+  roleOf(id: number): ReturnType<typeof roleOf> {
+    return roleOf(this.moves.action(id));
+  }
+
+  /** The hash of the state at `offset`. It depends on the slot values, not on the layout. */
+  hashOf(words: Int32Array, offset: number): number {
+    const { memory, layout } = this;
+    const packing = memory.addressOf(memory.packing(layout));
+    return memory.kernel.hashOf(packing, this.#copy(words, offset));
+  }
+
+  /** Writes the initial states, in the order of the model's `starts`. */
+  initial(sink: Successors): void {
+    const starts = this.stateSlots.model.starts.map((inputs) => this.#startStates(inputs));
+    const states = [...starts.map(([first]) => first!), ...starts.flatMap(([, ...more]) => more)];
+    const { layout } = this;
+    this.refresh();
+    sink.reserve(states.length, layout.wordCount);
+    for (const slots of states) {
+      layout.pack(slots, sink.words, sink.count * layout.wordCount);
+      sink.hashes[sink.count] = this.stateSlots.tables.hashOf(slots);
+      sink.actions[sink.count] = -1;
+      sink.count += 1;
+      sink.generated += 1;
+    }
+  }
+
+  /**
+   * Writes the successors of the state at `offset`, in a deterministic order.
+   *
+   * If `layout` has changed when this returns, discard the output, pack the state in the new layout
+   * and call again.
+   */
+  expand(words: Int32Array, offset: number, sink: Successors): void {
+    const { memory, layout } = this;
+    const { wordCount } = layout;
+    const found = sink.memory === memory ? sink : this.#found;
+    if (found !== sink) found.clear();
+    const state = this.#copy(words, offset);
+    let end = found.expand(state, wordCount);
+    while (end < 0) {
+      if (end === IS_MISSING) {
+        const of = found.fields[MISSING / 4]!;
+        const value = found.fields[MISSING_VALUE / 4]!;
+        this.#compute(of < 0 ? { kind: 'run', of: ~of, value } : { kind: 'operator', of, value });
+        this.refresh();
+        if (layout !== this.layout) return;
+      } else found.reserve(found.capacity(wordCount), wordCount);
+      end = found.expand(state, wordCount);
+    }
+    found.count = end;
+    sink.generated += found.fields[GENERATED / 4]!;
+    if (found !== sink) sink.addAll(found, wordCount);
+  }
+
+  /** Copies a state to where the kernel finds it, and returns the address. */
+  #copy(words: Int32Array, offset: number): number {
+    const { wordCount } = this.layout;
+    if (this.#state.length !== wordCount) {
+      this.memory.free(this.#state);
+      this.#state = this.memory.allocate(wordCount);
+    }
+    for (let word = 0; word < wordCount; word += 1) this.#state[word] = words[offset + word]!;
+    return this.memory.addressOf(this.#state);
+  }
+
+  /** The numbers of the enabled actions that change nothing, which `expand` does not write. */
+  stutterNumbers(slots: Int32Array): readonly number[] {
+    const { runs, slotBase } = this.stateSlots.tables;
+    const numbers: number[] = [];
+    for (const { slot: owner, feed } of this.#owners) {
+      if (feed >= 0) continue;
+      const run = runs[(slotBase[owner] as number) + (slots[owner] as number)] as number;
+      for (const action of this.moves.arena.stutters(run)) numbers.push(action);
+    }
+    return numbers;
+  }
+
+  /** What the steps computed so far tell about cycles. */
+  recurrence(): Recurrence {
+    const { arena, actionCount } = this.moves;
+    const { tables } = this.stateSlots;
+    return recurrenceIn({ tables, arena, runs: knownRuns(this), actionCount });
+  }
+
+  #requireNames(contextOf: (index: number) => object): void {
+    if (this.#hasKnownNames) return;
+    requireRoleNames(this.stateSlots.model, contextOf);
+    this.#hasKnownNames = true;
+  }
+
+  /**
+   * The initial states for a choice of inputs. There are several if crashes can interrupt first steps, or if monitors
+   * depend on the order in which processes take them. The first state is for whole steps in the order of the declaration.
+   */
+  #startStates(choices: readonly number[]): readonly Int32Array[] {
+    const { steps } = this.moves;
+    const { processes, model } = this.stateSlots;
+    const outcomes = processes.map((process, index) => process.start(choices[index] as number));
+    this.#requireNames((index) => {
+      return (outcomes[index] as NumberedStep).step.next.snapshot.context as object;
+    });
+    const firstSteps = processes.map((_, index) => steps.firstSteps(index, choices[index]!));
+    return choicesFrom(firstSteps, limitOf(model.faults.crash)).flatMap((chosen) =>
+      this.#statesAfter(chosen, outcomes),
+    );
+  }
+
+  /** The states after these first steps, in any order. Empty if the faults in them aren't allowed. */
+  #statesAfter(
+    chosen: readonly FirstStep[],
+    outcomes: readonly NumberedStep[],
+  ): readonly Int32Array[] {
+    const { stateSlots } = this;
+    const { monitors, processes, tables } = stateSlots;
+    const start = new Int32Array(this.layout.slotCount);
+    start.set(chosen.map(({ next }, index) => stateSlots.pairValue(index, next, 0)));
+    const first = stateSlots.monitorSlot(0);
+    let isAllowed = true;
+    const after = (before: Int32Array, index: number): Int32Array => {
+      const slots = before.slice();
+      for (const { slot, operator } of (chosen[index] as FirstStep).effects) {
+        const value = slots[slot] as number;
+        // A violation in a first step counts, whatever the others do.
+        if (monitors[slot - first]?.hasTag(value, 'violation') === true) continue;
+        const next = tables.apply(operator, value);
+        if (next < 0) isAllowed = false;
+        else slots[slot] = next;
+      }
+      return slots;
+    };
+    const announces = (index: number) =>
+      outcomes[index]!.step.emissions.some(
+        ({ event }) =>
+          !('to' in event) &&
+          monitors.some(({ declaration }) => hears(declaration.chart, event.type)),
+      );
+    const indices = [...processes.keys()];
+    const silent = indices.filter((index) => !announces(index)).reduce(after, start);
+    const found = resultsInAnyOrder(silent, indices.filter(announces), after, (slots) =>
+      slots.join(),
+    );
+    return isAllowed ? found : [];
+  }
+
+  /** Whether a table entry has been computed. */
+  isComputed({ kind, of, value }: Missing): boolean {
+    const { tables } = this.stateSlots;
+    const known =
+      kind === 'operator' ? tables.known(of, value) : tables.runs[tables.slotBase[of]! + value];
+    return known !== unknown;
+  }
+
+  /** Computes a table entry. */
+  #compute(missing: Missing): void {
+    if (this.isFrozen) throw new NotComputed(missing);
+    this.computed += 1;
+    const { kind, of, value } = missing;
+    const { tables } = this.stateSlots;
+    if (kind === 'operator') tables.apply(of, value);
+    else {
+      const run = this.moves.runOf(of, value);
+      tables.runs[tables.slotBase[of]! + value] = run;
+    }
+  }
+
+  /** Tells the kernel where moves come from when the layout has changed. */
+  refresh(): void {
+    if (this.#ownersLayout === this.layout) return;
+    this.#ownersLayout = this.layout;
+    this.#owners = this.#listOwners();
+    const { memory } = this;
+    const owners = this.#owners.flatMap(({ slot, feed, skipsUnchanged = false }) => {
+      return [slot, feed, Number(skipsUnchanged)];
+    });
+    const array = memory.allocate(owners.length);
+    array.set(owners);
+    memory.point(OWNERS, array);
+    memory.write(OWNER_COUNT, this.#owners.length);
+  }
+
+  /**
+   * Lists the processes in order, then the environment, then for each channel its delivery and its
+   * faults, if any.
+   */
+  #listOwners(): readonly Owner[] {
+    const { processes, environmentSlot, isTimed, partitions, channels, model } = this.stateSlots;
+    const { loss, duplication, reordering } = model.network;
+    const hasFaults = (loss ?? duplication ?? reordering) !== undefined;
+    const moves = environmentSlot >= 0 && (isTimed || partitions.length > 0);
+    return [
+      ...[...processes.keys()].map((slot) => ({ slot, feed: -1 })),
+      // A tick that changes nothing is not a move.
+      ...(moves ? [{ slot: environmentSlot, feed: -1, skipsUnchanged: true }] : []),
+      ...channels.flatMap(({ slot, to }) => [
+        { slot: to, feed: slot },
+        ...(hasFaults ? [{ slot, feed: -1 }] : []),
+      ]),
+    ];
+  }
+}
+
+/** A source of moves: a slot, and the fifo channel that delivers to it, or -1. */
+interface Owner {
+  readonly slot: number;
+  readonly feed: number;
+  /** Whether to skip moves that lead to the same state. */
+  readonly skipsUnchanged?: boolean;
+}
+
+/**
+ * Finds the moves of one slot: of a process and its inbox, a channel, or the environment. Each run
+ * of moves is created once.
+ */
+export class Moves {
+  readonly arena: Arena;
+  readonly steps: ProcessSteps;
+  readonly #stateSlots: StateSlots;
+  readonly #actions: ActionTable;
+  readonly #pairs: PairMoves;
+  readonly #channel: ChannelMoves;
+
+  constructor(stateSlots: StateSlots) {
+    const { messageTable, processes } = stateSlots;
+    const steps = new ProcessSteps(stateSlots, new ActionTable(messageTable, processes));
+    this.steps = steps;
+    this.#stateSlots = stateSlots;
+    this.#actions = steps.actions;
+    this.arena = new Arena(
+      stateSlots.tables.memory,
+      (id) => roleOf(this.#actions.action(id)) === 'progress',
+    );
+    this.#pairs = new PairMoves(steps);
+    this.#channel = new ChannelMoves(steps);
+    stateSlots.deliveryRun = (item, pair, channel) => {
+      const moves = this.#channel.delivery(item, pair, channel);
+      return moves.length === 0 ? disabled : this.#add(channel.to, pair, moves, false);
+    };
+  }
+
+  /** The action with this number. */
+  action(id: number): Action {
+    return this.#actions.action(id);
+  }
+
+  /** See {@link ActionTable.restartedBy}. */
+  restartedBy(id: number): readonly number[] {
+    return this.#actions.restartedBy(id);
+  }
+
+  /** The number of actions seen so far. */
+  get actionCount(): number {
+    return this.#actions.count;
+  }
+
+  /** Creates the run of moves of a slot value and returns its start in the arena. */
+  runOf(slot: number, value: number): number {
+    const { processes, environmentSlot, channels } = this.#stateSlots;
+    if (slot < processes.length) {
+      return this.#add(slot, value, this.#pairs.moves(slot, value));
+    }
+    if (slot === environmentSlot) {
+      return this.#add(slot, value, environmentMoves(this.#stateSlots, this.#actions, value));
+    }
+    const channel = channels.find((candidate) => candidate.slot === slot) as ChannelSlot;
+    return this.#add(slot, value, this.#channel.faults(channel, value));
+  }
+
+  /** @param hasStutters - Whether moves without any effect are only counted. */
+  #add(slot: number, value: number, found: readonly Move[], hasStutters = true): number {
+    const isStutter = ({ own, effects }: Move) =>
+      hasStutters && own === value && effects.length === 0;
+    const { tables } = this.#stateSlots;
+    return this.arena.add(
+      slot,
+      found.filter((move) => !isStutter(move)),
+      found.filter(isStutter).map(({ action }) => action),
+      (own) => tables.hashChange(slot, value, own),
+    );
+  }
+}
+
+/** An action that the search found in a state where `slot` had this value. */
+export interface KnownMove {
+  /** The slot that the move belongs to. */
+  readonly slot: number;
+  readonly value: number;
+  /** The number of the action. */
+  readonly id: number;
+  readonly action: Action;
+  /**
+   * Whether the action was certainly taken. If false, it may have been disabled in every state that
+   * was reached, for example by an exhausted budget.
+   */
+  readonly isCertain: boolean;
+}
+
+/**
+ * Lists the actions that a search has found, read from the tables it filled. A run of moves is
+ * created when a state with that slot value is expanded.
+ *
+ * Cost: one pass over the runs; no state is expanded.
+ */
+export function* knownMoves(system: System): Generator<KnownMove> {
+  const { arena } = system.moves;
+  const { tables } = system.stateSlots;
+  for (const { slot, value, run } of knownRuns(system)) {
+    for (const { action: id, effects } of arena.moves(run)) {
+      const isCertain = !effects.some(({ operator }) => tables.isEverDisabled(operator));
+      yield { slot, value, id, action: system.action(id), isCertain };
+    }
+    for (const id of arena.stutters(run)) {
+      yield { slot, value, id, action: system.action(id), isCertain: true };
+    }
+  }
+}
+
+/** The runs of all slots, followed by the runs that deliver from channels to processes. */
+function* knownRuns({ stateSlots }: System): Generator<KnownRun> {
+  const { tables, channels } = stateSlots;
+  for (let slot = 0; slot < tables.slotCount; slot += 1) {
+    const base = tables.slotBase[slot] as number;
+    for (let value = 0; value < tables.valueCount(slot); value += 1) {
+      const run = tables.runs[base + value] as number;
+      if (run !== unknown) yield { slot, value, run };
+    }
+  }
+  for (const { slot, to } of channels) {
+    const base = tables.slotBase[slot] as number;
+    const heads = tables.heads.subarray(base, base + tables.valueCount(slot));
+    for (const operator of new Set(heads)) {
+      if (operator === unknown) continue;
+      for (let value = 0; value < tables.valueCount(to); value += 1) {
+        const run = tables.known(operator, value);
+        // A negative result is `unknown`, or `disabled` because nothing can be delivered.
+        if (run >= 0) yield { slot: to, value, run };
+      }
+    }
+  }
+}

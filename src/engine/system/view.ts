@@ -1,0 +1,429 @@
+import { FaultlineError } from '../../errors.ts';
+import { allFaultKinds, faultKinds, isCounted } from '../../protocol/faults.ts';
+import type { Model } from '../../protocol/model.ts';
+import type { Envelope } from '../../protocol/role.ts';
+import type { FaultCounts, MonitorView, ProcessView, View } from '../../protocol/view.ts';
+import { jsonData } from '../../protocol/plain-data.ts';
+import { partitionText } from './action.ts';
+import { aheadOf } from './clock.ts';
+import type { ValueParts } from '../explore/test-table.ts';
+import type { Asked } from './decision-tree.ts';
+import type { MonitorTable } from './monitor-table.ts';
+import { ticksUntil, type ProcessState, type ProcessTable } from './process-table.ts';
+import type { KeyOrder } from './property-values.ts';
+import type { StateSlots } from './state-slots.ts';
+import type { System } from './system.ts';
+
+type Ask = (asked: Asked) => void;
+type Context = Readonly<Record<string, unknown>>;
+
+/**
+ * The state that a view shows. Replace `slots` to show another state: creating a view is expensive,
+ * and properties run often.
+ */
+export interface Seen {
+  readonly stateSlots: StateSlots;
+  /** The position of the state in a step: 0 before, 1 after. */
+  readonly side: 0 | 1;
+  slots: Int32Array;
+  /** The order of keys in the data that it shows. Default: as written. */
+  order?: KeyOrder;
+  /** Called with each question that a property asks. */
+  ask: Ask;
+}
+
+/**
+ * The view of a state that a property receives. Each question the property asks is reported to
+ * `seen.ask` before it is answered.
+ */
+export function viewOf(seen: Seen): View {
+  const { stateSlots } = seen;
+  const processes = stateSlots.processes.map((process, slot) => processView(seen, process, slot));
+  const byId = new Map(processes.map((process) => [process.id, process]));
+  const monitors = new Map(
+    stateSlots.monitors.map((monitor, index) => [
+      monitor.declaration.id,
+      monitorView(seen, monitor, stateSlots.monitorSlot(index)),
+    ]),
+  );
+  return Object.freeze<View>({
+    parameters: stateSlots.model.parameters,
+    processes: Object.freeze(processes),
+    process: (id: string) => byId.get(id) ?? unknownName('process', id, [...byId.keys()]),
+    all: (role: string) => {
+      const playing = processes.filter((process) => process.role === role);
+      if (playing.length > 0) return playing as never;
+      const roles = Object.keys(stateSlots.model.protocol.rolesFor(stateSlots.model.parameters));
+      return roles.includes(role) ? [] : unknownName('role', role, roles);
+    },
+    get messages() {
+      return inFlight(seen, undefined) as never;
+    },
+    inFlight: (type: string) => inFlight(seen, type) as never,
+    monitor: (name: string) =>
+      monitors.get(name) ?? unknownName('monitor', name, [...monitors.keys()]),
+    reaches: (from: string, to: string) => reaches(seen, from, to),
+    get faults() {
+      return countedFaults(seen.stateSlots.model, faultsOf(seen));
+    },
+  });
+}
+
+function processView(seen: Seen, process: ProcessTable, slot: number): ProcessView {
+  const { stateSlots } = seen;
+  const { declaration, vocabulary } = process;
+  const parts = stateSlots.partsOf(slot).locals;
+  /** Reports a question about this process and answers it for the current state. */
+  const answer = <Value>(key: string, of: (local: ProcessState) => Value): Value => {
+    const resultFor = (value: number) => of(process.local(stateSlots.pair(slot, value).local));
+    return answered(seen, { key: `${slot} ${key}`, slot, resultFor, parts });
+  };
+  return Object.freeze<ProcessView>({
+    id: declaration.id,
+    role: declaration.role,
+    get alive() {
+      return answer('alive', ({ alive }) => alive);
+    },
+    get paused() {
+      return answer('paused', ({ paused }) => paused);
+    },
+    get done() {
+      return answer('done', ({ alive, state }) => alive && state.snapshot.status === 'done');
+    },
+    matches: (state: unknown) => {
+      vocabulary.requireState(state);
+      return answer(
+        `matches ${JSON.stringify(state)}`,
+        (of) => of.alive && of.state.snapshot.matches(state as never),
+      );
+    },
+    hasTag: (tag: string) => {
+      if (!vocabulary.tags.has(tag)) unknownName('tag', tag, [...vocabulary.tags]);
+      return answer(`tag ${tag}`, (of) => of.alive && of.state.snapshot.hasTag(tag));
+    },
+    ticksUntil: (name: string) =>
+      answer(`ticks ${name}`, (of) => {
+        const timer = of.state.timers.find((each) => vocabulary.timerName(each) === name);
+        return of.alive && timer !== undefined ? ticksUntil(of, timer) : undefined;
+      }),
+    context: contextView((key) =>
+      key === undefined
+        ? answer('context', (of) => of.state.snapshot.context as unknown)
+        : answer(`context ${key}`, (of) => (of.state.snapshot.context as Context)[key]),
+    ),
+  });
+}
+
+function monitorView(seen: Seen, monitor: MonitorTable, slot: number): MonitorView {
+  const { declaration, vocabulary } = monitor;
+  const answer = <Value>(key: string, of: (snapshot: Snapshot) => Value): Value => {
+    const resultFor = (value: number) => of(monitor.state(value).snapshot as Snapshot);
+    return answered(seen, { key: `${slot} ${key}`, slot, resultFor });
+  };
+  return {
+    id: declaration.id,
+    matches: (state) => {
+      vocabulary.requireState(state);
+      return answer(`matches ${JSON.stringify(state)}`, (of) => of.matches(state));
+    },
+    hasTag: (tag) => {
+      if (!vocabulary.tags.has(tag)) unknownName('tag', tag, [...vocabulary.tags]);
+      return answer(`tag ${tag}`, (of) => of.hasTag(tag));
+    },
+    get phase() {
+      const resultFor = (value: number) => monitor.phaseOf(value);
+      return answered(seen, { key: `${slot} phase`, slot, resultFor });
+    },
+    context: contextView((key) =>
+      key === undefined
+        ? answer('context', (of) => of.context)
+        : answer(`context ${key}`, (of) => of.context[key]),
+    ) as Context,
+  };
+}
+
+/** The part of an XState snapshot that a monitor's view reads. */
+interface Snapshot {
+  matches(state: unknown): boolean;
+  hasTag(tag: string): boolean;
+  readonly context: Context;
+}
+
+/** A question about the value of a slot. */
+interface Question<Value> {
+  readonly key: string;
+  readonly slot: number;
+  readonly resultFor: (value: number) => Value;
+  readonly parts?: ValueParts;
+}
+
+/** Reports a question and answers it for the current state. */
+function answered<Value>(
+  { stateSlots, side, slots, order, ask }: Seen,
+  { key, slot, resultFor, parts }: Question<Value>,
+): Value {
+  const { propertyValues } = stateSlots;
+  const answerFor = (value: number) => propertyValues.textOf(resultFor(value));
+  ask({ key, side, question: { slot, answerFor, parts } });
+  return propertyValues.show(resultFor(slots[slot]!), key + side, order);
+}
+
+/**
+ * Whether no partition blocks messages between two processes.
+ *
+ * @throws FaultlineError `FL301` when a process does not exist.
+ */
+function reaches(seen: Seen, from: string, to: string): boolean {
+  const { stateSlots } = seen;
+  const ids = stateSlots.processes.map(({ declaration }) => declaration.id);
+  const [sender, receiver] = [from, to].map((id) => {
+    const index = ids.indexOf(id);
+    return index < 0 ? unknownName('process', id, ids) : index;
+  }) as [number, number];
+  const slot = stateSlots.environmentSlot;
+  if (slot < 0) return true;
+  const resultFor = (value: number) =>
+    !stateSlots.isCut(stateSlots.faults.partition(value), sender, receiver);
+  return answered(seen, { key: `${slot} reaches ${from} ${to}`, slot, resultFor });
+}
+
+/** A context that reports each key that is read, and refuses changes. */
+function contextView(read: (key: string | undefined) => unknown): object {
+  const all = () => read(undefined) as object;
+  return new Proxy(
+    {},
+    {
+      get: (_, key) => (typeof key === 'string' ? read(key) : undefined),
+      has: (_, key) => key in all(),
+      ownKeys: () => Reflect.ownKeys(all()),
+      getOwnPropertyDescriptor: (_, key) => {
+        const value = Reflect.getOwnPropertyDescriptor(all(), key);
+        return value === undefined ? undefined : { ...value, configurable: true };
+      },
+      set: refuseChange,
+      defineProperty: refuseChange,
+      deleteProperty: refuseChange,
+    },
+  );
+}
+
+function refuseChange(_: object, key: string | symbol): never {
+  throw new TypeError(`Cannot change the read only property '${String(key)}' of a context`);
+}
+
+/** A slot that holds messages. */
+interface MessageSlot {
+  readonly slot: number;
+  readonly itemsAt: (value: number) => readonly number[];
+  /** The part of each value that contains the messages: see {@link ValueParts}. */
+  readonly parts?: ValueParts;
+}
+
+/**
+ * The ticks until each message in flight is due, in the order of `messages`. Empty when delays are
+ * unlimited.
+ */
+function ticksLeft(stateSlots: StateSlots, slots: Int32Array): readonly number[] {
+  return messageSlots(stateSlots).flatMap(({ slot, itemsAt }) =>
+    itemsAt(slots[slot] as number).flatMap((item) => stateSlots.messageTable.ticksLeft(item) ?? []),
+  );
+}
+
+/**
+ * The messages in flight, by receiver and then by sender; only those of one type when `type` is
+ * given. Cheaper than creating a whole view.
+ */
+function inFlight(
+  { stateSlots, slots, side, ask, order }: Seen,
+  type: string | undefined,
+): readonly Envelope[] {
+  const { messageTable, propertyValues } = stateSlots;
+  const isWanted = (item: number): boolean =>
+    type === undefined || messageTable.message(messageTable.messageOf(item)).event.type === type;
+  return messageSlots(stateSlots).flatMap(({ slot, itemsAt, parts }) => {
+    const answerFor = (value: number) =>
+      itemsAt(value)
+        .filter(isWanted)
+        .map((item) => messageTable.messageOf(item))
+        .join(',');
+    ask({ key: `${slot} messages ${type ?? '*'}`, side, question: { slot, answerFor, parts } });
+    return itemsAt(slots[slot] as number)
+      .filter(isWanted)
+      .map((item) =>
+        propertyValues.show(messageTable.envelope(messageTable.messageOf(item)), `${item}`, order),
+      );
+  });
+}
+
+/**
+ * The slots that hold messages, and how to read the items from their values.
+ *
+ * The order must not depend on the order of discovery, because another search rebuilds the trace.
+ * Channels are therefore sorted, and the messages of an inbox are sorted by sender and text.
+ */
+export function messageSlots(stateSlots: StateSlots): readonly MessageSlot[] {
+  const { messageTable, inboxes, channels } = stateSlots;
+  if (stateSlots.model.network.order === 'fifo') {
+    const sorted = [...channels].sort((one, other) => one.to - other.to || one.from - other.from);
+    return sorted.map(({ slot, channel }) => ({
+      slot,
+      itemsAt: (value: number) => channel.items(value),
+    }));
+  }
+  // Items of the same message are already sorted by due time, and sorting is stable.
+  const messageAt = (item: number) => messageTable.message(messageTable.messageOf(item));
+  const inOrder = (one: number, other: number): number => {
+    const [left, right] = [messageAt(one), messageAt(other)];
+    return (
+      left.from - right.from || compared(left.key, right.key) || compared(left.form, right.form)
+    );
+  };
+  return stateSlots.processes.map((_, slot) => ({
+    slot,
+    itemsAt: (value: number) => inboxes.items(stateSlots.pair(slot, value).inbox).toSorted(inOrder),
+    parts: stateSlots.partsOf(slot).inboxes,
+  }));
+}
+
+function compared(one: string, other: string): number {
+  return one < other ? -1 : Number(one > other);
+}
+
+/** The counts, with an error in place of those that no state contains. */
+function countedFaults(model: Model, counts: FaultCounts): FaultCounts {
+  const uncounted = allFaultKinds.filter((kind) => !isCounted(model, kind));
+  if (uncounted.length === 0) return counts;
+  const refusals = uncounted.map((kind) => {
+    const { counter, path } = faultKinds[kind];
+    const refuse = (): never => {
+      throw new FaultlineError(
+        'FL301',
+        `A property asks for "view.faults.${counter}", but ${path} has no limit, so these faults aren't counted.`,
+        `set "max" of ${path} to a number, or "total" in faults.`,
+      );
+    };
+    return [counter, { get: refuse, enumerable: false }] as const;
+  });
+  return Object.defineProperties({ ...counts }, Object.fromEntries(refusals));
+}
+
+/** The faults so far. Cheaper than creating a whole view. */
+export function faultsOf(seen: Seen): FaultCounts {
+  const { environmentSlot: slot, faults } = seen.stateSlots;
+  if (slot < 0) return faults.counts(0);
+  return answered(seen, {
+    key: `${slot} faults`,
+    slot,
+    resultFor: (value) => faults.counts(value),
+  });
+}
+
+function unknownName(kind: string, name: string, known: readonly string[]): never {
+  throw new FaultlineError(
+    'FL301',
+    `A property asks for the ${kind} "${name}", which does not exist.`,
+    `use ${known.join(', ') || `no ${kind}: there is none`}.`,
+  );
+}
+
+/** One process in a state record. */
+export interface ProcessRecord {
+  readonly id: string;
+  readonly role: string;
+  readonly alive: boolean;
+  /** XState's state value; null for a crashed process. */
+  readonly state: unknown;
+  /**
+   * The context as JSON. For a crashed process: the context after a restart, with the durable part as the
+   * crash left it.
+   */
+  readonly context: Readonly<Record<string, unknown>>;
+  /** The names of the running timers. */
+  readonly timers: readonly string[];
+  /** The ticks until each running timer fires, by name. Present only when timeouts are timed. */
+  readonly ticks?: Readonly<Record<string, number>>;
+  /** Present while the process is paused. */
+  readonly paused?: true;
+  /**
+   * The ticks that its clock has gained since its timers started; negative when it has lost some.
+   * Omitted when 0.
+   */
+  readonly ahead?: number;
+}
+
+/** The state of a monitor as plain data. */
+export interface MonitorRecord {
+  readonly id: string;
+  /** XState's state value. */
+  readonly state: unknown;
+  readonly context: unknown;
+}
+
+/** A state of the whole system as plain data. */
+export interface StateRecord {
+  readonly processes: readonly ProcessRecord[];
+  /** The messages in flight, by receiver. In a fifo network, each queue starts with its head. */
+  readonly messages: readonly Envelope[];
+  /** The ticks until each message is due. Present only when delays are limited. */
+  readonly due?: readonly number[];
+  /** Omitted when the model has no monitors. */
+  readonly monitors?: readonly MonitorRecord[];
+  /** The active partition as text: see `partitionText`. Omitted when there is none. */
+  readonly partition?: string;
+}
+
+/** Converts a state of a compiled system to plain data. Slots may have been added since it was found. */
+export function stateRecord(system: System, found: Int32Array): StateRecord {
+  const { stateSlots } = system;
+  const slots = new Int32Array(system.layout.slotCount);
+  slots.set(found);
+  const processes = stateSlots.processes.map((process, slot): ProcessRecord => {
+    const { id, role } = process.declaration;
+    const local = process.local(stateSlots.pair(slot, slots[slot] as number).local);
+    const { alive, state, paused, clock } = local;
+    const running = alive ? state.timers : [];
+    const ahead = aheadOf(clock);
+    const nameOf = (timer: (typeof running)[number]) => process.vocabulary.timerName(timer);
+    const { value, context } = state.snapshot as {
+      value: unknown;
+      context: Record<string, unknown>;
+    };
+    return {
+      id,
+      role,
+      alive,
+      state: alive ? value : null,
+      context: jsonData(context) as typeof context,
+      timers: running.map(nameOf),
+      ...(stateSlots.isTimed && {
+        ticks: Object.fromEntries(
+          running.map((timer) => [nameOf(timer), ticksUntil(local, timer) as number]),
+        ),
+      }),
+      ...(paused && { paused }),
+      ...(ahead !== 0 && { ahead }),
+    };
+  });
+  const due = ticksLeft(stateSlots, slots);
+  const monitors = monitorRecords(system, slots);
+  const partition =
+    stateSlots.environmentSlot < 0
+      ? 0
+      : stateSlots.faults.partition(slots[stateSlots.environmentSlot] as number);
+  const inForce = stateSlots.partitions[partition - 1];
+  return {
+    processes,
+    messages: inFlight({ stateSlots, slots, side: 0, ask: () => undefined }, undefined),
+    ...(stateSlots.model.time.delayMax !== undefined && { due }),
+    ...(monitors.length > 0 && { monitors }),
+    ...(inForce !== undefined && { partition: partitionText(inForce) }),
+  };
+}
+
+function monitorRecords({ stateSlots }: System, slots: Int32Array): readonly MonitorRecord[] {
+  return stateSlots.monitors.map((monitor, index) => {
+    const { value, context } = monitor.state(slots[stateSlots.monitorSlot(index)] as number)
+      .snapshot as { value: unknown; context: unknown };
+    return { id: monitor.declaration.id, state: value, context: jsonData(context) };
+  });
+}

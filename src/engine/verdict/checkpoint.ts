@@ -1,0 +1,136 @@
+import { FaultlineError } from '../../errors.ts';
+import { OutdatedSearch, type SavedSearch, type SearchSnapshot } from '../explore/saved-search.ts';
+import type { Model } from '../../protocol/model.ts';
+
+/** Where a check saves its progress, so that a later one can continue. */
+export interface Checkpoint {
+  /**
+   * The code behind the model, or its hash. A search can't be continued with other code, because it can't repeat what
+   * the old code answered. Default: only the functions in the declaration are compared.
+   */
+  readonly code?: string | undefined;
+  /** The check to continue. Undefined to start from the beginning. */
+  readonly saved: SavedCheck | undefined;
+  /** Whether it is time to save again. Called regularly. */
+  readonly isDue: () => boolean;
+  /**
+   * Called when the saved check can't be continued although the options are the same, because another version of the
+   * checker has saved it. The check then starts from the beginning. Without this function, it is an error.
+   */
+  readonly startAgain?: (reason: OutdatedSearch) => void;
+  /** Saves the check. It is also called at the end, if something is undecided or a limit was reached. */
+  readonly save: (check: CheckSnapshot) => void;
+  /** Called when everything is decided. */
+  readonly remove: () => void;
+}
+
+/** A check at a moment from which it can continue. */
+export interface CheckSnapshot {
+  /** The inputs that the result depends on, by name. */
+  readonly model: ModelParts;
+  readonly search: SearchSnapshot;
+}
+
+/** A check to continue. */
+export interface SavedCheck {
+  /** Whether another version saved it. Then functions can have another text although the spec is the same. */
+  readonly isOfOtherVersion?: boolean;
+  readonly model: ModelParts;
+  readonly search: SavedSearch;
+}
+
+/** The text of every part of a model that affects the result, by its name for users. */
+export type ModelParts = Readonly<Record<string, string>>;
+
+/**
+ * Describes a model, to recognize it later. Values that functions have captured aren't included.
+ *
+ * @param code - See {@link Checkpoint}.
+ */
+export function modelParts(model: Model, code?: string): ModelParts {
+  const { protocol, parameters, mutation, network, faults, time } = model;
+  const parts: readonly (readonly [name: string, part: unknown])[] = [
+    ['the protocol', protocol.id],
+    ...Object.entries(parameters).map(
+      ([name, value]) => [`the parameter "${name}"`, value] as const,
+    ),
+    ['the mutation', mutation],
+    ['the network', network],
+    ['the fault model', faults],
+    ['the timing', time],
+    ...model.processes.map(({ chart, ...process }) => {
+      const name = `the process "${process.id}" (role "${process.role}")`;
+      return [name, { ...process, chart: chartOf(chart) }] as const;
+    }),
+    ...model.monitors.map(({ id, chart, input }) => {
+      return [`the monitor "${id}"`, { input, chart: chartOf(chart) }] as const;
+    }),
+    ...Object.entries(model.properties).map(([name, property]) => {
+      return [`the property "${name}"`, property] as const;
+    }),
+    ['the constraint', protocol.constraint],
+    // Last, so that a more specific difference is reported.
+    ['the code of the spec, or of a file that it imports,', code],
+  ];
+  return Object.fromEntries(parts.map(([name, part]) => [name, textOf(part)]));
+}
+
+/** What a user chooses on the command line. It has the same text in all versions. */
+const choice = /^the (?:protocol|mutation|parameter ".*")$/;
+
+/**
+ * Requires that a saved check was of the same model.
+ *
+ * @throws FaultlineError `FL406` with the first difference; OutdatedSearch if it may be due to another version.
+ */
+export function requireSameModel(
+  { model: saved, isOfOtherVersion }: SavedCheck,
+  present: ModelParts,
+): void {
+  const names = new Set([...Object.keys(saved), ...Object.keys(present)]);
+  const changed = [...names].find((name) => saved[name] !== present[name]);
+  if (changed === undefined) {
+    // A saved search has processes and properties by number.
+    const order = Object.keys(saved);
+    const moved = Object.keys(present).find((name, index) => name !== order[index]);
+    if (moved !== undefined) throw anotherSearch(`${moved} has another place in the declaration`);
+    return;
+  }
+  if (isOfOtherVersion === true && !choice.test(changed)) {
+    throw new OutdatedSearch('another version of Faultline saved it');
+  }
+  const [before, now] = [saved[changed], present[changed]];
+  const lengthMax = 40;
+  const areShort = (before ?? '').length <= lengthMax && (now ?? '').length <= lengthMax;
+  const difference = areShort
+    ? `was ${before ?? 'absent'} and is now ${now ?? 'absent'}`
+    : 'changed';
+  throw anotherSearch(`${changed} ${difference}`);
+}
+
+function anotherSearch(difference: string): FaultlineError {
+  return new FaultlineError(
+    'FL406',
+    `The checkpoint belongs to another search: ${difference}.`,
+    'restore it, or start again with another folder.',
+  );
+}
+
+function chartOf({ config, implementations }: Model['processes'][number]['chart']): unknown {
+  return { config, implementations };
+}
+
+/** A value as JSON, with the source of its functions. */
+function textOf(value: unknown): string {
+  const seen = new Set<unknown>();
+  return (
+    JSON.stringify(value, (_key, part: unknown) => {
+      if (typeof part === 'bigint' || typeof part === 'symbol') return String(part);
+      if ((typeof part !== 'object' && typeof part !== 'function') || part === null) return part;
+      if (seen.has(part)) return '(as above)';
+      seen.add(part);
+      // XState's actions are functions whose properties contain the author's configuration.
+      return typeof part === 'function' ? { source: String(part), ...part } : part;
+    }) ?? 'undefined'
+  );
+}

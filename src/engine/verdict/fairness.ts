@@ -1,0 +1,350 @@
+import { FaultlineError } from '../../errors.ts';
+import { FairnessJudge, type FairClasses } from '../explore/liveness/fairness.ts';
+import type { Model } from '../../protocol/model.ts';
+import { isFairKind, type ActionClass, type Fairness } from '../../protocol/property.ts';
+import { hasActors, matchesType } from '../statechart/chart.ts';
+import { timerNamesIn, timersCalled } from '../statechart/names.ts';
+import { eventText, isTimerCalled, labelOf, type Action } from '../system/action.ts';
+import { eventsIn, requireKnownName } from '../system/declared-names.ts';
+import type { System } from '../system/system.ts';
+import { stopsTime } from './time.ts';
+import { jsonKey } from './trace.ts';
+
+/** A fairness assumption about one process, or about the whole system. */
+export interface ProcessFairness {
+  readonly kind: Fairness['kind'];
+  readonly of: ActionClass & { readonly process?: string };
+}
+
+/**
+ * Splits the fairness assumptions of a property by process.
+ *
+ * @throws FaultlineError `FL303` for a process that the model doesn't have, or a message or event that no
+ * chart receives.
+ */
+export function fairnessByProcess(
+  model: Model,
+  fairness: readonly Fairness[],
+): readonly ProcessFairness[] {
+  const ids = model.processes.map(({ id }) => id);
+  return fairness.flatMap(({ kind, of }): readonly ProcessFairness[] => {
+    // Where time goes on, no clock allows endless pauses or crashes at one instant.
+    if (of.kind === 'tick') return model.time.timeouts === 'timed' ? [{ kind: 'strong', of }] : [];
+    if (of.kind === 'heal') return model.faults.partition === undefined ? [] : [{ kind, of }];
+    const { process } = of;
+    requireProcess(ids, process);
+    if (of.kind === 'deliver') {
+      requireProcess(ids, of.from);
+      requireReceived(model, 'message', of.message);
+    }
+    if (of.kind === 'stimulus') requireReceived(model, 'event', of.event);
+    if (of.kind === 'timeout' && of.timer !== undefined) {
+      requireKnownName(model, {
+        name: of.timer,
+        use: 'A fairness is declared of the timer',
+        code: 'FL303',
+        namesIn: timerNamesIn,
+        isMeant: isTimerCalled,
+      });
+    }
+    const able = process === undefined ? ids.filter((id) => mayAct(model, of, id)) : [process];
+    return able.flatMap((id): readonly ProcessFairness[] => {
+      if (of.kind !== 'timeout' || of.timer === undefined)
+        return [{ kind, of: { ...of, process: id } }];
+      const { chart } = model.processes[ids.indexOf(id)]!;
+      return timersCalled(chart, of.timer).map((timer) => ({
+        kind,
+        of: { ...of, process: id, timer },
+      }));
+    });
+  });
+}
+
+function requireProcess(ids: readonly string[], process: string | undefined): void {
+  if (process === undefined || ids.includes(process)) return;
+  throw new FaultlineError(
+    'FL303',
+    `A fairness is declared of the process "${process}", which the model does not have.`,
+    `use ${ids.join(', ')}.`,
+  );
+}
+
+/** Requires that a chart has a transition for a message or an event, or receives it as a stimulus. */
+function requireReceived(model: Model, what: 'message' | 'event', type: string | undefined): void {
+  if (type === undefined) return;
+  if (model.processes.some(({ stimuli }) => stimuli.some((stimulus) => stimulus.type === type)))
+    return;
+  requireKnownName(model, {
+    name: type,
+    use: `A fairness is declared of the ${what}`,
+    code: 'FL303',
+    namesIn: eventsIn,
+    isMeant: matchesType,
+  });
+}
+
+/** Whether a process can ever take actions of this class. */
+function mayAct(model: Model, { kind }: ActionClass, id: string): boolean {
+  const process = model.processes.find((one) => one.id === id);
+  if (kind === 'stimulus') return process?.stimuli.length !== 0;
+  if (kind === 'answer') return process !== undefined && hasActors(process.chart);
+  if (kind === 'resume') return model.faults.pause !== undefined;
+  return kind !== 'restart' || model.faults.crash?.restart === true;
+}
+
+/** Whether a fairness assumption applies to an action. */
+function isOfClass(action: Action, { of }: ProcessFairness): boolean {
+  if (!('process' in action)) return action.kind === of.kind;
+  if (action.process !== of.process) return false;
+  switch (of.kind) {
+    case 'deliver':
+      return (
+        action.kind === 'deliver' &&
+        isMeant(of.from, action.from) &&
+        isMeant(of.message, action.message.type)
+      );
+    case 'timeout':
+      return (
+        action.kind === 'timeout' &&
+        (of.timer === undefined || isTimerCalled(action.timer, of.timer))
+      );
+    case 'stimulus':
+      return action.kind === 'stimulus' && isMeant(of.event, action.event.type);
+    case 'answer':
+      // A callback may never send anything.
+      return (
+        action.kind === 'answer' && action.outcome !== 'sends' && isMeant(of.actor, action.actor)
+      );
+    case 'restart':
+    case 'resume':
+    case 'heal':
+    case 'tick':
+      return action.kind === of.kind;
+  }
+}
+
+/** Whether an assumption covers a name: the one that it gives, or any if it gives none. */
+function isMeant(given: string | undefined, name: string): boolean {
+  return given === undefined || given === name;
+}
+
+/**
+ * Identifies the class of an action within one assumption. Each message is a class of its own, by sender,
+ * receiver and content, and so is each timer, and each actor that answers. All other actions form one class.
+ */
+function classKey(action: Action): string {
+  const { kind } = action;
+  if (kind === 'timeout') return JSON.stringify([kind, action.process, action.timer]);
+  if (kind === 'answer') return JSON.stringify([kind, action.process, action.actor]);
+  if (kind !== 'deliver') return '';
+  return JSON.stringify([kind, action.from, action.process, jsonKey(action.message)]);
+}
+
+/** Numbers the fair classes of a system's actions in the order in which they are asked for. */
+export class ActionClasses implements FairClasses {
+  readonly isStrong: boolean[] = [];
+  readonly #system: ActionNumbers;
+  readonly #fairness: readonly ProcessFairness[];
+  readonly #numbers = new Map<string, number>();
+  readonly #classes: (readonly number[])[] = [];
+  readonly #served: (readonly number[])[] = [];
+
+  constructor(system: ActionNumbers, fairness: readonly ProcessFairness[]) {
+    this.#system = system;
+    this.#fairness = fairness;
+  }
+
+  of(id: number): readonly number[] {
+    return (this.#classes[id] ??= this.#classesOf(this.#system.action(id)));
+  }
+
+  served(id: number): readonly number[] {
+    return (this.#served[id] ??= [
+      ...this.of(id),
+      ...this.#system
+        .restartedBy(id)
+        .flatMap((timeout) => this.of(timeout))
+        .filter((one) => this.isStrong[one] === false),
+    ]);
+  }
+
+  #classesOf(action: Action): readonly number[] {
+    const classes = this.#fairness.flatMap((one, at) =>
+      isOfClass(action, one) ? [this.#numberOf(one, at, classKey(action))] : [],
+    );
+    return [...new Set(classes)];
+  }
+
+  /** Two assumptions about the same message share one class. */
+  #numberOf({ kind }: ProcessFairness, at: number, message: string): number {
+    const key = `${kind} ${message === '' ? at : message}`;
+    const known = this.#numbers.get(key);
+    if (known !== undefined) return known;
+    this.#numbers.set(key, this.isStrong.length);
+    return this.isStrong.push(kind === 'strong') - 1;
+  }
+}
+
+/** The actions of a system, by number. */
+type ActionNumbers = Pick<System, 'action' | 'restartedBy'>;
+
+/** Describes a fairness assumption: `deliveries of vote to coordinator`. */
+function classText(of: ProcessFairness['of']): string {
+  switch (of.kind) {
+    case 'deliver': {
+      const what = of.message === undefined ? 'deliveries' : `deliveries of ${of.message}`;
+      return `${what}${of.from === undefined ? '' : ` from ${of.from}`} to ${of.process}`;
+    }
+    case 'timeout':
+      return `${of.timer === undefined ? 'timeouts' : `the timeout ${of.timer}`} at ${of.process}`;
+    case 'stimulus':
+      return `${of.event === undefined ? 'stimuli' : `the stimulus ${of.event}`} at ${of.process}`;
+    case 'answer':
+      return `answers of ${of.actor ?? 'actors'} at ${of.process}`;
+    case 'restart':
+      return `restarts of ${of.process}`;
+    case 'resume':
+      return `resumptions of ${of.process}`;
+    case 'heal':
+      return 'the healing of the network';
+    case 'tick':
+      return 'the passing of time';
+  }
+}
+
+/**
+ * Describes an action in the same way: `deliveries of vote(ballot=1) from participant1 to coordinator`.
+ */
+function actionText(action: Action): string {
+  switch (action.kind) {
+    case 'deliver': {
+      const { kind, process, from, message } = action;
+      return classText({ kind, process, from, message: eventText(message) });
+    }
+    case 'stimulus':
+      return classText({ ...action, event: eventText(action.event) });
+    case 'timeout':
+    case 'answer':
+      return classText(action);
+    case 'restart':
+    case 'resume':
+      return classText({ kind: action.kind, process: action.process });
+    default:
+      return classText({ kind: action.kind === 'heal' ? 'heal' : 'tick' });
+  }
+}
+
+/** The verdict on a cycle: it is fair, or it postpones actions forever. */
+export type FairnessJudgement =
+  /** The classes of actions that are postponed. */
+  | { readonly kind: 'unfair'; readonly to: readonly string[] }
+  /** Why the cycle is fair, in short phrases. */
+  | { readonly kind: 'violated'; readonly because: readonly string[] };
+
+/** The cycle of a behavior, by the numbers of its actions. */
+export interface CycleActions {
+  /** For each state, the enabled actions, including those that change nothing. */
+  readonly enabled: readonly (readonly number[])[];
+  /** The actions that are taken. None if the behavior stays in its only state. */
+  readonly taken: readonly number[];
+}
+
+/**
+ * Explains why a cycle is fair, with one phrase for each relevant assumption, or what makes it unfair. It looks only at
+ * the cycle, not at the search. The last phrase lists the actions that are always enabled but not assumed to be fair.
+ */
+export function judgeCycle(
+  system: ActionNumbers,
+  fairness: readonly ProcessFairness[],
+  cycle: CycleActions,
+): FairnessJudgement {
+  if (cycle.enabled.every((there) => there.length === 0)) {
+    return { kind: 'violated', because: ['nothing is enabled there'] };
+  }
+  const reasons = fairness.flatMap((one) => reasonsFor(system, one, cycle));
+  const textsOf = (reason: Reason) =>
+    reasons.filter((each) => each.reason === reason).map(({ text }) => text);
+  const postponed = textsOf('postponed');
+  if (postponed.length > 0) return { kind: 'unfair', to: [...new Set(postponed)] };
+  const told = (['taken', 'restarted', 'paused', 'never'] as const).flatMap((reason) => {
+    const texts = textsOf(reason);
+    if (texts.length === 0) return [];
+    if (reason === 'never' && texts.length > listedMax) {
+      const other = texts.length < reasons.length ? ' other' : '';
+      return [`no${other} fair action is enabled anywhere in the cycle`];
+    }
+    return [`${reasonTexts[reason]}: ${texts.join(', ')}`];
+  });
+  const because = fairness.length === 0 ? ['no fairness is declared'] : told;
+  return { kind: 'violated', because: [...because, ...notAssumed(system, fairness, cycle)] };
+}
+
+/** The maximum number of classes or actions that are listed one by one. */
+const listedMax = 6;
+
+type Reason = 'taken' | 'restarted' | 'paused' | 'never' | 'postponed';
+
+const reasonTexts: Readonly<Record<Exclude<Reason, 'postponed'>, string>> = {
+  taken: 'taken in the cycle',
+  restarted: 'started anew in the cycle',
+  paused: 'not enabled somewhere in the cycle',
+  never: 'not enabled anywhere in the cycle',
+};
+
+interface Told {
+  readonly reason: Reason;
+  readonly text: string;
+}
+
+/**
+ * Gives one reason for a whole assumption if it applies to all its classes, and one for each class otherwise.
+ */
+function reasonsFor(
+  system: ActionNumbers,
+  one: ProcessFairness,
+  { enabled, taken }: CycleActions,
+): readonly Told[] {
+  const whole = (reason: Reason) => ({ reason, text: classText(one.of) });
+  if (one.of.kind === 'tick' && stopsTime(taken.map((id) => system.action(id)))) {
+    return [whole('postponed')];
+  }
+  const classes = new ActionClasses(system, [one]);
+  const judge = new FairnessJudge(classes);
+  for (const actions of enabled) judge.addState(actions);
+  for (const id of taken) judge.addStep(id);
+  const reasonOf = (each: number): Reason => {
+    if (judge.isPostponed(each)) return 'postponed';
+    if (taken.some((id) => classes.of(id).includes(each))) return 'taken';
+    return taken.some((id) => classes.served(id).includes(each)) ? 'restarted' : 'paused';
+  };
+  const actions = new Map(enabled.flat().flatMap((id) => classes.of(id).map((each) => [each, id])));
+  const told = [...actions].map(([each, id]) => ({
+    reason: reasonOf(each),
+    text: actionText(system.action(id)),
+  }));
+  const [first] = told;
+  if (first === undefined) return [whole('never')];
+  if (told.every(({ reason }) => reason === first.reason)) return [whole(first.reason)];
+  return [whole('taken'), ...told.filter(({ reason }) => reason !== 'taken')];
+}
+
+/** The actions that are always enabled and never taken, and could have been assumed to be fair. */
+function notAssumed(
+  system: ActionNumbers,
+  fairness: readonly ProcessFairness[],
+  { enabled, taken }: CycleActions,
+): readonly string[] {
+  const byLabel = (ids: readonly number[]) =>
+    new Map(ids.map((id) => [labelOf(system.action(id)), system.action(id)]));
+  const [first = new Map<string, Action>(), ...others] = enabled.map(byLabel);
+  const isTaken = byLabel(taken);
+  const texts = [...first]
+    .filter(([label]) => !isTaken.has(label) && others.every((there) => there.has(label)))
+    .filter(([, action]) => isFairKind(action.kind))
+    .filter(([, action]) => !fairness.some((one) => isOfClass(action, one)))
+    .map(([, action]) => actionText(action));
+  if (texts.length === 0) return [];
+  const more = texts.length - listedMax;
+  const listed = [...texts.slice(0, listedMax), ...(more > 0 ? [`${more} more`] : [])].join(', ');
+  return [`always enabled, but not assumed to be fair: ${listed}`];
+}

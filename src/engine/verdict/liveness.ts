@@ -1,0 +1,330 @@
+import { FaultlineError } from '../../errors.ts';
+import type { BreadthFirst } from '../explore/breadth-first.ts';
+import type { Buchi } from '../explore/liveness/buchi.ts';
+import { bytesOf, cycleGraph, type CycleGraph } from '../explore/liveness/cycle-graph.ts';
+import { acceptingCycles } from '../explore/liveness/fair-components.ts';
+import {
+  acceptsLasso,
+  acceptsNone,
+  anyBehavior,
+  findBadPrefix,
+  findLasso,
+  isBadPrefix,
+  isLeftOpen,
+  type Lasso,
+  type Prefix,
+} from '../explore/liveness/find-lasso.ts';
+import type { Labels, LassoQuestion } from '../explore/liveness/product.ts';
+import type { FairClasses } from '../explore/liveness/fairness.ts';
+import { StoredGraph } from '../explore/liveness/stored-graph.ts';
+import { besides, type Work, sameSlots } from '../explore/transition-system.ts';
+import type { Action } from '../system/action.ts';
+import type { System } from '../system/system.ts';
+import {
+  ActionClasses,
+  judgeCycle,
+  type FairnessJudgement,
+  type ProcessFairness,
+} from './fairness.ts';
+import { lassoInTime } from './time.ts';
+import { storedSlots, stepsFrom, stepWith, traceAlong, type Trace } from './trace.ts';
+
+// Small enough that a slow property doesn't block other tasks.
+const statesPerPart = 1024;
+
+/** Checks liveness properties on the states that a complete search has found. */
+export class LivenessCheck {
+  /** For each decided property, its counterexample, if there is one. */
+  readonly decided = new Map<string, Trace | undefined>();
+  /** The name of the property that is being checked. Undefined at the end. */
+  current: string | undefined;
+  /** The state in which the property is being evaluated. If it throws, this was the state. */
+  currentState = 0;
+  /** The current and the maximum memory use of the check, in bytes. */
+  bytes = 0;
+  bytesMost = 0;
+  readonly #system: System;
+  readonly #search: BreadthFirst;
+  readonly #properties: ReadonlyMap<string, CompiledLiveness>;
+  /** The undecided properties: no fair behavior stays within the bounds. */
+  readonly #withoutBehaviors = new Set<string>();
+  readonly #work: Work<void>;
+
+  /** @param properties - The properties by name. */
+  constructor(
+    system: System,
+    search: BreadthFirst,
+    properties: ReadonlyMap<string, CompiledLiveness>,
+  ) {
+    this.#system = system;
+    this.#search = search;
+    this.#properties = properties;
+    [this.current] = properties.keys();
+    this.#work = this.#decideAll();
+  }
+
+  /** Evaluates all properties in the first state, so that errors show early. */
+  probeInitialStates(): void {
+    const { store } = this.#search;
+    if (store.count === 0) return;
+    for (const { read } of this.#properties.values()) read(store.segmentOf(0), store.offsetOf(0));
+  }
+
+  /**
+   * Continues the check for a short time.
+   *
+   * @param bytesMax - The maximum memory use, which the check never exceeds.
+   * @returns Whether there is more to do, or whether it would need too much memory.
+   */
+  advance(bytesMax: number): 'more' | 'done' | 'bytesMax' {
+    const isTooMuch = (bytes: number) => bytes > bytesMax || bytes === Infinity;
+    if (isTooMuch(this.bytes)) return 'bytesMax';
+    const part = this.#work.next();
+    if (part.done === true) return 'done';
+    this.bytes = part.value;
+    if (isTooMuch(this.bytes)) return 'bytesMax';
+    this.bytesMost = Math.max(this.bytesMost, this.bytes);
+    return 'more';
+  }
+
+  /** Why a property is undecided although it was checked. Undefined for all others. */
+  whyOpen(name: string): { readonly why: string } | undefined {
+    const isOpen = this.#withoutBehaviors.has(name);
+    return isOpen ? { why: 'no behavior stays within the bounds' } : undefined;
+  }
+
+  *#decideAll(): Work<void> {
+    const open: OpenProperty[] = [];
+    let labelBytes = 0;
+    for (const [name, property] of this.#properties) {
+      this.current = open[0]?.name ?? name;
+      const labels = yield* besides(labelBytes, this.#labels(property));
+      const isKept = acceptsNone(property.violations, labels);
+      if (isKept && !this.#isBounded) {
+        this.decided.set(name, undefined);
+        continue;
+      }
+      labelBytes += labels.byteLength;
+      open.push({ name, property, labels, isKept });
+    }
+    if (open.length > 0) yield* besides(labelBytes, this.#decide(open));
+    this.current = undefined;
+  }
+
+  /** Decides the properties that cycles could violate. */
+  *#decide(open: readonly OpenProperty[]): Work<void> {
+    const { graph, cycles, fairness } = yield* this.#structure(open);
+    for (const [at, { name, property, labels, isKept }] of open.entries()) {
+      this.current = name;
+      const automaton = property.violations;
+      const question = { graph, cycles, automaton, labels, fair: fairness[at]! };
+      const bytes = bytesOf(cycles);
+      const found = isKept ? undefined : yield* besides(bytes, this.#violation(question));
+      if (found !== undefined) {
+        this.decided.set(name, this.#traceOf(name, property, found));
+      } else if (!this.#isBounded || (yield* besides(bytes, this.#isMeaningful(question)))) {
+        this.decided.set(name, undefined);
+      } else {
+        this.#withoutBehaviors.add(name);
+      }
+    }
+  }
+
+  /** Whether the search excluded states. */
+  get #isBounded(): boolean {
+    return this.#search.depthCut || this.#search.constrained > 0;
+  }
+
+  /**
+   * Finds a fair behavior that violates the property. In a bounded search, also a path that violates it
+   * however it continues.
+   */
+  *#violation(question: LassoQuestion): Work<Lasso | Prefix | undefined> {
+    const lasso = yield* lassoInTime(this.#system, question);
+    if (lasso !== undefined) return lasso;
+    if (!this.#isBounded) return undefined;
+    return yield* findBadPrefix(question);
+  }
+
+  /**
+   * Whether "no violation found" is meaningful in a bounded search: a fair behavior stays within the bounds,
+   * or behaviors that leave them can't violate the property anymore.
+   */
+  *#isMeaningful(question: LassoQuestion): Work<boolean> {
+    if (!(yield* isLeftOpen(question))) return true;
+    return (yield* findLasso({ ...question, automaton: anyBehavior })) !== undefined;
+  }
+
+  /** Prepares what the properties share. */
+  *#structure(open: readonly OpenProperty[]): Work<Structure> {
+    const system = this.#system;
+    const found = this.#search.explored;
+    for (;;) {
+      const { computed } = system;
+      const classes = new Map<string, FairClasses>();
+      const fairness = open.map(({ property }) => {
+        const key = JSON.stringify(property.fairness);
+        const known = classes.get(key) ?? new ActionClasses(system, property.fairness);
+        if (property.fairness.length > 0) classes.set(key, known);
+        return known;
+      });
+      const cycles = yield* cycleGraph(
+        found,
+        [...classes.values()],
+        this.#cycleTest(open),
+        system.recurrence(),
+      );
+      // Classes and cycles are only those of steps that had been computed.
+      if (system.computed !== computed) continue;
+      return { graph: new StoredGraph(found), cycles, fairness };
+    }
+  }
+
+  /** Tests whether a cycle through a state could violate a property. In a bounded search, any cycle counts. */
+  #cycleTest(open: readonly OpenProperty[]): (state: number) => boolean {
+    if (this.#isBounded) return () => true;
+    const tests = open.map(({ property, labels }) => {
+      const { after } = acceptingCycles(property.violations);
+      return (state: number) => after(labels[state]!).some((moves) => moves.length > 0);
+    });
+    return (state) => tests.some((test) => test(state));
+  }
+
+  /** Evaluates the propositions of a property in each state. Most properties have few. */
+  *#labels({ read, violations }: CompiledLiveness): Work<Labels> {
+    const { store } = this.#search;
+    const bits = violations.edges.flat().map(({ requires, forbids }) => requires | forbids);
+    const isSmall = bits.every((each) => (each & 0xff) === each);
+    yield (isSmall ? 1 : 4) * store.count;
+    const labels = isSmall ? new Uint8Array(store.count) : new Int32Array(store.count);
+    for (let first = 0; first < store.count; first += statesPerPart) {
+      const end = Math.min(first + statesPerPart, store.count);
+      for (let state = first; state < end; state += 1) {
+        this.currentState = state;
+        labels[state] = read(store.segmentOf(state), store.offsetOf(state));
+      }
+      yield labels.byteLength;
+    }
+    return labels;
+  }
+
+  #traceOf(name: string, property: CompiledLiveness, found: Lasso | Prefix): Trace {
+    const system = this.#system;
+    const path = found.states.map((state) => storedSlots(this.#search.store, state));
+    const actions = found.actions.map((action) => system.action(action));
+    const trace = traceAlong(system.stateSlots.model, system, path, actions);
+    if (!('cycleStart' in found)) {
+      if (violatesAtOnce(system, property, path)) return trace;
+    } else {
+      const { cycleStart } = found;
+      const fairBecause = fairnessReasons(system, property, { path, actions, cycleStart });
+      if (fairBecause !== undefined) return { ...trace, cycle: { start: cycleStart, fairBecause } };
+    }
+    throw new FaultlineError(
+      'FL901',
+      `The behavior found against "${name}" does not violate it.`,
+      'please report this.',
+    );
+  }
+}
+
+/** A property that isn't decided by the states alone. */
+interface OpenProperty {
+  readonly name: string;
+  readonly property: CompiledLiveness;
+  readonly labels: Labels;
+  /** Whether no order of the states violates it. Only a bounded search leaves such a property open. */
+  readonly isKept: boolean;
+}
+
+/** The transitions, for all properties, and the fair classes of each property. */
+interface Structure {
+  readonly graph: StoredGraph;
+  readonly cycles: CycleGraph;
+  readonly fairness: readonly FairClasses[];
+}
+
+/** A liveness property, compiled for a system. */
+export interface CompiledLiveness {
+  /** Accepts the behaviors that violate the property. */
+  readonly violations: Buchi;
+  /** The propositions that are true in a state, as bits. */
+  readonly read: (words: Int32Array, offset: number) => number;
+  readonly fairness: readonly ProcessFairness[];
+}
+
+/**
+ * An infinite behavior: a path, then a cycle that repeats forever. Its states are given by their slots.
+ */
+export interface SlotLasso {
+  /** The states from an initial state on. The last one equals the first state of the cycle. */
+  readonly path: readonly Int32Array[];
+  /** The actions between them. */
+  readonly actions: readonly Action[];
+  /**
+   * The index in `path` at which the cycle starts. If it is the last one, the behavior stays there.
+   */
+  readonly cycleStart: number;
+}
+
+/** The verdict of a property on a lasso: satisfied, violated, or violated only by an unfair behavior. */
+export type LassoJudgement = { readonly kind: 'kept' } | FairnessJudgement;
+
+/**
+ * Checks a lasso independently of the search that found it: it must close, violate the property and be fair.
+ *
+ * @returns Why it is fair, in short phrases. Undefined if it isn't a counterexample.
+ */
+export function fairnessReasons(
+  system: System,
+  property: CompiledLiveness,
+  lasso: SlotLasso,
+): readonly string[] | undefined {
+  const [last, first] = [lasso.path.at(-1), lasso.path[lasso.cycleStart]];
+  if (last === undefined || first === undefined || !sameSlots(last, first)) return undefined;
+  const judged = judgeLasso(system, property, lasso);
+  return judged.kind === 'violated' ? judged.because : undefined;
+}
+
+/**
+ * Whether a path violates a property however it continues. For example, a state without `p` violates `[] p`.
+ *
+ * @param path - The slots of its states, from an initial state on.
+ */
+export function violatesAtOnce(
+  system: System,
+  { violations, read }: CompiledLiveness,
+  path: readonly Int32Array[],
+): boolean {
+  return isBadPrefix(
+    violations,
+    path.map((slots) => read(packedState(system, slots), 0)),
+  );
+}
+
+/** Decides whether a closed lasso satisfies a property. */
+export function judgeLasso(
+  system: System,
+  { violations, read, fairness }: CompiledLiveness,
+  { path, actions, cycleStart }: SlotLasso,
+): LassoJudgement {
+  const stays = cycleStart === path.length - 1;
+  const passed = stays ? path : path.slice(0, -1);
+  const labels = passed.map((slots) => read(packedState(system, slots), 0));
+  if (!acceptsLasso(violations, labels, cycleStart)) return { kind: 'kept' };
+  const steps = passed.slice(cycleStart).map((slots) => stepsFrom(system, slots));
+  return judgeCycle(system, fairness, {
+    enabled: steps.map((there) => there.map(({ id }) => id)),
+    taken: actions
+      .slice(cycleStart)
+      .flatMap((action, at) => stepWith(steps[at]!, action)?.id ?? []),
+  });
+}
+
+/** A single state, packed into words. */
+export function packedState(system: System, slots: Int32Array): Int32Array {
+  const { layout } = system;
+  const words = new Int32Array(layout.wordCount);
+  layout.pack(slots, words, 0);
+  return words;
+}

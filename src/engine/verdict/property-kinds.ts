@@ -1,0 +1,410 @@
+import type { Check } from '../explore/checks.ts';
+import { buchiOf, type Buchi } from '../explore/liveness/buchi.ts';
+import { Deadlocks, sameSlots } from '../explore/transition-system.ts';
+import { atomsOf, ltlText, mapAtoms, type LtlFormula } from '../../protocol/ltl.ts';
+import type { Model } from '../../protocol/model.ts';
+import {
+  isLiveness,
+  type AlwaysEventually,
+  type Eventually,
+  type EventuallyAlways,
+  type LeadsTo,
+  type LivenessProperty,
+  type Ltl,
+  type Property,
+  type PropertyKind,
+  type Refines,
+  type SafetyProperty,
+  type StatePredicate,
+} from '../../protocol/property.ts';
+import type { View } from '../../protocol/view.ts';
+import { compileStatePredicate, compileStepPredicate } from '../system/predicate.ts';
+import type { System } from '../system/system.ts';
+import { fairnessByProcess } from './fairness.ts';
+import {
+  fairnessReasons,
+  violatesAtOnce,
+  packedState,
+  type CompiledLiveness,
+  type SlotLasso,
+} from './liveness.ts';
+import type { TraceCycle } from './trace.ts';
+
+/** Tests the last state of a path, given the slots of all its states from an initial state on. */
+export type PathEndTest = (path: readonly Int32Array[]) => boolean;
+
+/** A condition without which a property says nothing, such as `p` in "whenever p, then q". */
+export interface Premise {
+  /** Tells the premises of one property apart; empty if there is only one. */
+  readonly part: string;
+  readonly holds: StatePredicate<View>;
+}
+
+/** Judges the kinds of properties that are features of their own: the core gets them as arguments. */
+export interface Judges {
+  readonly refines: (system: System, name: string, property: Refines) => Check;
+}
+
+interface PropertyKindEntry<Kind extends Property> {
+  /** What a trace about the property shows. */
+  readonly shows: 'violation' | 'witness';
+  /** Compiles the property for a search; `name` is used in errors. */
+  readonly compile: [Kind] extends [LivenessProperty]
+    ? (system: System, name: string, property: Kind) => CompiledLiveness
+    : (system: System, name: string, property: Kind, judges: Judges) => Check;
+  /** None by default. */
+  readonly premises?: ((property: Kind) => readonly Premise[]) | undefined;
+}
+
+/** Everything that differs between kinds of properties. The compiler reports a missing kind. */
+export const propertyKinds = {
+  invariant: {
+    shows: 'violation',
+    compile: (system, name, property) => {
+      const holds = compileStatePredicate(system, name, property.holds);
+      return {
+        kind: 'state',
+        finds: (words, offset) => !holds(words, offset),
+        questions: holds.tree,
+      };
+    },
+    premises: ({ when }) => (when === undefined ? [] : [{ part: '', holds: when }]),
+  },
+  stepInvariant: {
+    shows: 'violation',
+    compile: (system, name, property) => {
+      const holds = compileStepPredicate(system, name, property.holds);
+      return {
+        kind: 'step',
+        finds: (...step) => !holds(...step),
+        questions: holds.tree,
+      };
+    },
+  },
+  reachable: {
+    shows: 'witness',
+    compile: (system, name, property) => {
+      const finds = compileStatePredicate(system, name, property.holds);
+      return {
+        kind: 'state',
+        finds,
+        questions: finds.tree,
+      };
+    },
+  },
+  deadlockFree: {
+    shows: 'violation',
+    compile: (system, name, property) => {
+      const ends = compileStatePredicate(system, name, property.ends);
+      return { kind: 'deadlock', finds: (words, offset) => !ends(words, offset) };
+    },
+  },
+  refines: {
+    shows: 'violation',
+    compile: (system, name, property, judges) => judges.refines(system, name, property),
+  },
+  eventually: livenessKind<Eventually>({
+    violations: () => negatedForms.eventually,
+    predicates: ({ holds }) => [holds],
+  }),
+  leadsTo: livenessKind<LeadsTo>({
+    violations: () => negatedForms.leadsTo,
+    predicates: ({ whenever, holds }) => [whenever, holds],
+    premises: ({ whenever }) => [{ part: '', holds: whenever }],
+  }),
+  alwaysEventually: livenessKind<AlwaysEventually>({
+    violations: ({ phase }) =>
+      phase === undefined ? negatedForms.alwaysEventually : neverInOnePhase,
+    predicates: ({ holds, phase }) => [holds, ...(phase ? [phase] : [])],
+  }),
+  eventuallyAlways: livenessKind<EventuallyAlways>({
+    violations: () => negatedForms.eventuallyAlways,
+    predicates: ({ holds }) => [holds],
+  }),
+  ltl: livenessKind<Ltl>({
+    violations: ({ formula }) => {
+      const names = atomsOf(formula);
+      return buchiOf({ kind: 'not', operand: mapAtoms(formula, (name) => names.indexOf(name)) });
+    },
+    predicates: ({ formula, where }) => atomsOf(formula).map((name) => where[name]!),
+    premises: ({ formula, where }) =>
+      premisesOfFormula(formula).map((premise) => ({
+        part: `: ${ltlText(premise)}`,
+        holds: (view) => isTrue(premise, where, view),
+      })),
+  }),
+} as const satisfies {
+  readonly [Kind in PropertyKind]: PropertyKindEntry<Extract<Property, { readonly kind: Kind }>>;
+};
+
+function entryOf<Kind extends Property>({ kind }: Kind): PropertyKindEntry<Kind> {
+  return propertyKinds[kind] as unknown as PropertyKindEntry<Kind>;
+}
+
+/** Whether a trace about a property of this kind is a witness, and not a counterexample. */
+export function showsWitness(kind: PropertyKind): boolean {
+  return propertyKinds[kind].shows === 'witness';
+}
+
+/** The safety properties of a model, in order. A search decides them without looking for cycles. */
+export function safetyOf({ properties }: Model): readonly (readonly [string, SafetyProperty])[] {
+  return Object.entries(properties).flatMap(([name, property]) =>
+    isLiveness(property) ? [] : [[name, property] as const],
+  );
+}
+
+/** Compiles a safety property into a check for the search, which finds a counterexample or a witness. */
+export function checkOf(
+  system: System,
+  [name, property]: readonly [string, SafetyProperty],
+  judges: Judges,
+): Check {
+  return entryOf(property).compile(system, name, property, judges);
+}
+
+/**
+ * Compiles a liveness property.
+ *
+ * @param name - The name of the property, for errors.
+ * @throws FaultlineError `FL303` if its fairness names a process that the model doesn't have, `FL305` if its
+ * formula has too many predicates.
+ */
+export function compileLiveness(
+  system: System,
+  name: string,
+  property: LivenessProperty,
+): CompiledLiveness {
+  return entryOf(property).compile(system, name, property);
+}
+
+/** The premises of a property: if one is never true, the property holds without saying anything. */
+export function premisesOf(property: Property): readonly Premise[] {
+  return entryOf(property).premises?.(property) ?? [];
+}
+
+/**
+ * Makes the test for whether the last state of a path completes a counterexample or witness. Counterexamples with a cycle
+ * need `judgeLasso` instead.
+ *
+ * @param name - The name of the property, for errors.
+ */
+export function testPathEnd(
+  system: System,
+  name: string,
+  property: Property,
+  judges: Judges,
+): PathEndTest {
+  if (!isLiveness(property)) return testEndBySearch(system, name, property, judges);
+  const compiled = compileLiveness(system, name, property);
+  return (path) => violatesAtOnce(system, compiled, path);
+}
+
+/** The cycle of a trace, if the behavior that repeats it forever violates a property. */
+export function violatingCycle(
+  system: System,
+  name: string,
+  property: Property,
+  lasso: SlotLasso,
+): TraceCycle | undefined {
+  if (!isLiveness(property)) return undefined;
+  const fairBecause = fairnessReasons(system, compileLiveness(system, name, property), lasso);
+  return fairBecause && { start: lasso.cycleStart, fairBecause };
+}
+
+/** The first property that a path violates, at its end or, if it has a cycle, by repeating that forever. */
+export function violatedBy(
+  system: System,
+  {
+    cycleStart,
+    ...way
+  }: Omit<SlotLasso, 'cycleStart'> & { readonly cycleStart: number | undefined },
+  judges: Judges,
+):
+  | { readonly name: string; readonly property: Property; readonly cycle: TraceCycle | undefined }
+  | undefined {
+  for (const [name, property] of Object.entries(system.stateSlots.model.properties)) {
+    const cycle =
+      cycleStart === undefined
+        ? undefined
+        : violatingCycle(system, name, property, { ...way, cycleStart });
+    const isAtEnd =
+      !showsWitness(property.kind) && testPathEnd(system, name, property, judges)(way.path);
+    if (isAtEnd || cycle !== undefined) return { name, property, cycle };
+  }
+  return undefined;
+}
+
+/** Tests the end of a path with the check that a search uses. */
+function testEndBySearch(
+  system: System,
+  name: string,
+  property: SafetyProperty,
+  judges: Judges,
+): PathEndTest {
+  const check = checkOf(system, [name, property], judges);
+  switch (check.kind) {
+    case 'state':
+      return (path) => check.finds(packedState(system, endOf(path)), 0);
+    case 'step':
+      return (path) => {
+        const [before, after] = [path.at(-2), endOf(path)];
+        if (before === undefined || sameSlots(before, after)) return false;
+        return check.finds(packedState(system, before), 0, packedState(system, after), 0);
+      };
+    case 'deadlock': {
+      const deadlocks = new Deadlocks(system);
+      return (path) => {
+        const end = endOf(path);
+        return deadlocks.isDeadlocked(end) && check.finds(packedState(system, end), 0);
+      };
+    }
+  }
+}
+
+function endOf(path: readonly Int32Array[]): Int32Array {
+  return path.at(-1) as Int32Array;
+}
+
+/** What differs between the kinds of liveness properties. */
+interface LivenessForm<Kind extends LivenessProperty> {
+  /** The automaton that accepts the behaviors that violate the property. */
+  readonly violations: (property: Kind) => Buchi;
+  /** The predicates, in the order of the automaton's propositions. */
+  readonly predicates: (property: Kind) => readonly StatePredicate<View>[];
+  readonly premises?: (property: Kind) => readonly Premise[];
+}
+
+function livenessKind<Kind extends LivenessProperty>({
+  violations,
+  predicates,
+  premises,
+}: LivenessForm<Kind>) {
+  const compile = (system: System, name: string, property: Kind): CompiledLiveness => {
+    const tests = predicates(property).map((predicate) =>
+      compileStatePredicate(system, name, predicate),
+    );
+    return {
+      violations: violations(property),
+      read: (words, offset) => {
+        let label = 0;
+        for (let at = 0; at < tests.length; at += 1) {
+          if (tests[at]!(words, offset)) label |= 1 << at;
+        }
+        return label;
+      },
+      fairness: fairnessByProcess(system.stateSlots.model, property.fairness),
+    };
+  };
+  return { shows: 'violation', compile, premises } as const;
+}
+
+/** The left sides of a formula's implications, if they depend on a single state. */
+function premisesOfFormula(formula: LtlFormula): readonly LtlFormula[] {
+  if (formula.kind === 'constant' || formula.kind === 'atom') return [];
+  if ('operand' in formula) return premisesOfFormula(formula.operand);
+  const own = formula.kind === 'implies' && isOfOneState(formula.left) ? [formula.left] : [];
+  return [...own, ...premisesOfFormula(formula.left), ...premisesOfFormula(formula.right)];
+}
+
+const connectives: ReadonlySet<LtlFormula['kind']> = new Set([
+  ...(['constant', 'atom', 'not', 'and', 'or', 'implies', 'equivalent'] as const),
+]);
+
+function isOfOneState(formula: LtlFormula): boolean {
+  if (!connectives.has(formula.kind)) return false;
+  if (formula.kind === 'constant' || formula.kind === 'atom') return true;
+  if ('operand' in formula) return isOfOneState(formula.operand);
+  return isOfOneState(formula.left) && isOfOneState(formula.right);
+}
+
+function isTrue(formula: LtlFormula, where: Ltl['where'], view: View): boolean {
+  if (formula.kind === 'constant') return formula.value;
+  if (formula.kind === 'atom') return (where[formula.atom] as StatePredicate<View>)(view);
+  if ('operand' in formula) return !isTrue(formula.operand, where, view);
+  const left = isTrue(formula.left, where, view);
+  const right = isTrue(formula.right, where, view);
+  if (formula.kind === 'and') return left && right;
+  if (formula.kind === 'or') return left || right;
+  return formula.kind === 'implies' ? !left || right : left === right;
+}
+
+/** The engine's messages when an array or a map can't be allocated or grow. */
+const outOfMemory = /buffer allocation failed|typed array length|(Map|Set) maximum size exceeded/;
+
+/** Whether an error means that the process ran out of memory. */
+export function isOutOfMemory(error: unknown): boolean {
+  return error instanceof RangeError && outOfMemory.test(error.message);
+}
+
+const p = 1;
+const q = 2;
+const anything = { requires: 0, forbids: 0 };
+
+/** From some point on, p is false and q doesn't change. */
+const neverInOnePhase: Buchi = {
+  stateCount: 3,
+  initial: [0],
+  accepting: [false, true, true],
+  edges: [
+    [
+      { to: 0, ...anything },
+      { to: 1, requires: 0, forbids: p | q },
+      { to: 2, requires: q, forbids: p },
+    ],
+    [{ to: 1, requires: 0, forbids: p | q }],
+    [{ to: 2, requires: q, forbids: p }],
+  ],
+};
+
+/**
+ * For each named form of liveness property, the automaton that accepts the behaviors that violate it.
+ *
+ * Proposition 0 is p and proposition 1 is q. `leadsTo` means that whenever p is true, q is true then or later.
+ *
+ * Source: Manna & Pnueli, "The Temporal Logic of Reactive and Concurrent Systems", 1992, ch. 4.
+ */
+export const negatedForms = {
+  /** ¬◇p: p is false forever. */
+  eventually: {
+    stateCount: 1,
+    initial: [0],
+    accepting: [true],
+    edges: [[{ to: 0, requires: 0, forbids: p }]],
+  },
+  /** ¬□(p → ◇q): p is true at some point, and q is false from then on. */
+  leadsTo: {
+    stateCount: 2,
+    initial: [0],
+    accepting: [false, true],
+    edges: [
+      [
+        { to: 0, ...anything },
+        { to: 1, requires: p, forbids: q },
+      ],
+      [{ to: 1, requires: 0, forbids: q }],
+    ],
+  },
+  /** ¬□◇p: p is false from some point on. */
+  alwaysEventually: {
+    stateCount: 2,
+    initial: [0],
+    accepting: [false, true],
+    edges: [
+      [
+        { to: 0, ...anything },
+        { to: 1, requires: 0, forbids: p },
+      ],
+      [{ to: 1, requires: 0, forbids: p }],
+    ],
+  },
+  /** ¬◇□p: p is false infinitely often. */
+  eventuallyAlways: {
+    stateCount: 2,
+    initial: [0],
+    accepting: [false, true],
+    edges: [0, 1].map(() => [
+      { to: 0, requires: p, forbids: 0 },
+      { to: 1, requires: 0, forbids: p },
+    ]),
+  },
+} as const satisfies Readonly<Record<string, Buchi>>;

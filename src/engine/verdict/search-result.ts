@@ -1,0 +1,170 @@
+import type { Ending, Progress } from '../explore/breadth-first.ts';
+import type { Check, StateTest } from '../explore/checks.ts';
+import type { TransitionSystem } from '../explore/transition-system.ts';
+import type { Model } from '../../protocol/model.ts';
+import type { Property } from '../../protocol/property.ts';
+import type { MergedForms } from '../system/merged-forms.ts';
+import { compileStatePredicate } from '../system/predicate.ts';
+import type { Merging } from '../system/merging.ts';
+import { System } from '../system/system.ts';
+import { checkOf, safetyOf, type Judges } from './property-kinds.ts';
+import type { Trace } from './trace.ts';
+import {
+  declaredOf,
+  expectedOf,
+  endsSearch,
+  overallVerdict,
+  verdictOn,
+  type Completeness,
+  type PropertyResult,
+  type SearchOptions,
+  type SearchResult,
+} from './verdict.ts';
+
+/** What the features of a check add to a search, which knows none of them. */
+export interface Features extends Judges {
+  /** Merges equivalent states. By default, every state is stored as it is. */
+  readonly canonicalForm?: ((system: System) => CanonicalForm) | undefined;
+}
+
+/** A system that writes one representative for all states that are equivalent. */
+export interface CanonicalForm extends TransitionSystem {
+  /** The number of permutations that it merges, including the identity. */
+  readonly permutationCount: number;
+  /** Whether the search has to be repeated, with another form. */
+  readonly isMistaken: boolean;
+  /** Extends a check to all states that the stored ones represent. */
+  everywhere(name: string, make: () => Check): Check;
+  /** The same for a constraint. */
+  constraint(make: () => StateTest): StateTest;
+  /** Turns a path of representatives into one of the protocol, with the same length and the same finding. */
+  realPath(found: FoundPath): readonly Int32Array[];
+}
+
+/** The path to a finding. */
+export interface FoundPath {
+  /** The stored states, from an initial state on. */
+  readonly path: readonly Int32Array[];
+  /** The state after the last step, if it isn't stored. */
+  readonly last: Int32Array | undefined;
+  /** The check with the finding. Undefined if the path should lead to exactly this state. */
+  readonly check: Check | undefined;
+}
+
+/** The states on the path to a finding, as the protocol visits them. */
+export function realPath(form: CanonicalForm | undefined, found: FoundPath): readonly Int32Array[] {
+  return (
+    form?.realPath(found) ?? [...found.path, ...(found.last === undefined ? [] : [found.last])]
+  );
+}
+
+/** Prepares the search of a model, by one process or by several. */
+export function prepareSearch(
+  model: Model,
+  options: SearchOptions,
+  features: Features,
+  merging?: Merging,
+) {
+  const system = new System(model, undefined, merging);
+  const form = features.canonicalForm?.(system);
+  const { constraint } = model.protocol;
+  const makeInside = constraint && (() => compileStatePredicate(system, 'constraint', constraint));
+  const inside = form === undefined ? makeInside?.() : undefined;
+  const properties = safetyOf(model);
+  const search = {
+    system: form ?? system,
+    checks: properties.map((entry) => {
+      const make = () => checkOf(system, entry, features);
+      return form?.everywhere(entry[0], make) ?? make();
+    }),
+    limits: {
+      statesMax: options.statesMax ?? Infinity,
+      depthMax: options.depthMax ?? Infinity,
+      bytesMax: options.bytesMax ?? Infinity,
+      batchMin: options.batchMin,
+    },
+    constraint: inside ?? (makeInside && form?.constraint(makeInside)),
+    constraintQuestions: inside?.tree,
+    stopAfter: ({ check }: { readonly check: number }) =>
+      options.keepGoing !== true && endsSearch(model, properties[check]![0]),
+  };
+  return { system, form, search };
+}
+
+/** A model that has been searched, at least in part. */
+export interface SearchedModel {
+  readonly model: Model;
+  readonly system: System;
+  readonly form: CanonicalForm | undefined;
+  readonly search: {
+    readonly ending: Ending | undefined;
+    readonly constrained: number;
+    readonly stuck: number;
+    readonly depthCut: boolean;
+    progress(): Progress;
+  };
+  /** The forms that the search has merged. */
+  readonly forms: MergedForms;
+  readonly ending: SearchResult['ending'];
+  /** The trace about a decided property, verified. */
+  readonly traceAbout: (name: string, property: Property) => Trace | undefined;
+  /** Whether a property without a trace is undecided although the search is complete, and why. */
+  readonly undecided: (name: string, property: Property) => Pick<PropertyResult, 'why'> | undefined;
+}
+
+/** The result of a search. */
+export function resultOf(searched: SearchedModel): SearchResult {
+  const { model, search, system, forms, ending, form } = searched;
+  const { distinct, generated, depth, frontier, bytes } = search.progress();
+  // The merged states of an interrupted search were not compared, and its counterexamples may be impossible in the
+  // protocol. A sample has to do.
+  if (!forms.isCurrent) forms.finish(false);
+  const coverage: Completeness = {
+    complete: search.ending === 'complete' && !forms.isRefuted,
+    bounded: search.depthCut || search.constrained > 0,
+  };
+  const properties = Object.entries(model.properties).map(([name, property]) =>
+    propertyResult(name, property, searched, coverage),
+  );
+  return {
+    model,
+    verdict: overallVerdict(properties, coverage, declaredOf(model)),
+    properties,
+    distinctStates: distinct,
+    generatedStates: generated,
+    depth,
+    frontier,
+    endStates: search.stuck,
+    constrainedStates: search.constrained,
+    bytes,
+    localSteps: system.localSteps,
+    assumed: system.assumed,
+    unfailing: system.unfailing,
+    merging: forms.comparison,
+    search: 'breadth-first',
+    symmetry: form?.permutationCount ?? 1,
+    traces: 'shortest',
+    ending,
+    isExplored: coverage.complete,
+  };
+}
+
+function propertyResult(
+  name: string,
+  property: Property,
+  { model, forms: { isRefuted }, traceAbout, undecided }: SearchedModel,
+  coverage: Completeness,
+): PropertyResult {
+  const trace = isRefuted ? undefined : traceAbout(name, property);
+  const open = trace === undefined ? undecided(name, property) : undefined;
+  return {
+    name,
+    kind: property.kind,
+    says: property.says,
+    source: property.source,
+    verdict: isRefuted || open ? 'unknown' : verdictOn(property, trace !== undefined, coverage),
+    expected: expectedOf(model, name),
+    trace,
+    ...open,
+  };
+}

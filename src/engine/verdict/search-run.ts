@@ -1,0 +1,331 @@
+import { FaultlineError } from '../../errors.ts';
+import { BreadthFirst } from '../explore/breadth-first.ts';
+import type { Check, Finding } from '../explore/checks.ts';
+import { OutdatedSearch } from '../explore/saved-search.ts';
+import type { Model } from '../../protocol/model.ts';
+import { isLiveness, type Property } from '../../protocol/property.ts';
+import { MergedForms } from '../system/merged-forms.ts';
+import { Merging } from '../system/merging.ts';
+import type { System } from '../system/system.ts';
+import { modelParts, requireSameModel, type CheckSnapshot, type SavedCheck } from './checkpoint.ts';
+import { LivenessCheck } from './liveness.ts';
+import { compileLiveness, isOutOfMemory, safetyOf } from './property-kinds.ts';
+import {
+  prepareSearch,
+  realPath,
+  resultOf,
+  type CanonicalForm,
+  type Features,
+} from './search-result.ts';
+import { timeStops } from './time.ts';
+import { storedPath, SpecError, traceAlong, verifyTrace, type Trace } from './trace.ts';
+import type { CheckProgress, PropertyResult, SearchOptions, SearchResult } from './verdict.ts';
+
+/** The codes of the errors that a property can throw in a state. */
+const propertyErrorCodes: ReadonlySet<string> = new Set(['FL301', 'FL302']);
+
+/** A search of a model, with its compiled properties. */
+interface Search {
+  readonly system: System;
+  readonly search: BreadthFirst;
+  /** Merges equivalent states, if a feature does. */
+  readonly form: CanonicalForm | undefined;
+  /** The properties that the search itself decides. */
+  readonly checks: readonly Check[];
+  /** Decides the liveness properties once the search has found every state. */
+  readonly liveness: LivenessCheck;
+  /** The forms that the search has merged. */
+  readonly forms: MergedForms;
+  /** Whether time stops in a state of the complete search, once that is known. */
+  timeStops?: boolean;
+}
+
+/**
+ * A search of a model that advances in slices. It decides every kind of property.
+ *
+ * It merges states whose data is equal. Before it reports a result, it verifies that no chart or
+ * property distinguishes the merged states. If one does, the check restarts, with a new `system`
+ * and a new `search`.
+ */
+export class SearchRun {
+  readonly model: Model;
+  readonly #options: SearchOptions;
+  readonly #features: Features;
+  readonly #merging: Merging;
+  /** The names of the properties that the search itself decides, in the order of its checks. */
+  readonly #names: readonly string[];
+  #ending: SearchResult['ending'] | undefined;
+  #current: Search;
+  /** The rest of the check. */
+  #work: Generator<undefined, void>;
+  /** The number of states to expand before the next pause. */
+  #slice = 0;
+  /** Whether merged states are being compared. */
+  #isComparing = false;
+  #isFirstSearch = true;
+  #parts: CheckSnapshot['model'] | undefined;
+
+  /**
+   * @throws FaultlineError `FL303` or `FL305` for an invalid liveness property, `FL403` for a checkpoint of a search that
+   * can't save one, `FL406` for a checkpoint of another model.
+   */
+  constructor(model: Model, options: SearchOptions, features: Features) {
+    this.model = model;
+    this.#options = options;
+    this.#features = features;
+    this.#merging = Merging.ofData(options.compareAll);
+    this.#names = safetyOf(model).map(([name]) => name);
+    if (options.checkpoint !== undefined) {
+      if (features.canonicalForm !== undefined) {
+        throw checkpointError('search with symmetry', 'symmetry');
+      }
+      if (!this.#hasParents) throw checkpointError('depth-first search', 'depth-first');
+    }
+    this.#current = this.#firstSearch();
+    this.#work = this.#decide();
+  }
+
+  get system(): System {
+    return this.#current.system;
+  }
+
+  get search(): BreadthFirst {
+    return this.#current.search;
+  }
+
+  get #hasParents(): boolean {
+    return this.#options.search !== 'depth-first';
+  }
+
+  /** Continues the saved search, if there is one and if this version can. */
+  #firstSearch(): Search {
+    const { checkpoint } = this.#options;
+    try {
+      return this.#newSearch(checkpoint?.saved);
+    } catch (error) {
+      if (!(error instanceof OutdatedSearch) || checkpoint?.startAgain === undefined) throw error;
+      checkpoint.startAgain(error);
+      return this.#newSearch();
+    }
+  }
+
+  #newSearch(saved?: SavedCheck): Search {
+    const { model } = this;
+    const options = this.#options;
+    if (saved !== undefined) requireSameModel(saved, modelParts(model, options.checkpoint?.code));
+    const prepared = prepareSearch(model, options, this.#features, this.#merging);
+    const { system, form } = prepared;
+    const search = new BreadthFirst({
+      ...prepared.search,
+      isSaved: options.checkpoint !== undefined,
+      saved: saved?.search,
+      hasParents: this.#hasParents,
+      // Threads choose the first of several paths by the parents.
+      workers: this.#hasParents ? options.workers : undefined,
+      ...(options.shape && { shape: options.shape }),
+    });
+    // A cycle of representatives may not be a cycle of the protocol.
+    const asked = form === undefined ? Object.entries(model.properties) : [];
+    const compiled = asked.flatMap(([name, property]) =>
+      isLiveness(property) ? [[name, compileLiveness(system, name, property)] as const] : [],
+    );
+    const liveness = new LivenessCheck(system, search, new Map(compiled));
+    const forms = new MergedForms(system.stateSlots);
+    return { system, search, form, checks: prepared.search.checks, liveness, forms };
+  }
+
+  /**
+   * Expands about `states` more states. Once all states are found, it decides part of the liveness
+   * properties instead, or compares some merged states. Running out of memory ends the check like a limit.
+   *
+   * @returns Whether there is more to do.
+   * @throws SpecError for an error in a chart or a property.
+   */
+  advance(states: number): boolean {
+    this.#slice = states;
+    try {
+      this.#work.next();
+    } catch (error) {
+      const hasState = !this.#isComparing;
+      this.#isComparing = false;
+      if (!isOutOfMemory(error)) {
+        // The error may occur only because distinguishable states were merged.
+        if (this.restartIfRefuted()) return true;
+        throw hasState ? this.#withTrace(error) : error;
+      }
+      this.#ending = 'bytesMax';
+    }
+    return this.#ending === undefined || this.#isComparing;
+  }
+
+  /** The parts of the check in their order, with a pause after each slice. */
+  *#decide(): Generator<undefined, void> {
+    const { search, liveness } = this.#current;
+    if (search.progress().depth === 0) this.#probeInitialStates();
+    while (search.advance(this.#slice)) yield;
+    if (search.ending === 'complete') {
+      // A sample is enough until everything is decided. The rest is compared at the end, when it can be interrupted.
+      yield* this.#compare(false);
+      const left = (this.#options.bytesMax ?? Infinity) - search.progress().bytes;
+      let outcome = liveness.advance(left);
+      for (; outcome === 'more'; outcome = liveness.advance(left)) yield;
+      this.#ending = outcome === 'done' ? 'complete' : outcome;
+    } else this.#ending = search.ending;
+    // Liveness properties may be the first to distinguish merged states.
+    yield* this.#compare();
+  }
+
+  /** Compares merged states. A restart abandons this generator. */
+  *#compare(comparesAll?: boolean): Generator<undefined, void> {
+    this.#isComparing = true;
+    yield* this.#current.forms.compare(comparesAll);
+    this.#isComparing = false;
+    this.#restartIfMergeFailed();
+    yield;
+  }
+
+  /** Ends the check early, with some properties undecided. */
+  stop(ending: 'statesMax' | 'bytesMax' | 'interrupted'): void {
+    this.#ending ??= ending;
+    this.#isComparing = false;
+  }
+
+  /** Ends the threads that help. The check can still continue. @internal */
+  close(): void {
+    this.search.close();
+  }
+
+  /** Whether the check has ended, and not at a limit. @internal */
+  get isDecided(): boolean {
+    if (this.#isComparing) return false;
+    const isCut = this.search.progress().frontier > 0;
+    return this.#ending === 'stopped' || (this.#ending === 'complete' && !isCut);
+  }
+
+  /** The check as it is now, to continue later. Undefined if it can't. @internal */
+  snapshot(): CheckSnapshot | undefined {
+    // A search that separates merged states depends on the searches before it.
+    const search = this.#isFirstSearch ? this.search.snapshot() : undefined;
+    const { checkpoint } = this.#options;
+    return search && { model: (this.#parts ??= modelParts(this.model, checkpoint?.code)), search };
+  }
+
+  /**
+   * Restarts the check if a chart or property distinguishes merged states. Call it after evaluating
+   * predicates of your own on the states of a finished search.
+   *
+   * @returns Whether the check has restarted: then call {@link advance} again.
+   * @internal
+   */
+  restartIfRefuted(): boolean {
+    this.#current.forms.finish();
+    return this.#restartIfMergeFailed();
+  }
+
+  #restartIfMergeFailed(): boolean {
+    const { form, forms } = this.#current;
+    if (form?.isMistaken !== true && !forms.isRefuted) return false;
+    this.#ending = undefined;
+    this.close();
+    this.#isFirstSearch = false;
+    this.#current = this.#newSearch();
+    this.#work = this.#decide();
+    return true;
+  }
+
+  /**
+   * Finds the initial states and tries the liveness properties on them. Most errors in a property
+   * show here, instead of hours later.
+   */
+  #probeInitialStates(): void {
+    this.search.advance(0);
+    try {
+      this.#current.liveness.probeInitialStates();
+    } catch (error) {
+      throw this.withTraceToState(error, 0);
+    }
+  }
+
+  progress(): CheckProgress {
+    const { search, liveness, forms } = this.#current;
+    const progress = search.progress();
+    return {
+      ...progress,
+      bytes: progress.bytes + liveness.bytes,
+      liveness: search.ending === 'complete' ? liveness.current : undefined,
+      comparing: this.#isComparing ? forms.comparison : undefined,
+    };
+  }
+
+  /** The result. If the check has not ended, the result so far. */
+  result(): SearchResult {
+    const { liveness } = this.#current;
+    const found = resultOf({
+      ...this.#current,
+      model: this.model,
+      ending: (this.#isComparing ? undefined : this.#ending) ?? 'interrupted',
+      traceAbout: (name, property) => this.#traceAbout(name, property),
+      undecided: (name, property) => this.#undecided(name, property),
+    });
+    const { search = 'breadth-first' } = this.#options;
+    return { ...found, bytes: found.bytes + liveness.bytesMost, search };
+  }
+
+  #undecided(name: string, property: Property): Pick<PropertyResult, 'why'> | undefined {
+    const { liveness, form } = this.#current;
+    const isOpen = isLiveness(property) && !liveness.decided.has(name);
+    if (isOpen && form !== undefined) {
+      return { why: 'a search with symmetry decides no liveness properties' };
+    }
+    if (isOpen) return liveness.whyOpen(name) ?? {};
+    return this.search.ending === 'complete' ? this.stoppedTime() : undefined;
+  }
+
+  /** Tells if time stops in the states found so far. Then the search misses what would follow. @internal */
+  stoppedTime(): Pick<PropertyResult, 'why'> | undefined {
+    const stops = (this.#current.timeStops ??= timeStops(this.system, this.search.explored));
+    return stops ? { why: 'time stops, because something is always due' } : undefined;
+  }
+
+  #traceAbout(name: string, property: Property): Trace | undefined {
+    const { search, checks, liveness } = this.#current;
+    const index = this.#names.indexOf(name);
+    const finding = search.findings.find(({ check }) => check === index);
+    const trace = isLiveness(property)
+      ? liveness.decided.get(name)
+      : finding && this.#traceTo(finding, checks[index]);
+    if (trace !== undefined) verifyTrace(trace);
+    return trace;
+  }
+
+  /** The trace to a finding. */
+  #traceTo(finding: Omit<Finding, 'check'>, check?: Check): Trace {
+    const { model } = this;
+    const { system, search, form } = this.#current;
+    const found = { path: storedPath(search, finding.from), last: finding.slots, check };
+    return traceAlong(model, system, realPath(form, found));
+  }
+
+  /** Adds the trace that leads to an error in a chart or a property. */
+  #withTrace(error: unknown): unknown {
+    if (!(error instanceof FaultlineError) || error instanceof SpecError) return error;
+    const { search, liveness } = this.#current;
+    if (search.ending === undefined) return new SpecError(error, this.#traceTo(search.current));
+    return this.withTraceToState(error, liveness.currentState);
+  }
+
+  /** Adds the trace to the stored state in which a property threw this error. @internal */
+  withTraceToState(error: unknown, from: number): unknown {
+    if (!(error instanceof FaultlineError) || !propertyErrorCodes.has(error.code)) return error;
+    return new SpecError(error, this.#traceTo({ from, slots: undefined }));
+  }
+}
+
+/** The error for a search that can't be saved. */
+function checkpointError(search: string, option: string): FaultlineError {
+  return new FaultlineError(
+    'FL403',
+    `A ${search} can't save a checkpoint.`,
+    `leave out the checkpoint or ${option}.`,
+  );
+}

@@ -1,0 +1,414 @@
+import { FaultlineError } from '../../errors.ts';
+import type { BreadthFirst } from '../explore/breadth-first.ts';
+import { expandSlots, sameSlots, slotsAt, Successors } from '../explore/transition-system.ts';
+import type { Model } from '../../protocol/model.ts';
+import type { Envelope } from '../../protocol/role.ts';
+import { canonical, isSameData } from '../../protocol/plain-data.ts';
+import { isTimerCalled, labelOf, type Action, type EventData } from '../system/action.ts';
+import { Reference } from '../reference/reference.ts';
+import type { System } from '../system/system.ts';
+import {
+  stateRecord,
+  type MonitorRecord,
+  type ProcessRecord,
+  type StateRecord,
+} from '../system/view.ts';
+
+/** An action and its effects. */
+export interface TraceStep {
+  readonly action: Action;
+  /** The action on one line: `deliver voteYes participant2 → coordinator`. */
+  readonly label: string;
+  /** The action in the words of the protocol, if it has some: `server1 hears from no leader`. */
+  readonly says?: string;
+  readonly changes: readonly Change[];
+  /** The state after the step. */
+  readonly state: StateRecord;
+}
+
+/** The infinite end of a counterexample to a liveness property. */
+export interface TraceCycle {
+  /**
+   * The number of steps before the cycle. The remaining steps form the cycle and repeat forever. If there are
+   * none, nothing more happens.
+   */
+  readonly start: number;
+  /** Why the cycle satisfies all fairness assumptions, in short phrases. */
+  readonly fairBecause: readonly string[];
+}
+
+/** A sequence of steps from an initial state. */
+export interface Trace {
+  readonly model: Model;
+  /** The index of the initial state in the model. */
+  readonly initial: number;
+  /** The initial state. */
+  readonly start: StateRecord;
+  readonly steps: readonly TraceStep[];
+  /** The cycle at the end, if a liveness property is violated. */
+  readonly cycle?: TraceCycle;
+}
+
+/**
+ * Rebuilds a trace from the slots of its states.
+ *
+ * @param actions - The actions of the steps. By default, any actions that connect the states.
+ */
+export function traceAlong(
+  model: Model,
+  system: System,
+  path: readonly Int32Array[],
+  actions: readonly Action[] = [],
+): Trace {
+  const first = path[0] as Int32Array;
+  const initial = initialStates(system).findIndex((slots) => sameSlots(slots, first));
+  const sink = new Successors();
+  const taken = path
+    .slice(1)
+    .map((after, at) => actions[at] ?? actionBetween(system, path[at]!, after, sink));
+  const states = path.map((slots) => stateRecord(system, slots));
+  return { model, initial, ...stepsThrough(model, states, taken) };
+}
+
+/** The steps of a trace through these states. */
+export function stepsThrough(
+  model: Model,
+  [start, ...after]: readonly StateRecord[],
+  actions: readonly Action[],
+): Pick<Trace, 'start' | 'steps'> {
+  let before = start!;
+  const steps = after.map((state, at): TraceStep => {
+    const action = actions[at]!;
+    const changes = changesBetween(before, state);
+    before = state;
+    return { action, ...textsOf(model, action), changes, state };
+  });
+  return { start: start!, steps };
+}
+
+/** The label of an action and, if the protocol has one, its sentence. */
+export function textsOf(model: Model, action: Action): Pick<TraceStep, 'label' | 'says'> {
+  const label = labelOf(action);
+  const says = saysOf(model, action);
+  return says === undefined ? { label } : { label, says };
+}
+
+function saysOf({ protocol, processes }: Model, action: Action): string | undefined {
+  const event = eventOf(action);
+  if (event === undefined || !('process' in action)) return undefined;
+  const { process } = action;
+  const role = processes.find(({ id }) => id === process)?.role ?? '';
+  const own = Object.entries(protocol.sentences[role] ?? {});
+  const [, sentence] = own.find(([name]) => isMeant(event.type, name)) ?? [];
+  try {
+    return sentence && onlyText(sentence({ process, event }));
+  } catch {
+    // An error in a sentence must not hide the step.
+    return undefined;
+  }
+}
+
+/** Whether a sentence is about a message, an event or a timer. Its name may end with `*`. */
+function isMeant(type: string, name: string): boolean {
+  return name.endsWith('*') ? type.startsWith(name.slice(0, -1)) : isTimerCalled(type, name);
+}
+
+function onlyText(value: unknown): string | undefined {
+  return typeof value === 'string' ? value : undefined;
+}
+
+/** The message, the event or the name of the timer that starts a step of a process. */
+function eventOf(action: Action): EventData | undefined {
+  switch (action.kind) {
+    case 'deliver':
+      return { ...action.message, from: action.from };
+    case 'stimulus':
+      return action.event;
+    case 'timeout':
+      return { type: action.timer };
+    default:
+      return undefined;
+  }
+}
+
+/** The slots of the initial states, in order. */
+export function initialStates(system: System): readonly Int32Array[] {
+  const sink = new Successors();
+  system.initial(sink);
+  return statesIn(system, sink).map(({ slots }) => slots);
+}
+
+/** A step of a system to the state with these slots. */
+export interface SystemStep {
+  readonly action: Action;
+  /** The number of the action. */
+  readonly id: number;
+  readonly slots: Int32Array;
+}
+
+/**
+ * The successors of a state in order, each with its action.
+ *
+ * @param sink - Pass one if you call this for many states. Creating it takes longer than expanding a state.
+ */
+export function successorsOf(
+  system: System,
+  slots: Int32Array,
+  sink = new Successors(),
+): readonly SystemStep[] {
+  expandSlots(system, slots, sink);
+  return statesIn(system, sink).map(({ id, slots: next }) => ({
+    action: system.action(id),
+    id,
+    slots: next,
+  }));
+}
+
+/** All steps from a state, in order. Those that change nothing come last. `sink` is that of {@link successorsOf}. */
+export function stepsFrom(
+  system: System,
+  slots: Int32Array,
+  sink?: Successors,
+): readonly SystemStep[] {
+  // The system finds steps that change nothing while it expands the state.
+  const moving = successorsOf(system, slots, sink);
+  const idle = system.stutterNumbers(slots).map((id) => ({ action: system.action(id), id, slots }));
+  return [...moving, ...idle];
+}
+
+/**
+ * Takes the actions of a trace again.
+ *
+ * @param trace - One that was found or replayed, so that each step is enabled.
+ * @returns The steps, each with the state before it.
+ */
+export function retraceActions(
+  system: System,
+  { initial, steps }: Pick<Trace, 'initial' | 'steps'>,
+): readonly (SystemStep & { readonly before: Int32Array })[] {
+  let here = initialStates(system)[initial]!;
+  return steps.map(({ action }) => {
+    const step = { ...stepWith(stepsFrom(system, here), action)!, before: here };
+    here = step.slots;
+    return step;
+  });
+}
+
+/** The slots of a stored state. */
+export function storedSlots(store: BreadthFirst['store'], index: number): Int32Array {
+  return slotsAt(store.layout, store.segmentOf(index), store.offsetOf(index));
+}
+
+/** The states on a shortest path to a stored state. */
+export function storedPath(search: BreadthFirst, index: number): Int32Array[] {
+  return search.pathTo(index).map((state) => storedSlots(search.store, state));
+}
+
+/** A text that identifies a state. Slots that are added later are 0 in earlier states. */
+export function slotKey(slots: Int32Array): string {
+  return slots.join().replace(/(,0)+$/, '');
+}
+
+/** Extends a state by the slots that were added after it was found. @internal */
+export function slotsNow(system: System, slots: Int32Array): Int32Array {
+  const now = new Int32Array(system.layout.slotCount);
+  now.set(slots);
+  return now;
+}
+
+function actionBetween(
+  system: System,
+  before: Int32Array,
+  after: Int32Array,
+  sink: Successors,
+): Action {
+  const step = successorsOf(system, before, sink).find(({ slots }) => sameSlots(slots, after));
+  if (step !== undefined) return step.action;
+  throw new FaultlineError(
+    'FL901',
+    'A stored state is not a successor of its parent.',
+    'please report this.',
+  );
+}
+
+function statesIn(system: System, sink: Successors): { id: number; slots: Int32Array }[] {
+  const { layout } = system;
+  return Array.from({ length: sink.count }, (_, item) => ({
+    id: sink.actions[item] as number,
+    slots: slotsAt(layout, sink.words, item * layout.wordCount),
+  }));
+}
+
+/**
+ * Finds the step with this action. If several actions differ only in the order of a message's fields, it is the one with
+ * the same label.
+ */
+export function stepWith<Step extends { readonly action: Action }>(
+  steps: readonly Step[],
+  action: Action,
+  label = labelOf(action),
+): Step | undefined {
+  const wanted = jsonKey(action);
+  const found = steps.filter((step) => jsonKey(step.action) === wanted);
+  return found.find((step) => labelOf(step.action) === label) ?? found[0];
+}
+
+/** A text that is the same for values that a trace file can't tell apart. */
+export function jsonKey(value: unknown): string {
+  return canonical(JSON.parse(JSON.stringify(value)), 'a trace');
+}
+
+/** A difference between two states. */
+export type Change =
+  /**
+   * A field of a process changed: its chart state, its clock, whether it is up, or a context value.
+   */
+  | {
+      readonly kind: 'process';
+      readonly process: string;
+      readonly field:
+        'state' | 'alive' | 'timers' | 'ticks' | 'paused' | 'ahead' | `context.${string}`;
+      readonly before: unknown;
+      readonly after: unknown;
+    }
+  /** A message was sent, or is no longer in flight. */
+  | { readonly kind: 'sent' | 'gone'; readonly message: Envelope }
+  /** A monitor changed its state. */
+  | {
+      readonly kind: 'monitor';
+      readonly monitor: string;
+      readonly before: unknown;
+      readonly after: unknown;
+    };
+
+/**
+ * The differences between two states: processes in order, removed messages, sent messages, monitors.
+ */
+export function changesBetween(before: StateRecord, after: StateRecord): readonly Change[] {
+  const processes = after.processes.flatMap((process, index) =>
+    processChanges(before.processes[index] as ProcessRecord, process),
+  );
+  const gone = without(before.messages, after.messages);
+  const sent = without(after.messages, before.messages);
+  return [
+    ...processes,
+    ...gone.map((message): Change => ({ kind: 'gone', message })),
+    ...sent.map((message): Change => ({ kind: 'sent', message })),
+    ...monitorChanges(before.monitors ?? [], after.monitors ?? []),
+  ];
+}
+
+function monitorChanges(
+  before: readonly MonitorRecord[],
+  after: readonly MonitorRecord[],
+): readonly Change[] {
+  return after.flatMap(({ id, state }, index): Change[] => {
+    const was = before[index]?.state;
+    if (isSameData(was, state)) return [];
+    return [{ kind: 'monitor', monitor: id, before: was, after: state }];
+  });
+}
+
+function processChanges(before: ProcessRecord, after: ProcessRecord): Change[] {
+  const process = after.id;
+  const keys = [...new Set([...Object.keys(before.context), ...Object.keys(after.context)])];
+  const fields = [
+    { field: 'alive', before: before.alive, after: after.alive },
+    { field: 'state', before: before.state, after: after.state },
+    ...keys.map((key) => ({
+      field: `context.${key}` as const,
+      before: before.context[key],
+      after: after.context[key],
+    })),
+    { field: 'timers', before: before.timers, after: after.timers },
+    { field: 'ticks', before: before.ticks, after: after.ticks },
+    { field: 'paused', before: before.paused, after: after.paused },
+    { field: 'ahead', before: before.ahead, after: after.ahead },
+  ] as const;
+  return fields
+    .filter((field) => !isSameData(field.before, field.after))
+    .map((field): Change => ({ kind: 'process', process, ...field }));
+}
+
+/** The messages of `all` that aren't in `taken`. Each occurrence counts. */
+function without(all: readonly Envelope[], taken: readonly Envelope[]): readonly Envelope[] {
+  const left = [...taken];
+  return all.filter((message) => {
+    const at = left.findIndex((one) => isSameData(one, message));
+    if (at < 0) return true;
+    left.splice(at, 1);
+    return false;
+  });
+}
+
+/**
+ * Replays a trace with XState's public `transition` function and compares every state. This is independent of
+ * the tables that the search used.
+ *
+ * @throws FaultlineError `FL402` if an action isn't enabled or leads to a different state, or if a cycle
+ * doesn't return to its first state.
+ */
+export function verifyTrace({ model, initial, start, steps, cycle }: Trace): void {
+  const reference = new Reference(model);
+  let state = reference.start(initial);
+  const isFifo = model.network.order === 'fifo';
+  const requireSame = (expected: StateRecord, what: string): void => {
+    if (recordKey(expected, isFifo) !== recordKey(reference.record(state), isFifo)) {
+      throw otherState(what);
+    }
+  };
+  requireSame(start, 'The initial state');
+  for (const [index, step] of steps.entries()) {
+    state = reference.apply(state, step.action);
+    requireSame(step.state, `Action ${index + 1} ("${labelOf(step.action)}")`);
+  }
+  if (cycle === undefined) return;
+  const first = cycle.start === 0 ? start : steps[cycle.start - 1]?.state;
+  if (
+    first === undefined ||
+    recordKey(first, isFifo) !== recordKey(steps.at(-1)?.state ?? start, isFifo)
+  ) {
+    throw otherState('The cycle');
+  }
+}
+
+/**
+ * Unordered messages are compared as a multiset. In a `fifo` network each queue is compared in order, because
+ * records can list the channels in different orders.
+ */
+function recordKey(record: StateRecord, isFifo: boolean): string {
+  const { processes, messages, due = [], monitors = [], partition = '' } = record;
+  const texts = messages.map((message, at) => ({
+    channel: `${message.from} ${message.to}`,
+    text: canonical([message, due[at] ?? null], 'a message'),
+  }));
+  const keyOf = ({ channel, text }: (typeof texts)[number]) => (isFifo ? channel : text);
+  const sorted = texts.sort((left, right) => compare(keyOf(left), keyOf(right)));
+  return canonical(
+    [processes, sorted.map(({ text }) => text), monitors, partition],
+    'a state',
+    'any',
+  );
+}
+
+function compare(left: string, right: string): number {
+  return left < right ? -1 : Number(left > right);
+}
+
+function otherState(what: string): FaultlineError {
+  return new FaultlineError(
+    'FL402',
+    `${what} leads to another state when it is taken again.`,
+    'the usual cause is a guard or an effect that reads outside state: pass the value in through the message or the context.',
+  );
+}
+
+/** An error in a spec, with the trace to the state in which it occurred. */
+export class SpecError extends FaultlineError {
+  readonly trace: Trace;
+
+  constructor(error: FaultlineError, trace: Trace) {
+    super(error.code, error.problem, error.fix, { cause: error });
+    this.trace = trace;
+  }
+}

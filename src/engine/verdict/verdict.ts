@@ -1,0 +1,230 @@
+import type { Ending, Progress } from '../explore/breadth-first.ts';
+import type { Workers } from '../explore/workers.ts';
+import type { StoreShape } from '../explore/state-store.ts';
+import type { Model } from '../../protocol/model.ts';
+import type { Property, PropertyKind } from '../../protocol/property.ts';
+import type { Comparison } from '../system/merging.ts';
+import type { Checkpoint } from './checkpoint.ts';
+import { showsWitness } from './property-kinds.ts';
+import type { Trace } from './trace.ts';
+
+/**
+ * The verdict on a property or a whole check.
+ *
+ * - `holds`: every reachable state was visited.
+ * - `holds in bounds`: every state within the constraint or maximum depth was visited.
+ * - `violated`: there is a counterexample or, for `reachable`, no witness.
+ * - `no violation found`: random walks found no counterexample. There may still be one.
+ * - `unknown`: the search stopped early, or the constraint or maximum depth cut off the behaviors that a
+ *   liveness property needs.
+ */
+export type Verdict = 'holds' | 'holds in bounds' | 'violated' | 'no violation found' | 'unknown';
+
+/** The part of a search result that verdicts depend on. */
+export interface Completeness {
+  /** Whether every state within the bounds was visited. */
+  readonly complete: boolean;
+  /** Whether a constraint or a maximum depth excluded states. */
+  readonly bounded: boolean;
+}
+
+/** The result for one property. */
+export interface PropertyResult {
+  readonly name: string;
+  readonly kind: PropertyKind;
+  readonly says: string;
+  readonly source: string | undefined;
+  readonly verdict: Verdict;
+  /** The outcome that the protocol declares. A mutation must violate its property. */
+  readonly expected: 'holds' | 'violated';
+  /**
+   * The counterexample, or the witness of a `reachable` property. It is a shortest one, except for
+   * counterexamples that end in a cycle, which are only short.
+   */
+  readonly trace: Trace | undefined;
+  /** Why the verdict is `unknown` although the search is complete. */
+  readonly why?: string;
+}
+
+/** The verdict on a property, given whether the search found a counterexample or witness. */
+export function verdictOn(property: Property, found: boolean, coverage: Completeness): Verdict {
+  if (found) return showsWitness(property.kind) ? 'holds' : 'violated';
+  if (!coverage.complete) return 'unknown';
+  if (showsWitness(property.kind)) return coverage.bounded ? 'unknown' : 'violated';
+  return coverage.bounded ? 'holds in bounds' : 'holds';
+}
+
+/**
+ * The worst verdict of all properties.
+ *
+ * @param declared - The properties that the protocol is known to violate. They are ignored. The violation
+ * that a mutation causes does count, because the broken protocol is the one that was checked.
+ */
+export function overallVerdict(
+  properties: readonly PropertyResult[],
+  coverage: Completeness,
+  declared: Readonly<Partial<Record<string, 'violated'>>>,
+): Verdict {
+  const counted = properties
+    .filter(({ name, verdict }) => !(verdict === 'violated' && declared[name] === 'violated'))
+    .map(({ verdict }) => verdict);
+  if (counted.includes('violated')) return 'violated';
+  if (counted.includes('unknown') || !coverage.complete) return 'unknown';
+  return coverage.bounded ? 'holds in bounds' : 'holds';
+}
+
+/**
+ * The expected result for a property. A mutation must violate the property that it names. @internal
+ */
+export function expectedOf(model: Model, name: string): PropertyResult['expected'] {
+  const { protocol, mutation } = model;
+  const isBroken = mutation !== undefined && protocol.mutations[mutation]?.violates === name;
+  return isBroken ? 'violated' : (declaredOf(model)[name] ?? 'holds');
+}
+
+/** The properties that the protocol is known to violate. @internal */
+export function declaredOf({
+  protocol,
+  parameters,
+}: Model): Readonly<Partial<Record<string, 'violated'>>> {
+  return protocol.expectationsFor(parameters);
+}
+
+/**
+ * Whether the search can stop at a violation of this property. A mutation needs the violation that it names.
+ * Otherwise any unexpected violation is enough.
+ *
+ * @internal
+ */
+export function endsSearch(model: Model, name: string): boolean {
+  const { protocol, mutation } = model;
+  const property = protocol.properties[name];
+  if (property !== undefined && showsWitness(property.kind)) return false;
+  if (mutation !== undefined) return protocol.mutations[mutation]?.violates === name;
+  return expectedOf(model, name) === 'holds';
+}
+
+/**
+ * The most important violation: the one that the mutation is about, or else an unexpected one, if any, and of these one
+ * with a counterexample.
+ *
+ * @internal
+ */
+export function worstViolation({
+  properties,
+  model,
+}: Pick<SearchResult, 'model' | 'properties'>): PropertyResult | undefined {
+  const violated = properties.filter(({ verdict }) => verdict === 'violated');
+  const declared = declaredOf(model);
+  const unexpected = violated.filter(({ name }) => declared[name] === undefined);
+  const aimed = model.protocol.mutations[model.mutation ?? '']?.violates;
+  const meant = unexpected.find(({ name, trace }) => name === aimed && trace !== undefined);
+  if (meant !== undefined) return meant;
+  return unexpected.find(({ trace }) => trace !== undefined) ?? unexpected[0] ?? violated[0];
+}
+
+/** The result of a search. The features of a check add to it: see `CheckResult`. */
+export interface SearchResult {
+  readonly model: Model;
+  /** The worst verdict of all properties. Declared violations don't count. */
+  readonly verdict: Verdict;
+  readonly properties: readonly PropertyResult[];
+  /** The number of distinct states found. */
+  readonly distinctStates: number;
+  /**
+   * The number of enabled actions in all expanded states, including those that change nothing. TLC counts the
+   * same way.
+   */
+  readonly generatedStates: number;
+  /**
+   * The number of states on the longest of all shortest paths, including the initial state, as in TLC.
+   */
+  readonly depth: number;
+  /** The number of states found but not expanded. Zero unless the search stopped early. */
+  readonly frontier: number;
+  /** The number of expanded states without enabled actions. */
+  readonly endStates: number;
+  /** How often the search reached a state outside the constraint. */
+  readonly constrainedStates: number;
+  /** The memory for the stored states and for checking liveness properties, in bytes. */
+  readonly bytes: number;
+  /** The number of local steps that XState computed. */
+  readonly localSteps: number;
+  /**
+   * The plain functions that the charts use as actions, such as `track`. They were not called: the
+   * verdict assumes that they do nothing to the protocol.
+   */
+  readonly assumed: readonly string[];
+  /**
+   * The invoked promises and observables whose failure was not explored: their role declares no error, and
+   * their chart has no `onError`.
+   */
+  readonly unfailing: readonly string[];
+  /**
+   * States with equal data are merged, although the order of keys may differ, for example. This is how many
+   * steps and evaluations of properties were compared to verify that it makes no difference. If `made` is lower than
+   * `needed`, the verdict assumes it of the rest: `compareAll` compares that, too.
+   */
+  readonly merging: Comparison;
+  readonly search: SearchOrder;
+  /** The number of permutations that symmetry reduction used, or 1 without symmetry. */
+  readonly symmetry: number;
+  /**
+   * `shortest`: no other path to a violation or witness has fewer steps. Checks no longer report the other values.
+   */
+  readonly traces: 'shortest' | 'shortened' | 'as found';
+  /** Why the check ended. */
+  readonly ending: Ending | 'interrupted';
+  /**
+   * Whether every state within the bounds was visited. This can be true although some liveness properties are
+   * undecided.
+   */
+  readonly isExplored: boolean;
+}
+
+/**
+ * How a check stores visited states. `depth-first` stores them without their parents: this needs about 80% of the memory,
+ * and the check has to search for the path to each counterexample again. The results are the same: despite its name, it
+ * visits the states in breadth-first order, too.
+ */
+export type SearchOrder = 'breadth-first' | 'depth-first';
+
+/** The options of a search for states. */
+export interface SearchOptions {
+  /** Stops with `unknown` after this many distinct states. */
+  readonly statesMax?: number | undefined;
+  /** The maximum number of states on a path, including the initial state. */
+  readonly depthMax?: number | undefined;
+  /** Stops with `unknown` when the stored states need this many bytes. */
+  readonly bytesMax?: number | undefined;
+  /** Continues after an unexpected violation until every property is decided. False by default. */
+  readonly keepGoing?: boolean | undefined;
+  /**
+   * `breadth-first` by default. `depth-first` needs less memory, but can't use several threads or save checkpoints.
+   */
+  readonly search?: SearchOrder | undefined;
+  /** Compares all merged states, however long it takes: see {@link SearchResult.merging}. False by default. */
+  readonly compareAll?: boolean | undefined;
+  /**
+   * Saves the progress of a breadth-first search without symmetry, and continues from it. The result is that
+   * of an uninterrupted check.
+   */
+  readonly checkpoint?: Checkpoint | undefined;
+  /** Segment sizes of the state store, for tests. */
+  readonly shape?: StoreShape | undefined;
+  /**
+   * The threads of a breadth-first search without symmetry, from `searchWorkers`. The result is the same for any
+   * number. By default, one thread searches.
+   */
+  readonly workers?: Workers | undefined;
+  /** The number of successors after which the search can stop: see `Limits`. */
+  readonly batchMin?: number | undefined;
+}
+
+/** The progress of a running check. */
+export interface CheckProgress extends Progress {
+  /** The liveness property that is being checked. Undefined during the search for states. */
+  readonly liveness: string | undefined;
+  /** The comparison of merged states, while it is in progress. */
+  readonly comparing?: Comparison | undefined;
+}

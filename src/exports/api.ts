@@ -1,0 +1,196 @@
+/**
+ * Declare a protocol, check it, and show the results.
+ *
+ * @module faultline
+ */
+
+// Declare a protocol.
+export {
+  defineProtocol,
+  type MutationsOf,
+  type Protocol,
+  monitor,
+  type Monitor,
+} from '../protocol/protocol.ts';
+export { protocolOfMachine } from '../machine/protocol-of-machine.ts';
+export type { MachineEvent, MachineNotes, SingleMachine } from '../protocol/machine.ts';
+export {
+  processIds,
+  role,
+  type Envelope,
+  type ProcessId,
+  type Received,
+  type Sent,
+} from '../protocol/role.ts';
+export { boolean, choice, integer, type ValuesOf } from '../protocol/parameters.ts';
+export type { Faults, Network, Time } from '../protocol/faults.ts';
+export {
+  propertiesFor,
+  strong,
+  weak,
+  type AbstractProcess,
+  type AbstractState,
+  type ActionClass,
+  type Fairness,
+} from '../protocol/property.ts';
+export {
+  withTag,
+  type LooksOf,
+  type SentencesOf,
+  type ProcessLook,
+  type Scene,
+  type SceneCell,
+  type SharedResource,
+  type ViewOf,
+} from '../protocol/view.ts';
+
+// Write its charts and monitors.
+export { alterChart, type ChartChange } from '../protocol/chart-change.ts';
+export {
+  broadcast,
+  reply,
+  send,
+  sharedEffect,
+  withEvent,
+  type SharedEffect,
+} from '../protocol/send.ts';
+export { historyIn, linearizable, type Heard, type Told } from '../protocol/linearizable.ts';
+export { observer, type Rules } from '../protocol/observer.ts';
+export { withAnswer, withCall, type History, type Operation } from '../protocol/history.ts';
+
+// Check it.
+export {
+  check,
+  checkSync,
+  CheckRun,
+  type AsyncCheckOptions,
+  type CheckOptions,
+  type CheckResult,
+} from '../check/check.ts';
+export type { Checkpoint, CheckSnapshot } from '../engine/verdict/checkpoint.ts';
+export { searchWorkers } from '../engine/threads/parallel-rounds.ts';
+export type { Workers } from '../engine/explore/workers.ts';
+export type { CoverageItem, CoverageKind, SpecCoverage } from '../coverage/coverage.ts';
+export type { MachineFinding, MachineFindingKind, MachineFindings } from '../machine/finding.ts';
+export type { PropertyResult, SearchOrder, Verdict } from '../engine/verdict/verdict.ts';
+export {
+  checkFaultLevels,
+  type FaultLevel,
+  type FaultLevelOptions,
+  type FaultLevels,
+} from '../check/fault-levels.ts';
+export {
+  walk,
+  walkSync,
+  type AsyncWalkOptions,
+  type WalkedProperty,
+  type WalkOptions,
+  type WalkResult,
+} from '../check/walk/walk.ts';
+export { Simulation } from '../traces/simulation/simulation.ts';
+export type { Choice, Judgement } from '../traces/simulation/stepper.ts';
+export {
+  stateGraph,
+  type GraphOptions,
+  type StateGraph,
+} from '../traces/simulation/state-graph.ts';
+export { FaultlineError, errorCodes, type ErrorCode } from '../errors.ts';
+export { SpecError, type Trace, type TraceStep } from '../engine/verdict/trace.ts';
+
+// Save and replay traces.
+export {
+  traceToJson,
+  type AboutTrace,
+  type TraceFile,
+  type ItfTrace,
+} from '../traces/files/trace-file.ts';
+export { anyTraceFromJson, replayTrace, traceFromJson } from '../traces/files/replay.ts';
+export { replayItf, type ReplayedItf, type ReplayItfOptions } from '../traces/files/replay-itf.ts';
+export { shortenTrace, type ActionsTaken } from '../traces/simulation/shorten.ts';
+export { abstractTrace, type AbstractStep, type AbstractTrace } from '../engine/refinement.ts';
+
+// Compare logs with the protocol.
+export type { FollowedStep } from '../traces/logs/explain-event.ts';
+export {
+  isExplained,
+  LogFollower,
+  type FollowOptions,
+  type Unexplained,
+} from '../traces/logs/follow-log.ts';
+export { modelForLogs, type LoggedEvent, type OptionalKind } from '../traces/logs/logged-event.ts';
+export { LogMerger, traceOfLog } from '../traces/logs/merge-logs.ts';
+
+// Print results.
+export {
+  checkText,
+  levelsText,
+  type CheckTextOptions,
+  type LevelsTextOptions,
+} from '../report/text/check-text.ts';
+export {
+  checkJson,
+  levelsJson,
+  walkJson,
+  type AboutCheck,
+  type CheckJson,
+  type LevelsJson,
+  type WalkJson,
+} from '../report/formats/check-json.ts';
+export { walkText, type WalkTextOptions } from '../report/text/walk-text.ts';
+export { traceText, type TraceTextOptions } from '../report/text/trace-text.ts';
+export { plainPalette, type Palette, type TextOptions } from '../report/text-layout.ts';
+
+// Draw and export traces.
+export { mermaidSequence } from '../report/formats/mermaid.ts';
+export { traceItf } from '../report/formats/trace-itf.ts';
+export { shivizLog } from '../report/formats/shiviz.ts';
+export {
+  spacetimeSvg,
+  spacetimeSvgPages,
+  type SpacetimeSvgOptions,
+} from '../report/spacetime/svg.ts';
+export { spacetimePages, type PagesOptions } from '../report/spacetime/pages.ts';
+export type {
+  MessageArrow as Arrow,
+  Band,
+  Chip,
+  Cut,
+  Happening,
+  Heading,
+  Label,
+  Lane,
+  Mark,
+  StepRow as Row,
+  Spacetime,
+  Stretch,
+  TimerLine,
+} from '../report/spacetime/diagram.ts';
+
+// Draw and export state graphs.
+export {
+  graphAut,
+  graphDot,
+  graphJson,
+  graphMermaid,
+  type GraphJson,
+} from '../report/formats/graph-formats.ts';
+export { graphSvg, type GraphSvgOptions } from '../report/state-graph/svg.ts';
+export { graphPicture, type GraphPictureOptions } from '../report/state-graph/picture.ts';
+export type {
+  DepthBar,
+  GraphPictureEdge,
+  GraphPicture,
+  GraphView,
+  GraphPictureNode,
+} from '../report/state-graph/merge-states.ts';
+
+// Write lessons for the lab.
+export {
+  lesson,
+  reaches,
+  violates,
+  type Goal,
+  type Lesson,
+  type Moment,
+} from '../lessons/lesson.ts';
+export { followLesson, type FollowedStage } from '../lessons/follow-lesson.ts';

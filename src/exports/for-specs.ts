@@ -1,0 +1,17 @@
+// The part of the checker that bundled specs import as `#faultline`, in the command and in the lab. It is small, so that
+// both start fast.
+export { FaultlineError } from '../errors.ts';
+export { boolean, choice, integer } from '../protocol/parameters.ts';
+export { processIds, role } from '../protocol/role.ts';
+export { monitor } from '../protocol/protocol.ts';
+export { propertiesFor, strong, weak } from '../protocol/property.ts';
+export { withTag } from '../protocol/view.ts';
+export { defineProtocol } from '../protocol/protocol.ts';
+export { linearization, withAnswer, withCall } from '../protocol/history.ts';
+export { historyIn, linearizable } from '../protocol/linearizable.ts';
+export { observer } from '../protocol/observer.ts';
+export { alterChart } from '../protocol/chart-change.ts';
+export { broadcast, reply, send, withEvent, sharedEffect } from '../protocol/send.ts';
+export { lesson, reaches, violates } from '../lessons/lesson.ts';
+export { machineFromJson } from '../machine/json.ts';
+export { protocolOfMachine } from '../machine/protocol-of-machine.ts';

@@ -1,0 +1,59 @@
+/**
+ * What only the tests of Faultline itself and its documentation use. It stays importable from `faultline`, but can change.
+ *
+ * @module
+ * @internal
+ */
+
+export { modelOf, type ModelChoices } from '../protocol/model.ts';
+export { ltlText, parseLtl, type LtlFormula } from '../protocol/ltl.ts';
+export { linearization, type Placed, type SequentialObject } from '../protocol/history.ts';
+export {
+  chartOutline,
+  type ChartOutline,
+  type OutlineArrow,
+  type OutlineState,
+} from '../engine/statechart/chart-outline.ts';
+export { publicStart } from '../engine/reference/public-step.ts';
+export { Reference } from '../engine/reference/reference.ts';
+export {
+  startedStep,
+  TimerNames,
+  type ReferenceState,
+} from '../engine/reference/reference-steps.ts';
+export { labelOf, type Action, type EventData } from '../engine/system/action.ts';
+export { isLiveness } from '../protocol/property.ts';
+export type { Frame, Note, ShardLink } from '../check/cluster/shard-notes.ts';
+export { checkTogether, type ClusterOptions } from '../check/cluster/cluster-check.ts';
+export { Random } from '../check/walk/random-walk.ts';
+export { buchiOf, type TemporalFormula, type Buchi } from '../engine/explore/liveness/buchi.ts';
+export {
+  exploredSteps,
+  type ExploredSteps,
+  type ExploredStepsOptions,
+  mergedSteps,
+  partsAlong,
+  type PartAlong,
+} from '../coverage/explored-steps.ts';
+export { Exchanges } from '../engine/symmetry/process-exchange.ts';
+export { storedSlots } from '../engine/verdict/trace.ts';
+export { messageFields, type MessageField } from '../coverage/message-fields.ts';
+export { traceJsonSchema } from '../traces/files/replay.ts';
+export {
+  chartLayout,
+  type ChartLayout,
+  type PlacedArrow,
+  type PlacedState,
+} from '../report/chart/layout.ts';
+export type { LayoutEngine } from '../report/chart/graph.ts';
+export {
+  chartPicture,
+  type ChartMarks,
+  type ChartOverlay,
+  coverageOf,
+  traceInChart,
+  type TraceInChart,
+} from '../report/chart/picture.ts';
+export { flowLayout, type FlowLayout, flowPicture, flowMermaid } from '../report/message-flow.ts';
+export { propertyText, quantifiers } from '../report/text/check-text.ts';
+export { pictureText, type Picture, type PictureOptions } from '../report/svg.ts';

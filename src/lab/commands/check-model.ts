@@ -1,0 +1,144 @@
+import { modelFor, type Settings } from '../../traces/files/link.ts';
+import {
+  canGoWrongText,
+  faultBudgetText,
+  fewerFailures,
+  isProven,
+  worstFound,
+  type Searched,
+} from '../state/what-goes-wrong.ts';
+import { checking, discardCheck, lessonPlace, open, type OpenProtocol } from '../state/lab.ts';
+import { reveal } from '../state/layout.ts';
+import { announcement, notices, tellAndOffer } from '../state/page.ts';
+import { addressOf } from '../state/spec-files.ts';
+import {
+  searchOptions,
+  usualSearch,
+  verdictText,
+  type Checking,
+  type LabSearchOptions,
+} from '../state/worker-messages.ts';
+import { startCheck } from './check.ts';
+import { loadFound } from './counterexample.ts';
+import { stopPlaying } from './player.ts';
+
+/**
+ * Checks the open model, shows the checker, and plays the counterexample to an unexpected violation.
+ *
+ * @param changes - Options that differ from those that the reader has chosen.
+ */
+export function startChecking(changes: Partial<LabSearchOptions> = {}): void {
+  reveal('check');
+  const shown = open.value;
+  if (shown === undefined || checking.value.kind === 'running') return;
+  void search(shown, shown.settings, { ...searchOptions.value, ...changes }).then((ended) => {
+    checking.value = ended;
+    if (ended.kind !== 'done') return;
+    const { checked } = ended;
+    announcement.value = `Check finished: ${verdictText(checked)}.`;
+    const worst = worstFound([{ model: shown.model, checked }]);
+    // The reader may have taken steps in the meantime, and a lesson has its own.
+    const isFree = open.value?.session === shown.session && lessonPlace.value === undefined;
+    if (worst?.isKnown === false && isFree) loadFound(worst.property);
+  });
+}
+
+/**
+ * Checks whether the protocol could ever go wrong, and plays a shortest way there: from its initial state, within the
+ * chosen size, and with the failures that this model allows. If it has too many states, fewer failures are tried, too.
+ */
+export function tellWhatCanGoWrong(): void {
+  const shown = open.value;
+  if (shown !== undefined) void lookForViolation(shown, usualSearch, []);
+}
+
+/** @param known - The searches with fewer failures that have already ended. */
+async function lookForViolation(
+  shown: OpenProtocol,
+  options: LabSearchOptions,
+  known: readonly Searched[],
+): Promise<void> {
+  stopPlaying();
+  const { model, settings } = shown;
+  const ended = await search(shown, settings, options, faultBudgetText(model));
+  if (ended.kind !== 'done') {
+    checking.value = ended;
+    notices.value = [ended.problem];
+    return;
+  }
+  const whole = { model, checked: ended.checked };
+  const isOpen = (searches: readonly Searched[]) =>
+    ended.checked.ending !== 'complete' && worstFound(searches)?.isKnown !== false;
+  const smaller = known.length === 0 && isOpen([whole]) ? await searchSmaller(shown) : known;
+  // The checker shows only results about the model that is open.
+  checking.value = ended;
+  const worst = worstFound([whole, ...smaller]);
+  if (worst !== undefined) loadFound(worst.property);
+  const answer = canGoWrongText(whole, smaller);
+  announcement.value = answer;
+  if (isOpen([whole, ...smaller]) && ended.checked.ending === 'statesMax') {
+    const take = () => void lookForViolation(shown, { ...options, statesMax: undefined }, smaller);
+    tellAndOffer(answer, { word: 'Check all states', take });
+  } else notices.value = [answer];
+}
+
+/** Checks the model with fewer and fewer failures, until one has a result. */
+async function searchSmaller(shown: OpenProtocol): Promise<readonly Searched[]> {
+  const searches: Searched[] = [];
+  for (const round of fewerFailures(shown.model)) {
+    for (const budgets of round) {
+      const settings = { ...shown.settings, budgets: { ...shown.settings.budgets, ...budgets } };
+      const model = possibleModel(shown, settings);
+      const ended = model && (await search(shown, settings, usualSearch, faultBudgetText(model)));
+      if (model && ended?.kind === 'done') searches.push({ model, checked: ended.checked });
+    }
+    if (searches.some(isProven) || worstFound(searches)?.isKnown === false) break;
+  }
+  return searches;
+}
+
+/** Undefined if the protocol has failures that depend on one that is left out. */
+function possibleModel({ model }: OpenProtocol, settings: Settings) {
+  try {
+    return modelFor(model.protocol, settings);
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * Replaces the last check by a new one, and shows its progress.
+ *
+ * @param failures - The failures in words, if notices should tell the progress, too.
+ * @returns How it has ended. It never settles if the check is discarded.
+ */
+function search(
+  { entry }: OpenProtocol,
+  settings: Settings,
+  options: LabSearchOptions,
+  failures?: string,
+): Promise<Extract<Checking, { kind: 'done' | 'failed' }>> {
+  const order = { module: addressOf(entry.module), protocol: entry.protocol, settings, options };
+  return new Promise((resolve) => {
+    discardCheck(() =>
+      startCheck(order, (news) => {
+        if (news.kind === 'done' || news.kind === 'failed') resolve(news);
+        else checking.value = news;
+        if (failures !== undefined) tellProgress(news, failures);
+      }),
+    );
+  });
+}
+
+function tellProgress(news: Checking, failures: string): void {
+  if (news.kind !== 'running' && news.kind !== 'stopped') return;
+  const { distinct, liveness } = news.counters;
+  const states = `${distinct.toLocaleString('en')} states`;
+  if (news.kind === 'stopped') {
+    const notice = `Stopped without an answer, after ${states} ${failures}.`;
+    tellAndOffer(notice, { word: 'Continue', take: news.resume });
+  } else {
+    const cycles = liveness === undefined ? '' : ', and now their cycles';
+    tellAndOffer(`Checking ${failures}: ${states}${cycles}…`, { word: 'Stop', take: news.stop });
+  }
+}

@@ -1,0 +1,227 @@
+import { inReadingOrder } from '../../report/text-layout.ts';
+import { linkIn, linkText, settingsOf, unreadStep, type Link } from '../../traces/files/link.ts';
+import type { TraceFile } from '../../traces/files/trace-file.ts';
+import { linkToRun, openLink } from '../../traces/files/trace-link.ts';
+import type { Lesson } from '../../lessons/lesson.ts';
+import { ModelStepper } from '../../traces/simulation/stepper.ts';
+import { panesOfLesson, playOfStage } from '../session/lessons.ts';
+import { wholeSentence } from '../session/wording.ts';
+import { alarmsAt, discardCheck, lessonPlace, open, type LessonPlace } from '../state/lab.ts';
+import { isPresented, presenterView, shownPanes, showOnly } from '../state/layout.ts';
+import {
+  address,
+  alarm,
+  announcement,
+  notices,
+  pageState,
+  problemOf,
+  specs,
+} from '../state/page.ts';
+import { addressOf, loadSpec } from '../state/spec-files.ts';
+import { begin, selectedNode, withCycle, type Run } from '../../traces/simulation/run.ts';
+import { follow } from '../../traces/simulation/script.ts';
+import { playOf, type Play } from '../session/play.ts';
+
+/** Opens the page that an address stands for. */
+export async function openAddress(hash: string): Promise<void> {
+  address.value = location.href;
+  const link = linkIn(hash);
+  const entry = specs.value.find(({ name }) => name === link?.settings.spec);
+  if (link === undefined || entry === undefined) {
+    discardCheck();
+    open.value = undefined;
+    notices.value =
+      link === undefined ? [] : [`There is no protocol "${link.settings.spec}" here.`];
+    pageState.value = { kind: 'front' };
+    return;
+  }
+  try {
+    const loaded = await loadSpec(addressOf(entry.module), entry.protocol);
+    const lesson = loaded.lessons.find(({ id }) => id === link.lesson?.id);
+    const place = lesson && { lesson, stage: link.lesson?.stage ?? 0 };
+    const { settings, session, problems } = openLink(loaded.protocol, link);
+    // A link without a model or steps opens the stage at its start.
+    const isPlain = link.settings.size === undefined && link.choices.length === 0;
+    const stagePlay =
+      place === undefined || !isPlain
+        ? playOf(settings, session)
+        : playOfStage({ protocol: loaded.protocol, spec: entry.name, ...place });
+    const before = [open.value?.entry, lessonPlace.value?.lesson.id];
+    const isOtherPage = before[0] !== entry || before[1] !== lesson?.id;
+    // The browser keeps the position in the page before, and restores it when that one is loaded again.
+    if (isOtherPage && pageState.value.kind !== 'loading') {
+      scrollTo(0, 0);
+      // In a lesson, only this part scrolls.
+      document.querySelector('.columns')?.scrollTo(0, 0);
+    }
+    discardCheck();
+    open.value = { ...stagePlay, entry, loaded };
+    lessonPlace.value = place;
+    const unread = unreadStep(hash);
+    notices.value = [
+      ...(unread === undefined ? [] : [unread]),
+      ...lessonNotice(link, lesson),
+      ...problems.map(({ problem }) => problem),
+    ];
+    openPanes(link, place);
+    pageState.value = { kind: 'lab' };
+    document.title = `${inReadingOrder(entry.title)} · Faultline lab`;
+  } catch (error) {
+    pageState.value = { kind: 'failed', problem: problemOf(error) };
+  }
+}
+
+/** Shows the panes of a link; without any, those that its lesson needs. */
+function openPanes({ panes }: Link, place: LessonPlace | undefined): void {
+  isPresented.value = panes?.join() === presenterView;
+  const own = place && panesOfLesson(place);
+  showOnly(isPresented.value ? own : (panes ?? own));
+}
+
+function lessonNotice({ lesson }: Link, known: Lesson | undefined): readonly string[] {
+  if (lesson === undefined || known !== undefined) return [];
+  return [`There is no lesson "${lesson.id}".`];
+}
+
+/** Opens a trace file. */
+export async function openTraceFile(text: string): Promise<void> {
+  try {
+    // The schema is large, and few readers open a file.
+    const { traceFromJson } = await import('../../traces/files/replay.ts');
+    await openTrace(await traceFromJson(text));
+  } catch (error) {
+    notices.value = [problemOf(error)];
+  }
+}
+
+async function openTrace(file: TraceFile): Promise<void> {
+  const entry = specs.value.find(({ protocol }) => protocol === file.protocol);
+  if (entry === undefined) {
+    notices.value = [
+      `The trace is of the protocol "${file.protocol}", which this lab does not include.`,
+    ];
+    return;
+  }
+  if (open.value?.entry !== entry) await openAddress(`#${entry.name}`);
+  const shown = open.value;
+  if (shown?.entry !== entry) return;
+  const { replayTrace } = await import('../../traces/files/replay.ts');
+  const { protocol } = shown.loaded;
+  const trace = replayTrace(protocol, file);
+  const { settings, isExact } = settingsOf(trace.model, entry.name);
+  const stepper = new ModelStepper(trace.model);
+  const steps = trace.steps.map(({ action }) => action);
+  const { session } = follow(begin(stepper, trace.initial), { steps });
+  const cycled = trace.cycle === undefined ? session : withCycle(session, trace.cycle);
+  showPlay(
+    playOf(settings, cycled),
+    isExact ? [] : ['The network or fault settings of this file cannot be stored in a link.'],
+  );
+}
+
+/** Replaces the session and keeps the model. */
+export function show(session: Run, how: AddressKind = 'step'): void {
+  const before = open.value;
+  if (before === undefined) return;
+  open.value = { ...before, session };
+  writeAddress(how);
+  tellStep(session);
+}
+
+/** Replaces the model and keeps the protocol. */
+export function showPlay(play: Play, found: readonly string[] = []): void {
+  const before = open.value;
+  if (before === undefined) return;
+  discardCheck();
+  open.value = { ...before, ...play };
+  notices.value = found;
+  writeAddress('place');
+  tellStep(play.session);
+}
+
+/** Writes the current state into the address. */
+export function writeAddress(kind: AddressKind): void {
+  const shown = open.value;
+  if (shown === undefined) return;
+  const place = lessonPlace.value;
+  const panes = shownPanes(place && panesOfLesson(place));
+  putIntoAddress(kind, () => {
+    const lesson = place && { id: place.lesson.id, stage: place.stage };
+    const link = linkToRun(shown.settings, shown.session, lesson);
+    return linkText({ ...link, panes });
+  });
+}
+
+function tellStep(session: Run): void {
+  const shown = open.value;
+  const node = selectedNode(session);
+  if (shown === undefined) return;
+  const { depth, taken } = node;
+  announcement.value =
+    taken === undefined ? 'The initial state.' : `Step ${depth}. ${wholeSentence(taken)}`;
+  try {
+    const violated = alarmsAt(node);
+    alarm.value = violated.length === 0 ? '' : `Violated: ${violated.join(', ')}.`;
+  } catch {
+    alarm.value = 'The spec throws an error in this state.';
+  }
+}
+
+/**
+ * How to write an address: `step` replaces the current history entry, `place` adds one that the back button returns
+ * to.
+ */
+export type AddressKind = 'step' | 'place';
+
+/** A link that is not yet in the address. */
+interface Waiting {
+  readonly kind: AddressKind;
+  /** The previous link. If the reader has followed another one since, this link is dropped. */
+  readonly before: string;
+  readonly linkOf: () => string;
+}
+
+let waiting: Waiting | undefined;
+let timer: ReturnType<typeof setTimeout> | undefined;
+
+/** A step is written after this pause, in milliseconds, because writing an address is slow. */
+const restMs = 100;
+/** The pause after the browser has refused an address. */
+const patienceMs = 1000;
+
+/**
+ * Writes a link to the address: steps after a pause, everything else immediately.
+ *
+ * @param linkOf - Makes the link to the current state, from `#` on.
+ */
+function putIntoAddress(kind: AddressKind, linkOf: () => string): void {
+  // The back button should return to the last step.
+  if (kind === 'place') writePendingLink();
+  waiting = { kind, before: location.hash, linkOf };
+  if (kind === 'place') writePendingLink();
+  else writeAfter(restMs);
+}
+
+/** Writes the pending link. */
+export function writePendingLink(): void {
+  const written = waiting;
+  clearTimeout(timer);
+  waiting = undefined;
+  if (written?.before !== location.hash) return;
+  const link = written.linkOf();
+  if (link === location.hash) return;
+  try {
+    if (written.kind === 'place') history.pushState(null, '', link);
+    else history.replaceState(null, '', link);
+    address.value = location.href;
+  } catch {
+    // Safari allows 100 addresses in 30 seconds, which fast playback exceeds.
+    waiting = written;
+    writeAfter(patienceMs);
+  }
+}
+
+function writeAfter(ms: number): void {
+  clearTimeout(timer);
+  timer = setTimeout(writePendingLink, ms);
+}

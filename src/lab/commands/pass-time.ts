@@ -1,0 +1,107 @@
+import { computed, signal } from '@preact/signals';
+import type { Envelope } from '../../protocol/role.ts';
+import { channelText } from '../../report/network/network-step.ts';
+import { selectedNode, take } from '../../traces/simulation/run.ts';
+import type { Step } from '../../traces/simulation/step.ts';
+import { Random } from '../../check/walk/random-walk.ts';
+import { PassingTime, type Countdowns } from '../session/passing-time.ts';
+import { open } from '../state/lab.ts';
+import { notices } from '../state/page.ts';
+import { show } from './open.ts';
+import { keepOn, playing, playMs, seed, speed, stopPlaying } from './player.ts';
+
+/** What the reader has done to a message that stays in flight: it arrives when they deliver it, or never. */
+export type Held = 'delayed' | 'dropped';
+
+/** The messages in flight that time doesn't deliver, by their texts. */
+export const held = signal<ReadonlyMap<string, Held>>(new Map());
+
+/** What the reader has done to a message; undefined if it arrives by itself. */
+export function heldAs(message: Envelope): Held | undefined {
+  return held.value.get(channelText(message));
+}
+
+/** Holds a message back while time passes, or lets it go again. */
+export function holdBack(message: Envelope, how: Held): void {
+  const text = channelText(message);
+  const others = [...held.value].filter(([one]) => one !== text);
+  held.value = new Map(heldAs(message) === how ? others : [...others, [text, how]]);
+}
+
+/** Whether time waits, because the reader is choosing what to do to a process or a message. */
+export const isTimeWaiting = signal(false);
+
+/** The duration of a moment in which no step is taken, in milliseconds at normal speed. */
+const momentMs = 100;
+
+const lastCountdowns = signal<Countdowns | undefined>(undefined);
+
+/** What is under way between two steps; undefined unless time passes. */
+export const countdowns = computed(() =>
+  playing.value === 'time' ? lastCountdowns.value : undefined,
+);
+
+/**
+ * Lets time pass, also after the reader has interfered, until an unexpected violation occurs. Or stops it. When nothing
+ * more changes by itself, time waits for the reader.
+ */
+export function passTime(): void {
+  if (playing.value !== 'no') {
+    stopPlaying();
+    return;
+  }
+  const random = new Random(seed.value);
+  seed.value += 1;
+  let isFirst = true;
+  const time = new PassingTime({
+    fraction: () => random.fraction(),
+    isHeld: (message) => heldAs(message) !== undefined,
+    // The reader has dropped one message, not those that are sent later. At first, time hears of earlier steps.
+    onSent: (message) => {
+      if (!isFirst && heldAs(message) === 'dropped') holdBack(message, 'dropped');
+    },
+  });
+  const protocol = open.value?.loaded.protocol;
+  let [last, quiet]: (Step | undefined)[] = [];
+  let isNewStep = false;
+  notices.value = [];
+  const next = () => {
+    const shown = open.value;
+    if (shown === undefined || shown.loaded.protocol !== protocol) return false;
+    const here = selectedNode(shown.session);
+    // What the reader has done is played, too.
+    isNewStep = last !== undefined && here !== last;
+    last = here;
+    if (isNewStep || isTimeWaiting.value) return true;
+    forgetArrived(here);
+    const choice = time.next(here);
+    isFirst = false;
+    lastCountdowns.value = time.countdowns();
+    const taken = choice === undefined ? undefined : here.enabled[choice];
+    if (choice === undefined || taken === undefined) {
+      if (!time.isQuiet || quiet === here) return true;
+      quiet = here;
+      notices.value = [
+        'Nothing more changes by itself. Click a process or a message to interfere.',
+      ];
+      return true;
+    }
+    const session = take(shown.session, choice, taken);
+    show(session);
+    last = selectedNode(session);
+    isNewStep = true;
+    const expected = protocol.expectationsFor(shown.model.parameters);
+    return last.violated.every(
+      (name) => expected[name] === 'violated' || here.violated.includes(name),
+    );
+  };
+  keepOn('time', next, () => (isNewStep ? playMs() : 0) + momentMs / speed.value);
+}
+
+/** Forgets the held messages that are no longer in flight. */
+function forgetArrived({ state }: Step): void {
+  if (held.value.size === 0) return;
+  const inFlight = new Set(state.messages.map(channelText));
+  const kept = [...held.value].filter(([text]) => inFlight.has(text));
+  if (kept.length < held.value.size) held.value = new Map(kept);
+}

@@ -1,0 +1,305 @@
+import { signal } from '@preact/signals';
+import { faultKinds } from '../../protocol/faults.ts';
+import { counted } from '../../report/text-layout.ts';
+import { actionStyles } from '../../report/step-words.ts';
+import {
+  linkedBudgets,
+  modelFor,
+  settingsOf,
+  type BudgetName,
+  type Settings,
+} from '../../traces/files/link.ts';
+import type { TraceFile } from '../../traces/files/trace-file.ts';
+import { ModelStepper, type Enabled } from '../../traces/simulation/stepper.ts';
+import { faultBudgets } from '../session/faults.ts';
+import { swapped } from '../session/swap.ts';
+import { open, type OpenModel, type OpenProtocol } from '../state/lab.ts';
+import { announcement, notices, problemOf, tellUndoable } from '../state/page.ts';
+import { show, showPlay } from './open.ts';
+import { playing, stopPlaying } from './player.ts';
+import {
+  begin,
+  branchOf,
+  enabledHere,
+  stepsTo,
+  restored,
+  select,
+  selectedNode,
+  selectStep,
+  shownTips,
+  take,
+  withBranchName,
+  withoutBranch,
+  type Run,
+} from '../../traces/simulation/run.ts';
+import { follow } from '../../traces/simulation/script.ts';
+import { playOf, type Play } from '../session/play.ts';
+
+/** Takes the enabled action with this index. */
+export function takeAction(choice: number): void {
+  const shown = open.value;
+  if (shown === undefined) return;
+  const { session } = shown;
+  const taken = enabledHere(shown)[choice];
+  if (taken === undefined) return;
+  // Time passes on after the reader has interfered.
+  if (playing.value !== 'time') stopPlaying();
+  const next = take(session, choice, taken);
+  const isBranch = next.nodes.length > session.nodes.length && session.selected !== session.tip;
+  show(next, isBranch ? 'place' : 'step');
+  if (isBranch) {
+    tellUndoable('This is a new branch. Your earlier steps are kept under Branches.', () => {
+      show(session, 'place');
+    });
+  } else notices.value = [];
+}
+
+/**
+ * Takes a failure. If the model doesn't allow it, the model is changed first, and the reader is told.
+ *
+ * @param isWanted - Whether an action is this failure.
+ * @param wall - For a partition, the processes on one side.
+ */
+export function allowAndTake(
+  name: BudgetName,
+  isWanted: (one: Enabled) => boolean,
+  wall?: readonly string[],
+): void {
+  const shown = open.value;
+  if (shown === undefined) return;
+  const before = enabledHere(shown).findIndex(isWanted);
+  if (before >= 0) {
+    takeAction(before);
+    return;
+  }
+  const { budgets, walls = [] } = shown.settings;
+  const max = faultBudgets(shown.model).find((one) => one.name === name)?.max ?? 0;
+  const more = typeof max === 'number' ? max + 1 : 1;
+  const allowed = { budgets: { ...budgets, [name]: more } };
+  const ways = [allowed, ...(wall === undefined ? [] : [{ ...allowed, walls: [...walls, wall] }])];
+  try {
+    for (const changes of ways) {
+      const { play } = inOtherModel(shown, changes);
+      const choice = selectedNode(play.session).enabled.findIndex(isWanted);
+      if (choice < 0) continue;
+      showPlay(play);
+      takeAction(choice);
+      const kind = linkedBudgets.find((one) => one.name === name)?.kind ?? 'drop';
+      const [one, many] = faultKinds[kind].noun;
+      notices.value = [
+        `The model did not allow this failure. Now it allows up to ${counted(more, one, many)}.`,
+      ];
+      return;
+    }
+    notices.value = ['This is not possible now.'];
+  } catch (error) {
+    notices.value = [problemOf(error)];
+  }
+}
+
+/** The indices of the enabled actions in the order in which they are listed and numbered. */
+export function shownOrder(shown: OpenProtocol): readonly number[] {
+  const enabled = enabledHere(shown);
+  const kinds = Object.keys(actionStyles);
+  const rankOf = (place: number) => kinds.indexOf((enabled[place] as Enabled).action.kind);
+  // Actions of the same kind keep their order.
+  return [...enabled.keys()].sort((one, other) => rankOf(one) - rankOf(other));
+}
+
+/** Selects a step of the branch by its number, or relative to the selected step. This stops playback. */
+export function goTo(where: { readonly step: number } | { readonly by: number }): void {
+  const session = open.value?.session;
+  if (session === undefined) return;
+  stopPlaying();
+  const depth = 'step' in where ? where.step : selectedNode(session).depth + where.by;
+  show(selectStep(session, depth));
+}
+
+/** Swaps a step with the one before it, in a new branch, if the model allows it. */
+export function swapWithBefore(step: number): void {
+  const shown = open.value;
+  if (shown === undefined) return;
+  const swap = swapped(shown.session, step);
+  if (swap.kind === 'refused') return;
+  show(swap.make(), 'place');
+  tellUndoable(
+    `Steps ${step - 1} and ${step} are swapped in a new branch, which reaches the same state.`,
+    () => show(shown.session, 'place'),
+  );
+}
+
+/** Selects any node of the tree. */
+export function goToNode(id: number): void {
+  const session = open.value?.session;
+  if (session !== undefined) show(select(session, id), 'place');
+}
+
+/** Starts in an initial state. */
+export function beginIn(initial: number): void {
+  const shown = open.value;
+  if (shown !== undefined) show(begin(selectedNode(shown.session).stepper, initial), 'place');
+}
+
+/** Opens another model of the protocol and repeats the current steps as far as they are possible. */
+export function changeModel(changes: Partial<Settings>, keepSteps = true): void {
+  const shown = open.value;
+  if (shown === undefined) return;
+  try {
+    const { play, left } = inOtherModel(shown, changes, keepSteps);
+    showPlay(play, left);
+  } catch (error) {
+    notices.value = [problemOf(error)];
+  }
+}
+
+/**
+ * Prepares another model of the protocol without showing it.
+ *
+ * @returns The model, and a notice if some steps are not possible in it.
+ * @throws FaultlineError `FL1xx` for an invalid choice.
+ */
+export function inOtherModel(
+  { settings: own, loaded, session: before }: OpenProtocol,
+  changes: Partial<Settings>,
+  keepSteps = true,
+): { readonly play: Play; readonly left: readonly string[] } {
+  const settings = { ...own, ...changes };
+  const stepper = new ModelStepper(modelFor(loaded.protocol, settings));
+  const branch = branchOf(before);
+  const labels = keepSteps ? branch.flatMap(({ taken }) => taken?.label ?? []) : [];
+  const { session, steps } = follow(begin(stepper, branch[0]?.choice), { steps: labels });
+  const isWhole = steps === labels.length;
+  const left = `Only ${steps} of the ${labels.length} steps are possible in this model.`;
+  // Keep the selected step.
+  const play = playOf(settings, selectStep(session, selectedNode(before).depth));
+  return { play, left: isWhole ? [] : [left] };
+}
+
+/** Shows a trace from the worker, such as the one to an error in the spec. */
+export function loadTrace(trace: TraceFile): void {
+  const shown = open.value;
+  if (shown !== undefined) loadSteps(shown, trace, []);
+}
+
+/** Shows the steps of a trace as far as they are possible. */
+export function loadSteps(
+  shown: OpenProtocol,
+  trace: TraceFile,
+  fairBecause: readonly string[],
+): void {
+  const { session: before } = shown;
+  const actions = trace.steps.map(({ action }) => action);
+  const root = before.nodes[0];
+  const from: Run =
+    root?.choice === trace.initial
+      ? select(before, 0)
+      : begin(selectedNode(before).stepper, trace.initial);
+  const { cycleStart } = trace;
+  const { session, steps } = follow(from, { steps: actions, cycleStart, fairBecause });
+  show(session, 'place');
+  notices.value =
+    steps === actions.length
+      ? []
+      : [`Only ${steps} of the ${actions.length} steps of the trace are possible.`];
+}
+
+/** The reader's guess which property a mutation violates. */
+const foreseen = signal<{ readonly mutation: string; readonly property: string } | undefined>(
+  undefined,
+);
+
+/** The reader's guess which property is violated; undefined if there is none. */
+export function guessedProperty({ settings }: OpenModel): string | undefined {
+  const said = foreseen.value;
+  return said?.mutation === settings.mutation ? said?.property : undefined;
+}
+
+/** Stores the reader's guess which property is violated. */
+export function guessProperty(property: string): void {
+  const mutation = open.value?.settings.mutation;
+  if (mutation !== undefined) foreseen.value = { mutation, property };
+}
+
+/**
+ * Applies a mutation in the smallest model that shows the bug. Without a mutation, restores the protocol and keeps
+ * the model, so that both can be compared.
+ */
+export function applyMutation(mutation: string | undefined): void {
+  const shown = open.value;
+  if (shown === undefined) return;
+  foreseen.value = undefined;
+  if (mutation !== undefined) {
+    changeModel({ mutation, size: undefined, parameters: {}, budgets: {} });
+    return;
+  }
+  const mended = { ...shown.model, mutation: undefined };
+  changeModel(settingsOf(mended, shown.settings.spec).settings);
+}
+
+/** Whether this is the model in which the mutation is known to cause a violation. */
+export function isSmallest({ settings: { size, parameters, budgets } }: OpenModel): boolean {
+  const chosen = [...Object.keys(parameters), ...Object.keys(budgets)];
+  return size === undefined && chosen.length === 0;
+}
+
+/** Two branches to compare, by their last nodes, and the selected step of each. */
+export interface Comparing {
+  readonly left: number;
+  readonly right: number;
+  readonly leftStep: number;
+  readonly rightStep: number;
+}
+
+/** The comparison that is open; undefined if there is none. */
+export const comparing = signal<Comparing | undefined>(undefined);
+
+/** The name of a branch: the reader's, or its position in the list. */
+export function branchName(session: Run, tip: number): string {
+  const own = session.names.get(tip);
+  if (own !== undefined) return own;
+  const place = shownTips(session).findIndex(({ id }) => id === tip);
+  return place < 0 ? 'a deleted branch' : `branch ${place + 1}`;
+}
+
+/** Renames a branch. */
+export function renameBranch(tip: number, name: string): void {
+  const session = open.value?.session;
+  if (session === undefined) return;
+  const next = withBranchName(session, tip, name);
+  show(next);
+  announcement.value = `The branch is now called ${branchName(next, tip)}.`;
+}
+
+/** Hides a branch. It can be restored from the list of branches. */
+export function deleteBranch(tip: number): void {
+  const session = open.value?.session;
+  if (session === undefined) return;
+  const name = branchName(session, tip);
+  if (comparing.value?.left === tip || comparing.value?.right === tip) comparing.value = undefined;
+  show(withoutBranch(session, tip), 'place');
+  tellUndoable(`Deleted ${name}. You can restore it under Branches.`, () => {
+    show(session, 'place');
+  });
+}
+
+/** Restores a deleted branch. */
+export function restoreBranch(tip: number): void {
+  const session = open.value?.session;
+  if (session !== undefined) show(restored(session, tip));
+}
+
+/** Compares a branch with the current one, starting at their last states. */
+export function compareWith(right: number): void {
+  const session = open.value?.session;
+  if (session === undefined) return;
+  const left = session.tip;
+  const endOf = (tip: number) => stepsTo(session, tip).length - 1;
+  comparing.value = { left, right, leftStep: endOf(left), rightStep: endOf(right) };
+  announcement.value = `${branchName(session, left)} beside ${branchName(session, right)}.`;
+}
+
+/** Selects the step of one branch whose state is compared. */
+export function compareStep(side: 'left' | 'right', step: number): void {
+  const now = comparing.value;
+  if (now !== undefined) comparing.value = { ...now, [`${side}Step`]: step };
+}

@@ -1,0 +1,203 @@
+import type { Protocol } from '../../protocol/protocol.ts';
+import { modelFor, settingsFor, type Settings } from '../../traces/files/link.ts';
+import { courses } from '../../lessons/courses.ts';
+import { stageStart, stepsOfStage } from '../../lessons/follow-lesson.ts';
+import type { DoStage, Lesson, Stage } from '../../lessons/lesson.ts';
+import type { Model } from '../../protocol/model.ts';
+import type { Envelope } from '../../protocol/role.ts';
+import { channelText } from '../../report/network/network-step.ts';
+import { ModelStepper, type Enabled } from '../../traces/simulation/stepper.ts';
+import { begin, selectedNode } from '../../traces/simulation/run.ts';
+import { fitsLabel, follow } from '../../traces/simulation/script.ts';
+import { playOf, type Play } from './play.ts';
+
+/** A lesson with a single task, which can be taken without being a course: to break a rule by hand. */
+export function isTask({ stages }: Lesson): boolean {
+  return stages.length === 1 && stages[0]?.kind === 'do';
+}
+
+/** The task whose model is exactly this one; undefined if there is none. */
+export function taskWith(settings: Settings, lessons: readonly Lesson[]): Lesson | undefined {
+  return lessons.find(
+    (lesson) =>
+      isTask(lesson) && isModelOfStage(settings, { spec: settings.spec, lesson, stage: 0 }),
+  );
+}
+
+/** A lesson that the lab can open. */
+interface ListedLesson extends Pick<Lesson, 'id' | 'title' | 'number'> {
+  /** The name of its protocol. */
+  readonly spec: string;
+}
+
+/** A link to a lesson, from `#` on. */
+export type LessonLink = NonNullable<Lesson['next']>;
+
+/**
+ * The lessons to continue with, the best one first. After a numbered lesson, it is the next number. After a story or a task,
+ * it is the next one of its course, or the first lesson about the same protocol.
+ *
+ * @param spec - The name of the protocol of the lesson.
+ * @param listed - All lessons, in the order of their numbers.
+ * @param done - The ids of the completed lessons.
+ */
+export function lessonsAfter(
+  { id, number, next }: Pick<Lesson, 'id' | 'number' | 'next'>,
+  spec: string,
+  { listed, done }: { readonly listed: readonly ListedLesson[]; readonly done: readonly string[] },
+): readonly LessonLink[] {
+  const linkWhere = (isWanted: (one: ListedLesson) => boolean): LessonLink | undefined => {
+    const found = listed.find(isWanted);
+    return found && { title: found.title, link: `#${found.spec}?n=${found.id}.0` };
+  };
+  const course = courses.find(({ lessons }) => lessons.includes(id))?.lessons ?? [];
+  const idInCourse = course[course.indexOf(id) + 1];
+  const isKnown = done.some((one) => next?.link.includes(`?n=${one}.`) === true);
+  const related = linkWhere((one) => one.id === idInCourse) ?? (isKnown ? undefined : next);
+  const links =
+    number === undefined
+      ? [related ?? linkWhere((one) => one.spec === spec && one.number !== undefined)]
+      : [linkWhere((one) => one.number === number + 1), related];
+  return links.flatMap((one, index) =>
+    one === undefined || (index > 0 && one.link === links[0]?.link) ? [] : one,
+  );
+}
+
+function textOf({ spec, size, mutation, parameters, budgets }: Settings): string {
+  const sorted = (values: object) => Object.entries(values).sort(([a], [b]) => (a < b ? -1 : 1));
+  return JSON.stringify([spec, size, mutation, sorted(parameters), sorted(budgets)]);
+}
+
+/** A stage of a lesson, and the protocol it is about. */
+export interface StagePlace {
+  readonly protocol: Protocol;
+  /** The name of the spec. */
+  readonly spec: string;
+  readonly lesson: Lesson;
+  /** Counted from 0. */
+  readonly stage: number;
+}
+
+/** The ids of the panes that a lesson has asked for up to a stage; undefined for all. */
+export function panesOfLesson({
+  lesson,
+  stage,
+}: Pick<StagePlace, 'lesson' | 'stage'>): readonly string[] | undefined {
+  const { panes, stages } = lesson;
+  if (panes === undefined) return undefined;
+  // The chart in which a state is predicted would only take room from later pictures.
+  const added = stages
+    .slice(0, stage + 1)
+    .flatMap((one, index) => (one.kind === 'foresee' && index < stage ? [] : (one.panes ?? [])));
+  return [...new Set(['lesson', ...panes, ...added])];
+}
+
+/**
+ * The violations that a lesson points out. A stage is about one property: that of its task or, for a question, that of
+ * the task before it. A stage without one points out only what is unexpected, so that normal behavior is no alarm.
+ *
+ * @param violated - The names of the violated properties.
+ * @param isExpected - Whether the model is known to violate a property.
+ */
+export function violationsOfStage(
+  { lesson: { stages }, stage }: Pick<StagePlace, 'lesson' | 'stage'>,
+  violated: readonly string[],
+  isExpected: (name: string) => boolean,
+): readonly string[] {
+  // Nothing is left to point out after the last stage.
+  if (stage >= stages.length) return [];
+  const own = stages[stage];
+  const task = own?.kind === 'tell' ? own : stages.slice(0, stage + 1).findLast(isDoing);
+  if (task?.goal.property !== undefined) {
+    return violated.filter((name) => name === task.goal.property);
+  }
+  const aim = task?.kind === 'do' ? task.aim : undefined;
+  const isAsked = aim === 'break' || aim === 'avoid';
+  return violated.filter((name) => isAsked || !isExpected(name)).slice(0, 1);
+}
+
+function isDoing(stage: Stage): stage is DoStage {
+  return stage.kind === 'do';
+}
+
+/** The largest number of messages that count as few. */
+const fewMax = 6;
+
+/**
+ * The texts of the messages that a stage is not about: those that are in flight when it starts, and that neither its
+ * solution nor an answer uses. A few are no clutter, unless the network keeps messages.
+ */
+export function leftoverMessages(
+  { lesson, stage }: Pick<StagePlace, 'lesson' | 'stage'>,
+  stepper: ModelStepper,
+): ReadonlySet<string> {
+  const own = lesson.stages[stage];
+  if (own === undefined) return new Set();
+  const start = stageStart(lesson, stage);
+  const refutations = own.kind === 'ask' ? Object.values(own.refutations ?? {}) : [];
+  const next = refutations.flatMap(({ steps }) =>
+    steps.filter((one) => !start.steps.includes(one)),
+  );
+  // Another receiver often solves a task, too.
+  const solution = stepsOfStage(own).map((step) =>
+    own.kind === 'do' ? step.replace(/ → \S+$/, ' → *') : step,
+  );
+  const uses = [...solution, ...next, ...(own.keeps ?? []).map((kept) => `deliver ${kept}`)];
+  const { messages } = selectedNode(follow(begin(stepper), start).session).state;
+  if (stepper.model.network.delivery !== 'keeps' && messages.length <= fewMax) return new Set();
+  return new Set(
+    messages
+      .map(channelText)
+      .filter((text) => !uses.some((step) => fitsLabel(step, `deliver ${text}`))),
+  );
+}
+
+/** The indices of the messages that are among the {@link leftoverMessages}. */
+export function indicesAmong(
+  messages: readonly Envelope[],
+  left: ReadonlySet<string>,
+): ReadonlySet<number> {
+  return new Set(messages.flatMap((one, index) => (left.has(channelText(one)) ? index : [])));
+}
+
+/**
+ * Whether a short list of actions has this one. A network that keeps messages can deliver each of them forever, mostly
+ * without effect.
+ *
+ * @param left - The {@link leftoverMessages} of the stage.
+ */
+export function isWorthListing(
+  { action, label, isIdle }: Enabled,
+  { network }: Model,
+  {
+    stage,
+    left,
+  }: { readonly stage?: Stage | undefined; readonly left?: ReadonlySet<string> | undefined },
+): boolean {
+  if (stage?.kind === 'do' && stage.solution.includes(label)) return true;
+  if (isIdle && network.delivery === 'keeps') return false;
+  if (action.kind !== 'deliver') return true;
+  const text = channelText({ ...action.message, from: action.from, to: action.process });
+  return left?.has(text) !== true;
+}
+
+/** The model of a stage. */
+function settingsOfStage({ spec, lesson, stage }: Omit<StagePlace, 'protocol'>): Settings {
+  const { size, parameters, mutation, faults } = stageStart(lesson, stage).model;
+  // Settings contain text, as in links.
+  const texts = Object.entries(parameters).map(([name, value]) => [name, String(value)] as const);
+  const budgets = faults === undefined ? {} : { partition: faults.partition.max };
+  return { ...settingsFor(spec, size), parameters: Object.fromEntries(texts), budgets, mutation };
+}
+
+/** Whether a model is that of a stage, and the reader has not changed it. */
+export function isModelOfStage(settings: Settings, place: Omit<StagePlace, 'protocol'>): boolean {
+  return textOf(settings) === textOf(settingsOfStage(place));
+}
+
+/** Starts a stage where the stored solutions of the stages before it end. */
+export function playOfStage({ protocol, ...place }: StagePlace): Play {
+  const settings = settingsOfStage(place);
+  const start = begin(new ModelStepper(modelFor(protocol, settings)));
+  return playOf(settings, follow(start, stageStart(place.lesson, place.stage)).session);
+}

@@ -1,0 +1,128 @@
+import type { Model } from '../../protocol/model.ts';
+import type { Envelope } from '../../protocol/role.ts';
+import { counted } from '../../report/text-layout.ts';
+import { eventText } from '../../engine/system/action.ts';
+import type { StateRecord } from '../../engine/system/view.ts';
+import type { Enabled } from '../../traces/simulation/stepper.ts';
+import type { Step } from '../../traces/simulation/step.ts';
+import { trafficKey } from '../../traces/simulation/traffic.ts';
+import { faultBudgets } from './faults.ts';
+import { effectsOf } from './wording.ts';
+
+const messageActions = [
+  { kind: 'deliver', word: 'Deliver', key: undefined, budget: undefined },
+  { kind: 'drop', word: 'Drop', key: 'd', budget: 'loss' },
+  { kind: 'duplicate', word: 'Duplicate', key: 'u', budget: 'duplication' },
+  { kind: 'reorder', word: 'Reorder', key: undefined, budget: undefined },
+] as const;
+
+/** Equal messages in flight. */
+export interface MessageGroup {
+  readonly key: string;
+  readonly message: Envelope;
+  /** Their indices among all messages in flight. */
+  readonly places: readonly number[];
+  /** The ticks until they must be delivered, if delivery time is limited. */
+  readonly ticks: number | undefined;
+  /** The steps that sent them, in order. */
+  readonly sentIn: readonly number[];
+  readonly actions: readonly MessageAction[];
+  /** Why they cannot be delivered now; undefined if they can. */
+  readonly blocked: string | undefined;
+}
+
+/** One message in flight, as an envelope in the picture. */
+export interface EnvelopeInFlight {
+  /** The key of its {@link MessageGroup}. */
+  readonly key: string;
+  readonly message: Envelope;
+  /** The number of steps since it was sent. */
+  readonly age: number;
+  readonly actions: readonly MessageAction[];
+  /** Why it cannot be delivered now; undefined if it can. */
+  readonly blocked: string | undefined;
+}
+
+/** An action on a message. */
+export interface MessageAction {
+  readonly word: string;
+  readonly key: string | undefined;
+  readonly step: Enabled;
+  /** The index of the enabled action. */
+  readonly choice: number;
+}
+
+/** The enabled actions on a message. */
+export function actionsOn(
+  message: Envelope,
+  enabled: readonly Enabled[],
+): readonly MessageAction[] {
+  return messageActions.flatMap(({ kind, word, key }) => {
+    const choice = enabled.findIndex((one) => one.action.kind === kind && isAbout(one, message));
+    const step = enabled[choice];
+    return step === undefined ? [] : [{ word, key, step, choice }];
+  });
+}
+
+/** The failures that could happen to a message if the model allowed them. */
+export function failuresNotAllowed(model: Model, actions: readonly MessageAction[]) {
+  const budgets = faultBudgets(model);
+  return messageActions.flatMap(({ kind, word, key, budget }) => {
+    const isPossible = budgets.some(({ name, whyNot }) => name === budget && whyNot === undefined);
+    const isKnown = budget === undefined || actions.some((one) => one.word === word);
+    return isKnown || !isPossible ? [] : [{ kind, word, key, budget }];
+  });
+}
+
+/** The age of a message. */
+export function ageText(age: number): string {
+  return age === 0 ? 'new' : `${counted(age, 'step')} old`;
+}
+
+/** The effect of a step, in one line. */
+export function stepEffectText(step: Enabled): string {
+  const effects = effectsOf(step);
+  return effects.length === 0 ? 'Nothing else changes.' : `Effect: ${effects.join('; ')}.`;
+}
+
+/** Whether a step delivers this message, or lets something happen to it. */
+export function isAbout({ action }: Enabled, message: Envelope): boolean {
+  return (
+    'message' in action &&
+    action.process === message.to &&
+    action.from === message.from &&
+    eventText(action.message) === eventText({ ...message })
+  );
+}
+
+/**
+ * Finds the steps that sent the messages in flight; 0 stands for the initial state.
+ *
+ * @returns For a message, the steps that sent it and its equal copies, in order.
+ */
+export function sentStepsAt({ traffic }: Step): (message: Envelope) => readonly number[] {
+  return (message) => {
+    const key = trafficKey(message);
+    const equal = traffic.inFlight.filter((other) => other.key === key);
+    return equal.map(({ sentIn }) => sentIn).sort((one, other) => one - other);
+  };
+}
+
+/** Explains why a message in flight cannot be delivered now. */
+export function whyNotDeliverable(
+  { network }: Model,
+  record: StateRecord,
+  message: Envelope,
+): string {
+  const { from, to } = message;
+  const receiver = record.processes.find(({ id }) => id === to);
+  if (receiver?.alive === false) return `${to} is down`;
+  if (receiver?.paused === true) return `${to} is paused`;
+  const queue = record.messages.filter((one) => one.from === from && one.to === to);
+  const [first] = queue;
+  const isFirst = first === undefined || JSON.stringify(first) === JSON.stringify(message);
+  if (network.order === 'fifo' && !isFirst)
+    return `${eventText({ ...first })} is ahead of it in the queue`;
+  if (record.partition !== undefined) return 'the network is partitioned';
+  return `${to} does not accept it now`;
+}

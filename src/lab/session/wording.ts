@@ -1,0 +1,303 @@
+import type { Effects, StateLooks } from '../../traces/simulation/step.ts';
+import { changesInside, effectTexts, valueText } from '../../report/step-text.ts';
+import {
+  actionSentence,
+  briefActionSentence,
+  eventOf,
+  withOtherEvent,
+} from '../../report/step-words.ts';
+import { carriedValues } from '../../report/network/network-picture.ts';
+import { glyphsFor } from '../../report/text-layout.ts';
+import { stateText } from '../../engine/statechart/chart.ts';
+import { eventText, type EventData } from '../../engine/system/action.ts';
+import type { StateRecord } from '../../engine/system/view.ts';
+import type { Lesson } from '../../lessons/lesson.ts';
+import type { Judgement } from '../../traces/simulation/stepper.ts';
+import { changesBetween, type Change } from '../../engine/verdict/trace.ts';
+
+/** The changes of a step, as phrases; empty if its sentence already says everything. */
+export function effectsOf(step: Effects): readonly string[] {
+  if (step.isIdle === true) return ['changes nothing'];
+  const { action, changes } = step;
+  const texts = effectTexts({ action, changes: changes.map(narrowed) }, glyphsFor(true));
+  return texts.length === 0 && action.kind === 'deliver' ? ['ignored'] : texts;
+}
+
+/** The changed states and the types of the messages sent; without either, the first change. */
+export function briefEffectsOf(step: Effects): readonly string[] {
+  const changes = step.changes.flatMap((change): readonly Change[] => {
+    if (change.kind === 'sent') {
+      const { type, from, to } = change.message;
+      return [{ ...change, message: { type, from, to } }];
+    }
+    return change.kind === 'process' && change.field === 'state' ? [change] : [];
+  });
+  const texts = effectTexts({ action: step.action, changes }, glyphsFor(true));
+  return texts.length === 0 ? effectsOf(step).slice(0, 1) : texts;
+}
+
+/** If one value inside a record has changed, show only that value. */
+function narrowed(change: Change): Change {
+  if (change.kind !== 'process' || !change.field.startsWith('context.')) return change;
+  const [only, ...more] = changesInside(change.before, change.after) ?? [];
+  if (only?.sign !== '±' || more.length > 0) return change;
+  const { path, before, after } = only;
+  return {
+    ...change,
+    field: `context.${change.field.slice('context.'.length)}.${path}`,
+    before,
+    after,
+  };
+}
+
+/** A step and its changes, as a sentence. */
+export function wholeSentence(step: Effects): string {
+  const effects = effectsOf(step);
+  const sentence = actionSentence(step);
+  const first = sentence.charAt(0).toUpperCase() + sentence.slice(1);
+  return effects.length === 0 ? `${first}.` : `${first}: ${effects.join('; ')}.`;
+}
+
+/**
+ * A step and the states that it changes, as a sentence for an audience.
+ *
+ * @param before - How the processes look before the step. If a look has words for a state, they replace its name.
+ * @param after - The same after the step.
+ */
+export function briefSentence(step: Effects, before: StateLooks, after: StateLooks): string {
+  const sentence = briefActionSentence(step);
+  const changes = step.changes.flatMap((change): readonly Change[] => {
+    if (change.kind !== 'process' || change.field !== 'state') return [];
+    const wordsOf = (state: unknown, { processes }: StateLooks) =>
+      // A crashed process has no state.
+      (state === null ? undefined : processes[change.process]?.state) ?? stateText(state);
+    const [was, is] = [wordsOf(change.before, before), wordsOf(change.after, after)];
+    return was === is ? [] : [{ ...change, before: was, after: is }];
+  });
+  const texts = effectTexts({ action: step.action, changes }, glyphsFor(true));
+  const first = sentence.charAt(0).toUpperCase() + sentence.slice(1);
+  return texts.length === 0 ? `${first}.` : `${first}: ${texts.join('; ')}.`;
+}
+
+/**
+ * Short names for the actions of a state. Of a message or an event, a name has only the fields that distinguish the
+ * action from others: `server2 receives requestVote(term=1) from server1`.
+ */
+export function shortNames(actions: readonly Effects[]): readonly string[] {
+  const alike = new Map<string, EventData[]>();
+  for (const step of actions) {
+    const brief = briefActionSentence(step);
+    alike.set(brief, [...(alike.get(brief) ?? []), eventOf(step.action) ?? { type: '' }]);
+  }
+  return actions.map((step) => {
+    const brief = briefActionSentence(step);
+    const own = eventOf(step.action);
+    const others = alike.get(brief) ?? [];
+    if (own === undefined || others.length < 2) return brief;
+    const told: Record<string, unknown> & EventData = { type: own.type };
+    let rivals = others;
+    // Lists come first: a reader knows a message by what it carries.
+    const lists = Object.entries(own).filter(([, value]) => Array.isArray(value));
+    for (const [name, value] of [...lists, ...Object.entries(own)]) {
+      const same = rivals.filter((other) => JSON.stringify(other[name]) === JSON.stringify(value));
+      if (same.length === rivals.length) continue;
+      const values = carriedValues(value);
+      told[name] = values.length === 0 ? value : values.join(' ');
+      rivals = same;
+    }
+    // Steps with the same sentence of the protocol differ in the fields of their events.
+    if (step.says !== undefined) return `${brief}: ${eventText(told)}`;
+    return actionSentence({ action: withOtherEvent(step.action, told) });
+  });
+}
+
+/** A difference between two states, in words. */
+export interface Difference {
+  /** The name of the value, such as `server1 term`. */
+  readonly path: string;
+  readonly left: string;
+  readonly right: string;
+}
+
+/** The differences between two states: processes, messages, monitors and the partition. */
+export function differencesOf(left: StateRecord, right: StateRecord): readonly Difference[] {
+  const found = changesBetween(left, right).flatMap((change): Difference[] => {
+    switch (change.kind) {
+      case 'process': {
+        const { process, field, before, after } = change;
+        const textOf = field === 'state' ? stateText : field === 'timers' ? namesText : valueText;
+        const path = `${process} ${field.replace(/^context\./, '')}`;
+        return [{ path, left: textOf(before), right: textOf(after) }];
+      }
+      case 'monitor':
+        return [
+          {
+            path: change.monitor,
+            left: stateText(change.before),
+            right: stateText(change.after),
+          },
+        ];
+      case 'gone':
+      case 'sent':
+        return [];
+    }
+  });
+  const partition = [left.partition, right.partition] as const;
+  return [
+    ...found,
+    ...messageDifferences(left, right),
+    ...(partition[0] === partition[1]
+      ? []
+      : [
+          {
+            path: 'the network',
+            left: partition[0] ?? 'connected',
+            right: partition[1] ?? 'connected',
+          },
+        ]),
+  ];
+}
+
+function namesText(names: unknown): string {
+  return Array.isArray(names) && names.length > 0 ? names.join(', ') : 'none';
+}
+
+function messageDifferences(left: StateRecord, right: StateRecord): readonly Difference[] {
+  const [own, others] = [left, right].map(({ messages }) => countsOf(messages)) as [Counts, Counts];
+  return [...new Set([...own.keys(), ...others.keys()])]
+    .map((path) => ({ path, here: own.get(path) ?? 0, there: others.get(path) ?? 0 }))
+    .filter(({ here, there }) => here !== there)
+    .map(({ path, here, there }) => ({ path, left: flightText(here), right: flightText(there) }));
+}
+
+type Counts = ReadonlyMap<string, number>;
+
+function countsOf(messages: StateRecord['messages']): Counts {
+  const counts = new Map<string, number>();
+  for (const message of messages) {
+    const text = `${eventText({ ...message })} ${message.from} → ${message.to}`;
+    counts.set(text, (counts.get(text) ?? 0) + 1);
+  }
+  return counts;
+}
+
+function flightText(count: number): string {
+  if (count === 0) return 'not in flight';
+  return count === 1 ? 'in flight' : `${count} times in flight`;
+}
+
+/** How to show the result of a property, never by color alone. */
+export interface JudgementWords {
+  readonly sign: '✓' | '✗' | '·' | '?';
+  readonly tone: 'good' | 'bad' | 'quiet';
+  readonly words: string;
+}
+
+/**
+ * Describes the result of a property.
+ *
+ * @param judgement - Undefined if the spec throws an error.
+ */
+export function judgementWords(judgement: Judgement | undefined): JudgementWords {
+  if (judgement === undefined) return { sign: '?', tone: 'quiet', words: 'unknown' };
+  const { property, is } = judgement;
+  const { kind } = property;
+  if (is === 'not judged') {
+    return { sign: '?', tone: 'quiet', words: 'needs the checker' };
+  }
+  if (is === 'no step') return { sign: '·', tone: 'quiet', words: 'no step to judge yet' };
+  if (kind === 'reachable') {
+    return is
+      ? { sign: '✓', tone: 'good', words: 'true here' }
+      : { sign: '·', tone: 'quiet', words: 'not true here' };
+  }
+  if (is) return { sign: '✓', tone: 'good', words: 'holds here' };
+  const words = kind === 'deadlockFree' ? 'violated: deadlock' : 'violated here';
+  return { sign: '✗', tone: 'bad', words };
+}
+
+/** The names of the kinds of properties. */
+export const kindWords: Readonly<Record<Judgement['property']['kind'], string>> = {
+  invariant: 'invariant',
+  stepInvariant: 'step invariant',
+  reachable: 'reachable',
+  deadlockFree: 'deadlock freedom',
+  refines: 'refinement',
+  eventually: 'eventually',
+  leadsTo: 'leads to',
+  alwaysEventually: 'always eventually',
+  eventuallyAlways: 'eventually always',
+  ltl: 'LTL',
+};
+
+/** The owner of values that are derived from the whole state. */
+export const derived = 'derived';
+
+/**
+ * A value of a state, in words.
+ *
+ * @param path - The owner and the name: `server1 state` or `server1 term`. The owner may be a monitor or `derived`.
+ * @param follows - The derived values, by name.
+ * @returns undefined if the model has no such value.
+ */
+export function watchedValue(
+  { processes, monitors = [] }: StateRecord,
+  path: string,
+  follows: Readonly<Record<string, unknown>> = {},
+): string | undefined {
+  const all = [...processes, ...monitors, { id: derived, state: undefined, context: follows }];
+  const owner = all.find(({ id }) => path.startsWith(`${id} `));
+  if (owner === undefined) return undefined;
+  const key = path.slice(owner.id.length + 1);
+  if (key === 'state' && owner.state !== undefined) return stateText(owner.state);
+  const context = owner.context as Readonly<Record<string, unknown>> | undefined;
+  return context !== undefined && Object.hasOwn(context, key) ? valueText(context[key]) : undefined;
+}
+
+/** The words of the glossary that lessons explain when they first use them. */
+export const explainedWords = [
+  ...['action', 'ballot', 'counterexample', 'enabled', 'fairness', 'fence', 'fencing token'],
+  ...['in flight', 'invariant', 'lasso', 'lease', 'prepared', 'property', 'quorum', 'state'],
+  ...['term', 'trace'],
+] as const;
+
+/** A piece of text; words from the glossary are separate pieces. */
+export interface Piece {
+  readonly text: string;
+  /** The word in the glossary; undefined for other text. */
+  readonly word?: string;
+}
+
+const plurals: Readonly<Record<string, string>> = { property: 'properties', lasso: 'lassos' };
+const forms = explainedWords.flatMap((word) =>
+  [word, plurals[word] ?? `${word}s`].map((form) => [form, word] as const),
+);
+const words = new Map(forms);
+const anyWord = new RegExp(`\\b(?:${[...words.keys()].join('|')})\\b`, 'gi');
+
+/** Splits a text of a lesson at the glossary words that the lesson has not used before. */
+export function withGlossaryWords(lesson: Lesson, text: string): readonly Piece[] {
+  const known = new Set(textsBefore(lesson, text).flatMap(wordsIn));
+  const pieces: Piece[] = [];
+  let end = 0;
+  for (const { 0: found, index } of text.matchAll(anyWord)) {
+    const word = words.get(found.toLowerCase()) as string;
+    if (known.has(word)) continue;
+    known.add(word);
+    pieces.push({ text: text.slice(end, index) }, { text: found, word });
+    end = index + found.length;
+  }
+  return [...pieces, { text: text.slice(end) }].filter((piece) => piece.text !== '');
+}
+
+function textsBefore({ stages }: Lesson, text: string): readonly string[] {
+  const texts = stages.flatMap((stage) => {
+    const parts = stage.kind === 'tell' ? stage.parts.map(({ say }) => say) : [];
+    return [stage.say, ...parts, stage.because];
+  });
+  return texts.slice(0, Math.max(0, texts.indexOf(text)));
+}
+
+function wordsIn(text: string): readonly string[] {
+  return [...text.matchAll(anyWord)].map(([found]) => words.get(found.toLowerCase()) as string);
+}

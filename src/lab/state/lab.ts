@@ -1,0 +1,83 @@
+import { computed, signal } from '@preact/signals';
+import type { Lesson } from '../../lessons/lesson.ts';
+import { memoizeLast } from '../../traces/simulation/memoize-last.ts';
+import { taskWith, violationsOfStage } from '../session/lessons.ts';
+import { violationCauses } from '../session/violations.ts';
+import { problemOf } from './page.ts';
+import type { LoadedSpec, SpecEntry } from './spec-files.ts';
+import type { Checking } from './worker-messages.ts';
+import { selectedNode } from '../../traces/simulation/run.ts';
+import type { ReadCauses } from '../../traces/simulation/property-reads.ts';
+import type { Step } from '../../traces/simulation/step.ts';
+import type { Play } from '../session/play.ts';
+
+/** The open protocol, with its model and session. */
+export interface OpenProtocol extends Play {
+  readonly entry: SpecEntry;
+  readonly loaded: LoadedSpec;
+}
+
+/** The same without the session, so that it does not change with each step. */
+export type OpenModel = Omit<OpenProtocol, 'session'>;
+
+/** A stage of a lesson. */
+export interface LessonPlace {
+  readonly lesson: Lesson;
+  /** Counted from 0. Equal to the number of stages when the lesson is complete. */
+  readonly stage: number;
+}
+
+/** The open protocol. */
+export const open = signal<OpenProtocol | undefined>(undefined);
+/** The status of the check of the open model. */
+export const checking = signal<Checking>({ kind: 'none' });
+
+let endCheck = () => {};
+
+/**
+ * Ends the last check, and forgets its result.
+ *
+ * @param start - Starts the next one, and returns a function that ends it.
+ */
+export function discardCheck(start?: () => () => void): void {
+  endCheck();
+  checking.value = { kind: 'none' };
+  endCheck = start?.() ?? (() => {});
+}
+/** The lesson that the reader has started. */
+export const lessonPlace = signal<LessonPlace | undefined>(undefined);
+/** The stage that the learner is in. Without a lesson, it is the task about the open model, if there is one. */
+export const currentPlace = computed<LessonPlace | undefined>(() => {
+  const shown = open.value;
+  if (lessonPlace.value !== undefined || shown === undefined) return lessonPlace.value;
+  const task = taskWith(shown.settings, shown.loaded.lessons);
+  return task && firstStageOf(task);
+});
+
+const firstStageOf = memoizeLast((lesson: Lesson): LessonPlace => ({ lesson, stage: 0 }));
+
+/**
+ * The violated properties that the lab points out at a node. Outside a lesson, these are all.
+ *
+ * @param place - The stage of a lesson, by default the one that the reader is in.
+ */
+export function alarmsAt(
+  { model: { protocol, parameters }, violated }: Step,
+  place = lessonPlace.value,
+): readonly string[] {
+  if (place === undefined) return violated;
+  const expected = protocol.expectationsFor(parameters);
+  return violationsOfStage(place, violated, (name) => expected[name] === 'violated');
+}
+
+/** The values that the pointed out violations read. */
+export function offendersAt(node: Step): ReadCauses {
+  return violationCauses(node, alarmsAt(node));
+}
+
+/** The error that the spec throws in the selected state; undefined if there is none. */
+export const specError = computed(() => {
+  const shown = open.value;
+  const problem = shown && selectedNode(shown.session).problem;
+  return problem === undefined ? undefined : problemOf(problem);
+});

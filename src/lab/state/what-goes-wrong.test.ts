@@ -1,0 +1,103 @@
+import { describe, expect, it } from 'vitest';
+import { setup } from 'xstate';
+import { modelFor, settingsFor, type Settings } from '../../traces/files/link.ts';
+import type { TraceFile } from '../../traces/files/trace-file.ts';
+import { integer } from '../../protocol/parameters.ts';
+import { defineProtocol } from '../../protocol/protocol.ts';
+import { role } from '../../protocol/role.ts';
+import type { CheckedProperty } from './worker-messages.ts';
+import { canGoWrongText, fewerFailures, worstFound, type Searched } from './what-goes-wrong.ts';
+
+const idle = defineProtocol({
+  id: 'idle',
+  title: 'Idle',
+  parameters: { servers: integer({ min: 1, max: 3, default: 2 }) },
+  roles: ({ servers }) => ({ server: role(setup({}).createMachine({}), { count: servers }) }),
+  properties: ({ invariant }) => ({ fine: invariant('all is fine', () => true) }),
+});
+
+function modelWith(budgets: Settings['budgets']) {
+  return modelFor(idle, { ...settingsFor('idle', undefined), budgets });
+}
+
+function searched(
+  budgets: Settings['budgets'],
+  checked: Partial<Searched['checked']> = {},
+): Searched {
+  return {
+    model: modelWith(budgets),
+    checked: { verdict: 'holds', ending: 'complete', distinct: 1200, properties: [], ...checked },
+  };
+}
+
+function violated(
+  name: string,
+  expected: CheckedProperty['expected'],
+  cycleStart?: number,
+): CheckedProperty {
+  const trace = {
+    steps: Array((cycleStart ?? 1) + 1).fill({}),
+    cycleStart,
+  } as unknown as TraceFile;
+  const kind = cycleStart === undefined ? 'invariant' : 'leadsTo';
+  return { name, kind, says: name, verdict: 'violated', expected, trace, fairBecause: [] };
+}
+
+const cutOff = { verdict: 'unknown', ending: 'statesMax' } as const;
+
+describe('fewerFailures', () => {
+  it('tries one failure of each kind, then each alone, and never the same model', () => {
+    expect(fewerFailures(modelWith({ crash: 2, partition: 1 }))).toEqual([
+      [{ crash: 1, partition: 1 }],
+      [
+        { crash: 1, partition: 0 },
+        { crash: 0, partition: 1 },
+      ],
+    ]);
+    expect(fewerFailures(modelWith({ crash: 1 }))).toEqual([]);
+  });
+});
+
+describe('worstFound', () => {
+  it('prefers an unexpected violation, and then a finite counterexample', () => {
+    const found = (...properties: CheckedProperty[]) =>
+      worstFound(properties.map((one) => searched({}, { properties: [one] })))?.property.name;
+    const [known, endless] = [violated('known', 'violated'), violated('endless', 'holds', 1)];
+    expect(found(known, violated('longer', 'holds', 5), endless)).toBe('endless');
+    expect(found(known, endless, violated('finite', 'holds'))).toBe('finite');
+  });
+});
+
+describe('answerText', () => {
+  it('names the size and the failures of a complete search', () => {
+    expect(canGoWrongText(searched({ crash: 1 }), [])).toBe(
+      'It can’t go wrong. No violation in all 1,200 states from the initial state, for servers=2, with up to 1 crash.',
+    );
+    expect(canGoWrongText(searched({}, { verdict: 'holds in bounds' }), [])).toMatch(
+      /^It can’t go wrong within these bounds\./,
+    );
+  });
+
+  it.each([cutOff, { verdict: 'unknown' }, { verdict: 'violated' }] as const)(
+    'promises nothing after %o',
+    (checked) => {
+      const smaller = [searched({ crash: 1 }, checked)];
+      expect(canGoWrongText(searched({ crash: 2 }, checked), smaller)).not.toContain(
+        'can’t go wrong',
+      );
+    },
+  );
+
+  it('keeps apart what is checked and what is not', () => {
+    expect(canGoWrongText(searched({ crash: 2 }, cutOff), [searched({ crash: 1 })])).toBe(
+      'No violation so far, but the search has reached only the first 1,200 states from the initial state, for servers=2, with up to 2 crashes. It can’t go wrong with up to 1 crash.',
+    );
+  });
+
+  it('names the failures with which a counterexample was found', () => {
+    const smaller = searched({ loss: 1 }, { properties: [violated('fine', 'holds')] });
+    expect(canGoWrongText(searched({ loss: 3 }, cutOff), [smaller])).toBe(
+      'It can go wrong: “fine” is violated. These 2 steps are a shortest way there, from the initial state, for servers=2, with up to 1 dropped message.',
+    );
+  });
+});

@@ -1,0 +1,254 @@
+import { signal } from '@preact/signals';
+import { faultKinds } from '../../protocol/faults.ts';
+import type { PropertyKind } from '../../protocol/property.ts';
+import { shellWord } from '../../report/text-layout.ts';
+import { linkedBudgets, type Settings } from '../../traces/files/link.ts';
+import type { TraceFile } from '../../traces/files/trace-file.ts';
+import type { NearestViolation } from '../../traces/simulation/nearest-violation.ts';
+import type { StateGraph } from '../../traces/simulation/state-graph.ts';
+import type { CheckResult } from '../../check/check.ts';
+import type { SearchOrder, Verdict } from '../../engine/verdict/verdict.ts';
+import type { ModulePlace } from './own-file.ts';
+
+/** A request to check a model. */
+export interface FullCheckOrder extends Omit<CheckOrder, 'statesMax'> {
+  readonly options: LabSearchOptions;
+  /** Whether to check the first size, whatever the settings. The text in the editor may have others than the file. */
+  readonly isDraft?: boolean;
+}
+
+/** The answer to a report of progress. A check waits for it, so the page can stop it and continue it later. */
+export type ContinueOrder = 'continue';
+
+/** The model that a request is about. */
+export interface CheckOrder {
+  /** The absolute address of the spec's code. */
+  readonly module: string;
+  /** The id of the protocol. */
+  readonly protocol: string;
+  readonly settings: Settings;
+  readonly statesMax: number;
+}
+
+/** A request for the nearest violation from a state. */
+export interface HintOrder extends CheckOrder {
+  /** The path to the state: the number of the initial state, then the indices of the actions. */
+  readonly from: { readonly initial: number; readonly choices: readonly number[] };
+  /** The property of the current task. Any property if undefined. */
+  readonly property?: string | undefined;
+}
+
+/** A request to remove unnecessary steps from a counterexample. */
+export interface ShortenOrder extends HintOrder {
+  /** The property that the counterexample violates. */
+  readonly shorten: string;
+}
+
+/** The progress of a check. */
+export interface SearchCounters {
+  readonly distinct: number;
+  readonly generated: number;
+  readonly frontier: number;
+  readonly depth: number;
+  /** The memory used by the stored states. */
+  readonly bytes: number;
+  /** The liveness property being checked, after the exploration. */
+  readonly liveness: string | undefined;
+}
+
+/** The result for one property. */
+export interface CheckedProperty {
+  readonly name: string;
+  readonly kind: PropertyKind;
+  readonly says: string;
+  readonly verdict: Verdict;
+  readonly expected: 'holds' | 'violated';
+  /** The counterexample or witness. */
+  readonly trace: TraceFile | undefined;
+  /** For an infinite counterexample, why fairness does not rule it out. */
+  readonly fairBecause: readonly string[];
+}
+
+/** The result of a check. */
+export interface CheckedModel extends Omit<SearchCounters, 'liveness'> {
+  /** The search options used. */
+  readonly options: LabSearchOptions;
+  /** The unexercised parts of the spec, in a sentence; undefined if there are none. */
+  readonly never: string | undefined;
+  /** The transitions that are never taken, by role; empty if the exploration was incomplete. */
+  readonly untaken: Readonly<Record<string, readonly string[]>>;
+  /** The properties that hold vacuously. */
+  readonly vacuous: readonly string[];
+  readonly verdict: Verdict;
+  readonly ending: CheckResult['ending'];
+  readonly properties: readonly CheckedProperty[];
+}
+
+/** A message from the worker about a check. */
+export type CheckNews =
+  | { readonly kind: 'progress'; readonly counters: SearchCounters }
+  | { readonly kind: 'result'; readonly checked: CheckedModel }
+  | { readonly kind: 'hint'; readonly hint: NearestViolation }
+  | { readonly kind: 'shortened'; readonly trace: TraceFile }
+  | {
+      readonly kind: 'failed';
+      readonly problem: string;
+      /** The trace to the error, if the spec threw it in some state. */
+      readonly trace: TraceFile | undefined;
+      /** The position in the code of the user's own spec. */
+      readonly place?: ModulePlace | undefined;
+    };
+
+/** The status of a check. */
+export type Checking =
+  | { readonly kind: 'none' }
+  | {
+      readonly kind: 'running';
+      readonly counters: SearchCounters;
+      readonly seconds: number;
+      readonly stop: () => void;
+    }
+  | {
+      readonly kind: 'stopped';
+      readonly counters: SearchCounters;
+      readonly seconds: number;
+      /** Continues where the check has stopped. */
+      readonly resume: () => void;
+    }
+  | { readonly kind: 'done'; readonly checked: CheckedModel; readonly seconds: number }
+  | {
+      readonly kind: 'failed';
+      readonly problem: string;
+      readonly trace: TraceFile | undefined;
+      readonly place?: ModulePlace | undefined;
+    };
+
+/** A request to explore the states of a model. */
+export interface GraphOrder {
+  readonly kind: 'graph';
+  /** The absolute address of the spec's code. */
+  readonly module: string;
+  /** The id of the protocol. */
+  readonly protocol: string;
+  readonly settings: Settings;
+  /** The largest graph to return. */
+  readonly statesMax: number;
+}
+
+/** A graph without its model, which cannot be sent. */
+export type FoundGraph = Omit<StateGraph, 'model'>;
+
+/** A trace into a state space that is too large to draw. */
+export interface Sample {
+  /** A description of its last state, such as `a state at the greatest depth`. */
+  readonly says: string;
+  readonly trace: TraceFile;
+}
+
+/** Statistics about a state space. */
+export interface Statistics {
+  /** The number of states found before the search ended. */
+  readonly distinct: number;
+  readonly generated: number;
+  /** The number of states at each depth. */
+  readonly layers: readonly number[];
+  readonly samples: readonly Sample[];
+}
+
+/** The result of an exploration. */
+export type ExploreReply =
+  | { readonly kind: 'graph'; readonly graph: FoundGraph; readonly statistics: Statistics }
+  | { readonly kind: 'large'; readonly statistics: Statistics };
+
+/** A message from the worker about an exploration. */
+export type GraphNews =
+  | { readonly kind: 'progress'; readonly counters: SearchCounters }
+  | { readonly kind: 'explored'; readonly explored: ExploreReply }
+  | { readonly kind: 'failed'; readonly problem: string };
+
+/** The search options that the browser supports. */
+export interface LabSearchOptions {
+  readonly search: SearchOrder;
+  /** Whether to merge symmetric states. */
+  readonly symmetry: boolean;
+  /** The maximum number of states; undefined for as many as fit into memory. */
+  readonly statesMax: number | undefined;
+  /** The maximum depth, where initial states have depth 1; undefined for no limit. */
+  readonly depthMax: number | undefined;
+}
+
+/** The options of a check that the reader hasn't changed. It ends after some seconds. */
+export const usualSearch: LabSearchOptions = {
+  search: 'breadth-first',
+  symmetry: false,
+  statesMax: 2_000_000,
+  depthMax: undefined,
+};
+
+/** The options for the next check. */
+export const searchOptions = signal(usualSearch);
+
+/** Changes the options, and ignores invalid values. */
+export function setSearchOptions(changes: Partial<LabSearchOptions>): void {
+  const next = { ...searchOptions.value, ...changes };
+  if (!isLimit(next.statesMax) || !isLimit(next.depthMax)) return;
+  searchOptions.value = next;
+}
+
+function isLimit(number: number | undefined): boolean {
+  return number === undefined || (Number.isInteger(number) && number >= 1);
+}
+
+/** Describes a verdict, including expected violations, which do not change it. */
+export function verdictText({
+  verdict,
+  properties,
+}: {
+  readonly verdict: CheckedModel['verdict'];
+  readonly properties: readonly Pick<CheckedModel['properties'][number], 'verdict'>[];
+}): string {
+  const isBroken = properties.some((property) => property.verdict === 'violated');
+  const but = isBroken && verdict !== 'violated' ? ', except for expected violations' : '';
+  return verdict + but;
+}
+
+/**
+ * The equivalent command, without the state limit of the browser.
+ *
+ * @param path - The path of your own protocol; by default, the spec is a bundled one.
+ */
+export function commandFor(
+  settings: Settings,
+  { search, symmetry, depthMax }: LabSearchOptions,
+  path = settings.spec,
+): string {
+  const { size, parameters, budgets, mutation } = settings;
+  const counted = linkedBudgets.flatMap(({ kind, name }) => {
+    const max = budgets[name];
+    return max === undefined ? [] : [[faultKinds[kind].counter, String(max)] as const];
+  });
+  const words = [
+    'npx',
+    'faultline',
+    'check',
+    path,
+    ...(size === undefined ? [] : ['--size', size]),
+    ...(mutation === undefined ? [] : ['--mutation', mutation]),
+    ...[...Object.entries(parameters), ...counted].map(([name, value]) => `--${name}=${value}`),
+    ...(search === 'depth-first' ? ['--depth-first'] : []),
+    ...(symmetry ? ['--symmetry'] : []),
+    ...(depthMax === undefined ? [] : [`--depth-max=${depthMax}`]),
+  ];
+  return words.map(shellWord).join(' ');
+}
+
+/** What a check without a violation has shown. It promises nothing about states that it hasn't reached. */
+export function unviolatedText({
+  distinct,
+  ending,
+}: Pick<CheckedModel, 'distinct' | 'ending'>): string {
+  const states = `${distinct.toLocaleString('en')} ${distinct === 1 ? 'state' : 'states'}`;
+  return ending === 'complete'
+    ? `No violation in ${states}.`
+    : `No violation in the first ${states}. The others are not checked yet.`;
+}

@@ -1,0 +1,291 @@
+import type { JSX } from 'preact';
+import type { TraceFile } from '../../traces/files/trace-file.ts';
+import { startChecking } from '../commands/check-model.ts';
+import { loadFound } from '../commands/counterexample.ts';
+import { focusPane } from '../commands/keyboard.ts';
+import { loadTrace } from '../commands/steps.ts';
+import { checking, type OpenModel } from '../state/lab.ts';
+import {
+  searchOptions,
+  commandFor,
+  setSearchOptions,
+  verdictText,
+  type CheckedModel,
+  type CheckedProperty,
+  type SearchCounters,
+} from '../state/worker-messages.ts';
+import { Pane } from './pane.tsx';
+
+/** The checker, which explores all reachable states in a worker. */
+export function CheckPane({ shown }: { readonly shown: OpenModel }) {
+  const known = checking.value;
+  const isRunning = known.kind === 'running';
+  return (
+    <Pane id="check" title="Checker" keyName="C">
+      <button type="button" class="strong" onClick={isRunning ? known.stop : () => startChecking()}>
+        {isRunning ? 'Stop' : 'Check every state'}
+      </button>
+      <SearchOptionsForm />
+      {(isRunning || known.kind === 'stopped') && (
+        <Numbers counters={known.counters} seconds={known.seconds} />
+      )}
+      {known.kind === 'stopped' && (
+        <p>
+          Stopped before there was a verdict.{' '}
+          <button type="button" onClick={known.resume}>
+            Continue
+          </button>
+        </p>
+      )}
+      {known.kind === 'failed' && <Failed problem={known.problem} trace={known.trace} />}
+      {known.kind === 'done' && (
+        <Result checked={known.checked} seconds={known.seconds} shown={shown} />
+      )}
+    </Pane>
+  );
+}
+
+interface FailedProps {
+  readonly problem: string;
+  readonly trace: TraceFile | undefined;
+}
+
+function Failed({ problem, trace }: FailedProps) {
+  return (
+    <div class="problem">
+      <p>{problem}</p>
+      {trace !== undefined && (
+        <button type="button" onClick={() => loadTrace(trace)}>
+          Show the trace
+        </button>
+      )}
+    </div>
+  );
+}
+
+interface NumbersProps {
+  readonly counters: SearchCounters;
+  readonly seconds: number;
+}
+
+function Numbers({ counters, seconds }: NumbersProps) {
+  const { distinct, generated, frontier, depth, bytes, liveness } = counters;
+  return (
+    <p class="counters">
+      {count(distinct)} states · {count(generated)} steps · {count(frontier)} in the frontier ·
+      depth {depth} · {kibibytes(bytes)}
+      {rate(distinct, seconds)}
+      {liveness !== undefined && ` · now ${liveness}`}
+    </p>
+  );
+}
+
+interface ResultProps {
+  readonly checked: CheckedModel;
+  readonly seconds: number;
+  readonly shown: OpenModel;
+}
+
+function Result({ checked, seconds, shown }: ResultProps) {
+  const { verdict, distinct, generated, depth, ending, properties, never, vacuous } = checked;
+  const { bytes, options } = checked;
+  const tone = verdict === 'violated' ? 'bad' : verdict === 'unknown' ? 'warn' : 'good';
+  return (
+    <div data-verdict={verdict}>
+      <p>
+        <strong class={tone}>
+          {signOf(verdict)} {verdictText(checked)}
+        </strong>
+      </p>
+      <p class="counters">
+        {count(distinct)} states · {count(generated)} steps · depth {depth} · {kibibytes(bytes)} ·{' '}
+        {seconds.toFixed(1)} s{rate(distinct, seconds)}
+      </p>
+      {options.depthMax !== undefined && verdict !== 'violated' && (
+        <p>States deeper than {count(options.depthMax)} were not explored.</p>
+      )}
+      <p class="quiet">
+        States are compared in full, not by hash, so the verdict cannot be wrong by chance.
+      </p>
+      {never !== undefined && (
+        <p class="never">
+          {never}{' '}
+          <button type="button" onClick={() => focusPane('charts')}>
+            Go to the charts
+          </button>
+        </p>
+      )}
+      {ending !== 'complete' && (
+        <p>
+          The search stopped at {count(distinct)} states
+          {ending === 'bytesMax' && ', for lack of memory'}.{' '}
+          {ending === 'statesMax' && verdict !== 'violated' && (
+            <button type="button" onClick={() => startChecking({ statesMax: undefined })}>
+              Check without a limit
+            </button>
+          )}{' '}
+          The command line can check more:{' '}
+          <code>{commandFor(shown.settings, options, shown.entry.path)}</code>
+          {foundBefore(shown)}
+        </p>
+      )}
+      <ul class="found">
+        {properties.map((property) => (
+          <Found
+            key={property.name}
+            property={property}
+            isVacuous={vacuous.includes(property.name)}
+          />
+        ))}
+      </ul>
+    </div>
+  );
+}
+
+/** The results of Faultline's own tests for a model that is too large for the browser. */
+function foundBefore({ entry, settings }: OpenModel): string {
+  const { size = '', mutation, parameters, budgets } = settings;
+  const known = entry.counted?.[size];
+  const isChanged = Object.keys({ ...parameters, ...budgets }).length > 0;
+  if (known === undefined || mutation !== undefined || isChanged) return '';
+  return ` Faultline's own tests explore all ${count(known.distinct)} states of this size, up to depth ${known.depth}, and every verdict is as the spec expects.`;
+}
+
+interface FoundProps {
+  readonly property: CheckedProperty;
+  readonly isVacuous: boolean;
+}
+
+function Found({ property, isVacuous }: FoundProps) {
+  const { name, kind, says, verdict, expected, trace } = property;
+  const isBad = verdict === 'violated';
+  return (
+    <li data-found={name} class={isBad ? 'bad' : ''}>
+      <span title={says}>
+        {signOf(verdict)} {name}: {verdict}
+        {isBad && expected === 'violated' && ', as expected'}
+      </span>
+      {isVacuous && (
+        <em class="warn"> Its premise is never true in this model, so it holds vacuously.</em>
+      )}
+      {trace !== undefined && (
+        <button type="button" onClick={() => loadFound(property)}>
+          {kind === 'reachable' ? 'Show the witness' : 'Show the counterexample'}
+          {` (${trace.steps.length} steps)`}
+        </button>
+      )}
+    </li>
+  );
+}
+
+function signOf(verdict: CheckedModel['verdict']): string {
+  return verdict === 'violated' ? '✗' : verdict === 'unknown' ? '?' : '✓';
+}
+
+/** Too early to measure. */
+function rate(distinct: number, seconds: number): string {
+  return seconds < 0.1 ? '' : ` · ${count(Math.round(distinct / seconds))} states/s`;
+}
+
+function kibibytes(bytes: number): string {
+  return `${count(Math.ceil(bytes / 1024))} KiB`;
+}
+
+function count(number: number): string {
+  return number.toLocaleString('en');
+}
+
+/** The options for the next check. */
+function SearchOptionsForm() {
+  const { search, statesMax: limit, depthMax } = searchOptions.value;
+  const isDepthFirst = search === 'depth-first';
+  return (
+    <details class="search-options" id="search-options">
+      <summary>Search options</summary>
+      <label class="field">
+        Search order{' '}
+        <select
+          id="check-order"
+          value={search}
+          onChange={({ currentTarget: { value } }) => {
+            setSearchOptions({ search: value === 'depth-first' ? 'depth-first' : 'breadth-first' });
+          }}
+        >
+          <option value="breadth-first">breadth-first</option>
+          <option value="depth-first">depth-first</option>
+        </select>
+      </label>
+      <p class="quiet">
+        {isDepthFirst
+          ? 'Uses less memory, but takes longer to show a counterexample.'
+          : 'Uses more memory, and shows counterexamples at once.'}
+      </p>
+      <SymmetrySwitch />
+      <NumberField
+        id="check-states"
+        label="Maximum states"
+        placeholder="any"
+        value={limit}
+        take={(number) => {
+          setSearchOptions({ statesMax: number });
+          return searchOptions.value.statesMax;
+        }}
+      />
+      <NumberField
+        id="check-depth"
+        label="Maximum depth"
+        placeholder="any"
+        value={depthMax}
+        take={(number) => {
+          setSearchOptions({ depthMax: number });
+          return searchOptions.value.depthMax;
+        }}
+      />
+    </details>
+  );
+}
+
+function SymmetrySwitch() {
+  const { symmetry } = searchOptions.value;
+  return (
+    <label class="field">
+      <input
+        id="check-symmetry"
+        type="checkbox"
+        checked={symmetry}
+        onChange={({ currentTarget: { checked } }) => {
+          setSearchOptions({ symmetry: checked });
+        }}
+      />{' '}
+      Symmetry: merge states that differ only by a permutation of symmetric processes
+    </label>
+  );
+}
+
+interface NumberFieldProps extends Pick<JSX.IntrinsicElements['input'], 'placeholder'> {
+  readonly id: string;
+  readonly label: string;
+  /** Undefined for no limit. */
+  readonly value: number | undefined;
+  /** Receives the number entered, or undefined; returns the value in effect. */
+  readonly take: (number: number | undefined) => number | undefined;
+}
+
+/** A field for a limit. It shows the previous value if the input is invalid. */
+function NumberField({ label, value, take, ...rest }: NumberFieldProps) {
+  return (
+    <label class="field">
+      {label}{' '}
+      <input
+        {...rest}
+        type="number"
+        min={1}
+        value={value ?? ''}
+        onChange={({ currentTarget }) => {
+          const { value: text, valueAsNumber } = currentTarget;
+          currentTarget.value = String(take(text === '' ? undefined : valueAsNumber) ?? '');
+        }}
+      />
+    </label>
+  );
+}

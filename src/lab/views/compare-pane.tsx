@@ -1,0 +1,140 @@
+import { actionSentence } from '../../report/step-words.ts';
+import { branchName, compareStep, comparing, type Comparing } from '../commands/steps.ts';
+import { differencesOf } from '../session/wording.ts';
+import type { OpenProtocol } from '../state/lab.ts';
+import { Pane } from './pane.tsx';
+import { comparisonOf, stepsTo, type ComparedStep, type Run } from '../../traces/simulation/run.ts';
+import type { Step } from '../../traces/simulation/step.ts';
+
+/** Compares two branches and two of their states. */
+export function ComparePane({ shown }: { readonly shown: OpenProtocol }) {
+  const { session } = shown;
+  const now = comparing.value;
+  if (now === undefined || !isThere(session, now)) return null;
+  const { left, right, leftStep, rightStep } = now;
+  const { shared, rows } = comparisonOf(session, left, right);
+  const parting = shared.length - 1;
+  return (
+    <Pane id="compare" title="Compare branches">
+      <p class="buttons">
+        <button type="button" onClick={() => (comparing.value = undefined)}>
+          Close
+        </button>
+      </p>
+      <p>
+        {parting === 0
+          ? 'They branch off at the initial state.'
+          : `The first ${parting === 1 ? 'step is' : `${parting} steps are`} the same.`}{' '}
+        Select a step on each side to compare the resulting states.
+      </p>
+      <div class="scroll" tabIndex={0} role="group" aria-label="Steps side by side">
+        <table class="compared">
+          <thead>
+            <tr>
+              <th scope="col">Step</th>
+              <th scope="col">{branchName(session, left)}</th>
+              <th scope="col">{branchName(session, right)}</th>
+            </tr>
+          </thead>
+          <tbody>
+            {shared.map((node) => (
+              <tr key={node.id} class="shared">
+                <th scope="row">{node.depth}</th>
+                <td colSpan={2}>= {textOf(node)}</td>
+              </tr>
+            ))}
+            {rows.map((row) => (
+              <tr key={row.depth}>
+                <th scope="row">{row.depth}</th>
+                <Cell step={row.left} side="left" chosen={leftStep} />
+                <Cell step={row.right} side="right" chosen={rightStep} />
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      </div>
+      <Differences shown={shown} now={now} />
+    </Pane>
+  );
+}
+
+interface CellProps {
+  readonly step: ComparedStep | undefined;
+  readonly side: 'left' | 'right';
+  readonly chosen: number;
+}
+
+function Cell({ step, side, chosen }: CellProps) {
+  if (step === undefined) return <td class="quiet">–</td>;
+  const { node, alsoAt } = step;
+  return (
+    <td class={alsoAt === undefined ? 'only' : 'also'}>
+      <button
+        type="button"
+        aria-pressed={node.depth === chosen}
+        onClick={() => compareStep(side, node.depth)}
+      >
+        {alsoAt === undefined ? '≠ ' : ''}
+        {textOf(node)}
+      </button>
+      <span class="quiet">
+        {alsoAt === undefined
+          ? ' only here'
+          : alsoAt === node.depth
+            ? ' on both sides'
+            : ` step ${alsoAt} on the other side`}
+      </span>
+    </td>
+  );
+}
+
+function Differences({ shown, now }: { readonly shown: OpenProtocol; readonly now: Comparing }) {
+  const { session } = shown;
+  const { left, right, leftStep, rightStep } = now;
+  const [one, other] = [stepsTo(session, left)[leftStep], stepsTo(session, right)[rightStep]];
+  if (one === undefined || other === undefined) return null;
+  const differences = differencesOf(one.state, other.state);
+  if (differences.length === 0) {
+    return (
+      <p id="compared-states">
+        = The states after step {leftStep} on the left and step {rightStep} on the right are equal.
+      </p>
+    );
+  }
+  return (
+    <div class="scroll" tabIndex={0} role="group" aria-label="Differences between the states">
+      <table class="compared" id="compared-states">
+        <caption>Differences between the states</caption>
+        <thead>
+          <tr>
+            <th scope="col">What</th>
+            <th scope="col">
+              {branchName(session, left)}, after step {leftStep}
+            </th>
+            <th scope="col">
+              {branchName(session, right)}, after step {rightStep}
+            </th>
+          </tr>
+        </thead>
+        <tbody>
+          {differences.map(({ path, left: was, right: is }) => (
+            <tr key={path}>
+              <th scope="row">{path}</th>
+              <td>{was}</td>
+              <td>{is}</td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </div>
+  );
+}
+
+function textOf({ taken }: Step): string {
+  return taken === undefined ? 'the initial state' : actionSentence(taken);
+}
+
+/** The comparison may belong to another model. */
+function isThere(session: Run, { left, right }: Comparing): boolean {
+  return session.nodes[left] !== undefined && session.nodes[right] !== undefined;
+}

@@ -1,0 +1,291 @@
+import { valueText } from '../../report/step-text.ts';
+import { actionSentence } from '../../report/step-words.ts';
+import {
+  chooseProperty,
+  chosenProperty,
+  attemptIn,
+  takeStarvedAction,
+  cycleIn,
+  decidingStepIn,
+  endAttempt,
+  shortenCounterexample,
+  shortening,
+  tryToAvoid,
+  tryToLeaveCycle,
+  type Attempt,
+  type DecidingStep,
+} from '../commands/counterexample.ts';
+import { isToJudge } from '../commands/lesson.ts';
+import { goTo } from '../commands/steps.ts';
+import type { NeverTaken } from '../session/violations.ts';
+import { wholeSentence } from '../session/wording.ts';
+import type { OpenProtocol } from '../state/lab.ts';
+import { memoized } from './deferred-render.tsx';
+import { Pane } from './pane.tsx';
+import { readsOf, type Reads } from '../../traces/simulation/property-reads.ts';
+
+/** The first violation of the branch, with its explanation; or how a state was reached. */
+export function ViolationPane({ shown }: { readonly shown: OpenProtocol }) {
+  const found = decidingStepIn(shown);
+  if (found === undefined) return null;
+  const { property, node, others } = found;
+  const isReached = shown.model.properties[property]?.kind === 'reachable';
+  const verdict = isReached ? 'true' : 'violated';
+  return (
+    <Pane id="found" title={`${isReached ? 'Reached' : 'Violated'}: ${property}`}>
+      <p>
+        {node.depth === 0
+          ? `It is ${verdict} in the initial state.`
+          : `The trace has ${node.depth} ${node.depth === 1 ? 'step' : 'steps'}.`}{' '}
+        {node.taken !== undefined && <>The last one: {wholeSentence(node.taken)}</>}
+      </p>
+      <Why name={property} node={node} />
+      <p class="buttons">
+        <button type="button" onClick={() => goTo({ step: node.depth })}>
+          Go to that step
+        </button>
+        {node.depth > 0 && !isReached && (
+          <button type="button" onClick={() => tryToAvoid(found)}>
+            Try to avoid it
+          </button>
+        )}
+        {node.depth > 0 && <Shortening found={found} />}
+      </p>
+      {others.length > 0 && <Others names={others} />}
+    </Pane>
+  );
+}
+
+function Shortening({ found }: { readonly found: DecidingStep }) {
+  const stop = shortening.value;
+  return (
+    <button
+      type="button"
+      onClick={() => {
+        if (stop === undefined) shortenCounterexample(found);
+        else {
+          stop();
+          shortening.value = undefined;
+        }
+      }}
+    >
+      {stop === undefined ? 'Remove unnecessary steps' : '‖ Stop'}
+    </button>
+  );
+}
+
+/** The other properties that the branch violates. */
+function Others({ names }: { readonly names: readonly string[] }) {
+  return (
+    <p class="buttons">
+      Also violated:{' '}
+      {names.map((name) => (
+        <button type="button" class="small" key={name} onClick={() => chooseProperty(name)}>
+          {name}
+        </button>
+      ))}
+    </p>
+  );
+}
+
+interface WhyProps extends Pick<DecidingStep, 'node'> {
+  /** The name of the property. */
+  readonly name: string;
+}
+
+/** The statement of a property, and the values it read. */
+const Why = memoized(({ name, node }: WhyProps) => {
+  const property = node.model.protocol.properties[name];
+  if (property === undefined) return null;
+  const reads = readsOf(property, node.view, node.before?.view);
+  return (
+    <>
+      <p>
+        <strong>{property.kind === 'reachable' ? 'Reachable state:' : 'Required:'}</strong>{' '}
+        {property.says}.
+      </p>
+      {reads !== undefined && reads.before.length + reads.here.length > 0 && (
+        <details open>
+          <summary>Values the property read</summary>
+          {reads.before.length > 0 && <ReadList title="Before the step" reads={reads.before} />}
+          <ReadList title={reads.before.length > 0 ? 'After it' : undefined} reads={reads.here} />
+        </details>
+      )}
+    </>
+  );
+});
+
+/** More values are not useful. The last ones decide the result. */
+const shownMax = 12;
+
+interface ReadListProps {
+  readonly title: string | undefined;
+  readonly reads: Reads['here'];
+}
+
+function ReadList({ title, reads }: ReadListProps) {
+  const left = reads.length - shownMax;
+  return (
+    <>
+      {title !== undefined && <p class="quiet">{title}:</p>}
+      {left > 0 && <p class="quiet">{left} earlier values are not shown.</p>}
+      <dl class="values">
+        {reads.slice(-shownMax).map(({ path, value }) => (
+          <div key={path}>
+            <dt>{path.replace('.context.', ' ').replace('.matches(', ' is (')}</dt>
+            <dd>{valueText(value)}</dd>
+          </div>
+        ))}
+      </dl>
+    </>
+  );
+}
+
+/** The status of an attempt to avoid a violation. */
+export function AttemptPane({ shown }: { readonly shown: OpenProtocol }) {
+  const attempt = attemptIn(shown);
+  if (attempt === undefined) return null;
+  const { property } = attempt;
+  const isDone =
+    attempt.kind === 'awaiting'
+      ? attempt.standing.kind === 'met'
+      : attempt.kind === 'avoided' || attempt.kind === 'stuck';
+  const says = shown.model.properties[property]?.says;
+  return (
+    <Pane id="avoiding" title={`Avoid the violation of ${property}`}>
+      {attempt.isForEver && <p>Required: {says}.</p>}
+      <p class={isDone ? 'reached' : ''} role="status">
+        {isDone && <strong class="good">✓ Avoided. </strong>}
+        {attempt.kind === 'awaiting' ? awaitingText(attempt) : textOf(attempt)}
+      </p>
+      <p class="buttons">
+        <button type="button" onClick={endAttempt}>
+          Back to the violation
+        </button>
+      </p>
+    </Pane>
+  );
+}
+
+type Awaiting = Extract<Attempt, { kind: 'awaiting' }>;
+
+function textOf({
+  kind,
+  property,
+  steps,
+  isForEver,
+  node: { depth },
+}: Exclude<Attempt, Awaiting>): string {
+  switch (kind) {
+    case 'asked':
+      return isForEver
+        ? 'From here on, this never happens. Choose a different action, here or earlier, to make it happen.'
+        : `The next step violates ${property}. Choose a different action, here or earlier. Can you get past step ${depth} without a violation?`;
+    case 'underway':
+      return `Step ${steps}: ${property} is not violated yet. Get past step ${depth}.`;
+    case 'avoided':
+      return `${property} is not violated after ${steps} steps. Run the checker to see whether it always holds.`;
+    case 'stuck':
+      return `No action is possible after ${steps} steps, and ${property} is not violated.`;
+    case 'violated':
+      if (steps === depth) return `Violated again, after ${steps} steps as before.`;
+      return `Violated again, after ${steps} steps instead of ${depth}${steps < depth ? ': a shorter counterexample' : ''}.`;
+  }
+}
+
+/** The status of an attempt to make something happen eventually. */
+function awaitingText({ standing, steps }: Awaiting): string {
+  switch (standing.kind) {
+    case 'met':
+      return `It happened in step ${standing.step}. Run the checker to see whether it always happens.`;
+    case 'open':
+      return standing.isAsked
+        ? `Step ${steps}: it has not happened yet. Continue.`
+        : `Step ${steps}: nothing requires it yet. Continue.`;
+    case 'unfair':
+      return `${circleText(standing.start, steps)}, and it has not happened. But this cannot repeat forever: that would be unfair to ${standing.to.join(', ')}. Continue.`;
+    case 'never': {
+      const { start, because } = standing;
+      const what =
+        start === steps ? 'Nothing else has to happen' : `${circleText(start, steps)}, forever`;
+      return `${what}, so the property is violated again. Fairness does not rule this out: ${because.join('; ')}.`;
+    }
+  }
+}
+
+function circleText(start: number, end: number): string {
+  return start + 1 === end
+    ? `Step ${end} returns to the state before it`
+    : `Steps ${start + 1} to ${end} form a cycle`;
+}
+
+/** Explains an infinite run: what repeats, what never happens, and which actions are never taken. */
+export function CyclePane({ shown }: { readonly shown: OpenProtocol }) {
+  const forEver = cycleIn(shown);
+  if (forEver === undefined) return null;
+  const { start, end, unmet, violated, spared, neverTaken } = forEver;
+  const asked = violated.find((name) => name === chosenProperty(shown.session));
+  // Before a question is answered, nothing here tells the answer.
+  const isHidden = isToJudge.value;
+  const avoided = isHidden ? undefined : (asked ?? violated[0]);
+  return (
+    <Pane id="for-ever" title={asked === undefined ? 'An infinite run' : `Violated: ${asked}`}>
+      <p>
+        {repeatedText(start, end)}{' '}
+        {unmet.length > 0 && !isHidden && `Never met: ${unmet.join(', ')}.`}
+      </p>
+      {spared.length > 0 && !isHidden && (
+        <p>
+          This is not a counterexample to {spared.join(', ')}: it violates the fairness assumptions.
+        </p>
+      )}
+      {neverTaken.length === 0 ? (
+        <p class="quiet">No other action is possible in the cycle. Change a step before it.</p>
+      ) : (
+        <>
+          <p>Enabled during the cycle, but never taken:</p>
+          <ul class="found">
+            {neverTaken.slice(0, shownMax).map((one) => (
+              <li key={one.label} data-never={one.label}>
+                <span>
+                  {actionSentence(one)} <span class="quiet">{oftenText(one)}</span>
+                </span>
+                <button
+                  type="button"
+                  class="small"
+                  aria-label={`Take it now: ${one.label}`}
+                  onClick={() => takeStarvedAction(one)}
+                >
+                  Take it now
+                </button>
+              </li>
+            ))}
+          </ul>
+          {neverTaken.length > shownMax && (
+            <p class="quiet">And {neverTaken.length - shownMax} more.</p>
+          )}
+        </>
+      )}
+      {avoided !== undefined && end > 0 && (
+        <p class="buttons">
+          <button type="button" onClick={() => tryToLeaveCycle(avoided, start)}>
+            Try to avoid it
+          </button>
+        </p>
+      )}
+    </Pane>
+  );
+}
+
+function repeatedText(start: number, end: number): string {
+  if (start === end) return `After step ${end}, nothing more happens.`;
+  const isOne = start + 1 === end;
+  return `${isOne ? `Step ${end} is` : `Steps ${start + 1} to ${end} are`} repeated forever.`;
+}
+
+/** Weak fairness requires actions that are always enabled, strong fairness also those enabled again and again. */
+function oftenText({ after, states }: NeverTaken): string {
+  return after.length === states
+    ? 'always enabled'
+    : `enabled in ${after.length} of its ${states} states`;
+}

@@ -1,0 +1,144 @@
+import { useState } from 'preact/hooks';
+import type { Point } from '../../report/geometry.ts';
+import type { InFlightPicture } from '../../report/network/network-picture.ts';
+import type { Partition } from '../../protocol/faults.ts';
+import { partitionText } from '../../engine/system/action.ts';
+import type { Enabled } from '../../traces/simulation/stepper.ts';
+import { allowAndTake, takeAction } from '../commands/steps.ts';
+import {
+  possiblePartitions,
+  partitionsForDrag,
+  failuresOf,
+  isParted,
+  whyNotPossible,
+  type PossiblePartition,
+  type DragResult,
+  type PartitionDrag,
+  type Sides,
+} from '../session/faults.ts';
+import { lessonPlace, type OpenProtocol } from '../state/lab.ts';
+import { enabledHere, selectedNode } from '../../traces/simulation/run.ts';
+
+/** A drag in progress, and the node where it started. */
+interface Drag {
+  readonly stroke: PartitionDrag;
+  readonly node: number;
+}
+
+/** The message and choices after a drag. */
+interface Left {
+  readonly says: string;
+  readonly cuts: readonly PossiblePartition[];
+  readonly node: number;
+}
+
+const shortest = 24;
+
+/**
+ * Partitions the network by dragging: processes away from the others, or a line between them. Touch can only drag
+ * processes, because it scrolls elsewhere. Outside lessons, a wall that the model doesn't allow changes the model.
+ *
+ * @returns undefined if there can be no partition.
+ */
+export function usePartitionDrag(shown: OpenProtocol, { processes }: InFlightPicture) {
+  const [drag, setDrag] = useState<Drag | undefined>(undefined);
+  const [left, setLeft] = useState<Left | undefined>(undefined);
+  const { model, session } = shown;
+  const node = selectedNode(session);
+  const failures = failuresOf(model, node.view.faults);
+  const failure = failures.find(({ kind }) => kind === 'partition');
+  const isFree = lessonPlace.value === undefined && node.partition === undefined;
+  if (processes.length < 2 || (failure === undefined && !isFree)) return undefined;
+  const cuts = possiblePartitions(enabledHere(shown));
+  const stroke = drag?.node === node.id && isLong(drag.stroke) ? drag.stroke : undefined;
+  const drawn: DragResult | undefined =
+    stroke &&
+    (cuts.length === 0 && failure !== undefined && !isFree
+      ? { kind: 'refused', because: whyNotPossible(failure) }
+      : partitionsForDrag(processes, stroke, cuts));
+  const added = isFree && drawn?.kind === 'unknown' ? drawn.sides : undefined;
+  const at = ({ x, y }: Point) =>
+    processes.find((box) => {
+      return x >= box.x && x <= box.x + box.width && y >= box.y && y <= box.y + box.height;
+    })?.id;
+  return {
+    stroke,
+    walls: wallsOf(drawn, added),
+    says: drawn && saysOf(drawn, added),
+    isPossible: cuts.length > 0 || isFree,
+    left: left?.node === node.id && drag === undefined ? left : undefined,
+    begin: (event: PointerEvent) => {
+      const from = pointIn(event);
+      if (from === undefined || event.button !== 0 || isOfMessage(event.target)) return;
+      const id = at(from);
+      if (id === undefined && event.pointerType === 'touch') return;
+      (event.currentTarget as Element).setPointerCapture(event.pointerId);
+      setLeft(undefined);
+      const begun: PartitionDrag =
+        id === undefined
+          ? { kind: 'line', from, to: from }
+          : { kind: 'pull', ids: [id], from, to: from };
+      setDrag({ stroke: begun, node: node.id });
+    },
+    // Some browsers scroll unless this event is canceled. Canceling the start of a touch would prevent its click.
+    touch: (event: TouchEvent) => {
+      if (event.target instanceof Element && event.target.closest('.process') !== null)
+        event.preventDefault();
+    },
+    move: (event: PointerEvent) => {
+      const to = pointIn(event);
+      if (drag !== undefined && to !== undefined)
+        setDrag({ ...drag, stroke: onTo(drag.stroke, to, at(to)) });
+    },
+    end: () => {
+      setDrag(undefined);
+      if (drawn?.kind === 'cuts' && drawn.cuts.length === 1)
+        takeAction((drawn.cuts[0] as PossiblePartition).choice);
+      else if (added !== undefined) {
+        const isWanted = ({ action }: Enabled) =>
+          action.kind === 'partition' && !action.oneWay && isParted(action.groups, added);
+        allowAndTake('partition', isWanted, added[0]);
+      } else if (drawn !== undefined) {
+        const isOpen = drawn.kind === 'cuts';
+        const says = isOpen ? 'Choose a partition:' : `No partition: ${drawn.because}.`;
+        setLeft({ says, cuts: isOpen ? drawn.cuts : [], node: node.id });
+      }
+    },
+    cancel: () => setDrag(undefined),
+  };
+}
+
+function onTo(stroke: PartitionDrag, to: Point, over: string | undefined): PartitionDrag {
+  if (stroke.kind === 'line' || over === undefined || stroke.ids.includes(over))
+    return { ...stroke, to };
+  return { ...stroke, to, ids: [...stroke.ids, over] };
+}
+
+/** A very short drag has no clear direction. */
+function isLong({ from, to }: PartitionDrag): boolean {
+  return Math.hypot(to.x - from.x, to.y - from.y) >= shortest;
+}
+
+/** The partitions to show during a drag. */
+function wallsOf(drawn: DragResult | undefined, added: Sides | undefined): readonly Partition[] {
+  if (added !== undefined) return [{ groups: added, oneWay: false }];
+  return drawn?.kind === 'cuts' ? drawn.cuts.map(({ partition }) => partition) : [];
+}
+
+function saysOf(drawn: DragResult, added: Sides | undefined): string {
+  if (drawn.kind !== 'cuts' && added === undefined) return `No partition: ${drawn.because}.`;
+  const texts = wallsOf(drawn, added).map(partitionText);
+  return `Release to partition the network: ${texts.join(', or ')}.`;
+}
+
+/** A press on a message delivers it. */
+function isOfMessage(target: EventTarget | null): boolean {
+  return target instanceof Element && target.closest('.envelope, .envelope-actions') !== null;
+}
+
+/** The position of the pointer, in units of the picture. */
+export function pointIn({ currentTarget, clientX, clientY }: MouseEvent): Point | undefined {
+  const svg = currentTarget instanceof Element ? currentTarget.querySelector('svg') : null;
+  const way = svg?.getScreenCTM()?.inverse();
+  return way && new DOMPoint(clientX, clientY).matrixTransform(way);
+}

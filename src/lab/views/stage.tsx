@@ -1,0 +1,559 @@
+import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { looksInLesson } from '../../lessons/lesson-looks.ts';
+import { isInside } from '../../report/geometry.ts';
+import type { DrawingArea } from '../../report/network/network-layout.ts';
+import { drawInFlight } from '../../report/network/network-drawing.ts';
+import {
+  inFlightPicture,
+  type InFlightDetails,
+  type InFlightPicture,
+} from '../../report/network/network-picture.ts';
+import {
+  travelerOf,
+  violatorsIn,
+  withUserWords,
+  type Beat,
+} from '../../report/network/network-step.ts';
+import { pictureElement, type SvgElement } from '../../report/svg.ts';
+import { partitionText } from '../../engine/system/action.ts';
+import type { StateRecord } from '../../engine/system/view.ts';
+import { hasLetterShortcuts } from '../commands/keyboard.ts';
+import {
+  inWordsOfLesson,
+  isQuestionOpen,
+  isToJudge,
+  omittedInLesson,
+  storyNow,
+} from '../commands/lesson.ts';
+import { held, heldAs, isTimeWaiting } from '../commands/pass-time.ts';
+import { beat, beatMs, playing } from '../commands/player.ts';
+import { takeAction } from '../commands/steps.ts';
+import type { EnvelopeInFlight } from '../session/messages.ts';
+import { clearStepTo, spentMessages, stagedStepTo, stillPicture } from '../session/stage.ts';
+import { alarmsAt, lessonPlace, type OpenProtocol } from '../state/lab.ts';
+import { inspectInList, isGuided } from '../state/layout.ts';
+import { EnvelopeActions } from './message-row.tsx';
+import { pointIn, usePartitionDrag } from './partition-drag.ts';
+import { ProcessCard } from './process-card.tsx';
+import { FittedPicture, PictureView, SavePicture } from './picture.tsx';
+import { Client, Heartbeats, requestStart, TimerRings } from './stage-layers.tsx';
+import { selectedNode } from '../../traces/simulation/run.ts';
+import type { Step } from '../../traces/simulation/step.ts';
+
+const fingers = matchMedia('(pointer: coarse)');
+
+interface StageProps {
+  readonly shown: OpenProtocol;
+}
+
+/** The processes and their messages. It plays each step: the cause travels, the state changes, new messages leave. */
+export function StageView({ shown }: StageProps) {
+  return (
+    <FittedPicture>
+      {(width, height) => <StillStage shown={shown} room={{ width, height, isTouched: false }} />}
+    </FittedPicture>
+  );
+}
+
+function StillStage({ shown, room }: Omit<DrawnProps, 'flying'>) {
+  const { picture, drawn } = useDrawing({ shown, room });
+  return (
+    <div class="stage-picture" {...playedIn(shown, picture)}>
+      <PictureView picture={drawn} />
+      <Client picture={picture} node={selectedNode(shown.session)} />
+    </div>
+  );
+}
+
+/** The stage in a lesson that tells a story. The reader only watches. */
+export function ToldStage({ shown }: StageProps) {
+  return (
+    <div class={`in-flight${hasFewProcesses(shown) ? ' few' : ''}`}>
+      <StageView shown={shown} />
+      <ViolationText shown={shown} />
+    </div>
+  );
+}
+
+/** Whether all processes are side by side, so that the picture is flat. */
+export function hasFewProcesses({ model }: OpenProtocol): boolean {
+  return model.processes.length < 3 && model.protocol.resource === undefined;
+}
+
+interface DrawingProps extends StageProps {
+  /** The messages in flight, in the order of the state. */
+  readonly flying: readonly EnvelopeInFlight[];
+}
+
+/** The stage, where the reader can act on messages and partition the network. */
+export function OperableStage({ shown, flying }: DrawingProps) {
+  const [isOpen, setOpen] = useState(true);
+  const { session, entry } = shown;
+  const node = selectedNode(session);
+  return (
+    <details
+      class={`in-flight${hasFewProcesses(shown) ? ' few' : ''}`}
+      open={isOpen}
+      onToggle={({ currentTarget }) => setOpen(currentTarget.open)}
+    >
+      <summary>Picture</summary>
+      {isOpen && <OperablePicture shown={shown} flying={flying} />}
+      <ViolationText shown={shown} />
+      <SavePicture
+        name={`${entry.name}-in-flight`}
+        draw={(theme) => {
+          const violated = alarmsAt(node);
+          return stillPicture(node, { title: titleAt(shown), violated, theme });
+        }}
+      />
+    </details>
+  );
+}
+
+/** The picture alone, for readers and for an audience that act in it. */
+export function OperablePicture({ shown, flying }: DrawingProps) {
+  return (
+    <FittedPicture>
+      {(width, height) => {
+        const room = { width, height, isTouched: fingers.matches };
+        return <Drawing shown={shown} flying={flying} room={room} />;
+      }}
+    </FittedPicture>
+  );
+}
+
+/** The violated properties at the selected step, once the step has been played. */
+export function ViolationText({ shown }: StageProps) {
+  if (beat.value === 'cause' || isToJudge.value) return null;
+  const { properties } = shown.model;
+  const violated = alarmsAt(selectedNode(shown.session));
+  if (violated.length === 0) return null;
+  return (
+    <p class="violation">
+      ✗ Violated: {violated.map((name) => properties[name]?.says ?? name).join('; ')}
+    </p>
+  );
+}
+
+/** The attributes that start the motions of a beat. */
+function playedIn({ session }: OpenProtocol, { width, height }: InFlightPicture) {
+  return {
+    'data-beat': beat.value,
+    'data-action': selectedNode(session).taken?.action.kind,
+    style: { '--beat': `${beatMs()}ms`, aspectRatio: width / height },
+  };
+}
+
+interface DrawnProps extends DrawingProps {
+  readonly room: DrawingArea;
+}
+
+/**
+ * Draws the state for the current beat.
+ *
+ * @param flying - The messages on which the reader can act. Without them, only their types are shown.
+ */
+function useDrawing({ shown, flying, room }: Partial<DrawnProps> & Omit<DrawnProps, 'flying'>) {
+  const { model, session, entry } = shown;
+  const node = selectedNode(session);
+  const now = beat.value;
+  const isHidden = isToJudge.value;
+  const place = lessonPlace.value;
+  return useMemo(() => {
+    const isBrief = flying === undefined;
+    const omittedAt = (step: Step) => {
+      const own = omittedInLesson(step);
+      // A question shows all messages that its answers use.
+      if (flying === undefined || isQuestionOpen.value) return own;
+      return new Set([
+        ...(own ?? []),
+        ...spentMessages(step, flying),
+        ...droppedIn(step),
+        ...(place === undefined ? idleIn(flying) : []),
+      ]);
+    };
+    const { record, details } = momentAt(shown, now, {
+      room,
+      isBrief,
+      omittedAt,
+      showsClient:
+        place === undefined
+          ? !isBrief
+          : Object.values(place.lesson.looks ?? {}).some(({ client }) => client),
+    });
+    const marked = now === 'cause' || isHidden ? undefined : violatorsIn(node, alarmsAt(node));
+    const placed = inFlightPicture(record, { ...details, marked });
+    const picture = withUserWords(placed, now === undefined ? storyNow.value?.ended : undefined);
+    const drawn = pictureElement(drawInFlight(picture, titleAt(shown), details.partition), {
+      id: 'lab-in-flight',
+    });
+    return { record, drawn, picture };
+  }, [
+    model,
+    node,
+    entry,
+    room.width,
+    room.height,
+    room.isTouched,
+    now,
+    isHidden,
+    place,
+    isQuestionOpen.value,
+    isGuided.value,
+    held.value,
+  ]);
+}
+
+/** The indices of the messages that the reader has dropped. */
+function droppedIn({ state }: Step): readonly number[] {
+  return state.messages.flatMap((one, index) => (heldAs(one) === 'dropped' ? index : []));
+}
+
+/** The indices of the messages that would change nothing, unless they are new or delayed. Time shows them as dots. */
+function idleIn(flying: readonly EnvelopeInFlight[]): readonly number[] {
+  return flying.flatMap(({ message, actions, age }, index) => {
+    const isIdle = actions.some(({ step }) => step.action.kind === 'deliver' && step.isIdle);
+    const isNews = (age === 0 && playing.peek() !== 'time') || heldAs(message) !== undefined;
+    return isIdle && !isNews ? index : [];
+  });
+}
+
+/** The protocol and the step, such as `Raft, step 3`. */
+function titleAt({ session, entry }: OpenProtocol): string {
+  const { depth } = selectedNode(session);
+  return `${entry.title}, ${depth === 0 ? 'the initial state' : `step ${depth}`}`;
+}
+
+/** What the picture shows at a beat. After the last one, it shows the whole state. */
+function momentAt(
+  { session }: OpenProtocol,
+  now: Beat | undefined,
+  {
+    omittedAt,
+    ...besides
+  }: Pick<InFlightDetails, 'room' | 'isBrief' | 'showsClient'> & {
+    readonly omittedAt: (step: Step) => ReadonlySet<number> | undefined;
+  },
+): { readonly record: StateRecord; readonly details: InFlightDetails } {
+  const node = selectedNode(session);
+  const omitted = omittedAt(node);
+  const stepTo = besides.isBrief === true && omitted === undefined ? clearStepTo : stagedStepTo;
+  const step = stepTo(node);
+  const { before } = node;
+  const record = step?.after ?? node.state;
+  const details = {
+    ...besides,
+    omitted,
+    partition: node.partition,
+    looks: looksInLesson(lessonPlace.value?.lesson, node),
+    changed: step?.changed,
+    sent: step?.sent,
+    isCopied: step?.action.kind === 'duplicate',
+    isBeforeSending: now === 'cause' || now === 'change',
+  };
+  if (now !== 'cause' || step === undefined || before === undefined) return { record, details };
+  const { partition } = before;
+  const looks = looksInLesson(lessonPlace.value?.lesson, before);
+  const earlier = inFlightPicture(step.before, {
+    ...besides,
+    // Only a lesson knows which messages matter.
+    omitted: omittedInLesson(before),
+    partition,
+    looks,
+  });
+  const traveler = travelerOf(step, earlier, node.taken?.says && inWordsOfLesson(node.taken.says));
+  const start = requestStart(earlier, node);
+  return {
+    record: { ...record, processes: step.before.processes },
+    details: {
+      ...details,
+      partition,
+      looks,
+      changed: undefined,
+      traveler: traveler && { ...traveler, from: start ?? traveler.from },
+    },
+  };
+}
+
+function Drawing(props: DrawnProps) {
+  const { shown, flying, room } = props;
+  const node = selectedNode(shown.session);
+  const { record, drawn, picture } = useDrawing(props);
+  const drag = usePartitionDrag(shown, picture);
+  const isDragged = drag?.stroke !== undefined;
+  const { holder, pointed, process, close, ...operating } = useEnvelopes(node, flying, {
+    drawn,
+    picture,
+  });
+  const isChoosing = isDragged || pointed !== undefined || process !== undefined;
+  useEffect(() => {
+    if (!isChoosing) return undefined;
+    isTimeWaiting.value = true;
+    const leave = ({ target }: PointerEvent) => {
+      if (target instanceof Node && holder.current?.contains(target) !== true) close();
+    };
+    document.addEventListener('pointerdown', leave);
+    return () => {
+      isTimeWaiting.value = false;
+      document.removeEventListener('pointerdown', leave);
+    };
+  }, [isChoosing]);
+  return (
+    <>
+      <div
+        ref={holder}
+        class={`picture${drag === undefined ? '' : ' partible'}${isDragged ? ' dragging' : ''}`}
+        tabIndex={flying.length === 0 ? 0 : undefined}
+        role="group"
+        aria-label="Picture of the network. Arrow keys move between messages; Enter delivers, D drops, U duplicates, I inspects"
+        onPointerDown={drag?.begin}
+        onTouchMove={drag?.touch}
+        onPointerMove={drag?.move}
+        onPointerUp={drag?.end}
+        onPointerCancel={drag?.cancel}
+        {...operating}
+      >
+        <div class="stage-picture" {...playedIn(shown, picture)}>
+          <Heartbeats picture={picture} />
+          <PictureView picture={drawn} />
+          <TimerRings picture={picture} />
+          <Client picture={picture} node={node} />
+          {isDragged && <DrawnCut {...{ record, picture, room, drag }} />}
+          {!isDragged && pointed !== undefined && (
+            <EnvelopeActions
+              {...{ shown, picture, flying }}
+              index={pointed}
+              isTouched={room.isTouched}
+              close={close}
+            />
+          )}
+          {!isDragged && pointed === undefined && process !== undefined && (
+            <ProcessCard {...{ shown, picture }} id={process} />
+          )}
+        </div>
+      </div>
+      {drag !== undefined && <DragText drag={drag} />}
+    </>
+  );
+}
+
+/** Handles pointer and keyboard input on messages, and clicks on processes. */
+function useEnvelopes(
+  node: Step,
+  flying: readonly EnvelopeInFlight[],
+  { drawn, picture }: { readonly drawn: SvgElement; readonly picture: InFlightPicture },
+) {
+  const [process, choose] = useState<string | undefined>(undefined);
+  const holder = useRef<HTMLDivElement>(null);
+  const [pointed, point] = useState<number | undefined>(undefined);
+  const focused = useRef<number | undefined>(undefined);
+  const isFinger = useRef(false);
+  const rested = useRef('');
+  useLayoutEffect(() => {
+    point(undefined);
+    choose(undefined);
+  }, [node]);
+  useLayoutEffect(() => {
+    if (holder.current === null) return;
+    makeOperable(holder.current, flying, focused.current);
+    focused.current = undefined;
+  }, [drawn, held.value]);
+  const doTo = (
+    index: number,
+    isWanted: (action: EnvelopeInFlight['actions'][number]) => boolean,
+  ) => {
+    const action = flying[index]?.actions.find(isWanted);
+    if (action === undefined) return false;
+    // While time passes, the focus on the next message would hold it up.
+    if (playing.value === 'time') point(undefined);
+    else if (holder.current?.contains(document.activeElement) === true) focused.current = index;
+    takeAction(action.choice);
+    return true;
+  };
+  const press = (key: string, index: number): boolean => {
+    if (key === 'enter' || key === ' ')
+      return doTo(index, ({ step }) => step.action.kind === 'deliver');
+    if (!hasLetterShortcuts.value) return false;
+    if (key !== 'i') return doTo(index, (action) => action.key === key);
+    inspectInList(flying[index]?.key ?? '');
+    return true;
+  };
+  const close = () => {
+    point(undefined);
+    choose(undefined);
+  };
+  return {
+    holder,
+    pointed,
+    process,
+    close,
+    onPointerOver: (event: PointerEvent) => {
+      const { target, pointerType } = event;
+      isFinger.current = pointerType === 'touch';
+      // A message that moves below a resting pointer must not hold up time.
+      if (playing.value === 'time' && placeOf(event) === rested.current) return;
+      if (target instanceof Element && target.closest('.envelope-actions') !== null) return;
+      point(messageAt(target));
+    },
+    onPointerLeave: () => point(messageAt(document.activeElement)),
+    onFocusIn: ({ target }: FocusEvent) => point((before) => messageAt(target) ?? before),
+    onClick: (event: MouseEvent) => {
+      const { target } = event;
+      rested.current = placeOf(event);
+      if (target instanceof Element && target.closest('.envelope-actions') !== null) return;
+      const index = messageAt(target);
+      // While the pointer is captured, the target is the whole picture.
+      const chosen = index === undefined ? processAt(event, picture) : undefined;
+      choose((before) => (chosen === before ? undefined : chosen));
+      // Touch has no hover, so the first tap shows the buttons.
+      if (index !== undefined && isFinger.current) point(index);
+      else if (index !== undefined) doTo(index, ({ step }) => step.action.kind === 'deliver');
+      else point(undefined);
+    },
+    onKeyDown: (event: KeyboardEvent) => {
+      const index = messageAt(event.target);
+      if (index === undefined || event.ctrlKey || event.metaKey || event.altKey) return;
+      const next = envelopeAfter(holder.current, envelopeAt(event.target), event.key);
+      next?.focus();
+      if (next !== undefined || press(event.key.toLowerCase(), index)) event.preventDefault();
+    },
+  };
+}
+
+type Dragging = NonNullable<ReturnType<typeof usePartitionDrag>>;
+
+interface DrawnCutProps {
+  readonly record: StateRecord;
+  readonly picture: InFlightPicture;
+  readonly room: DrawingArea;
+  readonly drag: Dragging;
+}
+
+/** The current drag, and the partition it would create. */
+function DrawnCut({ record, picture, room, drag: { stroke, walls } }: DrawnCutProps) {
+  const { wall } = inFlightPicture(record, { partition: walls[0], room });
+  const pulled = stroke?.kind === 'pull' ? stroke.ids : [];
+  const { width, height } = picture;
+  return (
+    <svg class="cut" aria-hidden="true" viewBox={`0 0 ${width} ${height}`}>
+      {picture.processes
+        .filter(({ id }) => pulled.includes(id))
+        .map(({ id, x, y, ...size }) => (
+          <rect key={id} x={x - 4} y={y - 4} width={size.width + 8} height={size.height + 8} />
+        ))}
+      {stroke !== undefined && (
+        <line
+          class="stroke"
+          {...{ x1: stroke.from.x, y1: stroke.from.y, x2: stroke.to.x, y2: stroke.to.y }}
+        />
+      )}
+      {wall.map(({ from, to }) => (
+        <line
+          key={`${to.x} ${to.y}`}
+          class="wall-to-be"
+          {...{ x1: from.x, y1: from.y, x2: to.x, y2: to.y }}
+        />
+      ))}
+    </svg>
+  );
+}
+
+/** Explains the current drag, or the result of the last one. */
+function DragText({ drag: { says, left, isPossible } }: { readonly drag: Dragging }) {
+  return (
+    <>
+      <p class="swap" role="status">
+        {says ??
+          left?.says ??
+          (isPossible
+            ? 'To partition the network, drag processes away from the others, or draw a line between them.'
+            : !isGuided.value && 'The network cannot be partitioned now.')}
+      </p>
+      {left !== undefined && left.cuts.length > 0 && (
+        <p class="buttons">
+          {left.cuts.map(({ partition, choice }) => (
+            <button key={choice} type="button" onClick={() => takeAction(choice)}>
+              {partitionText(partition)}
+            </button>
+          ))}
+        </p>
+      )}
+    </>
+  );
+}
+
+/** The position of a pointer. Some browsers report fractions, but only for some events. */
+function placeOf({ clientX, clientY }: MouseEvent): string {
+  return `${Math.trunc(clientX)} ${Math.trunc(clientY)}`;
+}
+
+/** The id of the process at a pointer; undefined if there is none. */
+function processAt(event: MouseEvent, { processes }: InFlightPicture): string | undefined {
+  const at = pointIn(event);
+  // The fields of a point in the page can't be spread.
+  const place = at && { x: at.x, y: at.y, width: 0, height: 0 };
+  return place && processes.find((box) => isInside(place, box))?.id;
+}
+
+/** The envelope at an event target; undefined if there is none. */
+function envelopeAt(target: EventTarget | null): SVGElement | undefined {
+  if (!(target instanceof Element)) return undefined;
+  return target.closest<SVGElement>('[data-messages]') ?? undefined;
+}
+
+/** The index of the message at an event target; undefined if there is none. */
+function messageAt(target: EventTarget | null): number | undefined {
+  const [first] = envelopeAt(target)?.dataset.messages?.split(' ') ?? [];
+  return first === undefined ? undefined : Number(first);
+}
+
+/**
+ * Turns the envelopes into buttons. Tab reaches one of them, the arrow keys the others.
+ *
+ * @param focused - The message that had the focus, so that it stays nearby.
+ */
+function makeOperable(
+  holder: HTMLElement,
+  flying: readonly EnvelopeInFlight[],
+  focused: number | undefined,
+): void {
+  const all = envelopesIn(holder);
+  const at = Math.min(focused ?? 0, all.length - 1);
+  // An image cannot contain buttons, so it becomes a group.
+  if (all.length > 0) holder.querySelector('svg')?.setAttribute('role', 'group');
+  for (const [place, envelope] of all.entries()) {
+    const one = flying[messageAt(envelope) ?? -1];
+    if (one === undefined) continue;
+    const arrives = one.actions.some(({ step }) => step.action.kind === 'deliver');
+    envelope.setAttribute('role', 'button');
+    envelope.setAttribute('tabindex', place === at ? '0' : '-1');
+    // Voice control needs the visible text in the label.
+    const written = envelope.textContent.trim();
+    const { from, to } = one.message;
+    const way = `${written}, ${from} → ${to}`;
+    envelope.setAttribute(
+      'aria-label',
+      `${way}: ${arrives ? 'deliver' : 'cannot be delivered now'}`,
+    );
+    envelope.classList.toggle('waits', !arrives || heldAs(one.message) !== undefined);
+  }
+  if (focused !== undefined) (all[at] ?? holder).focus({ preventScroll: true });
+}
+
+/** The envelope that an arrow key leads to; undefined for other keys. */
+function envelopeAfter(
+  holder: HTMLElement | null,
+  from: SVGElement | undefined,
+  key: string,
+): SVGElement | undefined {
+  const by = { ArrowDown: 1, ArrowRight: 1, ArrowUp: -1, ArrowLeft: -1 }[key];
+  if (by === undefined || holder === null || from === undefined) return undefined;
+  const all = envelopesIn(holder);
+  const next = all[(all.indexOf(from) + by + all.length) % all.length];
+  for (const one of all) one.setAttribute('tabindex', one === next ? '0' : '-1');
+  return next;
+}
+
+function envelopesIn(holder: HTMLElement): readonly SVGElement[] {
+  return [...holder.querySelectorAll<SVGElement>('[data-messages]')];
+}

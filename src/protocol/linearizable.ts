@@ -1,0 +1,196 @@
+import * as xstate from 'xstate';
+import type { EventObject } from 'xstate';
+import { FaultlineError } from '../errors.ts';
+import {
+  linearization,
+  withAnswer,
+  withCall,
+  type History,
+  type SequentialObject,
+} from './history.ts';
+import { monitor, type Monitor, type MonitorNotes } from './protocol.ts';
+import type { MonitorView } from './view.ts';
+import { canonical, ExactTexts } from './plain-data.ts';
+
+/**
+ * The part of an operation that an observation reports: its call, its response, or both at the same
+ * instant.
+ */
+export interface Told<Call, Answer> {
+  /** The client's name. If it calls again without a response, its earlier call can still take effect, or never. */
+  readonly client: string;
+  readonly call?: Call;
+  readonly answer?: Answer;
+}
+
+/**
+ * For each type of observation, a function that returns the reported part of an operation, or
+ * `undefined` if there is nothing new.
+ *
+ * Declare the type of each function's parameter, as in `({ from, call }: Received<Called>) => …`.
+ */
+export type Heard<Call, Answer> = Readonly<
+  Record<
+    string,
+    (observation: never, history: History<Call, Answer>) => Told<Call, Answer> | undefined
+  >
+>;
+
+/**
+ * Declares a monitor that checks linearizability. It records the calls and responses of all
+ * clients, and reports a violation when no sequential order of the operations explains the
+ * responses, with each operation between its call and its response.
+ *
+ * @param says - The monitored requirement, as a sentence.
+ * @param object - The sequential specification of the object that the processes implement. Its states are plain data, and
+ * its results depend on the state and the call only.
+ * @param heard - The meaning of each observation. Other observations are ignored.
+ *
+ * Source: Herlihy & Wing 1990, §2.
+ *
+ * @example
+ * const tickets = {
+ *   initial: 0,
+ *   invoke: (last: number) => ({ state: last + 1, answer: last + 1 }),
+ * };
+ * linearizable('tickets are given one after another', tickets, {
+ *   called: ({ from }: Received<{ type: 'called' }>) => ({ client: from, call: 'next' }),
+ *   given: ({ from, ticket }: Received<{ type: 'given'; ticket: number }>) => ({
+ *     client: from,
+ *     answer: ticket,
+ *   }),
+ * });
+ */
+export function linearizable<State, Call, Answer>(
+  says: string,
+  object: SequentialObject<State, Call, Answer>,
+  heard: Heard<NoInfer<Call>, NoInfer<Answer>>,
+  notes: Omit<MonitorNotes, 'input'> = {},
+): Monitor {
+  const specified = checkedObject(says, object);
+  const chart = xstate
+    .setup({
+      types: {
+        context: {} as { readonly history: History<Call, Answer> },
+        events: {} as EventObject,
+        tags: {} as 'violation',
+      },
+      guards: {
+        isRefuted: ({ context: { history } }) => linearization(history, specified) === undefined,
+      },
+      actions: {
+        note: xstate.assign({
+          history: ({ context: { history }, event }) => {
+            const report = heard[event.type]?.(event as never, history);
+            return report === undefined ? history : withReport(history, report);
+          },
+        }),
+      },
+    })
+    .createMachine({
+      id: 'history',
+      context: { history: {} },
+      initial: 'watching',
+      states: {
+        watching: {
+          always: { guard: 'isRefuted', target: 'refuted' },
+          on: Object.fromEntries(Object.keys(heard).map((type) => [type, { actions: 'note' }])),
+        },
+        refuted: { tags: 'violation' },
+      },
+    });
+  return monitor(says, chart, notes);
+}
+
+/**
+ * The same object, with its states as text, so that equal states are recognized whatever they contain. The order of keys and
+ * items counts, because the object may read it.
+ *
+ * Its calls throw a FaultlineError `FL202` if the object holds something that is not plain data, and `FL302` if it changes
+ * what it is given or keeps a memory.
+ */
+function checkedObject<State, Call, Answer>(
+  says: string,
+  object: SequentialObject<State, Call, Answer>,
+): SequentialObject<string, Call, Answer> {
+  type Result = { readonly state: string; readonly answer: Answer };
+  const name = `sequential object of "${says}"`;
+  const where = `the ${name}`;
+  const states = new Map<string, State>();
+  /** The results so far, by state and call, and how often each was used. */
+  const results = new Map<string, { result: Result; text: string; uses: number }>();
+  const callTexts = new WeakMap<object, string>();
+  const texts = new ExactTexts();
+  const exact = (value: unknown) => texts.ofAll([[value, where]]).exact;
+  const textOf = (state: State): string => {
+    const text = exact(state);
+    if (!states.has(text)) states.set(text, state);
+    return text;
+  };
+  const callTextOf = (call: Call): string => {
+    if (typeof call !== 'object' || call === null) return exact(call);
+    const text = callTexts.get(call) ?? exact(call);
+    callTexts.set(call, text);
+    return text;
+  };
+  const invoke = (text: string, call: Call): Result => {
+    const { state, answer } = attempt(name, () => object.invoke(states.get(text)!, call));
+    return { state: textOf(state), answer };
+  };
+  return {
+    initial: textOf(object.initial),
+    invoke: (text, call) => {
+      const key = `${text} ${callTextOf(call)}`;
+      const known = results.get(key);
+      if (known !== undefined) known.uses += 1;
+      // The first call is made twice, and then one in 16 is made again.
+      if (known !== undefined && known.uses % 16 !== 0) return known.result;
+      const result = invoke(text, call);
+      const expected = known?.text ?? canonical(invoke(text, call), where);
+      if (canonical(result, where) !== expected) {
+        throw invalidObject(name, 'gave two results for the same state and call');
+      }
+      if (known === undefined) results.set(key, { result, text: expected, uses: 0 });
+      return result;
+    },
+  };
+}
+
+function attempt<Result>(name: string, invoke: () => Result): Result {
+  try {
+    return invoke();
+  } catch (error) {
+    throw invalidObject(name, `threw an error: ${String(error)}`);
+  }
+}
+
+function invalidObject(name: string, what: string): FaultlineError {
+  return new FaultlineError(
+    'FL302',
+    `The ${name} ${what}.`,
+    'let "invoke" return a new state and the answer. It must not change the state or the call, nor use variables outside it.',
+  );
+}
+
+/**
+ * The history that a monitor made by {@link linearizable} has recorded so far. Use it in witnesses,
+ * for example that one client reads the value that another has written.
+ *
+ * @example
+ * const { reachable } = propertiesFor<typeof roles>();
+ * reachable('two clients have called', (view) => {
+ *   const clients = Object.keys(historyIn(view.monitor('linearizable')));
+ *   return clients.length > 1;
+ * });
+ */
+export function historyIn({ context }: MonitorView): History {
+  return context.history as History;
+}
+
+function withReport<Call, Answer>(
+  history: History<Call, Answer>,
+  report: Told<Call, Answer>,
+): History<Call, Answer> {
+  const called = 'call' in report ? withCall(history, report.client, report.call) : history;
+  return 'answer' in report ? withAnswer(called, report.client, report.answer) : called;
+}

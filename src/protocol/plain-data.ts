@@ -1,0 +1,698 @@
+import { FaultlineError } from '../errors.ts';
+import { isObject } from './records.ts';
+
+/**
+ * Writes plain data as canonical text, and freezes the data. Two values have the same text exactly
+ * when they are equal: `-0` differs from `0`, and a key that is undefined from a missing one.
+ *
+ * Plain data is null, undefined, booleans, strings, numbers, bigints, dates, and arrays, records, Maps and Sets of plain
+ * data. Anything else would be merged or lost when a state is stored.
+ *
+ * @param where - A description of the value for the error: `the context of chart "server"`.
+ * @param texts - `any` accepts functions and objects of classes, too: see {@link instanceText}.
+ * @throws FaultlineError `FL202` with the path to the first value that is not plain data.
+ */
+export function canonical(value: unknown, where: string, texts: 'plain' | 'any' = 'plain'): string {
+  const cursor = cursorAt(where, texts === 'any' ? anyTexts : plainTexts, []);
+  exactText(value, cursor);
+  return cursor.canonical;
+}
+
+/**
+ * Whether two values are equal as data, regardless of the order of keys. Undefined equals only
+ * itself.
+ */
+export function isSameData(one: unknown, other: unknown): boolean {
+  if (one === other) return true;
+  if (one === undefined || other === undefined) return false;
+  return canonical(one, 'a state', 'any') === canonical(other, 'a state', 'any');
+}
+
+/**
+ * Checks that JSON returns a value unchanged, as messages and durable data require: networks and disks keep text. Freezes
+ * the value.
+ *
+ * @param where - A description of the value for the error: `the durable context of server1`.
+ * @returns The canonical text of the value.
+ * @throws FaultlineError `FL202` with the path to the first value that JSON drops, changes or can't write.
+ */
+export function requireJson(value: unknown, where: string): string {
+  const cursor = cursorAt(where, jsonTexts, []);
+  exactText(value, cursor);
+  return cursor.canonical;
+}
+
+/** The maximum number of keys whose texts are cached. */
+const cachedKeysMax = 1000;
+/** The minimum length of a cached text, in characters. Shorter texts are written again. */
+const longTextMin = 64;
+
+/** How long texts are abbreviated and cached. */
+interface Texts {
+  /** The cached texts, by array or record. These are deeply frozen, so their texts stay valid. */
+  readonly known: WeakMap<object, KnownText>;
+  /** Whether only values are allowed that JSON returns unchanged. */
+  readonly isJson?: boolean;
+  /** Collects the classes of objects that are no data. Undefined if these are refused. */
+  readonly classes?: Pick<Set<string>, 'add'> | undefined;
+  /**
+   * The abbreviation of a long text, used for the value itself and inside the texts of its
+   * containers.
+   */
+  short(text: string): string;
+}
+
+interface KnownText extends BothTexts {
+  /**
+   * The arrays and records in the value, in the order of the exact text. The first is the value
+   * itself.
+   */
+  readonly objects: readonly object[];
+}
+
+const plainTexts: Texts = { known: new WeakMap(), short: (text) => text };
+const anyTexts: Texts = { ...plainTexts, known: new WeakMap(), classes: new Set() };
+/** The texts of values that {@link requireJson} has accepted. */
+const jsonTexts: Texts = { known: new WeakMap(), short: (text) => text, isJson: true };
+
+/** A value, and its description for errors. */
+export type Named = readonly [value: unknown, where: string];
+
+/** The exact and the canonical text of some values. */
+interface BothTexts {
+  readonly exact: string;
+  readonly canonical: string;
+}
+
+/**
+ * Writes exact texts: two values have the same text only if no program can distinguish them. Unlike
+ * canonical texts, exact texts show the order of keys, which parts are the same object, and which
+ * records have no prototype. One pass writes both texts.
+ *
+ * Numbers replace long parts. Contexts that differ in one part share the texts of the others, which
+ * saves memory. Therefore, texts are comparable only with those of the same `ExactTexts`.
+ *
+ * Source: Holzmann 2004, ch. 9, "Collapse Compression".
+ */
+export class ExactTexts implements Texts {
+  readonly known = new WeakMap<object, KnownText>();
+  readonly #numbers = new Map<string, string>();
+
+  readonly classes: Texts['classes'];
+
+  /** @param classes - See {@link Texts}. */
+  constructor(classes?: Texts['classes']) {
+    this.classes = classes;
+  }
+
+  /**
+   * The texts of several values, taken together: an object that occurs in two of them counts as
+   * shared.
+   */
+  ofAll(values: readonly Named[]): BothTexts {
+    const objects: object[] = [];
+    let exact = '';
+    let canonical = '';
+    for (const [value, where] of values) {
+      const cursor = cursorAt(where, this, objects);
+      exact += `${exactText(value, cursor)},`;
+      canonical += `${cursor.canonical},`;
+    }
+    return { exact: exact + sharingText(objects), canonical };
+  }
+
+  /** The number of a text. It starts with `#`, unlike any canonical text. */
+  short(text: string): string {
+    const known = this.#numbers.get(text);
+    if (known !== undefined) return known;
+    const number = `#${this.#numbers.size}`;
+    this.#numbers.set(text, number);
+    return number;
+  }
+}
+
+/**
+ * Lists the repeated objects by position, and the constants that live outside the states of charts. What is inside them
+ * is the same object too, so it isn't listed.
+ */
+function sharingText(objects: readonly object[]): string {
+  let text = '';
+  // Most states have few objects. A search through the list is then faster than a Map, and allocates nothing.
+  const places = objects.length > 64 ? new Map<object, number>() : undefined;
+  for (let place = 0; place < objects.length; place += 1) {
+    const object = objects[place] as object;
+    const constant = constantNumber(object);
+    const first = places === undefined ? objects.indexOf(object) : (places.get(object) ?? place);
+    if (constant === undefined && first === place) {
+      places?.set(object, place);
+      continue;
+    }
+    text += constant === undefined ? ` ${first}=${place}` : ` ${place}@${constant}`;
+    place += objectCount(object) - 1;
+  }
+  return text;
+}
+
+const objectCounts = new WeakMap<object, number>();
+
+/** The number of arrays and records in a frozen object, including itself. One that occurs twice counts twice. */
+function objectCount(object: object): number {
+  const known = objectCounts.get(object);
+  if (known !== undefined) return known;
+  let count = 1;
+  for (const part of membersOf(object)) {
+    if (isObject(part) && !isInstance(part)) count += objectCount(part);
+  }
+  objectCounts.set(object, count);
+  return count;
+}
+
+/**
+ * Copies a value: new arrays and records at every level, frozen, with their keys in the same order. An object that
+ * occurs twice does so in the copy, too. Values that are not plain data are not copied.
+ */
+export function frozenCopy<Value>(value: Value): Value {
+  return copyOf(value, new Map()) as Value;
+}
+
+/**
+ * Copies plain data as a network or a disk returns it. Both carry text, so no two parts of the copy are the same
+ * object. Otherwise like {@link frozenCopy}.
+ *
+ * @param value - Must have a canonical text.
+ */
+export function transportedCopy<Value>(value: Value): Value {
+  return copyOf(value) as Value;
+}
+
+function copyOf(value: unknown, copies?: Map<object, object>): unknown {
+  if (typeof value !== 'object' || value === null) return value;
+  if (isCollection(value)) {
+    const known = copies?.get(value);
+    if (known !== undefined) return known;
+    const same = collectionWith(value, (part) => copyOf(part, copies));
+    copies?.set(value, same);
+    return same;
+  }
+  if (!isPlain(value)) return value;
+  const known = copies?.get(value);
+  if (known !== undefined) return known;
+  const copy: Record<string, unknown> = Array.isArray(value) ? ([] as never) : {};
+  copies?.set(value, copy);
+  for (const key of Object.keys(value)) setKey(copy, key, copyOf(value[key], copies));
+  return Object.freeze(copy);
+}
+
+/**
+ * A frozen copy of an array, a record or a collection with changed parts, or the value itself if `change` returns each part as it is.
+ *
+ * @param copies - The results so far. With them, equal objects stay equal.
+ */
+export function withParts(
+  value: Readonly<Record<string, unknown>>,
+  change: (part: unknown, key: string) => unknown,
+  copies?: Map<object, unknown>,
+): unknown {
+  const known = copies?.get(value);
+  if (known !== undefined) return known;
+  // An object that contains itself is refused later.
+  copies?.set(value, value);
+  if (isCollection(value)) {
+    const isSame = membersOf(value).every((part) => Object.is(change(part, ''), part));
+    const result = isSame ? value : collectionWith(value, (part) => change(part, ''));
+    copies?.set(value, result);
+    return result;
+  }
+  let copy: Record<string, unknown> | undefined;
+  for (const key of Object.keys(value)) {
+    const part = change(value[key], key);
+    if (Object.is(part, value[key])) continue;
+    copy ??= (Array.isArray(value) ? [...(value as unknown[])] : { ...value }) as never;
+    setKey(copy, key, part);
+  }
+  const result = copy === undefined ? value : Object.freeze(copy);
+  copies?.set(value, result);
+  return result;
+}
+
+/** Sets a key of a record, even `__proto__`: assigning that would set the prototype. */
+export function setKey(record: Record<string, unknown>, key: string, value: unknown): void {
+  if (key !== '__proto__') record[key] = value;
+  else
+    Object.defineProperty(record, key, {
+      value,
+      enumerable: true,
+      writable: true,
+      configurable: true,
+    });
+}
+
+/** The position of a traversal: the keys and the objects on the way down to the current value. */
+interface Cursor {
+  readonly where: string;
+  readonly path: (string | number)[];
+  readonly inside: object[];
+  /** The arrays and records visited so far, in the order of the exact text. */
+  readonly objects: object[];
+  readonly texts: Texts;
+  /** The canonical text of the value whose exact text was written last. */
+  canonical: string;
+}
+
+function cursorAt(where: string, texts: Texts, objects: object[]): Cursor {
+  return { where, path: [], inside: [], objects, texts, canonical: '' };
+}
+
+/**
+ * Freezes a value and returns its exact text. Its canonical text is left in `cursor.canonical`.
+ *
+ * This function is long on purpose. V8 inlines small functions that call one another into each of
+ * them, and compiles them repeatedly: that took a tenth of the CPU time of small checks.
+ */
+// eslint-disable-next-line complexity -- Smaller functions took more time.
+function exactText(value: unknown, cursor: Cursor): string {
+  if (typeof value !== 'object' || value === null) {
+    return (cursor.canonical = simpleText(value, cursor));
+  }
+  if (isCollection(value)) return collectionText(value, cursor);
+  const { path, inside, objects, texts } = cursor;
+  const isWhole = inside.length === 0;
+  const known = isWhole ? undefined : texts.known.get(value);
+  if (known !== undefined) {
+    for (const object of known.objects) objects.push(object);
+    cursor.canonical = known.canonical;
+    return known.exact;
+  }
+  if (texts.classes !== undefined && isInstance(value)) return instanceText(value, cursor);
+  const keys = Array.isArray(value) ? undefined : keysOf(value, cursor);
+  const count = keys === undefined ? lengthOf(value as readonly unknown[], cursor) : keys.length;
+  requireOutside(value, cursor);
+  Object.freeze(value);
+  inside.push(value);
+  const first = objects.push(value) - 1;
+  const parts: string[] = [];
+  let text = '';
+  for (let index = 0; index < count; index += 1) {
+    const key = keys === undefined ? index : (keys[index] as string);
+    path.push(key);
+    const part = exactText((value as Readonly<Record<string, unknown>>)[key], cursor);
+    path.pop();
+    const name = typeof key === 'number' ? '' : keyText(key);
+    text += index === 0 ? name + part : `,${name}${part}`;
+    parts.push(name + cursor.canonical);
+  }
+  inside.pop();
+  const data = (keys === undefined ? parts : sortedBy(keys, parts)).join();
+  cursor.canonical = keys === undefined ? `[${data}]` : `{${data}}`;
+  text = keys === undefined ? `[${text}]` : `${prototypeText(value)}{${text}}`;
+  // Every step makes a new context, so its whole text is rarely needed again. The list of its objects is long.
+  const longest = Math.max(cursor.canonical.length, text.length);
+  if (isWhole || longest < longTextMin) return text;
+  // Abbreviate each text by its own length: equal data must have the same canonical text, even if
+  // the exact texts differ.
+  const exact = text.length < longTextMin ? text : texts.short(text);
+  const canonical =
+    cursor.canonical.length < longTextMin ? cursor.canonical : texts.short(cursor.canonical);
+  texts.known.set(value, { exact, canonical, objects: objects.slice(first) });
+  cursor.canonical = canonical;
+  return exact;
+}
+
+function requireOutside(value: object, cursor: Cursor): void {
+  if (!cursor.inside.includes(value)) return;
+  throw notPlain('an object that contains itself', cursor, 'store its name or id there instead.');
+}
+
+/** Like {@link exactText}. The canonical text lists the entries in the order of their texts. */
+function collectionText(value: Collection, cursor: Cursor): string {
+  if (cursor.texts.isJson === true) throw notPlain(nameOf(value), cursor, replacementFor(value));
+  const { path, inside, objects } = cursor;
+  requireOutside(value, cursor);
+  freezeCollection(value);
+  objects.push(value);
+  const name = value.constructor.name;
+  if (isDate(value)) return (cursor.canonical = `${name}(${value.getTime()})`);
+  inside.push(value);
+  const exact: string[] = [];
+  const canonical: string[] = [];
+  for (const [at, entry] of [...value].entries()) {
+    const parts = value instanceof Map ? (entry as readonly unknown[]) : [entry];
+    path.push(value instanceof Map ? String(parts[0]) : at);
+    const texts = parts.map((part) => {
+      const text = exactText(part, cursor);
+      return [text, cursor.canonical] as const;
+    });
+    path.pop();
+    exact.push(texts.map(([text]) => text).join('>'));
+    canonical.push(texts.map(([, text]) => text).join('>'));
+  }
+  inside.pop();
+  cursor.canonical = `${name}(${canonical.sort().join()})`;
+  return `${name}(${exact.join()})`;
+}
+
+/** Marks a record without a prototype. */
+function prototypeText(record: object): string {
+  return Object.getPrototypeOf(record) === null ? '~' : '';
+}
+
+/** The text of a value that is neither an array nor a record. */
+function simpleText(value: unknown, cursor: Cursor): string {
+  switch (typeof value) {
+    case 'string':
+      return JSON.stringify(value);
+    case 'boolean':
+      return value ? 'true' : 'false';
+    case 'number':
+      if (cursor.texts.isJson !== true) return Object.is(value, -0) ? '-0' : String(value);
+      if (Object.is(value, -0)) throw notPlain('-0', cursor, 'use 0 instead.');
+      if (Number.isFinite(value)) return String(value);
+      break;
+    case 'bigint':
+      if (cursor.texts.isJson !== true) return `${value}n`;
+      break;
+    case 'undefined':
+      if (cursor.texts.isJson !== true) return 'undefined';
+      throw notPlain('undefined', cursor, 'use null instead, or leave the key out.');
+    case 'object':
+      if (value === null) return 'null';
+      break;
+    default:
+      if (cursor.texts.classes !== undefined) return String(value);
+  }
+  throw notPlain(nameOf(value), cursor, replacementFor(value));
+}
+
+/**
+ * Whether a value is an object of a class, or a list with holes or other keys. Actors are none: a program starts those
+ * itself.
+ */
+export function isInstance(value: object): boolean {
+  if (Array.isArray(value)) return Reflect.ownKeys(value).length !== value.length + 1;
+  return !isRecord(value) && !('sessionId' in value && 'send' in value);
+}
+
+/**
+ * The text of an object of a class, such as an error or a player in a game. Only its fields and its own `toString` count.
+ * An object without any, such as an `AbortController`, counts as equal to all others of its class.
+ */
+function instanceText(value: object, cursor: Cursor): string {
+  const { inside, texts } = cursor;
+  const name = value.constructor?.name ?? 'object';
+  const fields = Object.entries(value).filter(([, field]) => typeof field !== 'function');
+  // An error, a URL or a regular expression writes itself as a text.
+  // eslint-disable-next-line @typescript-eslint/no-base-to-string -- It has a `toString` of its own.
+  const text = value.toString === Object.prototype.toString ? '' : JSON.stringify(value.toString());
+  if (fields.length === 0 && text === '') texts.classes?.add(`new ${name}()`);
+  const within = { ...cursor, objects: [] };
+  inside.push(value);
+  const parts = fields.flatMap(([key, field]) => {
+    if (inside.includes(field as object) || inside.length > instancesMax) return [];
+    return `${keyText(key)}${exactText(field, within)}`;
+  });
+  inside.pop();
+  return (cursor.canonical = `${name}(${text}${parts.join()})`);
+}
+
+/** How deep the fields of objects count. Some objects refer to half of their program. */
+const instancesMax = 6;
+
+function replacementFor(value: unknown): string | undefined {
+  if (value instanceof Error) return replacements.Error;
+  const name = typeof value === 'object' ? (value as object).constructor?.name : '';
+  return replacements[name] ?? typeReplacements[typeof value];
+}
+
+/** The texts of a record's parts, in the order of their keys. */
+function sortedBy(keys: readonly string[], parts: readonly string[]): readonly string[] {
+  if (keys.every((key, place) => place === 0 || (keys[place - 1] as string) < key)) return parts;
+  const places = keys.map((_, place) => place);
+  places.sort((one, other) => ((keys[one] as string) < (keys[other] as string) ? -1 : 1));
+  return places.map((place) => parts[place] as string);
+}
+
+/** The length of a plain array. Refuses holes and other keys. */
+function lengthOf(array: readonly unknown[], cursor: Cursor): number {
+  if (Object.getPrototypeOf(array) !== Array.prototype) {
+    throw notPlain(classOf(array), cursor, 'copy its items into a plain array: [...items].');
+  }
+  const keys = Reflect.ownKeys(array);
+  // JavaScript lists the indices first, then `length`.
+  if (keys.length === array.length + 1 && keys.at(-1) === 'length') return array.length;
+  if (keys[array.length] !== 'length') {
+    throw notPlain('an array with holes', cursor, 'fill them: Array.from(items).');
+  }
+  const other = keys.find((key) => key !== 'length' && !(Number(key) >= 0));
+  throw notPlain(
+    `an array with the key ${JSON.stringify(String(other))}`,
+    cursor,
+    'copy its items into a plain array, [...items], and keep what else you need in a field of its own.',
+  );
+}
+
+/** The keys of a plain record, in insertion order. Refuses other objects, hidden keys and getters. */
+function keysOf(record: object, cursor: Cursor): readonly string[] {
+  if (!isRecord(record)) throw notPlain(nameOf(record), cursor, replacementFor(record));
+  const keys = Object.keys(record);
+  if (Reflect.ownKeys(record).length > keys.length) {
+    throw notPlain('an object with hidden keys', cursor);
+  }
+  for (const key of keys) {
+    if (Object.getOwnPropertyDescriptor(record, key)?.get === undefined) continue;
+    throw notPlain(
+      `an object whose key ${JSON.stringify(key)} is a getter`,
+      cursor,
+      'store its value, or compute it where you need it, in a function that takes the context.',
+    );
+  }
+  return keys;
+}
+
+/** The cached texts of keys, with a colon: contexts repeat the same few keys. */
+const keyTexts = new Map<string, string>();
+
+function keyText(key: string): string {
+  const known = keyTexts.get(key);
+  if (known !== undefined) return known;
+  const text = `${JSON.stringify(key)}:`;
+  // Keys can be data, and then their number is unbounded.
+  if (keyTexts.size < cachedKeysMax) keyTexts.set(key, text);
+  return text;
+}
+
+/**
+ * Freezes arrays and records at every level, so that a chart that changes them in place is
+ * detected. Unlike {@link canonical}, it accepts any value and leaves other objects alone.
+ */
+export function deepFreeze(value: unknown): void {
+  // A frozen object was already visited. This also ends the recursion when an object contains
+  // itself.
+  if (typeof value !== 'object' || value === null || Object.isFrozen(value)) return;
+  if (isCollection(value)) freezeCollection(value);
+  else if (isPlain(value)) Object.freeze(value);
+  else return;
+  membersOf(value).forEach(deepFreeze);
+}
+
+/** An object of JavaScript that a context may hold besides arrays and records. */
+export type Collection =
+  | Map<unknown, unknown>
+  | ReadonlyMap<unknown, unknown>
+  | Set<unknown>
+  | ReadonlySet<unknown>
+  | Date;
+
+/** Whether a value is a Map, a Set or a Date, but not of a class that extends these. */
+export function isCollection(value: object): value is Collection {
+  const prototype: unknown = Object.getPrototypeOf(value);
+  if (prototype === Object.prototype || Array.isArray(value)) return false;
+  if (prototype === Map.prototype || prototype === Set.prototype) return true;
+  return isDate(value) && Object.getPrototypeOf(prototype) === Object.prototype;
+}
+
+/** Core modules can't name the class, because they must not read the clock. */
+export function isDate(value: object): value is Date {
+  return Object.prototype.toString.call(value) === '[object Date]';
+}
+
+/** The parts of an object, in order: what an array, a record or a Set contains, and the keys and values of a Map. */
+export function membersOf(object: object): readonly unknown[] {
+  if (object instanceof Map) return [...object].flat();
+  return object instanceof Set ? [...object] : Object.values(object);
+}
+
+/**
+ * A frozen copy of a collection with changed parts.
+ *
+ * @param arrange - Changes the order of the entries.
+ */
+export function collectionWith(
+  value: Collection,
+  change: (part: unknown) => unknown,
+  arrange: (entries: readonly unknown[]) => readonly unknown[] = (entries) => entries,
+): Collection {
+  if (isDate(value)) return freezeCollection(structuredClone(value));
+  if (value instanceof Map) {
+    const entries = arrange([...value]) as readonly (readonly [unknown, unknown])[];
+    return freezeCollection(new Map(entries.map(([key, one]) => [change(key), change(one)])));
+  }
+  return freezeCollection(new Set(arrange([...value]).map(change)));
+}
+
+/** `Object.freeze` doesn't keep a Map, a Set or a Date from being changed by its methods. */
+function freezeCollection<Value extends Collection>(value: Value): Value {
+  if (Object.isFrozen(value)) return value;
+  const names = Object.getOwnPropertyNames(Object.getPrototypeOf(value));
+  for (const name of names.filter((one) => /^(set|add$|delete$|clear$)/.test(one))) {
+    const refuse = (): never => {
+      throw new TypeError(
+        `Cannot assign to read only property: ${name}() changes a ${value.constructor.name}`,
+      );
+    };
+    Object.defineProperty(value, name, { value: refuse });
+  }
+  return Object.freeze(value);
+}
+
+/**
+ * The same data as JSON can keep it, for traces and reports. Returns the value itself if JSON keeps it.
+ *
+ * A Map becomes `{ Map: [[key, value], …] }`, a Set `{ Set: […] }`, both sorted. A Date, a bigint, `NaN` or an infinity
+ * becomes a text, and so does an object of a class inside two others.
+ */
+export function jsonData(value: unknown): unknown {
+  return jsonInside(value, 0);
+}
+
+/** @param instances - The number of objects of classes around the value. Such objects may contain themselves. */
+function jsonInside(value: unknown, instances: number): unknown {
+  if (typeof value === 'bigint') return `${value}n`;
+  if (typeof value === 'number') return Number.isFinite(value) ? value : String(value);
+  if (typeof value !== 'object' || value === null) return value;
+  if (isDate(value)) return Number.isNaN(value.getTime()) ? 'NaN' : value.toISOString();
+  if (value instanceof Map || value instanceof Set) {
+    // Equal values have the same text, whatever the order of their entries.
+    const textOf = (entry: unknown) => canonical(entry, 'a state', 'any');
+    const entries = [...value].sort((one, other) => (textOf(one) < textOf(other) ? -1 : 1));
+    return { [value.constructor.name]: entries.map((entry) => jsonInside(entry, instances)) };
+  }
+  const around = instances + Number(!isPlain(value));
+  if (around > 2) return `${value.constructor.name} {…}`;
+  return withParts(value as Readonly<Record<string, unknown>>, (part) => jsonInside(part, around));
+}
+
+/** Whether a value is an array or a record. */
+export function isPlain(value: object): value is Readonly<Record<string, unknown>> {
+  return Array.isArray(value) || isRecord(value);
+}
+
+function isRecord(value: object): value is Record<string, unknown> {
+  const prototype: unknown = Object.getPrototypeOf(value);
+  return prototype === Object.prototype || prototype === null;
+}
+
+const plainData = 'use null, booleans, strings, numbers, and arrays and plain objects of these.';
+
+/** What to store instead of an object of a class, which can be changed although it is frozen. */
+const replacements: Readonly<Record<string, string>> = {
+  Date: 'store its time as a number, date.getTime(), and make a Date of it where you need one: new Date(time).',
+  Map: 'store a record instead: Object.fromEntries(map). Change it with { ...record, [key]: value }.',
+  Set: 'store a list instead: [...set]. Change it with [...list, item].',
+  Error: 'store its text instead: String(error).',
+  RegExp:
+    'store its text instead, regexp.source, and make a RegExp of it where you need one: new RegExp(source).',
+  URL: 'store its text instead, url.href, and make a URL of it where you need one: new URL(href).',
+};
+
+/** What to store instead of any other value that isn't plain data, by type. */
+const typeReplacements: Readonly<Record<string, string>> = {
+  bigint:
+    'store its text instead, String(count), and make a bigint of it where you need one: BigInt(text).',
+  function:
+    'keep it in a variable outside the chart, and use that: const log = …. The context can hold the name of a function.',
+  number: 'store null instead.',
+  object:
+    'store its data in a plain object: { ...value }. Keep what is no data in a variable outside the chart.',
+  symbol: 'store a text instead.',
+};
+
+function notPlain(what: string, { where, path, texts }: Cursor, fix = plainData): FaultlineError {
+  const steps = path.map((key) => (typeof key === 'number' ? `[${key}]` : `.${key}`)).join('');
+  const at = steps.replace(/^\./, '');
+  const place = at === '' ? `The value of ${where}` : `The value at ${at} in ${where}`;
+  const why = texts.isJson === true ? 'JSON does not keep' : 'is not plain data';
+  return new FaultlineError('FL202', `${place} is ${what}, which ${why}.`, fix);
+}
+
+function nameOf(value: unknown): string {
+  if (typeof value === 'object' && value !== null) return classOf(value);
+  if (typeof value === 'function') return 'a function';
+  if (typeof value === 'bigint') return `the bigint ${value}`;
+  return Object.is(value, -0) ? '-0' : String(value);
+}
+
+/** Describes an object that is not a plain record. */
+function classOf(value: object): string {
+  const { constructor } = value as { readonly constructor?: unknown };
+  const name = typeof constructor === 'function' ? constructor.name : '';
+  return name === '' || constructor === Object
+    ? 'an object with a prototype of its own'
+    : `an instance of ${name}`;
+}
+
+/**
+ * Objects that live outside the states of charts, such as `const none = []` in a module. A chart
+ * that keeps one in its context can recognize it later and distinguish it from an equal object.
+ */
+const constants = new WeakMap<object, number>();
+let constantCount = 0;
+
+/** The number of an object that lives outside the states of charts; undefined for all others. */
+export function constantNumber(object: object): number | undefined {
+  return constants.get(object);
+}
+
+/** Records that a value and all objects in it live outside the states of charts. */
+export function noteConstant(value: unknown): void {
+  for (const object of objectsIn(value)) {
+    if (!constants.has(object)) constants.set(object, constantCount++);
+  }
+}
+
+/**
+ * Finds objects that live outside the states of charts, by comparing two computations of one step.
+ * Each computation creates new objects, so an object in both results either was in the state before
+ * or lives outside.
+ *
+ * @param before - The data of the state before the step.
+ * @returns Whether it found any new ones.
+ */
+export function noteConstants(before: unknown, one: unknown, other: unknown): boolean {
+  const countBefore = constantCount;
+  let old: ReadonlySet<object> | undefined;
+  const compare = (left: unknown, right: unknown, was: unknown): void => {
+    if (!isObject(left) || !isObject(right)) return;
+    if (left !== right) {
+      for (const key of Object.keys(left)) {
+        compare(left[key], right[key], isObject(was) ? was[key] : undefined);
+      }
+      return;
+    }
+    // Most parts of a context don't change, and this check is cheap.
+    if (left === was || constants.has(left)) return;
+    old ??= objectsIn(before);
+    if (old.has(left)) return;
+    noteConstant(left);
+  };
+  compare(one, other, before);
+  return constantCount > countBefore;
+}
+
+/** All objects in a value, including the value itself. */
+export function objectsIn(value: unknown, found = new Set<object>()): ReadonlySet<object> {
+  if (isObject(value) && !found.has(value)) {
+    found.add(value);
+    for (const part of membersOf(value)) objectsIn(part, found);
+  }
+  return found;
+}

@@ -1,0 +1,199 @@
+import * as xstate from 'xstate';
+import type { ActionFunction, EventObject, MachineContext, ParameterizedObject } from 'xstate';
+import type { ProcessId, Sent } from './role.ts';
+
+type Params = ParameterizedObject['params'] | undefined;
+
+/** The arguments of a function that computes a message: the context and the current event. */
+interface SendArguments<Context, Event> {
+  readonly context: Context;
+  readonly event: Event;
+}
+
+type Expression<Context, Event, P, Value> =
+  Value | ((args: SendArguments<Context, Event>, params: P) => Value);
+
+/**
+ * Prevents inference like `NoInfer`, in the form that XState uses. TypeScript's own `NoInfer`
+ * rejects a union of messages next to a function.
+ */
+type Fixed<Type> = [Type][Type extends unknown ? 0 : never];
+
+/** The message without its receiver. */
+type Body<Emitted> = Emitted extends { readonly to: ProcessId } ? Omit<Emitted, 'to'> : never;
+
+/**
+ * Sends a message to one process. Short for XState's `emit({ ...message, to })`.
+ *
+ * @param to - The receiver, or a function of context and event that returns it.
+ * @param message - The message, or a function of context and event that returns it.
+ *
+ * @example
+ * setup({
+ *   types: { context: {} as { coordinator: ProcessId }, emitted: {} as Sent<{ type: 'yes' }> },
+ *   actions: { voteYes: send(({ context }) => context.coordinator, { type: 'yes' }) },
+ * });
+ */
+export function send<
+  Context extends MachineContext,
+  Event extends EventObject,
+  P extends Params,
+  AllEvents extends EventObject,
+  Emitted extends EventObject,
+>(
+  to: Expression<Fixed<Context>, Fixed<Event>, P, ProcessId>,
+  message: Expression<Fixed<Context>, Fixed<Event>, P, Fixed<Body<Emitted>>>,
+): ActionFunction<Context, Event, AllEvents, P, never, never, never, never, Emitted> {
+  return xstate.emit((args: SendArguments<Context, Event>, params: P) => ({
+    ...(valueOf(message, args, params) as EventObject),
+    to: valueOf(to, args, params),
+  })) as never;
+}
+
+/**
+ * Replies to the sender of the message that the chart is handling.
+ *
+ * @param message - The message, or a function of context and event that returns it.
+ *
+ * @example
+ * setup({
+ *   types: { events: {} as Received<{ type: 'ask' }>, emitted: {} as Sent<{ type: 'abort' }> },
+ *   actions: { answerAbort: reply({ type: 'abort' }) },
+ * });
+ */
+export function reply<
+  Context extends MachineContext,
+  Event extends EventObject,
+  P extends Params,
+  AllEvents extends EventObject,
+  Emitted extends EventObject,
+>(
+  message: Expression<Fixed<Context>, Fixed<Event>, P, Fixed<Body<Emitted>>>,
+): ActionFunction<Context, Event, AllEvents, P, never, never, never, never, Emitted> {
+  return send<Context, Event, P, AllEvents, Emitted>(({ event }) => senderOf(event), message);
+}
+
+function senderOf(event: EventObject): ProcessId {
+  if ('from' in event && typeof event.from === 'string') return event.from;
+  throw new Error(`reply() answers a message, and the event "${event.type}" comes from nobody.`);
+}
+
+/**
+ * Sends the same message to several processes, in the given order, with one `emit` for each.
+ *
+ * @param recipients - The receivers, or a function of context and event that returns them.
+ * @param message - The message, or a function of context and event that returns it.
+ */
+export function broadcast<
+  Context extends MachineContext,
+  Event extends EventObject,
+  P extends Params,
+  AllEvents extends EventObject,
+  Emitted extends EventObject,
+>(
+  recipients: Expression<Fixed<Context>, Fixed<Event>, P, readonly ProcessId[]>,
+  message: Expression<Fixed<Context>, Fixed<Event>, P, Fixed<Body<Emitted>>>,
+): ActionFunction<Context, Event, AllEvents, P, never, never, never, never, Emitted> {
+  return xstate.enqueueActions(({ context, event, enqueue }, params) => {
+    const args = { context, event } as unknown as SendArguments<Context, Event>;
+    const body = valueOf(message, args, params as P) as unknown as EventObject;
+    for (const to of valueOf(recipients, args, params as P)) {
+      const sent: Sent<EventObject> = { ...body, to };
+      enqueue.emit(sent);
+    }
+  }) as never;
+}
+
+/**
+ * Refers to an action or a guard that takes the event as its parameters. Short for `{ type, params:
+ * ({ event }) => event }`.
+ *
+ * TypeScript checks at each use that the event has the fields that the action or guard requires.
+ *
+ * @param type - The name of the action or guard in `setup`.
+ *
+ * @example
+ * setup({
+ *   types: { context: {} as { ballot: number }, events: {} as { type: 'promise'; ballot: number } },
+ *   actions: { noteBallot: assign({ ballot: (_, event: { ballot: number }) => event.ballot }) },
+ * }).createMachine({
+ *   context: { ballot: 0 },
+ *   on: { promise: { actions: withEvent('noteBallot') } },
+ * });
+ */
+export function withEvent<const Name extends string>(type: Name): WithEvent<Name> {
+  return { type, params: ({ event }) => event };
+}
+
+/** The result of {@link withEvent}. */
+export interface WithEvent<Name extends string> {
+  readonly type: Name;
+  readonly params: <Event>(args: { readonly event: Event }) => Event;
+}
+
+function valueOf<Args, P, Value>(
+  given: Value | ((args: Args, params: P) => Value),
+  args: Args,
+  params: P,
+) {
+  return typeof given === 'function'
+    ? (given as (args: Args, params: P) => Value)(args, params)
+    : given;
+}
+
+/** The type of an effect, apart from its changes to the context. */
+interface EffectTypes {
+  /** The parameters of the effect. */
+  readonly params?: ParameterizedObject['params'] | undefined;
+  /** The messages, with `to`, and the observations that the effect emits. */
+  readonly emits?: EventObject;
+  /** The events that the effect raises, and the names of the delays that it uses for them. */
+  readonly raises?: EventObject;
+  readonly delays?: string;
+}
+
+type TypeOf<Types, Key, Otherwise> = Key extends keyof Types ? Types[Key] : Otherwise;
+
+/** An effect that fits every chart with at least these types. Made by {@link sharedEffect}. */
+export interface SharedEffect<Context, Types> {
+  (
+    args: { readonly context: Context; readonly event: EventObject },
+    params: TypeOf<Types, 'params', undefined>,
+  ): void;
+  // XState reads the type of an action from these properties.
+  readonly _out_TEvent?: TypeOf<Types, 'raises', never>;
+  readonly _out_TDelay?: TypeOf<Types, 'delays', never>;
+  readonly _out_TEmitted?: TypeOf<Types, 'emits', never>;
+}
+
+/**
+ * Makes an effect that several charts can share. It fits into the `actions` of every chart whose
+ * context, events, messages and delays include those declared here.
+ *
+ * If a chart also uses `enqueueActions` of its own, wrap that in `sharedEffect` too. Otherwise
+ * TypeScript fixes its type before it knows the other actions.
+ *
+ * @example
+ * type Patient = { readonly triesLeft: number };
+ * const countTry = sharedEffect<Patient>(
+ *   assign({ triesLeft: ({ context }) => context.triesLeft - 1 }),
+ * );
+ */
+export function sharedEffect<
+  Context extends MachineContext,
+  Types extends EffectTypes = Record<never, never>,
+>(
+  effect: ActionFunction<
+    Context,
+    EventObject,
+    Extract<TypeOf<Types, 'raises', never>, EventObject>,
+    TypeOf<Types, 'params', undefined>,
+    never,
+    never,
+    never,
+    Extract<TypeOf<Types, 'delays', never>, string>,
+    Extract<TypeOf<Types, 'emits', never>, EventObject>
+  >,
+): SharedEffect<Context, Types> {
+  return effect as unknown as SharedEffect<Context, Types>;
+}

@@ -1,0 +1,187 @@
+import type { Faults, Network, Time } from '../../protocol/faults.ts';
+import { notAskedIn, type Model } from '../../protocol/model.ts';
+import type { ParameterValues } from '../../protocol/parameters.ts';
+import type { FaultLevel, FaultLevels } from '../../check/fault-levels.ts';
+import { traceToJson, type TraceFile } from '../../traces/files/trace-file.ts';
+import type { CheckResult } from '../../check/check.ts';
+import type { PropertyResult } from '../../engine/verdict/verdict.ts';
+import type { SpecCoverage } from '../../coverage/coverage.ts';
+import type { WalkResult } from '../../check/walk/walk.ts';
+
+/** One property in the JSON form of a check. */
+export interface CheckJsonProperty extends Pick<
+  PropertyResult,
+  'name' | 'kind' | 'says' | 'verdict' | 'why' | 'expected'
+> {
+  /** How many steps the counterexample or witness has; null when there is none. */
+  readonly steps: number | null;
+  /** The counterexample or witness, as it would stand in a file of its own; null when there is none. */
+  readonly trace: TraceFile | null;
+}
+
+/** A model in JSON. */
+export interface ModelJson {
+  /** The id of the protocol. */
+  readonly protocol: string;
+  /** The size that was asked for; null when there was none. */
+  readonly size: string | null;
+  readonly parameters: ParameterValues;
+  /** The mutation; null for the protocol as its author declared it. */
+  readonly mutation: string | null;
+  /** The network, complete: nothing is left to the protocol's default. */
+  readonly network: Network;
+  /** The faults, complete. */
+  readonly faults: Faults;
+}
+
+/** The JSON form of a model. @internal */
+export function modelJson(model: Model): ModelJson {
+  const { protocol, size = null, parameters, mutation = null, network, faults } = model;
+  return { protocol: protocol.id, size, parameters, mutation, network, faults };
+}
+
+/** What is checked, in JSON. */
+interface Checked extends ModelJson {
+  /** Raised whenever a reader of the version before would misunderstand the object. */
+  readonly schemaVersion: 1;
+  /** How the protocol was found: the name of a spec or the path of its file. */
+  readonly spec: string;
+  /** How long it took. */
+  readonly seconds: number;
+  /** The names of the properties that are not asked with these parameters. */
+  readonly notAsked: readonly string[];
+}
+
+function checkedJson(model: Model, { spec, seconds }: AboutCheck): Checked {
+  return { schemaVersion: 1, spec, ...modelJson(model), seconds, notAsked: notAskedIn(model) };
+}
+
+/** The fields of a result that its JSON form has, too, in order. */
+const checkFields = [
+  'verdict',
+  'distinctStates',
+  'generatedStates',
+  'depth',
+  'search',
+  'symmetry',
+  'traces',
+  'ending',
+  'frontier',
+  'endStates',
+  'constrainedStates',
+  'bytes',
+  'localSteps',
+  'assumed',
+  'unfailing',
+  'merging',
+] as const;
+
+/** What a check established, as one JSON object. */
+export interface CheckJson
+  extends Checked, Pick<CheckResult, (typeof checkFields)[number] | 'machine'> {
+  /** When timers fire. */
+  readonly time: Time;
+  readonly properties: readonly CheckJsonProperty[];
+  /** What of the spec was exercised, and what never; null when memory ran out, and of a search that kept not all states. */
+  readonly coverage: SpecCoverage | null;
+}
+
+/** What the JSON form of a check needs besides the result. */
+export interface AboutCheck {
+  /** How long the check took. */
+  readonly seconds: number;
+  /** How the protocol was found: the name of a spec or the path of its file. */
+  readonly spec: string;
+}
+
+/** The JSON form of a check: a plain object, ready for `JSON.stringify`. */
+export function checkJson(result: CheckResult, about: AboutCheck): CheckJson {
+  const { model } = result;
+  return {
+    ...checkedJson(model, about),
+    time: model.time,
+    ...picked(result, checkFields),
+    properties: result.properties.map((property) => propertyJson(property, about.spec)),
+    coverage: isTold(result) ? result.coverage : null,
+    ...(result.machine !== undefined && { machine: result.machine }),
+  };
+}
+
+function picked<Whole, Key extends keyof Whole>(
+  whole: Whole,
+  keys: readonly Key[],
+): Pick<Whole, Key> {
+  return Object.fromEntries(keys.map((key) => [key, whole[key]])) as Pick<Whole, Key>;
+}
+
+/** It takes memory to work coverage out, and the list of all states. */
+function isTold({ ending, symmetry }: CheckResult): boolean {
+  return ending !== 'bytesMax' && symmetry === 1;
+}
+
+/** The JSON form of one property. @internal */
+function propertyJson(property: PropertyResult, spec: string): CheckJsonProperty {
+  const { name, kind, says, verdict, why, expected, trace } = property;
+  return {
+    name,
+    kind,
+    says,
+    verdict,
+    ...(why !== undefined && { why }),
+    expected,
+    steps: trace?.steps.length ?? null,
+    trace: trace === undefined ? null : traceToJson(trace, { spec, property }),
+  };
+}
+
+/** What checks with more and more faults established, as one JSON object. */
+export interface LevelsJson extends Checked {
+  readonly properties: readonly CheckJsonProperty[];
+  /** Of the last level; `holds in bounds` when more faults could happen than were let happen. */
+  readonly verdict: FaultLevels['verdict'];
+  /** The least number of faults with which a property is violated; null when there is none. */
+  readonly faultsThatBreak: number | null;
+  /** How many faults can happen at all; null when one of them has no bound. */
+  readonly faultsPossible: number | null;
+  readonly levels: readonly FaultLevel[];
+}
+
+/** The JSON form of checks with more and more faults: a plain object, ready for `JSON.stringify`. */
+export function levelsJson(levels: FaultLevels, about: AboutCheck): LevelsJson {
+  const { model, verdict, faultsPossible } = levels;
+  const { faults, broken } = levels.levels.at(-1) as FaultLevel;
+  return {
+    ...checkedJson(model, about),
+    verdict,
+    faultsThatBreak: broken.length > 0 ? faults : null,
+    faultsPossible: faultsPossible === Infinity ? null : faultsPossible,
+    levels: levels.levels,
+    properties: levels.properties.map((property) => propertyJson(property, about.spec)),
+  };
+}
+
+/** One property in the JSON form of random walks. */
+export interface WalkJsonProperty extends CheckJsonProperty {
+  /** For a liveness property: the number of walks that showed a fair behavior. Otherwise null. */
+  readonly behaviors: number | null;
+}
+
+/** The fields of the result of walks that its JSON form has, too, in order. */
+const walkFields = ['verdict', 'seed', 'walks', 'steps', 'actions', 'depth', 'ending'] as const;
+
+/** What random walks established, as one JSON object. */
+export interface WalkJson extends Checked, Pick<WalkResult, (typeof walkFields)[number]> {
+  readonly properties: readonly WalkJsonProperty[];
+}
+
+/** The JSON form of random walks: a plain object, ready for `JSON.stringify`. */
+export function walkJson(result: WalkResult, about: AboutCheck): WalkJson {
+  return {
+    ...checkedJson(result.model, about),
+    ...picked(result, walkFields),
+    properties: result.properties.map((property) => ({
+      ...propertyJson(property, about.spec),
+      behaviors: property.behaviors ?? null,
+    })),
+  };
+}

@@ -1,0 +1,119 @@
+import type { Envelope } from '../../protocol/role.ts';
+import { eventText } from '../../engine/system/action.ts';
+import type { TraceProperty } from '../../traces/files/trace-file.ts';
+import { stepsOf, type TakenStep } from '../../traces/simulation/step.ts';
+import type { Trace, TraceCycle } from '../../engine/verdict/trace.ts';
+import { processChangeTexts, cycleText, fairnessTexts, startTexts } from '../step-text.ts';
+import { actionText, strokeOf } from '../step-words.ts';
+import { mermaidText, onOneLine, wrap } from '../text-layout.ts';
+import { outcomeText } from '../text/trace-text.ts';
+
+/** A participant of the diagram: a process, and the name by which the lines refer to it. */
+interface Participant {
+  readonly process: string;
+  readonly name: string;
+}
+
+/**
+ * A trace as a Mermaid sequence diagram. Line break at the end.
+ *
+ * Every process is a participant, in order, and every step has its number. A delivery is an arrow; a
+ * message that is lost ends in a cross, one that is duplicated is dashed. What happens to one process is
+ * a note over it, and so is what a step changes. A first note has the initial states.
+ *
+ * @param property - The property that the trace is about, which a last note states.
+ *
+ * Source: Mermaid 11, "Sequence diagrams"; a text may hold anything: what Mermaid would read as syntax
+ * is written as an entity, such as `#59;` for a semicolon.
+ */
+export function mermaidSequence(trace: Trace, property?: TraceProperty): string {
+  const { start, cycle } = trace;
+  const steps = stepsOf(trace);
+  const participants = participantsOf(start.processes.map(({ id }) => id));
+  const names = new Map(participants.map(({ process, name }) => [process, name]));
+  const allParticipants = [...new Set([participants[0]?.name, participants.at(-1)?.name])].join(
+    ',',
+  );
+  const initially = startTexts(start);
+  const lines = [
+    ...participants.map(participantLine),
+    ...(initially.length === 0 ? [] : [noteLine(allParticipants, ['Initially', ...initially])]),
+    ...steps.flatMap((step, index) => [
+      ...(cycle?.start === index ? ['loop forever'] : []),
+      ...stepLines(step, { names, allParticipants }),
+      ...step.cutOff.map((message) => cutOffLine(message, names)),
+    ]),
+    ...(cycle === undefined ? [] : cycleLines(cycle, steps.length, allParticipants)),
+    ...(property === undefined
+      ? []
+      : [noteLine(allParticipants, [outcomeText(property, steps.length, cycle)])]),
+  ];
+  return ['sequenceDiagram', ...lines.map((line) => `  ${line}`), ''].join('\n');
+}
+
+/** The end of the loop, and a note why no fairness forbids it. */
+function cycleLines(cycle: TraceCycle, steps: number, over: string): readonly string[] {
+  const end = cycle.start < steps ? ['end'] : [];
+  return [...end, noteLine(over, [cycleText(cycle, steps), ...fairnessTexts(cycle)])];
+}
+
+/** Words that begin a line or a clause of a sequence diagram, in whatever case. */
+const reserved = new Set(
+  (
+    'accdescr acctitle activate actor alt and as autonumber box break create critical deactivate ' +
+    'destroy details else end left link links loop note off opt option over par par_over ' +
+    'participant properties rect right sequencediagram title'
+  ).split(' '),
+);
+
+function participantsOf(processes: readonly string[]): readonly Participant[] {
+  return processes.map((process, index) => {
+    const isPlain = /^[a-z]\w*$/i.test(process) && !/^process_\d+$/.test(process);
+    const isFree = isPlain && !reserved.has(process.toLowerCase());
+    return { process, name: isFree ? process : `process_${index + 1}` };
+  });
+}
+
+function participantLine({ process, name }: Participant): string {
+  return `participant ${name}${name === process ? '' : ` as ${mermaidText(process)}`}`;
+}
+
+interface Naming {
+  readonly names: ReadonlyMap<string, string>;
+  /** The first and the last participant, as a note over all names them. */
+  readonly allParticipants: string;
+}
+
+function stepLines(step: TakenStep, naming: Naming): readonly string[] {
+  const { action, changes } = step.taken;
+  const process = 'process' in action ? action.process : undefined;
+  const at = process === undefined ? naming.allParticipants : (naming.names.get(process) as string);
+  const text = `${step.depth} ${actionText(step.taken)}`;
+  const { states, context, monitors } = processChangeTexts(process, changes);
+  // That a crash leaves a process down needs no second line.
+  const changed = [...(action.kind === 'crash' ? [] : states), ...context, ...monitors];
+  if (!('from' in action)) return [noteLine(at, [text, ...changed])];
+  const from = naming.names.get(action.from) as string;
+  const arrow = `${from} ${arrowOf(step)} ${at}: ${mermaidText(text)}`;
+  return changed.length === 0 ? [arrow] : [arrow, noteLine(at, changed)];
+}
+
+function cutOffLine(message: Envelope, names: Naming['names']): string {
+  const { from, to } = message;
+  const text = `${onOneLine(eventText({ ...message }))}, cut off by the partition`;
+  return `${names.get(from)} -x ${names.get(to)}: ${mermaidText(text)}`;
+}
+
+/** An arrow without a head is that of a message which is still on its way. */
+function arrowOf(step: TakenStep): string {
+  const { line, end } = strokeOf(step);
+  return `${line === 'solid' ? '-' : '--'}${{ head: '>>', cross: 'x', open: '>' }[end]}`;
+}
+
+const noteWidth = 40;
+
+/** A note, in lines that do not make the diagram much wider. */
+function noteLine(over: string, texts: readonly string[]): string {
+  const lines = texts.flatMap((text) => wrap(text, noteWidth));
+  return `Note over ${over}: ${lines.map(mermaidText).join('<br/>')}`;
+}

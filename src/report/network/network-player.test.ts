@@ -1,0 +1,101 @@
+import { assign, setup } from 'xstate';
+import { describe, expect, it } from 'vitest';
+import { defineProtocol } from '../../protocol/protocol.ts';
+import { role, type Received, type Sent } from '../../protocol/role.ts';
+import { send } from '../../protocol/send.ts';
+import { checkSync } from '../../check/check.ts';
+import { traceHtml } from './network-player.ts';
+
+const evil = '</script><img src=x onerror=alert(1)>';
+
+/** A client asks twice, but one question is enough for the violation. */
+const asking = defineProtocol({
+  id: 'asking',
+  title: evil,
+  roles: () => ({
+    client: role(
+      setup({
+        types: { emitted: {} as Sent<{ type: 'ask'; what: string }> },
+        actions: { ask: send('server', { type: 'ask', what: evil }) },
+      }).createMachine({
+        initial: 'idle',
+        states: {
+          idle: { on: { start: { target: 'waiting', actions: 'ask' } } },
+          waiting: { on: { start: { target: 'silent', actions: 'ask' } } },
+          silent: {},
+        },
+      }),
+      { stimuli: [{ type: 'start' }] },
+    ),
+    server: role(
+      setup({
+        types: {
+          context: {} as { heard: string },
+          events: {} as Received<{ type: 'ask'; what: string }>,
+        },
+        actions: { hear: assign({ heard: ({ event }) => event.what }) },
+      }).createMachine({
+        context: { heard: '' },
+        initial: 'free',
+        states: { free: { on: { ask: { target: 'busy', actions: 'hear' } } }, busy: {} },
+      }),
+    ),
+  }),
+  properties: ({ invariant }) => ({
+    silence: invariant(`no server hears ${evil}`, (view) => {
+      const isSilent = view.process('client').matches('silent');
+      return !isSilent || view.process('server').context.heard === '';
+    }),
+  }),
+});
+
+/** What the program of the page reads. */
+function dataIn(html: string) {
+  const [, text = ''] =
+    /<script type="application\/json" id="data">(.*?)<\/script>/s.exec(html) ?? [];
+  return JSON.parse(text) as {
+    readonly parts: readonly string[];
+    readonly pictures: readonly (readonly (readonly number[])[])[];
+    readonly says: readonly string[];
+  };
+}
+
+describe('traceHtml', () => {
+  const [property] = checkSync(asking).properties;
+  if (property?.trace === undefined) throw new Error('The protocol is wrong.');
+  const html = traceHtml(property.trace, { spec: evil, property });
+  const { parts, pictures, says } = dataIn(html);
+  const drawn = (step: number) =>
+    pictures[step]
+      ?.at(-1)
+      ?.map((part) => parts[part])
+      .join('') ?? '';
+
+  it('has pictures and a caption for every step', () => {
+    expect(says).toEqual([
+      'Initially client is idle; server is free',
+      'Client is given start; client idle → waiting',
+      'Client is given start; client waiting → silent',
+      'Server receives ask from client; server free → busy',
+    ]);
+    // The cause of a step travels before the state changes.
+    expect(pictures.map(({ length }) => length)).toEqual([1, 2, 2, 2]);
+    expect(drawn(3)).toContain('>busy</text>');
+  });
+
+  it('shows only the messages that the run uses, and the processes of the violation', () => {
+    expect([1, 2, 3].map((step) => drawn(step).includes('>ask</text>'))).toEqual([
+      true,
+      true,
+      false,
+    ]);
+    expect(drawn(2)).not.toContain('mark-sign');
+    expect(drawn(3)).toContain('mark-sign');
+  });
+
+  it('shows the text of a protocol as text', () => {
+    expect(html).not.toContain('<img');
+    expect(html.match(/<\/script>/g)).toHaveLength(2);
+    expect(parts.join('')).not.toContain('<img');
+  });
+});

@@ -1,0 +1,234 @@
+import type { Envelope } from '../../protocol/role.ts';
+import { fitsLabel } from '../../traces/simulation/script.ts';
+import type { Step } from '../../traces/simulation/step.ts';
+import { eventText, type Action, type EventData } from '../../engine/system/action.ts';
+import type { StateRecord } from '../../engine/system/view.ts';
+import { changesBetween } from '../../engine/verdict/trace.ts';
+import { envelope } from './envelope-layout.ts';
+import { fitted, overlaps, type Box, type Point } from '../geometry.ts';
+import { besideProcess, travelerSize } from './network-drawing.ts';
+import { shortText, type InFlightPicture, type Traveler } from './network-picture.ts';
+import { isSetApart } from './process-look.ts';
+
+/** A part of a step as the picture plays it: its cause travels, the state changes, new messages leave. */
+export type Beat = 'cause' | 'change' | 'sending';
+
+/** A step, divided into beats. */
+export interface StagedStep {
+  readonly action: Action;
+  readonly before: StateRecord;
+  readonly after: StateRecord;
+  /** In order. A step without a visible change has fewer beats. */
+  readonly beats: readonly Beat[];
+  /** The processes that it changes. */
+  readonly changed: ReadonlySet<string>;
+  /** The messages that it sends, by their indices in the state after it. */
+  readonly sent: ReadonlySet<number>;
+}
+
+/** Divides a step into beats. */
+export function stagedStep(action: Action, before: StateRecord, after: StateRecord): StagedStep {
+  const changes = changesBetween(before, after);
+  const changed = new Set(
+    changes.flatMap((change) => {
+      // Time passes everywhere, and that is no news.
+      return change.kind === 'process' && change.field !== 'ticks' ? change.process : [];
+    }),
+  );
+  const sent = new Set<number>();
+  for (const change of changes) {
+    if (change.kind !== 'sent') continue;
+    const text = JSON.stringify(change.message);
+    const index = after.messages.findLastIndex(
+      (message, at) => !sent.has(at) && JSON.stringify(message) === text,
+    );
+    sent.add(index);
+  }
+  const isOfNetwork = action.kind === 'partition' || action.kind === 'heal';
+  return {
+    action,
+    before,
+    after,
+    changed,
+    sent,
+    beats: [
+      ...(causeOf(action) === undefined ? [] : ['cause' as const]),
+      ...(changed.size === 0 && !isOfNetwork ? [] : ['change' as const]),
+      ...(sent.size === 0 ? [] : ['sending' as const]),
+    ],
+  };
+}
+
+/** What sets off a step; undefined if it is no message and no event. */
+function causeOf(action: Action): EventData | undefined {
+  switch (action.kind) {
+    case 'deliver':
+    case 'drop':
+      return action.message;
+    case 'timeout':
+      return { type: /timeout/i.test(action.timer) ? action.timer : `timeout ${action.timer}` };
+    case 'stimulus':
+      return action.event;
+    case 'answer':
+      return { type: 'answer' };
+    default:
+      return undefined;
+  }
+}
+
+/** How far a cause without a sender travels, and a lost message falls. */
+const [entryHeight, fallHeight] = [60, 70];
+
+/**
+ * The cause of a step on its way to the process.
+ *
+ * @param picture - The state before the step, in which the message is still in flight.
+ * @param says - The words of the protocol for the step. By default, a request or a timer has the name of its event.
+ */
+export function travelerOf(
+  { action, before }: StagedStep,
+  picture: InFlightPicture,
+  says?: string,
+): Traveler | undefined {
+  const cause = causeOf(action);
+  const receiver = picture.processes.find(({ id }) => 'process' in action && id === action.process);
+  if (cause === undefined || receiver === undefined) return undefined;
+  const text = shortText(cause, picture.width);
+  if (action.kind === 'deliver' || action.kind === 'drop') {
+    const whole = eventText(cause);
+    const index = before.messages.findIndex(
+      ({ from, to, ...message }) =>
+        from === action.from && to === action.process && eventText({ ...message }) === whole,
+    );
+    const placed = picture.channels
+      .flatMap(({ envelopes }) => envelopes)
+      .find(({ messages }) => messages.includes(index));
+    if (placed === undefined) return undefined;
+    const from = centerOf(placed);
+    const { color } = placed;
+    return action.kind === 'drop'
+      ? { text: `✕ ${text}`, from, to: { x: from.x, y: from.y + fallHeight }, isLost: true }
+      : { text, from, to: besideProcess(picture, receiver, { text, from }), isLost: false, color };
+  }
+  return fromOutside(picture, receiver, says ?? text);
+}
+
+/** What passes between a process and a user, who is not part of the protocol. */
+export interface UserWords {
+  readonly request?: { readonly to: string; readonly text: string } | undefined;
+  readonly reply?: { readonly from: string; readonly text: string } | undefined;
+}
+
+/** Adds the reply to a user or, without one, the request, where it covers no message. */
+export function withUserWords(
+  picture: InFlightPicture,
+  { request, reply }: UserWords = {},
+): InFlightPicture {
+  const process = picture.processes.find(({ id }) => id === (reply?.from ?? request?.to));
+  if (process === undefined) return picture;
+  const { from, to, ...label } = fromOutside(picture, process, reply?.text ?? request?.text ?? '');
+  const [near, far] = reply === undefined ? [to, from] : [from, to];
+  const envelopes = picture.channels.flatMap((channel) => channel.envelopes);
+  const { width, height } = travelerSize(label.text);
+  const isClear = ({ x, y }: Point) => {
+    const own = { x: x - width / 2, y: y - height / 2, width, height };
+    return !envelopes.some((one) => overlaps(one, own));
+  };
+  const places = [0, 1, 2, 3, 4, 5].map((part) => ({
+    x: to.x,
+    y: to.y + (part / 3) * (from.y - to.y),
+  }));
+  return {
+    ...picture,
+    traveler: { ...label, from: far, to: [near, ...places].find(isClear) ?? near },
+  };
+}
+
+/** A label that comes from the middle of the picture, where there is space. */
+function fromOutside(picture: InFlightPicture, receiver: Box, words: string): Traveler {
+  const text = fitted(words, picture.width - 4 * envelope.padding, envelope.face);
+  const { x, y } = centerOf(receiver);
+  const to = besideProcess(picture, receiver, {
+    text,
+    from: { x, y: y < picture.height / 2 ? picture.height : 0 },
+  });
+  return { text, from: { ...to, y: to.y + Math.sign(to.y - y) * entryHeight }, to, isLost: false };
+}
+
+/** The center of a box. */
+export function centerOf({ x, y, width, height }: Box): Point {
+  return { x: x + width / 2, y: y + height / 2 };
+}
+
+/**
+ * The messages in flight that the rest of a run neither delivers nor loses. Pictures leave them out, because they say
+ * nothing about the run.
+ *
+ * @param messages - The messages in flight, in the order of the state.
+ * @param rest - The actions that follow.
+ * @param kept - Messages to show anyway, such as `vote* server2 → *`.
+ * @returns Their indices.
+ */
+export function unusedMessages(
+  messages: readonly Envelope[],
+  rest: readonly Action[],
+  kept: readonly string[] = [],
+): ReadonlySet<number> {
+  const uses = rest.flatMap((action) =>
+    'message' in action
+      ? channelText({ ...action.message, from: action.from, to: action.process })
+      : [],
+  );
+  return new Set(
+    messages.flatMap((message, index) => {
+      const use = uses.indexOf(channelText(message));
+      if (use < 0) {
+        return kept.some((written) => fitsLabel(written, channelText(message))) ? [] : index;
+      }
+      // Of equal messages, only as many matter as are used.
+      uses.splice(use, 1);
+      return [];
+    }),
+  );
+}
+
+/** A message with its sender and receiver: `prepare coordinator → participant1`. */
+export function channelText(message: Envelope): string {
+  return `${eventText({ ...message })} ${message.from} → ${message.to}`;
+}
+
+/**
+ * The processes that violate a property after a step.
+ *
+ * A monitor doesn't name processes. For its violation, these are the process that caused it and those that look the
+ * same, such as a second leader of a term.
+ *
+ * @param names - The violated properties to consider.
+ */
+export function violatorsIn(step: Step, names: readonly string[]): ReadonlySet<string> {
+  const { processes } = step.state;
+  const causes = new Set(
+    [...step.causes].flatMap(([part, readers]) =>
+      readers.some((name) => names.includes(name)) ? part : [],
+    ),
+  );
+  // A process with nothing yet, such as no decision, contradicts no other.
+  const own = processes.flatMap(({ id, context }) => {
+    const fields = Object.keys(context).filter((field) => context[field] !== null);
+    return ['state', ...fields].some((field) => causes.has(`${id} ${field}`)) ? id : [];
+  });
+  // Of several processes, those that are set apart contradict each other: two leaders, or a commit and an abort.
+  const apart = own.filter((id) => isSetApart(step.looks.processes[id] ?? {}));
+  const last = step.taken?.action;
+  const actors = own.filter((id) => last !== undefined && 'process' in last && id === last.process);
+  if (apart.length > 1) return new Set([...apart, ...actors]);
+  if (own.length > 0 || causes.size === 0) return new Set(own);
+  const first = step.path.find(({ violated }) => violated.some((name) => names.includes(name)));
+  const action = first?.taken?.action;
+  if (first === undefined || action === undefined || !('process' in action)) return new Set();
+  const looks = first.looks.processes;
+  const look = looks[action.process];
+  const isSame = (id: string) =>
+    look?.icon !== undefined && looks[id]?.icon === look.icon && looks[id].color === look.color;
+  return new Set(processes.flatMap(({ id }) => (id === action.process || isSame(id) ? id : [])));
+}

@@ -1,0 +1,165 @@
+import { allFaultKinds, budgetOf, faultKinds, limitOf } from '../../protocol/faults.ts';
+import type { Model } from '../../protocol/model.ts';
+import type { CheckResult } from '../../check/check.ts';
+import type { PropertyResult } from '../../engine/verdict/verdict.ts';
+import {
+  completenessText,
+  failuresText,
+  growthLines,
+  missedBy,
+  neverText,
+  propertyLines,
+  traceLines,
+  verdictWords,
+  type CheckTextOptions,
+} from './check-text.ts';
+import { counted, durationText, glyphsFor, hang, onOneLine, wrap } from '../text-layout.ts';
+
+/** What a summary needs besides the result. */
+export interface SummaryOptions extends CheckTextOptions {
+  /** The violation to show. */
+  readonly worst: PropertyResult | undefined;
+  /** The number of lines that the caller prints below it. */
+  readonly linesAfter?: number;
+}
+
+/** A counterexample of up to `fittedStepsMax` steps is shortened until everything fits into `screenLines`. */
+const [screenLines, fittedStepsMax] = [40, 10];
+
+/**
+ * What a check established, on one screen: the model, what is as expected in numbers, each property that isn't, the
+ * counterexample to one of them, and the verdict. `checkText` has everything.
+ */
+export function checkSummary(result: CheckResult, options: SummaryOptions): string {
+  const { columns, palette, worst, linesAfter = 0 } = options;
+  const { model, verdict } = result;
+  const { mutation, protocol } = model;
+  const broken = mutation === undefined ? undefined : protocol.mutations[mutation]?.says;
+  const head = [
+    ...wrap(headline(model), columns).map(palette.strong),
+    ...(broken === undefined
+      ? []
+      : hang('  ', onOneLine(`${mutation}: ${broken}`), columns).map(palette.warn)),
+  ];
+  if (verdict !== 'violated' || worst?.trace === undefined) {
+    const odd = result.properties.filter(isSurprising);
+    const surprises =
+      odd.length === 0 ? [] : propertyLines({ model, properties: odd }, options, verdictWords);
+    return [
+      ...head,
+      ...expectedLines(result, options),
+      ...surprises,
+      ...endLines(result, options),
+    ].join('\n');
+  }
+  const others = result.properties.filter(
+    (property) => property.verdict === 'violated' && property !== worst,
+  );
+  const also = `Also violated: ${others.map(({ name }) => name).join(', ')} (--verbose shows how).`;
+  const unbroken = missedBy(result)?.name;
+  const missed = unbroken && `The mutation should violate ${unbroken}, but doesn't.`;
+  const above = [
+    ...head,
+    ...(others.length === 0 ? [] : hang('  ', onOneLine(also), columns)),
+    ...(missed === undefined ? [] : hang('  ', missed, columns).map(palette.warn)),
+    '',
+  ];
+  const text = (stepRowsMax?: number) =>
+    [...above, ...traceLines(worst, { ...options, isBrief: true, stepRowsMax }).flat()].join('\n');
+  if (worst.trace.steps.length > fittedStepsMax) return text();
+  const fits = (one: string) => one.split('\n').length + linesAfter <= screenLines;
+  return [text(), text(3), text(2)].find(fits) ?? text(1);
+}
+
+/** The protocol, its size, the roles with several processes, and the possible faults. */
+function headline(model: Model): string {
+  const { protocol, size, processes, faults, network } = model;
+  const counts = new Map<string, number>();
+  for (const { role } of processes) counts.set(role, (counts.get(role) ?? 0) + 1);
+  const several = [...counts].filter(([, count]) => count > 1);
+  const possible = allFaultKinds.flatMap((kind) => {
+    const max = limitOf(budgetOf({ faults, network }, kind));
+    const [one, many] = faultKinds[kind].noun;
+    if (max === 0) return [];
+    return max === Infinity ? `any number of ${many}` : `up to ${max} ${max === 1 ? one : many}`;
+  });
+  const about = [
+    ...several.map(([role, count]) => counted(count, inWords(role))),
+    ...possible,
+    ...chosenOptions(model),
+  ];
+  const name = size === undefined ? protocol.title : `${protocol.title}, ${size}`;
+  return onOneLine(about.length === 0 ? name : `${name}: ${about.join(', ')}`);
+}
+
+/** The parameters that aren't numbers and have another value than usual. */
+function chosenOptions({ protocol, parameters, size = '' }: Model): readonly string[] {
+  return Object.entries(parameters).flatMap(([name, value]) => {
+    const usual = protocol.sizes[size]?.[name] ?? protocol.parameters[name]?.default;
+    if (typeof value === 'number' || value === usual) return [];
+    return value === true ? inWords(name) : `${name} = ${value}`;
+  });
+}
+
+/** The name of a role as words: `resource manager` for `resourceManager`. */
+function inWords(name: string): string {
+  return name.replace(/([a-z])([A-Z])/g, (_, end: string, start: string) => {
+    return `${end} ${start.toLowerCase()}`;
+  });
+}
+
+/** Whether a property needs a line of its own. */
+function isSurprising({ verdict, expected }: PropertyResult): boolean {
+  if (verdict === 'unknown') return true;
+  return (verdict === 'violated') !== (expected === 'violated');
+}
+
+/** How many properties are as expected. */
+function expectedLines(
+  { properties }: CheckResult,
+  { columns, palette, unicode }: SummaryOptions,
+): readonly string[] {
+  const fine = properties.filter((property) => !isSurprising(property));
+  const isKept = ({ verdict }: PropertyResult) => verdict !== 'violated';
+  const [wanted, others] = [
+    fine.filter(({ kind }) => kind === 'reachable'),
+    fine.filter(({ kind }) => kind !== 'reachable'),
+  ];
+  const goals = wanted.filter(isKept).length;
+  const rules = others.filter(isKept).length;
+  const weak = others.length - rules;
+  const isBounded = fine.some(({ verdict }) => verdict === 'holds in bounds');
+  const parts = [
+    ...(rules > 0
+      ? [
+          `${counted(rules, 'rule')} ${rules === 1 ? 'holds' : 'hold'}${isBounded ? ' in bounds' : ''}`,
+        ]
+      : []),
+    ...(goals > 0 ? [`${counted(goals, 'goal')} ${goals === 1 ? 'is' : 'are'} reached`] : []),
+    ...(weak > 0 ? [counted(weak, 'known weakness')] : []),
+  ];
+  if (parts.length === 0) return [];
+  const text = `${parts.join(', ')} (--verbose)`;
+  return hang(`  ${glyphsFor(unicode)[isBounded ? 'bounded' : 'good']} `, text, columns).map(
+    palette.good,
+  );
+}
+
+/** The verdict, and what a reader must know to trust it. */
+function endLines(
+  result: CheckResult,
+  { columns, palette, seconds }: SummaryOptions,
+): readonly string[] {
+  const { text, tint, isPlain } = completenessText(result);
+  const time = durationText(seconds);
+  const verdict = isPlain
+    ? `Holds in all ${counted(result.distinctStates, 'state')} (${time}).`
+    : `${text} It took ${time}.`;
+  const never = neverText(result, { namedMax: 2, whereRest: ' (--verbose)' });
+  const warnings = [never, failuresText(result)].filter((one) => one !== undefined);
+  return [
+    ...growthLines(result, columns).map(palette.warn),
+    ...warnings.flatMap((warning) => wrap(warning, columns).map(palette.warn)),
+    ...wrap(verdict, columns).map((line) => palette[tint](line)),
+  ];
+}

@@ -1,0 +1,603 @@
+import { unreachable } from '../../errors.ts';
+import { notAskedIn, type Model } from '../../protocol/model.ts';
+import { isLiveness } from '../../protocol/property.ts';
+import type { FaultLevel, FaultLevels } from '../../check/fault-levels.ts';
+import type { CheckResult } from '../../check/check.ts';
+import type { CoverageItem } from '../../coverage/coverage.ts';
+import type { Growth } from '../../coverage/growth.ts';
+import type { PropertyResult } from '../../engine/verdict/verdict.ts';
+import { machineText, mergingText } from './machine-text.ts';
+import { failureTexts, networkText, parametersText } from './model-text.ts';
+import {
+  counted,
+  durationText,
+  glyphsFor,
+  grouped,
+  hang,
+  hangItems,
+  memoryText,
+  onOneLine,
+  padded,
+  sectionsText,
+  widthOf,
+  wrap,
+  type TextOptions,
+  type Tint,
+} from '../text-layout.ts';
+import { traceText, type TraceTextOptions } from './trace-text.ts';
+
+/** What a check text needs besides the result. */
+export interface CheckTextOptions extends TextOptions {
+  /** How long the check took. */
+  readonly seconds: number;
+  /** Of a single machine: the statement that imports it. */
+  readonly machineImport?: string | undefined;
+}
+
+/**
+ * What a check established, for people: the model in words, each property with its verdict, the counts,
+ * what was covered, and a sequence chart for each property that is violated. No line break at the end.
+ */
+export function checkText(result: CheckResult, options: CheckTextOptions): string {
+  if (result.machine !== undefined) return machineText(result, result.machine, options);
+  const sections = [
+    headLines(result, options),
+    propertyLines(result, options, verdictWords),
+    countLines(result, options),
+    ...result.properties.flatMap((property) => traceLines(property, options)),
+  ];
+  return sectionsText(sections);
+}
+
+/** The model in words. @internal */
+export function headLines(
+  { model }: Pick<CheckResult, 'model'>,
+  { columns, palette }: TextOptions,
+): readonly string[] {
+  const { protocol, mutation, size, network } = model;
+  const title = `${protocol.title}${size === undefined ? '' : ` (size ${size})`}`;
+  const parameters = parametersText(model);
+  const broken = mutation === undefined ? undefined : protocol.mutations[mutation]?.says;
+  return [
+    ...wrap(onOneLine(title), columns).map(palette.strong),
+    ...(parameters === '' ? [] : hang('  ', parameters, columns)),
+    ...hang('  ', networkText(network), columns),
+    ...failureTexts(model).flatMap((text) => hang('  ', text, columns)),
+    ...(broken === undefined
+      ? []
+      : hang('  ', onOneLine(`Mutation ${mutation}: ${broken}`), columns).map(palette.warn)),
+  ];
+}
+
+/**
+ * Each property with its verdict, and the names of those that are not asked.
+ *
+ * @param wordsOf - The verdict in words.
+ * @internal
+ */
+export function propertyLines<Result extends PropertyResult>(
+  { properties, model }: { readonly properties: readonly Result[]; readonly model: Model },
+  options: TextOptions,
+  wordsOf: (property: Result) => string,
+): readonly string[] {
+  const { columns, palette, unicode } = options;
+  const glyphs = glyphsFor(unicode);
+  const names = properties.map(({ name }) => onOneLine(name));
+  const nameWidth = Math.min(Math.max(...names.map(widthOf), 0), Math.floor(columns / 2));
+  const results = properties.flatMap((property) => {
+    const { sign, tint } = marks[markOf(property)];
+    const name = padded(onOneLine(property.name), nameWidth);
+    const says = onOneLine(propertyText(property));
+    return [
+      ...hang(`  ${glyphs[sign]} `, `${name}  ${wordsOf(property)}`, columns).map(palette[tint]),
+      ...hang('      ', says, columns).map(palette.dim),
+    ];
+  });
+  const left = notAskedIn(model);
+  const says = onOneLine(`Not checked with these parameters: ${left.join(', ')}.`);
+  return left.length === 0 ? results : [...results, ...hang('  ', says, columns).map(palette.dim)];
+}
+
+/** The verdict on a property in words. @internal */
+export function verdictWords(property: PropertyResult): string {
+  const { verdict, why } = property;
+  const reason = why === undefined ? '' : `: ${why}`;
+  return [reachedText(property) ?? verdict, reason, asExpected(property), stepsText(property)].join(
+    '',
+  );
+}
+
+type Mark = 'good' | 'bad' | 'expected' | 'bounded' | 'unknown';
+
+const marks: Readonly<Record<Mark, { sign: 'good' | 'bad' | 'bounded' | 'unknown'; tint: Tint }>> =
+  {
+    good: { sign: 'good', tint: 'good' },
+    bad: { sign: 'bad', tint: 'bad' },
+    expected: { sign: 'bad', tint: 'warn' },
+    bounded: { sign: 'bounded', tint: 'good' },
+    unknown: { sign: 'unknown', tint: 'warn' },
+  };
+
+function markOf({ verdict, expected }: PropertyResult): Mark {
+  switch (verdict) {
+    case 'holds':
+      return 'good';
+    case 'holds in bounds':
+    case 'no violation found':
+      return 'bounded';
+    case 'violated':
+      return expected === 'violated' ? 'expected' : 'bad';
+    case 'unknown':
+      return 'unknown';
+  }
+}
+
+/** What was expected of a property, where that is worth saying. @internal */
+export function asExpected({ verdict, expected }: PropertyResult): string {
+  if (expected === 'holds') return '';
+  if (verdict === 'violated') return ', as expected';
+  const isOpen = verdict === 'unknown' || verdict === 'no violation found';
+  return isOpen ? '' : ', although a violation was expected';
+}
+
+/** A goal doesn't hold, it is reached. Undefined for other properties. @internal */
+export function reachedText({ kind, verdict, trace }: PropertyResult): string | undefined {
+  if (kind !== 'reachable' || trace === undefined || verdict === 'violated') return undefined;
+  return `reached in ${counted(trace.steps.length, 'step')}`;
+}
+
+/** How long the counterexample to a property is. @internal */
+export function stepsText({ kind, trace }: PropertyResult): string {
+  if (trace === undefined || kind === 'reachable') return '';
+  const steps = counted(trace.steps.length, 'step');
+  if (trace.cycle !== undefined) {
+    return `, shown in ${steps}${trace.cycle.start < trace.steps.length ? ' with a cycle' : ''}`;
+  }
+  return `, shown in ${steps}`;
+}
+
+/** What a property says, such as `always: at most one client works`. @internal */
+export function propertyText({ kind, says }: Pick<PropertyResult, 'kind' | 'says'>): string {
+  return kind === 'leadsTo' ? says : `${quantifiers[kind]}: ${says}`;
+}
+
+/** How the text of each kind of property begins. @internal */
+export const quantifiers: Readonly<Record<PropertyResult['kind'], string>> = {
+  invariant: 'always',
+  stepInvariant: 'in every step',
+  reachable: 'reachable',
+  deadlockFree: 'no deadlock',
+  refines: 'in every step',
+  eventually: 'eventually',
+  leadsTo: 'each time',
+  alwaysEventually: 'infinitely often',
+  eventuallyAlways: 'eventually always',
+  ltl: 'in every behavior',
+};
+
+/** Where there are fewer states, most of the memory is room for more of them. */
+const statesToShareMin = 100_000;
+
+function countLines(result: CheckResult, { columns, palette, seconds }: CheckTextOptions) {
+  const { distinctStates, generatedStates, bytes } = result;
+  const rate = seconds > 0 ? `, ${grouped(distinctStates / seconds)} states/s` : '';
+  const counts = `${counted(distinctStates, 'distinct state')}, ${grouped(generatedStates)} generated, depth ${result.depth}`;
+  const share =
+    distinctStates < statesToShareMin ? '' : `, ${grouped(bytes / distinctStates)} bytes/state`;
+  const cost = `${durationText(seconds)}${rate}, ${memoryText(bytes)}${share}`;
+  const { text, tint } = completenessText(result);
+  const never = neverText(result);
+  const failures = failuresText(result);
+  const ignored = ignoredText(result);
+  const order = searchText(result);
+  return [
+    ...hangItems('', [counts, cost], columns),
+    ...wrap(text, columns).map((line) => palette[tint](line)),
+    ...growthLines(result, columns).map(palette.warn),
+    ...(never === undefined ? [] : wrap(never, columns).map(palette.warn)),
+    ...(failures === undefined ? [] : wrap(failures, columns).map(palette.dim)),
+    ...(ignored === undefined ? [] : wrap(ignored, columns).map(palette.dim)),
+    ...(order === undefined ? [] : wrap(order, columns).map(palette.dim)),
+  ];
+}
+
+/** A violation with its chart; a witness is counted above, and its chart can be asked for. @internal */
+export function traceLines(
+  property: PropertyResult,
+  options: Omit<TraceTextOptions, 'property'>,
+): readonly (readonly string[])[] {
+  const { verdict, trace } = property;
+  if (verdict !== 'violated' || trace === undefined) return [];
+  const more = options.stepRowsMax === undefined ? '' : ' (--verbose has the details)';
+  const title = onOneLine(`How ${property.name} is violated${more}:`);
+  const heading = wrap(title, options.columns).map(options.palette.strong);
+  return [[...heading, traceText(trace, { ...options, property })]];
+}
+
+/** The last word of a check: the verdict, what was covered, and what was not. */
+export interface CoverageText {
+  readonly text: string;
+  readonly tint: Tint;
+  /** Whether it holds in all reachable states, and the text says nothing else except that violations were expected. */
+  readonly isPlain: boolean;
+}
+
+/** Says in plain words what a verdict rests on: which states were visited, and which were left out. */
+export function completenessText(result: CheckResult): CoverageText {
+  const { verdict, ending } = result;
+  const condition = conditionText(result);
+  const empty = emptyTexts(result);
+  return {
+    text: [verdictText(result, condition), endingText(result), ...empty].join(' '),
+    tint: tints[verdict],
+    isPlain: verdict === 'holds' && ending === 'complete' && condition === '' && empty.length === 0,
+  };
+}
+
+/** What a verdict doesn't rest on, although its reader may think so. */
+function emptyTexts({ model, properties, endStates, isExplored }: CheckResult): readonly string[] {
+  if (model.protocol.machine !== undefined) return [];
+  if (properties.length === 0) return ['Nothing was checked: there are no properties.'];
+  const named = (which: (property: PropertyResult) => boolean) =>
+    onOneLine(
+      properties
+        .filter(which)
+        .map(({ name }) => name)
+        .join(', '),
+    );
+  const isHeld = ({ verdict }: PropertyResult) => verdict.startsWith('holds');
+  const kept =
+    model.mutation === undefined
+      ? named((property) => property.expected === 'violated' && isHeld(property))
+      : '';
+  const endless =
+    isExplored && endStates === 0
+      ? named((property) => property.kind === 'deadlockFree' && isHeld(property))
+      : '';
+  return [
+    ...(kept === '' ? [] : [`A violation was expected and did not happen: ${kept}.`]),
+    ...(endless === ''
+      ? []
+      : [`The protocol never stops, so there was no final state to check: ${endless}.`]),
+  ];
+}
+
+/**
+ * Explains what a search with symmetry merged, and which properties it doesn't decide.
+ *
+ * @returns Undefined for any other search.
+ */
+export function searchText(result: CheckResult): string | undefined {
+  const { symmetry, model } = result;
+  if (symmetry === 1) return undefined;
+  const declared = Object.entries(model.properties);
+  const open = declared.filter(([, property]) => isLiveness(property)).map(([name]) => name);
+  const left =
+    open.length === 0
+      ? ''
+      : `; only a search without it checks the liveness properties (${open.join(', ')})`;
+  return onOneLine(
+    `The search used symmetry: it merged states that differ only by one of ${grouped(symmetry)} permutations of symmetric processes${left}.`,
+  );
+}
+
+/**
+ * Which failures of invoked actors were not explored, because nothing handles them.
+ *
+ * @returns undefined when all were.
+ */
+export function failuresText({ unfailing }: CheckResult): string | undefined {
+  if (unfailing.length === 0) return undefined;
+  return onOneLine(
+    `Not explored: failures of ${unfailing.join(', ')}, because there is no onError. Declare an error in the role's actors to see what they do.`,
+  );
+}
+
+/** How many things that grew are named. */
+const growthMax = 4;
+
+/** What grew until a check was cut short, which may be why it had to be. No lines when nothing did. */
+export function growthLines({ growth }: CheckResult, columns: number): readonly string[] {
+  const named = growth.slice(0, growthMax).map(({ what, most }) => `${what} (${grouped(most)})`);
+  return withBound(`Grew during the search: ${named.join(', ')}.`, growth, columns);
+}
+
+/** What keeps growing in a check that is still running. No lines if nothing does. */
+export function growingLines(growth: CheckResult['growth'], columns: number): readonly string[] {
+  const { what, most = 0 } = mainGrowth(growth) ?? {};
+  return withBound(`Growing: ${what}, now ${grouped(most)}.`, growth, columns);
+}
+
+/** Adds how to limit it. The code has a line of its own, to be copied. */
+function withBound(
+  text: string,
+  growth: CheckResult['growth'],
+  columns: number,
+): readonly string[] {
+  const main = mainGrowth(growth);
+  if (main === undefined) return [];
+  const advice = `If it grows forever, the check never ends. To limit ${main.what}, add this to the protocol:`;
+  const limit = `Or limit the stimulus ${main.stimulus}: count it in the context, and give its transition a guard such as`;
+  return [
+    ...wrap(onOneLine(`${text} ${advice}`), columns),
+    `  ${onOneLine(main.bound)}`,
+    ...(main.stimulus === undefined
+      ? []
+      : [...wrap(onOneLine(limit), columns), '  guard: ({ context }) => context.count < 2']),
+  ];
+}
+
+/** Data comes first: where it grows, messages often grow because they contain it. */
+function mainGrowth(growth: CheckResult['growth']): Growth | undefined {
+  return growth.find(({ what }) => !what.startsWith('messages to ')) ?? growth[0];
+}
+
+const tints: Readonly<Record<CheckResult['verdict'], Tint>> = {
+  holds: 'good',
+  'holds in bounds': 'good',
+  'no violation found': 'good',
+  violated: 'bad',
+  unknown: 'warn',
+};
+
+/** The property that has to catch the mutation of a check, and doesn't. */
+export function missedBy({ properties, model }: CheckResult): PropertyResult | undefined {
+  const { mutation, protocol } = model;
+  const target = mutation === undefined ? undefined : protocol.mutations[mutation]?.violates;
+  return properties.find(({ name, verdict }) => name === target && verdict !== 'violated');
+}
+
+/** What qualifies a verdict: a mutation that is not caught, and what was assumed. Empty if nothing does. */
+function conditionText(result: CheckResult): string {
+  const { assumed } = result;
+  const missed = missedBy(result) === undefined ? '' : ': the mutation is not caught';
+  const merging = mergingText(result);
+  const conditions = [
+    ...(assumed.length === 0 ? [] : [`these do nothing to the protocol: ${assumed.join(', ')}`]),
+    ...(merging === undefined ? [] : [merging]),
+  ];
+  const isUsed = result.verdict.startsWith('holds') && conditions.length > 0;
+  return isUsed ? `${missed}${onOneLine(`, if ${conditions.join('; and if ')}`)}` : missed;
+}
+
+function verdictText({ verdict, properties }: CheckResult, condition: string): string {
+  const isBroken = properties.some((property) => property.verdict === 'violated');
+  const but = isBroken ? ', except for the expected violations' : '';
+  switch (verdict) {
+    case 'holds':
+      return `Holds${but}${condition}.`;
+    case 'holds in bounds':
+      return `Holds in bounds${but}${condition}.`;
+    case 'no violation found':
+      return 'No violation found.';
+    case 'violated':
+      return `Violated${condition}.`;
+    case 'unknown':
+      return 'Unknown.';
+  }
+}
+
+function endingText(result: CheckResult): string {
+  const { ending, distinctStates, frontier, depth, model, isExplored } = result;
+  if (isExplored && ending !== 'complete') return undecidedText(result);
+  const covered = `${grouped(distinctStates - frontier)} of the ${counted(distinctStates, 'state')} found were explored`;
+  const left = `${covered}; the successors of the other ${grouped(frontier)} are unknown.`;
+  switch (ending) {
+    case 'complete':
+      return completeText(result);
+    case 'stopped':
+      return `The search stopped ${model.mutation === undefined ? 'at the first unexpected violation' : 'when the mutation was caught'}: ${covered}.`;
+    case 'statesMax':
+      return `The limit on the number of states was reached at depth ${depth}: ${left}`;
+    case 'bytesMax':
+      return `The limit on memory was reached at depth ${depth}: ${left}`;
+    case 'interrupted':
+      return `The search was interrupted at depth ${depth}: ${left}`;
+    default:
+      return unreachable(ending);
+  }
+}
+
+/** Of a check that found every state, and was then ended while it decided about behaviors or compared merged states. */
+function undecidedText(result: CheckResult): string {
+  const what =
+    result.ending === 'interrupted'
+      ? 'The check was interrupted'
+      : 'The limit on memory was reached';
+  const rest =
+    result.verdict === 'unknown'
+      ? 'liveness properties were decided'
+      : 'merged states were compared';
+  return `${completeText(result)} ${what} before all ${rest}.`;
+}
+
+function completeText({ frontier, constrainedStates, depth }: CheckResult): string {
+  const bounds = [
+    ...(frontier > 0 ? [`on paths of up to ${depth} states`] : []),
+    ...(constrainedStates > 0
+      ? [`within the constraint, which cut off ${counted(constrainedStates, 'step')}`]
+      : []),
+  ];
+  if (bounds.length === 0) return 'Every reachable state was visited.';
+  return `Every reachable state was visited ${bounds.join(' and ')}.`;
+}
+
+interface NeverOptions {
+  /** How many things are named; the rest is counted. */
+  readonly namedMax?: number;
+  /** Where the rest is listed. */
+  readonly whereRest?: string;
+}
+
+/**
+ * What a check never exercised, in one sentence: `Unexercised: participant: state prepared, …`. What
+ * follows is left out: a transition from a state that is never entered, or for a message that never comes.
+ *
+ * A search that stopped at a violation has not come by much, and that is no news; one that ran out of memory
+ * has none left to find out.
+ *
+ * @returns undefined when there is nothing to say.
+ */
+export function neverText(
+  result: CheckResult,
+  { namedMax = 8, whereRest = ' (--json lists them)' }: NeverOptions = {},
+): string | undefined {
+  if (result.ending === 'stopped' || result.ending === 'bytesMax') return undefined;
+  const { items, complete } = result.coverage;
+  const never = items.filter((item) => !item.exercised);
+  // That a reachable is not reached is its verdict.
+  const told = result.properties.filter(({ kind }) => kind === 'reachable');
+  const news = never
+    .filter((item) => !follows(item, never))
+    .filter(({ kind, name }) => kind !== 'premise' || !told.some((known) => known.name === name))
+    // A misspelled name makes a property pointless, so it comes first.
+    .sort((one, other) => Number(mayBeMisspelled(other)) - Number(mayBeMisspelled(one)));
+  if (news.length === 0) return undefined;
+  const rest = news.length - namedMax;
+  const more = rest > 0 ? `; and ${rest} more${whereRest}` : '';
+  const where = complete ? '' : ' so far';
+  return onOneLine(`Unexercised${where}: ${groups(news.slice(0, namedMax)).join('; ')}${more}.`);
+}
+
+function mayBeMisspelled({ kind }: CoverageItem): boolean {
+  return kind === 'observation' || kind === 'durable';
+}
+
+/** How many ignored messages are named. The rest is counted. */
+const ignoredMax = 4;
+
+/**
+ * The messages that a role received in states without a transition for them: `Ignored: participant: commit in
+ * aborted.`
+ *
+ * @returns undefined when there are none.
+ */
+export function ignoredText(result: CheckResult): string | undefined {
+  if (result.ending === 'stopped' || result.ending === 'bytesMax') return undefined;
+  const ignored = result.coverage.items.filter(({ ignoredIn = [] }) => ignoredIn.length > 0);
+  if (ignored.length === 0) return undefined;
+  const named = ignored
+    .slice(0, ignoredMax)
+    .map(({ role, name, ignoredIn = [] }) => `${role} ignores ${name} in ${ignoredIn.join(', ')}`);
+  const rest = ignored.length - named.length;
+  const more = rest > 0 ? `; and ${rest} more (--json lists them)` : '';
+  return onOneLine(`Ignored messages: ${named.join('; ')}${more}.`);
+}
+
+/** Whether something is never exercised because something else is not. */
+function follows({ kind, role, name }: CoverageItem, never: readonly CoverageItem[]): boolean {
+  return never.some((other) => {
+    if (other.role !== role) return false;
+    const isPart = kind === 'state' || kind === 'transition';
+    if (other.kind === 'state') return isPart && name.startsWith(`${other.name}.`);
+    if (kind !== 'transition') return false;
+    const [place = ''] = name.split('[');
+    if (other.kind === 'timer') return place.endsWith(`after.${other.name}`);
+    const isEvent = other.kind === 'message' || other.kind === 'stimulus';
+    return isEvent && place.endsWith(`on.${other.name}`);
+  });
+}
+
+/** The items by role: `server: state idle, message ask`. */
+function groups(items: readonly CoverageItem[]): readonly string[] {
+  const roles = [...new Set(items.flatMap(({ role }) => role ?? []))];
+  const ofRoles = roles.map((role) => {
+    const own = items.filter((item) => item.role === role);
+    if (own.some(({ kind }) => kind === 'role')) return `${role}: no process has this role`;
+    return `${role}: ${own.map(textOf).join(', ')}`;
+  });
+  return [...ofRoles, ...items.filter(({ role }) => role === null).map(textOf)];
+}
+
+function textOf({ kind, name, guard }: CoverageItem): string {
+  if (kind === 'premise') return `premise of ${name}`;
+  return `${kind} ${name}${guard === undefined ? '' : ` (${guard})`}`;
+}
+
+/** What a text about fault levels needs besides the result. */
+export interface LevelsTextOptions extends TextOptions {
+  /** How long all checks took. */
+  readonly seconds: number;
+}
+
+/**
+ * What checks with more and more faults established, for people: the model in words, each property with its
+ * verdict at the last level, a line for each level, how many faults break the protocol, and a sequence chart
+ * for each property that is violated. No line break at the end.
+ */
+export function levelsText(levels: FaultLevels, options: LevelsTextOptions): string {
+  const sections = [
+    headLines(levels, options),
+    propertyLines(levels, options, (property) => levelVerdictWords(property, levels)),
+    [...levels.levels.flatMap((level) => levelLines(level, options)), ...closing(levels, options)],
+    ...levels.properties.flatMap((property) => traceLines(property, options)),
+  ];
+  return sectionsText(sections);
+}
+
+function levelVerdictWords(
+  property: PropertyResult,
+  { levels, faultsPossible }: FaultLevels,
+): string {
+  const { faults } = levels.at(-1) as FaultLevel;
+  if (property.kind === 'reachable' && property.verdict === 'unknown' && faults < faultsPossible) {
+    return `not reached ${withFaults(faults)}`;
+  }
+  const verdict = reachedText(property) ?? property.verdict;
+  return [verdict, asExpected(property), stepsText(property)].join('');
+}
+
+function withFaults(faults: number): string {
+  return faults === 0 ? 'without a fault' : `with up to ${counted(faults, 'fault')}`;
+}
+
+function levelLines(
+  level: FaultLevel,
+  { columns, unicode, palette }: TextOptions,
+): readonly string[] {
+  const { faults, broken, distinctStates, generatedStates, depth, isExplored } = level;
+  const glyphs = glyphsFor(unicode);
+  const counts = `${counted(distinctStates, 'distinct state')}, ${grouped(generatedStates)} generated, depth ${depth}`;
+  const [sign, tint, found] =
+    broken.length > 0
+      ? (['bad', 'bad', [`violated: ${broken.join(', ')}`]] as const)
+      : isExplored
+        ? (['good', 'good', []] as const)
+        : (['unknown', 'warn', ['not fully explored']] as const);
+  const text = onOneLine([`${counted(faults, 'fault')}: ${counts}`, ...found].join('; '));
+  return hang(`  ${glyphs[sign]} `, text, columns).map(palette[tint]);
+}
+
+function closing(
+  levels: FaultLevels,
+  { columns, palette, seconds }: LevelsTextOptions,
+): readonly string[] {
+  const tint =
+    levels.verdict === 'violated' ? 'bad' : levels.verdict === 'unknown' ? 'warn' : 'good';
+  const text = `${closingText(levels)} ${durationText(seconds)} in all.`;
+  return wrap(onOneLine(text), columns).map(palette[tint]);
+}
+
+function closingText({ levels, verdict, faultsPossible }: FaultLevels): string {
+  const { faults, broken } = levels.at(-1) as FaultLevel;
+  const isAll = faults >= faultsPossible;
+  const allowed = faultsPossible === Infinity ? 'any number' : `up to ${grouped(faultsPossible)}`;
+  const all = faults === 0 ? ', and no fault can occur' : ', the most that can occur';
+  const rest = isAll ? all : `; ${allowed} can occur`;
+  switch (verdict) {
+    case 'violated':
+      return faults === 0
+        ? `Violated without a fault: ${broken.join(', ')}.`
+        : `Violated with ${counted(faults, 'fault')}, but not with fewer: ${broken.join(', ')}.`;
+    case 'unknown':
+      return `Unknown ${withFaults(faults)}: not all properties were decided.`;
+    case 'holds in bounds':
+      return `Holds in bounds ${withFaults(faults)}${rest}.`;
+    case 'holds':
+      return `Holds ${withFaults(faults)}${rest}.`;
+    case 'no violation found':
+      return 'No violation found.';
+    default:
+      return unreachable(verdict);
+  }
+}

@@ -1,0 +1,208 @@
+import {
+  allFaultKinds,
+  budgetOf,
+  faultKindsOn,
+  limitOf,
+  type Budget,
+  type CrashFault,
+  type FaultKindOn,
+  type Faults,
+  type FaultScope,
+  type Network,
+  type PartitionFault,
+  type Time,
+} from '../../protocol/faults.ts';
+import type { Model } from '../../protocol/model.ts';
+import { constantDelays, nodesOf } from '../../engine/statechart/chart.ts';
+import { counted } from '../text-layout.ts';
+
+/** The parameters of a model, such as `participants = 3, votes = true`. Empty without parameters. */
+export function parametersText({ parameters }: Model): string {
+  return Object.entries(parameters)
+    .map(([name, value]) => `${name} = ${value}`)
+    .join(', ');
+}
+
+/** The same without the limits on faults that a mutation or an option such as `--loss 1` has replaced. */
+export function effectiveParametersText(model: Model): string {
+  const { protocol, parameters } = model;
+  const declaredWith = (name: string, value: number) => {
+    const values = { ...parameters, [name]: value };
+    return { network: protocol.networkFor(values), faults: protocol.faultsFor(values) };
+  };
+  const isReplaced = (name: string, value: number) =>
+    allFaultKinds.some((kind) => {
+      const limitWith = (given: number) => limitOf(budgetOf(declaredWith(name, given), kind));
+      if (limitOf(budgetOf(model, kind)) === value || limitWith(value) !== value) return false;
+      // The values are equal by chance unless the limit follows the parameter.
+      return limitWith(value + 1) === value + 1;
+    });
+  const effective = Object.entries(parameters).filter(
+    ([name, value]) => typeof value !== 'number' || !isReplaced(name, value),
+  );
+  return parametersText({ ...model, parameters: Object.fromEntries(effective) });
+}
+
+/**
+ * Describes the network and the faults where they are not those that the protocol declares for these parameters: a
+ * mutation or an option such as `--loss 1` has changed them, and the parameters don't say so.
+ */
+export function changedFaultTexts(model: Model): readonly string[] {
+  const { protocol, parameters } = model;
+  const textsOf = (one: Model) => [networkText(one.network), ...failureTexts(one)];
+  const declared = textsOf({
+    ...model,
+    network: protocol.networkFor(parameters),
+    faults: protocol.faultsFor(parameters),
+    time: protocol.timeFor(parameters),
+  });
+  return textsOf(model).filter((text) => !declared.includes(text));
+}
+
+/** The effect of each kind of fault on messages, as in "up to 2 may be lost". */
+const messageFaults: Readonly<Record<FaultKindOn<'message'>, string>> = {
+  drop: 'be lost',
+  duplicate: 'be duplicated',
+  reorder: 'overtake others',
+};
+
+/** Describes the network in a sentence. */
+export function networkText(network: Network): string {
+  const { order, delivery, ignored } = network;
+  const faults = faultKindsOn('message')
+    .map((kind) => budgetText(budgetOf({ network, faults: {} }, kind), messageFaults[kind]))
+    .filter((text) => text !== undefined);
+  const reliable = 'none is lost or duplicated';
+  if (delivery === 'keeps') {
+    return 'Once sent, a message can be received at any time, any number of times.';
+  }
+  const waits =
+    ignored === 'deferred'
+      ? ' Messages that the receiver ignores wait until it can handle them.'
+      : '';
+  return `${orders[order]}; ${faults.length === 0 ? reliable : faults.join(', ')}.${waits}`;
+}
+
+/** Describes the other faults and the timing, with one sentence for each declaration. */
+export function failureTexts(model: Model): readonly string[] {
+  const { faults, time } = model;
+  const { total } = faults;
+  return [
+    ...Object.values(faultTexts).flatMap((textsOf) => textsOf(faults)),
+    ...(total === undefined ? [] : [`At most ${counted(total, 'fault')} in total.`]),
+    ...timeTexts(time),
+    ...tickTexts(model),
+  ];
+}
+
+/** The sentence about each kind of fault. None for faults that cannot occur. */
+const faultTexts: Readonly<
+  Record<FaultKindOn<'process' | 'network'>, (faults: Faults) => readonly string[]>
+> = {
+  crash: ({ crash }) => [crashText(crash)],
+  // The sentence about crashes mentions it.
+  amnesia: () => [],
+  pause: ({ pause }) =>
+    happens(pause) ? [`${timesText(pause, 'pause', 'pauses')}${whoText(pause)}.`] : [],
+  partition: ({ partition }) => (happens(partition) ? [partitionText(partition)] : []),
+  drift: ({ drift }) =>
+    drift !== undefined && drift.ticks > 0 && drift.max !== 0
+      ? [`Clocks${whoText(drift)} are off by up to ${counted(drift.ticks, 'tick')}.`]
+      : [],
+};
+
+/** Describes the crashes and restarts in a sentence. */
+function crashText(crash: CrashFault | undefined): string {
+  if (!happens(crash)) return 'No process crashes.';
+  const { atOnce, restart, amnesia = 0, cutsBroadcast } = crash;
+  const count = `${timesText(crash, 'crash', 'crashes')}${whoText(crash)}`;
+  const limit = atOnce === undefined ? '' : `, at most ${atOnce} down at once`;
+  const middle = cutsBroadcast === true ? ', also in the middle of a step' : '';
+  const forgets =
+    amnesia === 0
+      ? ''
+      : `, ${amnesia === 'unbounded' ? 'any number of them' : `${amnesia} of them`} losing the durable data`;
+  return `${count}${limit}${middle}, ${restart === true ? 'with' : 'without'} restart${forgets}.`;
+}
+
+function partitionText(partition: PartitionFault): string {
+  const { shapes = ['isolated', 'halves'], messages = 'held', heal } = partition;
+  const names = shapes.map((shape) =>
+    typeof shape === 'string' ? shape : shape.map((group) => group.join(' ')).join(' | '),
+  );
+  const end = heal === false ? ', without healing' : '';
+  return `${timesText(partition, 'partition', 'partitions')}${whoText(partition)} (${names.join(', ')})${end}; messages across the cut are ${messages}.`;
+}
+
+function timeTexts({ timeouts, tick = 1, delayMax }: Time): readonly string[] {
+  switch (timeouts) {
+    case 'nondeterministic':
+      return [];
+    case 'accurate':
+      return ['Timers that await a process fire only when no message from it can arrive.'];
+    case 'timed':
+      return [
+        `Time passes in ticks of ${tick}: timers fire when they are due${arrivalText(delayMax)}.`,
+      ];
+  }
+}
+
+/** If ticks could be this many times longer, the tick length is probably a mistake. */
+const tickRatioMin = 10;
+
+/** A hint if the delays allow much longer ticks. */
+function tickTexts({ time: { timeouts, tick = 1 }, processes }: Model): readonly string[] {
+  if (timeouts !== 'timed') return [];
+  const delays = [...new Set(processes.map(({ chart }) => chart))].flatMap(delaysOf);
+  if (delays.some((delay) => !Number.isInteger(delay))) return [];
+  const common = delays.reduce(greatestCommonDivisor, 0);
+  return common < tickRatioMin * tick
+    ? []
+    : [`All delays are multiples of ${common}: a tick of that length gives far fewer states.`];
+}
+
+/** The delays of all timers of a chart. NaN for delays that are not constant. */
+function delaysOf(chart: Model['processes'][number]['chart']): readonly number[] {
+  const named = constantDelays(chart);
+  return nodesOf(chart).flatMap(({ after }) =>
+    after.map(({ delay }) => Number(named.get(String(delay)) ?? delay)),
+  );
+}
+
+function greatestCommonDivisor(one: number, other: number): number {
+  return other === 0 ? one : greatestCommonDivisor(other, one % other);
+}
+
+function arrivalText(delayMax: number | undefined): string {
+  if (delayMax === undefined) return '';
+  if (delayMax === 0) return '; a message takes no time';
+  return `; a message takes up to ${counted(delayMax, 'tick')}`;
+}
+
+/** Whether a fault ever happens. */
+function happens<Fault extends Pick<Budget, 'max'>>(fault: Fault | undefined): fault is Fault {
+  return fault !== undefined && fault.max !== 0;
+}
+
+function timesText({ max, maxEach }: Omit<Budget, 'processes'>, one: string, more: string): string {
+  const each = maxEach === undefined ? '' : `, ${maxEach} at each process,`;
+  if (max === 'unbounded') return `Any number of ${more}${each}`;
+  return `Up to ${counted(max, one, more)}${each}`;
+}
+
+function whoText({ roles = [], processes = [] }: FaultScope): string {
+  const names = [...roles, ...processes];
+  return names.length === 0 ? '' : ` of ${names.join(' or ')}`;
+}
+
+const orders: Readonly<Record<Network['order'], string>> = {
+  unordered: 'Messages arrive in any order',
+  fifo: 'Messages from one process to another arrive in the order in which they were sent',
+  set: 'Messages arrive in any order, and equal ones in flight count as one',
+};
+
+function budgetText(budget: Budget | undefined, what: string): string | undefined {
+  if (budget === undefined || budget.max === 0) return undefined;
+  if (budget.max === 'unbounded') return `any number of them may ${what}`;
+  return `up to ${budget.max} may ${what}`;
+}

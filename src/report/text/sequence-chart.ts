@@ -1,0 +1,576 @@
+import type { Envelope } from '../../protocol/role.ts';
+import { stateText } from '../../engine/statechart/chart.ts';
+import { eventText, type Action } from '../../engine/system/action.ts';
+import type { ProcessRecord, StateRecord } from '../../engine/system/view.ts';
+import type { Trace } from '../../engine/verdict/trace.ts';
+import { stepsOf, type TakenStep } from '../../traces/simulation/step.ts';
+import { largest } from '../geometry.ts';
+import {
+  everyChangeTexts,
+  processChangeTexts,
+  omissionLines,
+  omissionsOf,
+  type StepTextOptions,
+} from '../step-text.ts';
+import { actionStyles, actionText, strokeOf } from '../step-words.ts';
+import {
+  glyphsFor,
+  grouped,
+  onOneLine,
+  Row,
+  shortened,
+  truncated,
+  widthOf,
+  wrap,
+  type Glyphs,
+  type TextOptions,
+  type Tint,
+} from '../text-layout.ts';
+
+/** A sequence chart, and the processes that it omits because they take no step. */
+export interface SequenceChart {
+  readonly lines: readonly string[];
+  readonly leftOut: readonly string[];
+}
+
+/** Longer charts repeat the names of the processes at the end. */
+const screenRows = 40;
+
+/** In a brief chart, the rows that the text of a message may have above its arrow. */
+const briefRowsMax = 2;
+
+/** More consecutive ticks are drawn as one step. */
+const ticksDrawnMax = 8;
+
+/**
+ * Draws a trace as a message sequence chart, with a lane for each process and time running down.
+ *
+ * Steps are numbered. A delivery is an arrow. Other steps are on the lane of their process, or on a line across all
+ * lanes. Below a step are the new chart state in brackets, the changes of the context, and the messages that it sends. The
+ * lane of a crashed process is dotted. The last line shows the final states. The middle of a long trace is omitted.
+ *
+ * @returns Undefined if the chart does not fit the columns.
+ */
+export function sequenceChart(trace: Trace, options: StepTextOptions): SequenceChart | undefined {
+  const glyphs = glyphsFor(options.unicode);
+  const { start, cycle } = trace;
+  const steps = stepsOf(trace);
+  const parts = partsOf(steps, cycle?.start);
+  const layout = sequenceLayout(trace, drawnSteps(steps, parts), options.columns, glyphs);
+  if (layout === undefined) return undefined;
+  const chart: Chart = { ...options, ...layout, glyphs };
+  const rows = [nameRow(chart), statesRow(chart, start, 'dim')];
+  for (const { kind, first, count } of parts) {
+    const step = steps[first] as TakenStep;
+    if (cycle?.start === first) rows.push(cycleRow());
+    if (kind === 'omitted') rows.push(...omittedRows(count, options));
+    else if (kind === 'ticks') rows.push(...passingRows(chart, step, count));
+    else rows.push(...stepRows(chart, step, { number: step.depth, isLast: step === steps.at(-1) }));
+  }
+  if (rows.length > screenRows) rows.push(nameRow(chart));
+  const shown = new Set(chart.lanes.map(({ id }) => id));
+  return {
+    lines: rows.map((row) => row.render(options.palette)),
+    leftOut: start.processes.map(({ id }) => id).filter((id) => !shown.has(id)),
+  };
+}
+
+/** Draws a run while it happens. The lanes are those of {@link sequenceChart}. */
+export class LiveSequenceChart {
+  readonly #chart: Chart;
+  readonly #options: TextOptions;
+  readonly #start: StateRecord;
+  #count = 0;
+
+  private constructor(chart: Chart, start: StateRecord, options: TextOptions) {
+    this.#chart = chart;
+    this.#start = start;
+    this.#options = options;
+  }
+
+  /** Starts a chart. Undefined if the processes do not fit the columns. */
+  static of(start: StateRecord, options: TextOptions): LiveSequenceChart | undefined {
+    const numberWidth = 8;
+    const ids = start.processes.map(({ id }) => id);
+    const gap = Math.min(gapMax, Math.floor((options.columns - numberWidth) / ids.length));
+    if (gap < gapMin) return undefined;
+    const glyphs = glyphsFor(options.unicode);
+    const lanes = ids.map((id, index) => ({
+      id,
+      name: shortened(onOneLine(id), gap - 2, glyphs.cut),
+      at: numberWidth + Math.floor(gap / 2) + index * gap,
+    }));
+    const layout = { lanes, gap, numberWidth, columns: options.columns };
+    return new LiveSequenceChart({ ...layout, glyphs }, start, options);
+  }
+
+  /** The names of the processes, and their initial states. */
+  get heading(): readonly string[] {
+    return this.#lines([nameRow(this.#chart), statesRow(this.#chart, this.#start, 'dim')]);
+  }
+
+  /** The rows of the next step. */
+  step(step: TakenStep): readonly string[] {
+    this.#count += 1;
+    const place = { number: this.#count, isLast: false };
+    return this.#lines(stepRows(this.#chart, step, place));
+  }
+
+  #lines(rows: readonly Row[]): readonly string[] {
+    return rows.map((row) => row.render(this.#options.palette));
+  }
+}
+
+/** A row of the chart: a single step, consecutive ticks, or omitted steps. */
+interface Part {
+  readonly kind: 'step' | 'ticks' | 'omitted';
+  /** The index of the first step. */
+  readonly first: number;
+  readonly count: number;
+}
+
+/** Divides a trace into the parts to draw. */
+function partsOf(steps: readonly TakenStep[], beforeCycle: number | undefined): readonly Part[] {
+  const parts: Part[] = [];
+  for (let first = 0; first < steps.length;) {
+    const ticks = ticksFrom(steps, first, beforeCycle);
+    const part: Part =
+      ticks > ticksDrawnMax
+        ? { kind: 'ticks', first, count: ticks }
+        : { kind: 'step', first, count: 1 };
+    parts.push(part);
+    first += part.count;
+  }
+  const cycleStart = parts.findIndex(({ first }) => first === beforeCycle);
+  const omissions = omissionsOf(parts.length, cycleStart < 0 ? undefined : cycleStart);
+  // Starting with the last one keeps the other indices valid.
+  for (const omission of omissions.toReversed()) {
+    const { first } = parts[omission.first] as Part;
+    const next = parts[omission.first + omission.count] as Part;
+    parts.splice(omission.first, omission.count, {
+      kind: 'omitted',
+      first,
+      count: next.first - first,
+    });
+  }
+  return parts;
+}
+
+function drawnSteps(steps: readonly TakenStep[], parts: readonly Part[]): readonly TakenStep[] {
+  return parts.flatMap(({ kind, first }) =>
+    kind === 'omitted' ? [] : [steps[first] as TakenStep],
+  );
+}
+
+/** The rows for omitted steps. */
+function omittedRows(count: number, options: TextOptions): readonly Row[] {
+  return omissionLines(count, options).map((line) => {
+    const row = new Row();
+    row.put(0, line, 'dim');
+    return row;
+  });
+}
+
+/** Counts the consecutive ticks from a step on. Stops before the last step and at the start of a cycle. */
+function ticksFrom(
+  steps: readonly TakenStep[],
+  first: number,
+  beforeCycle: number | undefined,
+): number {
+  let next = first;
+  while (next < steps.length - 1 && steps[next]?.taken.action.kind === 'tick') {
+    next += 1;
+    if (next === beforeCycle) break;
+  }
+  return next - first;
+}
+
+/** Draws consecutive ticks as one step. */
+function passingRows(chart: Chart, { state, depth }: TakenStep, ticks: number): readonly Row[] {
+  const rows = everywhereRows(chart, state, { text: `${grouped(ticks)} ticks`, tint: 'dim' });
+  rows[0]?.put(0, numberText(chart, depth), 'dim');
+  return rows;
+}
+
+function numberText({ numberWidth }: Chart, number: number): string {
+  return String(number).padStart(numberWidth - 2);
+}
+
+/** The row above the steps of a cycle. */
+function cycleRow(): Row {
+  const row = new Row();
+  row.put(0, 'forever:', 'strong');
+  return row;
+}
+
+interface StepPlace {
+  /** From 1. */
+  readonly number: number;
+  readonly isLast: boolean;
+}
+
+function stepRows(chart: Chart, step: TakenStep, { number, isLast }: StepPlace): readonly Row[] {
+  const { action, changes, state } = step.taken;
+  const lost = step.cutOff.flatMap((message) => cutOffRows(chart, state, message));
+  const rows = [...actionRows(chart, step), ...lost];
+  rows[0]?.put(0, numberText(chart, number), 'dim');
+  const process = 'process' in action ? action.process : undefined;
+  const at = process === undefined ? middleOf(chart) : laneOf(chart, process).at;
+  const { states, context, monitors } = processChangeTexts(process, changes, everyChangeTexts);
+  // The last row shows all states, and a crash needs no explanation.
+  const ownStates = isLast || action.kind === 'crash' ? [] : states;
+  const tinted = (texts: readonly string[], tint?: Tint) => texts.map((text) => ({ text, tint }));
+  const [own, data, sent] = [tinted(ownStates), tinted(context, 'dim'), sentTexts(step)];
+  const alarms = tinted(monitors, 'warn');
+  const { stepRowsMax } = chart;
+  if (stepRowsMax === undefined) {
+    const texts = [...own, ...data, ...sent, ...alarms];
+    rows.push(...texts.flatMap((text) => textRows(chart, state, at, text)));
+  } else if (stepRowsMax > 1) {
+    // The end of the row may be cut off.
+    rows.push(...joinedRows(chart, state, at, [...own, ...alarms, ...sent, ...data]));
+  }
+  return isLast ? [...rows, statesRow(chart, state, 'strong')] : rows;
+}
+
+/** The types of the messages that a step sends. Their arrows come when they arrive, which may be much later or never. */
+function sentTexts({ traffic: { sent, lost } }: TakenStep): readonly ChartText[] {
+  const leaving = sent.filter((message) => message.copyOf === undefined && !lost.includes(message));
+  const types = new Set(leaving.map(({ envelope }) => envelope.type));
+  const text = onOneLine(`sends ${[...types].join(', ')}`);
+  return types.size === 0 ? [] : [{ text, tint: undefined, widthMin: 24 }];
+}
+
+/** Centers texts on a column in one row, or none without texts. They may cover other lanes. */
+function joinedRows(
+  chart: Chart,
+  state: StateRecord,
+  middle: number,
+  texts: readonly ChartText[],
+): readonly Row[] {
+  if (texts.length === 0) return [];
+  const { columns, numberWidth, glyphs } = chart;
+  const all = texts.map(({ text }) => text).join('; ');
+  const text = ` ${truncated(all, columns - numberWidth - 2, glyphs.cut)} `;
+  const at = Math.min(centered(middle, text), columns - widthOf(text));
+  const row = laneRow(chart, state);
+  row.put(Math.max(numberWidth, at), text, texts[0]?.tint);
+  return [row];
+}
+
+/** Draws the arrow of a message that a partition drops, if both processes have a lane. */
+function cutOffRows(chart: Chart, state: StateRecord, message: Envelope): readonly Row[] {
+  const [from, to] = [message.from, message.to].map((id) => {
+    return chart.lanes.find((lane) => lane.id === id)?.at;
+  });
+  if (from === undefined || to === undefined) return [];
+  const arrow = { from, to, reaches: false, line: chart.glyphs.line, end: chart.glyphs.bad };
+  return arrowRows(chart, state, arrow, { text: cutOffText(message), tint: 'bad' });
+}
+
+function middleOf({ lanes }: Chart): number {
+  return Math.round(((lanes[0]?.at ?? 0) + (lanes.at(-1)?.at ?? 0)) / 2);
+}
+
+function actionRows(chart: Chart, step: TakenStep): readonly Row[] {
+  const { action, state } = step.taken;
+  const text = actionText(step.taken);
+  const { tint, glyph } = actionStyles[action.kind];
+  if (!('process' in action)) return everywhereRows(chart, state, { text, tint });
+  if (!isBetweenProcesses(action)) {
+    return eventRows(chart, state, chart.glyphs[glyph], {
+      at: laneOf(chart, action.process).at,
+      text,
+      tint,
+    });
+  }
+  return arrowRows(chart, state, arrowFor(chart, step, action), { text, tint });
+}
+
+type MessageActionBetween = Extract<Action, { readonly from: string }>;
+
+/** Whether an action affects a message between two different processes. */
+function isBetweenProcesses(action: Action): action is MessageActionBetween {
+  return 'from' in action && action.from !== action.process;
+}
+
+function arrowFor(chart: Chart, step: TakenStep, action: MessageActionBetween): Arrow {
+  const { glyphs } = chart;
+  const from = laneOf(chart, action.from).at;
+  const to = laneOf(chart, action.process).at;
+  const head = from < to ? glyphs.headRight : glyphs.headLeft;
+  const { line, end } = strokeOf(step);
+  const isCopy = line === 'dashed';
+  return {
+    from,
+    to,
+    reaches: end === 'head',
+    line: isCopy ? glyphs.brokenLine : glyphs.line,
+    end: end === 'cross' ? glyphs.bad : isCopy && end === 'open' ? glyphs.twice : head,
+  };
+}
+
+/** The vertical line that stands for one process. */
+interface Lane {
+  readonly id: string;
+  /** The name above the lane, shortened if necessary. */
+  readonly name: string;
+  /** The column of the line. */
+  readonly at: number;
+}
+
+/** The layout of a sequence chart. */
+interface SequenceLayout {
+  readonly lanes: readonly Lane[];
+  /** The number of columns between lanes. */
+  readonly gap: number;
+  /** The number of columns for step numbers. */
+  readonly numberWidth: number;
+  /** The total number of columns. */
+  readonly columns: number;
+}
+
+const gapMin = 12;
+const gapMax = 32;
+/** The columns of an arrow in addition to its text: two spaces, a tail and a head. */
+const arrowExtra = 6;
+/** The distance from the receiver's lane to the end of an arrow that does not reach it. */
+const shortfall = 3;
+
+/**
+ * Spaces the lanes of a sequence chart evenly, and no further apart than the texts need.
+ *
+ * Every process has a lane. If they do not fit, only those that take a step have one.
+ *
+ * @param drawn - The steps that are not omitted.
+ * @returns Undefined if the chart does not fit the columns.
+ */
+function sequenceLayout(
+  trace: Trace,
+  drawn: readonly TakenStep[],
+  columns: number,
+  glyphs: Glyphs,
+): SequenceLayout | undefined {
+  const steps = stepsOf(trace);
+  const numberWidth = String(steps.length).length + 3;
+  const room = (count: number) => Math.floor((columns - numberWidth) / count);
+  const all = trace.start.processes.map(({ id }) => id);
+  const involved = all.filter((id) => steps.some(({ taken }) => isAbout(taken.action, id)));
+  const shown = room(all.length) >= gapMin ? all : involved;
+  if (shown.length === 0 || room(shown.length) < gapMin) return undefined;
+  const gap = Math.max(
+    gapMin,
+    Math.min(wantedGap(trace, drawn, shown), room(shown.length), gapMax),
+  );
+  const lanes = shown.map((id, index) => ({
+    id,
+    name: shortened(onOneLine(id), gap - 2, glyphs.cut),
+    at: numberWidth + Math.floor(gap / 2) + index * gap,
+  }));
+  const isClear = new Set(lanes.map(({ name }) => name)).size === lanes.length;
+  return isClear ? { lanes, gap, numberWidth, columns } : undefined;
+}
+
+/** The text of a message that a partition drops. */
+function cutOffText(message: Envelope): string {
+  return `${onOneLine(eventText({ ...message }))} cut off`;
+}
+
+function isAbout(action: Action, id: string): boolean {
+  if (!('process' in action)) return false;
+  return action.process === id || ('from' in action && action.from === id);
+}
+
+function wantedGap(trace: Trace, steps: readonly TakenStep[], shown: readonly string[]): number {
+  const { start } = trace;
+  const states = [start, ...steps.map(({ state }) => state)].flatMap(({ processes }) =>
+    processes.filter(({ id }) => shown.includes(id)).map(({ state }) => stateText(state)),
+  );
+  const boxes = [...shown, ...states.map((state) => `[${state}]`)].map((text) => widthOf(text) + 2);
+  const actions = steps.map(({ taken }) => {
+    const { action } = taken;
+    // Steps of all processes use the full width, and the texts of crashes are wrapped.
+    if (!('process' in action) || action.kind === 'crash') return gapMin;
+    const width = widthOf(actionText(taken));
+    if (!('from' in action) || action.from === action.process) return width + 4;
+    const span = Math.abs(shown.indexOf(action.from) - shown.indexOf(action.process));
+    const needed = width + arrowExtra + (action.kind === 'deliver' ? 0 : shortfall);
+    return Math.ceil(needed / span);
+  });
+  const cutOff = stepsOf(trace)
+    .flatMap((step) => step.cutOff)
+    .map((message) => {
+      const span = Math.abs(shown.indexOf(message.from) - shown.indexOf(message.to));
+      return Math.ceil((widthOf(cutOffText(message)) + arrowExtra + shortfall) / span);
+    });
+  return largest([...boxes, ...actions, ...cutOff]);
+}
+
+/** The data needed to draw a row. */
+interface Chart extends SequenceLayout, Pick<StepTextOptions, 'isBrief' | 'stepRowsMax'> {
+  readonly glyphs: Glyphs;
+}
+
+/** A text on a lane or an arrow. */
+interface ChartText {
+  readonly text: string;
+  readonly tint: Tint | undefined;
+  /** The columns that it may take, even where lanes are closer together. */
+  readonly widthMin?: number;
+}
+
+/** An arrow between two columns. If `reaches` is false, it ends before the second. */
+interface Arrow {
+  readonly from: number;
+  readonly to: number;
+  readonly reaches: boolean;
+  readonly line: string;
+  readonly end: string;
+}
+
+/** The names of the processes above their lanes. */
+function nameRow({ lanes }: Chart): Row {
+  const row = new Row();
+  for (const { name, at } of lanes) row.put(centered(at, name), name, 'strong');
+  return row;
+}
+
+/** The states of all processes in brackets. Charts without states are omitted. */
+function statesRow({ lanes, gap, glyphs }: Chart, { processes }: StateRecord, tint: Tint): Row {
+  const row = new Row();
+  for (const { id, at } of lanes) {
+    const process = processes.find((candidate) => candidate.id === id) as ProcessRecord;
+    const words = shortened(onOneLine(stateText(process.state)), gap - 3, glyphs.cut);
+    if (words === '') continue;
+    const text = `[${words}]`;
+    row.put(centered(at, text), text, process.alive ? tint : 'bad');
+  }
+  return row;
+}
+
+/** Draws an arrow with its text on it or, if it is too short, above it. */
+function arrowRows(
+  chart: Chart,
+  state: StateRecord,
+  arrow: Arrow,
+  { text, tint }: ChartText,
+): readonly Row[] {
+  const { glyphs, lanes } = chart;
+  const way = Math.sign(arrow.to - arrow.from);
+  const end = arrow.to - way * (arrow.reaches ? 1 : shortfall);
+  const row = laneRow(chart, state);
+  const [left, right] = [Math.min(arrow.from, end), Math.max(arrow.from, end)];
+  row.put(left, arrow.line.repeat(right - left + 1), tint);
+  for (const { at } of lanes) if (at > left && at < right) row.put(at, glyphs.crossing, tint);
+  row.put(arrow.from, way > 0 ? glyphs.leavesRight : glyphs.leavesLeft, 'dim');
+  row.put(end, arrow.end, tint);
+  const middle = Math.round((left + right) / 2);
+  const room = right - left - 5;
+  const above = widthOf(text) <= room ? [] : rowsAbove(chart, state, middle, { text, tint });
+  if (above.length > 0) return [...above, row];
+  const label = ` ${shortened(text, room, glyphs.cut)} `;
+  row.put(centered(middle, label), label, tint);
+  return [row];
+}
+
+/** The text of a message above its arrow. No rows if it needs more than there is space for. */
+function rowsAbove(
+  chart: Chart,
+  state: StateRecord,
+  middle: number,
+  text: ChartText,
+): readonly Row[] {
+  const { isBrief = false, stepRowsMax } = chart;
+  if (stepRowsMax !== undefined)
+    return joinedRows(chart, state, middle, stepRowsMax > 2 ? [text] : []);
+  const rows = textRows(chart, state, middle, text);
+  return isBrief && rows.length > briefRowsMax ? [] : rows;
+}
+
+/** Draws a step of all processes as a text on a line across the lanes. */
+function everywhereRows(
+  chart: Chart,
+  state: StateRecord,
+  { text, tint }: ChartText,
+): readonly Row[] {
+  const { lanes, glyphs } = chart;
+  const [left = 0, right = 0] = [lanes[0]?.at, lanes.at(-1)?.at];
+  const middle = Math.round((left + right) / 2);
+  const row = laneRow(chart, state);
+  row.put(left, glyphs.everywhere.repeat(right - left + 1), tint);
+  if (widthOf(text) + 5 > right - left) {
+    return [row, ...textRows(chart, state, middle, { text, tint })];
+  }
+  row.put(centered(middle, ` ${text} `), ` ${text} `, tint);
+  return [row];
+}
+
+/** Draws a step of one process as a symbol on its lane with a text beside it, to the right if it fits. */
+function eventRows(
+  chart: Chart,
+  state: StateRecord,
+  sign: string,
+  { at, text, tint }: ChartText & { readonly at: number },
+): readonly Row[] {
+  const { gap, columns, lanes, numberWidth } = chart;
+  const longest = Math.max(...text.split(' ').map(widthOf));
+  // The text may cover other lanes, but must stay within the chart.
+  const space = { right: columns - at - 2, left: at - 1 - numberWidth };
+  const isLast = lanes.at(-1)?.at === at;
+  const roomRight = isLast ? space.right : gap - 3;
+  const roomLeft = lanes[0]?.at === at ? space.left : gap - 3;
+  const toRight = longest <= roomRight || roomRight >= roomLeft;
+  const room = Math.max(toRight ? roomRight : roomLeft, longest);
+  const wrapped = wrap(text, Math.min(room, toRight ? space.right : space.left));
+  if (wrapped.length > 1 && chart.stepRowsMax !== undefined) {
+    const isRight = widthOf(text) <= space.right || space.right >= space.left;
+    const line = truncated(text, isRight ? space.right : space.left, chart.glyphs.cut);
+    return [eventRow(isRight, line, 0)];
+  }
+  return wrapped.map((line, index) => eventRow(toRight, line, index));
+
+  function eventRow(isRight: boolean, line: string, index: number): Row {
+    const row = laneRow(chart, state);
+    if (index === 0) row.put(at, sign, tint);
+    row.put(isRight ? at + 2 : at - 1 - widthOf(line), line, tint);
+    return row;
+  }
+}
+
+/** Centers a text on a column, in as many rows as it needs. */
+function textRows(
+  chart: Chart,
+  state: StateRecord,
+  middle: number,
+  { text, tint, widthMin = 0 }: ChartText,
+): readonly Row[] {
+  const { gap, numberWidth, columns } = chart;
+  // Text is wrapped to stay between the lanes. A single long word may cover them.
+  const longest = Math.max(...text.split(' ').map(widthOf));
+  const width = Math.min(Math.max(gap - 2, longest, widthMin), columns - numberWidth);
+  return wrap(text, width).map((line) => {
+    const row = laneRow(chart, state);
+    const at = Math.min(centered(middle, line), columns - widthOf(line));
+    row.put(Math.max(numberWidth, at), line, tint);
+    return row;
+  });
+}
+
+/** Finds the lane of a process, which must exist. */
+function laneOf({ lanes }: SequenceLayout, id: string): Lane {
+  return lanes.find((lane) => lane.id === id) as Lane;
+}
+
+function laneRow({ lanes, glyphs }: Chart, { processes }: StateRecord): Row {
+  const row = new Row();
+  for (const { id, at } of lanes) {
+    const process = processes.find((candidate) => candidate.id === id);
+    const isUp = process?.alive === true && process.paused !== true;
+    row.put(at, isUp ? glyphs.lane : glyphs.downLane, 'dim');
+  }
+  return row;
+}
+
+function centered(middle: number, text: string): number {
+  return middle - Math.floor(widthOf(text) / 2);
+}

@@ -1,0 +1,181 @@
+import { stateText } from '../../engine/statechart/chart.ts';
+import { eventText } from '../../engine/system/action.ts';
+import type { ProcessRecord, StateRecord } from '../../engine/system/view.ts';
+import type { Choice, Judgement } from '../../traces/simulation/stepper.ts';
+import { effectTexts } from '../step-text.ts';
+import { stepName } from '../step-words.ts';
+import {
+  counted,
+  glyphsFor,
+  hang,
+  hangItems,
+  onOneLine,
+  padded,
+  widthOf,
+  type Glyphs,
+  type TextOptions,
+  type Tint,
+} from '../text-layout.ts';
+
+/** Lists the possible steps with their numbers and effects. */
+export function choicesText(choices: readonly Choice[], options: TextOptions): string {
+  const width = String(choices.length).length + 2;
+  const lines = choices.flatMap((choice, index) => stepLines(choice, index + 1, width, options));
+  return lines.length === 0 ? '  No step is possible.' : lines.join('\n');
+}
+
+/** Describes a step that was taken, with its effects. */
+export function takenStepText(step: Choice, number: number, options: TextOptions): string {
+  return stepLines(step, number, String(number).length + 2, options).join('\n');
+}
+
+function stepLines(
+  step: Choice,
+  number: number,
+  width: number,
+  { columns, unicode, palette }: TextOptions,
+): readonly string[] {
+  const glyphs = glyphsFor(unicode);
+  const effects = effectTexts(step, glyphs).map(onOneLine);
+  const what = step.isIdle ? 'changes nothing' : effects.join('; ');
+  return [
+    ...hang(`${String(number).padStart(width)}  `, stepName(step, glyphs), columns),
+    ...(what === '' ? [] : hang(' '.repeat(width + 4), what, columns).map(palette.dim)),
+  ];
+}
+
+/** Describes a whole state: processes with context and timers, monitors, messages in flight, and the partition. */
+export function wholeStateText(state: StateRecord, options: TextOptions): string {
+  const { columns, palette } = options;
+  const owners = [
+    ...state.processes.map((process) => ({
+      id: onOneLine(process.id),
+      where: onOneLine(whereText(process)),
+      details: detailTexts(process),
+    })),
+    ...(state.monitors ?? []).map(({ id, state: value, context }) => ({
+      id: onOneLine(id),
+      where: onOneLine(`${stateText(value)} (monitor)`),
+      details: valueTexts(context),
+    })),
+  ];
+  const width = Math.max(0, ...owners.map(({ id }) => widthOf(id)));
+  const lines = owners.flatMap(({ id, where, details }) => {
+    const first = `  ${padded(id, width)}  `;
+    // A chart with a single state has no state name.
+    if (where === '') return hangItems(first, details, columns);
+    return [
+      ...hang(first, where, columns).map(palette.strong),
+      ...(details.length === 0 ? [] : hangItems(' '.repeat(widthOf(first)), details, columns)),
+    ];
+  });
+  const inFlight = inFlightTexts(state, options);
+  const network = inFlight.length === 0 ? ['nothing'] : inFlight;
+  const { partition } = state;
+  return [
+    ...lines,
+    ...hangItems('  In flight: ', network, columns),
+    ...(partition === undefined ? [] : hang('  Partition: ', onOneLine(partition), columns)),
+  ].join('\n');
+}
+
+function whereText({ state, paused, ahead }: ProcessRecord): string {
+  const clock =
+    ahead === undefined ? '' : `, its clock ${Math.abs(ahead)} ${ahead > 0 ? 'ahead' : 'behind'}`;
+  return `${stateText(state)}${paused === true ? ', paused' : ''}${clock}`;
+}
+
+function detailTexts({ context, timers, ticks, alive }: ProcessRecord): readonly string[] {
+  const values = valueTexts(context);
+  const kept = alive
+    ? values
+    : values.map((value, at) => (at === 0 ? `restarts with ${value}` : value));
+  const names = timers.map((name) => {
+    const left = ticks?.[name];
+    return left === undefined ? name : `${name} in ${counted(left, 'tick')}`;
+  });
+  return [...kept, ...(names.length === 0 ? [] : [onOneLine(`timers ${names.join(', ')}`)])];
+}
+
+function valueTexts(context: unknown): readonly string[] {
+  return Object.entries(context ?? {}).map(([key, value]) =>
+    onOneLine(`${key}=${typeof value === 'string' ? value : JSON.stringify(value)}`),
+  );
+}
+
+function inFlightTexts({ messages, due }: StateRecord, { unicode }: TextOptions) {
+  const { arrow } = glyphsFor(unicode);
+  return messages.map((message, at) => {
+    const left = due?.[at];
+    const when = left === undefined ? '' : `, due in ${counted(left, 'tick')}`;
+    return onOneLine(`${eventText({ ...message })} ${message.from} ${arrow} ${message.to}${when}`);
+  });
+}
+
+/** Lists the properties and whether they hold for the state and the last step. */
+export function judgementsText(judgements: readonly Judgement[], options: TextOptions): string {
+  const { columns, palette, unicode } = options;
+  const glyphs = glyphsFor(unicode);
+  const names = judgements.map(({ name }) => onOneLine(name));
+  const width = Math.min(Math.max(0, ...names.map(widthOf)), Math.floor(columns / 2));
+  const lines = judgements.flatMap((judgement) => {
+    const { sign, tint, words } = wordsOf(judgement);
+    const name = padded(onOneLine(judgement.name), width);
+    return [
+      ...hang(`  ${glyphs[sign]} `, `${name}  ${words}`, columns).map(palette[tint]),
+      ...hang('      ', onOneLine(judgement.property.says), columns).map(palette.dim),
+    ];
+  });
+  return lines.length === 0 ? '  The spec states no property.' : lines.join('\n');
+}
+
+/** Lists the properties that the state violates, one per line. */
+export function violationsText(judgements: readonly Judgement[], options: TextOptions): string {
+  const { bad } = glyphsFor(options.unicode);
+  return judgements
+    .filter(isViolated)
+    .flatMap(({ name, property }) =>
+      hang(`  ${bad} `, onOneLine(`${name} is violated: ${property.says}`), options.columns),
+    )
+    .map(options.palette.bad)
+    .join('\n');
+}
+
+/** Whether the steps so far are a counterexample to a property. */
+export function isViolated({ property, is }: Judgement): boolean {
+  return is === false && property.kind !== 'reachable';
+}
+
+interface Words {
+  readonly sign: keyof Pick<Glyphs, 'good' | 'bad' | 'bounded' | 'unknown'>;
+  readonly tint: Tint;
+  readonly words: string;
+}
+
+function wordsOf({ property, is }: Judgement): Words {
+  const { kind } = property;
+  if (is === 'not judged') {
+    return { sign: 'unknown', tint: 'dim', words: 'not judged: it depends on complete behaviors' };
+  }
+  if (is === 'no step') {
+    return {
+      sign: 'bounded',
+      tint: 'dim',
+      words: 'not judged: no step has changed the state yet',
+    };
+  }
+  if (kind === 'reachable') {
+    return is
+      ? { sign: 'good', tint: 'good', words: 'true here: a witness' }
+      : { sign: 'bounded', tint: 'dim', words: 'not true here' };
+  }
+  const where = kind === 'stepInvariant' ? 'of the last step' : 'here';
+  if (kind === 'deadlockFree') {
+    return is
+      ? { sign: 'good', tint: 'good', words: 'true here: no deadlock' }
+      : { sign: 'bad', tint: 'bad', words: 'violated: deadlock here' };
+  }
+  return is
+    ? { sign: 'good', tint: 'good', words: `true ${where}` }
+    : { sign: 'bad', tint: 'bad', words: `violated: not true ${where}` };
+}

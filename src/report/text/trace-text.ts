@@ -1,0 +1,249 @@
+import type { Envelope } from '../../protocol/role.ts';
+import { eventText } from '../../engine/system/action.ts';
+import type { StateRecord } from '../../engine/system/view.ts';
+import type { TraceProperty } from '../../traces/files/trace-file.ts';
+import { abstractTrace, type AbstractStep, type AbstractTrace } from '../../engine/refinement.ts';
+import type { Trace, TraceCycle } from '../../engine/verdict/trace.ts';
+import { endOf, type TakenStep } from '../../traces/simulation/step.ts';
+import { trafficKey } from '../../traces/simulation/traffic.ts';
+import { sequenceChart } from './sequence-chart.ts';
+import {
+  changeTexts,
+  cycleText,
+  effectTexts,
+  fairnessTexts,
+  startTexts,
+  stepLines,
+  stepList,
+  nameOf,
+  type StepTextOptions,
+} from '../step-text.ts';
+import {
+  glyphsFor,
+  hang,
+  hangItems,
+  onOneLine,
+  padded,
+  shortened,
+  wrap,
+  type Glyphs,
+  type TextOptions,
+} from '../text-layout.ts';
+
+/** How to print a trace. */
+export interface TraceTextOptions extends StepTextOptions {
+  /** The property that the trace violates or witnesses, for the last line. Can be a `PropertyResult`. */
+  readonly property?: TraceProperty | undefined;
+}
+
+/**
+ * Prints a trace as a message sequence chart or, if that does not fit the columns, as a list of steps. Then come the
+ * messages still in flight and the property. A counterexample to a refinement is a list of steps beside those of the
+ * abstract protocol. The text does not end with a line break.
+ */
+export function traceText(trace: Trace, options: TraceTextOptions): string {
+  const { property } = options;
+  const abstract = property?.kind === 'refines' ? abstractTrace(trace, property.name) : undefined;
+  if (abstract !== undefined) {
+    const lines = refinementLines(trace, abstract, options);
+    return [...lines, '', ...propertyLines(trace, options)].join('\n');
+  }
+  const chart = sequenceChart(trace, options);
+  const closing = [
+    ...leftOutLines(chart?.leftOut ?? [], options),
+    ...inFlightLines(trace, options),
+    ...cycleLines(trace, options),
+    ...propertyLines(trace, options),
+  ];
+  const lines = chart?.lines ?? stepList(trace, options);
+  return [...lines, ...(closing.length > 0 ? [''] : []), ...closing].join('\n');
+}
+
+function leftOutLines(leftOut: readonly string[], { columns, palette }: TextOptions) {
+  if (leftOut.length === 0) return [];
+  return wrap(onOneLine(`Nothing happens to ${leftOut.join(', ')}.`), columns).map(palette.dim);
+}
+
+/** The steps that repeat forever, unless the verdict names them, and why fairness allows it. */
+function cycleLines({ steps, cycle }: Trace, options: TraceTextOptions) {
+  if (cycle === undefined) return [];
+  const { columns, palette, property, isBrief = false } = options;
+  const repeated = property === undefined ? [`${cycleText(cycle, steps.length)}.`] : [];
+  return [
+    ...repeated.flatMap((text) => wrap(text, columns)).map(palette.strong),
+    ...fairnessTexts(cycle, isBrief).flatMap((text) =>
+      wrap(onOneLine(`${text}.`), columns).map(palette.dim),
+    ),
+  ];
+}
+
+/** The messages in flight at the end; in a network that keeps messages, those never received. */
+function inFlightLines(trace: Trace, options: TraceTextOptions) {
+  const { columns, unicode, palette, isBrief = false, stepRowsMax = Infinity } = options;
+  const end = endOf(trace);
+  const keeps = end.model.network.delivery === 'keeps';
+  // Where messages stay, most were sent to everyone, and few matter.
+  if (keeps && isBrief) return [];
+  const received = new Set(keeps ? end.path.map(({ traffic }) => traffic.received?.key) : []);
+  const left = end.state.messages.filter((message) => !received.has(trafficKey(message)));
+  if (left.length === 0) return [];
+  const first = keeps ? 'Sent but not received: ' : 'Still in flight: ';
+  const named = isBrief ? left.map(({ type, from, to }) => ({ type, from, to })) : left;
+  const glyphs = glyphsFor(unicode);
+  const lines = hangItems(first, inFlightTexts(named, glyphs.arrow), columns);
+  return firstLines(lines, stepRowsMax, columns, glyphs).map(palette.dim);
+}
+
+/** Describes the messages in flight, with the receivers of equal messages grouped. */
+function inFlightTexts(messages: readonly Envelope[], arrow: string): readonly string[] {
+  const receivers = new Map<string, string[]>();
+  for (const message of messages) {
+    const text = onOneLine(`${eventText({ ...message })} ${message.from} ${arrow}`);
+    receivers.set(text, [...(receivers.get(text) ?? []), onOneLine(message.to)]);
+  }
+  return [...receivers].map(([text, to]) => {
+    const named = [...new Set(to)].map((id) => {
+      const count = to.filter((other) => other === id).length;
+      return count > 1 ? `${id} (${count} times)` : id;
+    });
+    return `${text} ${named.join(', ')}`;
+  });
+}
+
+function propertyLines({ steps, cycle }: Trace, options: TraceTextOptions): readonly string[] {
+  const { property, columns, palette } = options;
+  if (property === undefined) return [];
+  const { good, bad } = glyphsFor(options.unicode);
+  const [sign, tint] =
+    property.kind === 'reachable' ? ([good, 'good'] as const) : ([bad, 'bad'] as const);
+  return hang(`${sign} `, outcomeText(property, steps.length, cycle), columns).map(palette[tint]);
+}
+
+/**
+ * Describes the outcome of a trace: `violated after step 7: no two processes differ (agreement)`.
+ *
+ * @param steps - The number of steps in the trace.
+ * @param cycle - The cycle of the trace, if it has one.
+ */
+export function outcomeText(
+  { name, kind, says }: TraceProperty,
+  steps: number,
+  cycle?: TraceCycle,
+): string {
+  const finding =
+    cycle === undefined ? findingText(kind, steps) : `violated: ${cycleText(cycle, steps)}`;
+  return onOneLine(`${finding}: ${says} (${name})`);
+}
+
+function findingText(kind: TraceProperty['kind'], steps: number): string {
+  const place = steps === 0 ? 'in the initial state' : `after step ${steps}`;
+  switch (kind) {
+    case 'invariant':
+      return `violated ${place}`;
+    case 'stepInvariant':
+      return `violated by step ${steps}`;
+    case 'refines':
+      return steps === 0 ? `violated ${place}` : `violated by step ${steps}`;
+    case 'deadlockFree':
+      return `violated: deadlock ${place}`;
+    case 'reachable':
+      return `true ${place}`;
+    case 'eventually':
+    case 'leadsTo':
+    case 'alwaysEventually':
+    case 'eventuallyAlways':
+    case 'ltl':
+      return `violated ${place}, whatever follows`;
+  }
+}
+
+const gap = 3;
+
+/**
+ * Prints a trace beside the steps of an abstract protocol. After the step that the abstract protocol does not allow, it
+ * lists the allowed ones. The middle of a long trace is omitted.
+ */
+export function refinementLines(
+  trace: Trace,
+  abstract: AbstractTrace,
+  options: StepTextOptions,
+): readonly string[] {
+  const { columns, palette, stepRowsMax = Infinity } = options;
+  const glyphs = glyphsFor(options.unicode);
+  const width = Math.floor((columns - gap) / 2);
+  const row = (...sides: readonly [readonly string[], readonly string[]]): string[] => {
+    const [left = [], right = []] = sides.map((lines) =>
+      firstLines(lines, stepRowsMax, width, glyphs),
+    );
+    return Array.from({ length: Math.max(left.length, right.length) }, (_, line) =>
+      `${padded(left[line] ?? '', width)}${' '.repeat(gap)}${right[line] ?? ''}`.trimEnd(),
+    );
+  };
+  const digits = String(trace.steps.length).length + 1;
+  const { title } = trace.model.protocol;
+  return [
+    ...row(wrap(onOneLine(title), width), wrap(onOneLine(abstract.protocol), width)).map(
+      palette.strong,
+    ),
+    ...row(
+      hang(' '.repeat(digits + 1), `Initially ${startTexts(trace.start).join('; ')}.`, width),
+      wrap(startText(abstract), width),
+    ),
+    ...stepLines(trace, options, (step, index) =>
+      row(
+        hang(`${String(index + 1).padStart(digits)} `, stepText(step, options), width),
+        wrap(abstractText(abstract.steps[index] as AbstractStep, glyphs), width),
+      ),
+    ),
+    ...allowedLines(abstract, options),
+  ];
+}
+
+/** The first lines of a text. The last of them ends with a sign if there are more. */
+function firstLines(lines: readonly string[], count: number, width: number, { cut }: Glyphs) {
+  if (lines.length <= count) return lines;
+  const rest = [lines[count - 1], ...lines.slice(count).map((line) => line.trim()), cut].join(' ');
+  return [...lines.slice(0, count - 1), shortened(rest, width, cut)];
+}
+
+function stepText(step: TakenStep, options: StepTextOptions): string {
+  const effects = effectTexts(step.taken, glyphsFor(options.unicode));
+  return onOneLine([nameOf(step, options), ...effects].join('; '));
+}
+
+function startText({ start, isStart }: AbstractTrace): string {
+  if (start === null) return 'Fails: no matching state.';
+  const text = onOneLine(stateTexts(start).join('; '));
+  return isStart ? `Initially ${text}.` : `Fails: not an initial state: ${text}.`;
+}
+
+/** The chart states and the non-empty contexts. */
+function stateTexts(record: StateRecord): readonly string[] {
+  const contexts = record.processes
+    .filter(({ context }) => Object.keys(context).length > 0)
+    .map(({ id, context }) => `${id} has ${JSON.stringify(context)}`);
+  return [...startTexts(record), ...contexts];
+}
+
+function abstractText({ kind, label, changes, state }: AbstractStep, glyphs: Glyphs): string {
+  const what = changeTexts(changes, glyphs);
+  switch (kind) {
+    case 'stutters':
+      return 'stutters';
+    case 'steps':
+      return onOneLine([(label ?? '').replaceAll('→', glyphs.arrow), ...what].join('; '));
+    case 'breaks':
+      if (state === null) return 'fails: no matching state';
+      return onOneLine(`fails: no step does ${what.join('; ')}`);
+  }
+}
+
+function allowedLines({ protocol, allowed, steps }: AbstractTrace, options: StepTextOptions) {
+  if (!steps.some(({ kind }) => kind === 'breaks')) return [];
+  const { columns, unicode, stepRowsMax = Infinity } = options;
+  const glyphs = glyphsFor(unicode);
+  const labels = allowed.map((label) => onOneLine(label.replaceAll('→', glyphs.arrow)));
+  const what = labels.length === 0 ? 'only to stutter' : `to stutter; ${labels.join('; ')}`;
+  const lines = wrap(`${onOneLine(protocol)} would have allowed: ${what}.`, columns);
+  return ['', ...firstLines(lines, stepRowsMax, columns, glyphs)];
+}

@@ -1,0 +1,91 @@
+import { unreachable } from '../../errors.ts';
+import type { WalkedProperty, WalkResult } from '../../check/walk/walk.ts';
+import { asExpected, headLines, propertyLines, stepsText, traceLines } from './check-text.ts';
+import {
+  counted,
+  durationText,
+  grouped,
+  hangItems,
+  sectionsText,
+  wrap,
+  type TextOptions,
+} from '../text-layout.ts';
+
+/** How to print the result of random walks. */
+export interface WalkTextOptions extends TextOptions {
+  /** The duration of the walks. */
+  readonly seconds: number;
+}
+
+/**
+ * Prints the result of random walks: the model, the verdict of each property, statistics, and a sequence chart for each
+ * violated property. The text does not end with a line break.
+ */
+export function walkText(result: WalkResult, options: WalkTextOptions): string {
+  const sections = [
+    headLines(result, options),
+    propertyLines(result, options, verdictWords),
+    closingLines(result, options),
+    ...result.properties.flatMap((property) => traceLines(property, options)),
+  ];
+  return sectionsText(sections);
+}
+
+/** The verdict in words. Walks can find violations, but cannot prove that a property always holds. */
+function verdictWords(property: WalkedProperty): string {
+  const { kind, verdict, trace, behaviors } = property;
+  if (kind === 'reachable') {
+    if (trace === undefined) return 'not reached';
+    return `reached in ${counted(trace.steps.length, 'step')}`;
+  }
+  if (verdict === 'violated') return [verdict, asExpected(property), stepsText(property)].join('');
+  if (behaviors === undefined) return verdict;
+  return behaviors === 0
+    ? `${verdict}: no walk was a fair behavior`
+    : `${verdict} in ${counted(behaviors, 'fair walk')}`;
+}
+
+function closingLines(result: WalkResult, options: WalkTextOptions): readonly string[] {
+  const { walks, steps, depth, actions, seed, verdict } = result;
+  const { columns, palette, seconds } = options;
+  const figures = [
+    `${counted(walks, 'walk')}, ${counted(steps, 'step')}, depth ${grouped(depth)}`,
+    `${counted(actions, 'different action')}, ${durationText(seconds)}, seed ${seed}`,
+  ];
+  const tint = verdict === 'violated' ? palette.bad : palette.good;
+  return [
+    ...hangItems('', figures, columns),
+    ...wrap(verdictText(result), columns).map(tint),
+    ...behaviorLines(result, options),
+  ];
+}
+
+function verdictText(result: WalkResult): string {
+  const { verdict, properties } = result;
+  if (verdict === 'violated') return `Violated. ${endingText(result)}.`;
+  const isBroken = properties.some((property) => property.verdict === 'violated');
+  const but = isBroken ? ', except for the expected violations' : '';
+  return `No violation found${but}. ${endingText(result)}; states that they did not visit are unchecked.`;
+}
+
+function endingText({ ending, model }: WalkResult): string {
+  switch (ending) {
+    case 'complete':
+      return 'All walks are done';
+    case 'stopped':
+      return `The walks stopped ${model.mutation === undefined ? 'at the first unexpected violation' : 'when the mutation was caught'}`;
+    case 'interrupted':
+      return 'The walks were interrupted';
+    default:
+      return unreachable(ending);
+  }
+}
+
+/** Explains on which walks liveness was judged. */
+function behaviorLines({ properties }: WalkResult, { columns, palette }: TextOptions) {
+  const isJudged = properties.some(({ behaviors }) => behaviors !== undefined);
+  if (!isJudged) return [];
+  const says =
+    'Liveness was judged only on walks that returned to an earlier state or could stay in one forever, and that were fair. How the other walks might have continued is unknown.';
+  return wrap(says, columns).map(palette.dim);
+}

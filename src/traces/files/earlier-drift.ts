@@ -1,0 +1,49 @@
+import { labelOf, type Action } from '../../engine/system/action.ts';
+import type { Change } from '../../engine/verdict/trace.ts';
+import type { TraceFileStep } from './trace-file.ts';
+
+/** A clock drifted in a step of its own. */
+interface EarlierDrift {
+  readonly kind: 'drift';
+  readonly process: string;
+  readonly ticks: 1 | -1;
+}
+
+/** A step of a trace file, as this or an earlier version wrote it. */
+interface StoredStep extends Omit<TraceFileStep, 'action'> {
+  readonly action: Action | EarlierDrift;
+}
+
+/** Adds each earlier drift to the next tick, because now clocks drift while time passes. */
+export function withDriftInTicks(steps: readonly StoredStep[]): readonly TraceFileStep[] {
+  let drift: Record<string, 1 | -1> = {};
+  let before: readonly Change[] = [];
+  return steps.flatMap(({ label, action, changes }): readonly TraceFileStep[] => {
+    if (action.kind === 'drift') {
+      drift = { ...drift, [action.process]: action.ticks };
+      before = [...before, ...changes];
+      return [];
+    }
+    if (action.kind !== 'tick' || before.length === 0) return [{ label, action, changes }];
+    const tick: Action = { kind: 'tick', drift };
+    const step = { label: labelOf(tick), action: tick, changes: joined(before, changes) };
+    drift = {};
+    before = [];
+    return [step];
+  });
+}
+
+/** The changes of a tick, which include those of the drift before it. */
+function joined(earlier: readonly Change[], changes: readonly Change[]): readonly Change[] {
+  return changes.map((change) => {
+    const first = earlier.find((other) => isSameField(other, change));
+    return first?.kind === 'process' && change.kind === 'process'
+      ? { ...change, before: first.before }
+      : change;
+  });
+}
+
+function isSameField(one: Change, other: Change): boolean {
+  if (one.kind !== 'process' || other.kind !== 'process') return false;
+  return one.process === other.process && one.field === other.field;
+}

@@ -1,0 +1,309 @@
+import { FaultlineError } from '../../errors.ts';
+import { modelOf, type ModelChoices } from '../../protocol/model.ts';
+import type { Protocol } from '../../protocol/protocol.ts';
+import { labelOf, type Action } from '../../engine/system/action.ts';
+import { System } from '../../engine/system/system.ts';
+import { stateRecord } from '../../engine/system/view.ts';
+import { judges } from '../../engine/refinement.ts';
+import { violatedBy } from '../../engine/verdict/property-kinds.ts';
+import { initialStates, traceAlong, verifyTrace, type Trace } from '../../engine/verdict/trace.ts';
+import {
+  agreementsWith,
+  keyed,
+  ModelStates,
+  type Agreement,
+  type ItfDifference,
+  type KeyedState,
+  type KnownProcess,
+} from './itf-agreement.ts';
+import { aboutProperty, type ItfTrace, type TraceProperty } from './trace-file.ts';
+
+/** The options for replaying a trace of another tool. */
+export interface ReplayItfOptions extends ModelChoices {
+  /**
+   * The maximum number of hidden steps between two states of the trace, 1 by default. Two states can always
+   * be the same state of the model.
+   */
+  readonly hiddenSteps?: number | undefined;
+}
+
+/** A trace of another tool, translated to a protocol, and the first property that it violates. */
+export interface ReplayedItf {
+  readonly trace: Trace;
+  readonly violated: TraceProperty | undefined;
+}
+
+/**
+ * Finds the steps between the states of a trace that another tool has written. It uses the variables that are
+ * named like a process or a role, and `messages` and `faults`.
+ *
+ * @param itf - Read by `anyTraceFromJson`.
+ * @returns A shortest trace through matching states, replayed through XState.
+ * @throws FaultlineError `FL504` if no variable is known or no steps connect the states. `FL1xx` for an
+ * invalid choice.
+ *
+ * @example
+ * const states = [{ coordinator: 'init' }, { coordinator: 'waiting' }];
+ * const { trace } = replayItf(twoPhaseCommit, { vars: ['coordinator'], states }, { size: 'tiny' });
+ * console.log(trace.steps.length); // 1
+ */
+export function replayItf(
+  protocol: Protocol,
+  itf: ItfTrace,
+  { hiddenSteps = 1, ...choices }: ReplayItfOptions = {},
+): ReplayedItf {
+  const model = modelOf(protocol, choices);
+  const system = new System(model);
+  const { loop } = itf;
+  if (loop !== undefined && loop >= itf.states.length) {
+    throw new FaultlineError(
+      'FL504',
+      `The trace begins again in state ${loop}, and its last state is number ${itf.states.length - 1}.`,
+      'let "loop" be the index of a state.',
+    );
+  }
+  const agreements = agreementsOf(system, itf);
+  const way = matchStates(system, { agreements, loop, hiddenSteps });
+  const plain = traceAlong(model, system, way.path, way.actions);
+  const found = violatedBy(system, way, judges);
+  const trace = { ...plain, ...(found?.cycle && { cycle: found.cycle }) };
+  verifyTrace(trace);
+  return { trace, violated: found && aboutProperty(found.name, found.property) };
+}
+
+function agreementsOf(system: System, itf: ItfTrace): readonly (readonly Agreement[])[] {
+  const processes = knownProcesses(system);
+  return itf.states.map((state, index) => {
+    const { '#meta': _meta, ...given } = state;
+    const agreements = agreementsWith(given, processes);
+    if (agreements.length > 0) return agreements;
+    const names = Object.keys(given).join(', ');
+    throw new FaultlineError(
+      'FL504',
+      `No variable of state ${index} of the trace has the name of something in the model. It has ${names === '' ? 'none' : names}.`,
+      `let a variable be called ${processes.map(({ id }) => id).join(', ')}, messages or faults.`,
+    );
+  });
+}
+
+function knownProcesses(system: System): readonly KnownProcess[] {
+  const start = stateRecord(system, initialStates(system)[0] as Int32Array);
+  return start.processes.map(({ id, role, context }, at) => ({
+    id,
+    role,
+    context,
+    hasState: (value) => {
+      try {
+        system.stateSlots.processes[at]?.vocabulary.requireState(value);
+        return true;
+      } catch (error) {
+        if (error instanceof FaultlineError) return false;
+        throw error;
+      }
+    },
+  }));
+}
+
+/** The states to find. */
+interface Wanted {
+  /** The conditions on each state, in order. */
+  readonly agreements: readonly (readonly Agreement[])[];
+  /** The index in `agreements` of the state that follows the last one. */
+  readonly loop: number | undefined;
+  /** The maximum number of hidden steps between two states. */
+  readonly hiddenSteps: number;
+}
+
+/** A path through matching states. */
+interface Way {
+  readonly path: readonly Int32Array[];
+  readonly actions: readonly Action[];
+  /** The index in `path` at which the cycle starts. */
+  readonly cycleStart: number | undefined;
+}
+
+/** A state of the model on a path. */
+interface Stop {
+  readonly state: KeyedState;
+  /** The previous state and the action. Undefined for an initial state. */
+  readonly by: { readonly from: Stop; readonly action: Action } | undefined;
+  /** The number of steps from the initial state. */
+  readonly steps: number;
+  /** The number of hidden steps: between two states of the trace, all but the first. */
+  readonly hidden: number;
+  /** The match for the previous state of the trace. Undefined for its first state. */
+  readonly before: Stop | undefined;
+}
+
+/** The state with the fewest differences. */
+interface Nearest {
+  readonly stop: Stop;
+  readonly differences: readonly ItfDifference[];
+}
+
+const matchesMax = 20_000;
+const stopsMax = 300_000;
+
+/**
+ * Finds a shortest path through matching states, with as few hidden steps as possible.
+ *
+ * Between two states of the trace, the model can stay in its state, take a step, or take hidden steps.
+ *
+ * @throws FaultlineError `FL504` if there is none, with the first unreachable state and the closest match, or
+ * if too many states match.
+ *
+ * Cost: for each state of the trace, the states within `hiddenSteps` + 1 steps of the previous matches.
+ */
+function matchStates(system: System, wanted: Wanted): Way {
+  return new Matcher(system, wanted).way();
+}
+
+class Matcher {
+  readonly #states: ModelStates;
+  readonly #starts: readonly Stop[];
+  readonly #wanted: Wanted;
+
+  constructor(system: System, wanted: Wanted) {
+    this.#states = new ModelStates(system);
+    this.#starts = initialStates(system).map((slots) => {
+      return { state: keyed(slots), by: undefined, steps: 0, hidden: 0, before: undefined };
+    });
+    this.#wanted = wanted;
+  }
+
+  way(): Way {
+    const { agreements, loop } = this.#wanted;
+    let matches = this.#agreeing(this.#starts, 0);
+    for (let index = 1; index < agreements.length; index += 1) {
+      matches = this.#agreeing(this.#around(matches, index), index);
+    }
+    const sorted = [...matches].sort(compareStops);
+    if (loop === undefined) return wayTo(sorted[0] as Stop, undefined);
+    for (const match of sorted) {
+      const way = this.#closed(match, loop);
+      if (way !== undefined) return way;
+    }
+    throw unmatched(
+      `${this.#noWay()} from the last state of the trace back to state ${loop}, where it begins again.`,
+    );
+  }
+
+  /**
+   * The states within the allowed number of steps from the matches, including the matches. Each one has its
+   * shortest path from an initial state.
+   */
+  #around(matches: readonly Stop[], index: number): readonly Stop[] {
+    const best = new Map<string, Stop>();
+    let last = matches.map((match): Stop => ({ ...match, before: match }));
+    for (const stop of last) best.set(stop.state.key, stop);
+    for (let step = 0; step <= this.#wanted.hiddenSteps; step += 1) {
+      const next = new Map<string, Stop>();
+      for (const from of last) {
+        for (const { action, state } of this.#states.after(from.state)) {
+          const { before } = from;
+          const hidden = from.hidden + Math.min(step, 1);
+          const stop = { state, by: { from, action }, steps: from.steps + 1, hidden, before };
+          const known = best.get(state.key);
+          // An equally good path to this state has already been extended.
+          if (known !== undefined && compareStops(known, stop) <= 0) continue;
+          best.set(state.key, stop);
+          next.set(state.key, stop);
+        }
+      }
+      if (best.size > stopsMax) throw tooMany(index);
+      last = [...next.values()];
+    }
+    return [...best.values()];
+  }
+
+  #agreeing(stops: readonly Stop[], index: number): readonly Stop[] {
+    const agreements = this.#wanted.agreements[index] as readonly Agreement[];
+    const agreeing: Stop[] = [];
+    let nearest: Nearest | undefined;
+    for (const stop of stops) {
+      const differences = this.#states.differences(stop.state, agreements);
+      if (differences.length === 0) agreeing.push(stop);
+      else if (nearest === undefined || differences.length < nearest.differences.length) {
+        nearest = { stop, differences };
+      }
+    }
+    if (agreeing.length > matchesMax) throw tooMany(index);
+    if (agreeing.length > 0) return agreeing;
+    throw this.#notFound(index, nearest as Nearest);
+  }
+
+  /** The path to the last match, and from there back to the match at `loop`. */
+  #closed(last: Stop, loop: number): Way | undefined {
+    const { agreements } = this.#wanted;
+    let first = last;
+    for (let index = agreements.length - 1; index > loop; index -= 1) first = first.before as Stop;
+    if (first === last) return wayTo(last, last.steps);
+    const ends = this.#around([last], agreements.length - 1);
+    const end = ends.find(({ state }) => state.key === first.state.key);
+    return end && wayTo(end, first.steps);
+  }
+
+  #notFound(index: number, { stop, differences }: Nearest): FaultlineError {
+    if (index === 0) {
+      return unmatched(
+        `No initial state is as state 0 of the trace. In the one that comes nearest, ${listOf(differences)}.`,
+        differences,
+      );
+    }
+    const { actions } = wayTo(stop, undefined);
+    const labels = actions.slice(-1 - this.#wanted.hiddenSteps).map(labelOf);
+    const where = labels.length === 0 ? 'initially' : `after ${labels.join(', then ')}`;
+    return unmatched(
+      `${this.#noWay()} from state ${index - 1} of the trace to state ${index}. What comes nearest is the state ${where}: there ${listOf(differences)}.`,
+      differences,
+    );
+  }
+
+  #noWay(): string {
+    const count = this.#wanted.hiddenSteps + 1;
+    return count === 1 ? 'No step leads' : `No ${count} steps or fewer lead`;
+  }
+}
+
+/** Prefers the shorter path, then the one with fewer hidden steps. */
+function compareStops(one: Stop, other: Stop): number {
+  return one.steps - other.steps || one.hidden - other.hidden;
+}
+
+function wayTo(end: Stop, cycleStart: number | undefined): Way {
+  const stops: Stop[] = [];
+  for (let at: Stop | undefined = end; at !== undefined; at = at.by?.from) stops.push(at);
+  stops.reverse();
+  return {
+    path: stops.map(({ state }) => state.slots),
+    actions: stops.flatMap(({ by }) => (by === undefined ? [] : [by.action])),
+    cycleStart,
+  };
+}
+
+const differencesMax = 3;
+
+function listOf(differences: readonly ItfDifference[]): string {
+  const more = differences.length - differencesMax;
+  const texts = differences.slice(0, differencesMax).map(({ text }) => text);
+  return [...texts, ...(more > 0 ? [`${more} more`] : [])].join('; ');
+}
+
+function tooMany(index: number): FaultlineError {
+  return new FaultlineError(
+    'FL504',
+    `So many states are as state ${index} of the trace says that its steps cannot be found.`,
+    'let the trace say more of each state, or let fewer steps be hidden: --hidden-steps 0.',
+  );
+}
+
+function unmatched(problem: string, differences: readonly ItfDifference[] = []): FaultlineError {
+  const isUnknown = differences.some(({ isUnknownField }) => isUnknownField === true);
+  return new FaultlineError(
+    'FL504',
+    problem,
+    isUnknown
+      ? 'leave the field out, or call it as the spec calls it in the context of the process.'
+      : 'choose size, parameters, mutation and faults as in the trace, or let it leave out more steps: --hidden-steps <n>.',
+  );
+}

@@ -1,0 +1,196 @@
+import { FaultlineError } from '../../errors.ts';
+import type { Protocol } from '../../protocol/protocol.ts';
+import {
+  begin,
+  branchOf,
+  selectedNode,
+  selectStep,
+  tipOf,
+  withCycle,
+  type Run,
+} from '../simulation/run.ts';
+import { follow } from '../simulation/script.ts';
+import { canonical, isSameData } from '../../protocol/plain-data.ts';
+import { ModelStepper } from '../simulation/stepper.ts';
+import type { Trace } from '../../engine/verdict/trace.ts';
+import { checkDigits } from './check-digits.ts';
+import {
+  legacySettings,
+  linkLengthMax,
+  linkText,
+  modelFor,
+  settingsFor,
+  settingsOf,
+  type Link,
+  type Settings,
+} from './link.ts';
+import { aboutProperty, type TraceProperty } from './trace-file.ts';
+
+/** Makes the link to the current branch of a run, and to its selected step. */
+export function linkToRun(settings: Settings, run: Run, lesson?: Link['lesson']): Link {
+  const [root, ...steps] = branchOf(run);
+  return {
+    settings,
+    initial: root?.choice ?? 0,
+    choices: steps.map(({ choice }) => choice),
+    selected: selectedNode(run).depth,
+    cycleStart: run.cycles.get(run.tip)?.start,
+    check: digitsOf(run),
+    lesson,
+  };
+}
+
+/** A checksum of the steps and the last state. */
+function digitsOf(run: Run): string {
+  const { path, state } = tipOf(run);
+  const labels = path.flatMap(({ taken }) => taken?.label ?? []);
+  return checkDigits(canonical([labels, state], 'a link'));
+}
+
+/**
+ * Makes the link to a trace.
+ *
+ * Cost: one expansion of each state in the trace.
+ *
+ * @param spec - The name of the protocol in the lab.
+ * @returns Undefined if a link can't describe the model, for example because its network has another order, or if a chart
+ * throws an error in a step next to the trace.
+ */
+export function linkToTrace(
+  { model, initial, steps, cycle }: Trace,
+  spec: string,
+): Link | undefined {
+  const { settings, isExact } = settingsOf(model, spec);
+  if (!isExact) return undefined;
+  const followed = follow(begin(new ModelStepper(model), initial), {
+    // An action can lead to several states.
+    steps: steps.map(({ action, state }) => (one) => {
+      return isSameData(one.action, action) && isSameData(one.state, state);
+    }),
+  });
+  if (followed.steps < steps.length) return undefined;
+  const { session } = followed;
+  return linkToRun(settings, cycle === undefined ? session : withCycle(session, cycle));
+}
+
+/**
+ * Makes the link to a trace as text: `#two-phase-commit/tiny?t=0.3.1a&k=9c20f1`.
+ *
+ * @param spec - The name of the protocol in the lab.
+ * @returns Undefined if no link can hold the trace, or the lab can't show it.
+ */
+export function linkTextTo(trace: Trace, spec: string): string | undefined {
+  // Each step takes at least two characters, so longer traces can be rejected early.
+  if (2 * trace.steps.length > linkLengthMax) return undefined;
+  const link = linkToTrace(trace, spec);
+  const text = link && linkText(link);
+  return text === undefined || text.length > linkLengthMax ? undefined : text;
+}
+
+/** The run of a link. */
+export interface OpenedLink {
+  /** Those of the link that are still valid. */
+  readonly settings: Settings;
+  readonly session: Run;
+  /** What could not be restored. */
+  readonly problems: readonly FaultlineError[];
+}
+
+/** Opens a link as far as the current version of the protocol allows. */
+export function openLink(protocol: Protocol, link: Link): OpenedLink {
+  const opened = runOfLink(protocol, link);
+  const legacy = legacySettings(protocol, link.settings);
+  if (opened.problems.length === 0 || legacy === undefined) return opened;
+  const older = runOfLink(protocol, { ...link, settings: legacy });
+  return older.problems.length === 0 ? older : opened;
+}
+
+function runOfLink(protocol: Protocol, link: Link): OpenedLink {
+  const { initial, choices, selected, cycleStart, check } = link;
+  const [size] = Object.keys(protocol.sizes);
+  const { spec } = link.settings;
+  const { stepper, settings, problems } = firstValid(
+    protocol,
+    [link.settings, { ...link.settings, size }, settingsFor(spec, size)],
+    choices.length > 0,
+  );
+  const { session, steps, problem } = follow(begin(stepper, initial), {
+    steps: choices,
+    cycleStart,
+  });
+  const stopped = (): FaultlineError | undefined => {
+    if (problem instanceof FaultlineError) return problem;
+    if (stepper.starts[initial] === undefined) {
+      return changed(`there is no initial state ${initial + 1}`);
+    }
+    const { length } = choices;
+    if (steps < length) {
+      return changed(`only ${steps} of its ${length} steps can be replayed`);
+    }
+    const isSame = check === undefined || length === 0 || check === digitsOf(session);
+    return isSame ? undefined : changed('its steps lead to other states');
+  };
+  return {
+    settings,
+    session: selectStep(session, selected),
+    problems: [...problems, ...[stopped()].filter((one) => one !== undefined)],
+  };
+}
+
+function changed(what: string): FaultlineError {
+  return new FaultlineError(
+    'FL503',
+    `The link was made with another version of the protocol: ${what}.`,
+    'check the protocol again, as it is now.',
+  );
+}
+
+/** The model of the first valid settings. The last ones have to be valid. */
+function firstValid(
+  protocol: Protocol,
+  [settings, ...others]: readonly [Settings, ...Settings[]],
+  isChecked: boolean,
+): Pick<OpenedLink, 'settings' | 'problems'> & { readonly stepper: ModelStepper } {
+  try {
+    // The steps were already checked when the link was made, so recheck fewer of them.
+    const recheck = isChecked ? { recheckFirst: 0 } : undefined;
+    const stepper = new ModelStepper(modelFor(protocol, settings), recheck);
+    return { stepper, settings, problems: [] };
+  } catch (error) {
+    const [next, ...rest] = others;
+    if (!(error instanceof FaultlineError) || next === undefined) throw error;
+    const { code, problem, fix } = error;
+    const invalid = `The settings in the link are not valid. ${problem}`;
+    return {
+      ...firstValid(protocol, [next, ...rest], isChecked),
+      problems: [new FaultlineError(code, invalid, fix)],
+    };
+  }
+}
+
+/** The trace of a link, and the property that it violates. */
+export interface Linked {
+  readonly trace: Trace;
+  readonly violated: TraceProperty | undefined;
+}
+
+/**
+ * Rebuilds the trace of a link.
+ *
+ * @throws FaultlineError `FL1xx` for an invalid choice, `FL503` if the protocol has changed.
+ */
+export function traceOfLink(protocol: Protocol, link: Link): Linked {
+  const { session, problems } = openLink(protocol, link);
+  if (problems[0] !== undefined) throw problems[0];
+  const { stepper } = selectedNode(session);
+  const branch = branchOf(session);
+  const path = branch.map(({ slots }) => slots);
+  const actions = branch.flatMap(({ taken }) => taken?.action ?? []);
+  const declared = session.cycles.get(session.tip);
+  const found = stepper.violatedBy({ path, actions, cycleStart: declared?.start });
+  const cycle = found === undefined ? declared : found.cycle;
+  return {
+    trace: { ...stepper.trace(path, actions), ...(cycle && { cycle }) },
+    violated: found && aboutProperty(found.name, found.property),
+  };
+}

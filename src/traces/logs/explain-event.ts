@@ -1,0 +1,568 @@
+import { FaultlineError } from '../../errors.ts';
+import type { Model } from '../../protocol/model.ts';
+import type { ProcessId } from '../../protocol/role.ts';
+import { nodesOf } from '../../engine/statechart/chart.ts';
+import { canonical, jsonData } from '../../protocol/plain-data.ts';
+import { publicStart, publicStep } from '../../engine/reference/public-step.ts';
+import type { LocalStep } from '../../engine/statechart/local-step.ts';
+import { labelOf, type Action, type EventData } from '../../engine/system/action.ts';
+import {
+  channelOf,
+  emitAll,
+  messageKey,
+  startedStep,
+  TimerNames,
+  type ReferenceMessage,
+  type ReferenceProcess,
+  type ReferenceState,
+} from '../../engine/reference/reference-steps.ts';
+import { viewOfReference } from '../../engine/reference/reference-view.ts';
+import { Reference } from '../../engine/reference/reference.ts';
+import type { LoggedEvent, OptionalKind } from './logged-event.ts';
+
+/** More messages in flight to one process than this count as lost, if the network may lose messages. */
+const inFlightMax = 1000;
+/** The maximum number of messages to one process that were received, or may have been, and can arrive again. */
+const repeatedMax = 100;
+/** A step of the protocol that explains an event, or that the log leaves out. */
+export interface FollowedStep {
+  readonly action: Action;
+  readonly before: ReferenceState;
+  readonly after: ReferenceState;
+}
+
+/** One behavior of the protocol that explains the events so far. */
+export interface Explanation {
+  readonly state: ReferenceState;
+  /** The state before the last event. */
+  readonly before: ReferenceState;
+  /** The emissions of each process that are not logged yet. */
+  readonly owed: ReadonlyMap<ProcessId, readonly EventData[]>;
+  /** The processes that have started. */
+  readonly started: ReadonlySet<ProcessId>;
+  /** The state of each crashed process before its crash. */
+  readonly beforeCrash: ReadonlyMap<ProcessId, ReferenceProcess>;
+  /** The steps of the last event, after those that are missing in the log. */
+  readonly steps: readonly FollowedStep[];
+  /** The steps since the last event. */
+  readonly missing: readonly FollowedStep[];
+  /** The number of steps and faults that it assumes to be missing in the log. */
+  readonly unlogged: number;
+  /** The safety properties that a step on the way has violated. */
+  readonly violated: readonly string[];
+  /** Those that the steps of the last event have violated, or those before it that are missing in the log. */
+  readonly violatedNow: readonly string[];
+  /** The index of each process's input. */
+  readonly inputs: readonly number[];
+  /** The steps of the events so far, the last one first. */
+  readonly path: Path | undefined;
+}
+
+/** The steps of an event, and those before it. */
+export interface Path {
+  readonly steps: readonly FollowedStep[];
+  /** The number of events up to this one. */
+  readonly events: number;
+  /** Undefined for the first event, and for old ones that are no longer needed. */
+  before: Path | undefined;
+}
+
+/** What a log leaves out, and what of an explanation is kept. */
+export interface ExplainerOptions {
+  readonly unlogged: Iterable<OptionalKind>;
+  readonly silent: Iterable<ProcessId>;
+  /** Whether explanations have a path. */
+  readonly keepsPath: boolean;
+}
+
+/**
+ * Finds the steps of a model that explain an event of a log, after an explanation of those before it.
+ *
+ * It takes the steps of {@link Reference}, which `check` explores too.
+ */
+export class EventExplainer {
+  readonly model: Model;
+  /** An explanation of no events. */
+  readonly first: Explanation;
+  readonly #names: TimerNames;
+  readonly #reference: Reference;
+  readonly #unlogged: ReadonlySet<OptionalKind | 'answer'>;
+  readonly #silent: ReadonlySet<ProcessId>;
+  readonly #keepsPath: boolean;
+  /** The messages in flight that were received before. */
+  readonly #repeatable = new WeakSet<ReferenceMessage>();
+
+  constructor(model: Model, { unlogged, silent, keepsPath }: ExplainerOptions) {
+    this.model = model;
+    this.#names = new TimerNames(model);
+    this.#reference = new Reference(model);
+    // Logs don't contain the answers of the actors that a chart invokes.
+    const hasActors = model.processes.some(({ chart }) => {
+      return nodesOf(chart).some(({ invoke }) => invoke.length > 0);
+    });
+    this.#unlogged = new Set([...unlogged, ...(hasActors ? (['answer'] as const) : [])]);
+    this.#silent = new Set(silent);
+    this.#keepsPath = keepsPath;
+    const state = this.#reference.start(0);
+    const violated = this.#violatedIn(state);
+    this.first = {
+      state,
+      before: state,
+      owed: new Map(),
+      started: new Set(),
+      beforeCrash: new Map(),
+      steps: [],
+      missing: [],
+      unlogged: 0,
+      violated,
+      violatedNow: violated,
+      inputs: model.starts[0] ?? [],
+      path: undefined,
+    };
+  }
+
+  /** The actions that a process can take. */
+  allowed({ state }: Explanation, id: ProcessId): readonly string[] {
+    const labels = this.#reference.successors(state).flatMap(({ action }) => {
+      return 'process' in action && action.process === id ? [labelOf(action)] : [];
+    });
+    return [...new Set(labels)];
+  }
+
+  /** Whether the log leaves out such steps of a process. */
+  isHidden(id: ProcessId, kind: OptionalKind | 'answer'): boolean {
+    return this.#unlogged.has(kind) || this.#silent.has(id);
+  }
+
+  /** The safety properties that a state violates, or the step that leads to it. */
+  #violatedIn(state: ReferenceState, before?: ReferenceState): readonly string[] {
+    const view = viewOfReference(this.model, this.#names, state);
+    return Object.entries(this.model.properties).flatMap(([name, property]) => {
+      if (property.kind === 'invariant') return property.holds(view) ? [] : [name];
+      if (property.kind !== 'stepInvariant' || before === undefined) return [];
+      return property.holds(viewOfReference(this.model, this.#names, before), view) ? [] : [name];
+    });
+  }
+
+  keyOf({ state, owed, violated }: Explanation): string {
+    return `${this.#reference.key(state)} ${JSON.stringify([[...owed], violated])}`;
+  }
+
+  /** The explanation after each step that a process can take and that the log leaves out. */
+  missingSteps(explanation: Explanation, id: ProcessId): readonly Explanation[] {
+    const { state, missing, unlogged } = explanation;
+    const process = processIn(state, id);
+    if (process.wake !== undefined || this.#unsettled(explanation, id).length > 0) return [];
+    const { stimuli } = process.declaration;
+    const isHidden = (kind: OptionalKind) => this.isHidden(id, kind);
+    const timers = [
+      ...new Set(process.state.timers.map((timer) => this.#names.nameOf(process, timer))),
+    ];
+    const candidates: readonly (readonly Action[])[] = [
+      ...(isHidden('timer')
+        ? timers.map((timer): Action[] => [{ kind: 'timeout', process: id, timer }])
+        : []),
+      ...(isHidden('stimulus')
+        ? stimuli.map((event): Action[] => [{ kind: 'stimulus', process: id, event }])
+        : []),
+      ...process.state.answers.map((answer): Action[] => [
+        { kind: 'answer', process: id, ...answer },
+      ]),
+      ...(isHidden('received')
+        ? state.letters
+            .filter((one, index, all) => one.to === id && isFirst(one, index, all))
+            .map(({ from, message }) => this.deliveryOf(state, { ...message, from }, id) ?? [])
+        : []),
+    ];
+    return candidates.flatMap((actions) => {
+      const next = this.#after(explanation, actions);
+      if (next === undefined || actions.length === 0) return [];
+      const judged = this.#judged(explanation, next.steps);
+      return [{ ...next, ...judged, missing: [...missing, ...next.steps], unlogged: unlogged + 1 }];
+    });
+  }
+
+  /** The simplest explanation after an event; undefined if there is none. */
+  next(explanation: Explanation, event: LoggedEvent): Explanation | undefined {
+    const next = this.explain(explanation, event);
+    return typeof next === 'string' ? undefined : this.#withPath(explanation, next);
+  }
+
+  /** All explanations after an event, also with faults and other inputs. */
+  allNext(explanation: Explanation, events: readonly LoggedEvent[]): readonly Explanation[] {
+    const event = events[0] as LoggedEvent;
+    const { inputs } = processIn(explanation.state, event.process).declaration;
+    const others = inputs.flatMap(
+      (_, choice) => this.#withInput(explanation, event.process, choice) ?? [],
+    );
+    return [explanation, ...others].flatMap((one) => {
+      const simplest = this.explain(one, event);
+      const all = [
+        ...(typeof simplest === 'string' ? [] : [simplest]),
+        ...this.#withFaults(one, event),
+        ...this.#cutShort(one, events),
+      ];
+      return all.map((next) => this.#withPath(one, next));
+    });
+  }
+
+  /** Adds the steps since the last event to the path. */
+  #withPath(explanation: Explanation, next: Explanation): Explanation {
+    const steps = [...explanation.missing, ...next.steps];
+    const before = explanation.path;
+    const path = this.#keepsPath ? { steps, events: (before?.events ?? 0) + 1, before } : undefined;
+    return { ...next, ...this.#judged(explanation, next.steps), steps, missing: [], path };
+  }
+
+  /** Evaluates the properties in the states after some steps. */
+  #judged(
+    { violated, violatedNow, missing }: Explanation,
+    steps: readonly FollowedStep[],
+  ): Pick<Explanation, 'violated' | 'violatedNow'> {
+    const found = steps.flatMap((step) => this.#violatedIn(step.after, step.before));
+    // What is missing in the log counts for the next event.
+    const sinceEvent = missing.length === 0 ? found : [...violatedNow, ...found];
+    const isNew = found.some((name) => !violated.includes(name));
+    return {
+      violated: isNew ? [...new Set([...violated, ...found])] : violated,
+      violatedNow: sinceEvent,
+    };
+  }
+
+  /** The explanation if a process that has done nothing yet has started with another input. */
+  #withInput(explanation: Explanation, id: ProcessId, choice: number): Explanation | undefined {
+    const { state, started, inputs } = explanation;
+    const process = processIn(state, id);
+    const { chart, inputs: all } = process.declaration;
+    const index = state.processes.indexOf(process);
+    const isUnchanged = process.state === this.first.state.processes[index]?.state;
+    if (!isUnchanged || choice === inputs[index]) return undefined;
+    const first = publicStart(chart, all[inputs[index] ?? 0], process.declaration);
+    const step = publicStart(chart, all[choice], process.declaration);
+    const [sent, sentNow] = [first, step].map((one) => JSON.stringify(emissionsOf(one)));
+    // The log has what it emits at its start, so that decides.
+    if (started.has(id) && sent !== sentNow) return undefined;
+    const old = this.first.state.letters.filter(({ from }) => from === id);
+    if (old.some((letter) => !state.letters.includes(letter))) return undefined;
+    const letters = state.letters.filter((letter) => !old.includes(letter));
+    return {
+      ...explanation,
+      state: emitAll(this.model, { state: { ...state, letters }, process, step }),
+      inputs: inputs.map((one, at) => (at === index ? choice : one)),
+    };
+  }
+
+  /** The explanations of an event with a fault that the simplest one does without. */
+  #withFaults(explanation: Explanation, event: LoggedEvent): readonly Explanation[] {
+    const { process: id } = event;
+    const { order, loss, duplication } = this.model.network;
+    const ways: (readonly Action[])[] = [];
+    if (event.kind === 'received' && order === 'fifo') {
+      const way = this.deliveryOf(explanation.state, event.message, id) ?? [];
+      const delivery = way.at(-1);
+      if (delivery?.kind === 'deliver' && duplication !== undefined) {
+        ways.push([...way.slice(0, -1), { ...delivery, kind: 'duplicate' }, delivery]);
+      }
+      if (way[0]?.kind === 'reorder' && loss !== undefined) {
+        ways.push(this.deliveryOf(explanation.state, event.message, id, true) ?? []);
+      }
+    }
+    if (event.kind === 'started' && this.model.faults.crash?.amnesia !== undefined) {
+      const isUp = processIn(explanation.state, id).wake === undefined;
+      const crash: readonly Action[] = isUp ? [{ kind: 'crash', process: id }] : [];
+      if (!isUp || explanation.started.has(id)) {
+        ways.push([...crash, { kind: 'restart', process: id, amnesia: true }]);
+      }
+    }
+    return ways.flatMap((way) => {
+      const next = this.#after(explanation, way);
+      return next === undefined ? [] : [{ ...next, unlogged: explanation.unlogged + 1 }];
+    });
+  }
+
+  /** The explanations in which the process crashes while it handles an event. The log then shows its next start. */
+  #cutShort(
+    explanation: Explanation,
+    [event, ...later]: readonly LoggedEvent[],
+  ): readonly Explanation[] {
+    if (event === undefined || this.model.faults.crash?.cutsBroadcast !== true) return [];
+    const { process: id } = event;
+    const next = later.find(
+      ({ process, kind }) => process === id && kind !== 'sent' && kind !== 'observed',
+    );
+    if (next?.kind !== 'started' && next?.kind !== 'crashed') return [];
+    const whole = this.explain(explanation, event);
+    const last = typeof whole === 'string' ? undefined : whole.steps.at(-1);
+    if (typeof whole === 'string' || last === undefined || !isChartStep(last.action)) return [];
+    const step = startedStep(this.model, this.#names, last.before, last.action);
+    const running = processIn(last.before, id);
+    return this.#reference.successors(last.before).flatMap(({ action, state }) => {
+      if (action.kind !== 'crash' || action.process !== id || action.during === undefined)
+        return [];
+      if (step === undefined || labelOf(action.during.action) !== labelOf(last.action)) return [];
+      const { sent } = action.during;
+      let position = 0;
+      const emitted = emissionsOf(step.step).filter((one) => {
+        if (!('to' in one)) return true;
+        position += 1;
+        return sent.includes(position);
+      });
+      const steps = [...whole.steps.slice(0, -1), { action, before: last.before, after: state }];
+      return [
+        {
+          ...whole,
+          state: this.#pruned(state),
+          owed: new Map([...whole.owed, [id, emitted]]),
+          beforeCrash: new Map([...whole.beforeCrash, [id, running]]),
+          steps,
+          unlogged: explanation.unlogged + 1,
+        },
+      ];
+    });
+  }
+
+  /** The explanation after an event; or why there is none, as a sentence. */
+  explain(explanation: Explanation, event: LoggedEvent): Explanation | string {
+    const { process: id } = event;
+    const { state } = explanation;
+    const process = processIn(state, id);
+    const isStep = ['timer', 'stimulus', 'received'].includes(event.kind);
+    const [owed] = isStep ? this.#unsettled(explanation, id) : [];
+    if (owed !== undefined) {
+      return `${id} did not emit ${emissionText(owed)} before this, and its chart does.`;
+    }
+    switch (event.kind) {
+      case 'sent':
+        return this.#emitted(explanation, id, event.message);
+      case 'observed':
+        return this.#emitted(explanation, id, event.event);
+      case 'started':
+        return this.#started(explanation, id);
+      case 'crashed':
+        return this.#crashed(explanation, id);
+      case 'timer':
+        return (
+          this.#after(explanation, [{ kind: 'timeout', process: id, timer: event.timer }]) ??
+          `The timer "${event.timer}" of ${id} does not run.`
+        );
+      case 'stimulus': {
+        // Without a transition for it, a chart ignores an event, and the model has no action for it.
+        const isHandled = process.wake === undefined && handles(process, event.event);
+        if (!isHandled) return { ...explanation, before: state, steps: [] };
+        return (
+          this.#after(explanation, [{ kind: 'stimulus', process: id, event: event.event }]) ??
+          `${id} handles ${JSON.stringify(event.event)}, which the protocol does not declare as a stimulus.`
+        );
+      }
+      case 'received': {
+        const { type, from } = event.message;
+        const steps = this.deliveryOf(state, event.message, id);
+        if (steps === undefined) {
+          return `${id} receives "${type}" from ${String(from)}, which did not send it.`;
+        }
+        const received = this.#after(explanation, steps);
+        if (received !== undefined) {
+          this.#noteRepeatable(received.state, event.message, id);
+          return received;
+        }
+        // In a network that keeps messages, ignoring one changes nothing, so the model has no action for it.
+        const isIgnored =
+          this.model.network.delivery === 'keeps' &&
+          process.wake === undefined &&
+          !handles(process, event.message);
+        if (!isIgnored) return `${id} can't receive "${type}" now.`;
+        return { ...explanation, before: state, steps: [] };
+      }
+    }
+  }
+
+  #started(explanation: Explanation, id: ProcessId): Explanation | string {
+    const { state, started, owed, inputs } = explanation;
+    const process = processIn(state, id);
+    const { declaration, wake } = process;
+    const now = { ...explanation, started: new Set([...started, id]) };
+    if (!started.has(id) && wake === undefined) {
+      const input = declaration.inputs[inputs[state.processes.indexOf(process)] ?? 0];
+      const first = emissionsOf(publicStart(declaration.chart, input, declaration));
+      return { ...now, before: state, steps: [], owed: new Map([...owed, [id, first]]) };
+    }
+    // A process can't log its own crash: a second start implies it.
+    const crash: readonly Action[] = wake === undefined ? [{ kind: 'crash', process: id }] : [];
+    const restarted = this.#after(now, [...crash, { kind: 'restart', process: id }]);
+    return restarted ?? `${id} can't restart.`;
+  }
+
+  #crashed(explanation: Explanation, id: ProcessId): Explanation | string {
+    const process = processIn(explanation.state, id);
+    // It crashed again, before it could log that it had started.
+    if (process.wake !== undefined) {
+      return { ...explanation, before: explanation.state, steps: [] };
+    }
+    const beforeCrash = new Map([...explanation.beforeCrash, [id, process]]);
+    const crashed = this.#after({ ...explanation, beforeCrash }, [{ kind: 'crash', process: id }]);
+    return crashed ?? `${id} can't crash in this protocol.`;
+  }
+
+  /** Compares an emission with those of the chart's last step. */
+  #emitted(explanation: Explanation, id: ProcessId, data: EventData): Explanation | string {
+    const owed = explanation.owed.get(id) ?? [];
+    const at = owed.findIndex((one) => isSameData(one, data));
+    if (at < 0) {
+      // The fields matter only if the rest is the same.
+      const isAlike = owed.some((one) => emissionText(one) === emissionText(data));
+      const textOf = (one: EventData) => emissionText(one, isAlike);
+      const expected = owed.length === 0 ? 'nothing' : owed.map(textOf).join(', ');
+      return `${id} emits ${textOf(data)}, and its chart emits ${expected} here.`;
+    }
+    const left = new Map([...explanation.owed, [id, owed.filter((_, index) => index !== at)]]);
+    return { ...explanation, before: explanation.state, owed: left, steps: [] };
+  }
+
+  /** Whether an event receives a message that its sender has still to log. */
+  isOwed({ owed }: Explanation, event: LoggedEvent): boolean {
+    if (event.kind !== 'received') return false;
+    const { from, ...message } = event.message;
+    const sender = String(from);
+    if (this.isHidden(sender, 'sent')) return false;
+    return (owed.get(sender) ?? []).some((one) =>
+      isSameData(one, { ...message, to: event.process }),
+    );
+  }
+
+  /** An emission that a process should have logged. */
+  #unsettled({ owed }: Explanation, id: ProcessId): readonly EventData[] {
+    return (owed.get(id) ?? []).filter((event) => {
+      return !this.isHidden(id, 'to' in event ? 'sent' : 'observed');
+    });
+  }
+
+  /** The actions that deliver a message in flight; undefined if it isn't. */
+  deliveryOf(
+    state: ReferenceState,
+    { from, ...message }: EventData,
+    to: ProcessId,
+    prefersLoss = false,
+  ): readonly Action[] | undefined {
+    const sender = String(from);
+    const subject = { process: to, from: sender, message };
+    const channel = channelOf(state, sender, to);
+    const wanted = messageKey(sender, to, message);
+    const at = channel.findIndex(({ key }) => key === wanted);
+    if (at < 0) return undefined;
+    const { order, loss, duplication, reordering, delivery } = this.model.network;
+    if (order === 'fifo') {
+      const isLate = at > 0 && reordering !== undefined && !(prefersLoss && loss !== undefined);
+      // The messages ahead of it were lost, or it has overtaken them.
+      const ahead = isLate || loss === undefined ? [] : channel.slice(0, at);
+      return [
+        ...(isLate ? [{ kind: 'reorder', ...subject } as const] : []),
+        ...ahead.map((one) => {
+          return { kind: 'drop', process: to, from: sender, message: one.message } as const;
+        }),
+        { kind: 'deliver', ...subject },
+      ];
+    }
+    // A message that can arrive twice stays in flight, in case it does.
+    const staysInFlight = duplication !== undefined && delivery !== 'keeps';
+    const copies: readonly Action[] = staysInFlight ? [{ kind: 'duplicate', ...subject }] : [];
+    return [...copies, { kind: 'deliver', ...subject }];
+  }
+
+  /** The explanation after some actions; undefined if one of them is not enabled. */
+  #after(explanation: Explanation, actions: readonly Action[]): Explanation | undefined {
+    let { state, owed } = explanation;
+    const steps: FollowedStep[] = [];
+    for (const action of actions) {
+      const before = state;
+      const started = isChartStep(action)
+        ? startedStep(this.model, this.#names, state, action)
+        : undefined;
+      if (started !== undefined) {
+        state = emitAll(this.model, started);
+        owed = new Map([...owed, [started.process.declaration.id, emissionsOf(started.step)]]);
+        steps.push({ action, before, after: state });
+        continue;
+      }
+      try {
+        state = this.#reference.apply(state, action);
+      } catch (error) {
+        if (error instanceof FaultlineError && error.code === 'FL402') return undefined;
+        throw error;
+      }
+      steps.push({ action, before, after: state });
+    }
+    return { ...explanation, before: explanation.state, state: this.#pruned(state), owed, steps };
+  }
+
+  /** Notes that a message stays in flight only in case it arrives again. */
+  #noteRepeatable(state: ReferenceState, { from, ...message }: EventData, to: ProcessId): void {
+    const { duplication, delivery } = this.model.network;
+    if (duplication === undefined && delivery !== 'keeps') return;
+    const key = messageKey(String(from), to, message);
+    const left = state.letters.findLast((one) => one.key === key);
+    if (left !== undefined) this.#repeatable.add(left);
+  }
+
+  /** Forgets the oldest messages that were received, and the oldest ones that the network may have lost. */
+  #pruned(state: ReferenceState): ReferenceState {
+    const { loss, duplication, delivery } = this.model.network;
+    const isReceiptLogged = !this.#unlogged.has('received');
+    const mayRemain = (loss ?? duplication) !== undefined || delivery === 'keeps';
+    if ((!mayRemain && isReceiptLogged) || state.letters.length <= repeatedMax) return state;
+    const left = new Map<string, number>();
+    const keys = new Set<string>();
+    const canRepeat = duplication !== undefined || delivery === 'keeps';
+    const letters = state.letters.toReversed().filter((letter) => {
+      // A message that can arrive any number of times need not be in flight twice.
+      if (canRepeat && keys.size === keys.add(letter.key).size) return false;
+      const isRepeated = !isReceiptLogged || this.#repeatable.has(letter);
+      const group = `${letter.to} ${isRepeated}`;
+      const count = (left.get(group) ?? 0) + 1;
+      left.set(group, count);
+      return count <= (isRepeated ? repeatedMax : inFlightMax);
+    });
+    return letters.length === state.letters.length
+      ? state
+      : { ...state, letters: letters.reverse() };
+  }
+}
+
+/** Whether no equal message comes before this one. */
+function isFirst(
+  { key }: ReferenceMessage,
+  index: number,
+  all: readonly ReferenceMessage[],
+): boolean {
+  return all.findIndex((one) => one.key === key) === index;
+}
+
+/** Whether the chart of a process has a transition for an event now. */
+function handles({ declaration, state }: ReferenceProcess, event: EventData): boolean {
+  return publicStep(declaration.chart, state, { kind: 'event', event }, declaration).taken;
+}
+
+/** A process in a state. */
+export function processIn(state: ReferenceState, id: ProcessId): ReferenceProcess {
+  return state.processes.find(({ declaration }) => declaration.id === id) as ReferenceProcess;
+}
+
+function emissionsOf({ emissions }: LocalStep): readonly EventData[] {
+  return emissions.map(({ event }) => event as EventData);
+}
+
+/** Whether two messages or observations are equal. */
+export function isSameData(left: EventData, right: EventData): boolean {
+  return left.type === right.type && canonical(left, 'a message') === canonical(right, 'a message');
+}
+
+/** Whether a chart takes a step in an action. */
+function isChartStep({ kind }: Action): boolean {
+  return ['deliver', 'timeout', 'stimulus', 'answer', 'restart'].includes(kind);
+}
+
+/** @param hasFields - Whether to add the fields of the message, as JSON. */
+function emissionText({ type, to, ...fields }: EventData, hasFields = false): string {
+  const receiver = typeof to === 'string' ? ` to ${to}` : '';
+  const content = hasFields ? ` with ${JSON.stringify(jsonData(fields))}` : '';
+  return `"${type}"${receiver}${content}`;
+}

@@ -1,0 +1,82 @@
+import { limitOf, type CrashFault } from '../../protocol/faults.ts';
+import { modelOf, type Model, type ModelChoices } from '../../protocol/model.ts';
+import type { Protocol } from '../../protocol/protocol.ts';
+import type { ProcessId } from '../../protocol/role.ts';
+import type { EventData } from '../../engine/system/action.ts';
+
+/** Something that happened to a process, as a log records it. */
+export type LoggedEvent = {
+  readonly process: ProcessId;
+  /** The number of the storage record that was written with this step. Absent if none was. */
+  readonly record?: number;
+} & (
+  | {
+      /** It started, or started again after a crash. */
+      readonly kind: 'started';
+      /** The last steps that it had stored. A crash may have prevented their log. */
+      readonly stored?: readonly LoggedEvent[];
+    }
+  | { readonly kind: 'crashed' }
+  | { readonly kind: 'received'; /** With `from`, the sender. */ readonly message: EventData }
+  | { readonly kind: 'sent'; /** With `to`, the receiver. */ readonly message: EventData }
+  | {
+      readonly kind: 'stimulus';
+      /** What a user or the environment did. */ readonly event: EventData;
+    }
+  | {
+      readonly kind: 'observed';
+      /** What the chart emitted for monitors. */ readonly event: EventData;
+    }
+  | { readonly kind: 'timer'; /** The name of the timer in the chart. */ readonly timer: string }
+);
+
+/** The kinds of events that a log may leave out. */
+export type OptionalKind = Exclude<LoggedEvent['kind'], 'started' | 'crashed'>;
+
+/**
+ * The model that logs are compared with: the protocol with as many crashes, losses and duplicates as happen, if it allows any,
+ * and with timers that fire at any time.
+ */
+export function modelForLogs(protocol: Protocol, choices: ModelChoices = {}): Model {
+  const { network, faults, processes } = modelOf(protocol, choices);
+  const { duplication, reordering } = network;
+  const max = 'unbounded';
+  // A message that a partition drops is lost.
+  const isDropped = faults.partition?.messages === 'dropped' && limitOf(faults.partition) > 0;
+  const loss = network.loss ?? (isDropped ? { max } : undefined);
+  // Only a process with a single input can restart.
+  const mayRestart = processes.every(({ inputs }) => inputs.length === 1);
+  const { amnesia } = faults.crash ?? {};
+  const crash: Partial<CrashFault> = {
+    ...faults.crash,
+    max,
+    restart: true,
+    ...(amnesia !== undefined && amnesia !== 0 && { amnesia: max }),
+  };
+  const model = modelOf(protocol, {
+    ...choices,
+    network: {
+      ...choices.network,
+      // A real network carries a repeated message twice.
+      ...(network.order === 'set' && network.delivery !== 'keeps' && { order: 'unordered' }),
+      ...(loss && { loss: { ...withoutLimits(loss), max } }),
+      ...(duplication && { duplication: { ...withoutLimits(duplication), max } }),
+      ...(reordering && { reordering: { ...withoutLimits(reordering), max } }),
+    },
+    faults: { ...choices.faults, ...(mayRestart && { crash }) },
+  });
+  const { total: _, ...chosen } = model.faults;
+  return {
+    ...model,
+    faults: { ...chosen, ...(chosen.crash && { crash: withoutLimits(chosen.crash) }) },
+    time: { timeouts: 'nondeterministic' },
+  };
+}
+
+/** A budget without the limits for each process and for faults at the same time. */
+function withoutLimits<Budget extends { readonly maxEach?: number; readonly atOnce?: number }>(
+  budget: Budget,
+): Omit<Budget, 'maxEach' | 'atOnce'> {
+  const { maxEach: _each, atOnce: _atOnce, ...rest } = budget;
+  return rest;
+}

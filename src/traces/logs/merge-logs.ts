@@ -1,0 +1,151 @@
+import type { Model } from '../../protocol/model.ts';
+import type { ProcessId } from '../../protocol/role.ts';
+import { Reference } from '../../engine/reference/reference.ts';
+import { isExplained, LogFollower, type Unexplained } from './follow-log.ts';
+import type { LoggedEvent, OptionalKind } from './logged-event.ts';
+import { stepsThrough, type Trace } from '../../engine/verdict/trace.ts';
+
+/** The maximum number of events of a process that wait for a message. */
+const waitingMax = 100_000;
+
+/** The options of {@link LogMerger}. */
+export interface MergeOptions {
+  /**
+   * Whether the events of different processes may have happened in another order than that in which they are taken, as in
+   * logs of several machines. An event that would violate a property then waits as long as others can come first.
+   */
+  readonly isUnordered?: boolean;
+}
+
+/**
+ * Follows events whose order is right only within each process, such as those of several logs. An event waits until the
+ * message that it receives was sent.
+ */
+export class LogMerger {
+  readonly #follower: LogFollower;
+  readonly #waiting = new Map<ProcessId, LoggedEvent[]>();
+  readonly #onTaken: (event: LoggedEvent) => void;
+  readonly #waits: 'message' | 'violation';
+
+  /** @param onTaken - Is called after each explained event, for example to evaluate the properties. */
+  constructor(
+    follower: LogFollower,
+    onTaken: (event: LoggedEvent) => void = () => undefined,
+    { isUnordered = false }: MergeOptions = {},
+  ) {
+    this.#follower = follower;
+    this.#onTaken = onTaken;
+    this.#waits = isUnordered ? 'violation' : 'message';
+  }
+
+  /** Takes the next event of a process. Returns the first event that can't be explained, if there is one. */
+  take(event: LoggedEvent): Unexplained | undefined {
+    const queue = this.#waiting.get(event.process);
+    if (queue !== undefined) {
+      queue.push(event);
+      // Its first event still waits, and nothing has happened since.
+      return queue.length > waitingMax ? this.end() : undefined;
+    }
+    const early = this.#try(event, this.#waits);
+    if (early === undefined) {
+      const mayHelp = event.kind === 'sent' || this.#waits === 'violation';
+      return mayHelp && this.#waiting.size > 0 ? this.#retry() : undefined;
+    }
+    if (!early.isEarly) return early;
+    this.#waiting.set(event.process, [event]);
+    return undefined;
+  }
+
+  /** Takes the events that still wait, and returns the first one that can't be explained, if there is one. */
+  end(): Unexplained | undefined {
+    for (;;) {
+      const unexplained = this.#retry();
+      if (unexplained !== undefined) return unexplained;
+      const stuck = this.#takeAnyWaiting();
+      if (stuck !== undefined || this.#waiting.size === 0) return stuck;
+    }
+  }
+
+  /** Takes the first event that has any explanation, however unlikely. Returns why none has. */
+  #takeAnyWaiting(): Unexplained | undefined {
+    let first: Unexplained | undefined;
+    for (const [process, queue] of this.#waiting) {
+      const unexplained = this.#try(queue[0] as LoggedEvent);
+      if (unexplained === undefined) {
+        queue.shift();
+        if (queue.length === 0) this.#waiting.delete(process);
+        return undefined;
+      }
+      first ??= unexplained;
+    }
+    return first;
+  }
+
+  #try(event: LoggedEvent, waits?: 'message' | 'violation'): Unexplained | undefined {
+    const taken = this.#follower.take(event, waits);
+    if (!isExplained(taken)) return taken;
+    this.#onTaken(event);
+    return undefined;
+  }
+
+  /** Takes the waiting events that have become possible. */
+  #retry(): Unexplained | undefined {
+    for (let hasMoved = true; hasMoved;) {
+      hasMoved = false;
+      for (const [process, queue] of this.#waiting) {
+        while (queue.length > 0) {
+          const early = this.#try(queue[0] as LoggedEvent, this.#waits);
+          if (early?.isEarly === true) break;
+          if (early !== undefined) return early;
+          queue.shift();
+          hasMoved = true;
+        }
+        if (queue.length === 0) this.#waiting.delete(process);
+      }
+    }
+    return undefined;
+  }
+}
+
+/**
+ * The trace that a log describes, for reports and files.
+ *
+ * @param events - All events from the start of the run, explained by a {@link LogFollower} of the same model.
+ */
+export function traceOfLog(
+  model: Model,
+  events: readonly LoggedEvent[],
+  unlogged: Iterable<OptionalKind> = [],
+): Trace {
+  const follower = new LogFollower(model, { unlogged, keepsPath: true });
+  for (const event of complete(model, events, unlogged))
+    if (!isExplained(follower.take(event))) break;
+  const reference = new Reference(model);
+  const { initial } = follower;
+  let state = reference.start(initial);
+  const after = follower.path.map((action) => {
+    state = reference.apply(state, action);
+    return reference.record(state);
+  });
+  const start = reference.record(reference.start(initial));
+  return { model, initial, ...stepsThrough(model, [start, ...after], follower.path) };
+}
+
+/** The log with the steps that crashes have kept out of it, each before its crash. */
+function complete(
+  model: Model,
+  events: readonly LoggedEvent[],
+  unlogged: Iterable<OptionalKind>,
+): readonly LoggedEvent[] {
+  const follower = new LogFollower(model, { unlogged });
+  const all: LoggedEvent[] = [];
+  for (const event of events) {
+    const missed = event.kind === 'started' ? follower.missedBy(event) : [];
+    follower.take(event);
+    const last = all.findLastIndex((one) => one.process === event.process);
+    const at = all[last]?.kind === 'crashed' ? last : last + 1;
+    if (missed.length > 0) all.splice(at, 0, ...missed);
+    all.push(event);
+  }
+  return all;
+}

@@ -1,0 +1,133 @@
+import type { Model } from '../../protocol/model.ts';
+import type { Property } from '../../protocol/property.ts';
+import type { View } from '../../protocol/view.ts';
+import type { StateRecord } from '../../engine/system/view.ts';
+
+/** The values that a property read, with the last one read at the end. */
+export interface Reads {
+  /** For a step invariant, the values in the state before the step. */
+  readonly before: readonly Read[];
+  readonly here: readonly Read[];
+}
+
+/**
+ * Evaluates a property again, and records what it reads.
+ *
+ * @param after - The state after the step.
+ * @param before - The state before the step, which step invariants need.
+ * @returns undefined if the property is not an invariant or a step invariant, or if it throws an error.
+ */
+export function readsOf(property: Property, after: View, before?: View): Reads | undefined {
+  const [there, here] = [new Map<string, unknown>(), new Map<string, unknown>()];
+  const watched = (view: View, reads: Map<string, unknown>) =>
+    watchReads(view, '', ({ path, value }) => {
+      reads.delete(path);
+      reads.set(path, value);
+    });
+  try {
+    if (property.kind === 'invariant') property.holds(watched(after, here));
+    else if (property.kind === 'stepInvariant' && before !== undefined) {
+      property.holds(watched(before, there), watched(after, here));
+    } else return undefined;
+  } catch {
+    return undefined;
+  }
+  const listed = (reads: ReadonlyMap<string, unknown>) =>
+    [...reads].map(([path, value]) => ({ path, value }));
+  return { before: listed(there), here: listed(here) };
+}
+
+/** For each value that a violated property read, as `process field`, the properties that read it. */
+export type ReadCauses = ReadonlyMap<string, readonly string[]>;
+
+/** A step whose violations are explained. */
+interface Judged {
+  readonly model: Model;
+  readonly state: StateRecord;
+  readonly view: View;
+  readonly before: { readonly view: View } | undefined;
+  readonly violated: readonly string[];
+}
+
+/** The values that the violated properties read. A state test that returned false is left out. */
+export function readCauses({ model, state, view, before, violated }: Judged): ReadCauses {
+  const causes = new Map<string, readonly string[]>();
+  const ids = [...state.processes, ...(state.monitors ?? [])].map(({ id }) => id);
+  for (const name of violated) {
+    const property = model.protocol.properties[name];
+    const reads = property && readsOf(property, view, before?.view);
+    for (const { path, value } of reads?.here ?? []) {
+      const part = partOf(path, value, ids);
+      if (part === undefined || causes.get(part)?.includes(name) === true) continue;
+      causes.set(part, [...(causes.get(part) ?? []), name]);
+    }
+  }
+  return causes;
+}
+
+/** Maps `server1.matches(leader)` to `server1 state` if it is true, and `server1.context.log.at` to `server1 log`. */
+function partOf(path: string, value: unknown, ids: readonly string[]): string | undefined {
+  const id = ids.find((one) => path.startsWith(`${one}.`));
+  if (id === undefined) return undefined;
+  const [field = '', key = ''] = path.slice(id.length + 1).split('.');
+  if (field === 'context') return `${id} ${key}`;
+  return value === true ? `${id} state` : undefined;
+}
+
+/** A value that was read. */
+export interface Read {
+  /** Such as `server1.matches(leader)` or `server1.context.term`. */
+  readonly path: string;
+  readonly value: unknown;
+}
+
+/**
+ * Wraps an object to record everything that is read from it, including nested values and the results of its
+ * functions. Objects with an `id` are named by it.
+ *
+ * @param path - The name of the object; empty for the view of a whole state.
+ */
+function watchReads<Value extends object>(
+  value: Value,
+  path: string,
+  note: (read: Read) => void,
+): Value {
+  const inside = (found: unknown, place: string): unknown => {
+    if (typeof found === 'object' && found !== null)
+      return watchReads(found, nameOf(found) ?? place, note);
+    if (typeof found !== 'function') note({ path: place, value: found });
+    return found;
+  };
+  // A proxy of a frozen object must return the original values, so wrap a copy.
+  return new Proxy((Array.isArray(value) ? [...(value as unknown[])] : copyOf(value)) as Value, {
+    get: (copy, key) => {
+      const found: unknown = Reflect.get(Array.isArray(value) ? copy : value, key);
+      if (typeof key === 'symbol' || key === 'id' || key === 'role' || key === 'length')
+        return found;
+      const place = Array.isArray(value) ? path : joined(path, key);
+      if (typeof found !== 'function' || Array.isArray(value)) {
+        return typeof found === 'function' ? found : inside(found, place);
+      }
+      return (...args: unknown[]) => {
+        const answer: unknown = (found as (...of: readonly unknown[]) => unknown).apply(
+          value,
+          args,
+        );
+        return inside(answer, `${place}(${args.map(String).join(', ')})`);
+      };
+    },
+  });
+}
+
+function copyOf(value: object): object {
+  return Object.fromEntries(Object.keys(value).map((key) => [key, undefined]));
+}
+
+function joined(path: string, key: string): string {
+  return path === '' ? key : `${path}.${key}`;
+}
+
+function nameOf(value: object): string | undefined {
+  const { id, matches } = value as { readonly id?: unknown; readonly matches?: unknown };
+  return typeof id === 'string' && typeof matches === 'function' ? id : undefined;
+}

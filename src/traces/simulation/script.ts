@@ -1,0 +1,147 @@
+import { FaultlineError } from '../../errors.ts';
+import type { ModelChoices } from '../../protocol/model.ts';
+import type { Action } from '../../engine/system/action.ts';
+import type { Enabled, ModelStepper } from './stepper.ts';
+import { stepWith } from '../../engine/verdict/trace.ts';
+import {
+  begin,
+  branchOf,
+  selectedNode,
+  takeAll,
+  withCycle,
+  type Run,
+  type StepToTake,
+} from './run.ts';
+
+/**
+ * How a script writes a step:
+ *
+ * - a label, in which `*` stands for any text: `deliver vote* server2 → server1`;
+ * - several labels, of which one has to fit;
+ * - the action itself;
+ * - its index among the enabled actions;
+ * - a test.
+ */
+export type WrittenStep =
+  string | readonly string[] | Action | number | ((enabled: Enabled) => boolean);
+
+/** A run in writing, from an initial state on. Links, trace files, and the stages of lessons are scripts. */
+export interface Script<Written extends WrittenStep = WrittenStep> {
+  /** What the run is of. By default, the protocol with its default parameters. */
+  readonly model?: ModelChoices;
+  /** The index of the initial state. 0 by default. */
+  readonly initial?: number;
+  readonly steps: readonly Written[];
+  /** The number of steps before the cycle that repeats forever. Undefined without a cycle. */
+  readonly cycleStart?: number | undefined;
+  /** Why the cycle is fair, in short phrases. */
+  readonly fairBecause?: readonly string[];
+}
+
+/** The result of following a script. */
+export interface Followed {
+  readonly session: Run;
+  /** The number of steps that were possible. */
+  readonly steps: number;
+  /** The error that the spec throws in the next step; undefined if there is none. */
+  readonly problem: unknown;
+}
+
+/** Takes the steps of a script from the selected step on, as far as they are possible. */
+export function follow(
+  from: Run,
+  { steps, cycleStart, fairBecause = [] }: Omit<Script, 'model' | 'initial'>,
+): Followed {
+  const { stepper, slots } = selectedNode(from);
+  const taken: StepToTake[] = [];
+  let problem: unknown;
+  try {
+    for (const written of steps) {
+      const next = stepToTake(stepper, taken.at(-1)?.taken.slots ?? slots, written);
+      if (next === undefined) break;
+      taken.push(next);
+    }
+  } catch (error) {
+    problem = error;
+  }
+  const session = takeAll(from, taken);
+  const isCyclic = cycleStart !== undefined && cycleStart <= selectedNode(session).depth;
+  return {
+    session:
+      isCyclic && taken.length === steps.length
+        ? withCycle(session, { start: cycleStart, fairBecause })
+        : session,
+    steps: taken.length,
+    problem,
+  };
+}
+
+function stepToTake(
+  stepper: ModelStepper,
+  slots: Int32Array,
+  written: WrittenStep,
+): StepToTake | undefined {
+  if (typeof written === 'number') {
+    const taken = stepper.enabledAt(slots, written);
+    return taken && { choice: written, taken };
+  }
+  const enabled = stepper.enabled(slots);
+  const taken = enabledStep(enabled, written);
+  return taken && { choice: enabled.indexOf(taken), taken };
+}
+
+function enabledStep(
+  enabled: readonly Enabled[],
+  written: Exclude<WrittenStep, number>,
+): Enabled | undefined {
+  if (typeof written === 'function') return enabled.find(written);
+  if (typeof written === 'object' && 'kind' in written) return stepWith(enabled, written);
+  const labels = [written].flat();
+  // A label can contain an asterisk itself.
+  return (
+    enabled.find(({ label }) => labels.includes(label)) ??
+    enabled.find(({ label }) => labels.some((one) => fitsLabel(one, label)))
+  );
+}
+
+/**
+ * Follows a whole script.
+ *
+ * @throws FaultlineError `FL505` if a step isn't possible, or if `*` fits several; the error of the spec, if it throws one.
+ */
+export function runOfScript(stepper: ModelStepper, script: Script<string>): Run {
+  const { session, steps: count, problem } = follow(begin(stepper, script.initial), script);
+  if (problem !== undefined) throw problem as Error;
+  const path = branchOf(session);
+  for (const [index, label] of script.steps.entries()) {
+    const isPossible = index < count;
+    if (isPossible && !label.includes('*')) continue;
+    const labels = (path[index]?.enabled ?? []).map((one) => one.label);
+    if (isPossible && new Set(labels.filter((one) => fitsLabel(label, one))).size === 1) continue;
+    throw new FaultlineError(
+      'FL505',
+      `The lesson cannot go on with "${label}"${isPossible ? ', which fits several steps' : ''}.`,
+      `enabled there is: ${labels.join(', ')}.`,
+    );
+  }
+  return session;
+}
+
+/**
+ * Whether a label is the written one.
+ *
+ * @param written - A label, in which `*` stands for any text: `deliver vote* server2 → server1`.
+ */
+export function fitsLabel(written: string | undefined, label: string): boolean {
+  if (!written?.includes('*')) return written === label;
+  const [first = '', ...others] = written.split('*');
+  const last = others.pop() ?? '';
+  if (!label.startsWith(first) || !label.endsWith(last)) return false;
+  let from = first.length;
+  for (const part of others) {
+    const at = label.indexOf(part, from);
+    if (at < 0) return false;
+    from = at + part.length;
+  }
+  return from + last.length <= label.length;
+}

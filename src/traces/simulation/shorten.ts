@@ -1,0 +1,267 @@
+import { FaultlineError } from '../../errors.ts';
+import { rolledUp } from '../../engine/explore/liveness/find-lasso.ts';
+import { Successors, sameSlots } from '../../engine/explore/transition-system.ts';
+import { isLiveness, type LivenessProperty, type Property } from '../../protocol/property.ts';
+import type { Action } from '../../engine/system/action.ts';
+import { System } from '../../engine/system/system.ts';
+import { judges } from '../../engine/refinement.ts';
+import { fairnessReasons } from '../../engine/verdict/liveness.ts';
+import { memoizeLast } from './memoize-last.ts';
+import {
+  compileLiveness,
+  testPathEnd,
+  type PathEndTest,
+} from '../../engine/verdict/property-kinds.ts';
+import {
+  initialStates,
+  slotKey,
+  stepsFrom,
+  traceAlong,
+  verifyTrace,
+  type Trace,
+  type TraceCycle,
+  jsonKey,
+} from '../../engine/verdict/trace.ts';
+
+/** A trace, or the part of it that is needed to repeat it. */
+export interface ActionsTaken extends Pick<Trace, 'model' | 'initial'> {
+  readonly steps: readonly { readonly action: Action }[];
+  /** The number of steps before the cycle, for a liveness property. */
+  readonly cycle?: Pick<TraceCycle, 'start'>;
+}
+
+/** An action to take, and whether it belongs to the cycle. */
+interface Wanted {
+  readonly action: Action;
+  readonly isRepeated: boolean;
+}
+
+/** The result of an attempt: the actions taken, and the states from the initial one on. */
+interface Way {
+  readonly actions: readonly Wanted[];
+  readonly path: readonly Int32Array[];
+  readonly cycle?: TraceCycle;
+}
+
+/** Takes the actions that are enabled. Undefined if the result doesn't show the property. */
+type Attempt = (actions: readonly Wanted[]) => Way | undefined;
+
+/**
+ * Removes the steps of a trace that aren't needed to show a property. The trace can come from a random walk,
+ * a simulation or another tool.
+ *
+ * No single step of the result can be removed, unless the trace is so long (thousands of steps) that trying
+ * them all would take minutes. A breadth-first check may still find a shorter trace.
+ *
+ * @param property - The name of the property that the trace violates or, for a `reachable` property,
+ * witnesses.
+ * @returns A trace that shows the same, replayed through XState.
+ * @throws FaultlineError `FL503` if the trace doesn't show the property.
+ *
+ * Cost: for n steps, of which k are needed, between about k · log n and n² attempts, each with up to n
+ * expansions. The total is limited to about 2 million expansions.
+ * Source: Zeller & Hildebrandt, "Simplifying and Isolating Failure-Inducing Input", IEEE Transactions on
+ * Software Engineering 28(2), 2002, §3.
+ *
+ * @example
+ * const { properties: found } = walkSync(twoPhaseCommit, { mutation: 'vote-not-logged', shorten: false });
+ * const trace = found.find(({ name }) => name === 'agreement')?.trace;
+ * if (trace !== undefined) console.log(shortenTrace(trace, 'agreement').steps.length); // 6
+ */
+export function shortenTrace(trace: ActionsTaken, property: string): Trace {
+  const { model } = trace;
+  const { properties } = model.protocol;
+  const named = Object.hasOwn(properties, property) ? properties[property] : undefined;
+  const system = new System(model);
+  const work: Work = { stepsLeft: stepsTakenMax };
+  const asked = named && { name: property, property: named };
+  const attempt = asked && attempts(system, trace, work, asked);
+  const start = trace.cycle?.start ?? trace.steps.length;
+  const whole = attempt?.(
+    trace.steps.map(({ action }, at) => ({ action, isRepeated: at >= start })),
+  );
+  if (attempt === undefined || whole === undefined) throw notShown(trace, property);
+  const { path, actions, cycle } = withoutUnneeded(
+    withoutLoops(whole, attempt, work),
+    attempt,
+    work,
+  );
+  const taken = actions.map(({ action }) => action);
+  const shortened = { ...traceAlong(model, system, path, taken), ...(cycle && { cycle }) };
+  verifyTrace(shortened);
+  return shortened;
+}
+
+/** About 10 seconds. */
+const stepsTakenMax = 2_000_000;
+
+/** The remaining budget for attempts. */
+interface Work {
+  /** Each attempt uses as many steps as it takes. */
+  stepsLeft: number;
+}
+
+/** Removes paths from a state back to itself, the longest first, if they aren't needed. */
+function withoutLoops(whole: Way, attempt: Attempt, work: Work): Way {
+  let best = whole;
+  let places = placesOf(best.path);
+  for (let start = 0; start < best.actions.length; start += 1) {
+    let ends = placesAfter(start);
+    for (let end = ends.pop(); end !== undefined; end = ends.pop()) {
+      const { actions, path } = best;
+      if (actions[start]?.isRepeated !== actions[end - 1]?.isRepeated) continue;
+      if (work.stepsLeft <= 0) return best;
+      best = attempt([...actions.slice(0, start), ...actions.slice(end)]) ?? best;
+      if (best.path === path) continue;
+      places = placesOf(best.path);
+      ends = placesAfter(start);
+    }
+  }
+  return best;
+
+  /** The later indices of the state at an index. */
+  function placesAfter(start: number): number[] {
+    const same = places.get(slotKey(best.path[start] as Int32Array)) ?? [];
+    return same.filter((place) => place > start);
+  }
+}
+
+/** The indices of each state on a path, in order. */
+function placesOf(path: readonly Int32Array[]): ReadonlyMap<string, readonly number[]> {
+  const places = new Map<string, number[]>();
+  for (const [place, slots] of path.entries()) {
+    const key = slotKey(slots);
+    const same = places.get(key);
+    if (same === undefined) places.set(key, [place]);
+    else same.push(place);
+  }
+  return places;
+}
+
+/** Removes smaller and smaller parts, and finally single actions until each one is needed. */
+function withoutUnneeded(whole: Way, attempt: Attempt, work: Work): Way {
+  let best = whole;
+  let size = Math.ceil(best.actions.length / 2);
+  while (size >= 1 && work.stepsLeft > 0) {
+    const shorter = withoutParts(best, size, attempt, work);
+    const isDone = size === 1 && shorter === best;
+    best = shorter;
+    if (isDone) return best;
+    size = Math.ceil(Math.min(size, best.actions.length) / 2);
+  }
+  return best;
+}
+
+/** Works from the end to the start, because later steps depend on earlier ones. */
+function withoutParts(whole: Way, size: number, attempt: Attempt, work: Work): Way {
+  let best = whole;
+  for (let end = best.actions.length; end > 0; end = Math.min(end - size, best.actions.length)) {
+    if (work.stepsLeft <= 0) return best;
+    const { actions } = best;
+    const rest = [...actions.slice(0, Math.max(0, end - size)), ...actions.slice(end)];
+    best = attempt(rest) ?? best;
+  }
+  return best;
+}
+
+/** A property with its name. */
+interface Named<Kind extends Property> {
+  readonly name: string;
+  readonly property: Kind;
+}
+
+function attempts(
+  system: System,
+  { initial, cycle }: ActionsTaken,
+  work: Work,
+  { name, property }: Named<Property>,
+): Attempt {
+  const start = initialStates(system)[initial];
+  if (start === undefined) return () => undefined;
+  const go = goingFrom(system, start, work);
+  if (!isLiveness(property)) return pathAttempts(system, go, { name, property });
+  const asLasso = lassoAttempts(system, go, { name, property });
+  if (cycle !== undefined) return asLasso;
+  // Without a cycle, the behavior stays in its last state or violates the property however it
+  // continues.
+  const asPath = pathAttempts(system, go, { name, property });
+  return (wanted) => asLasso(wanted) ?? asPath(wanted);
+}
+
+function pathAttempts(system: System, go: Go, { name, property }: Named<Property>): Attempt {
+  const shows = testPathEnd(system, name, property, judges);
+  return (wanted) => {
+    const way = go(wanted, shows);
+    return way && shows(way.path) ? way : undefined;
+  };
+}
+
+function lassoAttempts(
+  system: System,
+  go: Go,
+  { name, property }: Named<LivenessProperty>,
+): Attempt {
+  const compiled = compileLiveness(system, name, property);
+  return (wanted) => {
+    const way = go(wanted);
+    if (way === undefined) return undefined;
+    const { path } = way;
+    const actions = way.actions.map(({ action }) => action);
+    const cycleStart = way.actions.filter(({ isRepeated }) => !isRepeated).length;
+    const fairBecause = fairnessReasons(system, compiled, { path, actions, cycleStart });
+    if (fairBecause === undefined) return undefined;
+    const rolled = rolledUp({ states: path, actions, cycleStart }, sameSlots);
+    return {
+      path: rolled.states,
+      actions: rolled.actions.map((action, at) => ({
+        action,
+        isRepeated: at >= rolled.cycleStart,
+      })),
+      cycle: { start: rolled.cycleStart, fairBecause },
+    };
+  };
+}
+
+/**
+ * Takes the enabled actions, to the end or until `isEnough`. Undefined if the path would continue from a
+ * state outside the constraint, where a check stops as well.
+ */
+type Go = (wanted: readonly Wanted[], isEnough?: PathEndTest) => Way | undefined;
+
+function goingFrom(system: System, start: Int32Array, work: Work): Go {
+  const { constraint } = system.stateSlots.model.protocol;
+  const isInside =
+    constraint === undefined
+      ? () => true
+      : testPathEnd(
+          system,
+          'constraint',
+          { kind: 'reachable', says: '', holds: constraint },
+          judges,
+        );
+  const textOf = memoizeLast((action: Action) => jsonKey(action));
+  const sink = new Successors();
+  return (wanted, isEnough) => {
+    const [actions, path]: [Wanted[], Int32Array[]] = [[], [start]];
+    for (const one of wanted) {
+      if (isEnough?.(path) === true) return { actions, path };
+      if (!isInside(path)) return undefined;
+      work.stepsLeft -= 1;
+      const next = stepsFrom(system, path.at(-1) as Int32Array, sink).find(
+        (other) => textOf(other.action) === textOf(one.action),
+      );
+      if (next === undefined) continue;
+      actions.push({ ...one, action: next.action });
+      path.push(next.slots);
+    }
+    return isEnough !== undefined || isInside(path) ? { actions, path } : undefined;
+  };
+}
+
+function notShown({ steps }: ActionsTaken, property: string): FaultlineError {
+  return new FaultlineError(
+    'FL503',
+    `The trace, ${steps.length} steps long, does not show the property "${property}".`,
+    'name the property that it violates or witnesses.',
+  );
+}

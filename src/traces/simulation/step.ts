@@ -1,0 +1,443 @@
+import { FaultlineError } from '../../errors.ts';
+import type { Partition } from '../../protocol/faults.ts';
+import type { Model } from '../../protocol/model.ts';
+import type { Protocol } from '../../protocol/protocol.ts';
+import type { Envelope } from '../../protocol/role.ts';
+import type { ProcessLook, SharedResource, View } from '../../protocol/view.ts';
+import type { StateRecord } from '../../engine/system/view.ts';
+import {
+  ModelStepper,
+  type Choice,
+  type Enabled,
+  type Judgement,
+  type PartTaken,
+} from './stepper.ts';
+import {
+  stepWith,
+  type Trace,
+  type TraceCycle,
+  type TraceStep,
+} from '../../engine/verdict/trace.ts';
+import { chartsAfter, statePaths, type ChartNow } from './chart-now.ts';
+import { readCauses, type ReadCauses } from './property-reads.ts';
+import {
+  across,
+  begunIn,
+  inFlightIfHeld,
+  messagesIn,
+  replayed,
+  trafficOf,
+  type Replayed,
+  type Traffic,
+} from './traffic.ts';
+
+/** Where a step is in its run. */
+interface StepPlace {
+  /** Its index in the run. */
+  readonly id: number;
+  readonly before: Step;
+  readonly taken: TraceStep & Effects;
+}
+
+/** Where a step is in the state space. */
+interface Position {
+  readonly stepper: ModelStepper;
+  readonly slots: Int32Array;
+  /** The index among the actions that were enabled, or the number of the initial state. */
+  readonly choice: number;
+}
+
+/** An action with its effects, whether it was taken or can be. Traces don't record whether it changes nothing. */
+export type Effects = Omit<TraceStep, 'state'> & Partial<Pick<Choice, 'isIdle'>>;
+
+/** A step that is not an initial state. */
+export type TakenStep = Step & Pick<StepPlace, 'before' | 'taken'>;
+
+/**
+ * A step of a run and the state after it, or an initial state. It answers every question about itself; each value is
+ * computed on first use.
+ *
+ * If the spec throws an error, `problem` has it, and the values that need the failing function are empty.
+ */
+export class Step {
+  readonly model: Model;
+  /** The index in its run. */
+  readonly id: number;
+  /** The step before; undefined for an initial state. */
+  readonly before: Step | undefined;
+  /** The action with its effects, as plain data; undefined for an initial state. */
+  readonly taken: StepPlace['taken'] | undefined;
+  /** The number of steps from the initial state. */
+  readonly depth: number;
+  /** The partition after the step; undefined if the network is connected. */
+  readonly partition: Partition | undefined;
+  #position: Position | undefined;
+  #initial: number | undefined;
+  #traffic: Traffic | undefined;
+  #cutOff: readonly Envelope[] | undefined;
+  #replayed: Replayed | undefined;
+  #state: StateRecord | undefined;
+  #view: View | undefined;
+  #enabled: readonly Enabled[] | undefined;
+  #judged: readonly Judgement[] | undefined;
+  #problem: unknown;
+  #looks: StateLooks | undefined;
+  #derived: Readonly<Record<string, unknown>> | undefined;
+  #causes: ReadCauses | undefined;
+  #charts: readonly ChartNow[] | undefined;
+  #visited: readonly ReadonlySet<string>[] | undefined;
+  #truths: readonly Truth[] | undefined;
+  #trace: Trace | undefined;
+  #answers: Map<(view: View) => boolean, boolean> | undefined;
+
+  /**
+   * @param origin - Its position or, for a step of a trace, the trace. The position is then found on first use: text and
+   * most pictures don't need it.
+   */
+  constructor(origin: Position | Trace, place?: StepPlace) {
+    if ('stepper' in origin) this.#position = origin;
+    else if (place === undefined) [this.#initial, this.#state] = [origin.initial, origin.start];
+    this.model = 'stepper' in origin ? origin.stepper.model : origin.model;
+    this.id = place?.id ?? 0;
+    this.before = place?.before;
+    this.taken = place?.taken;
+    this.depth = place === undefined ? 0 : place.before.depth + 1;
+    this.partition = place && partitionAfter(place);
+  }
+
+  /**
+   * The step that an enabled action leads to.
+   *
+   * @param id - Its index in the run. In a run without branches, that is its depth.
+   */
+  after(choice: number, taken: Enabled, id = this.depth + 1): Step {
+    return new Step(
+      { stepper: this.stepper, slots: taken.slots, choice },
+      { id, before: this, taken },
+    );
+  }
+
+  /** Whether an action leads to it, so that it is not an initial state. */
+  isTaken(): this is TakenStep {
+    return this.taken !== undefined;
+  }
+
+  get stepper(): ModelStepper {
+    return this.#located.stepper;
+  }
+
+  get slots(): Int32Array {
+    return this.#located.slots;
+  }
+
+  /** The index among the actions that were enabled, or the number of the initial state. */
+  get choice(): number {
+    return this.#initial ?? this.#located.choice;
+  }
+
+  get #located(): Position {
+    for (const step of this.#pathSince((one) => one.#position)) step.#position = positionOf(step);
+    return this.#position as Position;
+  }
+
+  /** The steps from the initial state to this one, both included. */
+  get path(): readonly Step[] {
+    return [...backwards(this)].reverse();
+  }
+
+  /** The state after the step, as plain data. */
+  get state(): StateRecord {
+    return this.taken?.state ?? (this.#state ??= this.stepper.record(this.slots));
+  }
+
+  /** The state after the step, as properties see it. */
+  get view(): View {
+    return (this.#view ??= this.stepper.view(this.slots));
+  }
+
+  /** The actions that are enabled after the step. */
+  get enabled(): readonly Enabled[] {
+    return (this.#enabled ??= this.#listed(() => this.stepper.enabled(this.slots)));
+  }
+
+  /** The result of each property after the step. */
+  get judged(): readonly Judgement[] {
+    return (this.#judged ??= this.#listed(() =>
+      this.stepper.judge(this.path.map(({ slots }) => slots)),
+    ));
+  }
+
+  /** The error that the spec throws after the step; undefined if there is none. */
+  get problem(): unknown {
+    // Reading these finds it.
+    void [this.enabled, this.judged];
+    return this.#problem;
+  }
+
+  #listed<Item>(workOut: () => readonly Item[]): readonly Item[] {
+    try {
+      return workOut();
+    } catch (error) {
+      this.#problem ??= error;
+      return [];
+    }
+  }
+
+  /** The names of the properties that the step violates. */
+  get violated(): readonly string[] {
+    return this.judged
+      .filter(({ property, is }) => is === false && property.kind !== 'reachable')
+      .map(({ name }) => name);
+  }
+
+  /** The values that each violated property read, as `process field`, with the names of these properties. */
+  get causes(): ReadCauses {
+    return (this.#causes ??= readCauses(this));
+  }
+
+  /** Whether a predicate of the spec is true after the step. */
+  satisfies(holds: (view: View) => boolean): boolean {
+    this.#answers ??= new Map();
+    const answer = this.#answers.get(holds) ?? holds(this.view);
+    this.#answers.set(holds, answer);
+    return answer;
+  }
+
+  /** How the processes look after the step, as the spec declares it. */
+  get looks(): StateLooks {
+    return (this.#looks ??= looksOf(this.model.protocol, this.view));
+  }
+
+  /** The derived values that the spec defines, by name. An error becomes its message. */
+  get derived(): Readonly<Record<string, unknown>> {
+    return (this.#derived ??= Object.fromEntries(
+      Object.entries(this.model.protocol.aliases).map(([name, valueOf]) => {
+        try {
+          return [name, valueOf(this.view)];
+        } catch (error) {
+          return [name, String(error)];
+        }
+      }),
+    ));
+  }
+
+  /** Which messages the step sends, delivers and loses, and which are in flight after it. */
+  get traffic(): Traffic {
+    for (const step of this.#pathSince((one) => one.#traffic)) step.#traffic = trafficOf(step);
+    return this.#traffic as Traffic;
+  }
+
+  /** Whether a process receives a message. A set holds each message once, so it delivers a duplicate immediately. */
+  get isDelivery(): boolean {
+    const kind = this.taken && begunIn(this.taken.action).kind;
+    return kind === 'deliver' || (kind === 'duplicate' && this.model.network.order === 'set');
+  }
+
+  /** The messages that a partition holds until it heals: those in flight when it starts, or else those sent into it. */
+  get held(): readonly Envelope[] {
+    const { partition, taken } = this;
+    if (partition === undefined || taken === undefined || this.#dropsMessages) return [];
+    const isNew = taken.action.kind === 'partition';
+    return across(partition, isNew ? taken.state.messages : messagesIn(taken.changes, 'sent'));
+  }
+
+  /**
+   * The messages that a partition drops: those in flight when it starts, or else those sent into it.
+   *
+   * Cost: during such a partition, two steps of the reference interpreter.
+   */
+  get cutOff(): readonly Envelope[] {
+    const { partition } = this;
+    if (partition === undefined || !this.isTaken()) return [];
+    const { action, changes } = this.taken;
+    if (action.kind === 'partition') return messagesIn(changes, 'gone');
+    if (!this.#dropsMessages || !('process' in action)) return [];
+    return (this.#cutOff ??= across(partition, inFlightIfHeld(this, this.before.#again)));
+  }
+
+  get #dropsMessages(): boolean {
+    return this.model.faults.partition?.messages === 'dropped';
+  }
+
+  get #again(): Replayed {
+    for (const step of this.#pathSince((one) => one.#replayed)) {
+      step.#replayed = replayed(step, step.before && step.before.#replayed);
+    }
+    return this.#replayed as Replayed;
+  }
+
+  /** The states that the step enters and the transitions that it takes. */
+  get parts(): readonly PartTaken[] {
+    const { before, taken } = this;
+    if (before === undefined || taken === undefined) return [];
+    return this.stepper.partsTaken(before.slots, taken.action);
+  }
+
+  /** The parts that each enabled action would go through. */
+  get nextParts(): readonly (readonly PartTaken[])[] {
+    return this.enabled.map(({ action }) => this.stepper.partsTaken(this.slots, action));
+  }
+
+  /** The statecharts of all processes after the step. */
+  get charts(): readonly ChartNow[] {
+    return (this.#charts ??= chartsAfter(this));
+  }
+
+  /** The paths of the states that each process has entered so far. */
+  get visited(): readonly ReadonlySet<string>[] {
+    for (const step of this.#pathSince((one) => one.#visited)) {
+      const earlier = step.before?.visited;
+      step.#visited = step.state.processes.map(({ state }, index) => {
+        const known = earlier?.[index] ?? new Set();
+        const paths = statePaths(state);
+        return paths.every((path) => known.has(path)) ? known : new Set([...known, ...paths]);
+      });
+    }
+    return this.#visited ?? [];
+  }
+
+  /** The results of every property along the run. */
+  get truths(): readonly Truth[] {
+    for (const step of this.#pathSince((one) => one.#truths)) {
+      const earlier = step.before?.truths;
+      step.#truths = Object.keys(this.model.properties).map((_, index) =>
+        withResult(earlier?.[index] ?? [], step.judged[index], step.depth),
+      );
+    }
+    return this.#truths ?? [];
+  }
+
+  /** The end of the path whose values aren't known yet. A recursion would be too deep for a long run. */
+  #pathSince(known: (step: Step) => unknown): readonly Step[] {
+    const path: Step[] = [];
+    for (const step of backwards(this)) {
+      if (known(step) !== undefined) break;
+      path.push(step);
+    }
+    return path.reverse();
+  }
+
+  /**
+   * The run up to this step, as a trace.
+   *
+   * @param cycle - The cycle at its end, if it has one.
+   */
+  traceWith(cycle: TraceCycle | undefined): Trace {
+    if (this.#trace !== undefined && this.#trace.cycle === cycle) return this.#trace;
+    const [start, ...steps] = this.path;
+    this.#trace = {
+      model: this.model,
+      initial: start?.choice ?? 0,
+      start: (start ?? this).state,
+      steps: steps.flatMap(({ taken }) => taken ?? []),
+      ...(cycle !== undefined && { cycle }),
+    };
+    ends.set(this.#trace, this);
+    return this.#trace;
+  }
+}
+
+/** Traces are immutable, and most are shown in several ways. */
+const ends = new WeakMap<Trace, Step>();
+
+/** The last step of a trace, or its initial state if it has no steps. The opposite of {@link Step.traceWith}. */
+export function endOf(trace: Trace): Step {
+  const end =
+    ends.get(trace) ??
+    trace.steps.reduce(
+      (before, taken) => new Step(trace, { id: before.id + 1, before, taken }),
+      new Step(trace),
+    );
+  ends.set(trace, end);
+  return end;
+}
+
+/** The steps of a trace, without the initial state. Everything that shows a trace reads these. */
+export function stepsOf(trace: Trace): readonly TakenStep[] {
+  return endOf(trace).path.filter((step) => step.isTaken());
+}
+
+function partitionAfter({ before, taken: { action } }: StepPlace): Partition | undefined {
+  if (action.kind === 'partition') return action;
+  return action.kind === 'heal' ? undefined : before.partition;
+}
+
+/** Finds a step of a trace in the state space. The position of the step before it is known. */
+function positionOf(step: Step): Position {
+  if (!step.isTaken()) {
+    const stepper = new ModelStepper(step.model);
+    return { stepper, slots: stepper.starts[step.choice] as Int32Array, choice: step.choice };
+  }
+  const { stepper, enabled } = step.before;
+  const found = stepWith(enabled, step.taken.action);
+  if (found !== undefined) return { stepper, slots: found.slots, choice: enabled.indexOf(found) };
+  throw new FaultlineError(
+    'FL505',
+    `There is no such action "${step.taken.label}" here.`,
+    'use a trace that was found or replayed with this protocol.',
+  );
+}
+
+/** A step and all steps before it, the latest first. */
+function* backwards(last: Step): Iterable<Step> {
+  for (let step: Step | undefined = last; step !== undefined; step = step.before) yield step;
+}
+
+/** How the processes of a state look, by their ids, and what they share. */
+export interface StateLooks {
+  readonly processes: Readonly<Record<string, ProcessLook>>;
+  readonly resource: SharedResource | undefined;
+}
+
+/** Evaluates the looks that a protocol declares. */
+export function looksOf({ looks, resource }: Protocol, view: View): StateLooks {
+  const lookOf = (process: View['processes'][number]): ProcessLook => {
+    try {
+      return looks[process.role]?.(process, view) ?? {};
+    } catch (error) {
+      // An error in a look must not hide the picture.
+      return { badge: String(error) };
+    }
+  };
+  return {
+    processes: Object.fromEntries(
+      view.processes.map((process) => [process.id, lookOf(process)] as const),
+    ),
+    resource: resource?.(view),
+  };
+}
+
+/** The results of a property along a run, with equal neighbors merged. Undefined if the spec throws an error. */
+export type Truth = readonly ValueRange<Judgement | undefined>[];
+
+function withResult(truth: Truth, value: Judgement | undefined, depth: number): Truth {
+  const last = truth.at(-1);
+  return last !== undefined && last.value?.is === value?.is
+    ? [...truth.slice(0, -1), { ...last, to: depth }]
+    : [...truth, { from: depth, to: depth, value }];
+}
+
+/** Consecutive steps with the same value. */
+export interface ValueRange<Value> {
+  /** The first and last step, counted from 0. */
+  readonly from: number;
+  readonly to: number;
+  readonly value: Value;
+}
+
+/**
+ * Merges equal neighbors.
+ *
+ * @param values - One value per step.
+ */
+export function valueRanges<Value>(
+  values: readonly Value[],
+  isSame: (one: Value, other: Value) => boolean,
+): readonly ValueRange<Value>[] {
+  const begins = [...values.keys()].filter(
+    (step) => step === 0 || !isSame(values[step - 1] as Value, values[step] as Value),
+  );
+  return begins.map((from, index) => {
+    return { from, to: (begins[index + 1] ?? values.length) - 1, value: values[from] as Value };
+  });
+}

@@ -1,0 +1,230 @@
+import { Successors, sameSlots } from '../../engine/explore/transition-system.ts';
+import type { Model } from '../../protocol/model.ts';
+import { isLiveness, type Property } from '../../protocol/property.ts';
+import type { ProcessId } from '../../protocol/role.ts';
+import type { View } from '../../protocol/view.ts';
+import type { LocalStep, RecheckOptions } from '../../engine/statechart/local-step.ts';
+import type { Action } from '../../engine/system/action.ts';
+import { System } from '../../engine/system/system.ts';
+import { stateRecord, viewOf, type StateRecord } from '../../engine/system/view.ts';
+import { judges } from '../../engine/refinement.ts';
+import {
+  judgeLasso,
+  type CompiledLiveness,
+  type LassoJudgement,
+  type SlotLasso,
+} from '../../engine/verdict/liveness.ts';
+import {
+  compileLiveness,
+  showsWitness,
+  testPathEnd,
+  violatedBy,
+  type PathEndTest,
+} from '../../engine/verdict/property-kinds.ts';
+import {
+  changesBetween,
+  initialStates,
+  slotsNow,
+  stepsFrom,
+  stepWith,
+  textsOf,
+  traceAlong,
+  type Change,
+  type SystemStep,
+  type Trace,
+  type TraceStep,
+} from '../../engine/verdict/trace.ts';
+
+/** An enabled action. */
+export interface Choice extends Omit<TraceStep, 'state'> {
+  /**
+   * Whether it leaves the whole state unchanged. A partition changes the state although it changes no
+   * process.
+   */
+  readonly isIdle: boolean;
+}
+
+/** The result of a property at the end of a run. */
+export interface Judgement {
+  readonly name: string;
+  readonly property: Property;
+  /**
+   * - `true`, `false`: the value in the current state or, for a step invariant, for the last step. `false`
+   *   for a `deadlockFree` property means a deadlock.
+   * - `no step`: a step invariant, and the last step changed nothing.
+   * - `not judged`: a liveness property, which needs a whole behavior.
+   */
+  readonly is: boolean | 'no step' | 'not judged';
+}
+
+/** An enabled action with the next state. */
+export interface Enabled extends Choice, TraceStep {
+  readonly slots: Int32Array;
+}
+
+/** A part of a chart that a step uses. */
+export interface PartTaken {
+  readonly process: ProcessId;
+  readonly kind: 'state' | 'transition';
+  /** The path of a state, or the position of a transition such as `prepared.on.commit[1]`. */
+  readonly name: string;
+}
+
+/**
+ * Computes the steps of a model and evaluates its properties. It stores no run, so the caller keeps the slots
+ * of the states.
+ *
+ * Cost: one expansion for each list of enabled actions.
+ */
+export class ModelStepper {
+  readonly model: Model;
+  /** The slots of the initial states, in order. */
+  readonly starts: readonly Int32Array[];
+  readonly #system: System;
+  readonly #sink = new Successors();
+  readonly #tests: ReadonlyMap<string, PathEndTest>;
+  /** Compiled on first use. */
+  readonly #liveness = new Map<string, CompiledLiveness>();
+
+  constructor(model: Model, recheck?: RecheckOptions) {
+    this.model = model;
+    const system = new System(model, recheck);
+    this.#system = system;
+    this.starts = initialStates(system);
+    this.#tests = new Map(
+      Object.entries(model.properties).map(([name, property]) => [
+        name,
+        testPathEnd(system, name, property, judges),
+      ]),
+    );
+  }
+
+  /**
+   * The enabled actions of a state, always in the same order. Those that change nothing come last.
+   *
+   * @throws FaultlineError `FL2xx` if a chart throws an error in one of the steps.
+   */
+  enabled(slots: Int32Array): readonly Enabled[] {
+    return this.#stepsFrom(slots).map((step) => this.#described(slots, step));
+  }
+
+  /** The enabled action with this index, if there is one. */
+  enabledAt(slots: Int32Array, place: number): Enabled | undefined {
+    const step = this.#stepsFrom(slots)[place];
+    return step && this.#described(slots, step);
+  }
+
+  /** A state as plain data. */
+  record(slots: Int32Array): StateRecord {
+    return stateRecord(this.#system, slots);
+  }
+
+  /**
+   * The states that a step enters and the transitions that it takes, in the chart of the acting process.
+   *
+   * Cost: one expansion.
+   *
+   * @param slots - The state in which the action is enabled.
+   */
+  partsTaken(slots: Int32Array, action: Action): readonly PartTaken[] {
+    if (!('process' in action)) return [];
+    const { process } = action;
+    return [...new Set(this.localStep(slots, action)?.visited)].map(({ kind, name }) => {
+      return { process, kind, name };
+    });
+  }
+
+  /**
+   * What the acting process does in a step, including messages that are in flight already. Undefined if no process acts.
+   *
+   * Cost: one expansion.
+   */
+  localStep(slots: Int32Array, action: Action): LocalStep | undefined {
+    const id = stepWith(this.#stepsFrom(slots), action)?.id;
+    return id === undefined ? undefined : this.#system.stepIn(id, slots);
+  }
+
+  /** A state as properties see it. */
+  view(slots: Int32Array): View {
+    const now = slotsNow(this.#system, slots);
+    return viewOf({
+      stateSlots: this.#system.stateSlots,
+      slots: now,
+      side: 0,
+      ask: () => undefined,
+    });
+  }
+
+  /**
+   * Evaluates all properties at the end of a path.
+   *
+   * @param path - The slots of its states, from an initial state on.
+   */
+  judge(path: readonly Int32Array[]): readonly Judgement[] {
+    return Object.entries(this.model.properties).map(([name, property]) => ({
+      name,
+      property,
+      is: this.#judge(name, property, path),
+    }));
+  }
+
+  /**
+   * Evaluates a liveness property on an infinite behavior.
+   *
+   * @param lasso - Its last state must equal the first state of its cycle.
+   * @returns Undefined if the model has no liveness property with this name.
+   */
+  judgeForEver(name: string, lasso: SlotLasso): LassoJudgement | undefined {
+    const property = this.model.properties[name];
+    if (property === undefined || !isLiveness(property)) return undefined;
+    const compiled = this.#liveness.get(name) ?? compileLiveness(this.#system, name, property);
+    this.#liveness.set(name, compiled);
+    return judgeLasso(this.#system, compiled, lasso);
+  }
+
+  /** See {@link violatedBy}. */
+  violatedBy(path: Parameters<typeof violatedBy>[1]): ReturnType<typeof violatedBy> {
+    return violatedBy(this.#system, path, judges);
+  }
+
+  /** Turns a path into a trace. */
+  trace(path: readonly Int32Array[], actions: readonly Action[]): Trace {
+    return traceAlong(this.model, this.#system, path, actions);
+  }
+
+  #stepsFrom(slots: Int32Array): readonly SystemStep[] {
+    return stepsFrom(this.#system, slots, this.#sink);
+  }
+
+  /**
+   * Describes a step. Its state and changes are computed on first access, because most steps of a long run are never
+   * displayed.
+   */
+  #described(from: Int32Array, { action, slots }: SystemStep): Enabled {
+    let known: readonly Change[] | undefined;
+    let state: StateRecord | undefined;
+    const stateAfter = () => (state ??= this.record(slots));
+    const changes = () => (known ??= changesBetween(this.record(from), stateAfter()));
+    return {
+      action,
+      slots,
+      ...textsOf(this.model, action),
+      isIdle: sameSlots(from, slots),
+      get changes() {
+        return changes();
+      },
+      get state() {
+        return stateAfter();
+      },
+    };
+  }
+
+  #judge(name: string, property: Property, path: readonly Int32Array[]): Judgement['is'] {
+    if (isLiveness(property)) return 'not judged';
+    const shows = (this.#tests.get(name) as PathEndTest)(path);
+    if (showsWitness(property.kind)) return shows;
+    const [before, here] = [path.at(-2), path.at(-1) as Int32Array];
+    const isStill = before === undefined || sameSlots(before, here);
+    return property.kind === 'stepInvariant' && isStill ? 'no step' : !shows;
+  }
+}
