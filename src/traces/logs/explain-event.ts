@@ -406,7 +406,7 @@ export class EventExplainer {
   /** Compares an emission with those of the chart's last step. */
   #emitted(explanation: Explanation, id: ProcessId, data: EventData): Explanation | string {
     const owed = explanation.owed.get(id) ?? [];
-    const at = owed.findIndex((one) => isSameData(one, data));
+    const at = owed.findIndex((one) => isSameEvent(one, data));
     if (at < 0) {
       // The fields matter only if the rest is the same.
       const isAlike = owed.some((one) => emissionText(one) === emissionText(data));
@@ -425,7 +425,7 @@ export class EventExplainer {
     const sender = String(from);
     if (this.isHidden(sender, 'sent')) return false;
     return (owed.get(sender) ?? []).some((one) =>
-      isSameData(one, { ...message, to: event.process }),
+      isSameEvent(one, { ...message, to: event.process }),
     );
   }
 
@@ -551,7 +551,7 @@ function emissionsOf({ emissions }: LocalStep): readonly EventData[] {
 }
 
 /** Whether two messages or observations are equal. */
-export function isSameData(left: EventData, right: EventData): boolean {
+export function isSameEvent(left: EventData, right: EventData): boolean {
   return left.type === right.type && canonical(left, 'a message') === canonical(right, 'a message');
 }
 

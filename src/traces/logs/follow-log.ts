@@ -4,7 +4,7 @@ import type { Action, EventData } from '../../engine/system/action.ts';
 import { replaced, type ReferenceState } from '../../engine/reference/reference-steps.ts';
 import {
   EventExplainer,
-  isSameData,
+  isSameEvent,
   processIn,
   type Explanation,
   type FollowedStep,
@@ -186,7 +186,7 @@ export class LogFollower {
       (one) =>
         one.event.kind === 'received' &&
         one.event.process === event.process &&
-        isSameData(one.event.message, event.message),
+        isSameEvent(one.event.message, event.message),
     );
     return (
       !isRepeated &&
