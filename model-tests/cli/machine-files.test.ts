@@ -70,12 +70,16 @@ a text whose line is not indented\`);
   'partly/promise.ts': `${xstate}(async () => chrome.storage.get())();\nchrome.tabs.query();\nexport const one = ${machine('5')};`,
   'partly/unfinished.ts': 'export const table = {',
   'partly/syntax.ts': `${xstate}import { table } from './unfinished';\nconsole.log(table);\nexport const one = ${machine('5')};`,
-  'project/.git/HEAD': '',
-  'project/page.ts': "send({ type: 'EDIT' }); send({ type: 'SAVE', title: 'a' });",
-  'project/note.ts': `import { assign, createMachine } from 'xstate';
-    type Events = | { type: 'EDIT' } | { type: 'SAVE'; title: string } | { type: 'CLOSE' } | { type: 'PRINT' };
-    export const one = createMachine({ context: { title: 'none' }, initial: 'a', states: {
-      a: { on: { EDIT: 'b' } }, b: { on: { SAVE: { target: 'c', actions: assign({ title: 'new' }) } } }, c: { on: { CLOSE: 'a' } } } });`,
+  // What only looks like code stays as it is.
+  'texts.ts': `${xstate}export const hint = "Set process.env.SHOP_KEY first.";\nexport const one = ${machine("'import.meta.url'.length + `process.env.DB_URL`.length - 28")};`,
+  'quoted.ts': `${xstate}export const sample = \`\nimport { produce } from 'immer';\nconstructor(@inject log) {}\`;\nexport const one = ${machine('5')};`,
+  'unset.ts': `${xstate}export const one = ${machine('Number(process.env.SHOP_ID ?? 5)')};`,
+  'place/five': 'five!',
+  'place/size.cjs': "exports.size = require('node:fs').readFileSync(`${__dirname}/five`).length;",
+  'place.ts': `#!/usr/bin/env node\n${xstate}import { size } from './place/size.cjs';\nexport const one = ${machine("import.meta.url.endsWith('/place.ts') ? size : 0")};`,
+  'keyed.ts': `${xstate}import { defineProtocol, role } from 'faultline';
+    if (process.env.SHOP_KEY === undefined) throw new Error('no key');
+    export const shop = defineProtocol({ id: 'shop', title: 'Shop', roles: () => ({ one: role(${machine('5')}) }) });`,
   'started.ts':
     "import { createActor, createMachine } from 'xstate';\nconst one = createMachine({ initial: 'b', states: { a: {} } });\nexport default createActor(one).start();",
   'inside.ts': `${xstate}let count = 0;\nfunction make() { return ${machine('count')}; }\nexport const size = 5;`,
@@ -105,6 +109,10 @@ describe('a file with a machine', () => {
     'raw.ts',
     'usual.ts',
     'secret.ts',
+    'texts.ts',
+    'quoted.ts',
+    'unset.ts',
+    'place.ts',
     'hidden.ts',
     'function.ts',
     'dice.ts',
@@ -148,6 +156,7 @@ describe('a file that can be loaded only in part', () => {
     ['log.ts', "Cannot find package 'database'"],
     ['syntax.ts', 'partly/unfinished.ts: Expected identifier but found end of file'],
     ['promise.ts', 'chrome is not defined'],
+    ['../secret.ts', 'VITE_API_KEY isn\'t set, and is assumed to be "VITE_API_KEY"'],
   ])('is checked, with the assumption: %s', async (file, reason) => {
     const { code, says } = await check(`partly/${file}`);
     expect(says).toContain(`loaded only in part: ${reason}`);
@@ -172,8 +181,7 @@ it('checks a machine whose first context is drawn when it loads, and says so', a
   expect([code, says]).toEqual([0, expect.stringContaining(reason)]);
 });
 
-it('compares a machine with its types and with the rest of its project', async () => {
-  const { says } = await check('project/note.ts');
-  expect(says).toContain('nothing in the project sends CLOSE, which alone leads out of c');
-  expect(says).toContain('no state handles PRINT');
+it('makes up a key that a protocol needs to load, and says so', async () => {
+  const { code, says } = await check('keyed.ts');
+  expect([code, says]).toEqual([0, expect.stringContaining("SHOP_KEY isn't set")]);
 });

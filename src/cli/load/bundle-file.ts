@@ -1,19 +1,17 @@
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
-import { basename, dirname, extname, join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { parseEnv } from 'node:util';
 import {
   build,
   type BuildFailure,
-  type Loader,
   type OnResolveArgs,
   type OnResolveResult,
   type Plugin,
-  transform,
 } from '#esbuild';
 import { decodeText, parseLenientJson } from '../../report/decode-text.ts';
-import { hiddenMachines } from './spec-exports.ts';
+import { userFiles } from './user-files.ts';
 import { requireXStateOf } from './xstate-version.ts';
 
 /** An ES module. */
@@ -113,7 +111,7 @@ export async function bundlePartly(
 }
 
 /** The variables that Vite takes from the `.env` files of a project. */
-function viteVariables(folder: string): Readonly<Record<string, string | boolean>> {
+export function viteVariables(folder: string): Readonly<Record<string, string | boolean>> {
   let root = folder;
   while (!existsSync(join(root, 'package.json')) && root !== dirname(root)) root = dirname(root);
   // A fresh clone has only the example.
@@ -394,123 +392,4 @@ function unbuiltPackage({ path, resolveDir }: OnResolveArgs): OnResolveResult | 
     return file === undefined ? undefined : { path: file };
   }
   return undefined;
-}
-
-const loaders = {
-  '.ts': 'ts',
-  '.mts': 'ts',
-  '.cts': 'ts',
-  '.tsx': 'tsx',
-  '.js': 'jsx',
-  '.mjs': 'jsx',
-  '.cjs': 'jsx',
-  '.jsx': 'jsx',
-} as const;
-
-/**
- * Loads a file as esbuild does, but with its own path in `import.meta` and `__dirname`, wherever the bundle runs.
- *
- * @param main - The user's file itself, of which all machines are wanted.
- * @param draft - The text to use instead of the file's.
- */
-const userFiles = (main: string, draft?: string): Plugin => ({
-  name: 'user files',
-  setup: (bundling) => {
-    bundling.onLoad({ filter: /./, namespace: 'file' }, async ({ path }) => {
-      const typed = path === main ? draft : undefined;
-      if (extname(path).toLowerCase() === '.json') {
-        const value = parseLenientJson(typed ?? decodeText(readFileSync(path)));
-        return { contents: JSON.stringify(value), loader: 'json' };
-      }
-      const loader = loaders[extname(path).toLowerCase() as keyof typeof loaders] as
-        Loader | undefined;
-      if (loader === undefined) return asset;
-      const text = typed ?? decodeText(readFileSync(path));
-      const contents =
-        withPlaces(text, path) + immerSetup(text) + (path === main ? exportOfHidden(text) : '');
-      return { ...(await withOldDecorators(contents, loader, path)), resolveDir: dirname(path) };
-    });
-    // Vite's way to import the text or the address of a file, for example.
-    bundling.onResolve({ filter: /\?(?:inline|raw|react|url|worker)$/ }, (file) => ({
-      path: file.path.startsWith('.') ? join(file.resolveDir, file.path) : file.path,
-      namespace: 'asset',
-    }));
-    bundling.onLoad({ filter: /./, namespace: 'asset' }, ({ path }) => {
-      const [file = '', query] = path.split(/\?(?=\w+$)/);
-      if (query === 'worker')
-        return {
-          contents: 'export default class extends EventTarget { postMessage() {} terminate() {} }',
-        };
-      const isText = query === 'raw' && existsSync(file);
-      if (isText) return { contents: decodeText(readFileSync(file)), loader: 'text' };
-      return query === 'url' ? { contents: `/${basename(file)}`, loader: 'text' } : asset;
-    });
-  },
-});
-
-/**
- * Compiles a file with decorators on parameters, as NestJS has them. Only TypeScript's older decorators allow that, and
- * esbuild reads no tsconfig.json for a file that a plugin has found.
- */
-async function withOldDecorators(contents: string, loader: Loader, sourcefile: string) {
-  if (!loader.startsWith('ts') || !/\bconstructor\s*\([^)]*?(?<![\w'"])@\w/.test(contents))
-    return { contents, loader };
-  const tsconfigRaw = { compilerOptions: { experimentalDecorators: true } };
-  const options = {
-    loader,
-    sourcefile,
-    tsconfigRaw,
-    sourcemap: 'inline',
-    jsx: 'preserve',
-  } as const;
-  return { contents: (await transform(contents, options)).code, loader: 'jsx' as const };
-}
-
-/** Enables Immer's plugins for a file that uses Immer. An application does so when it starts, in a file that isn't loaded. */
-function immerSetup(text: string): string {
-  if (!/^import\s(?!type\b)[^;'"]*\bproduce[^;'"]*['"]immer['"]/m.test(text)) return '';
-  return `\nimport { enableMapSet as $enableMapSet, enablePatches as $enablePatches } from 'immer';\n$enableMapSet();\n$enablePatches();`;
-}
-
-/** An export of the machines that a file makes at its top level and doesn't export. */
-function exportOfHidden(text: string): string {
-  // Only in an ES module: another one has a single export.
-  if (!/^(?:import|export)\b/m.test(text)) return '';
-  const statements = text.split(/^(?=[A-Za-z@])/m);
-  const names = statements.flatMap((statement) => {
-    const name = /^(?:const|let|var) (\w+)\b[^=]*=/.exec(statement)?.[1];
-    return name !== undefined && /\bcreateMachine\(/.test(statement) ? [name] : [];
-  });
-  // The line may be in a comment or a function.
-  const fields = names.map((name) => `...(typeof ${name} !== 'undefined' && { ${name} })`);
-  return names.length === 0 ? '' : `\nexport const ${hiddenMachines} = { ${fields.join(', ')} };`;
-}
-
-/** Styles, pictures and whatever else only a bundler understands: no machine depends on them. */
-const asset = { contents: 'module.exports = {};' };
-
-/**
- * Keys and addresses of services, which a program reads from its environment when it loads, and which others don't have.
- * No machine depends on their values.
- */
-function withSecrets(text: string): string {
-  const reads =
-    /(?<!delete\s+)\b(?:import\.meta|process)\.env\.(\w*(?:KEY|TOKEN|SECRET|ID|(URL|URI|HOST|ENDPOINT)))\b(?!\s*=[^=])/g;
-  return text.replaceAll(reads, (read, name: string, isAddress: string | undefined) => {
-    return `(${read} ?? ${JSON.stringify(isAddress === undefined ? name : 'http://localhost/')})`;
-  });
-}
-
-function withPlaces(source: string, path: string): string {
-  const text = withSecrets(source);
-  if (!/\b(?:import\.meta|__dirname|__filename)\b/.test(text)) return text;
-  const folder = dirname(path);
-  const declared = Object.entries({ __dirname: folder, __filename: path })
-    .filter(([name]) => !new RegExp(`\\b(?:const|let|var)\\s+${name}\\b`).test(text))
-    .map(([name, value]) => `var ${name}=${JSON.stringify(value)};`);
-  const replaced = text
-    .replaceAll(/\bimport\.meta\.url\b/g, JSON.stringify(pathToFileURL(path).href))
-    .replaceAll(/\bimport\.meta\.dirname\b/g, JSON.stringify(folder))
-    .replaceAll(/\bimport\.meta\.filename\b/g, JSON.stringify(path));
-  return declared.join('') + replaced;
 }

@@ -5,7 +5,7 @@ import { dirname, extname, join } from 'node:path';
 import { Writable } from 'node:stream';
 import { pathToFileURL, URL } from 'node:url';
 import { cannotWrite } from '../../errors.ts';
-import { bundleFile, bundlePartly, type Bundle } from './bundle-file.ts';
+import { bundleFile, bundlePartly, viteVariables, type Bundle } from './bundle-file.ts';
 import { copyFolder } from './interference.ts';
 import { unloadedExport } from './spec-exports.ts';
 import { temporaryFolder } from './temporary-folder.ts';
@@ -61,12 +61,18 @@ async function partialBundle(path: string): Promise<Bundle> {
   const { withEachStatementTried } = await import('./partial-load.ts');
   const { emptyBrowser } = await import('../../engine/statechart/browser.ts');
   const globals = Object.keys(emptyBrowser).map((name) => [name, `$load.browser.${name}`] as const);
-  const { text, ...bundle } = await bundlePartly(path, Object.fromEntries(globals));
+  const { text, ...bundle } = await bundlePartly(path, {
+    ...Object.fromEntries(globals),
+    'process.env': '$env',
+    'import.meta.env': '$viteEnv',
+  });
+  const vite = JSON.stringify(viteVariables(dirname(path)));
+  const variables = `const $env=$load.withExamples(process.env),$viteEnv=$load.withExamples(${vite});`;
   const own = new URL(`./partial-load${extname(import.meta.url)}`, import.meta.url).href;
   const start = `import{PartialLoad as $Load}from${JSON.stringify(own)};const $load=new $Load();`;
   const tried = withEachStatementTried(text.slice(bundle.prelude.length));
   const end = `export const ${unloadedExport}=$load.finish();`;
-  return { ...bundle, text: start + bundle.prelude + tried + end };
+  return { ...bundle, text: start + variables + bundle.prelude + tried + end };
 }
 
 /**

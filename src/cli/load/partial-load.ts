@@ -74,6 +74,12 @@ function triedImport(names: string, from: string): string {
   return `var $module=await import(${from}).catch($load.fail);${declared.join('')}`;
 }
 
+/** What a file that was loaded in part lacks. */
+export interface LoadedPart extends Unloaded {
+  /** Whether all of the file has run, with examples for environment variables. */
+  readonly lacksOnlyVariables: boolean;
+}
+
 /** What a bundle from {@link withEachStatementTried} calls while it loads. */
 export class PartialLoad {
   readonly #errors: unknown[] = [];
@@ -89,6 +95,28 @@ export class PartialLoad {
     },
   });
   readonly #read = new Set<string>();
+
+  /** The values that were made up for environment variables, by name. */
+  readonly #examples = new Map<string, string>();
+
+  /**
+   * Environment variables, with an example for each key or address of a service that isn't set. Many programs refuse to
+   * load without them.
+   */
+  withExamples(variables: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {
+    return new Proxy(variables, {
+      get: (_, name) => {
+        if (typeof name !== 'string') return undefined;
+        const [isOfService, isAddress] =
+          /(?:KEY|TOKEN|SECRET|ID|(URL|URI|HOST|ENDPOINT))$/.exec(name) ?? [];
+        if (this.#isLoading && isOfService !== undefined && variables[name] === undefined)
+          this.#examples.set(name, isAddress === undefined ? name : 'http://localhost/');
+        return variables[name] ?? this.#examples.get(name);
+      },
+      // `process.env` accepts no definition of a property through a proxy.
+      set: (_, name, value) => Reflect.set(variables, name, value),
+    });
+  }
 
   readonly fail = (error: unknown): undefined => {
     this.#errors.push(error);
@@ -114,13 +142,22 @@ export class PartialLoad {
   }
 
   /** Ends the loading, and says what is missing. */
-  finish(): Unloaded {
+  finish(): LoadedPart {
     this.#isLoading = false;
     const reasons = this.#errors.map((error) => {
       const [line = ''] = (error instanceof Error ? error.message : String(error)).split('\n');
       return line.replace(/ imported from .*|\.$/, '');
     });
     const browser = [...this.#read].map((name) => `${name} is that of an empty page`);
-    return { names: this.#names, reasons: [...new Set([...reasons, ...browser])] };
+    const examples = [...this.#examples].map(
+      ([name, value]) => `${name} isn't set, and is assumed to be "${value}"`,
+    );
+    // They come first and count as one, because a result lists only a few reasons.
+    const assumed = examples.length === 0 ? [] : [examples.join('; ')];
+    return {
+      names: this.#names,
+      reasons: [...new Set([...assumed, ...reasons, ...browser])],
+      lacksOnlyVariables: reasons.length + browser.length === 0 && examples.length > 0,
+    };
   }
 }

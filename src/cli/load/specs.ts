@@ -8,7 +8,8 @@ import { decodeText, parseLenientJson } from '../../report/decode-text.ts';
 import type { Exports } from './import-file.ts';
 import type { ModuleState } from './module-state.ts';
 import { compareLessons, isLesson, type Lesson } from '../../lessons/lesson.ts';
-import { chosenProtocol, hasMachine, hasProtocol } from './spec-exports.ts';
+import { chosenProtocol, hasMachine, hasProtocol, unloadedExport } from './spec-exports.ts';
+import type { LoadedPart } from './partial-load.ts';
 import { processorLimit } from './processor-limit.ts';
 import { writeOut } from '../terminal.ts';
 
@@ -114,17 +115,23 @@ function withoutConsole<Value>(run: () => Value): Value {
 }
 
 /**
- * The exports of a file that can't be loaded as a whole, if its machine can.
+ * The exports of a file that can't be loaded as a whole, if its machine can, or if it lacks only environment variables.
  *
  * @param error - Why it can't be loaded. It is thrown again if the file has no such machine.
  */
 async function partOf(path: string, error: unknown): Promise<Exports> {
   const isOfLoading = error instanceof FaultlineError && error.code === 'FL603';
   if (!isOfLoading || extensionOf(path) === '.json') throw error;
-  // A protocol is written for Faultline, so all of it has to load.
-  if (/\bdefineProtocol\b/.test(decodeText(readFileSync(path)))) throw error;
   const exports = await importExports(path, 'partly').catch(() => undefined);
-  if (exports === undefined || !hasMachine(exports, path)) throw error;
+  if (exports === undefined) throw error;
+  if (!/\bdefineProtocol\b/.test(decodeText(readFileSync(path)))) {
+    if (hasMachine(exports, path)) return exports;
+    throw error;
+  }
+  // A protocol is written for Faultline, so all of it has to load.
+  const { lacksOnlyVariables, reasons } = exports[unloadedExport] as LoadedPart;
+  if (!lacksOnlyVariables) throw error;
+  for (const reason of reasons) writeOut(`To load "${path}": ${reason}.\n`, process.stderr);
   return exports;
 }
 

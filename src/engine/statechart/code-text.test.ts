@@ -11,6 +11,9 @@ describe('codeText', () => {
     ['() => {\n  log(1)\n  log(2)\n}', 'log(1) …'],
     ['() => ({ type: "NEXT", at: 1 })', "{ type: 'NEXT', at: 1 }"],
     ['() => {}', ''],
+    ['({ text }) => /^https?:\\/\\//.test(text)', '/^https?:\\/\\//.test(text)'],
+    ['({ text }) => { return !/[/"(]+/gi.test(text); }', '!/[/"(]+/gi.test(text)'],
+    ['({ a, b }) => (a + 1) / b / 2', '(a + 1) / b / 2'],
   ])('summarizes a function: %s', (source, text) => {
     expect(readSource(source)?.text).toBe(text);
   });

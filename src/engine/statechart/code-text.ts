@@ -72,18 +72,21 @@ interface Token {
 
 // Comments and spaces come first, so that no other token starts with them.
 const pieces =
-  /(?<space>\s+|\/\/.*|\/\*[^]*?\*\/)|(?<string>'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"|`(?:[^`\\]|\\.)*`)|(?<number>(?:\d[\d_]*\.?\d*|\.\d+)(?:e[+-]?\d+)?)|(?<name>[\p{L}$_#][\p{L}\p{N}$_]*)|(?<sign>=>|\.\.\.|\?\.|\?\?=?|&&=?|\|\|=?|[=!]==?|[<>]=|\*\*|\+\+|--|[-+*/%]=|.)/giu;
+  /(?<space>\s+|\/\/.*|\/\*[^]*?\*\/)|(?<string>'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"|`(?:[^`\\]|\\.)*`)|(?<number>(?:\d[\d_]*\.?\d*|\.\d+)(?:e[+-]?\d+)?)|(?<name>[\p{L}$_#][\p{L}\p{N}$_]*)|(?<sign>=>|\.\.\.|\?\.|\?\?=?|&&=?|\|\|=?|[=!]==?|[<>]=|\*\*|\+\+|--|[-+*/%]=|.)/iuy;
+
+const regularExpression = /\/(?![/*])(?:\\.|\[(?:\\.|[^\]\\\n])*\]|[^/\\[\n])+\/[a-z]*/y;
 
 function tokensOf(source: string): readonly Token[] {
   const tokens: Token[] = [];
   let isFirst = false;
-  for (const { 0: text, groups = {} } of source.matchAll(pieces)) {
-    if (groups.space !== undefined) {
-      isFirst ||= text.includes('\n');
-      continue;
-    }
-    tokens.push({ ...tokenOf(text, groups), isFirst });
-    isFirst = false;
+  for (let at = 0; at < source.length;) {
+    pieces.lastIndex = regularExpression.lastIndex = at;
+    // After a value, a slash divides.
+    const pattern = isValue(tokens.at(-1)) ? null : regularExpression.exec(source);
+    const { 0: text, groups = { string: text } } = pattern ?? pieces.exec(source)!;
+    at += text.length;
+    if (groups.space === undefined) tokens.push({ ...tokenOf(text, groups), isFirst });
+    isFirst = groups.space !== undefined && (isFirst || text.includes('\n'));
   }
   return tokens;
 }
