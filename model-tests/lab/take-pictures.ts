@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -5,7 +6,6 @@ import type { Page } from 'playwright-core';
 import { launched } from '../support/browser.ts';
 import { replaceInEditor } from '../support/code-editor.ts';
 import { startLab, type LabServer } from '../support/lab-server.ts';
-import { smallPng } from './small-png.ts';
 
 // Takes the pictures of the lab for the README: `npm run docs:screenshots`. Review them after every visible change
 // of the lab.
@@ -90,7 +90,10 @@ try {
     await page.mouse.move(0, 0);
     await page.evaluate('document.activeElement.blur(); scrollTo(0, 0)');
     await page.waitForTimeout(400);
-    writeFileSync(join(folder, `${name}.png`), smallPng(await page.screenshot()));
+    const small = execFileSync('pngquant', ['256', '--nofs', '-'], {
+      input: await page.screenshot(),
+    });
+    writeFileSync(join(folder, `${name}.png`), small);
     await page.close();
   }
 } finally {

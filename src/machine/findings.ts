@@ -14,7 +14,6 @@ import {
 import { clocksRead } from '../engine/statechart/sandbox.ts';
 import { isOwnType } from '../engine/statechart/xstate.ts';
 import { leftoverOptions } from '../engine/statechart/xstate4.ts';
-import type { Action } from '../engine/system/action.ts';
 import type { ProcessTable } from '../engine/system/process-table.ts';
 import { exploredStates } from './explored-states.ts';
 import { hintsAbout } from './hints/hints.ts';
@@ -313,7 +312,7 @@ function ignoredEvents({ explored, model }: FindingContext): readonly MachineFin
 
 /** What may be a mistake, or intended. */
 function hints(surroundings: FindingContext): readonly MachineFinding[] {
-  const { machine, coverage, explored, assumedTypes } = surroundings;
+  const { machine, coverage, explored } = surroundings;
   if (explored.firstOf.size === 0) return [];
   const taken = new Set(coverage.items.flatMap(({ name, exercised }) => (exercised ? [name] : [])));
   const seen = {
@@ -321,9 +320,6 @@ function hints(surroundings: FindingContext): readonly MachineFinding[] {
     steps: explored.steps,
     isWhole: (key: string) => explored.firstOf.has(key) && !explored.failing.has(key),
     isTaken: (name: string) => taken.has(name),
-    isAssumed: (action: Action) =>
-      action.kind === 'answer' ||
-      (action.kind === 'stimulus' && assumedTypes.has(action.event.type)),
   };
   const writers = [...writersIn(machine.chart)].filter((type) => !isOwnType(type));
   const writes = `${listed(writers)} ${writers.length === 1 ? 'changes' : 'change'} the context in place, so pages that show it may not notice`;

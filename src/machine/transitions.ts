@@ -1,6 +1,5 @@
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import { codeText } from '../engine/statechart/code-text.ts';
-import { nodesOf } from '../engine/statechart/chart.ts';
 import { getOrMake } from '../engine/system/merging.ts';
 import { partsOf } from '../engine/statechart/parts.ts';
 import { actionTypes, handlerOf, ownCodeFields } from '../engine/statechart/xstate.ts';
@@ -51,7 +50,7 @@ interface BuiltIn {
 }
 
 /** All transitions of a chart, in document order. */
-export function movesOf(chart: AnyStateMachine): readonly Transition[] {
+export function transitionsOf(chart: AnyStateMachine): readonly Transition[] {
   return partsOf(chart).flatMap(({ name, node, transition }) => {
     if (transition === undefined) return [];
     const { target = [], reenter, guard, actions } = transition;
@@ -139,11 +138,6 @@ export function guardSource(chart: AnyStateMachine, guard: unknown): string {
   }
   const isOwn = (one: unknown) => typeof one === 'function' && !('check' in one);
   return [...all].filter(isOwn).map(String).join('\n');
-}
-
-/** The states without states inside, except final ones. */
-export function openLeaves(chart: AnyStateMachine): readonly AnyStateNode[] {
-  return nodesOf(chart).filter(({ type, path }) => type === 'atomic' && path.length > 0);
 }
 
 /** `a, b and c`. */

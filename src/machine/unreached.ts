@@ -8,7 +8,7 @@ import type { MachineFinding } from './finding.ts';
 import {
   guardSource,
   isOpaque,
-  movesOf,
+  transitionsOf,
   sourceOf,
   type ChartAction,
   type Transition,
@@ -41,7 +41,7 @@ export function neverExercised(surroundings: FindingContext): readonly MachineFi
   const structures = transitionStructures(machine.chart);
   const failing = failingTransitions(surroundings);
   const guards = new Map(never.map(({ name, guard }) => [name, guard]));
-  const moves = movesOf(machine.chart);
+  const moves = transitionsOf(machine.chart);
   const untaken = moves.filter(({ name }) => guards.has(name) && !structures.get(name)?.isShadowed);
   const transitions = never.filter(({ kind, name }) => {
     const structure = structures.get(name);

@@ -121,16 +121,12 @@ export const checkCommand: CommandRun = async (typed) => {
   return exitCodeOf(result);
 };
 
-/**
- * Checks a machine again if it has read answers of actors that nobody declares, and adds what the files of its project
- * say about it.
- */
+/** Checks a machine again if it has read answers of actors that aren't declared. */
 async function moreAboutMachine(
   checked: CheckResult,
   found: FoundSpec,
   options: AsyncCheckOptions,
 ): Promise<CheckResult> {
-  const { withProjectEvents } = await import('../project-events.ts');
   const { protocolAssuming } = await import('../../machine/protocol-of-machine.ts');
   let result = checked;
   // An answer may lead to the next actor whose answer is missing.
@@ -146,7 +142,7 @@ async function moreAboutMachine(
     const again = { ...options, ...(options.isOutOfTime && { isOutOfTime: timeLimit() }) };
     result = await checkVisibly(protocolAssuming(machine, notes, missing), again);
   }
-  return withProjectEvents(result, found);
+  return result;
 }
 
 /** How often a machine is checked again with more answers. */

@@ -8,7 +8,6 @@ import { pngOf, downloadFile } from '../commands/export.ts';
 import { inWordsOfLesson } from '../commands/lesson.ts';
 import { indicesAmong, leftoverMessages, playOfStage } from '../session/lessons.ts';
 import { sheetPicture, slidePicture, titleSlide, type HandoutOptions } from '../session/stage.ts';
-import { zipped, type ZippedFile } from '../session/zip.ts';
 import { alarmsAt, lessonPlace, open, type LessonPlace, type OpenProtocol } from '../state/lab.ts';
 import { isPrinted } from '../state/layout.ts';
 import { notices, problemOf, storedValue, storeValue } from '../state/page.ts';
@@ -239,12 +238,15 @@ async function saveSlides(): Promise<void> {
   const shown = open.value;
   if (lesson === undefined || shown === undefined) return;
   try {
-    const files: ZippedFile[] = [];
+    const files: Record<string, Uint8Array> = {};
     for (const [index, svg] of slidesOf(shown, lesson).entries()) {
       const content = new Uint8Array(await (await pngOf(svg)).arrayBuffer());
-      files.push({ name: `${String(index + 1).padStart(3, '0')}.png`, content });
+      files[`${String(index + 1).padStart(3, '0')}.png`] = content;
     }
-    downloadFile(`${lesson.id}.zip`, zipped(files));
+    const { zipSync } = await import('../session/zip.ts');
+    // PNG files are compressed already.
+    const archive = zipSync(files, { level: 0 });
+    downloadFile(`${lesson.id}.zip`, new Blob([archive], { type: 'application/zip' }));
   } catch (error) {
     notices.value = [problemOf(error)];
   }

@@ -2,7 +2,6 @@ import type { AnyStateMachine } from 'xstate';
 import { codeText } from '../../engine/statechart/code-text.ts';
 import { nodesOf } from '../../engine/statechart/chart.ts';
 import { eventTypesOf } from '../../engine/statechart/event-types.ts';
-import { nearest } from '../../protocol/nearest.ts';
 import { stateName } from '../structure.ts';
 import { isAsFirst, isEmpty, type SeenSteps } from './steps.ts';
 import {
@@ -16,16 +15,13 @@ import {
   type Hint,
   type Transition,
 } from '../transitions.ts';
-import { endIn } from '../../engine/statechart/xstate.ts';
 
 /** Actions whose code doesn't fit the place in which they run. */
 export function effectHints(chart: AnyStateMachine, moves: readonly Transition[]): readonly Hint[] {
   return [
     ...ignoredResults(chart, moves),
     ...otherEvents(chart, moves),
-    ...oldOutput(moves),
     ...mixedOrder(moves),
-    ...repeatedEffects(chart, moves),
     ...unusedNames(chart, moves),
   ];
 }
@@ -116,18 +112,6 @@ function otherEvents(chart: AnyStateMachine, moves: readonly Transition[]): read
   });
 }
 
-/** Code for the result of an actor that reads it as in XState 4. */
-function oldOutput(moves: readonly Transition[]): readonly Hint[] {
-  return moves
-    .filter(({ type }) => endIn(type) !== undefined)
-    .flatMap((move) => {
-      const isOld = move.effects.some((effect) => /\bevent\.data\b/.test(sourceOf(effect)));
-      const now = move.event === 'onDone' ? 'output' : 'error';
-      const text = `${transitionPlace(move)} reads event.data, which XState 5 calls event.${now}`;
-      return isOld ? [{ state: stateName(move.source), names: [move.event], text }] : [];
-    });
-}
-
 /** Actions that read a part of the context before one transition changes it, and after another one has. */
 function mixedOrder(moves: readonly Transition[]): readonly Hint[] {
   const orders = new Map<
@@ -158,41 +142,6 @@ function mixedOrder(moves: readonly Transition[]): readonly Hint[] {
       const text = `${name} reads ${part} after ${transitionPlace(after)} has changed it, but before ${transitionPlace(before)} does`;
       return [{ state: stateName(after.source), names: [after.event], text }];
     }),
-  );
-}
-
-/** Actions that a transition runs, and the state that it enters runs again. */
-function repeatedEffects(chart: AnyStateMachine, moves: readonly Transition[]): readonly Hint[] {
-  return moves.flatMap((move) => {
-    const [target] = move.target;
-    if (target === undefined || target === move.source) return [];
-    const entry = effectsIn(chart, target.entry);
-    // An assignment mostly has the same result the second time.
-    return move.effects.flatMap(({ code, name, assigns }) => {
-      if (name === undefined || assigns.length > 0 || !entry.some((effect) => effect.code === code))
-        return [];
-      const text = `${name} runs twice on ${transitionPlace(move)}, because ${stateName(target)} runs it on entry, too`;
-      return [{ state: stateName(move.source), names: [move.event], text }];
-    });
-  });
-}
-
-/** Parts that an action assigns and the context lacks, if it has one of a similar name. */
-export function misspelledParts(
-  moves: readonly Transition[],
-  first: Readonly<Record<string, unknown>>,
-): readonly Hint[] {
-  const known = Object.keys(first);
-  return moves.flatMap((move) =>
-    move.effects.flatMap(({ assigns }) =>
-      assigns.flatMap((part) => {
-        const meant = part in first || part.length < 5 ? undefined : nearest(part, known);
-        const isOther = meant === undefined || meant.startsWith(part) || part.startsWith(meant);
-        if (isOther || assigns.includes(meant)) return [];
-        const text = `${transitionPlace(move)} assigns ${part}, but the context has ${meant}`;
-        return [{ state: stateName(move.source), names: [move.event], text }];
-      }),
-    ),
   );
 }
 

@@ -2,7 +2,7 @@ import type { LocalState } from '../../engine/statechart/local-state.ts';
 import type { Action } from '../../engine/system/action.ts';
 import { activeLeaves, stateName } from '../structure.ts';
 import { groupedBy, listed, type Hint } from '../transitions.ts';
-import { outcomeIn, wordsOf } from './targets.ts';
+import { outcomeIn } from './targets.ts';
 
 /** A step that changes the state of a machine. */
 export interface SeenStep {
@@ -19,20 +19,11 @@ export interface SeenSteps {
   readonly isWhole: (key: string) => boolean;
   /** Whether a transition was taken, by its position. */
   readonly isTaken: (name: string) => boolean;
-  /** Whether the payload of an event or answer may have been made up. */
-  readonly isAssumed: (action: Action) => boolean;
 }
 
 /** What a machine does, and its author may not expect. */
 export function stepHints(seen: SeenSteps): readonly Hint[] {
-  return [
-    ...traps(seen),
-    ...leftoverFlags(seen),
-    ...leftoverErrors(seen),
-    ...partialResets(seen),
-    ...belowZero(seen),
-    ...listsLeft(seen),
-  ];
+  return [...traps(seen), ...leftoverFlags(seen), ...partialResets(seen)];
 }
 
 type Context = Readonly<Record<string, unknown>>;
@@ -156,32 +147,6 @@ function leftoverFlags({ steps, start }: SeenSteps): readonly Hint[] {
   });
 }
 
-/** Errors that are still there after a success, and attempts that nothing sets back. */
-function leftoverErrors({ steps, start }: SeenSteps): readonly Hint[] {
-  const first = contextOf(start);
-  return Object.entries(first).flatMap(([part, value]) => {
-    const isError = /error/i.test(part) && isEmpty(value);
-    const isCount =
-      /retr|attempt|tries/i.test(part) && typeof value === 'number' && !/max/i.test(part);
-    if (!isError && !isCount) return [];
-    const isSetBack = ({ from, to }: SeenStep) =>
-      contextOf(from)[part] !== value && contextOf(to)[part] === value;
-    const step = steps.find(({ from, action, to }) => {
-      const isDone = outcomeOf(action) === 'done';
-      return (
-        isDone && contextOf(from)[part] !== value && contextOf(to)[part] === contextOf(from)[part]
-      );
-    });
-    if (step === undefined || (isCount && steps.some(isSetBack))) return [];
-    const event = triggerName(step.action);
-    const state = leavesOf(step.from)[0] ?? null;
-    const text = isError
-      ? `${part} is still set after ${event} in ${state}`
-      : `nothing sets ${part} back to ${value as number}, not even ${event} in ${state}`;
-    return [{ state, names: [event], text }];
-  });
-}
-
 /** Whether a part of a context has no content yet. */
 export function isEmpty(value: unknown): boolean {
   if (Array.isArray(value)) return value.length === 0;
@@ -216,49 +181,4 @@ function partialResets(seen: SeenSteps): readonly Hint[] {
     found.set(part, { state, names: [triggerName(action)], text });
   }
   return [...found.values()];
-}
-
-/** Numbers that fall below zero without a payload. */
-function belowZero({ steps, start, isAssumed }: SeenSteps): readonly Hint[] {
-  const first = contextOf(start);
-  return Object.entries(first).flatMap(([part, value]) => {
-    if (typeof value !== 'number' || value < 0 || /^[a-z]$/.test(part)) return [];
-    const step = steps.find(({ action, from, to }) => {
-      const [before, after] = [contextOf(from)[part], contextOf(to)[part]];
-      return (before as number) >= 0 && (after as number) < 0 && !isAssumed(action);
-    });
-    if (step === undefined) return [];
-    const event = triggerName(step.action);
-    const text = `${event} can make ${part} ${String(contextOf(step.to)[part])}`;
-    return [{ state: leavesOf(step.from)[0] ?? null, names: [event], text }];
-  });
-}
-
-/** Positions such as `selectedIndex` that leave their list, in a state in which they are usually inside. */
-function listsLeft({ steps, start }: SeenSteps): readonly Hint[] {
-  const first = contextOf(start);
-  const positions = Object.keys(first).filter((part) => {
-    return (
-      typeof first[part] === 'number' && /(?:index|idx)$|^(?:current|selected|active)/i.test(part)
-    );
-  });
-  return positions.flatMap((part) => {
-    const words = wordsOf(part).filter((word) => !/^(?:current|selected|active)$/.test(word));
-    const lists = Object.keys(first).filter((one) => Array.isArray(first[one]));
-    const named = lists.find((one) => one.toLowerCase().startsWith((words[0] ?? '-').slice(0, 4)));
-    const isIndex = /^(?:index|idx)$/.test(words.at(-1) ?? '');
-    const list = named ?? (isIndex && lists.length === 1 ? lists[0] : undefined);
-    if (list === undefined) return [];
-    const isOutside = (state: LocalState) => {
-      const { length } = contextOf(state)[list] as readonly unknown[];
-      return length > 0 && (contextOf(state)[part] as number) >= length;
-    };
-    const step = steps.find(({ from, to }) => {
-      return !isOutside(from) && isOutside(to) && leavesOf(from).join() === leavesOf(to).join();
-    });
-    if (step === undefined) return [];
-    const event = triggerName(step.action);
-    const text = `${event} can make ${part} larger than the last position in ${list}`;
-    return [{ state: leavesOf(step.from)[0] ?? null, names: [event], text }];
-  });
 }

@@ -5,7 +5,7 @@ import { listed, transitionPlace, type Hint, type Transition } from '../transiti
 
 /** Transitions that probably lead elsewhere than their author thinks. */
 export function targetHints(chart: AnyStateMachine, moves: readonly Transition[]): readonly Hint[] {
-  return [...moves.flatMap(notEnteredAgain), ...unusedHistory(chart, moves), ...tinyDelays(chart)];
+  return [...moves.flatMap(notEnteredAgain), ...unusedHistory(chart, moves)];
 }
 
 /** A history state only has an effect as a target. */
@@ -40,7 +40,7 @@ function notEnteredAgain(move: Transition): readonly Hint[] {
 }
 
 /** The words of a name: `OPEN_EXIT_CONFIRM` and `openExitConfirm` are the same. */
-export function wordsOf(name: string): readonly string[] {
+function wordsOf(name: string): readonly string[] {
   const parts = name.replaceAll(/([a-z\d])([A-Z])/g, '$1 $2').split(/[^A-Za-z\d]+/);
   return parts.filter((word) => word !== '').map((word) => word.toLowerCase());
 }
@@ -57,18 +57,4 @@ export function outcomeIn(name: string): 'done' | 'error' | undefined {
   const last = words.at(-1) ?? '';
   if (failure.test(last)) return words.length > 2 ? undefined : 'error';
   return success.test(last) ? 'done' : undefined;
-}
-
-/** The shortest delay that a program would wait for, in milliseconds. */
-const delayMin = 16;
-
-/** Delays in seconds, perhaps, where XState takes milliseconds. */
-function tinyDelays(chart: AnyStateMachine): readonly Hint[] {
-  return nodesOf(chart).flatMap((node) =>
-    node.after.flatMap(({ delay }) => {
-      const isTiny = typeof delay === 'number' && delay > 1 && delay < delayMin;
-      const text = `after ${String(delay)} in ${stateName(node)} waits ${String(delay)} milliseconds`;
-      return isTiny ? [{ state: stateName(node), names: [`after ${delay}`], text }] : [];
-    }),
-  );
 }
