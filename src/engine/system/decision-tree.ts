@@ -23,6 +23,14 @@ export interface SlotQuestion {
   readonly answerFor: (value: number) => string;
   /** The parts of the values that decide the answer. Default: the whole values. */
   readonly parts?: ValueParts | undefined;
+  /** The data that it asks for. Undefined for other questions, such as those about the states of a chart. */
+  readonly subject?: QuestionSubject | undefined;
+}
+
+/** A key of a context, or a type of message in flight. Without a name, the whole context or all messages. */
+export interface QuestionSubject {
+  readonly kind: 'context' | 'messages';
+  readonly name: string | undefined;
 }
 
 /**

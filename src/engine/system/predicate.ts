@@ -98,7 +98,7 @@ interface Answered {
  */
 class AskedProperty implements Query {
   readonly asked = new Map<string, SlotQuestion>();
-  readonly #name: string;
+  readonly name: string;
   readonly #stateSlots: StateSlots;
   readonly #ask: () => boolean | number;
   readonly #type: 'boolean' | 'number';
@@ -121,7 +121,7 @@ class AskedProperty implements Query {
       return { stateSlots, side, slots: none, ask: () => undefined };
     });
     const [before, after] = this.#seen.map(viewOf) as [View, View];
-    this.#name = name;
+    this.name = name;
     this.#type = type;
     this.#stateSlots = stateSlots;
     this.#ask = () => ask(before, after);
@@ -207,11 +207,11 @@ class AskedProperty implements Query {
       seen.order = order;
     }
     this.#stateSlots.propertyValues.begin();
-    const result = guarded(this.#name, this.#ask);
+    const result = guarded(this.name, this.#ask);
     if (typeof result === this.#type) return result;
     throw new FaultlineError(
       'FL302',
-      `The property "${this.#name}" gave ${String(result)}, which is not a ${this.#type}.`,
+      `The property "${this.name}" gave ${String(result)}, which is not a ${this.#type}.`,
       this.#type === 'boolean' ? 'return true or false.' : 'return a number.',
     );
   }
@@ -219,7 +219,7 @@ class AskedProperty implements Query {
   #dependsOnOrder(): FaultlineError {
     return new FaultlineError(
       'FL302',
-      `The property "${this.#name}" gives another answer when the keys of a record are in another order.`,
+      `The property "${this.name}" gives another answer when the keys of a record are in another order.`,
       'compare the values of single keys, not texts such as JSON.stringify(record), and keep an order that matters in a list.',
     );
   }
@@ -227,7 +227,7 @@ class AskedProperty implements Query {
   #remembers(): FaultlineError {
     return new FaultlineError(
       'FL302',
-      `The property "${this.#name}" gave two answers for the same state.`,
+      `The property "${this.name}" gave two answers for the same state.`,
       'let it depend on the state only: no counters or caches outside it, and no regular expression with the flag g. To compare a state with the one before it, use stepInvariant.',
     );
   }

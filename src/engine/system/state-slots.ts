@@ -63,6 +63,8 @@ class PairValues {
 
 /** A function of states, such as a property or a constraint. */
 export interface Query {
+  /** The name of the property. Several queries can have the same one. */
+  readonly name: string;
   /** Asks about earlier states again. @throws FaultlineError `FL302` for another answer. */
   askAgain(): void;
   /** @throws FaultlineError `FL302` if it can tell equal values apart that charts have written in different orders. */

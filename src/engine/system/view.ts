@@ -7,7 +7,7 @@ import { jsonData } from '../../protocol/plain-data.ts';
 import { partitionText } from './action.ts';
 import { aheadOf } from './clock.ts';
 import type { ValueParts } from '../explore/test-table.ts';
-import type { Asked } from './decision-tree.ts';
+import type { Asked, QuestionSubject } from './decision-tree.ts';
 import type { MonitorTable } from './monitor-table.ts';
 import { ticksUntil, type ProcessState, type ProcessTable } from './process-table.ts';
 import type { KeyOrder } from './property-values.ts';
@@ -74,9 +74,13 @@ function processView(seen: Seen, process: ProcessTable, slot: number): ProcessVi
   const { declaration, vocabulary } = process;
   const parts = stateSlots.partsOf(slot).locals;
   /** Reports a question about this process and answers it for the current state. */
-  const answer = <Value>(key: string, of: (local: ProcessState) => Value): Value => {
+  const answer = <Value>(
+    key: string,
+    of: (local: ProcessState) => Value,
+    subject?: QuestionSubject,
+  ): Value => {
     const resultFor = (value: number) => of(process.local(stateSlots.pair(slot, value).local));
-    return answered(seen, { key: `${slot} ${key}`, slot, resultFor, parts });
+    return answered(seen, { key: `${slot} ${key}`, slot, resultFor, parts, subject });
   };
   return Object.freeze<ProcessView>({
     id: declaration.id,
@@ -106,19 +110,23 @@ function processView(seen: Seen, process: ProcessTable, slot: number): ProcessVi
         const timer = of.state.timers.find((each) => vocabulary.timerName(each) === name);
         return of.alive && timer !== undefined ? ticksUntil(of, timer) : undefined;
       }),
-    context: contextView((key) =>
+    context: contextView((key, subject) =>
       key === undefined
-        ? answer('context', (of) => of.state.snapshot.context as unknown)
-        : answer(`context ${key}`, (of) => (of.state.snapshot.context as Context)[key]),
+        ? answer('context', (of) => of.state.snapshot.context as unknown, subject)
+        : answer(`context ${key}`, (of) => (of.state.snapshot.context as Context)[key], subject),
     ),
   });
 }
 
 function monitorView(seen: Seen, monitor: MonitorTable, slot: number): MonitorView {
   const { declaration, vocabulary } = monitor;
-  const answer = <Value>(key: string, of: (snapshot: Snapshot) => Value): Value => {
+  const answer = <Value>(
+    key: string,
+    of: (snapshot: Snapshot) => Value,
+    subject?: QuestionSubject,
+  ): Value => {
     const resultFor = (value: number) => of(monitor.state(value).snapshot as Snapshot);
-    return answered(seen, { key: `${slot} ${key}`, slot, resultFor });
+    return answered(seen, { key: `${slot} ${key}`, slot, resultFor, subject });
   };
   return {
     id: declaration.id,
@@ -134,10 +142,10 @@ function monitorView(seen: Seen, monitor: MonitorTable, slot: number): MonitorVi
       const resultFor = (value: number) => monitor.phaseOf(value);
       return answered(seen, { key: `${slot} phase`, slot, resultFor });
     },
-    context: contextView((key) =>
+    context: contextView((key, subject) =>
       key === undefined
-        ? answer('context', (of) => of.context)
-        : answer(`context ${key}`, (of) => of.context[key]),
+        ? answer('context', (of) => of.context, subject)
+        : answer(`context ${key}`, (of) => of.context[key], subject),
     ) as Context,
   };
 }
@@ -155,16 +163,17 @@ interface Question<Value> {
   readonly slot: number;
   readonly resultFor: (value: number) => Value;
   readonly parts?: ValueParts;
+  readonly subject?: QuestionSubject | undefined;
 }
 
 /** Reports a question and answers it for the current state. */
 function answered<Value>(
   { stateSlots, side, slots, order, ask }: Seen,
-  { key, slot, resultFor, parts }: Question<Value>,
+  { key, slot, resultFor, parts, subject }: Question<Value>,
 ): Value {
   const { propertyValues } = stateSlots;
   const answerFor = (value: number) => propertyValues.textOf(resultFor(value));
-  ask({ key, side, question: { slot, answerFor, parts } });
+  ask({ key, side, question: { slot, answerFor, parts, subject } });
   return propertyValues.show(resultFor(slots[slot]!), key + side, order);
 }
 
@@ -188,7 +197,10 @@ function reaches(seen: Seen, from: string, to: string): boolean {
 }
 
 /** A context that reports each key that is read, and refuses changes. */
-function contextView(read: (key: string | undefined) => unknown): object {
+function contextView(
+  answer: (key: string | undefined, subject: QuestionSubject) => unknown,
+): object {
+  const read = (name: string | undefined) => answer(name, { kind: 'context', name });
   const all = () => read(undefined) as object;
   return new Proxy(
     {},
@@ -240,13 +252,18 @@ function inFlight(
   const { messageTable, propertyValues } = stateSlots;
   const isWanted = (item: number): boolean =>
     type === undefined || messageTable.message(messageTable.messageOf(item)).event.type === type;
+  const subject = { kind: 'messages', name: type } as const;
   return messageSlots(stateSlots).flatMap(({ slot, itemsAt, parts }) => {
     const answerFor = (value: number) =>
       itemsAt(value)
         .filter(isWanted)
         .map((item) => messageTable.messageOf(item))
         .join(',');
-    ask({ key: `${slot} messages ${type ?? '*'}`, side, question: { slot, answerFor, parts } });
+    ask({
+      key: `${slot} messages ${type ?? '*'}`,
+      side,
+      question: { slot, answerFor, parts, subject },
+    });
     return itemsAt(slots[slot] as number)
       .filter(isWanted)
       .map((item) =>
