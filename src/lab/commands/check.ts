@@ -14,7 +14,7 @@ import type {
   FullCheckOrder,
 } from '../state/worker-messages.ts';
 import { branchOf, isSameState, selectedNode } from '../../traces/simulation/run.ts';
-import { follow } from '../../traces/simulation/script.ts';
+import { choicesTo, follow } from '../../traces/simulation/script.ts';
 
 const nothingYet: SearchCounters = {
   distinct: 0,
@@ -157,13 +157,12 @@ export function askForHint(): void {
   const shown = open.value;
   if (shown === undefined || hint.value.kind === 'running') return;
   const { entry, settings, session, model } = shown;
-  const way = selectedNode(session).path;
   const order = {
     module: addressOf(entry.module),
     protocol: entry.protocol,
     settings,
     statesMax: hintStatesMax,
-    from: { initial: way[0]?.choice ?? 0, choices: way.slice(1).map(({ choice }) => choice) },
+    from: choicesTo(selectedNode(session)),
     property: taskProperty(),
   };
   const stop = startHint(order, (found) => {

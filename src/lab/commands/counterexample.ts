@@ -26,6 +26,7 @@ import {
   tipOf,
   type Run,
 } from '../../traces/simulation/run.ts';
+import { choicesTo } from '../../traces/simulation/script.ts';
 import type { Step } from '../../traces/simulation/step.ts';
 
 /**
@@ -114,14 +115,13 @@ function decidedIn({ session }: OpenProtocol): ReadonlyMap<string, Step> {
 export function shortenCounterexample({ property, node }: DecidingStep): void {
   const shown = open.value;
   if (shown === undefined) return;
-  const { entry, settings, session, model } = shown;
-  const [root, ...steps] = branchOf(session).slice(0, node.depth + 1);
+  const { entry, settings, model } = shown;
   const order = {
     module: addressOf(entry.module),
     protocol: entry.protocol,
     settings,
     statesMax: 0,
-    from: { initial: root?.choice ?? 0, choices: steps.map(({ choice }) => choice) },
+    from: choicesTo(node),
     shorten: property,
   };
   shortening.value = askWorker(order, (news) => {
@@ -131,7 +131,7 @@ export function shortenCounterexample({ property, node }: DecidingStep): void {
     if (news.kind === 'failed') notices.value = [news.problem];
     if (news.kind !== 'shortened') return;
     const left = news.trace.steps.length;
-    const gone = steps.length - left;
+    const gone = node.depth - left;
     if (gone > 0) {
       loadSteps(open.value, news.trace, []);
       chooseProperty(property);
@@ -139,7 +139,7 @@ export function shortenCounterexample({ property, node }: DecidingStep): void {
     notices.value = [
       gone === 0
         ? `All ${left} steps are needed for the violation.`
-        : `${gone} of the ${steps.length} steps ${gone === 1 ? 'was' : 'were'} unnecessary. This new branch has the ${left} that are needed.`,
+        : `${gone} of the ${node.depth} steps ${gone === 1 ? 'was' : 'were'} unnecessary. This new branch has the ${left} that are needed.`,
     ];
   });
 }

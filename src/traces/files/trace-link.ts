@@ -9,7 +9,7 @@ import {
   withCycle,
   type Run,
 } from '../simulation/run.ts';
-import { follow } from '../simulation/script.ts';
+import { choicesTo, follow } from '../simulation/script.ts';
 import { canonical, isSameData } from '../../protocol/plain-data.ts';
 import { ModelStepper } from '../simulation/stepper.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
@@ -28,11 +28,18 @@ import { aboutProperty, type TraceProperty } from './trace-file.ts';
 
 /** Makes the link to the current branch of a run, and to its selected step. */
 export function linkToRun(settings: Settings, run: Run, lesson?: Link['lesson']): Link {
-  const [root, ...steps] = branchOf(run);
+  return linkWith(settings, run, { ...choicesTo(tipOf(run)), lesson });
+}
+
+function linkWith(
+  settings: Settings,
+  run: Run,
+  { initial, choices, lesson }: Pick<Link, 'initial' | 'choices' | 'lesson'>,
+): Link {
   return {
     settings,
-    initial: root?.choice ?? 0,
-    choices: steps.map(({ choice }) => choice),
+    initial,
+    choices,
     selected: selectedNode(run).depth,
     cycleStart: run.cycles.get(run.tip)?.start,
     check: digitsOf(run),
@@ -70,7 +77,10 @@ export function linkToTrace(
   });
   if (followed.steps < steps.length) return undefined;
   const { session } = followed;
-  return linkToRun(settings, cycle === undefined ? session : withCycle(session, cycle));
+  // This stepper has seen nothing but the trace, so its indices are those of a link.
+  const [start, ...choices] = branchOf(session).map(({ choice }) => choice);
+  const run = cycle === undefined ? session : withCycle(session, cycle);
+  return linkWith(settings, run, { initial: start ?? 0, choices, lesson: undefined });
 }
 
 /**

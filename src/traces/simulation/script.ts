@@ -1,7 +1,9 @@
 import { FaultlineError } from '../../errors.ts';
 import type { ModelChoices } from '../../protocol/model.ts';
 import type { Action } from '../../engine/system/action.ts';
-import type { Enabled, ModelStepper } from './stepper.ts';
+import { isSameData } from '../../protocol/plain-data.ts';
+import type { Step } from './step.ts';
+import { ModelStepper, type Enabled } from './stepper.ts';
 import { stepWith } from '../../engine/verdict/trace.ts';
 import {
   begin,
@@ -102,6 +104,48 @@ function enabledStep(
     enabled.find(({ label }) => labels.includes(label)) ??
     enabled.find(({ label }) => labels.some((one) => fitsLabel(one, label)))
   );
+}
+
+/** A path that a new stepper has followed, and the index of each step there. */
+interface Retraced {
+  readonly stepper: ModelStepper;
+  readonly path: Step[];
+  readonly choices: number[];
+  slots: Int32Array;
+}
+
+/** The last retraced path of each stepper. */
+const retraced = new WeakMap<ModelStepper, Retraced>();
+
+/**
+ * The path to a step as the indices that a new stepper follows, such as that of a worker or of whoever opens a link.
+ *
+ * `Step.choice` won't do. A stepper lists messages in the order in which it has first seen them, so its indices depend on
+ * the other states that it has expanded.
+ *
+ * Cost: one expansion for each step that is new since the last call, or for all steps of another branch.
+ */
+export function choicesTo({ stepper, path }: Step): {
+  readonly initial: number;
+  readonly choices: readonly number[];
+} {
+  const [root] = path as [Step];
+  let known = retraced.get(stepper);
+  if (known?.path.every((step, depth) => step === (path[depth] ?? step)) !== true) {
+    const fresh = new ModelStepper(stepper.model, { recheckFirst: 0 });
+    known = { stepper: fresh, path: [root], choices: [], slots: fresh.starts[root.choice]! };
+    retraced.set(stepper, known);
+  }
+  for (const step of path.slice(known.path.length)) {
+    const enabled = known.stepper.enabled(known.slots);
+    const alike = enabled.filter(({ label }) => label === step.taken?.label);
+    const taken =
+      alike.length === 1 ? alike[0]! : alike.find(({ state }) => isSameData(state, step.state))!;
+    known.path.push(step);
+    known.choices.push(enabled.indexOf(taken));
+    known.slots = taken.slots;
+  }
+  return { initial: root.choice, choices: known.choices.slice(0, path.length - 1) };
 }
 
 /**

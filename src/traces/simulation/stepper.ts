@@ -100,7 +100,7 @@ export class ModelStepper {
   }
 
   /**
-   * The enabled actions of a state, always in the same order. Those that change nothing come last.
+   * The enabled actions of a state, in an order that never changes for this stepper. Those that change nothing come last.
    *
    * @throws FaultlineError `FL2xx` if a chart throws an error in one of the steps.
    */
