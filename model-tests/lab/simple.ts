@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { clean, opened, placeIn } from '../support/lab-browser.ts';
+import { clean, linkOf, opened, placeIn, shot } from '../support/lab-browser.ts';
 
 /** Tests of the view that the lab opens with. All of them share one browser. */
 export function testSimple(): void {
@@ -55,6 +55,10 @@ export function testSimple(): void {
       expect(await notice.textContent()).toContain('Now it allows up to 1 partition.');
       await page.locator('#run').click();
       expect(await page.locator('#run').textContent()).toContain('Run');
+      // The link has the failures that the clicks have allowed.
+      const other = await opened(await linkOf(page));
+      expect(await placeIn(other)).toBe(await placeIn(page));
+      expect(await other.locator('.notices').count()).toBe(0);
     });
 
     it('runs five servers, with their timers, their logs and the reply to a client', async () => {
@@ -80,6 +84,20 @@ export function testSimple(): void {
       await page.locator('#can-fail').click();
       const said = await page.locator('.notices', { hasText: 'as is known' }).textContent();
       expect(said).toContain('from the initial state, for participants=2, with up to 1 crash.');
+    });
+
+    it.each([
+      ['redlock', 'Not without failures. But one pause is enough.'],
+      ['three-phase-commit/tiny', 'Not with up to 2 crashes. But one partition is enough.'],
+    ])('goes on with further failures if %s holds, and plays the run', async (spec, said) => {
+      const page = await openedAnew(`#${spec}`);
+      await page.locator('#can-fail').click();
+      await page.locator('.notices').getByText(said).waitFor();
+      await expect.poll(() => placeIn(page), { timeout: 60_000 }).toMatch(/^step (\d+) of \1$/);
+      await shot(page, `can-go-wrong-${spec.replace('/', '-')}`);
+      const other = await opened(await linkOf(page));
+      expect(await placeIn(other)).toBe(await placeIn(page));
+      expect(await other.locator('.notices').count()).toBe(0);
     });
 
     it('plays the shortest way to a violation, and says where it has looked', async () => {

@@ -1,8 +1,10 @@
 import { modelFor, type Settings } from '../../traces/files/link.ts';
 import {
+  canBeViolated,
   canGoWrongText,
   faultBudgetText,
   fewerFailures,
+  furtherFailures,
   isProven,
   worstFound,
   type Searched,
@@ -21,6 +23,7 @@ import {
 import { startCheck } from './check.ts';
 import { loadFound } from './counterexample.ts';
 import { stopPlaying } from './player.ts';
+import { changeModel } from './steps.ts';
 
 /**
  * Checks the open model, shows the checker, and plays the counterexample to an unexpected violation.
@@ -46,6 +49,7 @@ export function startChecking(changes: Partial<LabSearchOptions> = {}): void {
 /**
  * Checks whether the protocol could ever go wrong, and plays a shortest way there: from its initial state, within the
  * chosen size, and with the failures that this model allows. If it has too many states, fewer failures are tried, too.
+ * If it holds, further failures are tried.
  */
 export function tellWhatCanGoWrong(): void {
   const shown = open.value;
@@ -67,6 +71,12 @@ async function lookForViolation(
     return;
   }
   const whole = { model, checked: ended.checked };
+  // A lesson decides which failures its tasks allow.
+  const isFree = lessonPlace.value === undefined && canBeViolated(model);
+  if (isFree && isProven(whole) && worstFound([whole]) === undefined) {
+    await lookFurther(shown, ended);
+    return;
+  }
   const isOpen = (searches: readonly Searched[]) =>
     ended.checked.ending !== 'complete' && worstFound(searches)?.isKnown !== false;
   const smaller = known.length === 0 && isOpen([whole]) ? await searchSmaller(shown) : known;
@@ -75,26 +85,60 @@ async function lookForViolation(
   const worst = worstFound([whole, ...smaller]);
   if (worst !== undefined) loadFound(worst.property);
   const answer = canGoWrongText(whole, smaller);
-  announcement.value = answer;
+  announcement.value = answer.join(' ');
   if (isOpen([whole, ...smaller]) && ended.checked.ending === 'statesMax') {
     const take = () => void lookForViolation(shown, { ...options, statesMax: undefined }, smaller);
     tellAndOffer(answer, { word: 'Check all states', take });
-  } else notices.value = [answer];
+  } else notices.value = answer;
+}
+
+/** Tries further failures on a model that holds, and opens the model in which one leads to a violation. */
+async function lookFurther(shown: OpenProtocol, proven: Done): Promise<void> {
+  const searches: SearchedWith[] = [];
+  for (const budgets of furtherFailures(shown.model)) {
+    searches.push(...(await searchWith(shown, budgets)));
+    const trace = worstFound(searches)?.property.trace;
+    // After an infinite counterexample, the next failure may still have a finite one.
+    if (trace !== undefined && trace.cycleStart === undefined) break;
+  }
+  const worst = worstFound(searches);
+  const broken = searches.find(({ model }) => model === worst?.model);
+  if (broken !== undefined) changeModel(broken.settings, false);
+  checking.value = broken?.ended ?? proven;
+  if (worst !== undefined) loadFound(worst.property);
+  const answer = canGoWrongText({ model: shown.model, checked: proven.checked }, searches);
+  announcement.value = answer.join(' ');
+  notices.value = answer;
 }
 
 /** Checks the model with fewer and fewer failures, until one has a result. */
 async function searchSmaller(shown: OpenProtocol): Promise<readonly Searched[]> {
   const searches: Searched[] = [];
   for (const round of fewerFailures(shown.model)) {
-    for (const budgets of round) {
-      const settings = { ...shown.settings, budgets: { ...shown.settings.budgets, ...budgets } };
-      const model = possibleModel(shown, settings);
-      const ended = model && (await search(shown, settings, usualSearch, faultBudgetText(model)));
-      if (model && ended?.kind === 'done') searches.push({ model, checked: ended.checked });
-    }
+    for (const budgets of round) searches.push(...(await searchWith(shown, budgets)));
     if (searches.some(isProven) || worstFound(searches)?.isKnown === false) break;
   }
   return searches;
+}
+
+type Done = Extract<Checking, { kind: 'done' }>;
+
+/** A search of the open model with other budgets. */
+interface SearchedWith extends Searched {
+  readonly settings: Settings;
+  readonly ended: Done;
+}
+
+/** Checks the model with other budgets. There is no result if the protocol doesn't allow them, or if the check fails. */
+async function searchWith(
+  shown: OpenProtocol,
+  budgets: Settings['budgets'],
+): Promise<readonly SearchedWith[]> {
+  const settings = { ...shown.settings, budgets: { ...shown.settings.budgets, ...budgets } };
+  const model = possibleModel(shown, settings);
+  if (model === undefined) return [];
+  const ended = await search(shown, settings, usualSearch, faultBudgetText(model));
+  return ended.kind === 'done' ? [{ model, checked: ended.checked, settings, ended }] : [];
 }
 
 /** Undefined if the protocol has failures that depend on one that is left out. */

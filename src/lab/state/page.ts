@@ -28,8 +28,8 @@ export interface Offer {
 const offers = new WeakMap<readonly string[], Offer>();
 
 /** Shows a notice with a button. */
-export function tellAndOffer(notice: string, offer: Offer): void {
-  const told = [notice];
+export function tellAndOffer(notice: string | readonly string[], offer: Offer): void {
+  const told = [notice].flat();
   offers.set(told, offer);
   notices.value = told;
 }

@@ -6,7 +6,13 @@ import { integer } from '../../protocol/parameters.ts';
 import { defineProtocol } from '../../protocol/protocol.ts';
 import { role } from '../../protocol/role.ts';
 import type { CheckedProperty } from './worker-messages.ts';
-import { canGoWrongText, fewerFailures, worstFound, type Searched } from './what-goes-wrong.ts';
+import {
+  canGoWrongText,
+  fewerFailures,
+  furtherFailures,
+  worstFound,
+  type Searched,
+} from './what-goes-wrong.ts';
 
 const idle = defineProtocol({
   id: 'idle',
@@ -43,6 +49,9 @@ function violated(
   return { name, kind, says: name, verdict: 'violated', expected, trace, fairBecause: [] };
 }
 
+const answer = (whole: Searched, others: readonly Searched[]) =>
+  canGoWrongText(whole, others).join('\n');
+
 const cutOff = { verdict: 'unknown', ending: 'statesMax' } as const;
 
 describe('fewerFailures', () => {
@@ -58,6 +67,16 @@ describe('fewerFailures', () => {
   });
 });
 
+describe('furtherFailures', () => {
+  it('tries one pause, one crash and one partition, each alone, unless the model has it', () => {
+    expect(furtherFailures(modelWith({}))).toEqual([{ pause: 1 }, { crash: 1 }, { partition: 1 }]);
+    expect(furtherFailures(modelWith({ crash: 2 }))).toEqual([
+      { crash: 0, pause: 1 },
+      { crash: 0, partition: 1 },
+    ]);
+  });
+});
+
 describe('worstFound', () => {
   it('prefers an unexpected violation, and then a finite counterexample', () => {
     const found = (...properties: CheckedProperty[]) =>
@@ -70,11 +89,11 @@ describe('worstFound', () => {
 
 describe('answerText', () => {
   it('names the size and the failures of a complete search', () => {
-    expect(canGoWrongText(searched({ crash: 1 }), [])).toBe(
-      'It can’t go wrong. No violation in all 1,200 states from the initial state, for servers=2, with up to 1 crash.',
+    expect(answer(searched({ crash: 1 }), [])).toBe(
+      'It can’t go wrong for servers=2, with up to 1 crash. No violation in all 1,200 states from the initial state.',
     );
-    expect(canGoWrongText(searched({}, { verdict: 'holds in bounds' }), [])).toMatch(
-      /^It can’t go wrong within these bounds\./,
+    expect(answer(searched({}, { verdict: 'holds in bounds' }), [])).toMatch(
+      /^It can’t go wrong for servers=2, without failures within the bounds of the model\./,
     );
   });
 
@@ -82,21 +101,40 @@ describe('answerText', () => {
     'promises nothing after %o',
     (checked) => {
       const smaller = [searched({ crash: 1 }, checked)];
-      expect(canGoWrongText(searched({ crash: 2 }, checked), smaller)).not.toContain(
-        'can’t go wrong',
-      );
+      expect(answer(searched({ crash: 2 }, checked), smaller)).not.toContain('can’t go wrong');
     },
   );
 
   it('keeps apart what is checked and what is not', () => {
-    expect(canGoWrongText(searched({ crash: 2 }, cutOff), [searched({ crash: 1 })])).toBe(
+    expect(answer(searched({ crash: 2 }, cutOff), [searched({ crash: 1 })])).toBe(
       'No violation so far, but the search has reached only the first 1,200 states from the initial state, for servers=2, with up to 2 crashes. It can’t go wrong with up to 1 crash.',
+    );
+  });
+
+  it('names the further failure that is enough', () => {
+    const paused = searched({ pause: 1 }, { properties: [violated('fine', 'holds')] });
+    expect(canGoWrongText(searched({}), [paused])[0]).toBe(
+      'Not without failures. But one pause is enough.',
+    );
+  });
+
+  it('says how far it got with each further failure', () => {
+    const further = [searched({ pause: 1 }), searched({ partition: 1 }, cutOff)];
+    expect(canGoWrongText(searched({}), further)[1]).toBe(
+      'With one pause alone, there is no violation in all 1,200 states. With one partition alone, it is not known: the search has reached only the first 1,200 states.',
+    );
+  });
+
+  it('promises nothing about a protocol without properties', () => {
+    const { model, checked } = searched({});
+    expect(answer({ model: { ...model, properties: {} }, checked }, [])).toBe(
+      'That is not known. The protocol has no property that says what must not happen.',
     );
   });
 
   it('names the failures with which a counterexample was found', () => {
     const smaller = searched({ loss: 1 }, { properties: [violated('fine', 'holds')] });
-    expect(canGoWrongText(searched({ loss: 3 }, cutOff), [smaller])).toBe(
+    expect(answer(searched({ loss: 3 }, cutOff), [smaller])).toBe(
       'It can go wrong: “fine” is violated. These 2 steps are a shortest way there, from the initial state, for servers=2, with up to 1 dropped message.',
     );
   });

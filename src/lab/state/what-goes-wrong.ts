@@ -1,6 +1,7 @@
 import { linkedBudgets, type Settings } from '../../traces/files/link.ts';
 import { allFaultKinds, budgetOf, faultKinds } from '../../protocol/faults.ts';
 import type { Model } from '../../protocol/model.ts';
+import { showsWitness } from '../../engine/verdict/property-kinds.ts';
 import { counted } from '../../report/text-layout.ts';
 import type { CheckedModel, CheckedProperty } from './worker-messages.ts';
 
@@ -36,6 +37,16 @@ export function fewerFailures(model: Model): readonly (readonly Settings['budget
   ];
 }
 
+/** The failures that are tried if a model holds without them. */
+const furtherKinds = ['pause', 'crash', 'partition'] as const;
+
+/** Budgets for a model that holds: one pause, one crash and one partition, each alone, unless the model has it. */
+export function furtherFailures(model: Model): readonly Settings['budgets'][] {
+  const allowed = linkedBudgets.filter(({ kind }) => (budgetOf(model, kind)?.max ?? 0) !== 0);
+  const none = Object.fromEntries(allowed.map(({ name }) => [name, 0]));
+  return furtherKinds.filter((kind) => !(kind in none)).map((kind) => ({ ...none, [kind]: 1 }));
+}
+
 /**
  * The violation to show: that which a mutation is about, else an unexpected one, else a known weakness. A finite
  * counterexample comes before an infinite one, and of those the shortest. Otherwise, the spec's order decides.
@@ -61,39 +72,93 @@ export function isProven({ checked: { ending, verdict } }: Searched): boolean {
   return ending === 'complete' && (verdict === 'holds' || verdict === 'holds in bounds');
 }
 
+/** Whether a model has a property that a run can violate. */
+export function canBeViolated({ properties }: Model): boolean {
+  return Object.values(properties).some(({ kind }) => !showsWitness(kind));
+}
+
 /**
  * Answers whether a protocol can go wrong, and says where the searches have looked.
  *
  * @param whole - The search of the model that is open.
- * @param smaller - The searches with fewer failures.
+ * @param others - If that one is proven, the searches with {@link furtherFailures}. Otherwise, those with fewer failures.
+ * @returns The paragraphs of the answer.
  */
-export function canGoWrongText(whole: Searched, smaller: readonly Searched[]): string {
-  const worst = worstFound([whole, ...smaller]);
-  const where = (model: Model) =>
-    `from the initial state, ${sizeOf(model)}${faultBudgetText(model)}`;
-  const { distinct, ending, verdict } = whole.checked;
-  const states = `${distinct.toLocaleString('en')} ${distinct === 1 ? 'state' : 'states'}`;
-  const unchecked = `${ending === 'bytesMax' ? 'the browser has memory for' : 'the search has reached'} only the first ${states}`;
+export function canGoWrongText(whole: Searched, others: readonly Searched[]): readonly string[] {
+  if (!canBeViolated(whole.model)) {
+    return ['That is not known. The protocol has no property that says what must not happen.'];
+  }
+  const worst = worstFound([whole, ...others]);
+  const { ending } = whole.checked;
   if (worst !== undefined) {
-    const { property, model, isKnown } = worst;
-    const { steps = [], cycleStart } = property.trace ?? {};
-    const known = isKnown ? ', as is known of this protocol' : '';
-    const way = cycleStart === undefined ? 'a shortest way there' : 'a short way there';
-    const found = `It can go wrong${known}: “${property.says}” is violated. ${steps.length === 1 ? 'This step is' : `These ${steps.length} steps are`} ${way}, ${where(model)}.`;
-    return isKnown && ending !== 'complete'
-      ? `${found} Something else may go wrong, too: ${faultBudgetText(whole.model)}, ${unchecked}.`
-      : found;
+    const found = foundText(worst);
+    if (isProven(whole)) {
+      const [before, after] = [faultBudgetText(whole.model), oneFailureText(worst.model)];
+      return [`Not ${before}${boundsText(whole)}. But ${after} is enough.`, found];
+    }
+    return worst.isKnown && ending !== 'complete'
+      ? [
+          `${found} Something else may go wrong, too: ${faultBudgetText(whole.model)}, ${uncheckedText(whole)}.`,
+        ]
+      : [found];
   }
-  if (isProven(whole)) {
-    const bounds = verdict === 'holds' ? '' : ' within these bounds';
-    return `It can’t go wrong${bounds}. No violation in all ${states} ${where(whole.model)}.`;
-  }
+  if (isProven(whole)) return provenText(whole, others);
   if (ending === 'complete') {
-    return `That is not known. There is no counterexample ${where(whole.model)}, but the checker can’t confirm every property. Checker has the details.`;
+    return [
+      `That is not known. There is no counterexample ${whereText(whole.model)}, but the checker can’t confirm every property. Checker has the details.`,
+    ];
   }
-  const proven = smaller.filter(isProven).map(({ model }) => faultBudgetText(model));
+  const proven = others.filter(isProven).map(({ model }) => faultBudgetText(model));
   const part = proven.length === 0 ? '' : ` It can’t go wrong ${proven.join(', or ')}.`;
-  return `No violation so far, but ${unchecked} ${where(whole.model)}.${part}`;
+  return [`No violation so far, but ${uncheckedText(whole)} ${whereText(whole.model)}.${part}`];
+}
+
+function foundText({ property, model, isKnown }: Violation): string {
+  const { steps = [], cycleStart } = property.trace ?? {};
+  const known = isKnown ? ', as is known of this protocol' : '';
+  const way = cycleStart === undefined ? 'a shortest way there' : 'a short way there';
+  return `It can go wrong${known}: “${property.says}” is violated. ${steps.length === 1 ? 'This step is' : `These ${steps.length} steps are`} ${way}, ${whereText(model)}.`;
+}
+
+/** The answer for a model that holds, if no further failure has led to a violation. */
+function provenText(whole: Searched, further: readonly Searched[]): readonly string[] {
+  const { model } = whole;
+  const tried = further.map((one) => {
+    const failure = `With ${oneFailureText(one.model)} alone`;
+    if (one.checked.ending !== 'complete') {
+      return `${failure}, it is not known: ${uncheckedText(one)}.`;
+    }
+    return one.checked.properties.some(({ verdict }) => verdict === 'unknown')
+      ? `${failure}, the checker can’t confirm every property.`
+      : `${failure}, there is no violation in all ${statesText(one)}${boundsText(one)}.`;
+  });
+  return [
+    `It can’t go wrong ${sizeOf(model)}${faultBudgetText(model)}${boundsText(whole)}. No violation in all ${statesText(whole)} from the initial state.`,
+    ...(tried.length === 0 ? [] : [tried.join(' ')]),
+  ];
+}
+
+function whereText(model: Model): string {
+  return `from the initial state, ${sizeOf(model)}${faultBudgetText(model)}`;
+}
+
+function statesText({ checked: { distinct } }: Searched): string {
+  return `${distinct.toLocaleString('en')} ${distinct === 1 ? 'state' : 'states'}`;
+}
+
+function uncheckedText(searched: Searched): string {
+  const isFull = searched.checked.ending === 'bytesMax';
+  return `${isFull ? 'the browser has memory for' : 'the search has reached'} only the first ${statesText(searched)}`;
+}
+
+function boundsText({ checked: { properties, verdict } }: Searched): string {
+  const verdicts = [verdict, ...properties.map((property) => property.verdict)];
+  return verdicts.includes('holds in bounds') ? ' within the bounds of the model' : '';
+}
+
+/** The failure of a model with {@link furtherFailures}, such as `one pause`. */
+function oneFailureText(model: Model): string {
+  return `one ${furtherKinds.find((kind) => budgetOf(model, kind)?.max === 1) ?? 'failure'}`;
 }
 
 /** The numbers that bound a model, such as `for servers=3, terms=2, `. Those of failures are left out. */
