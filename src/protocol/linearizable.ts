@@ -10,7 +10,8 @@ import {
 } from './history.ts';
 import { monitor, type Monitor, type MonitorNotes } from './protocol.ts';
 import type { MonitorView } from './view.ts';
-import { canonical, ExactTexts } from './plain-data.ts';
+import { ExactTexts } from './exact-texts.ts';
+import { canonical } from './plain-data.ts';
 
 /**
  * The part of an operation that an observation reports: its call, its response, or both at the same

@@ -48,7 +48,7 @@ const cachedKeysMax = 1000;
 const longTextMin = 64;
 
 /** How long texts are abbreviated and cached. */
-interface Texts {
+export interface Texts {
   /** The cached texts, by array or record. These are deeply frozen, so their texts stay valid. */
   readonly known: WeakMap<object, KnownText>;
   /** Whether only values are allowed that JSON returns unchanged. */
@@ -75,96 +75,25 @@ const anyTexts: Texts = { ...plainTexts, known: new WeakMap(), classes: new Set(
 /** The texts of values that {@link requireJson} has accepted. */
 const jsonTexts: Texts = { known: new WeakMap(), short: (text) => text, isJson: true };
 
-/** A value, and its description for errors. */
-export type Named = readonly [value: unknown, where: string];
-
 /** The exact and the canonical text of some values. */
-interface BothTexts {
+export interface BothTexts {
   readonly exact: string;
   readonly canonical: string;
 }
 
 /**
- * Writes exact texts: two values have the same text only if no program can distinguish them. Unlike
- * canonical texts, exact texts show the order of keys, which parts are the same object, and which
- * records have no prototype. One pass writes both texts.
+ * Freezes a value and writes both of its texts.
  *
- * Numbers replace long parts. Contexts that differ in one part share the texts of the others, which
- * saves memory. Therefore, texts are comparable only with those of the same `ExactTexts`.
- *
- * Source: Holzmann 2004, ch. 9, "Collapse Compression".
+ * @param objects - Collects the arrays and records in the value, in the order of the exact text.
  */
-export class ExactTexts implements Texts {
-  readonly known = new WeakMap<object, KnownText>();
-  readonly #numbers = new Map<string, string>();
-
-  readonly classes: Texts['classes'];
-
-  /** @param classes - See {@link Texts}. */
-  constructor(classes?: Texts['classes']) {
-    this.classes = classes;
-  }
-
-  /**
-   * The texts of several values, taken together: an object that occurs in two of them counts as
-   * shared.
-   */
-  ofAll(values: readonly Named[]): BothTexts {
-    const objects: object[] = [];
-    let exact = '';
-    let canonical = '';
-    for (const [value, where] of values) {
-      const cursor = cursorAt(where, this, objects);
-      exact += `${exactText(value, cursor)},`;
-      canonical += `${cursor.canonical},`;
-    }
-    return { exact: exact + sharingText(objects), canonical };
-  }
-
-  /** The number of a text. It starts with `#`, unlike any canonical text. */
-  short(text: string): string {
-    const known = this.#numbers.get(text);
-    if (known !== undefined) return known;
-    const number = `#${this.#numbers.size}`;
-    this.#numbers.set(text, number);
-    return number;
-  }
-}
-
-/**
- * Lists the repeated objects by position, and the constants that live outside the states of charts. What is inside them
- * is the same object too, so it isn't listed.
- */
-function sharingText(objects: readonly object[]): string {
-  let text = '';
-  // Most states have few objects. A search through the list is then faster than a Map, and allocates nothing.
-  const places = objects.length > 64 ? new Map<object, number>() : undefined;
-  for (let place = 0; place < objects.length; place += 1) {
-    const object = objects[place] as object;
-    const constant = constantNumber(object);
-    const first = places === undefined ? objects.indexOf(object) : (places.get(object) ?? place);
-    if (constant === undefined && first === place) {
-      places?.set(object, place);
-      continue;
-    }
-    text += constant === undefined ? ` ${first}=${place}` : ` ${place}@${constant}`;
-    place += objectCount(object) - 1;
-  }
-  return text;
-}
-
-const objectCounts = new WeakMap<object, number>();
-
-/** The number of arrays and records in a frozen object, including itself. One that occurs twice counts twice. */
-function objectCount(object: object): number {
-  const known = objectCounts.get(object);
-  if (known !== undefined) return known;
-  let count = 1;
-  for (const part of membersOf(object)) {
-    if (isObject(part) && !isInstance(part)) count += objectCount(part);
-  }
-  objectCounts.set(object, count);
-  return count;
+export function bothTexts(
+  value: unknown,
+  where: string,
+  texts: Texts,
+  objects: object[],
+): BothTexts {
+  const cursor = cursorAt(where, texts, objects);
+  return { exact: exactText(value, cursor), canonical: cursor.canonical };
 }
 
 /**
@@ -172,7 +101,19 @@ function objectCount(object: object): number {
  * occurs twice does so in the copy, too. Values that are not plain data are not copied.
  */
 export function frozenCopy<Value>(value: Value): Value {
-  return copyOf(value, new Map()) as Value;
+  return (flatCopy(value) ?? copyOf(value, new Map())) as Value;
+}
+
+/** The frozen copy of a record without objects, such as most events. Undefined for other values. */
+function flatCopy(value: unknown): object | undefined {
+  if (!isObject(value) || Object.getPrototypeOf(value) !== Object.prototype) return undefined;
+  const copy: Record<string, unknown> = {};
+  for (const key of Object.keys(value)) {
+    const part = value[key];
+    if (isObject(part) || key === '__proto__') return undefined;
+    copy[key] = part;
+  }
+  return Object.freeze(copy);
 }
 
 /**
@@ -454,9 +395,7 @@ function lengthOf(array: readonly unknown[], cursor: Cursor): number {
 function keysOf(record: object, cursor: Cursor): readonly string[] {
   if (!isRecord(record)) throw notPlain(nameOf(record), cursor, replacementFor(record));
   const keys = Object.keys(record);
-  if (Reflect.ownKeys(record).length > keys.length) {
-    throw notPlain('an object with hidden keys', cursor);
-  }
+  if (hasHiddenKeys(record, keys)) throw notPlain('an object with hidden keys', cursor);
   for (const key of keys) {
     if (Object.getOwnPropertyDescriptor(record, key)?.get === undefined) continue;
     throw notPlain(
@@ -466,6 +405,18 @@ function keysOf(record: object, cursor: Cursor): readonly string[] {
     );
   }
   return keys;
+}
+
+/**
+ * Whether a record has symbols as keys, or keys that aren't enumerable. `Reflect.ownKeys` takes twice as long.
+ *
+ * @param keys - Its enumerable keys.
+ */
+export function hasHiddenKeys(record: object, keys: readonly string[]): boolean {
+  return (
+    Object.getOwnPropertyNames(record).length > keys.length ||
+    Object.getOwnPropertySymbols(record).length > 0
+  );
 }
 
 /** The cached texts of keys, with a colon: contexts repeat the same few keys. */
@@ -638,54 +589,6 @@ function classOf(value: object): string {
   return name === '' || constructor === Object
     ? 'an object with a prototype of its own'
     : `an instance of ${name}`;
-}
-
-/**
- * Objects that live outside the states of charts, such as `const none = []` in a module. A chart
- * that keeps one in its context can recognize it later and distinguish it from an equal object.
- */
-const constants = new WeakMap<object, number>();
-let constantCount = 0;
-
-/** The number of an object that lives outside the states of charts; undefined for all others. */
-export function constantNumber(object: object): number | undefined {
-  return constants.get(object);
-}
-
-/** Records that a value and all objects in it live outside the states of charts. */
-export function noteConstant(value: unknown): void {
-  for (const object of objectsIn(value)) {
-    if (!constants.has(object)) constants.set(object, constantCount++);
-  }
-}
-
-/**
- * Finds objects that live outside the states of charts, by comparing two computations of one step.
- * Each computation creates new objects, so an object in both results either was in the state before
- * or lives outside.
- *
- * @param before - The data of the state before the step.
- * @returns Whether it found any new ones.
- */
-export function noteConstants(before: unknown, one: unknown, other: unknown): boolean {
-  const countBefore = constantCount;
-  let old: ReadonlySet<object> | undefined;
-  const compare = (left: unknown, right: unknown, was: unknown): void => {
-    if (!isObject(left) || !isObject(right)) return;
-    if (left !== right) {
-      for (const key of Object.keys(left)) {
-        compare(left[key], right[key], isObject(was) ? was[key] : undefined);
-      }
-      return;
-    }
-    // Most parts of a context don't change, and this check is cheap.
-    if (left === was || constants.has(left)) return;
-    old ??= objectsIn(before);
-    if (old.has(left)) return;
-    noteConstant(left);
-  };
-  compare(one, other, before);
-  return constantCount > countBefore;
 }
 
 /** All objects in a value, including the value itself. */

@@ -13,7 +13,8 @@ import {
   undeclaredValues,
   type DeclaredEnvironment,
 } from './environment.ts';
-import { frozenCopy, isSameData, type Named } from '../../protocol/plain-data.ts';
+import { type Named } from '../../protocol/exact-texts.ts';
+import { frozenCopy, isSameData } from '../../protocol/plain-data.ts';
 import {
   localState,
   positionsOf,

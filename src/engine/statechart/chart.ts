@@ -1,6 +1,7 @@
 import type { AnyMachineSnapshot, AnyStateMachine, AnyStateNode } from 'xstate';
 import { FaultlineError } from '../../errors.ts';
-import { deepFreeze, noteConstant } from '../../protocol/plain-data.ts';
+import { noteConstant } from '../../protocol/exact-texts.ts';
+import { deepFreeze } from '../../protocol/plain-data.ts';
 import type { Timer } from './local-state.ts';
 import { implementing, wrapGuards, type GuardResult } from './sandbox.ts';
 import { actionTypes, isNamed, oldestXState, placesIn, withPlaces } from './xstate.ts';
@@ -354,8 +355,8 @@ export function hearsIn(snapshot: AnyMachineSnapshot, type: string): boolean {
 
 /** Whether a state or one of its ancestors has a transition for events of this type, regardless of guards. */
 export function hearsAt(node: AnyStateNode, type: string): boolean {
-  const types = typesHeard.get(node) ?? new Map<string, boolean>();
-  typesHeard.set(node, types);
+  let types = typesHeard.get(node);
+  if (types === undefined) typesHeard.set(node, (types = new Map<string, boolean>()));
   const known = types.get(type);
   if (known !== undefined) return known;
   // After entering a history state, XState may leave a parent out of the active states but still

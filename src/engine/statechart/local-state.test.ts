@@ -1,7 +1,8 @@
 import { fc, test } from '@fast-check/vitest';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine, type AnyStateMachine, type EventObject } from 'xstate';
-import { canonical, deepFreeze, ExactTexts, requireJson } from '../../protocol/plain-data.ts';
+import { ExactTexts } from '../../protocol/exact-texts.ts';
+import { canonical, deepFreeze, requireJson } from '../../protocol/plain-data.ts';
 import type { LocalState } from './local-state.ts';
 import { stepperOf, type LocalStep } from './local-step.ts';
 

@@ -6,7 +6,7 @@ import type {
   EventObject,
 } from 'xstate';
 import type { Answer } from './answer.ts';
-import { ExactTexts, type Named } from '../../protocol/plain-data.ts';
+import { ExactTexts, type Named } from '../../protocol/exact-texts.ts';
 import { ignoresEntryOrder } from './entry-order.ts';
 import { clocksRead } from './sandbox.ts';
 import { placesIn } from './xstate.ts';
@@ -106,7 +106,7 @@ export function localState(
 ): LocalState {
   const { active, history } = placesIn(snapshot);
   const texts = textsFor(chart);
-  const running = [...timers].sort((left, right) => (left.id < right.id ? -1 : 1));
+  const running = sortedById(timers);
   const data: readonly Named[] = [
     [snapshot.context, `the context of chart "${chart.id}"`],
     ...running.map(({ id, event }): Named => [
@@ -122,7 +122,8 @@ export function localState(
     form += `${JSON.stringify(id)}${left.entered}`;
     key += `${JSON.stringify(id)}${left.sorted}`;
   }
-  const delays = JSON.stringify(running.map(({ id, delay }) => [id, delay]));
+  const delays =
+    running.length === 0 ? '[]' : JSON.stringify(running.map(({ id, delay }) => [id, delay]));
   const rest = `${snapshot.status}${delays}`;
   // The `=` keeps forms distinct from keys, in which the same numbers stand for other texts.
   form += rest + exact;
@@ -131,6 +132,13 @@ export function localState(
 }
 
 const noAnswers: readonly Answer[] = [];
+
+/** Timers in the order in which a state lists them. */
+export function sortedById(timers: readonly Timer[]): readonly Timer[] {
+  return timers.length < 2
+    ? timers
+    : timers.toSorted((left, right) => (left.id < right.id ? -1 : 1));
+}
 
 /**
  * The texts of each chart's data, by its configuration. All copies of a chart share it, so their

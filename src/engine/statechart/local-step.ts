@@ -17,8 +17,10 @@ import {
   readyToExplore,
 } from './chart.ts';
 import { hasCode, neverFailing, requireActors, type DeclaredEnvironment } from './environment.ts';
-import { deepFreeze, frozenCopy, noteConstants, requireJson } from '../../protocol/plain-data.ts';
-import { localState, type LocalState, type Timer } from './local-state.ts';
+import { noteConstants } from '../../protocol/exact-texts.ts';
+import { deepFreeze, frozenCopy, requireJson } from '../../protocol/plain-data.ts';
+import { KnownStates } from './known-states.ts';
+import { localState, sortedById, type LocalState, type Timer } from './local-state.ts';
 import { answerText } from './answer.ts';
 import type { Trigger } from './trigger.ts';
 import { reactWithActors, type ActorRunner } from './actor-step.ts';
@@ -126,6 +128,7 @@ export function stepperOf(
   const unfailing = neverFailing(machine);
   // A chart that catches errors hides that it writes to frozen data.
   const hidesWrites = hasCode([chart.config, chart.implementations], /\bcatch\b/);
+  const known = new KnownStates(machine);
   let steps = 0;
   const stepsOnType = new Map<string, number>();
   const recheckFor = (type: string): Recheck | undefined => {
@@ -141,17 +144,21 @@ export function stepperOf(
     const self = selfOf(machine, process);
     const { isSingle } = surroundings;
     const runner: Runner = { machine, self, hasAlways, isSingle };
-    const computedOnce = (given: StepInput): LocalStep =>
-      aloneOrWithActors(machine, { ...surroundings, id: process }, given, () =>
-        stepAfter(runner, given, react(runner, given)),
+    const inProcess = { ...surroundings, id: process };
+    const asWriter = { chart: machine, isSingle };
+    /** @param states - Without them, the next state consists of the objects that this step has made. */
+    const computing = (states?: KnownStates) => (given: StepInput) =>
+      aloneOrWithActors(machine, inProcess, given, () =>
+        stepAfter(runner, given, react(runner, given), states),
       );
-    const computed = (given: StepInput): LocalStep =>
-      allowingWrites({ chart: machine, isSingle }, given, computedOnce);
+    const computedOnce = computing();
+    const recognized = computing(known);
+    const computed = (given: StepInput): LocalStep => allowingWrites(asWriter, given, computedOnce);
     /** @throws FaultlineError `FL207` when the chart writes to what it reads, even if nothing says so. */
     const requireNoWrites = (given: StepInput): void => {
       const copies = new WritableCopies();
       try {
-        computed({ ...given, copies });
+        computed(withCopies(given, copies));
       } catch {
         // The error may be due to the copies: without them, the step has succeeded.
       }
@@ -166,9 +173,9 @@ export function stepperOf(
     const checked = (given: StepInput): LocalStep => {
       const idle = idleStep(runner, given);
       if (idle !== undefined) return idle;
-      const step = computed(given);
       const recheck = isUnsteady ? 'on originals' : recheckFor(given.event.type);
-      if (recheck === undefined) return step;
+      if (recheck === undefined) return allowingWrites(asWriter, given, recognized);
+      const step = computed(given);
       const second = computed(given);
       if (recheck === 'on copies') {
         try {
@@ -185,12 +192,14 @@ export function stepperOf(
         requireSame({ chart: machine, ...given }, steady, again);
         return steady;
       }
-      requireSame({ chart: machine, ...given }, step, second);
+      requireSame({ chart: machine, from: given.from, event: given.event }, step, second);
       // The form of a state includes constants only once they are known, so compute the step again.
       return notesConstants(given, step.next, second.next) ? computed(given) : step;
     };
     const once = (given: StepInput): LocalStep =>
-      isUnsteady ? checked(given) : (idleStep(runner, given) ?? computed(given));
+      isUnsteady
+        ? checked(given)
+        : (idleStep(runner, given) ?? allowingWrites(asWriter, given, recognized));
     return {
       step: (from, trigger) => checked(stepInput(from, trigger)),
       once: (from, trigger) => once(stepInput(from, trigger)),
@@ -238,7 +247,12 @@ function written(
   compute: (given: StepInput) => LocalStep,
 ): LocalStep {
   (writersIn(chart) as Set<string>).add(given.event.type);
-  return compute({ ...given, copies: new WritableCopies() });
+  return compute(withCopies(given, new WritableCopies()));
+}
+
+function withCopies(given: StepInput, copies: WritableCopies): StepInput {
+  const { from, event, isFromOutside, input, trigger } = given;
+  return { from, event, isFromOutside, input, trigger, copies };
 }
 
 function isWrite(error: unknown): boolean {
@@ -247,24 +261,40 @@ function isWrite(error: unknown): boolean {
 
 /** What XState needs for a step. */
 export function stepInput(from: LocalState | undefined, trigger: Trigger): StepInput {
-  const given = { from, isFromOutside: false, trigger };
+  const given = {
+    from,
+    event: startEvent,
+    isFromOutside: false,
+    input: undefined as unknown,
+    trigger,
+    copies: undefined,
+  };
   switch (trigger.kind) {
     case 'start':
       deepFreeze(trigger.input);
-      return { ...given, event: { type: startType }, input: trigger.input };
+      given.input = trigger.input;
+      return given;
     case 'event':
-      return { ...given, event: trigger.event, isFromOutside: true };
+      given.event = trigger.event;
+      given.isFromOutside = true;
+      return given;
     case 'timer': {
-      const { event } = from!.timers.find(({ id }) => id === trigger.id)!;
-      if (from!.actors !== undefined) return { ...given, event };
+      const { key, form, snapshot, timers, answers, actors } = from!;
+      given.event = timers.find(({ id }) => id === trigger.id)!.event;
+      if (actors !== undefined) return given;
       // The chart alone receives its event.
-      const timers = from!.timers.filter(({ id }) => id !== trigger.id);
-      return { ...given, from: { ...from!, timers }, event, trigger: { kind: 'event', event } };
+      const others = timers.filter(({ id }) => id !== trigger.id);
+      given.from = { key, form, snapshot, timers: others, answers };
+      given.trigger = { kind: 'event', event: given.event };
+      return given;
     }
     case 'answer':
-      return { ...given, event: { type: answerText(trigger.answer) } };
+      given.event = { type: answerText(trigger.answer) };
+      return given;
   }
 }
+
+const startEvent: EventObject = Object.freeze({ type: startType });
 
 /** The step of a process with several actors. */
 function stepWithActors(runner: ActorRunner, given: StepInput): LocalStep {
@@ -298,41 +328,55 @@ export function restingStep(state: LocalState): LocalStep | undefined {
  */
 export function stillStep(state: LocalState, parts?: Reaction['parts']): LocalStep {
   // A transition that only forbids an event is passed, although nothing happens.
-  const visited = parts?.all ?? [];
+  const visited = parts?.all ?? nothing;
   if (visited.length > 0) return { ...stillStep(state), visited, taken: parts!.hasActed };
   const cached = stillSteps.get(state);
   if (cached !== undefined) return cached;
-  const timersBefore = state.timers.map(({ id }) => id);
-  const nothing = { emissions: [], ...noStarts, visited, taken: false };
-  const step = { next: state, timersBefore, ...nothing };
+  const step = {
+    next: state,
+    emissions: nothing,
+    timersBefore: state.timers.length === 0 ? nothing : state.timers.map(({ id }) => id),
+    timersStarted: nothing,
+    actorsStarted: nothing,
+    visited,
+    taken: false,
+  };
   stillSteps.set(state, step);
   return step;
 }
 
-const noStarts = { timersStarted: [], actorsStarted: [] };
+/** The empty list of all steps. A search keeps millions of steps. */
+const nothing: readonly never[] = [];
 
 const stillSteps = new WeakMap<LocalState, LocalStep>();
 
 /**
  * Converts XState's result to a local step.
  *
+ * @param known - The states that the step may lead to again.
  * @throws FaultlineError for an effect that cannot be explored.
  */
 export function stepOf(
   place: StepPlace,
   { snapshot, executed, parts }: Omit<Reaction, 'event'>,
+  known?: KnownStates,
 ): LocalStep {
   const { chart, from } = place;
   // XState stores an error of the first step in the snapshot instead of throwing it.
   if (snapshot.status === 'error') throw explain(place, snapshot.error);
   const { timers, emissions } = applyEffects(place, executed);
-  const next = localState(chart, snapshot, snapshot.status === 'active' ? timers : []);
-  const timersBefore = next.timers.map((timer) =>
-    from?.timers.includes(timer) === true ? timer.id : undefined,
-  );
+  const running = snapshot.status === 'active' ? sortedById(timers) : nothing;
+  const next =
+    known === undefined || from === undefined
+      ? localState(chart, snapshot, running)
+      : known.stateOf(snapshot, running, from);
+  const isOld = (timer: Timer) => from?.timers.includes(timer) === true;
+  const timersBefore =
+    running.length === 0 ? nothing : running.map((timer) => (isOld(timer) ? timer.id : undefined));
   // These are in the order in which they were started.
-  const started = timers.filter((timer) => from?.timers.includes(timer) !== true);
-  const timersStarted = started.map(({ id }) => id);
+  const timersStarted = timers.every(isOld)
+    ? nothing
+    : timers.filter((timer) => !isOld(timer)).map(({ id }) => id);
   // An `always` may react to an event for which the chart has no transition.
   const reacted = next.key !== from?.key || executed.length > 0;
   return {
@@ -340,7 +384,7 @@ export function stepOf(
     emissions,
     timersBefore,
     timersStarted,
-    actorsStarted: [],
+    actorsStarted: nothing,
     visited: parts.all,
     taken: parts.hasActed || reacted,
   };
@@ -361,7 +405,7 @@ export interface StepInput {
   readonly input?: unknown;
   readonly trigger: Trigger;
   /** If given, the chart reads writable copies of its data. */
-  readonly copies?: WritableCopies;
+  readonly copies?: WritableCopies | undefined;
 }
 
 /** A chart and the process that runs it. */
@@ -399,7 +443,11 @@ function react({ machine, self }: Runner, given: StepInput): Reaction {
   const executed: Executable[] = [];
   const parts = new PassedParts();
   const scope = scopeFor(
-    (action) => void (parts.pass(action) || executed.push({ ...action, state: parts.state })),
+    (action) => {
+      if (parts.pass(action)) return;
+      const { type, params, exec, info } = action;
+      executed.push({ type, params, exec, info, state: parts.state });
+    },
     self.in(before, (step) => {
       parts.take(transitionsIn(step));
     }),
@@ -416,13 +464,14 @@ function stepAfter(
   { machine, isSingle }: Runner,
   { from, isFromOutside }: StepInput,
   reaction: Reaction,
+  known: KnownStates | undefined,
 ): LocalStep {
   const { event, snapshot, executed, parts } = reaction;
   // XState returns the identical snapshot when the chart has no transition, so its key is known.
   if (from !== undefined && isFromOutside && snapshot === from.snapshot && executed.length === 0) {
     return stillStep(from, parts);
   }
-  return stepOf({ chart: machine, from, event, isSingle }, reaction);
+  return stepOf({ chart: machine, from, event, isSingle }, reaction, known);
 }
 
 /**
@@ -433,7 +482,6 @@ type Recheck = 'on copies' | 'on originals';
 
 /** The scope in which XState computes a step: it passes every effect to `execute` and runs none. */
 export function scopeFor(execute: (action: Executable) => void, self: AnyActor): AnyActorScope {
-  const noop = (): void => undefined;
   return {
     self,
     system: self.system,
@@ -447,6 +495,8 @@ export function scopeFor(execute: (action: Executable) => void, self: AnyActor):
   };
 }
 
+function noop(): void {}
+
 function notesConstants({ from, event, input }: StepInput, one: LocalState, other: LocalState) {
   const dataOf = ({ snapshot, timers }: LocalState): unknown[] => [snapshot.context, timers];
   const before = [...(from === undefined ? [undefined, undefined] : dataOf(from)), event, input];
@@ -454,6 +504,7 @@ function notesConstants({ from, event, input }: StepInput, one: LocalState, othe
 }
 
 function requireSame(place: Place, first: LocalStep, second: LocalStep): void {
+  if (first === second) return;
   const { chart, event } = place;
   // The order of keys counts. Emitted events are known to be plain data here.
   const text = ({ emissions }: LocalStep) => JSON.stringify(emissions.map((each) => each.event));
@@ -501,7 +552,7 @@ interface Effects {
  */
 function applyEffects(place: StepPlace, executed: readonly Executable[]): Effects {
   const emissions: Emission[] = [];
-  let timers = place.from?.timers ?? [];
+  let timers = place.from?.timers ?? nothing;
   for (const { type, params, exec, info, chart, state } of executed) {
     switch (type) {
       case actionTypes.emit: {
@@ -526,7 +577,8 @@ function applyEffects(place: StepPlace, executed: readonly Executable[]): Effect
         assumeInert(place, { type, exec: exec as PlainAction, info }, chart);
     }
   }
-  return { timers, emissions };
+  // A list that has grown has spare room.
+  return { timers, emissions: emissions.length === 0 ? nothing : emissions.slice() };
 }
 
 /**

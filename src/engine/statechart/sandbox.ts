@@ -282,9 +282,9 @@ function wrapped(guard: unknown, result: GuardResult, name?: string): unknown {
   }
   if ('check' in evaluate) return guard;
   const refuse = refusal(name === undefined ? 'a guard' : `the guard "${name}"`, 'promise');
-  const call = { guard: evaluate, name: name ?? nameOfGuard(evaluate) };
+  const shown = name ?? nameOfGuard(evaluate);
   return copyWith(evaluate, {}, (...given) =>
-    requireSync(result({ ...call, given: given as unknown as GuardCall['given'] }), refuse),
+    requireSync(result({ guard: evaluate, name: shown, given: given as never }), refuse),
   );
 }
 
@@ -295,7 +295,12 @@ function withSyncChecks(action: unknown): unknown {
   const refuse = refusal('a guard', 'promise');
   return copyWith(action as Callable, {
     collect: (given: Parameters<typeof collect>[0], params: unknown) =>
-      collect({ ...given, check: (guard) => requireSync(given.check(guard), refuse) }, params),
+      collect(
+        Object.assign({}, given, {
+          check: (guard: unknown) => requireSync(given.check(guard), refuse),
+        }),
+        params,
+      ),
   });
 }
 

@@ -58,8 +58,9 @@ export class Forms<Value extends Form> {
   readonly owner: string;
   readonly #merging: Merging;
   readonly #isMerged: boolean;
-  readonly #known = new Set<string>();
-  readonly #byText = new Map<string, Value[]>();
+  /** The number of each value, by each of its forms and by the text that identifies it. Keys differ from forms. */
+  readonly #numbers = new Map<string, number>();
+  readonly #values: Value[][] = [];
   /** Whether all data was found in a single form, so that nothing was merged. */
   areSingle = true;
 
@@ -71,16 +72,24 @@ export class Forms<Value extends Form> {
 
   /** The text that identifies a value in this search. Registers its form. */
   meet(value: Value): string {
-    const text = this.#isMerged ? value.key : value.form;
-    if (this.#known.has(value.form)) return text;
-    this.#known.add(value.form);
-    const forms = this.#byText.get(text);
-    if (forms === undefined) this.#byText.set(text, [value]);
-    else {
-      forms.push(value);
+    this.numberOf(value);
+    return this.#isMerged ? value.key : value.form;
+  }
+
+  /** The number of a value, counted from 0. Merged values have the same number. Registers its form. */
+  numberOf(value: Value): number {
+    const known = this.#numbers.get(value.form);
+    if (known !== undefined) return known;
+    let number = this.#isMerged ? this.#numbers.get(value.key) : undefined;
+    if (number === undefined) {
+      number = this.#values.push([value]) - 1;
+      if (this.#isMerged) this.#numbers.set(value.key, number);
+    } else {
+      this.#values[number]!.push(value);
       this.areSingle = false;
     }
-    return text;
+    this.#numbers.set(value.form, number);
+    return number;
   }
 
   /** The text that would identify a value in a new search. Registers its form. */
@@ -91,12 +100,13 @@ export class Forms<Value extends Form> {
 
   /** The forms of each value. */
   get all(): Iterable<readonly Value[]> {
-    return this.#byText.values();
+    return this.#values;
   }
 
   /** All forms merged with a value, including its own. The list grows when more are found. */
   like(value: Value): readonly Value[] {
-    return this.#byText.get(this.#isMerged ? value.key : value.form) ?? [value];
+    const number = this.#numbers.get(this.#isMerged ? value.key : value.form);
+    return number === undefined ? [value] : this.#values[number]!;
   }
 }
 

@@ -1,7 +1,8 @@
 import { FaultlineError } from '../../errors.ts';
 import type { MonitorDeclaration } from '../../protocol/model.ts';
 import { vocabularyOf, type Vocabulary } from '../statechart/chart.ts';
-import { canonical, noteConstant } from '../../protocol/plain-data.ts';
+import { noteConstant } from '../../protocol/exact-texts.ts';
+import { canonical } from '../../protocol/plain-data.ts';
 import type { LocalState } from '../statechart/local-state.ts';
 import { stepperOf, type LocalStep, type Stepper } from '../statechart/local-step.ts';
 import { passedStates } from '../statechart/passed-states.ts';
@@ -117,10 +118,10 @@ export class MonitorTable {
 
   #step(value: number, observation: number): LocalStep {
     const { event, trigger } = this.#observations.valueOf(observation);
-    const { state, steps } = this.#steps.from(this.state(value));
+    const steps = this.#steps.from(this.state(value));
     const known = steps.get(trigger);
     if (known !== undefined) return known;
-    const step = this.#stepper.step(state, trigger);
+    const step = this.#stepper.step(steps.state, trigger);
     const next = this.numberOf(requireSilent(this.declaration.id, step), this.phaseOf(value));
     this.#steps.count += 1;
     steps.set(trigger, step);

@@ -58,6 +58,11 @@ export class PairMoves {
   }
 
   #addMoves(found: Move[], index: number, pair: Pair, item: number): void {
+    // Only one value has this local state and the empty inbox. A process without messages has no other values.
+    if (pair.inbox === 0) {
+      for (const move of this.#find(index, pair, item)) found.push(move);
+      return;
+    }
     const ofProcess = this.#known[index] as Map<number, readonly LocalMove[]>[];
     const ofLocal = (ofProcess[pair.local] ??= new Map());
     const known = ofLocal.get(item);

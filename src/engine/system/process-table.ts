@@ -3,12 +3,8 @@ import { isInScope, limitOf } from '../../protocol/faults.ts';
 import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
 import { durablePart, emptyDisk, restartInput } from '../../protocol/role.ts';
 import { vocabularyOf, type Vocabulary } from '../statechart/chart.ts';
-import {
-  canonical,
-  noteConstant,
-  requireJson,
-  transportedCopy,
-} from '../../protocol/plain-data.ts';
+import { noteConstant } from '../../protocol/exact-texts.ts';
+import { canonical, requireJson, transportedCopy } from '../../protocol/plain-data.ts';
 import type { LocalState, Timer } from '../statechart/local-state.ts';
 import {
   stillStep,
@@ -34,7 +30,7 @@ import { awaitingName } from './declared-names.ts';
 import { Forms, getOrMake, Merging, type Form, type Trial } from './merging.ts';
 import type { MessageTable } from './network.ts';
 import { Interner } from './slot-tables.ts';
-import { StepTable } from './step-table.ts';
+import { StepTable, type KnownSteps } from './step-table.ts';
 
 /** The part of a global state that belongs to one process. */
 export interface ProcessState {
@@ -123,7 +119,8 @@ export class ProcessTable {
   readonly vocabulary: Vocabulary;
   readonly #stepper: Stepper;
   readonly #model: Pick<Model, 'time' | 'faults'>;
-  readonly #locals = new Interner<string, ProcessState>();
+  /** A healthy process has the number of its chart's state as its key, any other a text. */
+  readonly #locals = new Interner<string | number, ProcessState>();
   readonly #steps: StepTable;
   /** Whether the process can crash. */
   readonly #crashes: boolean;
@@ -132,10 +129,10 @@ export class ProcessTable {
   readonly #durables = new Map<string, Recovered>();
   /** How many merged forms of a durable context were compared: see `Trial`. */
   readonly #restartsCompared = new Map<Recovered, number[]>();
-  /** For each local state, its steps. */
-  readonly #outcomes: Map<Trigger, NumberedStep>[] = [];
-  /** For each local state, the step that leaves it unchanged. */
-  readonly #stays: NumberedStep[] = [];
+  /** For each local state, the steps of its chart. */
+  readonly #stepsFrom: (KnownSteps | undefined)[] = [];
+  /** For each local state, its steps, unless they follow from those of its chart at once: see {@link #isPlain}. */
+  readonly #outcomes = new Map<number, Map<Trigger, NumberedStep>>();
   readonly #starts: NumberedStep[] = [];
   /** The declared stimuli. */
   readonly stimuli: readonly Trigger[];
@@ -152,12 +149,12 @@ export class ProcessTable {
     model: Pick<Model, 'time' | 'faults'>,
     merging = Merging.none,
   ) {
-    this.#steps = new StepTable(declaration.role, declaration.chart, merging);
     this.#recovered = new Forms(declaration.role, merging);
     // The inputs are created once, so a chart gets the same objects each time it starts.
     noteConstant(declaration.inputs);
     this.declaration = declaration;
     this.stimuli = declaration.stimuli.map((event) => ({ kind: 'event', event }));
+    this.#steps = new StepTable(declaration.role, declaration.chart, merging, this.stimuli);
     this.vocabulary = vocabularyOf(declaration.chart, declaration.role);
     this.#stepper = stepper;
     this.#model = model;
@@ -196,9 +193,9 @@ export class ProcessTable {
   endlessStimulus(receivers: readonly string[]): string | undefined {
     const sends = ({ event }: Emission) => 'to' in event && receivers.includes(event.to as string);
     const isEndless = (trigger: Trigger) =>
-      this.#outcomes.some((outcomes, local) => {
-        const outcome = outcomes.get(trigger);
-        return outcome?.next === local && outcome.step.emissions.some(sends);
+      [...this.#steps.all].some((steps) => {
+        const step = steps.get(trigger);
+        return step?.next.key === steps.state.key && step.emissions.some(sends);
       });
     return this.declaration.stimuli[this.stimuli.findIndex(isEndless)]?.type;
   }
@@ -207,11 +204,11 @@ export class ProcessTable {
   starts(): readonly NumberedStep[] {
     return this.declaration.inputs.map(
       (input, index) =>
-        (this.#starts[index] ??= this.#outcome(this.#computed(this.#started(input)), {
-          ...healthy,
-          input: this.#crashes ? index : 0,
-          timers: [],
-        })),
+        (this.#starts[index] ??= this.#outcome(
+          this.#computed(this.#started(input)),
+          { ...healthy, input: this.#crashes ? index : 0 },
+          [],
+        )),
     );
   }
 
@@ -242,14 +239,26 @@ export class ProcessTable {
    * @throws FaultlineError `FL901` for a restart of a process that is not down.
    */
   take(local: number, trigger: Trigger): NumberedStep {
-    const outcomes = (this.#outcomes[local] ??= new Map());
+    const from = this.local(local);
+    const isStart = trigger.kind === 'start';
+    if (!isStart && this.#isPlain(from)) {
+      const step = this.#stepOn(local, trigger);
+      const stays = step.next === from.state;
+      return { next: stays ? local : this.#up(step.next, from), step };
+    }
+    const outcomes = getOrMake(this.#outcomes, local, () => new Map<Trigger, NumberedStep>());
     const known = outcomes.get(trigger);
     if (known !== undefined) return known;
-    const isStart = trigger.kind === 'start';
     const outcome = isStart ? this.#restarted(local, trigger) : this.#taken(local, trigger);
     outcomes.set(trigger, outcome);
     this.onStep?.({ local, trigger, outcome });
     return outcome;
+  }
+
+  /** Whether a step changes nothing but the chart's state, and needs no note of when it is first taken. */
+  #isPlain(from: ProcessState): boolean {
+    const isTimed = this.#model.time.timeouts === 'timed';
+    return this.onStep === undefined && !isTimed && from.alive && isHealthy(from);
   }
 
   /** The trigger of this process with the same data, which is always the same object. */
@@ -429,19 +438,26 @@ export class ProcessTable {
     const from = this.local(local);
     const step = trigger === amnesia ? this.start(from.input).step : from.wake?.step;
     if (step === undefined) throw notDown(this.declaration.id);
-    return this.#outcome(step, { ...from, timers: [] });
+    return this.#outcome(step, from, []);
   }
 
   #taken(local: number, trigger: Trigger): NumberedStep {
     const from = this.local(local);
-    const { state, steps } = this.#steps.from(from.state);
-    const step = steps.get(trigger) ?? this.#computed(this.#attempt(state, trigger));
-    const stays = step === stillStep(state) && !from.paused;
-    const outcome = stays
-      ? (this.#stays[local] ??= { next: local, step })
-      : this.#outcome(step, { ...from, timers: from.state.timers });
-    steps.set(trigger, outcome.step);
-    return outcome;
+    const step = this.#stepOn(local, trigger);
+    const stays = !step.taken && !from.paused && step === stillStep(step.next);
+    return stays ? { next: local, step } : this.#outcome(step, from, from.state.timers);
+  }
+
+  /** The step of the chart, which is computed if it is new. */
+  #stepOn(local: number, trigger: Trigger): LocalStep {
+    while (this.#stepsFrom.length <= local) this.#stepsFrom.push(undefined);
+    const steps = (this.#stepsFrom[local] ??= this.#steps.from(this.local(local).state));
+    const known = steps.get(trigger);
+    if (known !== undefined) return known;
+    const computed = this.#computed(this.#attempt(steps.state, trigger));
+    const step = computed.taken ? this.#steps.shared(computed) : computed;
+    steps.set(trigger, step);
+    return step;
   }
 
   /** Computes a step. If the process records errors, one that throws is not enabled. */
@@ -461,18 +477,16 @@ export class ProcessTable {
     return step;
   }
 
-  /** @param from - The condition and the running timers before the step. */
-  #outcome(step: LocalStep, from: Condition & { readonly timers: readonly Timer[] }): NumberedStep {
-    const clock = clockAfterStep(from.clock, from.timers, step, this.#model.time);
+  /** @param from - The condition before the step, when these timers ran. */
+  #outcome(step: LocalStep, from: Condition, timers: readonly Timer[]): NumberedStep {
+    const { input, blockedSenders } = from;
+    const clock = clockAfterStep(from.clock, timers, step, this.#model.time);
     const kept = step.timersBefore.map((id) => {
-      return from.suspects[from.timers.findIndex((timer) => timer.id === id)] ?? [];
+      return from.suspects[timers.findIndex((timer) => timer.id === id)] ?? [];
     });
     const suspects = kept.some((each) => each.length > 0) ? kept : noSuspects;
-    const next = this.#up(step.next, { ...from, paused: false, clock, suspects });
-    const { state } = this.local(next);
-    // Many steps lead to the same state. Only one copy of it is kept.
-    const isCopy = state !== step.next && state.form === step.next.form;
-    return { next, step: isCopy ? { ...step, next: state } : step };
+    const condition = { input, paused: false, clock, blockedSenders, suspects };
+    return { next: this.#up(step.next, condition), step };
   }
 
   #down(recovered: Context, condition: Condition): number {
@@ -509,27 +523,26 @@ export class ProcessTable {
   }
 
   #up(state: LocalState, condition: Condition): number {
-    const { paused, clock, blockedSenders, input, suspects } = condition;
-    return this.#locals.intern(
-      `up ${this.#steps.forms.meet(state)}${conditionText(condition)}`,
-      () => {
-        // A real process would write it now, whether it crashes or not.
-        const { durable } = this.declaration;
-        if (durable.length > 0) {
-          this.#durable(durablePart(state.snapshot.context as Context, durable));
-        }
-        return {
-          alive: true,
-          state,
-          wake: undefined,
-          paused,
-          clock,
-          blockedSenders,
-          input,
-          suspects,
-        };
-      },
-    );
+    const number = this.#steps.forms.numberOf(state);
+    const key = isHealthy(condition) ? number : `up ${number}${conditionText(condition)}`;
+    return this.#locals.intern(key, () => {
+      // A real process would write it now, whether it crashes or not.
+      const { durable } = this.declaration;
+      if (durable.length > 0) {
+        this.#durable(durablePart(state.snapshot.context as Context, durable));
+      }
+      const { paused, clock, blockedSenders, input, suspects } = condition;
+      return {
+        alive: true,
+        state,
+        wake: undefined,
+        paused,
+        clock,
+        blockedSenders,
+        input,
+        suspects,
+      };
+    });
   }
 }
 
@@ -549,6 +562,12 @@ export function ticksUntil(
 ): number | undefined {
   const at = state.timers.findIndex((timer) => timer.id === id);
   return at < 0 ? undefined : Math.max(0, clock.remaining[at] ?? 0);
+}
+
+/** Whether no fault is active, no clock runs, and the process restarts with its first input. */
+function isHealthy({ paused, clock, blockedSenders, input, suspects }: Condition): boolean {
+  const isFree = clock === freeClock || clockText(clock) === '';
+  return !paused && isFree && blockedSenders.length === 0 && input === 0 && suspects.length === 0;
 }
 
 /**

@@ -1,10 +1,5 @@
-import {
-  collectionWith,
-  ExactTexts,
-  isCollection,
-  isInstance,
-  objectsIn,
-} from '../../protocol/plain-data.ts';
+import { ExactTexts } from '../../protocol/exact-texts.ts';
+import { collectionWith, isCollection, isInstance, objectsIn } from '../../protocol/plain-data.ts';
 import { getOrMake } from './merging.ts';
 
 /**

@@ -29,6 +29,8 @@ import { ProcessTable } from './process-table.ts';
 import { PropertyValues } from './property-values.ts';
 import { disabled, Interner, SlotTables, type Effect, type Operator } from './slot-tables.ts';
 
+const noEffects: readonly Effect[] = [];
+
 /** The value of a process slot: a local state of the process and its inbox, both by number. */
 export interface Pair {
   readonly local: number;
@@ -186,6 +188,7 @@ export class StateSlots {
 
   /** The effects of all emissions of a step, in order. */
   sends(from: number, step: LocalStep): readonly Effect[] {
+    if (step.emissions.length === 0) return noEffects;
     const known = this.#sendsOf.get(step);
     if (known !== undefined) return known;
     const effects = this.emissions(from, step, step.emissions.length, () => true);

@@ -1,17 +1,53 @@
 import type { ProcessDeclaration } from '../../protocol/model.ts';
 import { ignoresEntryOrder } from '../statechart/entry-order.ts';
+import { areSameItems } from '../statechart/known-states.ts';
 import type { LocalState } from '../statechart/local-state.ts';
-import type { LocalStep } from '../statechart/local-step.ts';
+import { stillStep, type LocalStep } from '../statechart/local-step.ts';
 import type { Trigger } from '../statechart/trigger.ts';
 import { Forms, getOrMake, type Merging, type Trial } from './merging.ts';
 
-/** The steps computed so far from one state. */
-interface KnownSteps {
+/** The steps computed so far from one state and those that are merged with it. */
+export class KnownSteps {
   readonly state: LocalState;
-  readonly steps: Map<Trigger, LocalStep>;
   /** For each trigger, or none, how many merged forms were compared: see `Trial`. */
-  readonly compared: Map<Trigger | undefined, number[]>;
+  compared: Map<Trigger | undefined, number[]> | undefined;
+  readonly #stimuli: Stimuli;
+  /** Without the ignored ones among the first `#tried` stimuli. Most stimuli are ignored in most states. */
+  readonly #steps = new Map<Trigger, LocalStep>();
+  #tried = 0;
+
+  constructor(state: LocalState, stimuli: Stimuli) {
+    this.state = state;
+    this.#stimuli = stimuli;
+  }
+
+  /** The step on a trigger, if it is known. */
+  get(trigger: Trigger): LocalStep | undefined {
+    const step = this.#steps.get(trigger);
+    if (step !== undefined || this.#tried === 0) return step;
+    const isTried = (this.#stimuli.get(trigger) ?? Infinity) < this.#tried;
+    return isTried ? stillStep(this.state) : undefined;
+  }
+
+  /** Adds the step on a trigger. */
+  set(trigger: Trigger, step: LocalStep): void {
+    const isNext = this.#stimuli.get(trigger) === this.#tried;
+    if (isNext) this.#tried += 1;
+    if (!isNext || step.taken || step !== stillStep(this.state)) this.#steps.set(trigger, step);
+  }
+
+  /** The triggers of all known steps. */
+  get triggers(): Iterable<Trigger> {
+    if (this.#tried === 0) return this.#steps.keys();
+    return new Set([...[...this.#stimuli.keys()].slice(0, this.#tried), ...this.#steps.keys()]);
+  }
 }
+
+/** The index of each stimulus. A search tries them in this order. */
+type Stimuli = ReadonlyMap<Trigger, number>;
+
+/** The maximum number of steps to one state that others are compared with. */
+const arrivalsMax = 8;
 
 /** How merged forms are compared. */
 interface Comparing {
@@ -32,10 +68,20 @@ export class StepTable {
   readonly #chart: ProcessDeclaration['chart'];
   /** Whether the chart was known to ignore the order of entry when the search began. */
   readonly #ignoresOrder: boolean;
-  readonly #known = new Map<string, KnownSteps>();
+  readonly #stimuli: Stimuli;
+  /** By the number of the state. */
+  readonly #known = new Map<number, KnownSteps>();
+  /** By the number of a state, some steps that lead to it without an emission. */
+  readonly #arrivals: (readonly LocalStep[])[] = [];
 
   /** @param owner - The name under which the states are merged. */
-  constructor(owner: string, chart: ProcessDeclaration['chart'], merging: Merging) {
+  constructor(
+    owner: string,
+    chart: ProcessDeclaration['chart'],
+    merging: Merging,
+    stimuli: readonly Trigger[] = [],
+  ) {
+    this.#stimuli = new Map(stimuli.map((trigger, index) => [trigger, index]));
     this.forms = new Forms(owner, merging);
     this.#chart = chart;
     this.#ignoresOrder = ignoresEntryOrder(chart);
@@ -48,27 +94,61 @@ export class StepTable {
 
   /** The known steps from a state and those that are merged with it. */
   from(state: LocalState): KnownSteps {
-    return getOrMake(this.#known, this.forms.meet(state), () => {
-      return { state, steps: new Map(), compared: new Map() };
-    });
+    return getOrMake(
+      this.#known,
+      this.forms.numberOf(state),
+      () => new KnownSteps(state, this.#stimuli),
+    );
+  }
+
+  /** The known steps from all states. */
+  get all(): Iterable<KnownSteps> {
+    return this.#known.values();
+  }
+
+  /** A step in the form in which to keep it. Many steps lead to the same state in the same way, and share their objects. */
+  shared(step: LocalStep): LocalStep {
+    const number = this.forms.numberOf(step.next);
+    while (this.#arrivals.length <= number) this.#arrivals.push(noSteps);
+    const arrivals = this.#arrivals[number]!;
+    const isSilent = step.emissions.length === 0;
+    if (isSilent) for (const other of arrivals) if (areAlike(step, other)) return other;
+    const { emissions, timersBefore, timersStarted, actorsStarted, visited, taken } = step;
+    const first = this.forms.like(step.next)[0]!;
+    const next = first.form === step.next.form ? first : step.next;
+    // A list that has grown has spare room.
+    const kept = {
+      next,
+      emissions,
+      timersBefore,
+      timersStarted,
+      actorsStarted,
+      visited: visited.slice(),
+      taken,
+    };
+    if (isSilent && arrivals.length < arrivalsMax) this.#arrivals[number] = arrivals.concat(kept);
+    return kept;
   }
 
   /** The steps to compare between merged forms. */
   *trials({ formsOf, take, textOf, restingText }: Comparing): Generator<Trial> {
-    for (const { state: first, steps, compared } of this.#known.values()) {
+    for (const steps of this.#known.values()) {
+      const first = steps.state;
+      const countsOn = (trigger: Trigger | undefined) =>
+        getOrMake((steps.compared ??= new Map()), trigger, (): number[] => []);
       const states = this.forms.like(first);
       const stateCount = () => states.length;
       if (restingText !== undefined && states.length > 1) {
-        const counts = getOrMake(compared, undefined, () => []);
+        const counts = countsOn(undefined);
         yield { stateCount, eventCount: () => 1, counts, take: (at) => restingText(states[at]!) };
       }
-      for (const trigger of steps.keys()) {
+      for (const trigger of steps.triggers) {
         const events = formsOf(trigger);
         if (states.length * events.length === 1) continue;
         yield {
           stateCount,
           eventCount: () => events.length,
-          counts: getOrMake(compared, trigger, () => []),
+          counts: countsOn(trigger),
           take: (at, event) => {
             const state = states[at]!;
             // The search has already computed the step of the first form.
@@ -79,4 +159,18 @@ export class StepTable {
       }
     }
   }
+}
+
+const noSteps: readonly LocalStep[] = [];
+
+/** Whether two steps without emissions are equal. */
+function areAlike(one: LocalStep, other: LocalStep): boolean {
+  return (
+    one.next.form === other.next.form &&
+    one.taken === other.taken &&
+    areSameItems(one.visited, other.visited) &&
+    areSameItems(one.timersBefore, other.timersBefore) &&
+    areSameItems(one.timersStarted, other.timersStarted) &&
+    areSameItems(one.actorsStarted, other.actorsStarted)
+  );
 }

@@ -1,0 +1,225 @@
+import type { AnyMachineSnapshot, AnyStateMachine } from 'xstate';
+import { constantsNoted, sharingText } from '../../protocol/exact-texts.ts';
+import { hasHiddenKeys } from '../../protocol/plain-data.ts';
+import { isObject } from '../../protocol/records.ts';
+import { ignoresEntryOrder } from './entry-order.ts';
+import { localState, type LocalState, type Timer } from './local-state.ts';
+import { placesIn, type Places } from './xstate.ts';
+
+/** A state that a step has led to. */
+interface Known {
+  readonly state: LocalState;
+  /** Which of its objects are the same: see `sharingText`. */
+  readonly sharing: string;
+  /** The next state with the same hash. */
+  readonly other: Known | undefined;
+}
+
+/**
+ * Recognizes the states of a chart that earlier steps have led to.
+ *
+ * Most steps lead to a known state. Hashing its data and comparing it with that state takes a fraction of the time that
+ * writing its texts takes, and all these steps then share one object. The data is checked and frozen as by
+ * {@link localState}, which also handles everything but arrays, records and simple values.
+ *
+ * Source: Goto, "Monocopy and Associative Algorithms in an Extended Lisp", 1974 (hash consing).
+ */
+export class KnownStates {
+  readonly #chart: AnyStateMachine;
+  readonly #byHash = new Map<number, Known>();
+  /** What the forms of the known states depend on, apart from the states. */
+  #constants = 0;
+  #ignoresOrder = true;
+
+  constructor(chart: AnyStateMachine) {
+    this.#chart = chart;
+  }
+
+  /**
+   * The same as `localState`, or an earlier result with the same form.
+   *
+   * @param timers - Sorted by id.
+   * @param from - The state before the step. The parts that the step has kept aren't checked again.
+   */
+  stateOf(snapshot: AnyMachineSnapshot, timers: readonly Timer[], from: LocalState): LocalState {
+    const scan = new Scan();
+    const places = placesIn(snapshot);
+    for (const { order } of places.active) scan.add(order);
+    let isPlain = snapshot.status === 'active';
+    isPlain &&= scan.value(snapshot.context, from.snapshot.context, 0);
+    for (const timer of timers) {
+      scan.add(timer.delay);
+      isPlain &&= scan.value(timer.event, from.timers.includes(timer) && timer.event, 0);
+    }
+    if (!isPlain) return localState(this.#chart, snapshot, timers);
+    this.#forgetIfOutdated();
+    const sharing = sharingText(scan.objects);
+    // Larger numbers aren't small integers on every platform.
+    const hash = scan.hash >> 1;
+    const first = this.#byHash.get(hash);
+    let tried = 0;
+    for (let known = first; known !== undefined; known = known.other) {
+      const { state } = known;
+      const isSame =
+        known.sharing === sharing &&
+        isSameValue(state.snapshot.context, snapshot.context) &&
+        areSamePlaces(placesIn(state.snapshot), places) &&
+        areSameTimers(state.timers, timers);
+      if (isSame) return state;
+      tried += 1;
+    }
+    const state = localState(this.#chart, snapshot, timers);
+    if (tried < sameHashMax) this.#byHash.set(hash, { state, sharing, other: first });
+    return state;
+  }
+
+  #forgetIfOutdated(): void {
+    const constants = constantsNoted();
+    const ignoresOrder = ignoresEntryOrder(this.#chart);
+    if (constants === this.#constants && ignoresOrder === this.#ignoresOrder) return;
+    this.#constants = constants;
+    this.#ignoresOrder = ignoresOrder;
+    this.#byHash.clear();
+  }
+}
+
+/** The hash leaves out the history and which objects are the same. If many states differ only in these, few are kept. */
+const sameHashMax = 16;
+
+/** Deeper data may contain itself. */
+const depthMax = 32;
+
+/** One pass over the data of a state. */
+class Scan {
+  hash = 0;
+  /** The arrays and records, in the order of the exact text. */
+  readonly objects: object[] = [];
+
+  add(number: number): void {
+    const mixed = Math.imul(this.hash ^ number, 0x9e3779b1);
+    this.hash = mixed ^ (mixed >>> 15);
+  }
+
+  /**
+   * Hashes and freezes a value.
+   *
+   * @param before - What was in its place before the step.
+   * @returns Whether it consists of arrays, records and simple values only.
+   */
+  value(value: unknown, before: unknown, depth: number): boolean {
+    switch (typeof value) {
+      case 'number':
+        this.add(Number.isInteger(value) ? value + 4 : value * 4096);
+        return true;
+      case 'string':
+        this.#text(value);
+        return true;
+      case 'boolean':
+        this.add(value ? 1 : 2);
+        return true;
+      case 'undefined':
+        return true;
+      case 'object':
+        if (value === null) {
+          this.add(3);
+          return true;
+        }
+        this.objects.push(value);
+        if (depth === depthMax) return false;
+        return Array.isArray(value)
+          ? this.#array(value, before, depth + 1)
+          : this.#record(value as Fields, before, depth + 1);
+      default:
+        return false;
+    }
+  }
+
+  #text(text: string): void {
+    let hash = text.length;
+    for (let at = 0; at < text.length; at += 1)
+      hash = (Math.imul(hash, 31) + text.charCodeAt(at)) | 0;
+    this.add(hash);
+  }
+
+  #array(array: readonly unknown[], before: unknown, depth: number): boolean {
+    if (Object.getPrototypeOf(array) !== Array.prototype) return false;
+    // A single machine may keep a list with holes or other keys, which isn't frozen.
+    if (array !== before || !Object.isFrozen(array)) {
+      const keys = Reflect.ownKeys(array);
+      if (keys.length !== array.length + 1 || keys[array.length] !== 'length') return false;
+      Object.freeze(array);
+    }
+    this.add(~array.length);
+    const old: readonly unknown[] = Array.isArray(before) ? before : none;
+    for (let at = 0; at < array.length; at += 1) {
+      if (!this.value(array[at], at < old.length ? old[at] : undefined, depth)) return false;
+    }
+    return true;
+  }
+
+  #record(record: Fields, before: unknown, depth: number): boolean {
+    if (Object.getPrototypeOf(record) !== Object.prototype) return false;
+    const keys = Object.keys(record);
+    if (record !== before) {
+      if (hasHiddenKeys(record, keys)) return false;
+      for (const key of keys) {
+        if (Object.getOwnPropertyDescriptor(record, key)?.get !== undefined) return false;
+      }
+      Object.freeze(record);
+    }
+    this.add(keys.length << 16);
+    const old = isObject(before) && Object.getPrototypeOf(before) === Object.prototype;
+    for (const key of keys) {
+      this.#text(key);
+      const part = record[key];
+      const was = old && isObject(part) ? (before as Fields)[key] : undefined;
+      if (!this.value(part, was, depth)) return false;
+    }
+    return true;
+  }
+}
+
+type Fields = Readonly<Record<string, unknown>>;
+
+const none: readonly unknown[] = [];
+
+/** Whether two values that a {@link Scan} has accepted are equal, with their keys in the same order. */
+function isSameValue(one: unknown, other: unknown): boolean {
+  if (Object.is(one, other)) return true;
+  if (!isObject(one) || !isObject(other)) return false;
+  if (Array.isArray(one)) {
+    if (!Array.isArray(other) || one.length !== other.length) return false;
+    for (let at = 0; at < one.length; at += 1) if (!isSameValue(one[at], other[at])) return false;
+    return true;
+  }
+  const keys = Object.keys(one);
+  if (Array.isArray(other) || !areSameItems(keys, Object.keys(other))) return false;
+  for (const key of keys) if (!isSameValue(one[key], other[key])) return false;
+  return true;
+}
+
+function areSamePlaces(one: Places, other: Places): boolean {
+  if (!areSameItems(one.active, other.active)) return false;
+  const ids = Object.keys(one.history);
+  return (
+    areSameItems(ids, Object.keys(other.history)) &&
+    ids.every((id) => areSameItems(one.history[id] ?? none, other.history[id] ?? none))
+  );
+}
+
+function areSameTimers(timers: readonly Timer[], others: readonly Timer[]): boolean {
+  return (
+    timers.length === others.length &&
+    timers.every(({ id, delay, event }, at) => {
+      const other = others[at]!;
+      return id === other.id && delay === other.delay && isSameValue(event, other.event);
+    })
+  );
+}
+
+/** Whether two lists have the identical items in the same order. */
+export function areSameItems(one: readonly unknown[], other: readonly unknown[]): boolean {
+  if (one.length !== other.length) return false;
+  for (let at = 0; at < one.length; at += 1) if (one[at] !== other[at]) return false;
+  return true;
+}
