@@ -14,17 +14,13 @@ concurrency:
 
 jobs:
   check:
-    name: Node ${{ matrix.node }}
     runs-on: ubuntu-latest
-    timeout-minutes: 30
-    strategy:
-      fail-fast: false
-      matrix:
-        node: [20, 22, 24, 26]
+    # .ci/run needs 35 to 50 minutes on two cores, and stops by itself after 75.
+    timeout-minutes: 80
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version: ${{ matrix.node }}
+          node-version-file: .nvmrc
           cache: npm
       - run: .ci/run

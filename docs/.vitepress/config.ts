@@ -106,12 +106,17 @@ export default defineConfig({
   },
   // The fragment of a picture's address selects its theme. An inlined picture has no address.
   vite: { build: { assetsInlineLimit: 0 } },
-  transformPageData: ({ relativePath }) => {
-    if (relativePath.startsWith('protocols/')) return { frontmatter: { pageClass: 'protocol' } };
-    // These are looked up, not read in order.
-    if (/^reference\/api\/./.test(relativePath))
-      return { frontmatter: { prev: false, next: false } };
-    return {};
+  transformPageData: ({ relativePath, frontmatter }) => {
+    const text = readFileSync(docs + relativePath, 'utf8');
+    return {
+      frontmatter: {
+        ...frontmatter,
+        hasCommands: relativePath !== 'guide/install.md' && text.includes('npx faultline'),
+        ...(relativePath.startsWith('protocols/') && { pageClass: 'protocol' }),
+        // These are looked up, not read in order.
+        ...(/^reference\/api\/./.test(relativePath) && { prev: false, next: false }),
+      },
+    };
   },
   transformHtml: (html, _file, { page }) => readableFromDisk(html, page, base),
   themeConfig: {
@@ -154,6 +159,8 @@ export default defineConfig({
             { text: 'Verdicts', link: '/reference/verdicts' },
             { text: 'Library', link: '/reference/library' },
             { text: 'Fields of a protocol', link: '/reference/protocol' },
+            { text: 'Looks and sentences', link: '/reference/looks' },
+            { text: 'Fields of a lesson', link: '/reference/lesson' },
             { text: 'Faults', link: '/reference/faults' },
             { text: 'JSON output', link: '/reference/json' },
             { text: 'Exports', link: '/reference/exports' },

@@ -29,8 +29,7 @@ export const commandPage: GeneratedPage = {
       );
       return [`## ${name}`, block(own.join('\n\n')), ...links].join('\n\n');
     });
-    const needs = 'The examples need Faultline [installed](../guide/install.md).';
-    return `${['# Command line', needs, block(general), ...sections].join('\n\n')}\n`;
+    return `${['# Command line', block(general), ...sections].join('\n\n')}\n`;
   },
 };
 

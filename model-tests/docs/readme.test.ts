@@ -83,13 +83,8 @@ describe('The README', () => {
   });
 
   // Until the package is on npm, the command would run whatever package has its name.
-  it('and every other page link to the installation before their first npx faultline', () => {
-    const exempt = /^(?:docs\/(?:adr|learn|skills)\/|docs\/guide\/install\.md|README\.md)/;
-    const unprepared = pages().filter((page) => {
-      const [before] = /^[^]*?npx faultline.*/.exec(readPage(page)) ?? [];
-      return before !== undefined && !exempt.test(page) && !before.includes('install.md)');
-    });
-    expect(unprepared).toEqual([]);
+  it('links to the installation before its first npx faultline', () => {
+    expect(readme.split('npx faultline')[0]).toContain('](docs/guide/install.md)');
   });
 
   it.each(pages())('links to files that exist: %s', (page) => {

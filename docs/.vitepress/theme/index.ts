@@ -1,12 +1,16 @@
-import type { Theme } from 'vitepress';
+import { type Theme, useData, withBase } from 'vitepress';
 import DefaultTheme from 'vitepress/theme-without-fonts';
-import { h, shallowRef, type VNode } from 'vue';
+import { defineComponent, h, shallowRef, type VNode } from 'vue';
 import twoLeaders from '../../pictures/two-leaders.svg';
 import './site.css';
 
 const theme: Theme = {
   extends: DefaultTheme,
-  Layout: () => h(DefaultTheme.Layout, null, { 'home-hero-image': story }),
+  Layout: () =>
+    h(DefaultTheme.Layout, null, {
+      'home-hero-image': story,
+      'doc-before': () => h(InstallNotice),
+    }),
   enhanceApp({ router }) {
     // Pages are written by a program too, which has no window.
     if (typeof window === 'undefined') return;
@@ -17,6 +21,15 @@ const theme: Theme = {
     });
   },
 };
+
+/** Until the package is on npm, `npx faultline` would download whatever package has its name. */
+const InstallNotice = defineComponent(() => {
+  const { frontmatter } = useData();
+  const link = () => h('a', { href: withBase('/guide/install.html') }, 'Install Faultline');
+  return () =>
+    frontmatter.value.hasCommands === true &&
+    h('p', { class: 'install-notice' }, [link(), ' before you run the commands on this page.']);
+});
 
 /** The stories at the top of the front page, by their addresses in the lab. */
 const stories = [
