@@ -31,6 +31,7 @@ it('The TypeScript in the README and the guides has no type errors', () => {
     'crossing.ts',
     'fenced.ts',
     'jugs.ts',
+    'lease.ts',
     'lock.test.ts',
     'lock.ts',
     'login.ts',
@@ -45,6 +46,7 @@ it('The TypeScript in the README and the guides has no type errors', () => {
     'tickets.ts',
     'two-phase-commit.runs.test.ts',
     'two-phase-commit.test.ts',
+    'upload.ts',
   ]);
   expect(typeProblems(files)).toEqual([]);
 });

@@ -22,6 +22,19 @@ interface Picture {
 
 const pictures: readonly Picture[] = [
   {
+    name: 'lab-two-leaders',
+    hash: '#raft?n=two-leaders.0&v=stage',
+    height: 500,
+    play: async (page) => {
+      await page.emulateMedia({ reducedMotion: 'reduce' });
+      await page.locator('.process').first().waitFor();
+      while ((await page.locator('.process', { hasText: 'leader' }).count()) < 2) {
+        await page.keyboard.press('ArrowRight');
+        await page.waitForTimeout(3000);
+      }
+    },
+  },
+  {
     name: 'lab-adversary',
     hash: '#two-phase-commit/tiny',
     height: 800,
