@@ -280,9 +280,9 @@ describe('The growth reported by an incomplete check', () => {
       'tries of caller',
     ]);
     for (const { most } of growth) expect(most).toBeGreaterThan(20);
-    const [{ bound } = { bound: '' }] = growth.filter(({ what }) => what === 'tries of caller');
+    const { bound, most } = growth.find(({ what }) => what === 'tries of caller')!;
     expect(bound).toBe(
-      "constraint: (view) => view.all('caller').every(({ context }) => context.tries <= 3)",
+      `constraint: (view) => view.all('caller').every(({ context }) => context.tries <= ${most})`,
     );
   });
 

@@ -4,6 +4,7 @@ import { runInSlices, type SliceOptions } from '../engine/verdict/slices.ts';
 import type { CheckProgress, SearchOptions, SearchResult } from '../engine/verdict/verdict.ts';
 import { specCoverage, type SpecCoverage } from '../coverage/coverage.ts';
 import { growthUntil, type Growth } from '../coverage/growth.ts';
+import { withVacuity } from '../coverage/vacuity.ts';
 import { failedStart, machineStatesMax, withFindings } from '../machine/findings.ts';
 import { isFailedStart } from '../machine/thrown-errors.ts';
 import type { FindingOptions, MachineFindings } from '../machine/finding.ts';
@@ -148,8 +149,8 @@ export class CheckRun extends SearchRun {
   }
 
   override result(): CheckResult {
-    const found = super.result();
     const { system, search, model } = this;
+    const found = withVacuity(super.result(), system.stateSlots);
     let known: SpecCoverage | undefined;
     // The closure holds the whole search in memory, so it is released after its only call.
     let compute: (() => SpecCoverage) | undefined = () => this.#coverage(found);

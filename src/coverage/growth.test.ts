@@ -1,28 +1,76 @@
-import { expect, it } from 'vitest';
-import { createMachine, emit } from 'xstate';
+import { runInThisContext } from 'node:vm';
+import { describe, expect, it } from 'vitest';
+import { assign, createMachine, emit } from 'xstate';
 import { checkSync } from '../check/check.ts';
-import { defineProtocol } from '../protocol/protocol.ts';
+import { defineProtocol, type Protocol } from '../protocol/protocol.ts';
 import { role } from '../protocol/role.ts';
-import { growthLines } from '../report/text/check-text.ts';
+import { growthLines } from '../report/text/growth-text.ts';
 
 const ask = { actions: emit({ type: 'ask', to: 'server' }) };
 
-function growthOf(client: ReturnType<typeof role>) {
+function asking(client: ReturnType<typeof role>, order: 'unordered' | 'fifo' = 'unordered') {
   const roles = () => ({ client, server: role(createMachine({})) });
-  return growthLines(checkSync(defineProtocol({ id: 'asking', roles }), { statesMax: 50 }), 200);
+  return defineProtocol({ id: 'asking', roles, network: { order } });
 }
 
-it('Messages that grow name the stimulus that sends them', () => {
-  const client = role(createMachine({ on: { want: ask } }), { stimuli: [{ type: 'want' }] });
-  expect(growthOf(client).slice(1)).toEqual([
-    "  network: { order: 'set' }",
-    expect.stringMatching(/^Or limit the stimulus want of client:/),
-    '  guard: ({ context }) => context.count < 2',
-  ]);
-});
+function adviceFor(protocol: Protocol) {
+  return growthLines(checkSync(protocol, { statesMax: 50 }), 300);
+}
 
-it('Messages that a timer sends name no stimulus', () => {
-  const again = { after: { 1: { ...ask, target: 'asking', reenter: true } } };
-  const client = role(createMachine({ initial: 'asking', states: { asking: again } }));
-  expect(growthOf(client).slice(1)).toEqual(["  network: { order: 'set' }"]);
+/** A process that replaces its data by the next value, again and again. */
+function changing<Data>(first: Data, next: (data: Data) => Data): Protocol {
+  const chart = createMachine({
+    context: { data: first },
+    on: { change: { actions: assign({ data: ({ context }) => next(context.data as Data) }) } },
+  });
+  return defineProtocol({ id: 'a', roles: () => ({ node: role(chart, { stimuli: ['change'] }) }) });
+}
+
+describe('The advice of a stopped search', () => {
+  it('names the stimulus that sends growing messages', () => {
+    const client = role(createMachine({ on: { want: ask } }), { stimuli: [{ type: 'want' }] });
+    expect(adviceFor(asking(client)).slice(1)).toEqual([
+      "  network: { order: 'set' }",
+      'This gives up every bug that needs two equal messages in flight.',
+      expect.stringMatching(/^Or limit the stimulus want of client, and give up/),
+      '  guard: ({ context }) => context.count < 50',
+    ]);
+  });
+
+  it('names no stimulus for messages that a timer sends', () => {
+    const again = { after: { 1: { ...ask, target: 'asking', reenter: true } } };
+    const client = role(createMachine({ initial: 'asking', states: { asking: again } }));
+    expect(adviceFor(asking(client))).toHaveLength(3);
+  });
+
+  it('says what a bound gives up, also if the value has a limit that the search has not reached', () => {
+    expect(adviceFor(changing(0, (slot) => Math.min(slot + 1, 60)))).toEqual([
+      'Grew during the search: data of node (50). If it grows forever, the check never ends. To limit data of node, add this to the protocol:',
+      "  constraint: (view) => view.all('node').every(({ context }) => context.data <= 50)",
+      'This gives up every bug that needs more, and any livelock in which it keeps growing. If data of node has a limit of its own, let the search run longer instead.',
+    ]);
+  });
+
+  it("doesn't replace a constraint", () => {
+    const [advice] = adviceFor({ ...changing(0, (term) => term + 1), constraint: () => true });
+    expect(advice).toMatch(/combine this with the protocol's constraint:$/);
+  });
+
+  const sender = role(createMachine({ on: { want: ask } }), { stimuli: ['want'] });
+
+  it.each<[string, Protocol]>([
+    ['a number', changing(0, (term) => term + 1)],
+    ['a number that is missing at first', changing<number | undefined>(undefined, (n = 0) => n + 1)],
+    ['a list that is null at first', changing<number[] | null>(null, (log) => [...(log ?? []), 1])],
+    ['a list of records', changing<object[]>([], (log) => [...log, { term: 1, value: 2 }])],
+    ['a record', changing<object>({}, (all) => ({ ...all, [`k${Object.keys(all).length}`]: 1 }))],
+    ['a list in a record', changing({ log: [1] }, ({ log }) => ({ log: [...log, 1] }))],
+    ['a fifo channel', asking(sender, 'fifo')],
+  ])('bounds %s so that the search ends, and keeps all that was seen', (_name, protocol) => {
+    const { growth, distinctStates } = checkSync(protocol, { statesMax: 12 });
+    const field = runInThisContext(`({ ${growth[0]!.bound} })`) as Pick<Protocol, 'constraint'>;
+    const bounded = checkSync({ ...protocol, ...field }, { statesMax: 30 });
+    expect(bounded.ending).toBe('complete');
+    expect(bounded.distinctStates).toBeGreaterThanOrEqual(distinctStates);
+  });
 });

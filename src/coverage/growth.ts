@@ -3,6 +3,8 @@ import { itemsIn } from '../protocol/machine.ts';
 import type { Model } from '../protocol/model.ts';
 import type { LocalState } from '../engine/statechart/local-state.ts';
 import type { StateSlots } from '../engine/system/state-slots.ts';
+import { messageSlots } from '../engine/system/view.ts';
+import { contextsIn, type FoundContext } from './found-values.ts';
 
 /** A value in the states that kept growing during a search. */
 export interface Growth {
@@ -10,7 +12,7 @@ export interface Growth {
   readonly what: string;
   /** The largest value: a number, or the length of a list or record. */
   readonly most: number;
-  /** The field of `defineProtocol` that would limit it: `network: { order: 'set' }`. */
+  /** The field of `defineProtocol` that would limit it: `network: { order: 'set' }`, or a constraint that admits `most`. */
   readonly bound: string;
   /** A stimulus without a limit that sends these messages: `want of client`. */
   readonly stimulus?: string;
@@ -79,9 +81,6 @@ interface Sized {
   readonly boundOf: () => string;
 }
 
-/** Enough for most protocols to show what they do. */
-const boundMax = 3;
-
 /** The sizes of inboxes, context fields and channels, in the order in which the search found them. */
 function* sizesIn(stateSlots: StateSlots): Generator<Sized> {
   const { model, tables, processes, monitors, channels, inboxes } = stateSlots;
@@ -89,9 +88,14 @@ function* sizesIn(stateSlots: StateSlots): Generator<Sized> {
   const boundOfMessages = () =>
     model.network.order === 'unordered'
       ? networkAsSet(model)
-      : `constraint: (view) => view.messages.length <= ${boundMax}`;
+      : `constraint: (view) => view.messages.length <= ${messagesMost(stateSlots)}`;
   for (const [slot, process] of processes.entries()) {
     const { role } = process.declaration;
+    const boundOfKey = (key: string) => {
+      const slots = model.processes.flatMap((other, at) => (other.role === role ? at : []));
+      const contexts = slots.flatMap((at) => [...contextsIn(stateSlots, at)]);
+      return `view.all('${role}').every(({ context }) => ${boundCode('context', key, contexts)})`;
+    };
     const seen = new Set<number>();
     for (let value = 0; value < tables.valueCount(slot); value += 1) {
       const { local, inbox } = stateSlots.pair(slot, value);
@@ -101,20 +105,16 @@ function* sizesIn(stateSlots: StateSlots): Generator<Sized> {
         boundOf: boundOfMessages,
       };
       if (seen.size < seen.add(local).size)
-        yield* sizesOf(
-          role,
-          process.local(local).state,
-          (test) => `view.all('${role}').every(({ context }) => ${test})`,
-        );
+        yield* sizesOf(role, process.local(local).state, boundOfKey);
     }
   }
   for (const [index, monitor] of monitors.entries()) {
-    const count = tables.valueCount(stateSlots.monitorSlot(index));
-    for (let value = 0; value < count; value += 1) {
-      const { id } = monitor.declaration;
-      yield* sizesOf(id, monitor.state(value), (test) =>
-        test.replace('context', `view.monitor('${id}').context`),
-      );
+    const { id } = monitor.declaration;
+    const slot = stateSlots.monitorSlot(index);
+    const boundOfKey = (key: string) =>
+      boundCode(`view.monitor('${id}').context`, key, [...contextsIn(stateSlots, slot)]);
+    for (let value = 0; value < tables.valueCount(slot); value += 1) {
+      yield* sizesOf(id, monitor.state(value), boundOfKey);
     }
   }
   for (const { slot, to, channel } of channels) {
@@ -123,6 +123,20 @@ function* sizesIn(stateSlots: StateSlots): Generator<Sized> {
       yield { what, size: channel.items(value).length, boundOf: boundOfMessages };
     }
   }
+}
+
+/** No state that was found has more messages in flight. */
+function messagesMost(stateSlots: StateSlots): number {
+  const { tables } = stateSlots;
+  let sum = 0;
+  for (const { slot, itemsAt } of messageSlots(stateSlots)) {
+    let most = 0;
+    for (let value = 0; value < tables.valueCount(slot); value += 1) {
+      most = Math.max(most, itemsAt(value).length);
+    }
+    sum += most;
+  }
+  return sum;
 }
 
 /** The network that the protocol declares, as code, but with equal messages counted as one. */
@@ -135,24 +149,48 @@ function networkAsSet({ protocol, parameters }: Model): string {
   return `network: ${code.replaceAll('{', '{ ').replaceAll('}', ' }')}`;
 }
 
-/** @param inView - Turns a test of `context` into one of the view. */
+/** @param boundOfKey - Writes the test of the view that limits the value of a key. */
 function* sizesOf(
   owner: string,
   { snapshot }: LocalState,
-  inView: (test: string) => string,
+  boundOfKey: (key: string) => string,
 ): Generator<Sized> {
   for (const [key, value] of Object.entries(snapshot.context as object)) {
     yield {
       what: `${key} of ${owner}`,
       size: typeof value === 'number' ? value : itemsIn(value),
-      boundOf: () => `constraint: (view) => ${inView(`${sizeCode(key, value)} <= ${boundMax}`)}`,
+      boundOf: () => `constraint: (view) => ${boundOfKey(key)}`,
     };
   }
 }
 
-/** The size of a value in a context, as code. */
-function sizeCode(key: string, value: unknown): string {
-  const field = /^[\w$]+$/.test(key) ? `context.${key}` : `context[${JSON.stringify(key)}]`;
-  if (typeof value === 'number') return field;
-  return Array.isArray(value) ? `${field}.length` : `Object.keys(${field} ?? {}).length`;
+/** The strictest limit for a key that all these contexts satisfy, as code. */
+function boundCode(context: string, key: string, contexts: readonly FoundContext[]): string {
+  const field = /^[a-z_$][\w$]*$/i.test(key)
+    ? `${context}.${key}`
+    : `${context}[${JSON.stringify(key)}]`;
+  const values = contexts.map((one) => one[key]).filter((one) => one !== undefined && one !== null);
+  const or = (empty: string) => (values.length < contexts.length ? `${field} ?? ${empty}` : field);
+  const grouped = (empty: string) => (or(empty) === field ? field : `(${or(empty)})`);
+  const most = (sizeOf: (value: object) => number) =>
+    values.reduce((size: number, value) => Math.max(size, sizeOf(value)), 0);
+  if (values.every((value) => typeof value === 'number')) {
+    return `${grouped('0')} <= ${most(Number)}`;
+  }
+  const length = most((value) => Object.keys(value).length);
+  // A list or record that stays short grows inside.
+  const textLength = length < recordsMin ? most(jsonLength) : NaN;
+  if (!Number.isNaN(textLength)) return `JSON.stringify(${or('0')}).length <= ${textLength}`;
+  return values.every((value) => Array.isArray(value))
+    ? `${grouped('[]')}.length <= ${length}`
+    : `Object.keys(${or('{}')}).length <= ${length}`;
+}
+
+/** NaN if JSON can't hold the value. */
+function jsonLength(value: object): number {
+  try {
+    return JSON.stringify(value).length;
+  } catch {
+    return NaN;
+  }
 }

@@ -72,7 +72,14 @@ export { searchWorkers } from '../engine/threads/parallel-rounds.ts';
 export type { Workers } from '../engine/explore/workers.ts';
 export type { CoverageItem, CoverageKind, SpecCoverage } from '../coverage/coverage.ts';
 export type { MachineFinding, MachineFindingKind, MachineFindings } from '../machine/finding.ts';
-export type { PropertyResult, SearchOrder, Verdict } from '../engine/verdict/verdict.ts';
+export type {
+  ConstantValue,
+  CutOff,
+  AbsentName,
+  PropertyResult,
+  SearchOrder,
+  Verdict,
+} from '../engine/verdict/verdict.ts';
 export {
   checkFaultLevels,
   type FaultLevel,

@@ -6,11 +6,20 @@ import { closest, distance } from 'fastest-levenshtein';
  * @returns Undefined if none is similar enough: two letters may differ, or a third of them.
  */
 export function nearest(name: string, known: readonly string[]): string | undefined {
-  if (known.length === 0) return undefined;
-  const plain = (text: string) => text.toLowerCase().replaceAll('-', '');
-  const match = known.find((one) => plain(one) === plain(name)) ?? closest(name, known);
+  const match = closestName(name, known);
+  if (match === undefined) return undefined;
   const far = Math.max(2, Math.floor(match.length / 3));
   return distance(plain(name), plain(match)) <= far ? match : undefined;
+}
+
+/** The most similar of the known names, however much it differs. Undefined if there are none. */
+export function closestName(name: string, known: readonly string[]): string | undefined {
+  if (known.length === 0) return undefined;
+  return known.find((one) => plain(one) === plain(name)) ?? closest(name, known);
+}
+
+function plain(text: string): string {
+  return text.toLowerCase().replaceAll('-', '');
 }
 
 /**

@@ -1,7 +1,8 @@
 import type { Protocol } from '../protocol/protocol.ts';
 import { worstViolation } from '../engine/verdict/verdict.ts';
+import { caveatLines, shortestTrap, trapLines } from '../report/text/caveat-text.ts';
 import { checkText } from '../report/text/check-text.ts';
-import { plainPalette } from '../report/text-layout.ts';
+import { plainPalette, sectionsText } from '../report/text-layout.ts';
 import { checkSync, type CheckOptions, type CheckResult } from '../check/check.ts';
 import { shareTraceText } from './shared-page.ts';
 
@@ -10,7 +11,8 @@ import { shareTraceText } from './shared-page.ts';
  * counterexample, and names a page that plays the most important one.
  *
  * Works with any test runner, because it throws an error. Violations declared in `expectations` are accepted. Reaching
- * a limit before every verdict is known is a failure.
+ * a limit before every verdict is known is a failure. It warns on the console if a property that holds could not have failed,
+ * or if the bounds cut off behaviors that a liveness property was waiting for.
  *
  * @param protocol - Made by `defineProtocol`.
  * @param options - Size, parameters, mutation, faults, limits.
@@ -26,7 +28,10 @@ import { shareTraceText } from './shared-page.ts';
 export function expectHolds(protocol: Protocol, options: CheckOptions = {}): CheckResult {
   const checked = checkTimed(protocol, options);
   const { verdict } = checked.result;
-  if (verdict === 'holds' || verdict === 'holds in bounds') return checked.result;
+  if (verdict === 'holds' || verdict === 'holds in bounds') {
+    warnOfCaveats(checked.result);
+    return checked.result;
+  }
   const { id } = protocol;
   const problem =
     verdict === 'unknown' ? `It is not known whether "${id}" holds.` : `"${id}" does not hold.`;
@@ -70,6 +75,16 @@ export function expectCaught(
   return checked.result;
 }
 
+const textOptions = { columns: 80, unicode: true, palette: plainPalette };
+
+function warnOfCaveats({ model, properties }: CheckResult): void {
+  const caveats = caveatLines(properties, textOptions);
+  if (caveats.length === 0) return;
+  const trapped = shortestTrap(properties);
+  const path = trapped === undefined ? [] : trapLines(trapped, { ...textOptions, isBrief: true });
+  console.warn(sectionsText([[`"${model.protocol.id}" holds, but:`], path, caveats]));
+}
+
 /** The result of a check, and its duration. */
 interface Checked {
   readonly result: CheckResult;
@@ -94,12 +109,7 @@ function failure(
   { result, seconds }: Checked,
   caller: (...given: never[]) => unknown,
 ): Error {
-  const report = checkText(result, {
-    columns: 80,
-    unicode: true,
-    palette: plainPalette,
-    seconds,
-  });
+  const report = checkText(result, { ...textOptions, seconds });
   const worst = worstViolation(result);
   const shared = worst === undefined ? '' : shareTraceText(result.model.protocol, worst);
   const error = new Error([problem, report, shared].filter(Boolean).join('\n\n') + '\n');

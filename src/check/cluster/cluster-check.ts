@@ -21,6 +21,7 @@ import {
 } from '../../engine/verdict/search-result.ts';
 import { featuresFor, type AsyncCheckOptions, type CheckResult } from '../check.ts';
 import { growthUntil } from '../../coverage/growth.ts';
+import { withVacuity } from '../../coverage/vacuity.ts';
 import { betweenSlices } from '../../engine/verdict/slices.ts';
 import { SpecError, traceAlong, verifyTrace, type Trace } from '../../engine/verdict/trace.ts';
 
@@ -139,20 +140,21 @@ class ClusterRun {
     const ending = this.#ending ?? 'interrupted';
     const { stateSlots } = this.#system;
     const stopped = ending === 'complete' ? this.#stoppedTime() : undefined;
+    const found = resultOf({
+      model: this.#model,
+      system: this.#system,
+      form: this.#form,
+      search: this.#search,
+      forms: new MergedForms(stateSlots),
+      ending,
+      traceAbout: (name) => this.#traceAbout(name),
+      undecided: (_name, property) =>
+        isLiveness(property)
+          ? { why: 'a search of several processes decides no liveness properties' }
+          : stopped,
+    });
     return {
-      ...resultOf({
-        model: this.#model,
-        system: this.#system,
-        form: this.#form,
-        search: this.#search,
-        forms: new MergedForms(stateSlots),
-        ending,
-        traceAbout: (name) => this.#traceAbout(name),
-        undecided: (_name, property) =>
-          isLiveness(property)
-            ? { why: 'a search of several processes decides no liveness properties' }
-            : stopped,
-      }),
+      ...withVacuity(found, stateSlots),
       growth: growthUntil(this.#search.ending ?? ending, stateSlots),
       coverage: { complete: false, items: [] },
     };

@@ -3,7 +3,8 @@ import { FaultlineError } from '../../errors.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
 import { checkJson, levelsJson } from '../../report/formats/check-json.ts';
 import { checkSummary } from '../../report/text/check-summary.ts';
-import { checkText, growingLines, levelsText } from '../../report/text/check-text.ts';
+import { checkText, levelsText } from '../../report/text/check-text.ts';
+import { growingLines } from '../../report/text/growth-text.ts';
 import type { Theme } from '../../report/svg.ts';
 import { jsonText } from '../../report/text-layout.ts';
 import {
@@ -268,7 +269,7 @@ function checkVisibly(protocol: Protocol, options: AsyncCheckOptions): Promise<C
   const hint = growthHint((growth) => {
     line.erase();
     const { columns } = textOptions(undefined, process.stderr);
-    writeLine(process.stderr, `${growingLines(growth, columns).join('\n')}\n`);
+    writeLine(process.stderr, `${growingLines(growth, protocol, columns).join('\n')}\n`);
   }, afterMs);
   // Where something grows, the search may never end, so an estimate of what is left would mislead.
   const line = progressLine(process.stderr, (progress: CheckProgress, seconds) =>

@@ -1,6 +1,7 @@
 import { FaultlineError } from '../../errors.ts';
 import type { BreadthFirst } from '../explore/breadth-first.ts';
 import type { Buchi } from '../explore/liveness/buchi.ts';
+import { findCutOffWaits } from '../explore/liveness/cut-off.ts';
 import { bytesOf, cycleGraph, type CycleGraph } from '../explore/liveness/cycle-graph.ts';
 import { acceptingCycles } from '../explore/liveness/fair-components.ts';
 import {
@@ -28,6 +29,7 @@ import {
 } from './fairness.ts';
 import { lassoInTime } from './time.ts';
 import { storedSlots, stepsFrom, stepWith, traceAlong, type Trace } from './trace.ts';
+import type { CutOff } from './verdict.ts';
 
 // Small enough that a slow property doesn't block other tasks.
 const statesPerPart = 1024;
@@ -36,6 +38,8 @@ const statesPerPart = 1024;
 export class LivenessCheck {
   /** For each decided property, its counterexample, if there is one. */
   readonly decided = new Map<string, Trace | undefined>();
+  /** The properties for which the bounds have cut off waiting behaviors. */
+  readonly cutOff = new Map<string, CutOff>();
   /** The name of the property that is being checked. Undefined at the end. */
   current: string | undefined;
   /** The state in which the property is being evaluated. If it throws, this was the state. */
@@ -122,12 +126,21 @@ export class LivenessCheck {
       const found = isKept ? undefined : yield* besides(bytes, this.#violation(question));
       if (found !== undefined) {
         this.decided.set(name, this.#traceOf(name, property, found));
-      } else if (!this.#isBounded || (yield* besides(bytes, this.#isMeaningful(question)))) {
-        this.decided.set(name, undefined);
-      } else {
-        this.#withoutBehaviors.add(name);
-      }
+      } else if (this.#isBounded) yield* besides(bytes, this.#decideInBounds(name, question));
+      else this.decided.set(name, undefined);
     }
+  }
+
+  /** Decides a property that no behavior within the bounds violates, and finds out what the bounds hide. */
+  *#decideInBounds(name: string, question: LassoQuestion): Work<void> {
+    const isMeaningful = yield* this.#isMeaningful(question);
+    const waits = yield* findCutOffWaits(this.#search.explored, question);
+    if (waits !== undefined) {
+      const { trap, stepsToBounds } = waits;
+      this.cutOff.set(name, { trace: trap && this.#traceAlong(trap).trace, stepsToBounds });
+    }
+    if (isMeaningful) this.decided.set(name, undefined);
+    else this.#withoutBehaviors.add(name);
   }
 
   /** Whether the search excluded states. */
@@ -208,11 +221,16 @@ export class LivenessCheck {
     return labels;
   }
 
-  #traceOf(name: string, property: CompiledLiveness, found: Lasso | Prefix): Trace {
+  #traceAlong(found: Prefix) {
     const system = this.#system;
     const path = found.states.map((state) => storedSlots(this.#search.store, state));
     const actions = found.actions.map((action) => system.action(action));
-    const trace = traceAlong(system.stateSlots.model, system, path, actions);
+    return { path, actions, trace: traceAlong(system.stateSlots.model, system, path, actions) };
+  }
+
+  #traceOf(name: string, property: CompiledLiveness, found: Lasso | Prefix): Trace {
+    const system = this.#system;
+    const { path, actions, trace } = this.#traceAlong(found);
     if (!('cycleStart' in found)) {
       if (violatesAtOnce(system, property, path)) return trace;
     } else {

@@ -8,7 +8,7 @@ import { compileStatePredicate } from '../system/predicate.ts';
 import type { Merging } from '../system/merging.ts';
 import { System } from '../system/system.ts';
 import { checkOf, safetyOf, type Judges } from './property-kinds.ts';
-import type { Trace } from './trace.ts';
+import { verifyTrace, type Trace } from './trace.ts';
 import {
   declaredOf,
   expectedOf,
@@ -16,6 +16,7 @@ import {
   overallVerdict,
   verdictOn,
   type Completeness,
+  type CutOff,
   type PropertyResult,
   type SearchOptions,
   type SearchResult,
@@ -106,6 +107,8 @@ export interface SearchedModel {
   /** The forms that the search has merged. */
   readonly forms: MergedForms;
   readonly ending: SearchResult['ending'];
+  /** What the bounds hide from liveness properties, by name, if they were checked. */
+  readonly liveness?: { readonly cutOff: ReadonlyMap<string, CutOff> };
   /** The trace about a decided property, verified. */
   readonly traceAbout: (name: string, property: Property) => Trace | undefined;
   /** Whether a property without a trace is undecided although the search is complete, and why. */
@@ -152,11 +155,13 @@ export function resultOf(searched: SearchedModel): SearchResult {
 function propertyResult(
   name: string,
   property: Property,
-  { model, forms: { isRefuted }, traceAbout, undecided }: SearchedModel,
+  { model, forms: { isRefuted }, liveness, traceAbout, undecided }: SearchedModel,
   coverage: Completeness,
 ): PropertyResult {
   const trace = isRefuted ? undefined : traceAbout(name, property);
   const open = trace === undefined ? undecided(name, property) : undefined;
+  const cutOff = isRefuted ? undefined : liveness?.cutOff.get(name);
+  if (cutOff?.trace !== undefined) verifyTrace(cutOff.trace);
   return {
     name,
     kind: property.kind,
@@ -166,5 +171,6 @@ function propertyResult(
     expected: expectedOf(model, name),
     trace,
     ...open,
+    ...(cutOff && { cutOff }),
   };
 }

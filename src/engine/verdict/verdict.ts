@@ -44,6 +44,43 @@ export interface PropertyResult {
   readonly trace: Trace | undefined;
   /** Why the verdict is `unknown` although the search is complete. */
   readonly why?: string;
+  /** Present if the bounds of the search cut off behaviors that were waiting for the goal of a liveness property. */
+  readonly cutOff?: CutOff;
+  /** The names that the property asks for and that occur in no state. Present only if there are some, after a complete check. */
+  readonly missing?: readonly AbsentName[];
+  /** The data that an invariant reads. Present only if nothing that it reads ever changes, after a complete check. */
+  readonly constants?: readonly ConstantValue[];
+}
+
+/** A key that no context has, or a type of message that no process sends. */
+export interface AbsentName {
+  readonly kind: 'key' | 'message';
+  readonly name: string;
+  /** The roles and monitors that were asked for a key. Empty for a message. */
+  readonly of: readonly string[];
+  /** The most similar name that does occur. Null if there is none, or if a chart has a transition for the message. */
+  readonly nearest: string | null;
+}
+
+/** A value of a context that is the same in every state. */
+export interface ConstantValue {
+  /** The process or monitor. */
+  readonly of: string;
+  /** Null for the whole context. */
+  readonly key: string | null;
+  /** The value as JSON. */
+  readonly value: unknown;
+}
+
+/** What the bounds of a search hide from a liveness property. A livelock in which a counter grows leaves any bounds. */
+export interface CutOff {
+  /**
+   * A shortest path to a waiting state from which the goal can no longer be reached within the bounds. Undefined if it always
+   * can.
+   */
+  readonly trace: Trace | undefined;
+  /** The fewest steps after that path until one leaves the bounds. If they are many, the bounds aren't the likely cause. */
+  readonly stepsToBounds: number | undefined;
 }
 
 /** The verdict on a property, given whether the search found a counterexample or witness. */

@@ -29,6 +29,7 @@ describe('checkJson', () => {
       constrainedStates: 0,
       bytes: 1536,
       localSteps: 7,
+      growth: [],
       assumed: [],
       unfailing: [],
       merging: { made: 0, needed: 0 },

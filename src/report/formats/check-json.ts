@@ -11,12 +11,14 @@ import type { WalkResult } from '../../check/walk/walk.ts';
 /** One property in the JSON form of a check. */
 export interface CheckJsonProperty extends Pick<
   PropertyResult,
-  'name' | 'kind' | 'says' | 'verdict' | 'why' | 'expected'
+  'name' | 'kind' | 'says' | 'verdict' | 'why' | 'expected' | 'missing' | 'constants'
 > {
   /** How many steps the counterexample or witness has; null when there is none. */
   readonly steps: number | null;
   /** The counterexample or witness, as it would stand in a file of its own; null when there is none. */
   readonly trace: TraceFile | null;
+  /** Present if the bounds cut off behaviors that were waiting for the goal: see `CutOff`. */
+  readonly cutOff?: { readonly trace: TraceFile | null; readonly stepsToBounds: number | null };
 }
 
 /** A model in JSON. */
@@ -74,6 +76,7 @@ const checkFields = [
   'assumed',
   'unfailing',
   'merging',
+  'growth',
 ] as const;
 
 /** What a check established, as one JSON object. */
@@ -121,7 +124,7 @@ function isTold({ ending, symmetry }: CheckResult): boolean {
 
 /** The JSON form of one property. @internal */
 function propertyJson(property: PropertyResult, spec: string): CheckJsonProperty {
-  const { name, kind, says, verdict, why, expected, trace } = property;
+  const { name, kind, says, verdict, why, expected, trace, cutOff, missing, constants } = property;
   return {
     name,
     kind,
@@ -131,6 +134,14 @@ function propertyJson(property: PropertyResult, spec: string): CheckJsonProperty
     expected,
     steps: trace?.steps.length ?? null,
     trace: trace === undefined ? null : traceToJson(trace, { spec, property }),
+    ...(missing && { missing }),
+    ...(constants && { constants }),
+    ...(cutOff && {
+      cutOff: {
+        trace: cutOff.trace === undefined ? null : traceToJson(cutOff.trace, { spec }),
+        stepsToBounds: cutOff.stepsToBounds ?? null,
+      },
+    }),
   };
 }
 

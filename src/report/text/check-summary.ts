@@ -5,7 +5,6 @@ import type { PropertyResult } from '../../engine/verdict/verdict.ts';
 import {
   completenessText,
   failuresText,
-  growthLines,
   missedBy,
   neverText,
   propertyLines,
@@ -13,6 +12,8 @@ import {
   verdictWords,
   type CheckTextOptions,
 } from './check-text.ts';
+import { caveatLines, shortestTrap, trapLines } from './caveat-text.ts';
+import { growthLines } from './growth-text.ts';
 import { counted, durationText, glyphsFor, hang, onOneLine, wrap } from '../text-layout.ts';
 
 /** What a summary needs besides the result. */
@@ -45,12 +46,13 @@ export function checkSummary(result: CheckResult, options: SummaryOptions): stri
     const odd = result.properties.filter(isSurprising);
     const surprises =
       odd.length === 0 ? [] : propertyLines({ model, properties: odd }, options, verdictWords);
-    return [
-      ...head,
-      ...expectedLines(result, options),
-      ...surprises,
-      ...endLines(result, options),
-    ].join('\n');
+    const above = [...head, ...expectedLines(result, options), ...surprises];
+    const below = endLines(result, options);
+    const trapped = shortestTrap(result.properties);
+    if (trapped === undefined) return [...above, ...below].join('\n');
+    const path = (stepRowsMax?: number) =>
+      trapLines(trapped, { ...options, isBrief: true, stepRowsMax });
+    return fitted((rows) => [...above, '', ...path(rows), '', ...below], linesAfter);
   }
   const others = result.properties.filter(
     (property) => property.verdict === 'violated' && property !== worst,
@@ -64,9 +66,16 @@ export function checkSummary(result: CheckResult, options: SummaryOptions): stri
     ...(missed === undefined ? [] : hang('  ', missed, columns).map(palette.warn)),
     '',
   ];
-  const text = (stepRowsMax?: number) =>
-    [...above, ...traceLines(worst, { ...options, isBrief: true, stepRowsMax }).flat()].join('\n');
-  if (worst.trace.steps.length > fittedStepsMax) return text();
+  const lines = (stepRowsMax?: number) => [
+    ...above,
+    ...traceLines(worst, { ...options, isBrief: true, stepRowsMax }).flat(),
+  ];
+  return worst.trace.steps.length > fittedStepsMax ? lines().join('\n') : fitted(lines, linesAfter);
+}
+
+/** A text with as many rows for each step as fit on the screen, and at least one. */
+function fitted(lines: (stepRowsMax?: number) => readonly string[], linesAfter: number): string {
+  const text = (stepRowsMax?: number) => lines(stepRowsMax).join('\n');
   const fits = (one: string) => one.split('\n').length + linesAfter <= screenLines;
   return [text(), text(3), text(2)].find(fits) ?? text(1);
 }
@@ -160,6 +169,7 @@ function endLines(
   return [
     ...growthLines(result, columns).map(palette.warn),
     ...warnings.flatMap((warning) => wrap(warning, columns).map(palette.warn)),
+    ...caveatLines(result.properties, { columns, palette }),
     ...wrap(verdict, columns).map((line) => palette[tint](line)),
   ];
 }

@@ -9,7 +9,6 @@ import { levelsJson } from '../formats/check-json.ts';
 import {
   checkText,
   completenessText,
-  growthLines,
   levelsText,
   neverText,
   searchText,
@@ -363,20 +362,6 @@ describe('searchText', () => {
     expect(searchText(sampleResult({ symmetry: 6, model }))).toBe(
       `${merged}; only a search without it checks the liveness properties (ends).`,
     );
-  });
-});
-
-describe('growthLines', () => {
-  it('names what grew until a check was cut short', () => {
-    const growth = [
-      { what: 'receipt of queue', most: 1429, bound: 'constraint: …' },
-      { what: 'messages to worker', most: 12, bound: "network: { order: 'set' }" },
-    ];
-    expect(growthLines(sampleResult({ ending: 'statesMax', growth }), 200)).toEqual([
-      'Grew during the search: receipt of queue (1 429), messages to worker (12). If it grows forever, the check never ends. To limit receipt of queue, add this to the protocol:',
-      '  constraint: …',
-    ]);
-    expect(growthLines(sampleResult(), 200)).toEqual([]);
   });
 });
 

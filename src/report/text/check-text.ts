@@ -4,8 +4,9 @@ import { isLiveness } from '../../protocol/property.ts';
 import type { FaultLevel, FaultLevels } from '../../check/fault-levels.ts';
 import type { CheckResult } from '../../check/check.ts';
 import type { CoverageItem } from '../../coverage/coverage.ts';
-import type { Growth } from '../../coverage/growth.ts';
 import type { PropertyResult } from '../../engine/verdict/verdict.ts';
+import { caveatLines, trapLines } from './caveat-text.ts';
+import { growthLines } from './growth-text.ts';
 import { machineText, mergingText } from './machine-text.ts';
 import { failureTexts, networkText, parametersText } from './model-text.ts';
 import {
@@ -43,6 +44,7 @@ export function checkText(result: CheckResult, options: CheckTextOptions): strin
   const sections = [
     headLines(result, options),
     propertyLines(result, options, verdictWords),
+    ...result.properties.map((property) => trapLines(property, options)),
     countLines(result, options),
     ...result.properties.flatMap((property) => traceLines(property, options)),
   ];
@@ -193,6 +195,7 @@ function countLines(result: CheckResult, { columns, palette, seconds }: CheckTex
   return [
     ...hangItems('', [counts, cost], columns),
     ...wrap(text, columns).map((line) => palette[tint](line)),
+    ...caveatLines(result.properties, { columns, palette }),
     ...growthLines(result, columns).map(palette.warn),
     ...(never === undefined ? [] : wrap(never, columns).map(palette.warn)),
     ...(failures === undefined ? [] : wrap(failures, columns).map(palette.dim)),
@@ -291,45 +294,6 @@ export function failuresText({ unfailing }: CheckResult): string | undefined {
   return onOneLine(
     `Not explored: failures of ${unfailing.join(', ')}, because there is no onError. Declare an error in the role's actors to see what they do.`,
   );
-}
-
-/** How many things that grew are named. */
-const growthMax = 4;
-
-/** What grew until a check was cut short, which may be why it had to be. No lines when nothing did. */
-export function growthLines({ growth }: CheckResult, columns: number): readonly string[] {
-  const named = growth.slice(0, growthMax).map(({ what, most }) => `${what} (${grouped(most)})`);
-  return withBound(`Grew during the search: ${named.join(', ')}.`, growth, columns);
-}
-
-/** What keeps growing in a check that is still running. No lines if nothing does. */
-export function growingLines(growth: CheckResult['growth'], columns: number): readonly string[] {
-  const { what, most = 0 } = mainGrowth(growth) ?? {};
-  return withBound(`Growing: ${what}, now ${grouped(most)}.`, growth, columns);
-}
-
-/** Adds how to limit it. The code has a line of its own, to be copied. */
-function withBound(
-  text: string,
-  growth: CheckResult['growth'],
-  columns: number,
-): readonly string[] {
-  const main = mainGrowth(growth);
-  if (main === undefined) return [];
-  const advice = `If it grows forever, the check never ends. To limit ${main.what}, add this to the protocol:`;
-  const limit = `Or limit the stimulus ${main.stimulus}: count it in the context, and give its transition a guard such as`;
-  return [
-    ...wrap(onOneLine(`${text} ${advice}`), columns),
-    `  ${onOneLine(main.bound)}`,
-    ...(main.stimulus === undefined
-      ? []
-      : [...wrap(onOneLine(limit), columns), '  guard: ({ context }) => context.count < 2']),
-  ];
-}
-
-/** Data comes first: where it grows, messages often grow because they contain it. */
-function mainGrowth(growth: CheckResult['growth']): Growth | undefined {
-  return growth.find(({ what }) => !what.startsWith('messages to ')) ?? growth[0];
 }
 
 const tints: Readonly<Record<CheckResult['verdict'], Tint>> = {
@@ -529,7 +493,12 @@ export function levelsText(levels: FaultLevels, options: LevelsTextOptions): str
   const sections = [
     headLines(levels, options),
     propertyLines(levels, options, (property) => levelVerdictWords(property, levels)),
-    [...levels.levels.flatMap((level) => levelLines(level, options)), ...closing(levels, options)],
+    ...levels.properties.map((property) => trapLines(property, options)),
+    [
+      ...levels.levels.flatMap((level) => levelLines(level, options)),
+      ...caveatLines(levels.properties, options),
+      ...closing(levels, options),
+    ],
     ...levels.properties.flatMap((property) => traceLines(property, options)),
   ];
   return sectionsText(sections);

@@ -1,0 +1,173 @@
+import type { Explored } from '../explored.ts';
+import { besides, type Work } from '../transition-system.ts';
+import type { Prefix } from './find-lasso.ts';
+import { AutomatonMoves, Product, type LassoQuestion } from './product.ts';
+import { grown, StepReader, type TransitionGraph } from './stored-graph.ts';
+
+/** Behaviors that leave the bounds of a search while they wait for a goal. */
+export interface CutOffWaits {
+  /** A shortest path after which no path within the bounds reaches the goal. Undefined if one always does. */
+  readonly trap: Prefix | undefined;
+  /** The fewest steps after the trap until one leaves the bounds. */
+  readonly stepsToBounds: number | undefined;
+}
+
+/**
+ * Finds out whether the bounds cut off behaviors that wait for a goal. A behavior waits while the automaton is in an
+ * accepting state, and it reaches its goal when the automaton can't stay there.
+ *
+ * @returns Undefined if no waiting behavior leaves the bounds.
+ *
+ * Cost: for each accepting state of the automaton, one expansion of the states that lack the goal, and 6 bytes per state.
+ * If one of them leaves the bounds, also a search of the `Product` up to the first such state and the first trap.
+ */
+export function* findCutOffWaits(
+  found: Explored,
+  question: LassoQuestion,
+): Work<CutOffWaits | undefined> {
+  const { automaton, labels, graph } = question;
+  const moves = new AutomatonMoves(automaton);
+  const marks: (Uint8Array | undefined)[] = [];
+  let bytes = 0;
+  for (const [place, isAccepting] of automaton.accepting.entries()) {
+    if (!isAccepting) continue;
+    const known: number[] = [];
+    const markOf = (label: number) => {
+      const after = moves.after(label);
+      const mayEnter = after.some((next) => next.includes(place));
+      return (mayEnter ? mayWait : 0) | (after[place]!.includes(place) ? 0 : reachesGoal);
+    };
+    const first = (state: number) => (known[labels[state]!] ??= markOf(labels[state]!));
+    marks[place] = yield* besides(bytes + graph.bytes, markStates(found, first));
+    bytes += graph.stateCount;
+  }
+  const product = new Product(question);
+  function* firstPair(isWanted: (mark: number) => boolean): Work<number> {
+    if (!marks.some((ofPlace) => ofPlace?.some(isWanted))) return -1;
+    const isWantedIn = (state: number, place: number) =>
+      marks[place] !== undefined && isWanted(marks[place][state]!);
+    return yield* besides(
+      bytes,
+      product.reach((pair) =>
+        product.movesOf(pair).some((place) => isWantedIn(product.stateOf(pair), place)),
+      ),
+    );
+  }
+  if ((yield* firstPair((mark) => (mark & leavesBounds) !== 0)) < 0) return undefined;
+  const end = yield* firstPair((mark) => (mark & reachesGoal) === 0);
+  if (end < 0) return { trap: undefined, stepsToBounds: undefined };
+  const path = product.pathTo(end);
+  const states = path.map((pair) => product.stateOf(pair));
+  const trap = { states, actions: product.actionsAlong(path) };
+  const held = bytes + 8 * product.size;
+  return { trap, stepsToBounds: yield* besides(held, stepsToBounds(graph, states.at(-1)!)) };
+}
+
+/** The bits of a state's mark. */
+const [mayWait, reachesGoal, leavesBounds] = [1, 2, 4];
+
+const statesPerPart = 512;
+
+/**
+ * Marks the states from which a path leads to the goal, and those in which a waiting behavior can leave the bounds.
+ *
+ * Most steps lead to later states, so it goes backward. Only a state without a marked successor has to be remembered.
+ *
+ * @param first - The mark of a state before its steps are known.
+ */
+function* markStates(found: Explored, first: (state: number) => number): Work<Uint8Array> {
+  const { count } = found.store;
+  yield 5 * count;
+  const marks = new Uint8Array(count);
+  for (let state = 0; state < count; state += 1) {
+    const mark = first(state);
+    const isCut = state >= found.expandedCount && (mark & mayWait) !== 0;
+    marks[state] = isCut ? mark | leavesBounds : mark;
+  }
+  const predecessors = new Predecessors(marks);
+  const reader = new StepReader(found);
+  const isWanted = (state: number) => (marks[state]! & mayWait) !== 0;
+  for (let end = found.expandedCount; end > 0; end -= statesPerPart) {
+    reader.read(Math.max(0, end - statesPerPart), isWanted, end);
+    for (let at = reader.count - 1; at >= 0; at -= 1) predecessors.addState(reader, at);
+    yield 5 * count + predecessors.bytes;
+  }
+  return marks;
+}
+
+/** Passes the mark `reachesGoal` from states to their predecessors, which it keeps in linked lists. */
+class Predecessors {
+  readonly #marks: Uint8Array;
+  /** For each state, the index of its first link, or 0. */
+  readonly #firsts: Int32Array;
+  /** Each link is a predecessor, and the index of the next link. */
+  #links = new Int32Array(16);
+  #end = 2;
+
+  constructor(marks: Uint8Array) {
+    this.#marks = marks;
+    this.#firsts = new Int32Array(marks.length);
+  }
+
+  /** The memory of the links, and what they need when they grow next. */
+  get bytes(): number {
+    return 2.5 * this.#links.byteLength;
+  }
+
+  /** Adds a state that was read, with its steps. */
+  addState({ members, ends, targets }: StepReader, at: number): void {
+    const marks = this.#marks;
+    const [state, first, end] = [members[at]!, ends[at - 1] ?? 0, ends[at]!];
+    let mark = 0;
+    for (let step = first; step < end; step += 1) {
+      const target = targets[step]!;
+      mark |= target < 0 ? leavesBounds : marks[target]! & reachesGoal;
+    }
+    marks[state]! |= mark;
+    if ((marks[state]! & reachesGoal) !== 0) this.#passOn(state);
+    else for (let step = first; step < end; step += 1) this.#link(state, targets[step]!);
+  }
+
+  #link(state: number, target: number): void {
+    if (target < 0) return;
+    if (this.#end + 2 > this.#links.length) this.#links = grown(this.#links);
+    this.#links[this.#end] = state;
+    this.#links[this.#end + 1] = this.#firsts[target]!;
+    this.#firsts[target] = this.#end;
+    this.#end += 2;
+  }
+
+  #passOn(from: number): void {
+    if (this.#firsts[from] === 0) return;
+    const open = [from];
+    for (let state = open.pop(); state !== undefined; state = open.pop()) {
+      for (let link = this.#firsts[state]!; link !== 0; link = this.#links[link + 1]!) {
+        const before = this.#links[link]!;
+        if ((this.#marks[before]! & reachesGoal) !== 0) continue;
+        this.#marks[before]! |= reachesGoal;
+        open.push(before);
+      }
+    }
+  }
+}
+
+/** The fewest steps from a state until one leaves the bounds, including that one. Undefined if none does. */
+function* stepsToBounds(graph: TransitionGraph, start: number): Work<number | undefined> {
+  const isSeen = new Uint8Array(graph.stateCount);
+  isSeen[start] = 1;
+  for (let level = [start], steps = 1; level.length > 0; steps += 1) {
+    const next: number[] = [];
+    for (const [at, state] of level.entries()) {
+      if (at % statesPerPart === 0) yield graph.bytes + graph.stateCount;
+      if (state >= graph.expandedCount) return steps;
+      graph.open(state);
+      for (const target of graph.targets.subarray(graph.firsts[state], graph.ends[state])) {
+        if (target < 0) return steps;
+        if (isSeen[target] === 0) next.push(target);
+        isSeen[target] = 1;
+      }
+    }
+    level = next;
+  }
+  return undefined;
+}
