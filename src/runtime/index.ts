@@ -7,7 +7,7 @@
 export { runProcess, type RunningProcess, type RunOptions } from './run-process.ts';
 export {
   memoryNetwork,
-  type TransportFrame,
+  type TransportFrame as Frame,
   type MemoryNetwork,
   type Transport,
 } from './transport.ts';
