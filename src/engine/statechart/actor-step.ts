@@ -15,6 +15,7 @@ import {
 } from './environment.ts';
 import { type Named } from '../../protocol/exact-texts.ts';
 import { frozenCopy, isSameData } from '../../protocol/plain-data.ts';
+import { noteUse } from '../../protocol/without-clock.ts';
 import {
   localState,
   positionsOf,
@@ -136,6 +137,7 @@ function run(
   });
   if (tree !== undefined) actors.continue(tree);
   take(actors, { tree, trigger, surroundings, standIns });
+  if (actors.hasReadSession) noteUse({ kind: 'session', name: 'sessionId' });
   const snapshot = actors.rootSnapshot;
   if (snapshot.status === 'error' && failure !== undefined && actors.refusal === undefined) {
     requireHandled(where, failure, snapshot);

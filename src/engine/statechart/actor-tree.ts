@@ -36,6 +36,7 @@ import {
   relay,
   rename,
   scopeOf,
+  SessionReads,
   setCreator,
   setLogic,
   setSnapshot,
@@ -119,6 +120,7 @@ export class LiveActors {
   #before: unknown;
   /** The number of actors that were continued. */
   #continued = 0;
+  #sessionReads: SessionReads | undefined;
 
   constructor(options: LiveOptions) {
     this.#options = options;
@@ -137,6 +139,11 @@ export class LiveActors {
   /** See `#refusal`. */
   get refusal(): { readonly error: unknown; readonly actor: AnyActor } | undefined {
     return this.#refusal;
+  }
+
+  /** Whether a chart has read the `sessionId` of an actor. */
+  get hasReadSession(): boolean {
+    return (this.#sessionReads?.count ?? 0) > 0;
   }
 
   /** The running timers. */
@@ -279,6 +286,7 @@ export class LiveActors {
   /** XState reports an actor before it computes its first snapshot. */
   #adopt(actor: AnyActor): void {
     if (this.#all.length === 0) this.#replaceClock(systemOf(actor));
+    (this.#sessionReads ??= new SessionReads(actor)).watch(actor);
     if (givenIds(actor).id === undefined) rename(actor, this.#freeId());
     if (depthOf(actor) > depthMax) this.#refuseEndless();
     const index = this.#all.push(actor) - 1;
@@ -377,14 +385,17 @@ export class LiveActors {
    * is free again once no actor has it and no data contains it, so that the number of states stays finite.
    */
   #freeId(): string {
-    withMadeUpIds.add(this.#options.machine.config);
     const texts = [...objectsIn(this.#before)].flatMap((one): unknown[] =>
       Object.entries(one).flat(),
     );
-    const stored = texts.flatMap((text) => (typeof text === 'string' ? madeUpIdsIn(text) : []));
+    const stored = texts.flatMap((text) =>
+      typeof text === 'string' ? (text.match(/x:\d+/g) ?? []) : [],
+    );
     const taken = new Set([...this.#all.map(({ id }) => id), ...stored]);
     let number = 1;
     while (taken.has(`x:${number}`)) number += 1;
+    const { config } = this.#options.machine;
+    madeUpIds.set(config, (madeUpIds.get(config) ?? new Set()).add(`x:${number}`));
     return `x:${number}`;
   }
 
@@ -421,18 +432,14 @@ export class LiveActors {
   }
 }
 
-/** The configurations of the charts that have run an actor without an id. */
-const withMadeUpIds = new WeakSet<object>();
+/** The ids that have been made up for actors without one, by the configuration of their chart. */
+const madeUpIds = new WeakMap<object, Set<string>>();
 
-/**
- * The ids in a text that XState has made up for actors. None if the chart names all its actors.
- */
+/** The ids in a text that have been made up for actors of a chart. The end of a word, as in `index:1`, is none. */
 export function madeUpIdsOf({ config }: AnyStateMachine, text: string): readonly string[] {
-  return withMadeUpIds.has(config) ? madeUpIdsIn(text) : [];
-}
-
-function madeUpIdsIn(text: string): readonly string[] {
-  return text.match(/x:\d+/g) ?? [];
+  const given = madeUpIds.get(config);
+  if (given === undefined) return [];
+  return (text.match(/(?<![\p{L}\d])x:\d+/gu) ?? []).filter((id) => given.has(id));
 }
 
 /** Match errors that a program would never see, and XState's errors for mistakes in the chart. */

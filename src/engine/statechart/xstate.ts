@@ -122,6 +122,43 @@ export function rename(actor: AnyActor, id: string): void {
   inside(actor)._actorScope.id = id;
 }
 
+/**
+ * Counts how often anything but XState reads the session ids of the actors in a system.
+ *
+ * XState reads them when it registers an actor, when it forgets one, and for each inspection event.
+ */
+export class SessionReads {
+  count = 0;
+
+  constructor(root: AnyActor) {
+    const system = root.system as unknown as Record<string, (...given: unknown[]) => unknown>;
+    for (const name of ['_register', '_unregister', '_sendInspectionEvent']) {
+      const original = system[name]!;
+      system[name] = (...given) => {
+        // The id to register has been read just before.
+        const count = this.count - Number(name === '_register');
+        try {
+          return original(...given);
+        } finally {
+          this.count = count;
+        }
+      };
+    }
+  }
+
+  /** Counts the reads of an actor's session id from now on. */
+  watch(actor: AnyActor): void {
+    const { sessionId } = actor;
+    const get = () => {
+      this.count += 1;
+      return sessionId;
+    };
+    for (const owner of [actor, scopeOf(actor)]) {
+      Object.defineProperty(owner, 'sessionId', { get, enumerable: false });
+    }
+  }
+}
+
 /** What the logic of an actor uses to perform actions. */
 export function scopeOf(actor: AnyActor): AnyActorScope {
   return inside(actor)._actorScope;
