@@ -1,3 +1,5 @@
+import { jsonData } from '../../protocol/plain-data.ts';
+
 /** A possible next action of an actor of the environment: a promise, an observable or a callback. */
 export interface Answer {
   /** The name of the actor: `fetchUser`. */
@@ -13,7 +15,7 @@ export interface Answer {
 
 /** An answer as text: `fetchUser fails with "notFound"`. */
 export function answerText({ actor, outcome, value }: Answer): string {
-  const shown = value === undefined ? '' : JSON.stringify(value);
+  const shown = value === undefined ? '' : JSON.stringify(jsonData(value));
   switch (outcome) {
     case 'done':
       return shown === '' ? `${actor} is done` : `${actor} answers ${shown}`;
@@ -22,7 +24,7 @@ export function answerText({ actor, outcome, value }: Answer): string {
     case 'next':
       return `${actor} emits ${shown === '' ? 'a value' : shown}`;
     case 'sends': {
-      const { type, ...fields } = value as { readonly type: string };
+      const { type, ...fields } = jsonData(value) as { readonly type: string };
       const content = Object.keys(fields).length === 0 ? '' : ` ${JSON.stringify(fields)}`;
       return `${actor} sends ${type}${content}`;
     }

@@ -4,6 +4,7 @@ import {
   type FaultKind,
   type Partition,
 } from '../../protocol/faults.ts';
+import { jsonData } from '../../protocol/plain-data.ts';
 import type { ProcessId } from '../../protocol/role.ts';
 import { answerText, type Answer } from '../statechart/answer.ts';
 
@@ -160,7 +161,7 @@ function placeText(place: number | undefined): string {
  * addresses `from` and `to`.
  */
 export function eventText(event: EventData): string {
-  const fields = Object.entries(event)
+  const fields = Object.entries(jsonData(event) as EventData)
     .filter(([key]) => key !== 'type' && key !== 'from' && key !== 'to')
     .map(([key, value]) => `${key}=${typeof value === 'string' ? value : JSON.stringify(value)}`);
   return fields.length === 0 ? event.type : `${event.type}(${fields.join(', ')})`;

@@ -3,7 +3,7 @@ import type { BreadthFirst } from '../explore/breadth-first.ts';
 import { expandSlots, sameSlots, slotsAt, Successors } from '../explore/transition-system.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { Envelope } from '../../protocol/role.ts';
-import { canonical, isSameData } from '../../protocol/plain-data.ts';
+import { canonical, isSameData, jsonData } from '../../protocol/plain-data.ts';
 import { isTimerCalled, labelOf, type Action, type EventData } from '../system/action.ts';
 import { Reference } from '../reference/reference.ts';
 import type { System } from '../system/system.ts';
@@ -250,12 +250,22 @@ export function stepWith<Step extends { readonly action: Action }>(
 ): Step | undefined {
   const wanted = jsonKey(action);
   const found = steps.filter((step) => jsonKey(step.action) === wanted);
-  return found.find((step) => labelOf(step.action) === label) ?? found[0];
+  return (
+    found.find((step) => labelOf(step.action) === label) ??
+    found[0] ??
+    steps.find((step) => lossyKey(step.action) === wanted)
+  );
+}
+
+/** Like {@link jsonKey}, for older trace files: they have `{}` for a Map or a Set, and null for `NaN`. */
+function lossyKey(action: Action): string {
+  const written = (_: string, part: unknown) => (typeof part === 'bigint' ? `${part}n` : part);
+  return jsonKey(JSON.parse(JSON.stringify(action, written)));
 }
 
 /** A text that is the same for values that a trace file can't tell apart. */
 export function jsonKey(value: unknown): string {
-  return canonical(JSON.parse(JSON.stringify(value)), 'a trace');
+  return canonical(JSON.parse(JSON.stringify(jsonData(value))), 'a trace');
 }
 
 /** A difference between two states. */

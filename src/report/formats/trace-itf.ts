@@ -6,6 +6,7 @@ import {
   type FaultKind,
 } from '../../protocol/faults.ts';
 import type { Model } from '../../protocol/model.ts';
+import { jsonData } from '../../protocol/plain-data.ts';
 import type { FaultCounts } from '../../protocol/view.ts';
 import { faultOf } from '../../engine/system/action.ts';
 import type { StateRecord } from '../../engine/system/view.ts';
@@ -67,7 +68,9 @@ export function traceItfText(trace: Trace, about: AboutTrace): Iterable<string> 
 
 function metaOf({ steps }: Trace, index: number): Readonly<Record<string, unknown>> {
   const step = steps[index - 1];
-  return step === undefined ? { index } : { index, label: step.label, action: step.action };
+  return step === undefined
+    ? { index }
+    : { index, label: step.label, action: jsonData(step.action) };
 }
 
 function variablesOf(

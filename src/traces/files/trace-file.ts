@@ -3,6 +3,7 @@ import type { Action } from '../../engine/system/action.ts';
 import { abstractTrace } from '../../engine/refinement.ts';
 import type { Change, Trace, TraceStep } from '../../engine/verdict/trace.ts';
 import type { Verdict } from '../../engine/verdict/verdict.ts';
+import { jsonData } from '../../protocol/plain-data.ts';
 import { isRecord } from '../../protocol/records.ts';
 import type { TraceFile, TraceProperty } from './trace-schema.ts';
 
@@ -257,7 +258,7 @@ function mapped(data: TraceData, change: (value: unknown) => unknown): TraceData
 }
 
 function stepWith(step: TraceFileStep, change: (value: unknown) => unknown): TraceFileStep {
-  const action = change(step.action) as TraceFileStep['action'];
+  const action = change(jsonData(step.action)) as TraceFileStep['action'];
   const changes = all(step.changes, (one): Change => {
     if (!('before' in one)) return one;
     // Without a value, the key is missing on this side.
