@@ -98,7 +98,8 @@ interface ParsedWords {
 function parse(words: readonly string[], parameters: readonly string[] = []): ParsedWords {
   const cli = cac('faultline');
   const isFree = (name: string) => !parameters.includes(name);
-  cli.option('-h, --help', '').option(isFree('v') ? '-v, --version' : '--version', '');
+  cli.option('-h, --help', '');
+  if (isFree('version')) cli.option(isFree('v') ? '-v, --version' : '--version', '');
   if (isFree('color')) cli.option('--color', '');
   // Without help, it can only be a parameter.
   if (words.some((word) => ['help', '--help', '-h'].includes(word))) cli.option('--all', '');
