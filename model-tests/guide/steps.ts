@@ -225,19 +225,19 @@ export class Guide {
   #isAccurate(state: State, process: number, { name, failed }: Timer): boolean {
     if (name !== 'soon') return true;
     const awaited = this.#awaited(process);
-    const isComing = ({ from, to, type, isReceived }: Message) => {
-      if (isReceived) return false;
+    const inFlight = state.messages.filter(({ to, type, isReceived }) => {
       const waits = this.#sketch.delivery === 'keeps' || this.#sketch.ignored === 'deferred';
-      const isHeldForever = isCut(state, from, to) && this.#sketch.partition?.heal === false;
-      return !isHeldForever && (!waits || this.#ruleFor(state, to, type) !== undefined);
-    };
-    const onItsWay = state.messages.filter(isComing);
+      return !isReceived && (!waits || this.#ruleFor(state, to, type) !== undefined);
+    });
+    const neverHeals = this.#sketch.partition?.heal === false;
+    const onItsWay = inFlight.filter(({ from, to }) => !(neverHeals && isCut(state, from, to)));
     const canAnswer = (other: number) => {
-      const isSeparated = isCut(state, process, other) || isCut(state, other, process);
-      const isForever = isSeparated && this.#sketch.partition?.heal === false;
+      const isQuestion = ({ from, to }: Message) => from === process && to === other;
+      const isBlocked = isCut(state, other, process);
+      const isHeld = isCut(state, process, other) && inFlight.some(isQuestion);
+      const isForever = neverHeals && (isBlocked || isHeld);
       if (state.processes[other]?.is === 'down' || isForever) return false;
-      const isAsked = onItsWay.some(({ from, to }) => from === process && to === other);
-      return isAsked || !(isSeparated || failed.includes(other));
+      return onItsWay.some(isQuestion) || !(isBlocked || failed.includes(other));
     };
     return (
       awaited.length > 0 &&
@@ -291,12 +291,10 @@ export class Guide {
 
   #timer(state: State, process: number, name: TimerName, delay: number): Timer {
     const { timeouts, partition } = this.#sketch;
-    // A partition that drops messages counts as a loss between the processes that it separates.
+    // A partition that drops the messages of a process counts as their loss.
     const failed =
       timeouts === 'accurate' && name === 'soon' && partition?.messages === 'dropped'
-        ? this.#awaited(process).filter(
-            (other) => isCut(state, process, other) || isCut(state, other, process),
-          )
+        ? this.#awaited(process).filter((other) => isCut(state, other, process))
         : [];
     return { name, delay, left: timeouts === 'timed' ? delay : 0, failed };
   }
@@ -333,7 +331,14 @@ export class Guide {
     const { count, disk } = state.processes[process] as Process;
     const isFirst = disk === null && isDurable;
     const saved = withProcess(state, process, { disk: disk ?? (isDurable ? count : 0) });
-    const finished = finish(actions.reduce(act, saved));
+    // A timer that the step starts also notices the loss of the step's messages.
+    const finished = actions.reduce(
+      (after, action) =>
+        action.kind === 'send' && this.#isDropped(state, process, action.to)
+          ? this.#lose(after, process, action.to)
+          : after,
+      finish(actions.reduce(act, saved)),
+    );
     if (!this.#sketch.crash?.cutsBroadcast) return [finished];
 
     const lasting = actions.filter(({ kind }) => kind === 'send' || isDurable);
@@ -358,15 +363,18 @@ export class Guide {
   }
 
   #send(state: State, from: number, to: number, type: MessageType): State {
-    const { order, partition, delayMax } = this.#sketch;
-    if (isCut(state, from, to) && partition?.messages === 'dropped')
-      return this.#lose(state, from, to);
+    const { order, delayMax } = this.#sketch;
+    if (this.#isDropped(state, from, to)) return this.#lose(state, from, to);
     const message = { from, to, type, left: delayMax ?? null };
     const isThere = state.messages.some(
       (one) => one.from === from && one.to === to && one.type === type,
     );
     if (order === 'set' && isThere) return state;
     return { ...state, messages: [...state.messages, message] };
+  }
+
+  #isDropped(state: State, from: number, to: number): boolean {
+    return isCut(state, from, to) && this.#sketch.partition?.messages === 'dropped';
   }
 
   // Faults
@@ -497,10 +505,13 @@ export class Guide {
         if (partition.messages === 'held') return { label, to: divided };
         const messages = state.messages.filter(({ from, to }) => !isCut(divided, from, to));
         const pairs = cut.map((pair) => pair.split('>').map(Number) as [number, number]);
-        const to = pairs.reduce(
-          (next, [one, other]) => this.#lose(next, one, other),
+        const unheard = pairs.reduce(
+          (next, [sender, receiver]) => this.#fail(next, receiver, sender),
           divided as State,
         );
+        const to = state.messages
+          .filter((message) => !messages.includes(message))
+          .reduce((next, lost) => this.#lose(next, lost.from, lost.to), unheard);
         return { label, to: { ...to, messages } };
       });
   }

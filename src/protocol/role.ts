@@ -56,7 +56,7 @@ type BareType<Event extends EventObject> = Event extends unknown
 /** Returns the processes that a timer waits for, given the waiting process and its context. */
 export type AwaitedBy<Context = Readonly<Record<string, unknown>>> = (
   waiting: ProcessInfo & { readonly context: Context },
-) => readonly ProcessId[];
+) => readonly ProcessId[] | ReadonlySet<ProcessId>;
 
 type AwaitsOf<Chart> = Chart extends AnyStateMachine
   ? Readonly<Record<string, AwaitedBy<ContextOf<Chart>>>>

@@ -371,7 +371,9 @@ function send(model: Model, state: ReferenceState, from: string, event: EventDat
   const isThere = state.letters.some((queued) => queued.key === key);
   if (model.network.order === 'set' && isThere) return state;
   const drops = model.faults.partition?.messages === 'dropped';
-  if (drops && isCut(state, from, to)) return state;
+  if (drops && isCut(state, from, to)) {
+    return isCut(state, to, from) ? state : suspecting(model, state, from, to);
+  }
   const { delayMax: due = Infinity } = model.time;
   return {
     ...state,
@@ -625,14 +627,15 @@ function mayTimeOut(
   if (model.time.timeouts !== 'accurate' || awaits === undefined) return true;
   const { id } = process.declaration;
   const context = process.state.snapshot.context as Context;
-  const awaited = awaits({ ...process.declaration, context }).filter((other) => other !== id);
+  const awaited = [...awaits({ ...process.declaration, context })].filter((other) => other !== id);
   const isFinal = model.faults.partition?.heal === false;
   const canAnswer = (other: string): boolean => {
     const isDown = state.processes.some(
       ({ declaration, wake }) => declaration.id === other && wake !== undefined,
     );
-    const isCutOff = isCut(state, id, other) || isCut(state, other, id);
-    if (isDown || (isCutOff && isFinal)) return false;
+    const isCutOff = isCut(state, other, id);
+    const isHeld = isCut(state, id, other) && isInFlight(model, state, id, other);
+    if (isDown || ((isCutOff || isHeld) && isFinal)) return false;
     const isSuspect = isCutOff || process.suspects[timer.id]?.includes(other) === true;
     return !isSuspect || isOnItsWay(model, state, id, other);
   };
@@ -644,8 +647,13 @@ function mayTimeOut(
 
 /** Whether a message between two processes can still arrive. */
 function isOnItsWay(model: Model, state: ReferenceState, from: string, to: string): boolean {
-  const { delivery, ignored } = model.network;
   if (isCut(state, from, to) && model.faults.partition?.heal === false) return false;
+  return isInFlight(model, state, from, to);
+}
+
+/** Whether a message between two processes would arrive if no partition held it. */
+function isInFlight(model: Model, state: ReferenceState, from: string, to: string): boolean {
+  const { delivery, ignored } = model.network;
   const receiver = state.processes.find(({ declaration }) => declaration.id === to);
   return channelOf(state, from, to).some(({ message, isReceived }) => {
     if (isReceived || receiver === undefined) return false;

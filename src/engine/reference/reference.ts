@@ -426,7 +426,12 @@ function partitioned(
   const isKept = ({ from, to }: ReferenceState['letters'][number]) =>
     fault.messages !== 'dropped' || !separates(partition, from, to);
   const parted = { ...state, partition, letters: state.letters.filter(isKept) };
-  const next = withLossesAcross(model, parted, partition);
+  const next = state.letters
+    .filter((letter) => !isKept(letter))
+    .reduce(
+      (before, { from, to }) => withLoss(model, before, from, to),
+      withLossesAcross(model, parted, partition),
+    );
   return fault.max === 0 ? undefined : spendBudget(model, next, 'partition', 'all');
 }
 
@@ -437,7 +442,7 @@ function healed(model: Model, state: ReferenceState): ReferenceState | undefined
   return { ...withLossesAcross(model, state, state.partition), partition: undefined };
 }
 
-/** A partition that drops messages counts as a loss between the processes that it separates. */
+/** A partition that drops messages makes each process suspect those whose messages don't reach it. */
 function withLossesAcross(
   model: Model,
   state: ReferenceState,
@@ -448,7 +453,7 @@ function withLossesAcross(
   const pairs = ids.flatMap((one) => ids.map((other) => [one, other] as const));
   return pairs
     .filter(([one, other]) => separates(partition, one, other))
-    .reduce((before, [one, other]) => withLoss(model, before, one, other), state);
+    .reduce((before, [one, other]) => suspecting(model, before, other, one), state);
 }
 
 /** Every way in which the clocks can move during a tick. */

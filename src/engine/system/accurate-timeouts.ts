@@ -1,7 +1,9 @@
 import { FaultlineError } from '../../errors.ts';
 import type { Timer } from '../statechart/local-state.ts';
+import type { LocalStep } from '../statechart/local-step.ts';
 import type { ProcessSteps } from './process-steps.ts';
 import { disabled, type Effect } from './slot-tables.ts';
+import type { StateSlots } from './state-slots.ts';
 
 /** The process whose timer may fire, and its own part of the state. */
 interface Waiting {
@@ -17,7 +19,8 @@ interface Waiting {
  * With accurate timeouts, a timer that waits for processes fires only if none of them can answer any more, and no message
  * from any of them to the waiting process is on its way. A process can't answer any more if it is down, or if the waiting
  * process suspects it and no message from the waiting process to it is on its way: since the wait began, it has crashed, a
- * message between the two was lost, or a partition separates them.
+ * message between the two was lost, or a partition blocks its messages. A partition that only blocks messages to it counts
+ * once it drops one, or holds one forever: until then, the process has all that it needs to answer.
  */
 export function accurateTimeout(
   steps: ProcessSteps,
@@ -81,35 +84,118 @@ function waitEndsIf(
   if (isCutOff && neverHeals) return [[]];
   const only = (words: string, slot: number, holds: (value: number) => boolean): Effect =>
     stateSlots.effect(`only ${words}`, slot, (value) => (holds(value) ? value : disabled));
-  const isUnreachable = (value: number): boolean => {
-    const { alive, blockedSenders } = steps.table(other).local(stateSlots.pair(other, value).local);
-    return !alive || (neverHeals && blockedSenders.includes(index));
-  };
-  const mayBeLost = (value: number): boolean =>
-    isSuspected ||
-    isCutOff ||
-    steps.table(other).local(stateSlots.pair(other, value).local).blockedSenders.includes(index);
-  const kind = isSuspected || isCutOff ? 'suspect' : 'process';
+  const localAt = (value: number) => steps.table(other).local(stateSlots.pair(other, value).local);
+  const isDeaf = (value: number) => neverHeals && localAt(value).blockedSenders.includes(index);
+  const mayBeLost = isSuspected || isCutOff;
   if (network.order !== 'fifo') {
     if (isOnItsWay(steps, index, { local, inbox }, other)) return [];
-    const cannotAnswer = (value: number): boolean =>
-      isUnreachable(value) ||
-      (mayBeLost(value) && !isOnItsWay(steps, other, stateSlots.pair(other, value), index));
-    return [[only(`${kind} silent for ${index}`, other, cannotAnswer)]];
+    const cannotAnswer = (value: number): boolean => {
+      if (!localAt(value).alive) return true;
+      if (!mayBeLost && !isDeaf(value)) return false;
+      const isAsked = isOnItsWay(steps, other, stateSlots.pair(other, value), index);
+      return isAsked ? isDeaf(value) : mayBeLost;
+    };
+    return [
+      [only(`${mayBeLost ? 'suspect' : 'process'} silent for ${index}`, other, cannotAnswer)],
+    ];
   }
-  const isEmpty = (from: number, to: number): Effect => {
+  const queue = (from: number, to: number, is: 'empty' | 'filled'): Effect => {
     const { slot, channel } = stateSlots.channelFrom(from, to);
-    return only('empty', slot, (value) => channel.items(value).length === 0);
+    return only(is, slot, (value) => (channel.items(value).length === 0) === (is === 'empty'));
   };
-  const isLost = (value: number): boolean => !isUnreachable(value) && mayBeLost(value);
-  return [
-    [only(`gone for ${index}`, other, isUnreachable), isEmpty(other, index)],
-    [
-      only(`${kind} lost for ${index}`, other, isLost),
-      isEmpty(other, index),
-      isEmpty(index, other),
-    ],
+  const isSilent = queue(other, index, 'empty');
+  const down = [only('down', other, (value) => !localAt(value).alive), isSilent];
+  const isUp = only('up', other, (value) => localAt(value).alive);
+  const lost = [isUp, isSilent, queue(index, other, 'empty')];
+  const held = [
+    isUp,
+    only(`deaf to ${index}`, other, isDeaf),
+    isSilent,
+    queue(index, other, 'filled'),
   ];
+  return [down, ...(mayBeLost ? [lost] : []), ...(neverHeals ? [held] : [])];
+}
+
+/**
+ * The ways in which a partition can begin, as far as accurate timers tell them apart: where it blocks one direction only, the
+ * sender suspects the receiver if a message is dropped.
+ *
+ * @param partition - Counted from 1.
+ * @returns Alternatives that exclude each other. Apply their effects before the messages are dropped.
+ */
+export function suspicionsAtCut(
+  stateSlots: StateSlots,
+  partition: number,
+): readonly (readonly Effect[])[] {
+  const indices = [...stateSlots.processes.keys()];
+  let alternatives: readonly (readonly Effect[])[] = [[]];
+  for (const from of indices.filter((index) => noticesOneWayLoss(stateSlots, index))) {
+    for (const to of indices.filter((index) => isOneWay(stateSlots, partition, from, index))) {
+      const inFlight = (is: boolean) => onlyInFlight(stateSlots, from, to, is);
+      alternatives = alternatives.flatMap((effects) => [
+        [...effects, inFlight(false)],
+        [...effects, inFlight(true), ...stateSlots.suspectAt(from, [to])],
+      ]);
+    }
+  }
+  return alternatives;
+}
+
+/** The receivers that a sender suspects after a step, because a partition drops its messages in one direction. */
+interface SendSuspicion {
+  readonly suspects: readonly number[];
+  /** Disabled under all other partitions. */
+  readonly condition: Effect;
+}
+
+/** The alternatives for a step of a process, one of which is enabled. Undefined if no partition makes a difference. */
+export function suspicionsAtSend(
+  stateSlots: StateSlots,
+  index: number,
+  { emissions }: LocalStep,
+): readonly SendSuspicion[] | undefined {
+  if (!noticesOneWayLoss(stateSlots, index)) return undefined;
+  const { model, partitions, faults, environmentSlot } = stateSlots;
+  const receivers = [...model.processes.keys()].filter((to) =>
+    emissions.some(({ event }) => 'to' in event && event.to === model.processes[to]!.id),
+  );
+  const byPartition = Array.from({ length: partitions.length + 1 }, (_, partition) =>
+    receivers.filter((to) => isOneWay(stateSlots, partition, index, to)),
+  );
+  const distinct = new Map(byPartition.map((suspects) => [suspects.join(), suspects]));
+  if (distinct.size === 1) return undefined;
+  return [...distinct].map(([text, suspects]) => ({
+    suspects,
+    condition: stateSlots.effect(
+      `only ${index} to ${receivers.join()} loses ${text}`,
+      environmentSlot,
+      (value) => (byPartition[faults.partition(value)]!.join() === text ? value : disabled),
+    ),
+  }));
+}
+
+/** Whether a process has accurate timers, and partitions drop messages. */
+function noticesOneWayLoss({ model }: StateSlots, index: number): boolean {
+  return (
+    model.time.timeouts === 'accurate' &&
+    model.faults.partition?.messages === 'dropped' &&
+    Object.keys(model.processes[index]!.awaits).length > 0
+  );
+}
+
+function isOneWay(stateSlots: StateSlots, partition: number, from: number, to: number): boolean {
+  return stateSlots.isCut(partition, from, to) && !stateSlots.isCut(partition, to, from);
+}
+
+/** An effect that changes nothing, and requires that there are messages from one process to another, or that there are none. */
+function onlyInFlight(stateSlots: StateSlots, from: number, to: number, is: boolean): Effect {
+  const { model, inboxes, messageTable } = stateSlots;
+  const queue = model.network.order === 'fifo' ? stateSlots.channelFrom(from, to) : undefined;
+  const isFrom = (item: number) => messageTable.message(messageTable.messageOf(item)).from === from;
+  return stateSlots.effect(`only from ${from} ${is}`, queue?.slot ?? to, (value) => {
+    const items = queue?.channel.items(value) ?? inboxes.items(stateSlots.pair(to, value).inbox);
+    return items.some(isFrom) === is ? value : disabled;
+  });
 }
 
 /**

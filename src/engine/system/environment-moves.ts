@@ -1,4 +1,5 @@
 import { canFail, faultKindsOn, type FaultKindOn } from '../../protocol/faults.ts';
+import { suspicionsAtCut } from './accurate-timeouts.ts';
 import type { ActionTable } from './action-table.ts';
 import type { ClockMove } from './clock.ts';
 import type { Channel } from './network.ts';
@@ -44,11 +45,13 @@ function partitionMoves(
   }
   const spent = faults.after('partition', undefined, value);
   if (spent === disabled) return [];
-  return partitions.map((partition, at) => ({
-    own: stateSlots.environmentValue(faults.partitioned(spent, at + 1)),
-    action: actions.partition(partition, at),
-    effects: partitionEffects(stateSlots, at + 1, true),
-  }));
+  return partitions.flatMap((partition, at) =>
+    suspicionsAtCut(stateSlots, at + 1).map((suspicions) => ({
+      own: stateSlots.environmentValue(faults.partitioned(spent, at + 1)),
+      action: actions.partition(partition, at),
+      effects: [...suspicions, ...partitionEffects(stateSlots, at + 1, true)],
+    })),
+  );
 }
 
 /** The clocks that drift during a tick, and the fault record after it. */
@@ -140,11 +143,8 @@ function partitionEffects(
   });
   const suspicions = drops
     ? indices.flatMap((index) => {
-        const apart = indices.filter(
-          (other) =>
-            stateSlots.isCut(partition, index, other) || stateSlots.isCut(partition, other, index),
-        );
-        return stateSlots.suspectAt(index, apart);
+        const unheard = indices.filter((other) => stateSlots.isCut(partition, other, index));
+        return stateSlots.suspectAt(index, unheard);
       })
     : [];
   // A channel needs to know about a partition only if messages are dropped or have a due time.

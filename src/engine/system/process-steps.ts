@@ -6,6 +6,7 @@ import { canonical } from '../../protocol/plain-data.ts';
 import type { Timer } from '../statechart/local-state.ts';
 import type { LocalStep } from '../statechart/local-step.ts';
 import type { Trigger } from '../statechart/trigger.ts';
+import { suspicionsAtSend } from './accurate-timeouts.ts';
 import type { ActionTable } from './action-table.ts';
 import { cutText } from './action.ts';
 import type { NumberedStep, ProcessState, ProcessTable } from './process-table.ts';
@@ -108,10 +109,21 @@ export class ProcessSteps {
    */
   movesOf(step: ProcessStep): readonly Move[] {
     const { index } = step;
-    const whole = this.moveOf(step);
+    const move = this.moveOf(step);
+    const whole = this.#withSuspicions(step, move) ?? [move];
     const mayBeCut = this.stateSlots.model.faults.crash?.cutsBroadcast === true;
-    if (!mayBeCut || !this.canFail('crash', index)) return [whole];
-    return [whole, ...this.#cutMoves(step)];
+    if (!mayBeCut || !this.canFail('crash', index)) return whole;
+    return [...whole, ...this.#cutMoves(step)];
+  }
+
+  /** The variants of a move whose messages a partition may drop in one direction: see `suspicionsAtSend`. */
+  #withSuspicions({ index, outcome, inbox }: ProcessStep, move: Move): readonly Move[] | undefined {
+    const { stateSlots } = this;
+    return suspicionsAtSend(stateSlots, index, outcome.step)?.map(({ suspects, condition }) => ({
+      own: stateSlots.pairValue(index, this.table(index).suspecting(outcome.next, suspects), inbox),
+      action: move.action,
+      effects: [condition, ...move.effects],
+    }));
   }
 
   /** The effects on fifo channels when their receiver stops receiving. Empty when delays are unlimited. */

@@ -397,7 +397,7 @@ export class ProcessTable {
       // The context that a crash would leave, and the processes that the timers await.
       restingText: ({ snapshot }) => {
         const context = snapshot.context as Context;
-        const awaited = awaits.map((of) => of({ ...this.declaration, context }));
+        const awaited = awaits.map((of) => [...of({ ...this.declaration, context })]);
         return `${this.#durableNow(context)} ${JSON.stringify(awaited)}`;
       },
     });
