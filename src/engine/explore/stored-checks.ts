@@ -43,16 +43,16 @@ export class StoredChecks extends Checker {
 
   #newTables(): void {
     const { state, step } = this.open;
-    this.#states = this.#tableFor(this.constraint ? [this.constraint, ...state] : state);
-    this.#steps = this.#tableFor(step);
+    this.#states = this.#tableFor('state', this.constraint ? [this.constraint, ...state] : state);
+    this.#steps = this.#tableFor('step', step);
   }
 
   /** The table for some tests. Undefined without tests, and if the result of one can't be stored. */
-  #tableFor(tests: readonly Stored[]): TestTable | undefined {
+  #tableFor(kind: 'state' | 'step', tests: readonly Stored[]): TestTable | undefined {
     if (tests.length === 0 || this.#system.isTable !== true) return undefined;
     const questions = tests.flatMap((test) => test.questions ?? []);
     if (questions.length < tests.length) return undefined;
-    return new TestTable(this.#system, questions, this.#testsMin);
+    return new TestTable(this.#system, kind, questions, this.#testsMin);
   }
 
   /** Where the results are. Read this before each use. */

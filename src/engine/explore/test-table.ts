@@ -71,6 +71,7 @@ const codeBitsMax = 30;
  */
 export class TestTable {
   readonly #system: TestedSystem;
+  readonly #kind: 'state' | 'step';
   readonly #tests: readonly Questions[];
   readonly #fields: Int32Array;
   readonly #results: PairMap;
@@ -83,13 +84,16 @@ export class TestTable {
   /** The number of tests to wait for. */
   #wait: number;
 
+  /** @param kind - What the tests are about. Their questions don't tell: a test of steps may ask about the second state late. */
   constructor(
     system: TestedSystem,
+    kind: 'state' | 'step',
     tests: readonly Questions[],
     testsMin: number = defaultTestsMin,
   ) {
     this.#testsMin = this.#wait = testsMin;
     this.#system = system;
+    this.#kind = kind;
     this.#tests = tests;
     this.#results = new PairMap(system.memory);
     this.#fields = system.memory.allocate(16);
@@ -185,7 +189,7 @@ export class TestTable {
     this.#results.clear();
     const { memory, layout } = this.#system;
     const codes = [new Code(memory), new Code(memory)] as const;
-    const isStep = this.#columns.some(({ side }) => side === 1);
+    const isStep = this.#kind === 'step';
     for (const column of this.#columns) {
       const [first, second] = codes;
       const code = isStep ? codes[column.side] : first.hasRoomFor(column) ? first : second;

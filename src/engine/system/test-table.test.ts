@@ -18,7 +18,7 @@ function knownSteps(predicate: Examine, valueMax: number): number {
   const memory = new KernelMemory();
   const system = { memory, layout: new Layout([12, 12, 12, 12]), valueCount: () => values };
   const tree = new DecisionTree(() => system.layout, predicate);
-  const table = new TestTable(system, [tree], 100);
+  const table = new TestTable(system, 'step', [tree], 100);
   const sink = new Successors(memory);
   const before = memory.allocate(8);
   let values = Math.min(valueMax, 9) + 1;
