@@ -44,8 +44,10 @@ export function differencesIn(sketch: Sketch, statesMax: number): readonly strin
   if (trace !== undefined && deadlocks.length > 0 && sketch.timeouts !== 'timed') {
     const faults = fewestFaults(graph);
     compare('steps to a deadlock', trace.steps.length, graph.get(deadlocks[0]!)!.depth);
-    const fewest = Math.min(...deadlocks.map((key) => faults.get(key) ?? 0));
-    compare('faults before a deadlock', trace.steps.filter(isFault).length, fewest);
+    const inside = deadlocks.filter((key) => graph.get(key)!.isInside);
+    const fewest = Math.min(...inside.map((key) => faults.get(key) ?? 0));
+    if (inside.length > 0)
+      compare('faults before a deadlock', trace.steps.filter(isFault).length, fewest);
   }
   const { verdict } = resultOf('arrives');
   if (verdict !== 'unknown')

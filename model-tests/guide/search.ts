@@ -67,7 +67,7 @@ export function explore(sketch: Sketch, statesMax: number): Graph | undefined {
 /** The deadlocked states that are nearest to the start, by key. */
 export function nearestDeadlocks(sketch: Sketch, graph: Graph): readonly string[] {
   const guide = new Guide(sketch);
-  const isDeadlocked = ({ state, isInside }: Node) => isInside && !canContinue(guide, state);
+  const isDeadlocked = ({ state }: Node) => !canContinue(guide, state);
   const first = [...graph.values()].find(isDeadlocked);
   return [...graph]
     .filter(([, node]) => node.depth === first?.depth && isDeadlocked(node))

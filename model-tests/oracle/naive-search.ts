@@ -55,6 +55,7 @@ class NaiveSearch {
     while (level.length > 0) {
       if (this.#depth === depthMax) {
         this.#depthCut = true;
+        for (const state of level) this.#checkDeadlock(state, this.#depth - 1);
         return;
       }
       level = level.flatMap((state) => this.#expand(state));
@@ -84,12 +85,7 @@ class NaiveSearch {
     const successors = steps.map(({ state: next }) => next);
     this.#generated += successors.length;
     const view = naiveView(state);
-    if (this.#isDeadlocked(steps)) {
-      this.#endStates += 1;
-      this.#decide(this.#depth - 1, (property) => {
-        return property.kind === 'deadlockFree' && !property.ends(view);
-      });
-    }
+    if (this.#checkDeadlock(state, this.#depth - 1, steps)) this.#endStates += 1;
     return successors.filter((next) => {
       const changes = this.#reference.key(next) !== this.#reference.key(state);
       this.#decide(this.#depth, (property) => {
@@ -98,6 +94,18 @@ class NaiveSearch {
       });
       return this.#isNew(next, this.#depth);
     });
+  }
+
+  /** Whether a state is deadlocked. If so, the properties about deadlocks are asked. */
+  #checkDeadlock(
+    state: ReferenceState,
+    length: number,
+    steps = this.#reference.successors(state),
+  ): boolean {
+    if (!this.#isDeadlocked(steps)) return false;
+    const view = naiveView(state);
+    this.#decide(length, (property) => property.kind === 'deadlockFree' && !property.ends(view));
+    return true;
   }
 
   /** Whether no delivery, timeout, stimulus or tick is enabled in the state, or after any sequence of repairs. */
@@ -126,6 +134,7 @@ class NaiveSearch {
     });
     if (this.#protocol.constraint?.(view) === false) {
       this.#constrained += 1;
+      this.#checkDeadlock(state, steps);
       return false;
     }
     this.#seen.add(key);
@@ -134,7 +143,8 @@ class NaiveSearch {
 
   #decide(steps: number, decides: (property: Protocol['properties'][string]) => boolean): void {
     for (const [name, property] of Object.entries(this.#protocol.properties)) {
-      if (!this.#found.has(name) && decides(property)) this.#found.set(name, steps);
+      if (steps < (this.#found.get(name) ?? Infinity) && decides(property))
+        this.#found.set(name, steps);
     }
   }
 

@@ -1,4 +1,5 @@
 import { FaultlineError } from '../../errors.ts';
+import { deadlocksAt, isDeadlockedAtBorder, type BorderState } from './border.ts';
 import type { Check, Finding, StateTest, StepTest } from './checks.ts';
 import { batchSuccessorsMin, Expander, type ExpanderOptions } from './expander.ts';
 import type { Explored } from './explored.ts';
@@ -86,6 +87,9 @@ export class BreadthFirst {
   #deadlockEnd = 0;
   /** The first deadlock of each check. Another one in the same level may need fewer faults. */
   #deadlocksFound: { readonly at: number; readonly finds: StepTest }[] = [];
+  /** The search for deadlocks at the border, once all states are found. */
+  #border: Iterator<BorderState | undefined, void> | undefined;
+  readonly #chosenParents = new Map<number, number>();
   /** The number of states on the path to the finding that ended the search. */
   #depthFound = 0;
   /** False before the first call of `advance`, and after one that threw an error. */
@@ -134,10 +138,11 @@ export class BreadthFirst {
     this.#isBetweenBatches = false;
     if (this.#levels.depth === 0) this.#begin();
     const until = this.#next + states;
-    while (this.ending === undefined && this.#next < until) {
+    while (this.ending === undefined && this.#border === undefined && this.#next < until) {
       if (!this.#expandRound()) this.#expandBatch();
       this.#endLevel();
     }
+    this.#checkBorder();
     this.#avoidFaults();
     this.#isBetweenBatches = true;
     if (this.ending !== undefined) this.close();
@@ -279,14 +284,64 @@ export class BreadthFirst {
     }
   }
 
-  /** Replaces each new deadlock by the one in its level that needs the fewest faults. */
-  #avoidFaults(): void {
+  /** Ends a search that has found every state, unless a check has yet to look for deadlocks at its border. */
+  #complete(): void {
+    const isBounded = this.depthCut || this.constrained > 0;
+    if (isBounded && this.#checks.open.deadlock.length > 0) {
+      this.#border = this.#deadlocksBeyond(this.#next, this.store.count);
+    } else this.ending = 'complete';
+  }
+
+  #deadlocksBeyond(expandedEnd: number, end: number) {
+    const includes = this.constrained > 0 ? this.#checks.constraint?.includes : undefined;
+    return deadlocksAt({ includes, expandedEnd, end }, this.#expander);
+  }
+
+  /** Looks at the next part of the border. */
+  #checkBorder(): void {
+    if (this.#border === undefined || this.ending !== undefined) return;
+    const { done, value: state } = this.#border.next();
+    if (state !== undefined) {
+      for (const { index: check, finds } of this.#checks.open.deadlock) {
+        if (!this.#findsIn(state, finds)) continue;
+        if (!state.slots) this.#deadlocksFound.push({ at: this.findings.length, finds });
+        this.#found({ check, ...state });
+      }
+    }
+    if (done === true || this.#checks.open.deadlock.length === 0) this.ending ??= 'complete';
+  }
+
+  #findsIn({ from, slots }: BorderState, finds: StepTest): boolean {
     const { store } = this;
+    this.#indexInHand = from;
+    const words = slots ? new Int32Array(store.layout.wordCount) : store.segmentOf(from);
+    const offset = slots ? 0 : store.offsetOf(from);
+    if (slots) store.layout.pack(slots, words, 0);
+    return finds(words, offset, words, offset);
+  }
+
+  /** A deadlock outside the constraint with a shorter path than a stored state has. */
+  #earlierDeadlock(state: number, finds: StepTest): BorderState | undefined {
+    const { levels } = this.#searchedLevels();
+    const end = levels[levels.findLastIndex((first) => first <= state) - 1] ?? -1;
+    for (const found of this.#deadlocksBeyond(end, end)) {
+      if (found !== undefined && this.#findsIn(found, finds)) return found;
+    }
+    return undefined;
+  }
+
+  /** Replaces each new deadlock by an earlier one outside the constraint, or by the one in its level with the fewest faults. */
+  #avoidFaults(): void {
     for (const { at, finds } of this.#deadlocksFound) {
       const finding = this.findings[at]!;
+      const earlier = this.#earlierDeadlock(finding.from, finds);
+      if (earlier !== undefined) {
+        this.findings[at] = { ...finding, ...earlier };
+        continue;
+      }
       const from = withFewestFaults(this.#searchedLevels(), finding.from, (state) => {
-        const [segment, offset] = [store.segmentOf(state), store.offsetOf(state)];
-        return finds(segment, offset, segment, offset) && this.#expander.isDeadlocked(state);
+        const isFound = this.#findsIn({ from: state, slots: undefined }, finds);
+        return isFound && isDeadlockedAtBorder(this.#expander, state);
       });
       this.findings[at] = { ...finding, from };
     }
@@ -395,7 +450,9 @@ export class BreadthFirst {
     }
     if (this.#next < this.#levels.end) return;
     if (this.store.count === this.#levels.end) {
-      this.ending = 'complete';
+      // No more memory is needed.
+      this.ending = undefined;
+      this.#complete();
       return;
     }
     this.#levels.next(this.store.count);
@@ -407,7 +464,7 @@ export class BreadthFirst {
   #cutAtDepth(): void {
     if (this.#levels.depth < this.#limits.depthMax) return;
     this.depthCut = true;
-    this.ending ??= 'complete';
+    if (this.ending === undefined) this.#complete();
   }
 
   /** The current progress and results. */
@@ -439,7 +496,7 @@ export class BreadthFirst {
   #searchedLevels(): SearchedLevels {
     const { starts, end } = this.#levels;
     const levels = [...starts, end, this.store.count];
-    return { ...this.explored, levels };
+    return { ...this.explored, levels, chosenParents: this.#chosenParents };
   }
 
   /** The state that is being expanded or checked. If a check throws, it was for this state. */
@@ -453,6 +510,7 @@ export class BreadthFirst {
   snapshot(): SearchSnapshot | undefined {
     const { steps } = this.#expander;
     if (steps === undefined || !this.#isBetweenBatches) return undefined;
+    if (this.#border !== undefined && this.ending === undefined) return undefined;
     const at = this.ending === 'statesMax' ? this.#beforeBatch : this.#batchNow();
     if (at === undefined || this.ending === 'stopped') return undefined;
     return this.#snapshots.take(at, {

@@ -76,8 +76,8 @@ export class Expander {
     );
   }
 
-  /** Whether a state is deadlocked, without its successors. */
-  isDeadlocked(state: number): boolean {
+  /** Whether a state is deadlocked, without its successors. It is given by its index or by its slots. */
+  isDeadlocked(state: number | Int32Array): boolean {
     const { computed } = this.system;
     const isDeadlocked = this.#deadlocks.isDeadlocked(this.#slots(state));
     if (computed !== this.system.computed) this.#note('deadlock', state, this.sink.count);
@@ -108,12 +108,17 @@ export class Expander {
   }
 
   /** Records that something was computed in a state. */
-  #note(kind: StepKind, state: number, first: number): void {
+  #note(kind: StepKind, state: number | Int32Array, first: number): void {
     this.steps?.add(kind, this.#slots(state), this.sink, this.isOutgrown ? this.sink.count : first);
   }
 
-  #slots(state: number): Int32Array {
+  #slots(state: number | Int32Array): Int32Array {
     const { store } = this;
-    return slotsAt(store.layout, store.segmentOf(state), store.offsetOf(state));
+    if (typeof state === 'number') {
+      return slotsAt(store.layout, store.segmentOf(state), store.offsetOf(state));
+    }
+    const slots = new Int32Array(store.layout.slotCount);
+    slots.set(state);
+    return slots;
   }
 }

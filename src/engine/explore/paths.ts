@@ -4,6 +4,8 @@ import { expandedAgain, statesFrom, type Explored } from './explored.ts';
 export interface SearchedLevels extends Explored {
   /** The first state of each level, and the index after the last state. */
   readonly levels: readonly number[];
+  /** The parents that {@link withFewestFaults} has chosen, if the store has none. */
+  readonly chosenParents: Map<number, number>;
 }
 
 /**
@@ -16,7 +18,9 @@ export function pathTo(search: SearchedLevels, end: number): readonly number[] {
   const path: number[] = [];
   for (let state = end; state >= 0;) {
     path.push(state);
-    state = store.hasParents ? store.parentOf(state) : firstParent(search, state);
+    state = store.hasParents
+      ? store.parentOf(state)
+      : (search.chosenParents.get(state) ?? firstParent(search, state));
   }
   return path.reverse();
 }
@@ -52,7 +56,7 @@ export function withFewestFaults(
   isWanted: (state: number) => boolean,
 ): number {
   const { store } = whole;
-  if (!store.hasParents || !hasFault(whole, found)) return found;
+  if (!hasFault(whole, found)) return found;
   const level = whole.levels.findLastIndex((first) => first <= found);
   const levels = whole.levels.slice(0, level + 2);
   const { faults, parents } = fewestFaults({ ...whole, levels });
@@ -61,7 +65,8 @@ export function withFewestFaults(
     if (faults[state]! < faults[best]! && isWanted(state)) best = state;
   }
   for (let state = best; state >= 0; state = parents[state]!) {
-    store.setParent(state, parents[state]!);
+    if (store.hasParents) store.setParent(state, parents[state]!);
+    else whole.chosenParents.set(state, parents[state]!);
   }
   return best;
 }
