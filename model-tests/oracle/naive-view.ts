@@ -15,8 +15,10 @@ export function naiveView(state: ReferenceState): SketchView {
       matches: (value: unknown) => alive && snapshot.matches(value),
       hasTag: (tag: string) => alive && snapshot.hasTag(tag),
       ticksUntil: (name: string) => {
-        const timer = timers.find(({ id }) => id.startsWith(`xstate.after.${name}.`));
-        return alive && timer !== undefined ? Math.max(0, process.ticks[timer.id] ?? 0) : undefined;
+        const ticks = timers
+          .filter(({ id }) => id.startsWith(`xstate.after.${name}.`))
+          .map(({ id }) => Math.max(0, process.ticks[id] ?? 0));
+        return alive && ticks.length > 0 ? Math.min(...ticks) : undefined;
       },
       context: snapshot.context as object,
     };

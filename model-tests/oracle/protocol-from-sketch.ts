@@ -44,8 +44,12 @@ interface Arguments {
 /** Creates the protocol that a sketch describes, with one property of each kind. */
 export function protocolFromSketch(sketch: ProtocolSketch): Protocol {
   const counts = sketch.roles.map(({ count }, at) => (at === sketch.roles.length - 2 ? count : 1));
-  const players = sketch.roles.flatMap(({ lamp }, at) =>
-    processIds(`r${at}`, counts[at] as number).map((id): Player => ({ id, hasLamp: lamp })),
+  const players = sketch.roles.flatMap((each, at) =>
+    processIds(`r${at}`, counts[at] as number).map((id): Player => ({
+      id,
+      hasLamp: each.lamp,
+      hasTimer: hasSoon(each),
+    })),
   );
   const ids = players.map(({ id }) => id);
   const roles = Object.fromEntries(
@@ -214,6 +218,8 @@ type Predicate = (view: SketchView) => boolean;
 interface Player {
   readonly id: string;
   readonly hasLamp: boolean;
+  /** Whether it has the timer `soon`. */
+  readonly hasTimer: boolean;
 }
 
 function predicateOf({ join, literals }: FormulaSketch, players: readonly Player[]): Predicate {
@@ -244,10 +250,9 @@ function testOf(atom: AtomSketch, players: readonly Player[]): Predicate {
       return (view) => view.reaches(from as never, to as never);
     }
     case 'soonWithin': {
-      // The timer has a different name in a chart with a lamp.
-      const { id, hasLamp } = playerAt(players, atom.process);
+      const { id, hasTimer } = playerAt(players, atom.process);
       return (view) =>
-        !hasLamp && (view.process(id as never).ticksUntil('10') ?? Infinity) <= atom.ticks;
+        hasTimer && (view.process(id as never).ticksUntil('10') ?? Infinity) <= atom.ticks;
     }
     default: {
       const { id, hasLamp } = playerAt(players, atom.process);

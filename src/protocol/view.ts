@@ -37,6 +37,9 @@ export interface ProcessView<Chart extends AnyStateMachine = AnyStateMachine> {
   /**
    * The ticks until a timer fires: 0 if it is due, undefined if it isn't running. Without `timed` timeouts, a
    * running timer can always fire now, so the result is 0.
+   *
+   * @param timer - Its delay or its id. If several running timers have this name, the result is for the first to fire.
+   * @throws FaultlineError `FL301` if no chart has such a timer.
    */
   ticksUntil(timer: string): number | undefined;
   /** The context. While a process is down, this is the context with which it would restart. */

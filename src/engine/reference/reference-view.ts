@@ -2,6 +2,7 @@ import { FaultlineError } from '../../errors.ts';
 import { faultCounts } from '../../protocol/faults.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { ProcessView, View } from '../../protocol/view.ts';
+import { timerTest } from '../system/declared-names.ts';
 import {
   isCut,
   type ReferenceProcess,
@@ -11,7 +12,7 @@ import {
 
 /** A state as properties see it. */
 export function viewOfReference(model: Model, names: TimerNames, state: ReferenceState): View {
-  const processes = state.processes.map((process) => processView(names, process));
+  const processes = state.processes.map((process) => processView(model, names, process));
   // Few properties read them, and there can be thousands.
   const messages = () => state.letters.map(({ from, to, message }) => ({ ...message, from, to }));
   const named = <Item extends { readonly id: string }>(
@@ -51,12 +52,16 @@ export function viewOfReference(model: Model, names: TimerNames, state: Referenc
   };
 }
 
-function processView(names: TimerNames, process: ReferenceProcess): ProcessView {
+function processView(model: Model, names: TimerNames, process: ReferenceProcess): ProcessView {
   const { declaration, state, wake, paused } = process;
   const { snapshot } = state;
   const alive = wake === undefined;
-  const isRunning = (name: string) =>
-    state.timers.some((timer) => names.nameOf(process, timer) === name);
+  const ticksUntil = (name: string) => {
+    const isMeant = timerTest(model, declaration, name);
+    const timers = state.timers.filter((timer) => isMeant(names.nameOf(process, timer)));
+    if (!alive || timers.length === 0) return undefined;
+    return Math.max(0, Math.min(...timers.map(({ id }) => process.ticks[id] ?? 0)));
+  };
   return {
     id: declaration.id,
     role: declaration.role,
@@ -65,7 +70,7 @@ function processView(names: TimerNames, process: ReferenceProcess): ProcessView 
     done: alive && snapshot.status === 'done',
     matches: (value) => alive && snapshot.matches(value as never),
     hasTag: (tag) => alive && snapshot.hasTag(tag as never),
-    ticksUntil: (name) => (alive && isRunning(name) ? 0 : undefined),
+    ticksUntil,
     context: snapshot.context as ProcessView['context'],
   };
 }

@@ -58,7 +58,8 @@ export type Examine = (
  *
  * The author's predicate is slow, because it works on objects and closures. But its next question
  * depends only on the answers so far. Each run is therefore stored as a path of questions, and a
- * state with the same answers gets the same result from integer tables.
+ * state with the same answers gets the same result from integer tables. A predicate that memoizes may ask other questions
+ * next time. Then its path begins with the questions that the tree already has.
  *
  * Cost: two table reads per question; one run of the predicate for each new combination of answers.
  */
@@ -174,18 +175,12 @@ export class DecisionTree implements Questions {
     const states = [new Int32Array(layout.slotCount), new Int32Array(layout.slotCount)] as const;
     layout.unpack(before, beforeOffset, states[0]);
     layout.unpack(after, afterOffset, states[1]);
-    const path: { question: number; side: 0 | 1; answer: number }[] = [];
-    const seen = new Set<string>();
+    const path: PathStep[] = [];
     const result = this.#examine(states, ({ key, side, question }) => {
-      const name = `${side} ${key}`;
-      if (seen.has(name)) return;
-      seen.add(name);
-      const value = states[side][question.slot] as number;
-      const number = this.#numberOf(key, question);
-      path.push({ side, question: number, answer: this.#answer(number, value) });
+      path.push({ side, question: this.#numberOf(key, question) });
     });
     const node = typeof result === 'number' ? firstNumber - result : result ? isTrue : isFalse;
-    this.#keep(path, node);
+    this.#keep(path, node, states);
     return node;
   }
 
@@ -221,18 +216,14 @@ export class DecisionTree implements Questions {
     return number;
   }
 
-  #keep(path: readonly { question: number; side: 0 | 1; answer: number }[], result: number): void {
+  #keep(path: readonly PathStep[], result: number, states: readonly Int32Array[]): void {
     let setTarget = (next: number): void => void (this.#root = next);
     let node = this.#root;
-    for (const { question, side, answer } of path) {
-      if (node < 0) {
-        node = this.#nodeQuestion.push(question) - 1;
-        this.#nodeSide.push(side);
-        this.#asked.add(2 * question + side);
-        if (node < nodesMax) this.#nodeNext.push([]);
-        setTarget(node);
-      }
+    const passed = new Set<number>();
+    const follow = (question: number, side: 0 | 1): void => {
       const from = node;
+      const answer = this.#answer(question, states[side]![this.#slotOf[question]!]!);
+      passed.add(2 * question + side);
       if (from < nodesMax && answer < answersMax) {
         const next = this.#nodeNext[from] as number[];
         while (next.length <= answer) next.push(isUnknown);
@@ -242,7 +233,23 @@ export class DecisionTree implements Questions {
         setTarget = (to) => this.#edges.set(from, answer, to);
         node = this.#edges.get(from, answer);
       }
+    };
+    while (node >= 0) follow(this.#nodeQuestion[node]!, this.#nodeSide[node]!);
+    for (const { question, side } of path) {
+      if (passed.has(2 * question + side)) continue;
+      node = this.#nodeQuestion.push(question) - 1;
+      this.#nodeSide.push(side);
+      this.#asked.add(2 * question + side);
+      if (node < nodesMax) this.#nodeNext.push([]);
+      setTarget(node);
+      follow(question, side);
     }
     setTarget(result);
   }
+}
+
+/** The number of a question that a predicate has asked, and the state that it was about. */
+interface PathStep {
+  readonly question: number;
+  readonly side: 0 | 1;
 }

@@ -58,6 +58,31 @@ export function awaitingName(
   );
 }
 
+/**
+ * Tests whether a property means a timer of a process by a name. The process needn't have one, because a property may ask all
+ * processes.
+ *
+ * @throws FaultlineError `FL301` if no chart has a timer of this name.
+ */
+export function timerTest(
+  model: Model,
+  { chart }: ProcessDeclaration,
+  name: string,
+): (timer: string) => boolean {
+  const known = knownTimers.get(model) ?? new Set<string>();
+  if (!known.has(name)) {
+    const use = 'A property asks for the timer';
+    const [namesIn, isMeant] = [timerNamesIn, isTimerCalled];
+    requireKnownName(model, { name, use, code: 'FL301', namesIn, isMeant });
+    knownTimers.set(model, known.add(name));
+  }
+  const names = timersCalled(chart, name);
+  return (timer) => names.some((one) => isTimerCalled(timer, one));
+}
+
+/** The names of timers that properties have asked for, and that a chart has. */
+const knownTimers = new WeakMap<Model, Set<string>>();
+
 /** The events for which a chart has a transition. The guard of an `always` may also read others. */
 export function eventsIn({ config, implementations, events, root }: Chart, name: string): Names {
   const quoted = name.replaceAll(/[^\w]/g, String.raw`\$&`);

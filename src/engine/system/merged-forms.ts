@@ -22,7 +22,7 @@ const stepsPerSlice = 1_000;
  */
 export class MergedForms {
   readonly #stateSlots: StateSlots;
-  /** Whether a chart distinguishes merged forms. Then repeat the search with the same `Merging`. */
+  /** Whether a chart or a property distinguishes merged forms. Then repeat the search with the same `Merging`. */
   isRefuted = false;
   #made = 0;
   #needed = 0;
@@ -50,11 +50,14 @@ export class MergedForms {
    * @param comparesAll - Whether to compare more than a sample. Default: what the `Merging` says.
    */
   *compare(comparesAll = this.#stateSlots.merging.comparesAll): Generator<undefined, void> {
-    const { queries } = this.#stateSlots;
+    const { queries, merging } = this.#stateSlots;
     for (const query of queries) query.askAgain();
     if (!this.isCurrent || (comparesAll && !this.#isWhole)) yield* this.#compareSteps(comparesAll);
     // The comparison finds further forms.
-    for (const query of queries) query.requireOneOrder();
+    for (const owner of queries.flatMap((query) => query.ownersReadInOrder())) {
+      this.isRefuted ||= merging.merges(owner);
+      merging.separate(owner);
+    }
   }
 
   *#compareSteps(comparesAll: boolean): Generator<undefined, void> {

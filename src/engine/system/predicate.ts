@@ -25,7 +25,7 @@ export function compileStatePredicate(
   predicate: (view: View) => boolean,
 ): StateTest & Learned {
   requireFunction(name, predicate);
-  const tree = compile(system, name, predicate);
+  const tree = compile(system, name, (view) => predicate(view(0)));
   const test = (words: Int32Array, offset: number) => tree.test(words, offset, words, offset);
   return Object.assign(test, { tree });
 }
@@ -37,7 +37,7 @@ export function compileStepPredicate(
   predicate: (before: View, after: View) => boolean,
 ): StepTest & Learned {
   requireFunction(name, predicate);
-  const tree = compile(system, name, predicate);
+  const tree = compile(system, name, (view) => predicate(view(0), view(1)));
   const test: StepTest = (before, beforeOffset, after, afterOffset) =>
     tree.test(before, beforeOffset, after, afterOffset);
   return Object.assign(test, { tree });
@@ -54,7 +54,7 @@ export function compileStateNumber(
   name: string,
   numberOf: (view: View) => number,
 ): ((words: Int32Array, offset: number) => number) & Learned {
-  const tree = compile(system, name, numberOf, 'number');
+  const tree = compile(system, name, (view) => numberOf(view(0)), 'number');
   const number = (words: Int32Array, offset: number) => tree.number(words, offset);
   return Object.assign(number, { tree });
 }
@@ -69,10 +69,13 @@ function requireFunction(name: string, predicate: unknown): void {
   );
 }
 
+/** Calls the author's function with the views that it needs: 0 is the only state, or the one before a step. */
+type Call = (view: (side: 0 | 1) => View) => boolean | number;
+
 function compile(
   system: System,
   name: string,
-  ask: (before: View, after: View) => boolean | number,
+  ask: Call,
   type: 'boolean' | 'number' = 'boolean',
 ): DecisionTree {
   const asked = new AskedProperty(name, system.stateSlots, ask, type);
@@ -95,58 +98,80 @@ interface Answered {
  * A result stands for all states with the same answers to the property's questions, see {@link DecisionTree}. So it must
  * depend on these alone. The property is therefore asked again: with the keys of all records in other orders, and later,
  * when it has been asked about other states.
+ *
+ * It may depend on the order of a Set or a Map. Then the search must not merge states that differ in it.
  */
 class AskedProperty implements Query {
   readonly asked = new Map<string, SlotQuestion>();
   readonly name: string;
   readonly #stateSlots: StateSlots;
-  readonly #ask: () => boolean | number;
+  readonly #call: Call;
   readonly #type: 'boolean' | 'number';
-  readonly #seen: readonly Seen[];
   readonly #answered: Answered[] = [];
   /** The texts of values that it takes for equal only if their keys are in the same order. */
   readonly #comparedInOrder = new Set<string>();
+  /** The slots from which it has read a Set or a Map whose order made a difference. */
+  readonly #readInOrder = new Set<number>();
+  /** The slots from which it has read a Set or a Map with several entries, since it was last examined. */
+  readonly #withEntries = new Set<number>();
   #count = 0;
   /** The count when the property was last asked about all earlier states again. */
   #countAsked = 0;
 
-  constructor(
-    name: string,
-    stateSlots: StateSlots,
-    ask: (before: View, after: View) => boolean | number,
-    type: 'boolean' | 'number',
-  ) {
-    const none = new Int32Array();
-    this.#seen = ([0, 1] as const).map((side) => {
-      return { stateSlots, side, slots: none, ask: () => undefined };
-    });
-    const [before, after] = this.#seen.map(viewOf) as [View, View];
+  constructor(name: string, stateSlots: StateSlots, call: Call, type: 'boolean' | 'number') {
     this.name = name;
     this.#type = type;
     this.#stateSlots = stateSlots;
-    this.#ask = () => ask(before, after);
+    this.#call = call;
     stateSlots.queries.push(this);
   }
 
   /** @throws FaultlineError `FL302` if the result depends on anything else than the data of the states. */
   readonly examine: Examine = (states, ask) => {
     const { propertyValues } = this.#stateSlots;
-    propertyValues.hasOrder = false;
-    const result = this.#result(states, 'written', (asked) => {
+    const report: Seen['ask'] = (asked) => {
       this.asked.set(asked.key, asked.question);
       ask(asked);
-    });
+    };
+    propertyValues.hasOrder = false;
+    if (this.#withEntries.size > 0) this.#withEntries.clear();
+    const result = this.#result(states, 'written', report);
+    const answered = { states, result };
     this.#count += 1;
     const isOften = this.#count <= againFirst || this.#count % againEvery === 0;
     if (propertyValues.hasOrder) {
-      this.#requireSame({ states, result }, ['ascending', 'descending']);
-      if (isOften || this.#comparedInOrder.size > 0) this.#noteCompared({ states, result });
-    } else if (isOften) this.#requireSame({ states, result }, ['written']);
-    if (!isOften) return result;
+      this.#requireSame(answered, ['keys ascending', 'keys descending']);
+      if (isOften || this.#comparedInOrder.size > 0) this.#noteCompared(answered);
+    } else if (isOften) this.#requireSame(answered, ['written']);
+    const final = this.#withEntries.size > 0 ? this.#withEntryOrder(answered, report) : result;
+    if (!isOften) return final;
     this.#requireSame(this.#answered[this.#count % this.#answered.length], ['written']);
-    if (this.#answered.length < againFirst) this.#answered.push({ states, result });
-    return result;
+    if (this.#answered.length < againFirst) this.#answered.push(answered);
+    return final;
   };
+
+  /** The result of a property that has read Sets or Maps. Notes if their order makes a difference. */
+  #withEntryOrder({ states, result }: Answered, report: Seen['ask']): boolean | number {
+    const ascending = this.#resultIfAny(states, 'entries ascending');
+    const descending = this.#resultIfAny(states, 'entries descending');
+    if (ascending === result && descending === result) return result;
+    // Equal Sets in two orders are two objects. A property that only compares them with `===` gets one.
+    const isAlike = ascending !== undefined && ascending === descending;
+    if (isAlike && this.#resultIfAny(states, 0) === result) {
+      return this.#result(states, 'entries ascending', report);
+    }
+    for (const slot of this.#withEntries) this.#readInOrder.add(slot);
+    return result;
+  }
+
+  /** The result, or undefined for an error: the property may look for an entry or an equal value, and not find it. */
+  #resultIfAny(states: Answered['states'], order: KeyOrder): boolean | number | undefined {
+    try {
+      return this.#result(states, order);
+    } catch {
+      return undefined;
+    }
+  }
 
   askAgain(): void {
     if (this.#countAsked === this.#count) return;
@@ -156,14 +181,7 @@ class AskedProperty implements Query {
 
   /** Notes the equal values that the property tells apart if their orders differ. */
   #noteCompared({ states, result }: Answered): void {
-    const resultOf = (order: KeyOrder) => {
-      try {
-        return this.#result(states, order);
-      } catch {
-        // It may look for an equal value by identity, and not find it.
-        return undefined;
-      }
-    };
+    const resultOf = (order: KeyOrder) => this.#resultIfAny(states, order);
     const { copyCounts } = this.#stateSlots.propertyValues;
     // Any two copies differ in one of the bits of their counts.
     for (let bit = 1; bit === 1 || bit < Math.max(...copyCounts.values()); bit *= 2) {
@@ -175,13 +193,21 @@ class AskedProperty implements Query {
     }
   }
 
-  requireOneOrder(): void {
-    if (this.#comparedInOrder.size === 0) return;
-    const { propertyValues, processes, monitors, messageTable } = this.#stateSlots;
-    const data = [...processes, ...monitors, messageTable].map((table) => table.data);
-    if (!propertyValues.hasTwoOrders(this.#comparedInOrder, data)) return;
-    this.#comparedInOrder.clear();
-    throw this.#dependsOnOrder();
+  ownersReadInOrder(): readonly string[] {
+    const stateSlots = this.#stateSlots;
+    const { propertyValues, processes, monitors, messageTable } = stateSlots;
+    const tables = [...processes, ...monitors];
+    const slots = [...processes.keys(), ...monitors.map((_, at) => stateSlots.monitorSlot(at))];
+    const compared = this.#comparedInOrder;
+    const data = compared.size === 0 ? [] : [...tables, messageTable].map((table) => table.data);
+    if (propertyValues.hasTwoOrders(compared, data, 'keys')) {
+      compared.clear();
+      throw this.#dependsOnOrder();
+    }
+    const isRead = (at: number) =>
+      this.#readInOrder.has(slots[at]!) ||
+      propertyValues.hasTwoOrders(compared, data[at], 'entries');
+    return tables.filter(({ areSingle }, at) => !areSingle && isRead(at)).map(({ owner }) => owner);
   }
 
   #requireSame(answered: Answered | undefined, orders: readonly KeyOrder[]): void {
@@ -194,20 +220,30 @@ class AskedProperty implements Query {
     }
   }
 
-  #result(
-    states: readonly Int32Array[],
-    order: KeyOrder,
-    ask: Seen['ask'] = () => undefined,
-  ): boolean | number {
-    for (const seen of this.#seen) {
-      // The search may have added slots since it stored the state.
-      seen.slots = new Int32Array(this.#stateSlots.tables.slotCount);
-      seen.slots.set(states[seen.side]!);
-      seen.ask = ask;
-      seen.order = order;
-    }
-    this.#stateSlots.propertyValues.begin();
-    const result = guarded(this.name, this.#ask);
+  #result(states: readonly Int32Array[], order: KeyOrder, ask?: Seen['ask']): boolean | number {
+    const stateSlots = this.#stateSlots;
+    // A memoized selector may keep a view, and read it while the property is asked about another state.
+    let isCurrent = true;
+    const view = (side: 0 | 1): View => {
+      const { slotCount } = stateSlots.tables;
+      let slots = states[side]!;
+      if (slots.length < slotCount) {
+        // The search has added slots since it stored the state.
+        slots = new Int32Array(slotCount);
+        slots.set(states[side]!);
+      }
+      return viewOf({
+        stateSlots,
+        side,
+        slots,
+        order,
+        ask: (asked) => void (isCurrent && ask?.(asked)),
+        onEntries: this.#noteEntries,
+      });
+    };
+    stateSlots.propertyValues.begin();
+    const result = guarded(this.name, () => this.#call(view));
+    isCurrent = false;
     if (typeof result === this.#type) return result;
     throw new FaultlineError(
       'FL302',
@@ -215,6 +251,8 @@ class AskedProperty implements Query {
       this.#type === 'boolean' ? 'return true or false.' : 'return a number.',
     );
   }
+
+  readonly #noteEntries = (slot: number): void => void this.#withEntries.add(slot);
 
   #dependsOnOrder(): FaultlineError {
     return new FaultlineError(

@@ -51,21 +51,26 @@ describe('A property that compares equal values', () => {
       make: (keys: Keys) => [record(keys), record(keys)],
       isSame: sameText,
     },
+  ])('is refused if it sees their order, and $name is written in two', ({ make, isSame }) => {
+    expect(() => verdictOf(make, isSame)).toThrow(/FL302.*another order/);
+  });
+
+  it.each([
     { name: 'a Set', make: (keys: Keys) => new Set(keys), isSame: sameItems },
     {
       name: 'a Map',
       make: (keys: Keys) => new Map(keys.map((key) => [key, 1])),
       isSame: sameItems,
     },
-  ])('is refused if it sees their order, and $name is written in two', ({ make, isSame }) => {
-    expect(() => verdictOf(make, isSame)).toThrow(/FL302.*another order/);
+  ])('sees both orders of $name', ({ make, isSame }) => {
+    expect(verdictOf(make, isSame)).toBe('violated');
   });
 
   it('may see their order if all are written in the same one', () => {
     expect(verdictOf((keys) => record(keys.toSorted()), sameText)).toBe('holds');
   });
 
-  it('may compare them by identity', () => {
-    expect(verdictOf(record, (one, other) => one === other)).toBe('holds');
+  it.each([record, (keys: Keys) => new Set(keys)])('may compare them by identity', (make) => {
+    expect(verdictOf(make, (one, other) => one === other)).toBe('holds');
   });
 });

@@ -1,50 +1,78 @@
 import { ExactTexts } from '../../protocol/exact-texts.ts';
-import { collectionWith, isCollection, isInstance, objectsIn } from '../../protocol/plain-data.ts';
+import {
+  collectionWith,
+  isCollection,
+  isInstance,
+  membersOf,
+  objectsIn,
+} from '../../protocol/plain-data.ts';
 import { getOrMake } from './merging.ts';
 
 /**
- * The order of keys in the records that a property sees.
+ * The order of keys in the records, and of entries in the Sets and Maps, that a property sees.
  *
- * Equal values are one object, so they have one order, although a chart may have written them differently. With a number,
- * they are separate copies, and this bit of a copy's count says whether its order is descending.
+ * Equal records are one object, so they have one order, although a chart may have written them differently. With a number,
+ * all values are separate copies, and this bit of a copy's count says whether its order is descending.
  */
 export type KeyOrder = SharedOrder | number;
-type SharedOrder = 'written' | 'ascending' | 'descending';
+type SharedOrder = 'written' | `${'keys' | 'entries'} ${'ascending' | 'descending'}`;
 
-/** A value, and whether the order of keys makes a difference somewhere inside it. */
+/** The order of both keys and entries in one copy. */
+interface Arrangement {
+  readonly keys: Direction;
+  readonly entries: Direction;
+}
+type Direction = 'written' | 'ascending' | 'descending';
+
+const arrangements: Readonly<Record<SharedOrder, Arrangement>> = {
+  written: { keys: 'written', entries: 'written' },
+  'keys ascending': { keys: 'ascending', entries: 'written' },
+  'keys descending': { keys: 'descending', entries: 'written' },
+  'entries ascending': { keys: 'written', entries: 'ascending' },
+  'entries descending': { keys: 'written', entries: 'descending' },
+};
+
+/** A value, and whether the order of keys or entries makes a difference somewhere inside it. */
 interface Shown {
   readonly value: object;
   readonly hasOrder: boolean;
 }
 
+/** The texts of a value. */
+interface Texts {
+  /** The same for equal values. */
+  readonly data: string;
+  /** The same if their Sets and Maps also have the same order. It is `data` if there is only one order. */
+  readonly ordered: string;
+}
+
 /**
  * The data of states as properties see it: frozen, and equal values are one object, wherever they come from.
  *
- * Keys keep the order in which they were first written. The other orders are for asking a property again.
+ * Sets and Maps have the order that they have in the state. Keys of records keep the order in which they were first written.
+ * The other orders are for asking a property again.
  */
 export class PropertyValues {
   // What a state may contain has been decided before.
   readonly #texts = new ExactTexts(new Set());
-  readonly #known = new WeakMap<object, string>();
-  readonly #shown: Readonly<Record<SharedOrder, Map<string, Shown>>> = {
-    written: new Map(),
-    ascending: new Map(),
-    descending: new Map(),
-  };
+  readonly #known = new WeakMap<object, Texts>();
+  readonly #shown = new Map<SharedOrder, Map<string, Shown>>();
   /** The separate copies for the present question by source, and their number for each value. */
   readonly #separate = new Map<string, object>();
   readonly #copyCounts = new Map<string, number>();
-  /** Whether any value since this was last set to false contains a record whose keys can have another order. */
+  /** Whether any value since this was last set to false contains keys or entries that can have another order. */
   hasOrder = false;
 
-  /** The text that identifies a value. Equal values have the same text. */
+  /** The text that identifies a value. Equal values have the same text, if their Sets and Maps have the same order. */
   textOf(value: unknown): string {
-    if (typeof value !== 'object' || value === null) return this.#compute(value);
-    const known = this.#known.get(value);
-    if (known !== undefined) return known;
-    const text = this.#compute(value);
-    this.#known.set(value, text);
-    return text;
+    return this.#textsOf(value).ordered;
+  }
+
+  /** Whether a value contains a Set or a Map with several entries. */
+  hasEntryOrder(value: unknown): boolean {
+    if (typeof value !== 'object' || value === null) return false;
+    const { data, ordered } = this.#textsOf(value);
+    return data !== ordered;
   }
 
   /**
@@ -72,35 +100,40 @@ export class PropertyValues {
     return this.#copyCounts;
   }
 
-  /** Whether some data contains a value with one of these texts in two orders. */
-  hasTwoOrders(texts: ReadonlySet<string>, data: readonly unknown[]): boolean {
+  /** Whether some data contains a record, or else a Set or a Map, with one of these texts in two orders. */
+  hasTwoOrders(texts: ReadonlySet<string>, data: unknown, of: keyof Arrangement): boolean {
     const orders = new Map<string, string>();
     return [...objectsIn(data)].some((object) => {
-      if (Array.isArray(object) || !texts.has(this.textOf(object))) return false;
-      const keys =
-        object instanceof Map || object instanceof Set ? [...object.keys()] : Object.keys(object);
-      const order = keys.map((key) => this.textOf(key)).join();
-      return getOrMake(orders, this.textOf(object), () => order) !== order;
+      const hasEntries = object instanceof Map || object instanceof Set;
+      if (Array.isArray(object) || hasEntries !== (of === 'entries')) return false;
+      const text = this.#textsOf(object).data;
+      if (!texts.has(text)) return false;
+      const keys = hasEntries ? [...object.keys()] : Object.keys(object);
+      const order = keys.map((key) => this.#textsOf(key).data).join();
+      return getOrMake(orders, text, () => order) !== order;
     });
   }
 
   #show(value: object, order: SharedOrder): Shown {
-    return getOrMake(this.#shown[order], this.textOf(value), () =>
-      this.#copy(value, order, (part) => this.#show(part, order)),
+    const arrangement = arrangements[order];
+    const { data, ordered } = this.#textsOf(value);
+    const shown = getOrMake(this.#shown, order, () => new Map<string, Shown>());
+    return getOrMake(shown, arrangement.entries === 'written' ? ordered : data, () =>
+      this.#copy(value, arrangement, (part) => this.#show(part, order)),
     );
   }
 
   /** A new copy, whose parts are new, too. */
   #separately(value: object, bit: number): object {
-    const text = this.textOf(value);
+    const text = this.#textsOf(value).data;
     const count = this.#copyCounts.get(text) ?? 0;
     this.#copyCounts.set(text, count + 1);
-    const isDescending = (count & bit) !== 0;
+    const direction = (count & bit) !== 0 ? 'descending' : 'ascending';
     const copyOf = (part: object) => ({ value: this.#separately(part, bit), hasOrder: true });
-    return this.#copy(value, isDescending ? 'descending' : 'ascending', copyOf).value;
+    return this.#copy(value, { keys: direction, entries: direction }, copyOf).value;
   }
 
-  #copy(value: object, order: SharedOrder, copyOf: (part: object) => Shown): Shown {
+  #copy(value: object, order: Arrangement, copyOf: (part: object) => Shown): Shown {
     let hasOrder = false;
     const partOf = (part: unknown): unknown => {
       if (typeof part !== 'object' || part === null) return part;
@@ -108,32 +141,66 @@ export class PropertyValues {
       hasOrder ||= shown.hasOrder;
       return shown.value;
     };
-    const arranged = <Item>(items: readonly Item[], textOf: (item: Item) => string) => {
+    const arranged = <Item>(items: readonly Item[], to: Direction, by: (item: Item) => string) => {
       hasOrder ||= items.length > 1;
-      if (order === 'written') return items;
-      const sorted = items.toSorted((one, other) => (textOf(one) < textOf(other) ? -1 : 1));
-      return order === 'ascending' ? sorted : sorted.reverse();
+      if (to === 'written') return items;
+      const sorted = items.toSorted((one, other) => (by(one) < by(other) ? -1 : 1));
+      return to === 'ascending' ? sorted : sorted.reverse();
     };
     if (Array.isArray(value)) return { value: Object.freeze(value.map(partOf)), hasOrder };
     if (isCollection(value)) {
-      const copy = collectionWith(value, partOf, (all) => arranged(all, (one) => this.textOf(one)));
-      return { value: copy, hasOrder };
+      const taken = new Set<unknown>();
+      // A Set or a Map compares objects by identity, so equal keys must stay different objects.
+      const keyOf = (key: unknown): unknown => {
+        const shown = partOf(key);
+        if (taken.has(shown)) return this.#copy(key as object, order, copyOf).value;
+        taken.add(shown);
+        return shown;
+      };
+      const entryOf = (entry: unknown): unknown => {
+        if (value instanceof Set) return keyOf(entry);
+        const [key, item] = entry as readonly [unknown, unknown];
+        return [keyOf(key), partOf(item)];
+      };
+      const shownEntries = (all: readonly unknown[]) =>
+        arranged(all, order.entries, (entry) => this.#textsOf(entry).data).map(entryOf);
+      return { value: collectionWith(value, (part) => part, shownEntries), hasOrder };
     }
     if (isInstance(value)) return { value, hasOrder };
     // JavaScript lists numbers first, in ascending order, whatever the order in which they were written.
     const isNumber = ([key]: readonly [string, unknown]) => /^\d+$/.test(key);
     const entries = Object.entries(value);
     const others = entries.filter((entry) => !isNumber(entry));
-    const copy = Object.fromEntries(
-      [...entries.filter(isNumber), ...arranged(others, ([key]) => key)].map(([key, part]) => [
-        key,
-        partOf(part),
-      ]),
-    );
+    const all = [...entries.filter(isNumber), ...arranged(others, order.keys, ([key]) => key)];
+    const copy = Object.fromEntries(all.map(([key, part]) => [key, partOf(part)]));
     return { value: Object.freeze(copy), hasOrder };
   }
 
-  #compute(value: unknown): string {
-    return this.#texts.ofAll([[value, 'a state that a property reads']]).canonical;
+  #textsOf(value: unknown): Texts {
+    const isObject = typeof value === 'object' && value !== null;
+    const known = isObject ? this.#known.get(value) : undefined;
+    if (known !== undefined) return known;
+    const data = this.#texts.ofAll([[value, 'a state that a property reads']]).canonical;
+    const order = this.#entryOrderIn(value);
+    const texts = { data, ordered: order === '' ? data : `${data} ${order}` };
+    if (isObject) this.#known.set(value, texts);
+    return texts;
+  }
+
+  /** The order of all Sets and Maps in a value, as text. Empty if none has several entries. */
+  #entryOrderIn(value: unknown): string {
+    if (typeof value !== 'object' || value === null) return '';
+    if (value instanceof Map || value instanceof Set) {
+      const members = membersOf(value);
+      if (value.size <= 1 && !members.some((member) => this.hasEntryOrder(member))) return '';
+      return `(${members.map((member) => this.textOf(member)).join()})`;
+    }
+    if (isInstance(value)) return '';
+    let orders: string[] | undefined;
+    for (const key of Object.keys(value)) {
+      const order = this.#entryOrderIn((value as Readonly<Record<string, unknown>>)[key]);
+      if (order !== '') (orders ??= []).push(`${JSON.stringify(key)}:${order}`);
+    }
+    return orders === undefined ? '' : `{${orders.sort().join()}}`;
   }
 }

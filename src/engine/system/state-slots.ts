@@ -69,8 +69,12 @@ export interface Query {
   readonly name: string;
   /** Asks about earlier states again. @throws FaultlineError `FL302` for another answer. */
   askAgain(): void;
-  /** @throws FaultlineError `FL302` if it can tell equal values apart that charts have written in different orders. */
-  requireOneOrder(): void;
+  /**
+   * The roles and monitors whose Sets or Maps it reads in order, and whose states were found in several forms.
+   *
+   * @throws FaultlineError `FL302` if it can tell equal records apart that charts have written in different orders.
+   */
+  ownersReadInOrder(): readonly string[];
   /** Every question that the function has asked so far, by key. */
   readonly asked: ReadonlyMap<string, SlotQuestion>;
 }

@@ -8,6 +8,7 @@ import { partitionText } from './action.ts';
 import { aheadOf } from './clock.ts';
 import type { ValueParts } from '../explore/test-table.ts';
 import type { Asked, QuestionSubject } from './decision-tree.ts';
+import { timerTest } from './declared-names.ts';
 import type { MonitorTable } from './monitor-table.ts';
 import { ticksUntil, type ProcessState, type ProcessTable } from './process-table.ts';
 import type { KeyOrder } from './property-values.ts';
@@ -17,56 +18,75 @@ import type { System } from './system.ts';
 type Ask = (asked: Asked) => void;
 type Context = Readonly<Record<string, unknown>>;
 
-/**
- * The state that a view shows. Replace `slots` to show another state: creating a view is expensive,
- * and properties run often.
- */
+/** The state that a view shows. */
 export interface Seen {
   readonly stateSlots: StateSlots;
   /** The position of the state in a step: 0 before, 1 after. */
   readonly side: 0 | 1;
   slots: Int32Array;
-  /** The order of keys in the data that it shows. Default: as written. */
-  order?: KeyOrder;
+  /** The order of keys and entries in the data that it shows. Default: as written. */
+  readonly order?: KeyOrder;
   /** Called with each question that a property asks. */
-  ask: Ask;
+  readonly ask: Ask;
+  /** Called with each slot from which it reads a Set or a Map with several entries. */
+  readonly onEntries?: (slot: number) => void;
 }
 
 /**
  * The view of a state that a property receives. Each question the property asks is reported to
  * `seen.ask` before it is answered.
+ *
+ * Make a new one each time that a property is asked: a memoized selector takes the same object for the same state.
  */
 export function viewOf(seen: Seen): View {
   const { stateSlots } = seen;
-  const processes = stateSlots.processes.map((process, slot) => processView(seen, process, slot));
-  const byId = new Map(processes.map((process) => [process.id, process]));
-  const monitors = new Map(
-    stateSlots.monitors.map((monitor, index) => [
-      monitor.declaration.id,
-      monitorView(seen, monitor, stateSlots.monitorSlot(index)),
-    ]),
-  );
+  const { model } = stateSlots;
+  // Most properties read few processes.
+  const made: ProcessView[] = [];
+  const processAt = (slot: number) =>
+    (made[slot] ??= processView(seen, stateSlots.processes[slot]!, slot));
+  const monitors: MonitorView[] = [];
+  let processes: readonly ProcessView[] | undefined;
   return Object.freeze<View>({
-    parameters: stateSlots.model.parameters,
-    processes: Object.freeze(processes),
-    process: (id: string) => byId.get(id) ?? unknownName('process', id, [...byId.keys()]),
+    parameters: model.parameters,
+    get processes() {
+      return (processes ??= Object.freeze(model.processes.map((_, slot) => processAt(slot))));
+    },
+    process: (id: string) => processAt(indexOf('process', model.processes, id)) as never,
     all: (role: string) => {
-      const playing = processes.filter((process) => process.role === role);
+      const playing: ProcessView[] = [];
+      for (const [slot, process] of model.processes.entries()) {
+        if (process.role === role) playing.push(processAt(slot));
+      }
       if (playing.length > 0) return playing as never;
-      const roles = Object.keys(stateSlots.model.protocol.rolesFor(stateSlots.model.parameters));
+      const roles = Object.keys(model.protocol.rolesFor(model.parameters));
       return roles.includes(role) ? [] : unknownName('role', role, roles);
     },
     get messages() {
       return inFlight(seen, undefined) as never;
     },
     inFlight: (type: string) => inFlight(seen, type) as never,
-    monitor: (name: string) =>
-      monitors.get(name) ?? unknownName('monitor', name, [...monitors.keys()]),
+    monitor: (name: string) => {
+      const index = indexOf('monitor', model.monitors, name);
+      const slot = stateSlots.monitorSlot(index);
+      return (monitors[index] ??= monitorView(seen, stateSlots.monitors[index]!, slot));
+    },
     reaches: (from: string, to: string) => reaches(seen, from, to),
     get faults() {
       return countedFaults(seen.stateSlots.model, faultsOf(seen));
     },
   });
+}
+
+/** @throws FaultlineError `FL301` if none has this name. */
+function indexOf(kind: string, all: readonly { readonly id: string }[], name: string): number {
+  const index = all.findIndex(({ id }) => id === name);
+  if (index >= 0) return index;
+  return unknownName(
+    kind,
+    name,
+    all.map(({ id }) => id),
+  );
 }
 
 function processView(seen: Seen, process: ProcessTable, slot: number): ProcessView {
@@ -105,11 +125,14 @@ function processView(seen: Seen, process: ProcessTable, slot: number): ProcessVi
       if (!vocabulary.tags.has(tag)) unknownName('tag', tag, [...vocabulary.tags]);
       return answer(`tag ${tag}`, (of) => of.alive && of.state.snapshot.hasTag(tag));
     },
-    ticksUntil: (name: string) =>
-      answer(`ticks ${name}`, (of) => {
-        const timer = of.state.timers.find((each) => vocabulary.timerName(each) === name);
-        return of.alive && timer !== undefined ? ticksUntil(of, timer) : undefined;
-      }),
+    ticksUntil: (name: string) => {
+      const isMeant = timerTest(stateSlots.model, declaration, name);
+      return answer(`ticks ${name}`, (of) => {
+        const timers = of.state.timers.filter((timer) => isMeant(vocabulary.timerName(timer)));
+        if (!of.alive || timers.length === 0) return undefined;
+        return Math.min(...timers.map((timer) => ticksUntil(of, timer)!));
+      });
+    },
     context: contextView((key, subject) =>
       key === undefined
         ? answer('context', (of) => of.state.snapshot.context as unknown, subject)
@@ -168,13 +191,16 @@ interface Question<Value> {
 
 /** Reports a question and answers it for the current state. */
 function answered<Value>(
-  { stateSlots, side, slots, order, ask }: Seen,
+  { stateSlots, side, slots, order, ask, onEntries }: Seen,
   { key, slot, resultFor, parts, subject }: Question<Value>,
 ): Value {
   const { propertyValues } = stateSlots;
   const answerFor = (value: number) => propertyValues.textOf(resultFor(value));
   ask({ key, side, question: { slot, answerFor, parts, subject } });
-  return propertyValues.show(resultFor(slots[slot]!), key + side, order);
+  const result = resultFor(slots[slot]!);
+  if (typeof result !== 'object') return result;
+  if (propertyValues.hasEntryOrder(result)) onEntries?.(slot);
+  return propertyValues.show(result, key + side, order);
 }
 
 /**
@@ -184,11 +210,8 @@ function answered<Value>(
  */
 function reaches(seen: Seen, from: string, to: string): boolean {
   const { stateSlots } = seen;
-  const ids = stateSlots.processes.map(({ declaration }) => declaration.id);
-  const [sender, receiver] = [from, to].map((id) => {
-    const index = ids.indexOf(id);
-    return index < 0 ? unknownName('process', id, ids) : index;
-  }) as [number, number];
+  const sender = indexOf('process', stateSlots.model.processes, from);
+  const receiver = indexOf('process', stateSlots.model.processes, to);
   const slot = stateSlots.environmentSlot;
   if (slot < 0) return true;
   const resultFor = (value: number) =>
