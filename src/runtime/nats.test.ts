@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { natsTransport, type TransportFrame, type NatsConnection } from './index.ts';
+import { natsTransport, type Frame, type NatsConnection } from './index.ts';
 
 type Receiver = Parameters<NatsConnection['subscribe']>[1]['callback'];
 
@@ -29,7 +29,7 @@ class Server {
 
 async function started(server: Server, process: string, protocol = 'one') {
   const transport = natsTransport({ connection: server.connect(), subject: 'test' });
-  const [received, refused, reports]: [TransportFrame[], TransportFrame[], string[]] = [[], [], []];
+  const [received, refused, reports]: [Frame[], Frame[], string[]] = [[], [], []];
   await transport.start(process, (frame) => received.push(frame), ignore, {
     protocol,
     report: ({ message }) => reports.push(message),
@@ -39,7 +39,7 @@ async function started(server: Server, process: string, protocol = 'one') {
 }
 
 const ignore = () => undefined;
-const frame = (text: string): TransportFrame => ({
+const frame = (text: string): Frame => ({
   from: 'a',
   to: 'b',
   message: { type: 'say', text },

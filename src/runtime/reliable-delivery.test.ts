@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import type { TransportFrame } from './index.ts';
+import type { Frame } from './index.ts';
 import { ReliableDelivery } from './reliable-delivery.ts';
 
 const say = (text: string) => ({ type: 'say', text });
-const textsOf = (frames: readonly TransportFrame[]) => frames.map(({ message }) => message?.text);
+const textsOf = (frames: readonly Frame[]) => frames.map(({ message }) => message?.text);
 
 /** Sends messages from `a` to `b`, and stores them. */
-function sent(sender: ReliableDelivery, ...texts: readonly string[]): readonly TransportFrame[] {
+function sent(sender: ReliableDelivery, ...texts: readonly string[]): readonly Frame[] {
   const frames = texts.map((text) => sender.send('a', 'b', say(text)));
   sender.markStored();
   return frames;
@@ -18,7 +18,7 @@ describe('ReliableDelivery', () => {
     const lives = ['first life', 'second life'].map((life) => {
       return sent(new ReliableDelivery(life), `${life} 1`, `${life} 2`);
     });
-    const [[late1, late2], [new1, new2]] = lives as [TransportFrame[], TransportFrame[]];
+    const [[late1, late2], [new1, new2]] = lives as [Frame[], Frame[]];
     const arriving = [new1, late1, new2, new1, late2, late1, new2].map((frame) => frame!);
     const taken = arriving.filter((frame) => receiver.receive(frame));
     expect(taken).toEqual([new1, late1, new2, late2]);

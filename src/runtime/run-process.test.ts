@@ -21,7 +21,7 @@ import {
   memoryNetwork,
   memoryStorage,
   runProcess,
-  type TransportFrame,
+  type Frame,
   type LoggedEvent,
   type RunningProcess,
   type RunOptions,
@@ -181,8 +181,8 @@ describe('runProcess', () => {
         stored.push(JSON.stringify(record));
       },
     };
-    const early: TransportFrame[] = [];
-    const sent: TransportFrame[] = [];
+    const early: Frame[] = [];
+    const sent: Frame[] = [];
     const transport: Transport = {
       start: () => Promise.resolve(),
       send: (frame) => {
@@ -414,7 +414,7 @@ describe('runProcess', () => {
       },
     };
     const acknowledged: unknown[] = [];
-    let receive: (frame: TransportFrame) => void = () => undefined;
+    let receive: (frame: Frame) => void = () => undefined;
     const transport: Transport = {
       start: (_, receiver) => {
         receive = receiver;
@@ -432,7 +432,7 @@ describe('runProcess', () => {
     const starting = run({ process: 'counter', transport, storage });
     await finishWrite();
     await starting;
-    const add = (number: number, from = 'client'): TransportFrame => ({
+    const add = (number: number, from = 'client'): Frame => ({
       from,
       to: 'counter',
       message: { type: 'add', amount: 1 },

@@ -1,6 +1,6 @@
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
-import { tcpTransport, type TransportFrame, type TcpOptions, type Transport } from './index.ts';
+import { tcpTransport, type Frame, type TcpOptions, type Transport } from './index.ts';
 
 const started: Transport[] = [];
 
@@ -20,7 +20,7 @@ async function freeAddresses() {
 /** Starts two processes, `a` and `b`. Returns their transports and what `b` has received. */
 async function pair(options: Partial<TcpOptions> = {}, other: Partial<TcpOptions> = options) {
   const addresses = await freeAddresses();
-  const received: TransportFrame[] = [];
+  const received: Frame[] = [];
   const a = tcpTransport({ addresses, ...options });
   const b = tcpTransport({ addresses, ...other });
   started.push(a, b);
@@ -41,7 +41,7 @@ afterEach(async () => {
   await Promise.all(started.splice(0).map((transport) => transport.stop()));
 });
 
-const frame = (text: string): TransportFrame => ({
+const frame = (text: string): Frame => ({
   from: 'a',
   to: 'b',
   message: { type: 'say', text },
@@ -85,7 +85,7 @@ describe('tcpTransport', () => {
     await a.start('a', ignore, ignore);
     a.send(frame('early'));
     await new Promise((resolve) => setTimeout(resolve, 50));
-    const received: TransportFrame[] = [];
+    const received: Frame[] = [];
     await b.start('b', (one) => received.push(one), ignore);
     await until(() => received.length === 1);
     expect(received).toEqual([frame('early')]);
@@ -129,11 +129,11 @@ describe('tcpTransport', () => {
     const [a, b] = [tcpTransport({ addresses, ...options }), tcpTransport({ addresses, ...other })];
     started.push(a, b);
     const reports: string[] = [];
-    const refused: TransportFrame[] = [];
+    const refused: Frame[] = [];
     const user = (name: string) => ({
       protocol: name,
       report: (error: Error) => reports.push(error.message),
-      refuse: (one: TransportFrame) => refused.push(one),
+      refuse: (one: Frame) => refused.push(one),
     });
     await a.start('a', ignore, ignore, user('one'));
     await b.start('b', ignore, ignore, user(protocol ?? 'one'));
