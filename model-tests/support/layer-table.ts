@@ -62,6 +62,7 @@ export const engineLayers: readonly Layer[] = [
     importsOnly: ['errors.ts', 'engine/explore/'],
   },
   { name: 'refinement.ts', job: 'compares a protocol with an abstract one', packages: 'none' },
+  { name: 'symbolic/', job: 'searches sets of states as decision diagrams', packages: 'none' },
 ];
 
 /** The first layer that may use Node or the DOM. Those before it run anywhere. */

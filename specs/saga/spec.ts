@@ -282,7 +282,7 @@ export const service = setup({
 
 /** The size of the model, and its faults. */
 const parameters = {
-  services: integer({ min: 1, max: 5, default: 2, says: 'how many steps a saga has' }),
+  services: integer({ min: 1, max: 12, default: 2, says: 'how many steps a saga has' }),
   sagas: integer({ min: 1, max: 3, says: 'how many sagas use the same services' }),
   crashes: integer({ min: 0, max: 3, default: 1, says: 'how many crashes in total' }),
   locks: boolean({ says: 'whether a service locks out other sagas until a saga has ended' }),

@@ -115,7 +115,7 @@ export const twoPhaseCommitAbstract = defineProtocol({
     "Two-phase commit ends a transaction at several resource managers: all of them commit, or all abort. This is Lamport's specification of it, TwoPhase.tla, as statecharts. A transaction manager commits a transaction when all resource managers are prepared, and can abort it at any time before that. There are no vote requests, logs, timeouts or crashes.",
   source: 'Lamport, TwoPhase.tla; Gray & Lamport 2006, §3',
   parameters: {
-    resourceManagers: integer({ min: 1, max: 12, default: 3, says: 'how many resource managers' }),
+    resourceManagers: integer({ min: 1, max: 13, default: 3, says: 'how many resource managers' }),
   },
   sizes: {
     tiny: { resourceManagers: 3 },

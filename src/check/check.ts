@@ -1,4 +1,4 @@
-import { requireKeys, type Keys } from '../errors.ts';
+import { FaultlineError, requireKeys, type Keys } from '../errors.ts';
 import { SearchRun } from '../engine/verdict/search-run.ts';
 import { runInSlices, type SliceOptions } from '../engine/verdict/slices.ts';
 import type { CheckProgress, SearchOptions, SearchResult } from '../engine/verdict/verdict.ts';
@@ -11,6 +11,7 @@ import type { FindingOptions, MachineFindings } from '../machine/finding.ts';
 import { choiceKeys, modelOf, type Model, type ModelChoices } from '../protocol/model.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import { judges } from '../engine/refinement.ts';
+import type { SymbolicTuning } from '../engine/symbolic/symbolic-run.ts';
 import { symmetryReduction } from '../engine/symmetry/representatives.ts';
 
 const statesPerSlice = 1000;
@@ -32,6 +33,14 @@ const growthAfter = 10_000;
  * const result = checkSync(twoPhaseCommit, { size: 'tiny' });
  */
 export function checkSync(protocol: Protocol, options: CheckOptions = {}): CheckResult {
+  if ((options as AsyncCheckOptions).symbolic === true) {
+    const problem = "The symbolic search is loaded on demand, so checkSync can't use it.";
+    throw new FaultlineError(
+      'FL403',
+      problem,
+      'write `await check(protocol, { symbolic: true })`.',
+    );
+  }
   const run = runFor(protocol, options);
   if (!(run instanceof CheckRun)) return run;
   try {
@@ -52,8 +61,29 @@ export async function check(
   protocol: Protocol,
   options: AsyncCheckOptions = {},
 ): Promise<CheckResult> {
+  if (options.symbolic === true) return checkWithDiagrams(protocol, options);
   const run = runFor(protocol, options);
   return run instanceof CheckRun ? runToEnd(run, options) : run;
+}
+
+/**
+ * {@link check} with `symbolic`.
+ *
+ * @param tuning - For tests.
+ * @internal
+ */
+export async function checkWithDiagrams(
+  protocol: Protocol,
+  options: AsyncCheckOptions,
+  tuning?: SymbolicTuning,
+): Promise<CheckResult> {
+  requireKeys('What a check is given', options, checkOptionKeys);
+  const model = modelOf(protocol, options);
+  const { checkSymbolically, requireSymbolic } = await import('./symbolic-check.ts');
+  requireSymbolic(model, options);
+  const explicit = new CheckRun(model, { ...options, symbolic: true });
+  const result = await checkSymbolically(explicit, options, tuning);
+  return result === undefined ? explicit.result() : withIgnored(result, options);
 }
 
 /**
@@ -137,7 +167,7 @@ export class CheckRun extends SearchRun {
    * @throws FaultlineError `FL303` or `FL305` for an invalid liveness property, `FL403` for a checkpoint of a search that
    * can't save one, `FL404` for processes that are not interchangeable, `FL406` for a checkpoint of another model.
    */
-  constructor(model: Model, options: CheckOptions = {}) {
+  constructor(model: Model, options: CheckOptions & Pick<AsyncCheckOptions, 'symbolic'> = {}) {
     const { machine } = model.protocol;
     const limits = {
       statesMax: options.statesMax ?? (machine && machineStatesMax(machine)),
@@ -167,9 +197,7 @@ export class CheckRun extends SearchRun {
     if (machine !== undefined) {
       return withFindings(result, { model, machine, system, search }, this.#options);
     }
-    if (this.#options.ignored !== 'error') return result;
-    const isIgnored = result.coverage.items.some(({ ignoredIn = [] }) => ignoredIn.length > 0);
-    return isIgnored ? { ...result, verdict: 'violated' } : result;
+    return withIgnored(result, this.#options);
   }
 
   #coverage({ properties: results, isExplored }: SearchResult): SpecCoverage {
@@ -187,6 +215,13 @@ export class CheckRun extends SearchRun {
       throw this.withTraceToState(error, currentState);
     }
   }
+}
+
+/** Makes an ignored message a violation, if the options say so. */
+function withIgnored(result: CheckResult, { ignored }: CheckOptions): CheckResult {
+  if (ignored !== 'error') return result;
+  const isIgnored = result.coverage.items.some(({ ignoredIn = [] }) => ignoredIn.length > 0);
+  return isIgnored ? { ...result, verdict: 'violated' } : result;
 }
 
 /** The result of a check. */
@@ -223,6 +258,11 @@ export interface CheckOptions
 
 /** The additional options of an asynchronous check. */
 export interface AsyncCheckOptions extends CheckOptions, SliceOptions<CheckProgress> {
+  /**
+   * Holds sets of states as decision diagrams, if the explicit search doesn't end within a moment. This reaches far larger
+   * models where many similar processes talk to a hub, and is as exact. Liveness properties then stay undecided.
+   */
+  readonly symbolic?: boolean | undefined;
   /** Called after 10 000 states and whenever their number has grown by half, with a function that finds out what keeps growing. */
   readonly onGrowth?: ((findGrowth: () => readonly Growth[]) => void) | undefined;
   /** Called regularly. If it returns true, the check stops as it does at `bytesMax`. */
@@ -241,6 +281,7 @@ export const checkOptionKeys: Keys<AsyncCheckOptions> = {
   search: true,
   shorten: true,
   symmetry: true,
+  symbolic: true,
   compareAll: true,
   stuck: true,
   ignored: true,

@@ -3,10 +3,11 @@ import { BreadthFirst } from './explore/breadth-first.ts';
 import type { Check } from './explore/checks.ts';
 import { StoredGraph } from './explore/liveness/stored-graph.ts';
 import { sameSlots, slotsAt } from './explore/transition-system.ts';
-import { modelOf } from '../protocol/model.ts';
+import { modelOf, type Model } from '../protocol/model.ts';
 import type { ParameterValues } from '../protocol/parameters.ts';
 import type { AbstractProcess, AbstractState, Refines } from '../protocol/property.ts';
 import type { Protocol } from '../protocol/protocol.ts';
+import type { View } from '../protocol/view.ts';
 import { canonical } from '../protocol/plain-data.ts';
 import { labelOf } from './system/action.ts';
 import { compileStateNumber } from './system/predicate.ts';
@@ -67,6 +68,13 @@ function refinementCheck(system: System, name: string, property: Refines): Check
       },
     },
   };
+}
+
+/** Tests whether the abstract protocol allows a step. It says nothing about initial states. */
+export function refinementStep(model: Model, property: Refines) {
+  const abstraction = abstractionOf(property, model.parameters);
+  const numberOf = (view: View) => abstraction.numberOf(property.mapping(view));
+  return (before: View, after: View) => abstraction.allows(numberOf(before), numberOf(after));
 }
 
 /** Compiles the number of the abstract state that corresponds to a state, or `unmapped`. */

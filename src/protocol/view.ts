@@ -91,6 +91,19 @@ export interface View<
   process<Id extends ProcessIdOf<Roles>>(id: Id): ProcessView<ChartOf<Roles, RoleOfId<Roles, Id>>>;
   /** The processes of a role, in order. */
   all<Name extends keyof Roles & string>(role: Name): readonly ProcessView<ChartOf<Roles, Name>>[];
+  /**
+   * The number of processes of a role that pass a test. The test must only read, and change nothing.
+   *
+   * In a symbolic search, this is much faster than filtering `all(role)`: the property runs once for each count, and not for
+   * each combination of processes.
+   *
+   * @example
+   * view.count('server', (server) => server.matches('leader')) <= 1
+   */
+  count<Name extends keyof Roles & string>(
+    role: Name,
+    test: (process: ProcessView<ChartOf<Roles, Name>>) => boolean,
+  ): number;
   /** All messages in flight. In a `fifo` network, each queue starts with its head. */
   readonly messages: readonly InFlight<Roles>[];
   /** The messages of one type in flight. This is cheaper than filtering `messages`. */

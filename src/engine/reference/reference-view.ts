@@ -41,6 +41,8 @@ export function viewOfReference(model: Model, names: TimerNames, state: Referenc
     processes,
     process: (id: string) => named(processes, id) as never,
     all: (role: string) => processes.filter((process) => process.role === role) as never,
+    count: (role: string, test) =>
+      processes.filter((process) => process.role === role && test(process as never)).length,
     get messages() {
       return messages() as never;
     },

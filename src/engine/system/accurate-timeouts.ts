@@ -2,7 +2,7 @@ import { FaultlineError } from '../../errors.ts';
 import type { Timer } from '../statechart/local-state.ts';
 import type { LocalStep } from '../statechart/local-step.ts';
 import type { ProcessSteps } from './process-steps.ts';
-import { disabled, type Effect } from './slot-tables.ts';
+import { disabled, onlyLocal, type Effect, type EffectParts } from './slot-tables.ts';
 import type { StateSlots } from './state-slots.ts';
 
 /** The process whose timer may fire, and its own part of the state. */
@@ -82,38 +82,32 @@ function waitEndsIf(
   const neverHeals = faults.partition?.heal === false;
   const isCutOff = steps.table(index).local(local).blockedSenders.includes(other);
   if (isCutOff && neverHeals) return [[]];
-  const only = (words: string, slot: number, holds: (value: number) => boolean): Effect =>
-    stateSlots.effect(`only ${words}`, slot, (value) => (holds(value) ? value : disabled));
+  const only = (words: string, holds: (value: number) => boolean, parts?: EffectParts): Effect =>
+    stateSlots.effect(`only ${words}`, other, (value) => (holds(value) ? value : disabled), parts);
   const localAt = (value: number) => steps.table(other).local(stateSlots.pair(other, value).local);
   const isDeaf = (value: number) => neverHeals && localAt(value).blockedSenders.includes(index);
   const mayBeLost = isSuspected || isCutOff;
-  if (network.order !== 'fifo') {
-    if (isOnItsWay(steps, index, { local, inbox }, other)) return [];
-    const cannotAnswer = (value: number): boolean => {
-      if (!localAt(value).alive) return true;
-      if (!mayBeLost && !isDeaf(value)) return false;
-      const isAsked = isOnItsWay(steps, other, stateSlots.pair(other, value), index);
-      return isAsked ? isDeaf(value) : mayBeLost;
-    };
-    return [
-      [only(`${mayBeLost ? 'suspect' : 'process'} silent for ${index}`, other, cannotAnswer)],
-    ];
-  }
-  const queue = (from: number, to: number, is: 'empty' | 'filled'): Effect => {
-    const { slot, channel } = stateSlots.channelFrom(from, to);
-    return only(is, slot, (value) => (channel.items(value).length === 0) === (is === 'empty'));
+  const alternatives = () => {
+    const isSilent = onlyInFlight(stateSlots, other, index, false);
+    const down = [only('down', (value) => !localAt(value).alive, onlyLocal), isSilent];
+    const isUp = only('up', (value) => localAt(value).alive, onlyLocal);
+    const lost = [isUp, isSilent, onlyInFlight(stateSlots, index, other, false)];
+    const isAsked = onlyInFlight(stateSlots, index, other, true);
+    const held = [isUp, only(`deaf to ${index}`, isDeaf, onlyLocal), isSilent, isAsked];
+    return [down, ...(mayBeLost ? [lost] : []), ...(neverHeals ? [held] : [])];
   };
-  const isSilent = queue(other, index, 'empty');
-  const down = [only('down', other, (value) => !localAt(value).alive), isSilent];
-  const isUp = only('up', other, (value) => localAt(value).alive);
-  const lost = [isUp, isSilent, queue(index, other, 'empty')];
-  const held = [
-    isUp,
-    only(`deaf to ${index}`, other, isDeaf),
-    isSilent,
-    queue(index, other, 'filled'),
-  ];
-  return [down, ...(mayBeLost ? [lost] : []), ...(neverHeals ? [held] : [])];
+  if (network.order === 'fifo') return alternatives();
+  // With inboxes, a single effect decides the same, and also knows which messages in flight are on their way.
+  if (isOnItsWay(steps, index, { local, inbox }, other)) return [];
+  const cannotAnswer = (value: number): boolean => {
+    if (!localAt(value).alive) return true;
+    if (!mayBeLost && !isDeaf(value)) return false;
+    const isAsked = isOnItsWay(steps, other, stateSlots.pair(other, value), index);
+    return isAsked ? isDeaf(value) : mayBeLost;
+  };
+  const mayStay = network.delivery === 'keeps' || network.ignored === 'deferred';
+  const parts = mayStay ? undefined : ({ kind: 'either', alternatives } as const);
+  return [[only(`${mayBeLost ? 'suspect' : 'process'} silent for ${index}`, cannotAnswer, parts)]];
 }
 
 /**
@@ -192,10 +186,14 @@ function onlyInFlight(stateSlots: StateSlots, from: number, to: number, is: bool
   const { model, inboxes, messageTable } = stateSlots;
   const queue = model.network.order === 'fifo' ? stateSlots.channelFrom(from, to) : undefined;
   const isFrom = (item: number) => messageTable.message(messageTable.messageOf(item)).from === from;
-  return stateSlots.effect(`only from ${from} ${is}`, queue?.slot ?? to, (value) => {
-    const items = queue?.channel.items(value) ?? inboxes.items(stateSlots.pair(to, value).inbox);
-    return items.some(isFrom) === is ? value : disabled;
-  });
+  const only = (value: number, items: readonly number[]) =>
+    items.some(isFrom) === is ? value : disabled;
+  return stateSlots.effect(
+    `only from ${from} ${is}`,
+    queue?.slot ?? to,
+    (value) => only(value, stateSlots.itemsAt(queue?.slot ?? to, value)),
+    { kind: 'messages', sender: from, apply: (bag) => only(bag, inboxes.items(bag)) },
+  );
 }
 
 /**

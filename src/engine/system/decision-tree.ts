@@ -1,5 +1,6 @@
 import type { Questions, SlotReading, ValueParts } from '../explore/test-table.ts';
 import { absent, PairMap } from '../explore/pair-map.ts';
+import type { KeyOrder } from './property-values.ts';
 import type { Layout } from './slot-tables.ts';
 
 const isTrue = -1;
@@ -50,7 +51,17 @@ export interface Asked {
 export type Examine = (
   slots: readonly Int32Array[],
   ask: (asked: Asked) => void,
+  count?: (counting: Counting) => number | undefined,
 ) => boolean | number;
+
+/** A call of `view.count`, which a search can answer as one question. If it gives no answer, each process is tested. */
+export interface Counting {
+  readonly side: 0 | 1;
+  /** The slots of the processes. */
+  readonly slots: readonly number[];
+  /** Tests a process with the value that its slot has now. */
+  readonly passes: (slot: number, order?: KeyOrder) => boolean;
+}
 
 /**
  * Evaluates a predicate over states quickly, from a tree of questions and answers learned while it

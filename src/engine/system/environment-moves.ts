@@ -1,11 +1,11 @@
-import { canFail, faultKindsOn, type FaultKindOn } from '../../protocol/faults.ts';
+import { canFail, faultKindsOn, limitOf, type FaultKindOn } from '../../protocol/faults.ts';
 import { suspicionsAtCut } from './accurate-timeouts.ts';
 import type { ActionTable } from './action-table.ts';
 import type { ClockMove } from './clock.ts';
 import type { Channel } from './network.ts';
 import type { ProcessSteps } from './process-steps.ts';
 import type { NumberedStep } from './process-table.ts';
-import { disabled, type Effect, type Move } from './slot-tables.ts';
+import { disabled, onlyLocal, type Effect, type EffectParts, type Move } from './slot-tables.ts';
 import type { ChannelSlot, Pair, StateSlots } from './state-slots.ts';
 
 type FindMoves = (stateSlots: StateSlots, actions: ActionTable, value: number) => readonly Move[];
@@ -96,7 +96,7 @@ function tickEffects(
   const { processes, inboxes, messageTable, channels, model } = stateSlots;
   const aged = [...processes.entries()].map(([index, table]) => {
     const move = (1 + (drift.get(index) ?? 0)) as ClockMove;
-    return stateSlots.effect(`tick ${move}`, index, (value) => {
+    const tick = (value: number) => {
       const { local, inbox } = stateSlots.pair(index, value);
       const { alive, paused, blockedSenders } = table.local(local);
       const ticked = table.ticked(local, move);
@@ -106,7 +106,8 @@ function tickEffects(
           !alive || paused || blockedSenders.includes(messageTable.message(message).from),
       );
       return ticked < 0 || later < 0 ? disabled : stateSlots.pairValue(index, ticked, later);
-    });
+    };
+    return stateSlots.effect(`tick ${move}`, index, tick, tickParts(stateSlots));
   });
   if (model.time.delayMax === undefined) return aged;
   return [
@@ -118,6 +119,15 @@ function tickEffects(
       }),
     ),
   ];
+}
+
+/** Messages age independently of their receiver only if it is always ready for them. */
+function tickParts({ model, partitions, inboxes }: StateSlots): EffectParts | undefined {
+  if (model.time.delayMax === undefined) return onlyLocal;
+  const mayWait = limitOf(model.faults.crash) + limitOf(model.faults.pause) + partitions.length > 0;
+  return mayWait
+    ? undefined
+    : { kind: 'both', apply: (bag) => inboxes.tickLater(bag, () => false) };
 }
 
 /** The effects on processes and channels when a partition begins or heals. */
@@ -133,13 +143,14 @@ function partitionEffects(
   const processEffects = [...processes.entries()].flatMap(([index, table]) => {
     const senders = indices.filter((from) => stateSlots.isCut(partition, from, index));
     if (senders.length === 0) return [];
-    return stateSlots.effect(words, index, (value) => {
+    const change = (value: number) => {
       const { local, inbox } = stateSlots.pair(index, value);
       const isKept = (message: number) => !senders.includes(messageTable.message(message).from);
       const rest = begins && drops ? inboxes.keep(inbox, isKept) : inbox;
       const next = table.with(local, { blockedSenders: begins ? senders : [] });
       return stateSlots.pairValue(index, next, rest);
-    });
+    };
+    return stateSlots.effect(words, index, change, drops ? undefined : onlyLocal);
   });
   const suspicions = drops
     ? indices.flatMap((index) => {
@@ -193,6 +204,14 @@ export class InboxMoves {
       ...this.#deliveries(index, pair, item),
       ...faults.flatMap((kind) => this.#faults[kind](index, pair, item)),
     ];
+  }
+
+  /** Those of {@link moves} in which the receiver takes no step, so that its local state makes no difference. */
+  withoutReceiver(index: number, pair: Pair, item: number): readonly Move[] {
+    const isCopied = this.#steps.stateSlots.model.network.order === 'unordered';
+    return faultKindsOn('message')
+      .filter((kind) => this.#steps.canFail(kind, index) && (kind !== 'duplicate' || isCopied))
+      .flatMap((kind) => this.#faults[kind](index, pair, item));
   }
 
   #deliveries(index: number, { local, inbox }: Pair, item: number): readonly Move[] {

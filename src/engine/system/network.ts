@@ -118,6 +118,11 @@ export class MessageTable {
     return this.#forms[entry.to]!.like(entry);
   }
 
+  /** All messages, by number. */
+  get messages(): readonly Message[] {
+    return this.#messages.values;
+  }
+
   /** All messages in each form in which they were found, as properties see them. */
   get data(): readonly object[] {
     return [...this.#known.values()].map(({ event, to }) => ({ ...event, to: this.#ids[to] }));
@@ -184,6 +189,14 @@ export class Inboxes {
   /** The items of an inbox, sorted, including repeated ones. */
   items(inbox: number): readonly number[] {
     return this.#inboxes.valueOf(inbox);
+  }
+
+  /** The items that a receiver can choose from. Those of the same message are one choice: the item that is due first. */
+  offered(inbox: number): readonly number[] {
+    const messageOf = (item: number) => this.#messageTable.messageOf(item);
+    return this.items(inbox).filter(
+      (item, at, all) => at === 0 || messageOf(item) !== messageOf(all[at - 1]!),
+    );
   }
 
   /** The inbox that holds these items. */

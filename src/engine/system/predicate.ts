@@ -72,6 +72,11 @@ function requireFunction(name: string, predicate: unknown): void {
 /** Calls the author's function with the views that it needs: 0 is the only state, or the one before a step. */
 type Call = (view: (side: 0 | 1) => View) => boolean | number;
 
+/** Runs a predicate on single states or steps, with the same checks as a compiled one. */
+export function examinerOf(system: System, name: string, call: Call): Examine {
+  return new AskedProperty(name, system.stateSlots, call, 'boolean').examine;
+}
+
 function compile(
   system: System,
   name: string,
@@ -127,7 +132,7 @@ class AskedProperty implements Query {
   }
 
   /** @throws FaultlineError `FL302` if the result depends on anything else than the data of the states. */
-  readonly examine: Examine = (states, ask) => {
+  readonly examine: Examine = (states, ask, count) => {
     const { propertyValues } = this.#stateSlots;
     const report: Seen['ask'] = (asked) => {
       this.asked.set(asked.key, asked.question);
@@ -135,7 +140,7 @@ class AskedProperty implements Query {
     };
     propertyValues.hasOrder = false;
     if (this.#withEntries.size > 0) this.#withEntries.clear();
-    const result = this.#result(states, 'written', report);
+    const result = this.#result(states, 'written', report, count);
     const answered = { states, result };
     this.#count += 1;
     const isOften = this.#count <= againFirst || this.#count % againEvery === 0;
@@ -220,7 +225,12 @@ class AskedProperty implements Query {
     }
   }
 
-  #result(states: readonly Int32Array[], order: KeyOrder, ask?: Seen['ask']): boolean | number {
+  #result(
+    states: readonly Int32Array[],
+    order: KeyOrder,
+    ask?: Seen['ask'],
+    count?: Seen['count'],
+  ): boolean | number {
     const stateSlots = this.#stateSlots;
     // A memoized selector may keep a view, and read it while the property is asked about another state.
     let isCurrent = true;
@@ -239,6 +249,7 @@ class AskedProperty implements Query {
         order,
         ask: (asked) => void (isCurrent && ask?.(asked)),
         onEntries: this.#noteEntries,
+        count: count && ((counting) => (isCurrent ? count(counting) : undefined)),
       });
     };
     stateSlots.propertyValues.begin();

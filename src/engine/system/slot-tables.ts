@@ -428,7 +428,26 @@ const noActions: readonly number[] = [];
 export interface Effect {
   readonly slot: number;
   readonly operator: number;
+  /** Only for effects on a process. Undefined if its local state and its inbox depend on each other in the effect. */
+  readonly parts?: EffectParts | undefined;
 }
+
+/**
+ * How an effect on a process divides into independent effects on its local state and on the messages from each sender. The
+ * symbolic search is much faster if it can keep these apart.
+ */
+export type EffectParts =
+  /** It reads and changes only the local state. */
+  | { readonly kind: 'local' }
+  /** It reads and changes only the messages from one sender. `apply` takes an inbox that holds just these. */
+  | { readonly kind: 'messages'; readonly sender: number; readonly apply: Operator }
+  /** It changes the local state as it does with an empty inbox, and the messages from each sender by `apply`. */
+  | { readonly kind: 'both'; readonly apply: Operator }
+  /** Its move is enabled if one of these lists of other effects is. They exclude each other. */
+  | { readonly kind: 'either'; readonly alternatives: () => readonly (readonly Effect[])[] };
+
+/** See {@link EffectParts}. */
+export const onlyLocal: EffectParts = { kind: 'local' };
 
 /** A move of one slot: its new value, the number of its action, and its effects on other slots. */
 export interface Move {

@@ -27,7 +27,15 @@ import { absent, PairMap } from '../explore/pair-map.ts';
 import { MonitorTable } from './monitor-table.ts';
 import { ProcessTable } from './process-table.ts';
 import { PropertyValues } from './property-values.ts';
-import { disabled, Interner, SlotTables, type Effect, type Operator } from './slot-tables.ts';
+import {
+  disabled,
+  Interner,
+  onlyLocal,
+  SlotTables,
+  type Effect,
+  type EffectParts,
+  type Operator,
+} from './slot-tables.ts';
 
 const noEffects: readonly Effect[] = [];
 
@@ -236,12 +244,11 @@ export class StateSlots {
     const isWaiting =
       this.model.time.timeouts === 'accurate' && Object.keys(table.declaration.awaits).length > 0;
     if (!isWaiting || others.length === 0 || others.includes(index)) return [];
-    return [
-      this.effect(`suspect ${others.join()}`, index, (value) => {
-        const { local, inbox } = this.pair(index, value);
-        return this.pairValue(index, table.suspecting(local, others), inbox);
-      }),
-    ];
+    const suspect = (value: number) => {
+      const { local, inbox } = this.pair(index, value);
+      return this.pairValue(index, table.suspecting(local, others), inbox);
+    };
+    return [this.effect(`suspect ${others.join()}`, index, suspect, onlyLocal)];
   }
 
   /** The effect of a fault on the fault record; empty when no budget limits the fault. */
@@ -265,8 +272,9 @@ export class StateSlots {
    *
    * @param words - A short description, unique among the effects on this slot.
    */
-  effect(words: string, slot: number, apply: Operator): Effect {
+  effect(words: string, slot: number, apply: Operator, parts?: EffectParts): Effect {
     return getOrMake(this.#effects, `${slot} ${words}`, () => ({
+      parts,
       slot,
       operator: this.tables.addOperator(slot, apply),
     }));
@@ -333,10 +341,13 @@ export class StateSlots {
     const table = this.processes[to]!;
     const isDropped = (local: number) =>
       this.#dropsAcross && table.local(local).blockedSenders.includes(from);
-    return this.effect(`add ${item}`, to, (value) => {
+    const add = (value: number) => {
       const { local, inbox } = this.pair(to, value);
       return isDropped(local) ? value : this.pairValue(to, local, this.inboxes.add(inbox, item));
-    });
+    };
+    if (this.#dropsAcross && this.partitions.length > 0) return this.effect(`add ${item}`, to, add);
+    const apply = (bag: number) => this.inboxes.add(bag, item);
+    return this.effect(`add ${item}`, to, add, { kind: 'messages', sender: from, apply });
   }
 
   get #dropsAcross(): boolean {

@@ -7,7 +7,7 @@ import { jsonData } from '../../protocol/plain-data.ts';
 import { partitionText } from './action.ts';
 import { aheadOf } from './clock.ts';
 import type { ValueParts } from '../explore/test-table.ts';
-import type { Asked, QuestionSubject } from './decision-tree.ts';
+import type { Asked, Counting, QuestionSubject } from './decision-tree.ts';
 import { timerTest } from './declared-names.ts';
 import type { MonitorTable } from './monitor-table.ts';
 import { ticksUntil, type ProcessState, type ProcessTable } from './process-table.ts';
@@ -25,11 +25,13 @@ export interface Seen {
   readonly side: 0 | 1;
   slots: Int32Array;
   /** The order of keys and entries in the data that it shows. Default: as written. */
-  readonly order?: KeyOrder;
+  order?: KeyOrder | undefined;
   /** Called with each question that a property asks. */
   readonly ask: Ask;
   /** Called with each slot from which it reads a Set or a Map with several entries. */
   readonly onEntries?: (slot: number) => void;
+  /** May answer a call of `view.count`. */
+  readonly count?: ((counting: Counting) => number | undefined) | undefined;
 }
 
 /**
@@ -53,14 +55,20 @@ export function viewOf(seen: Seen): View {
       return (processes ??= Object.freeze(model.processes.map((_, slot) => processAt(slot))));
     },
     process: (id: string) => processAt(indexOf('process', model.processes, id)) as never,
-    all: (role: string) => {
-      const playing: ProcessView[] = [];
-      for (const [slot, process] of model.processes.entries()) {
-        if (process.role === role) playing.push(processAt(slot));
-      }
-      if (playing.length > 0) return playing as never;
-      const roles = Object.keys(model.protocol.rolesFor(model.parameters));
-      return roles.includes(role) ? [] : unknownName('role', role, roles);
+    all: (role: string) => slotsOfRole(model, role).map(processAt) as never,
+    count: (role: string, test) => {
+      const slots = slotsOfRole(model, role);
+      const passes = (slot: number, order = seen.order) => {
+        const usual = seen.order;
+        seen.order = order;
+        try {
+          return test(processAt(slot) as never);
+        } finally {
+          seen.order = usual;
+        }
+      };
+      const answer = seen.count?.({ side: seen.side, slots, passes });
+      return answer ?? slots.filter((slot) => passes(slot)).length;
     },
     get messages() {
       return inFlight(seen, undefined) as never;
@@ -76,6 +84,15 @@ export function viewOf(seen: Seen): View {
       return countedFaults(seen.stateSlots.model, faultsOf(seen));
     },
   });
+}
+
+/** @throws FaultlineError `FL301` for an unknown role. */
+function slotsOfRole({ processes, protocol, parameters }: Model, role: string): readonly number[] {
+  const slots: number[] = [];
+  for (const [slot, process] of processes.entries()) if (process.role === role) slots.push(slot);
+  if (slots.length > 0) return slots;
+  const roles = Object.keys(protocol.rolesFor(parameters));
+  return roles.includes(role) ? [] : unknownName('role', role, roles);
 }
 
 /** @throws FaultlineError `FL301` if none has this name. */

@@ -17,7 +17,7 @@ import {
   type CanonicalForm,
   type Features,
 } from './search-result.ts';
-import { timeStops } from './time.ts';
+import { stoppedTime, timeStops } from './time.ts';
 import { storedPath, SpecError, traceAlong, verifyTrace, type Trace } from './trace.ts';
 import type { CheckProgress, PropertyResult, SearchOptions, SearchResult } from './verdict.ts';
 
@@ -91,6 +91,11 @@ export class SearchRun {
 
   get search(): BreadthFirst {
     return this.#current.search;
+  }
+
+  /** The forms that the search has merged. @internal */
+  get forms(): MergedForms {
+    return this.#current.forms;
   }
 
   get #hasParents(): boolean {
@@ -284,7 +289,7 @@ export class SearchRun {
   /** Tells if time stops in the states found so far. Then the search misses what would follow. @internal */
   stoppedTime(): Pick<PropertyResult, 'why'> | undefined {
     const stops = (this.#current.timeStops ??= timeStops(this.system, this.search.explored));
-    return stops ? { why: 'time stops, because something is always due' } : undefined;
+    return stops ? stoppedTime : undefined;
   }
 
   #traceAbout(name: string, property: Property): Trace | undefined {

@@ -5,6 +5,7 @@ import { StoredGraph } from '../explore/liveness/stored-graph.ts';
 import type { LassoQuestion } from '../explore/liveness/product.ts';
 import type { Work } from '../explore/transition-system.ts';
 import { roleOf, type Action } from '../system/action.ts';
+import type { ProcessState } from '../system/process-table.ts';
 import type { System } from '../system/system.ts';
 import { storedSlots } from './trace.ts';
 
@@ -19,17 +20,29 @@ export function timeStops(system: System, found: Explored): boolean {
   const { model, processes } = system.stateSlots;
   if (model.time.timeouts !== 'timed') return false;
   const isWaiting = (slots: Int32Array) =>
-    processes.some((process, index) => {
-      const { alive, clock } = process.local(system.stateSlots.pair(index, slots[index]!).local);
-      return alive && clock.remaining.some((ticks) => ticks > 0);
-    });
+    processes.some((process, index) =>
+      waitsForTick(process.local(system.stateSlots.pair(index, slots[index]!).local)),
+    );
   const trap = findTrap(new StoredGraph(found), {
     isWanted: (action) => system.action(action).kind === 'tick',
-    isUsable: (action) => ['deliver', 'timeout'].includes(system.action(action).kind),
+    isUsable: (action) => comesBeforeTick(system.action(action)),
     isFree: (state) => !isWaiting(storedSlots(found.store, state)),
     statesMax: trapStatesMax,
   });
   return trap >= 0;
+}
+
+/** Why no property holds if time stops: the search misses what would follow. */
+export const stoppedTime = { why: 'time stops, because something is always due' } as const;
+
+/** Whether a process has a timer that isn't due yet. */
+export function waitsForTick({ alive, clock }: ProcessState): boolean {
+  return alive && clock.remaining.some((ticks) => ticks > 0);
+}
+
+/** Whether an action may have to happen before time goes on. */
+export function comesBeforeTick({ kind }: Action): boolean {
+  return kind === 'deliver' || kind === 'timeout';
 }
 
 /** Whether these actions, repeated forever, are failures and repairs at a single instant. No clock allows that. */

@@ -217,6 +217,31 @@ export interface SearchResult {
    * undecided.
    */
   readonly isExplored: boolean;
+  /**
+   * Present if the states were found as decision diagrams. Then `generatedStates`, `depth` and `frontier` are unknown and 0,
+   * and `constrainedStates` counts the distinct states outside the constraint.
+   */
+  readonly symbolic?: SymbolicResult;
+}
+
+/** What only a symbolic search reports. */
+export interface SymbolicResult {
+  /** The number of distinct states in decimal digits, exact also beyond 2^53. A lower bound unless all were found. */
+  readonly states: string;
+  /** The number of nodes of the diagrams at the end. */
+  readonly nodes: number;
+  /** The properties that read so much that their function ran 10,000 times or more, the most first. */
+  readonly costly: readonly { readonly property: string; readonly runs: number }[];
+}
+
+/** The progress of a symbolic search. */
+export interface SymbolicProgress {
+  /** What it is looking for or deciding. */
+  readonly task: 'states' | 'deadlocks' | 'property' | 'merging';
+  /** The name of the property, during that task. */
+  readonly property: string | undefined;
+  readonly nodes: number;
+  readonly localSteps: number;
 }
 
 /**
@@ -264,4 +289,6 @@ export interface CheckProgress extends Progress {
   readonly liveness: string | undefined;
   /** The comparison of merged states, while it is in progress. */
   readonly comparing?: Comparison | undefined;
+  /** Present during a symbolic search. Then `distinct` is a lower bound, and the other counts are 0. */
+  readonly symbolic?: SymbolicProgress | undefined;
 }

@@ -1,0 +1,15 @@
+import { expect, it } from 'vitest';
+import { agreedIn } from './comparison.ts';
+import { comparedAtRandom } from './random-protocols.ts';
+
+/** `SYMBOLIC_SAMPLES=5000` compares more. */
+const samples = Number(process.env.SYMBOLIC_SAMPLES ?? 100);
+
+it('agrees with the explicit search on random protocols', { timeout: 3000 * samples }, async () => {
+  let compared = 0;
+  for await (const { sketch, explicit, symbolic } of comparedAtRandom(20_261_226, samples)) {
+    expect(agreedIn(symbolic), JSON.stringify(sketch)).toEqual(agreedIn(explicit));
+    if (symbolic.symbolic !== undefined) compared += 1;
+  }
+  expect(compared).toBeGreaterThan(samples / 3);
+});

@@ -1,0 +1,75 @@
+import { FaultlineError } from '../errors.ts';
+import type { SpecCoverage } from '../coverage/coverage.ts';
+import type { Growth } from '../coverage/growth.ts';
+import { growthUntil } from '../coverage/growth.ts';
+import { withVacuity } from '../coverage/vacuity.ts';
+import { SymbolicRun, type SymbolicTuning } from '../engine/symbolic/symbolic-run.ts';
+import type { SearchRun } from '../engine/verdict/search-run.ts';
+import { runInSlices, type SliceOptions } from '../engine/verdict/slices.ts';
+import type { CheckProgress, SearchOptions, SearchResult } from '../engine/verdict/verdict.ts';
+import type { Model } from '../protocol/model.ts';
+
+/** The options of a check that a symbolic one uses or refuses. */
+interface SymbolicOptions extends SearchOptions, SliceOptions<CheckProgress> {
+  readonly symmetry?: boolean | undefined;
+  readonly isShortOfMemory?: (() => boolean) | undefined;
+  readonly isOutOfTime?: (() => boolean) | undefined;
+}
+
+/**
+ * Runs a symbolic check to its end in slices.
+ *
+ * @param explicit - The search that runs first.
+ * @returns Undefined if that search has the result.
+ */
+export async function checkSymbolically(
+  explicit: SearchRun,
+  options: SymbolicOptions,
+  tuning?: SymbolicTuning,
+): Promise<(SearchResult & { growth: readonly Growth[]; coverage: SpecCoverage }) | undefined> {
+  const run = new SymbolicRun(explicit, options, tuning);
+  const advance = () => {
+    if (!run.advance()) return false;
+    if (options.isShortOfMemory?.() === true) run.stop('bytesMax');
+    else if (options.isOutOfTime?.() === true) run.stop('statesMax');
+    return true;
+  };
+  await runInSlices({ advance, progress: () => run.progress() }, 1, options);
+  if (run.isExplicit) return undefined;
+  const { stateSlots } = explicit.system;
+  const found = withVacuity(run.result(), stateSlots);
+  return {
+    ...found,
+    growth: growthUntil(found.isExplored ? 'complete' : found.ending, stateSlots),
+    coverage: { complete: false, items: [] },
+  };
+}
+
+/**
+ * Refuses the options that the symbolic search does not support.
+ *
+ * @throws FaultlineError `FL403`.
+ */
+export function requireSymbolic({ protocol }: Model, options: SymbolicOptions): void {
+  const refusals = [
+    [protocol.machine !== undefined, 'check a single machine', 'symbolic'],
+    [options.symmetry === true, 'use symmetry', 'symmetry or symbolic'],
+    [
+      options.statesMax !== undefined,
+      'stop at a number of states',
+      'that limit, or limit its memory instead',
+    ],
+    [
+      options.depthMax !== undefined,
+      'stop at a depth',
+      'that limit, or give the protocol a constraint instead',
+    ],
+    [options.checkpoint !== undefined, 'save a checkpoint', 'the checkpoint or symbolic'],
+    [options.workers !== undefined, 'use several threads', 'workers or symbolic'],
+    [options.search === 'depth-first', 'be combined with the search for low memory', 'one of them'],
+  ] as const;
+  const refusal = refusals.find(([isGiven]) => isGiven);
+  if (refusal === undefined) return;
+  const [, what, option] = refusal;
+  throw new FaultlineError('FL403', `A symbolic search can't ${what}.`, `leave out ${option}.`);
+}

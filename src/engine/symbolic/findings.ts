@@ -1,0 +1,124 @@
+import { FaultlineError } from '../../errors.ts';
+import type { SafetyProperty } from '../../protocol/property.ts';
+import type { View } from '../../protocol/view.ts';
+import { judges, refinementStep } from '../refinement.ts';
+import { examinerOf } from '../system/predicate.ts';
+import { testPathEnd } from '../verdict/property-kinds.ts';
+import { SpecError, successorsOf, traceAlong, type Trace } from '../verdict/trace.ts';
+import { none } from './diagrams.ts';
+import { SetPredicate, type Selected } from './set-predicate.ts';
+import { disagreement, ShortestPaths } from './shortest-path.ts';
+import type { StateSpace } from './state-space.ts';
+import type { Pausable } from './universe.ts';
+
+/** What to look for: the states or steps for which a function has a result. */
+interface Wanted {
+  readonly among: 'states' | 'steps' | 'deadlocks';
+  readonly ask: (view: (side: 0 | 1) => View) => boolean;
+  readonly result: boolean;
+}
+
+/** Finds the counterexamples, witnesses and errors in a state space that has been explored. */
+export class Findings {
+  /** For each property, how often its function has run. */
+  readonly predicates = new Map<string, SetPredicate>();
+  readonly #space: StateSpace;
+  #paths: ShortestPaths | undefined;
+
+  constructor(space: StateSpace) {
+    this.#space = space;
+  }
+
+  /** @throws SpecError if a chart or the constraint has thrown an error, with a shortest trace to it. */
+  *requireNoErrors(): Pausable<void> {
+    const space = this.#space;
+    const { diagrams, encoding } = space.universe;
+    const { system } = encoding;
+    const { error } = space;
+    if (error === undefined) return;
+    const failed = diagrams.union(space.failed, space.withChartErrors());
+    // A chart can also fail in a repair beyond the constraint.
+    if (failed === none) throw error;
+    const path = yield* this.#pathTo(failed);
+    const end = diagrams.single(encoding.stateOf(path.at(-1)!));
+    if (diagrams.intersection(end, space.failed) === none) {
+      this.#withTrace(path, () => successorsOf(system, path.at(-1)!));
+    }
+    throw new SpecError(space.constraint?.error ?? error, this.#traceOf(path));
+  }
+
+  /**
+   * A shortest counterexample or witness of a property, if there is one.
+   *
+   * @throws SpecError if the property throws an error in a state that is nearer.
+   */
+  *traceAbout(name: string, property: SafetyProperty): Pausable<Trace | undefined> {
+    const { universe } = this.#space;
+    const { system } = universe.encoding;
+    const wanted = this.#wantedBy(property);
+    const predicate = new SetPredicate(universe, examinerOf(system, name, wanted.ask));
+    this.predicates.set(name, predicate);
+    this.#space.tidy();
+    const { found, failed } = yield* this.#select(predicate, wanted);
+    const goal = universe.diagrams.union(found, failed);
+    if (goal === none) return undefined;
+    const path = yield* this.#pathTo(goal);
+    // The check of the explicit search has the last word. It also finds the last step.
+    const finds = testPathEnd(system, name, property, judges);
+    const lastSteps = wanted.among === 'steps' ? successorsOf(system, path.at(-1)!) : undefined;
+    const paths = lastSteps?.map(({ slots }) => [...path, slots]) ?? [path];
+    const confirmed = paths.find((one) => this.#withTrace(one, () => finds(one)));
+    if (confirmed !== undefined) return this.#traceOf(confirmed);
+    throw predicate.error ? new SpecError(predicate.error, this.#traceOf(path)) : disagreement();
+  }
+
+  #wantedBy(property: SafetyProperty): Wanted {
+    switch (property.kind) {
+      case 'invariant':
+      case 'reachable': {
+        const result = property.kind === 'reachable';
+        return { among: 'states', ask: (view) => property.holds(view(0)), result };
+      }
+      case 'deadlockFree':
+        return { among: 'deadlocks', ask: (view) => property.ends(view(0)), result: false };
+      case 'stepInvariant':
+        return { among: 'steps', ask: (view) => property.holds(view(0), view(1)), result: false };
+      case 'refines': {
+        // The explicit search has compared the initial states.
+        const allows = refinementStep(this.#space.universe.encoding.slots.model, property);
+        return { among: 'steps', ask: (view) => allows(view(0), view(1)), result: false };
+      }
+    }
+  }
+
+  *#select(predicate: SetPredicate, { among, result }: Wanted): Pausable<Selected> {
+    const { checked, reached, deadlocks, moves } = this.#space;
+    if (among !== 'steps') {
+      return yield* predicate.select(among === 'states' ? checked : deadlocks, result);
+    }
+    // Most properties allow steps that change nothing that they read. Then few moves are left.
+    const { found, failed } = yield* predicate.select(reached, result);
+    const isStrict = found !== none || failed !== none;
+    const noticed = moves.filter((move) => isStrict || predicate.canNotice(move));
+    return yield* predicate.select(reached, result, noticed);
+  }
+
+  #pathTo(goal: number): Pausable<Int32Array[]> {
+    this.#paths ??= new ShortestPaths(this.#space);
+    return this.#paths.to(goal);
+  }
+
+  /** Adds a path to the error that a function throws. */
+  #withTrace<Result>(path: readonly Int32Array[], act: () => Result): Result {
+    try {
+      return act();
+    } catch (error) {
+      throw error instanceof FaultlineError ? new SpecError(error, this.#traceOf(path)) : error;
+    }
+  }
+
+  #traceOf(path: readonly Int32Array[]): Trace {
+    const { system, slots } = this.#space.universe.encoding;
+    return traceAlong(slots.model, system, path);
+  }
+}

@@ -1,0 +1,240 @@
+import { getOrMake } from '../system/merging.ts';
+import { none, type Diagrams } from './diagrams.ts';
+import { NodeDraft } from './draft.ts';
+import type { SymbolicMove, VariableOperator } from './move.ts';
+
+/** What some moves do to one level, and the relation for the levels below. */
+export interface Branch {
+  /** Undefined if the level gets the value `to`, or if it keeps its value. */
+  readonly operator: VariableOperator | undefined;
+  /** The new value of a level that owns the moves; otherwise -1. */
+  readonly to: number;
+  readonly rest: Relation;
+}
+
+/** What some moves do from one level downward. Above their owners, moves share a tree that grows; below, they share chains. */
+export class Relation {
+  /** The first of its cache keys: see {@link keyOffsets}. */
+  readonly key: number;
+  /** The moves that this level doesn't own. */
+  readonly branches: Branch[] = [];
+  /** For each value, the moves that this level owns. */
+  readonly owned: (Branch[] | undefined)[] = [];
+  /** The chains that continue with this one, by their first operator. */
+  readonly longer = new Map<VariableOperator | undefined, Relation>();
+
+  constructor(diagrams: Diagrams) {
+    this.key = diagrams.newKeys(keyCount);
+  }
+
+  /** Visits the steps from a value. Asks no chart, so a search must have taken them before. */
+  forEach(value: number, visit: (to: number, rest: Relation) => void): void {
+    for (const { operator, rest } of this.branches) {
+      const to = operator === undefined ? value : operator.applyKnown(value);
+      if (to >= 0) visit(to, rest);
+    }
+    const owned = this.owned[value];
+    if (owned !== undefined) for (const { to, rest } of owned) visit(to, rest);
+  }
+}
+
+/** Saturation uses the first key of a relation. */
+const keyOffsets = { successors: 1, predecessors: 2, sources: 3, reaching: 4 };
+const keyCount = 5;
+
+/** For {@link Relations.sources}: any successor. */
+export const anyState = -1;
+/** For {@link Relations.sources}: any successor but the state itself. */
+export const otherState = -2;
+
+/** Builds relations, and takes their moves from sets of states. */
+export class Relations {
+  /** Changes nothing. Every chain ends with it. */
+  readonly identity: Relation;
+  readonly #diagrams: Diagrams;
+  /** One for each level: an operation builds at most one node at each level at a time. */
+  readonly #drafts: readonly NodeDraft[];
+
+  constructor(diagrams: Diagrams, levelCount: number) {
+    this.#diagrams = diagrams;
+    this.#drafts = Array.from({ length: levelCount }, () => new NodeDraft(diagrams));
+    this.identity = new Relation(diagrams);
+    this.identity.branches.push({ operator: undefined, to: -1, rest: this.identity });
+  }
+
+  /** The relation of some moves, from the top. */
+  of(moves: readonly SymbolicMove[] = []): Relation {
+    const root = new Relation(this.#diagrams);
+    for (const move of moves) this.add(root, 0, move);
+    return root;
+  }
+
+  /** The relation of some moves, for {@link predecessors}. */
+  reversed(moves: readonly SymbolicMove[]): Relation {
+    const root = this.of();
+    for (const move of moves) this.add(root, 0, { ...move, from: move.to, to: move.from });
+    return root;
+  }
+
+  /** For each level, the relation of the moves whose first level it is. */
+  byLevel(moves: readonly SymbolicMove[] = []): readonly Relation[] {
+    const roots = this.#drafts.map(() => this.of());
+    for (const move of moves) this.addByLevel(roots, move);
+    return roots;
+  }
+
+  /** Adds a move to the result of {@link byLevel}. */
+  addByLevel(roots: readonly Relation[], move: SymbolicMove): void {
+    let top = move.owner.level;
+    for (const { variable } of move.operators) top = Math.min(top, variable.level);
+    this.add(roots[top]!, top, move);
+  }
+
+  /** Adds a move to a relation that starts at the level `top`. */
+  add(root: Relation, top: number, { owner, from, to, operators }: SymbolicMove): void {
+    const byLevel: (VariableOperator | undefined)[] = [];
+    for (const operator of operators) byLevel[operator.variable.level] = operator;
+    let relation = root;
+    for (let level = top; level < owner.level; level += 1) {
+      const operator = byLevel[level];
+      let branch = relation.branches.find((one) => one.operator === operator);
+      if (branch === undefined) {
+        branch = { operator, to: -1, rest: this.of() };
+        relation.branches.push(branch);
+      }
+      relation = branch.rest;
+    }
+    let rest = this.identity;
+    for (let level = byLevel.length - 1; level > owner.level; level -= 1) {
+      rest = this.#chain(byLevel[level], rest);
+    }
+    const branch = { operator: undefined, to, rest };
+    const owned = relation.owned[from];
+    if (owned === undefined) relation.owned[from] = [branch];
+    else if (!owned.some((one) => one.to === to && one.rest === rest)) owned.push(branch);
+  }
+
+  /** Lets later relations share nothing with earlier ones, and so no cached results. */
+  forgetChains(): void {
+    this.identity.longer.clear();
+  }
+
+  #chain(operator: VariableOperator | undefined, rest: Relation): Relation {
+    return getOrMake(rest.longer, operator, () => {
+      const chain = this.of();
+      chain.branches.push({ operator, to: -1, rest });
+      return chain;
+    });
+  }
+
+  /** The successors of some states. */
+  successors(set: number, relation: Relation, level = 0): number {
+    if (set === none || relation === this.identity) return set;
+    const diagrams = this.#diagrams;
+    const key = relation.key + keyOffsets.successors;
+    const known = diagrams.cached(key, set, 0);
+    if (known >= 0) return known;
+    const draft = this.#drafts[level]!;
+    diagrams.forEach(set, (value, child) => {
+      for (const { operator, rest } of relation.branches) {
+        if (operator !== undefined && operator.applyKnown(value) < 0) continue;
+        const below = this.successors(child, rest, level + 1);
+        if (below !== none) draft.add(operator?.apply(value) ?? value, below);
+      }
+      for (const { to, rest } of relation.owned[value] ?? []) {
+        draft.add(to, this.successors(child, rest, level + 1));
+      }
+    });
+    return diagrams.store(key, set, 0, draft.finish());
+  }
+
+  /**
+   * The predecessors of some states: all reachable ones, and some others. The cost depends on the given states alone.
+   *
+   * @param relation - From {@link reversed}, after the search.
+   */
+  predecessors(set: number, relation: Relation, level = 0): number {
+    if (set === none || relation === this.identity) return set;
+    const diagrams = this.#diagrams;
+    const key = relation.key + keyOffsets.predecessors;
+    const known = diagrams.cached(key, set, 0);
+    if (known >= 0) return known;
+    const draft = this.#drafts[level]!;
+    diagrams.forEach(set, (value, child) => {
+      for (const { operator, rest } of relation.branches) {
+        const sources = operator === undefined ? [value] : operator.sources[value];
+        if (sources === undefined) continue;
+        const below = this.predecessors(child, rest, level + 1);
+        for (const source of sources) draft.add(source, below);
+      }
+      for (const { to, rest } of relation.owned[value] ?? []) {
+        draft.add(to, this.predecessors(child, rest, level + 1));
+      }
+    });
+    return diagrams.store(key, set, 0, draft.finish());
+  }
+
+  /**
+   * The states of a set that have a successor in `target`.
+   *
+   * @param target - A set, {@link anyState} or {@link otherState}.
+   */
+  sources(set: number, relation: Relation, target: number): number {
+    if (set === none || target === none) return none;
+    const diagrams = this.#diagrams;
+    if (relation === this.identity) {
+      if (target > 0) return diagrams.intersection(set, target);
+      return target === anyState ? set : none;
+    }
+    const key = relation.key + keyOffsets.sources;
+    const known = diagrams.cached(key, set, target);
+    if (known >= 0) return known;
+    const result = diagrams.mapped(set, (value, child) => {
+      let found = none;
+      relation.forEach(value, (to, rest) => {
+        if (found === child) return;
+        const below = target > 0 ? diagrams.child(target, to) : to === value ? target : anyState;
+        found = diagrams.union(found, this.sources(child, rest, below));
+      });
+      return found;
+    });
+    return diagrams.store(key, set, target, result);
+  }
+
+  /**
+   * The states of `within` from which a path inside it leads to `target`, which is a part of it. This is saturation
+   * backward.
+   *
+   * @param roots - From {@link byLevel}.
+   */
+  reaching(within: number, target: number, roots: readonly Relation[], level = 0): number {
+    if (target === none || target === within) return target;
+    const diagrams = this.#diagrams;
+    const root = roots[level]!;
+    const key = root.key + keyOffsets.reaching;
+    const known = diagrams.cached(key, within, target);
+    if (known >= 0) return known;
+    const draft = this.#drafts[level]!;
+    const edges: (readonly [value: number, most: number])[] = [];
+    diagrams.forEach(within, (value, most) => {
+      edges.push([value, most]);
+      draft.add(value, this.reaching(most, diagrams.child(target, value), roots, level + 1));
+    });
+    // Moves tend to lead to greater values, which were found later.
+    edges.reverse();
+    for (let hasGrown = true; hasGrown;) {
+      hasGrown = false;
+      for (const [value, most] of edges) {
+        let found = draft.child(value);
+        root.forEach(value, (to, rest) => {
+          if (found === most) return;
+          found = diagrams.union(found, this.sources(most, rest, draft.child(to)));
+        });
+        if (found === draft.child(value)) continue;
+        draft.add(value, this.reaching(most, found, roots, level + 1));
+        hasGrown = true;
+      }
+    }
+    return diagrams.store(key, within, target, draft.finish());
+  }
+}

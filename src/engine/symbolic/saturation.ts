@@ -1,0 +1,204 @@
+import { none, type Diagrams } from './diagrams.ts';
+import { NodeDraft } from './draft.ts';
+import type { Learner } from './learning.ts';
+import type { SymbolicMove } from './move.ts';
+import type { Branch, Relation, Relations } from './relation.ts';
+
+/** Learning the moves of a value takes about as long as this many branches. */
+const learningCost = 500;
+
+/** The work on one node. Each level has one, so together they replace the call stack. */
+class Frame {
+  readonly draft: NodeDraft;
+  /** The task: apply this relation to this node, and saturate the result. */
+  node = none;
+  task: Relation;
+  /** The number of the node's edges that were begun. After them come the edges of the draft. */
+  edgeCount = 0;
+  /** The present edge, the relation that is applied to it, and how many of its branches were begun. */
+  value = 0;
+  child = none;
+  relation: Relation;
+  branchCount = 0;
+  ownedCount = 0;
+  /** The branch that waits for a result from the level below. */
+  branch: Branch | undefined;
+
+  constructor(diagrams: Diagrams, identity: Relation) {
+    this.draft = new NodeDraft(diagrams);
+    this.task = this.relation = identity;
+  }
+
+  beginEdge(value: number, child: number, relation: Relation): void {
+    this.value = value;
+    this.child = child;
+    this.relation = relation;
+    this.branchCount = this.ownedCount = 0;
+  }
+
+  /** The next branch that the value of the present edge allows. */
+  nextBranch(): Branch | undefined {
+    const { branches, owned } = this.relation;
+    while (this.branchCount < branches.length) {
+      const branch = branches[this.branchCount++]!;
+      const { operator } = branch;
+      if (operator === undefined || operator.isLate || operator.apply(this.value) >= 0) {
+        return branch;
+      }
+    }
+    const own = this.value < owned.length ? owned[this.value] : undefined;
+    return own !== undefined && this.ownedCount < own.length ? own[this.ownedCount++] : undefined;
+  }
+
+  /** Adds the result of a branch for the levels below. */
+  accept({ operator, to }: Branch, below: number): void {
+    if (below === none) return;
+    const value = operator === undefined ? this.value : operator.apply(this.value);
+    this.draft.add(to < 0 ? value : to, below);
+  }
+}
+
+/**
+ * Adds all states that a set can reach, and learns their moves on the way.
+ *
+ * A node is saturated if no move that stays at its level or below leads out of it. Each new node is saturated at once,
+ * from the bottom up. Such nodes tend to be part of the final diagram, while breadth-first layers need many others.
+ *
+ * Relations grow while results are cached for them. That is safe because only saturated nodes are used, and all their
+ * moves are known.
+ *
+ * Source: Ciardo, Marmorstein & Siminiceanu, "Saturation Unbound", 2003.
+ */
+export class Saturation {
+  /** The moves that are left out, for each owner: see {@link leaveOut}. */
+  leftOut = new Map<number, Relation>();
+  readonly #diagrams: Diagrams;
+  readonly #relations: Relations;
+  readonly #learner: Learner;
+  /** For each level, the moves that start there. */
+  #roots: readonly Relation[];
+  #isLeftOut: (move: SymbolicMove) => boolean = () => false;
+  /** The number of learned moves that are in a relation. */
+  #placedCount = 0;
+  /** The key for saturating a node without taking a move first. */
+  #key: number;
+  readonly #frames: readonly Frame[];
+  /** The level of the lowest frame in use, or -1. */
+  #level = -1;
+  #result = none;
+
+  constructor(diagrams: Diagrams, relations: Relations, learner: Learner) {
+    this.#diagrams = diagrams;
+    this.#relations = relations;
+    this.#learner = learner;
+    this.#roots = relations.byLevel();
+    this.#key = diagrams.newKeys();
+    this.#frames = this.#roots.map(() => new Frame(diagrams, relations.identity));
+  }
+
+  /** From now on, these moves are learned but not taken. Call it only between saturations, and only with more moves. */
+  leaveOut(isLeftOut: (move: SymbolicMove) => boolean): void {
+    this.#isLeftOut = isLeftOut;
+    // Results with the moves of before are no longer valid, so all relations are made again, with new keys.
+    this.#relations.forgetChains();
+    this.#roots = this.#relations.byLevel();
+    this.#key = this.#diagrams.newKeys();
+    this.leftOut = new Map();
+    this.#placedCount = 0;
+    this.#placeMoves();
+  }
+
+  /** Begins to saturate a set. */
+  start(set: number): void {
+    const { identity } = this.#relations;
+    this.#result = this.#known(set, identity);
+    if (this.#result < 0) this.#descend(set, identity);
+  }
+
+  /** Takes about this many branches. Returns the saturated set, or -1 if there is more to do. */
+  advance(branches: number): number {
+    const learner = this.#learner;
+    const limit = branches + learningCost * learner.learnedCount;
+    for (let taken = 0; this.#level >= 0; taken += 1) {
+      if (taken + learningCost * learner.learnedCount >= limit) return -1;
+      const frame = this.#frames[this.#level]!;
+      let branch = frame.child === none ? undefined : frame.nextBranch();
+      while (branch === undefined && this.#nextEdge(frame)) branch = frame.nextBranch();
+      if (branch === undefined) this.#ascend(frame);
+      else {
+        const below = this.#known(frame.child, branch.rest);
+        frame.branch = branch;
+        if (below >= 0) frame.accept(branch, below);
+        else this.#descend(frame.child, branch.rest);
+      }
+    }
+    return this.#result;
+  }
+
+  /** The nodes that the saturation still needs. */
+  get nodes(): readonly number[] {
+    const frames = this.#frames.slice(0, this.#level + 1);
+    return frames.flatMap(({ node, child, draft }) => [node, child, ...draft.children]);
+  }
+
+  /** A lower bound on the number of states in the result. */
+  get foundMin(): number {
+    const sizeOf = ({ draft }: Frame) =>
+      draft.children.reduce((sum, child) => sum + this.#diagrams.size(child), 0);
+    return Math.max(...this.#frames.map(sizeOf));
+  }
+
+  #known(node: number, relation: Relation): number {
+    const isIdentity = relation === this.#relations.identity;
+    if (isIdentity && this.#diagrams.saturated[node] === 1) return node;
+    return this.#diagrams.cached(isIdentity ? this.#key : relation.key, node, 0);
+  }
+
+  #descend(node: number, relation: Relation): void {
+    const frame = this.#frames[++this.#level]!;
+    frame.node = node;
+    frame.task = relation;
+    frame.edgeCount = 0;
+    frame.child = none;
+  }
+
+  /** First, the task is applied to each edge of the node. Then the moves of the level are taken until nothing grows. */
+  #nextEdge(frame: Frame): boolean {
+    const { edges, starts, ends } = this.#diagrams;
+    const at = starts[frame.node]! + 2 * frame.edgeCount;
+    if (at < ends[frame.node]!) {
+      frame.edgeCount += 1;
+      frame.beginEdge(edges[at]!, edges[at + 1]!, frame.task);
+      return true;
+    }
+    const value = frame.draft.nextGrown();
+    if (value < 0) return false;
+    frame.beginEdge(value, frame.draft.child(value), this.#roots[this.#level]!);
+    this.#learner.learn(this.#level, value, frame.child);
+    this.#placeMoves();
+    return true;
+  }
+
+  #ascend({ node, task, draft }: Frame): void {
+    const result = draft.finish();
+    this.#diagrams.saturated[result] = 1;
+    this.#diagrams.store(task === this.#relations.identity ? this.#key : task.key, node, 0, result);
+    this.#level -= 1;
+    if (this.#level < 0) this.#result = result;
+    else this.#frames[this.#level]!.accept(this.#frames[this.#level]!.branch!, result);
+  }
+
+  #placeMoves(): void {
+    const { moves } = this.#learner;
+    while (this.#placedCount < moves.length) {
+      const move = moves[this.#placedCount++]!;
+      if (move.from === move.to && move.operators.length === 0) continue;
+      if (!this.#isLeftOut(move)) this.#relations.addByLevel(this.#roots, move);
+      else {
+        const relation = this.leftOut.get(move.owner.level) ?? this.#relations.of();
+        this.leftOut.set(move.owner.level, relation);
+        this.#relations.add(relation, 0, move);
+      }
+    }
+  }
+}

@@ -1,0 +1,228 @@
+import type { FaultlineError } from '../../errors.ts';
+import type { Action } from '../system/action.ts';
+import { getOrMake } from '../system/merging.ts';
+import { examinerOf } from '../system/predicate.ts';
+import { comesBeforeTick, waitsForTick } from '../verdict/time.ts';
+import { none, unit } from './diagrams.ts';
+import { Learner } from './learning.ts';
+import type { SymbolicMove } from './move.ts';
+import { anyState, otherState } from './relation.ts';
+import { Saturation } from './saturation.ts';
+import { SetPredicate } from './set-predicate.ts';
+import type { Pausable, Universe } from './universe.ts';
+
+/** The reachable states of a model, as sets. */
+export class StateSpace {
+  readonly universe: Universe;
+  readonly initial: number;
+  /** The reachable states within the constraint. */
+  reached = none;
+  /** Their successors and the initial states that are outside the constraint. They are checked, but not expanded. */
+  outside = none;
+  /** The states for which the constraint throws an error. */
+  failed = none;
+  /** The deadlocked states that have been found. */
+  deadlocks = none;
+  readonly constraint: SetPredicate | undefined;
+  readonly #learner: Learner;
+  readonly #saturation: Saturation;
+  readonly #branchesPerSlice: number;
+  #ignoresErrors = false;
+
+  /** @param starts - The slots of the initial states. */
+  constructor(universe: Universe, starts: readonly Int32Array[], branchesPerSlice = 100_000) {
+    const { diagrams, encoding, relations } = universe;
+    const { constraint } = encoding.slots.model.protocol;
+    this.universe = universe;
+    this.initial = starts.reduce(
+      (all, slots) => diagrams.union(all, diagrams.single(encoding.stateOf(slots))),
+      none,
+    );
+    this.constraint =
+      constraint &&
+      new SetPredicate(
+        universe,
+        examinerOf(encoding.system, 'constraint', (view) => constraint(view(0))),
+      );
+    this.#learner = new Learner(diagrams, encoding);
+    this.#saturation = new Saturation(diagrams, relations, this.#learner);
+    this.#branchesPerSlice = branchesPerSlice;
+  }
+
+  /** The moves of all reached states. */
+  get moves(): readonly SymbolicMove[] {
+    return this.#learner.moves;
+  }
+
+  /** The states that properties are about. */
+  get checked(): number {
+    return this.universe.diagrams.union(this.reached, this.outside);
+  }
+
+  /** An error that a chart or the constraint has thrown for a reachable state. */
+  get error(): FaultlineError | undefined {
+    return this.#ignoresErrors
+      ? undefined
+      : (this.universe.encoding.error ?? this.constraint?.error);
+  }
+
+  /** A lower bound on the number of reachable states. */
+  get foundMin(): number {
+    return Math.max(this.universe.diagrams.size(this.reached), this.#saturation.foundMin);
+  }
+
+  /** Collects garbage if there is much. All sets become invalid except those of this class and the given ones. */
+  tidy(...kept: readonly number[]): void {
+    const { diagrams } = this.universe;
+    if (!diagrams.hasGarbage) return;
+    const { initial, reached, outside, failed, deadlocks } = this;
+    diagrams.collect([
+      initial,
+      reached,
+      outside,
+      failed,
+      deadlocks,
+      ...this.#saturation.nodes,
+      ...kept,
+    ]);
+  }
+
+  /**
+   * Finds all reachable states. With a constraint, only the moves that can't change its answers are saturated. The others
+   * are taken one step at a time, and the constraint sorts their results.
+   */
+  *explore(): Pausable<void> {
+    const { constraint } = this;
+    if (constraint === undefined) return yield* this.#saturate(this.initial);
+    const { relations } = this.universe;
+    for (let hasGrown = yield* this.#admit(this.initial, constraint); hasGrown;) {
+      hasGrown = false;
+      for (const owner of [...this.#saturation.leftOut.keys()]) {
+        const next = relations.successors(this.reached, this.#saturation.leftOut.get(owner)!);
+        if (yield* this.#admit(next, constraint)) hasGrown = true;
+      }
+    }
+  }
+
+  /** Adds states, and returns whether one was new and within the constraint. */
+  *#admit(states: number, constraint: SetPredicate): Pausable<boolean> {
+    const { diagrams } = this.universe;
+    const { questionCount } = constraint;
+    const fresh = diagrams.minus(states, this.reached);
+    const { found, failed } = yield* constraint.select(fresh, true);
+    this.outside = diagrams.union(this.outside, diagrams.minus(fresh, found));
+    this.failed = diagrams.union(this.failed, failed);
+    if (constraint.questionCount !== questionCount) {
+      this.#saturation.leaveOut((move) => constraint.canNotice(move));
+    }
+    if (found !== none) yield* this.#saturate(diagrams.union(this.reached, found));
+    this.tidy();
+    return found !== none;
+  }
+
+  *#saturate(set: number): Pausable<void> {
+    const saturation = this.#saturation;
+    saturation.start(set);
+    let result = saturation.advance(this.#branchesPerSlice);
+    for (; result < 0; result = saturation.advance(this.#branchesPerSlice)) {
+      this.tidy();
+      yield;
+    }
+    this.reached = result;
+  }
+
+  /** The reached states in which a chart throws an error. */
+  withChartErrors(): number {
+    const { encoding, relations } = this.universe;
+    return relations.sources(
+      this.reached,
+      relations.of(encoding.failingMoves(this.moves)),
+      anyState,
+    );
+  }
+
+  /** Finds the reached states that are deadlocked. */
+  *findDeadlocks(): Pausable<void> {
+    this.deadlocks = yield* this.#deadlocksIn(this.reached);
+  }
+
+  /** Adds the deadlocks outside the constraint. As in the explicit search, an error in a step from there doesn't count. */
+  *findDeadlocksOutside(): Pausable<void> {
+    this.#ignoresErrors = true;
+    this.#learner.learnAll(this.outside);
+    const more = yield* this.#deadlocksIn(this.outside);
+    this.deadlocks = this.universe.diagrams.union(this.deadlocks, more);
+  }
+
+  /** Deadlocks as `Deadlocks` defines them, among states whose moves are known. Repairs are followed beyond the constraint. */
+  *#deadlocksIn(set: number): Pausable<number> {
+    const { diagrams, relations, encoding } = this.universe;
+    const withRole = (role: string) =>
+      this.moves.filter(({ action }) => encoding.system.roleOf(action) === role);
+    let [idle, seen] = [none, set];
+    for (let fresh = set; fresh !== none; this.#learner.learnAll(fresh)) {
+      const active = [...withRole('progress'), ...encoding.failingMoves(this.moves)];
+      const more = yield* this.#disabling(fresh, active);
+      idle = diagrams.union(idle, more);
+      fresh = diagrams.minus(relations.successors(more, relations.of(withRole('repair'))), seen);
+      seen = diagrams.union(seen, fresh);
+    }
+    return diagrams.intersection(this.#trapped(idle, withRole('repair'), seen), set);
+  }
+
+  /** Whether time stops in some state, as `timeStops` defines it. */
+  *stopsTime(): Pausable<boolean> {
+    const { diagrams, encoding } = this.universe;
+    if (!encoding.slots.isTimed) return false;
+    const withAction = (isWanted: (action: Action) => boolean) =>
+      this.moves.filter(({ action }) => isWanted(encoding.system.action(action)));
+    const waiting = diagrams.minus(this.reached, this.#withoutTimers());
+    const ticks = withAction(({ kind }) => kind === 'tick');
+    const due = yield* this.#disabling(waiting, ticks);
+    return this.#trapped(due, withAction(comesBeforeTick), this.checked) !== none;
+  }
+
+  /** The reached states in which no process waits for a tick. */
+  #withoutTimers(): number {
+    const { diagrams, encoding } = this.universe;
+    const key = diagrams.newKeys();
+    const select = (node: number, level: number): number => {
+      if (node === unit) return unit;
+      const known = diagrams.cached(key, node, 0);
+      if (known >= 0) return known;
+      const variable = encoding.variables[level]!;
+      const table = variable.kind === 'process' && encoding.slots.processes[variable.slot]!;
+      const result = diagrams.mapped(node, (value, child) => {
+        const waits = table && waitsForTick(table.local(encoding.localOf(variable, value)));
+        return waits ? none : select(child, level + 1);
+      });
+      return diagrams.store(key, node, 0, result);
+    };
+    return select(this.reached, 0);
+  }
+
+  /** The states of a set in which none of these moves is enabled. A tick that changes nothing doesn't count. */
+  *#disabling(set: number, moves: readonly SymbolicMove[]): Pausable<number> {
+    const { diagrams, relations } = this.universe;
+    const byOwner = new Map<SymbolicMove['owner'], SymbolicMove[]>();
+    for (const move of moves) getOrMake(byOwner, move.owner, () => []).push(move);
+    let left = set;
+    for (const [{ kind }, own] of byOwner) {
+      const target = kind === 'environment' ? otherState : anyState;
+      left = diagrams.minus(left, relations.sources(left, relations.of(own), target));
+      yield;
+    }
+    return left;
+  }
+
+  /**
+   * The states of a set from which these moves never lead out of it.
+   *
+   * @param all - Contains the successors of the set.
+   */
+  #trapped(set: number, moves: readonly SymbolicMove[], all: number): number {
+    const { diagrams, relations } = this.universe;
+    const leaving = relations.sources(set, relations.of(moves), diagrams.minus(all, set));
+    return diagrams.minus(set, relations.reaching(set, leaving, relations.byLevel(moves)));
+  }
+}

@@ -1,0 +1,273 @@
+import { FaultlineError } from '../../errors.ts';
+import { isLiveness, type Property } from '../../protocol/property.ts';
+import { isOutOfMemory, safetyOf, showsWitness } from '../verdict/property-kinds.ts';
+import { resultOf } from '../verdict/search-result.ts';
+import type { SearchRun } from '../verdict/search-run.ts';
+import { stoppedTime } from '../verdict/time.ts';
+import { initialStates, verifyTrace, type Trace } from '../verdict/trace.ts';
+import {
+  endsSearch,
+  type CheckProgress,
+  type PropertyResult,
+  type SearchOptions,
+  type SearchResult,
+  type SymbolicProgress,
+} from '../verdict/verdict.ts';
+import { DiagramsFull, type DiagramLimits } from './diagrams.ts';
+import { Encoding, OtherVariables } from './encoding.ts';
+import { Findings } from './findings.ts';
+import { StateSpace } from './state-space.ts';
+import { Universe, type Pausable } from './universe.ts';
+import type { Reorder } from './variables.ts';
+
+/** Changes how a symbolic search works, but never its result. For tests. */
+export interface SymbolicTuning extends Omit<DiagramLimits, 'bytesMax'> {
+  /** The number of states after which the explicit search gives way. */
+  readonly explicitStatesMax?: number | undefined;
+  readonly maySplit?: boolean | undefined;
+  readonly reorder?: Reorder | undefined;
+  readonly branchesPerSlice?: number | undefined;
+}
+
+/** The explicit search ends at either limit: both take well under a second. Its local steps are used again. */
+const explicitMax = { states: 100_000, localSteps: 10_000 };
+
+/** A property is named in the result if its function has run this often, which takes about a second. */
+const costlyRunsMin = 10_000;
+
+/** What the symbolic search has established with one choice of variables. */
+interface Attempt {
+  readonly space: StateSpace;
+  readonly findings: Findings;
+  /** The safety properties that are decided, each with its counterexample or witness. */
+  readonly decided: Map<string, Trace | undefined>;
+  isExplored: boolean;
+  timeStops: boolean;
+}
+
+/**
+ * A check that begins with the explicit search, and goes on with decision diagrams. It advances in slices.
+ *
+ * Saturation finds a shallow bug only after all states, and never if they are infinitely many. So the explicit search
+ * runs first. If it ends within a moment, its result is the answer: see {@link isExplicit}.
+ */
+export class SymbolicRun {
+  readonly #explicit: SearchRun;
+  readonly #options: SearchOptions;
+  readonly #tuning: SymbolicTuning;
+  readonly #work: Pausable<void>;
+  #attempt: Attempt | undefined;
+  #task: SymbolicProgress['task'] = 'states';
+  #property: string | undefined;
+  #ending: SearchResult['ending'] | undefined;
+
+  /** @param explicit - A search that hasn't started, without reductions or limits other than `bytesMax`. */
+  constructor(explicit: SearchRun, options: SearchOptions, tuning: SymbolicTuning = {}) {
+    this.#explicit = explicit;
+    this.#options = options;
+    this.#tuning = tuning;
+    this.#work = this.#check();
+  }
+
+  /** Whether only the explicit search has run. Then ask it for the result. */
+  get isExplicit(): boolean {
+    return this.#attempt === undefined;
+  }
+
+  /** The states, if all of them have been found. */
+  get space(): StateSpace | undefined {
+    return this.#attempt?.isExplored === true ? this.#attempt.space : undefined;
+  }
+
+  /**
+   * Works for some milliseconds. Running out of memory ends the check like a limit.
+   *
+   * @returns Whether there is more to do.
+   * @throws SpecError for an error in a chart or a property.
+   */
+  advance(): boolean {
+    try {
+      if (this.#ending === undefined && this.#work.next().done === true)
+        this.#ending ??= 'complete';
+    } catch (error) {
+      if (!(error instanceof DiagramsFull) && !isOutOfMemory(error)) throw error;
+      this.#ending = 'bytesMax';
+    }
+    return this.#ending === undefined;
+  }
+
+  /** Ends the check early, with some properties undecided. */
+  stop(ending: 'statesMax' | 'bytesMax'): void {
+    this.#ending ??= ending;
+    if (this.isExplicit) this.#explicit.stop(ending);
+  }
+
+  /** Both searches start again if a chart or a property tells merged states apart. */
+  *#check(): Pausable<void> {
+    const explicit = this.#explicit;
+    do {
+      this.#attempt = undefined;
+      if (yield* this.#searchExplicitly()) return;
+      if (explicit.restartIfRefuted()) continue;
+      const known = explicit.result().properties.filter(({ trace }) => trace !== undefined);
+      try {
+        const isStopped = yield* this.#searchSymbolically(known);
+        this.#task = 'merging';
+        yield* explicit.forms.compare();
+        if (explicit.restartIfRefuted()) continue;
+        this.#ending = isStopped ? 'stopped' : 'complete';
+      } catch (error) {
+        if (!(error instanceof FaultlineError) || !explicit.restartIfRefuted()) throw error;
+      }
+    } while (this.#ending === undefined);
+  }
+
+  /** Returns whether the explicit search has ended. */
+  *#searchExplicitly(): Pausable<boolean> {
+    const explicit = this.#explicit;
+    const { explicitStatesMax: statesMax = explicitMax.states } = this.#tuning;
+    while (explicit.advance(Math.min(statesMax, 1000))) {
+      const { search, system } = explicit;
+      const isLarge = search.store.count >= statesMax || system.localSteps > explicitMax.localSteps;
+      if (isLarge && search.ending === undefined) return false;
+      yield;
+    }
+    return true;
+  }
+
+  /** Returns whether it has stopped at a violation. */
+  *#searchSymbolically(known: readonly PropertyResult[]): Pausable<boolean> {
+    const { system } = this.#explicit;
+    const { bytesMax = Infinity } = this.#options;
+    const tuning = this.#tuning;
+    const starts = initialStates(system);
+    for (let { maySplit = true } = tuning; ;) {
+      const encoding = new Encoding(system, maySplit, tuning.reorder);
+      const universe = new Universe(encoding, { ...tuning, bytesMax });
+      const space = new StateSpace(universe, starts, tuning.branchesPerSlice);
+      const decided = new Map(known.map(({ name, trace }) => [name, trace]));
+      const findings = new Findings(space);
+      this.#attempt = { space, findings, decided, isExplored: false, timeStops: false };
+      try {
+        return yield* this.#decide(this.#attempt);
+      } catch (error) {
+        if (!(error instanceof OtherVariables)) throw error;
+        maySplit &&= error.maySplit;
+      }
+    }
+  }
+
+  *#decide(attempt: Attempt): Pausable<boolean> {
+    const { model } = this.#explicit;
+    const { space, findings, decided } = attempt;
+    this.#task = 'states';
+    yield* space.explore();
+    this.#task = 'deadlocks';
+    yield* space.findDeadlocks();
+    yield* findings.requireNoErrors();
+    if (safetyOf(model).some(([, { kind }]) => kind === 'deadlockFree')) {
+      yield* space.findDeadlocksOutside();
+    }
+    attempt.timeStops = yield* space.stopsTime();
+    attempt.isExplored = true;
+    this.#task = 'property';
+    // A counterexample matters more than a witness.
+    const properties = safetyOf(model)
+      .filter(([name]) => !decided.has(name))
+      .sort(
+        ([, one], [, other]) => Number(showsWitness(one.kind)) - Number(showsWitness(other.kind)),
+      );
+    for (const [name, property] of properties) {
+      this.#property = name;
+      const trace = yield* findings.traceAbout(name, property);
+      decided.set(name, trace);
+      if (trace !== undefined && this.#options.keepGoing !== true && endsSearch(model, name)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  progress(): CheckProgress {
+    if (this.#attempt === undefined) return this.#explicit.progress();
+    const { space } = this.#attempt;
+    const { nodeCount: nodes, bytes } = space.universe.diagrams;
+    const { system, search, forms } = this.#explicit;
+    const task = this.#task;
+    return {
+      distinct: Math.max(space.foundMin, search.store.count),
+      generated: 0,
+      frontier: 0,
+      depth: 0,
+      bytes,
+      liveness: undefined,
+      comparing: task === 'merging' ? forms.comparison : undefined,
+      symbolic: {
+        task,
+        property: task === 'property' ? this.#property : undefined,
+        nodes,
+        localSteps: system.localSteps,
+      },
+    };
+  }
+
+  /**
+   * The result of the symbolic search. If the check has not ended, the result so far.
+   *
+   * @throws FaultlineError for an error in a chart, if the check has ended before it found the trace.
+   */
+  result(): SearchResult {
+    const attempt = this.#attempt!;
+    const { space, findings, decided, isExplored } = attempt;
+    const { diagrams } = space.universe;
+    const { model, system, forms } = this.#explicit;
+    const ending = this.#ending ?? 'interrupted';
+    if (ending !== 'complete' && ending !== 'stopped') forms.finish(false);
+    const { error } = space;
+    if (error !== undefined && !forms.isRefuted) throw error;
+    const progress = this.progress();
+    // A rounded count may be too high, so a lower bound keeps only the digits that are certain.
+    const states = isExplored ? diagrams.count(space.reached) : roundedDown(progress.distinct);
+    const found = resultOf({
+      model,
+      system,
+      forms,
+      ending,
+      form: undefined,
+      search: {
+        ending: isExplored ? 'complete' : undefined,
+        constrained: diagrams.size(space.outside),
+        stuck: diagrams.size(diagrams.intersection(space.deadlocks, space.reached)),
+        depthCut: false,
+        progress: () => ({ ...progress, distinct: Number(states) }),
+      },
+      traceAbout: (name) => {
+        const trace = decided.get(name);
+        if (trace !== undefined) verifyTrace(trace);
+        return trace;
+      },
+      undecided: (name, property) => undecided(attempt, name, property),
+    });
+    const costly = [...findings.predicates]
+      .map(([property, { runs }]) => ({ property, runs }))
+      .filter(({ runs }) => runs >= costlyRunsMin)
+      .sort((one, other) => other.runs - one.runs);
+    return { ...found, symbolic: { states: String(states), nodes: diagrams.nodeCount, costly } };
+  }
+}
+
+function undecided(
+  { decided, timeStops }: Attempt,
+  name: string,
+  property: Property,
+): Pick<PropertyResult, 'why'> | undefined {
+  if (isLiveness(property)) return { why: 'the symbolic search decides no liveness properties' };
+  if (!decided.has(name)) return {};
+  return timeStops ? stoppedTime : undefined;
+}
+
+function roundedDown(count: number): bigint {
+  if (Number.isSafeInteger(count)) return BigInt(count);
+  const unit = 10n ** BigInt(Math.floor(Math.log10(count)) - 2);
+  return (BigInt(count * (1 - 1e-9)) / unit) * unit;
+}

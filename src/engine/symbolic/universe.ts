@@ -1,0 +1,40 @@
+import { Diagrams, none, unit, type DiagramLimits } from './diagrams.ts';
+import type { Encoding } from './encoding.ts';
+import { Relations } from './relation.ts';
+
+/** A computation that pauses regularly, so that its caller can report progress or abandon it. */
+export type Pausable<Result> = Generator<undefined, Result, undefined>;
+
+/** The diagrams for one choice of variables. Sets of different universes can't be combined. */
+export class Universe {
+  readonly encoding: Encoding;
+  readonly diagrams: Diagrams;
+  readonly relations: Relations;
+  readonly #key: number;
+
+  constructor(encoding: Encoding, limits: DiagramLimits) {
+    this.encoding = encoding;
+    this.diagrams = new Diagrams(limits);
+    this.relations = new Relations(this.diagrams, encoding.variables.length);
+    this.#key = this.diagrams.newKeys();
+  }
+
+  /** The states of a set with all channels emptied. This diagram is much smaller, and enough for most properties. */
+  withoutMessages(set: number, level = 0): number {
+    const { diagrams } = this;
+    if (set === none || set === unit) return set;
+    const known = diagrams.cached(this.#key, set, 0);
+    if (known >= 0) return known;
+    if (this.encoding.variables[level]!.to < 0) {
+      const kept = diagrams.mapped(set, (_, child) => this.withoutMessages(child, level + 1));
+      return diagrams.store(this.#key, set, 0, kept);
+    }
+    let below = none;
+    diagrams.forEach(set, (_, child) => {
+      below = diagrams.union(below, this.withoutMessages(child, level + 1));
+    });
+    const base = diagrams.begin();
+    diagrams.push(0, below);
+    return diagrams.store(this.#key, set, 0, diagrams.make(base));
+  }
+}

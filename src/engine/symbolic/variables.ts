@@ -1,0 +1,81 @@
+import type { StateSlots } from '../system/state-slots.ts';
+
+/** A part of the state that is one level of the diagrams. */
+export interface Variable {
+  /** Counts from 0 at the top. */
+  readonly level: number;
+  /** A `queue` is a fifo channel. A `bag` holds the messages from one sender in an inbox. */
+  readonly kind: 'process' | 'environment' | 'monitor' | 'queue' | 'bag';
+  /** The slot that contains it. */
+  readonly slot: number;
+  /** The sender and the receiver of a queue or bag; otherwise -1. */
+  readonly from: number;
+  readonly to: number;
+}
+
+type Unordered = Omit<Variable, 'level'>;
+
+/** Puts variables into another order. The order changes the size of diagrams, but never a result. */
+export type Reorder = <Item>(variables: readonly Item[]) => readonly Item[];
+
+/**
+ * The variables for the messages that have been sent so far, from the top.
+ *
+ * @param isSplit - Whether inboxes are split into bags. Otherwise, they stay in the variables of their processes.
+ */
+export function variablesOf(
+  slots: StateSlots,
+  isSplit: boolean,
+  reorder: Reorder = (variables) => variables,
+): readonly Variable[] {
+  const isFifo = slots.model.network.order === 'fifo';
+  const pairs = isSplit || isFifo ? likelyPairs(slots) : [];
+  if (isFifo) for (const [from, to] of pairs) slots.channelFrom(from, to);
+  const channels = isFifo
+    ? slots.channels.map(({ slot, from, to }): Unordered => ({ kind: 'queue', slot, from, to }))
+    : pairs.map(([from, to]): Unordered => ({ kind: 'bag', slot: to, from, to }));
+  return reorder(ordered(slots, channels)).map((variable, level) => ({ ...variable, level }));
+}
+
+/**
+ * The senders and receivers that probably communicate: if two processes do, so do all others with their roles. A search
+ * has to start again for a pair that is missing, while one too many costs little.
+ */
+function likelyPairs({ model, messageTable }: StateSlots): readonly (readonly [number, number])[] {
+  const { processes } = model;
+  const kindOf = (from: number, to: number) =>
+    from === to ? processes[from]!.role : `${processes[from]!.role} ${processes[to]!.role}`;
+  const known = new Set(messageTable.messages.map(({ from, to }) => kindOf(from, to)));
+  const indices = [...processes.keys()];
+  return indices.flatMap((from) =>
+    indices.filter((to) => known.has(kindOf(from, to))).map((to) => [from, to] as const),
+  );
+}
+
+/**
+ * Diagrams stay small if variables that depend on each other are close. So a channel lies next to the end that belongs
+ * to the larger role, such as a participant, in both directions. The hubs that these processes talk to lie at one end.
+ */
+function ordered(slots: StateSlots, channels: readonly Unordered[]): readonly Unordered[] {
+  const { processes, monitors, protocol } = slots.model;
+  const ofSlot = (kind: Variable['kind'], slot: number) => ({ kind, slot, from: -1, to: -1 });
+  const sizes = processes.map(({ role }) => processes.filter((one) => one.role === role).length);
+  const homeOf = ({ from, to }: Unordered) => (sizes[to]! > sizes[from]! ? to : from);
+  // Measured: Paxos makes 13 times fewer nodes with its monitors and hubs on top, two-phase commit 4 times more.
+  const areHubsOnTop = monitors.length > 0 && protocol.constraint === undefined;
+  const withChannels = (process: number) => {
+    const own = channels
+      .filter((channel) => homeOf(channel) === process)
+      .sort((one, other) => one.from + one.to - other.from - other.to || one.from - other.from);
+    const variable = ofSlot('process', process);
+    return areHubsOnTop ? [...own, variable] : [variable, ...own];
+  };
+  const isHub = (process: number) => sizes[process]! < Math.max(...sizes);
+  const hubs = [...processes.keys()].filter(isHub).flatMap(withChannels);
+  const others = [...processes.keys()].filter((one) => !isHub(one)).flatMap(withChannels);
+  const observers = monitors.map((_, index) => ofSlot('monitor', slots.monitorSlot(index)));
+  return [
+    ...(slots.environmentSlot < 0 ? [] : [ofSlot('environment', slots.environmentSlot)]),
+    ...(areHubsOnTop ? [...observers, ...hubs, ...others] : [...others, ...hubs, ...observers]),
+  ];
+}
