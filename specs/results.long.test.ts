@@ -7,6 +7,8 @@ it.each(
   everySpec.flatMap((protocol) =>
     Object.keys(protocol.sizes)
       .filter((size) => size !== 'tiny' && !isWithinLarge(protocol, size))
+      // It would take as long as all other sizes of Raft together. Its declaration is tested with three servers.
+      .filter((size) => `${protocol.id} ${size}` !== 'raft five')
       .map((size) => [protocol.id, size, protocol] as const),
   ),
 )('has the results in results.json: %s, size %s', (_, size, protocol) => {

@@ -256,7 +256,10 @@ const parameters = {
 };
 
 /** The processes. Each proposer has its own value and ballots. */
-export const roles = ({ proposers, acceptors, learners, ballots }: ValuesOf<typeof parameters>) => {
+export const roles = (given: ValuesOf<typeof parameters>) => {
+  const { proposers, acceptors, learners, ballots, amnesias } = given;
+  // Smaller models keep every message, as the TLA+ specification does. After amnesia, old messages matter again.
+  const dropsOld = acceptors >= 5 && amnesias === 0;
   const acceptorIds = processIds('acceptor', acceptors);
   return {
     proposer: role(proposer, {
@@ -270,14 +273,28 @@ export const roles = ({ proposers, acceptors, learners, ballots }: ValuesOf<type
       }),
       durable: ['ballot'],
       stimuli: ['propose', 'retry'],
+      obsolete: dropsOld
+        ? ({ ballot, promised }, promise, state) =>
+            promise.ballot < ballot ||
+            !state.matches('preparing') ||
+            promised.includes(promise.from)
+        : undefined,
     }),
     acceptor: role(acceptor, {
       count: acceptors,
       input: { learners: processIds('learner', learners) },
       durable: ['promised', 'accepted'],
       symmetric: true,
+      obsolete: dropsOld
+        ? ({ promised }, { type, ballot }) =>
+            type === 'prepare' ? ballot <= promised : ballot < promised
+        : undefined,
     }),
-    learner: role(learner, { count: learners, input: { acceptors: acceptorIds } }),
+    learner: role(learner, {
+      count: learners,
+      input: { acceptors: acceptorIds },
+      obsolete: dropsOld ? ({ votes }, vote) => hasAccepted(votes, vote.from, vote) : undefined,
+    }),
   };
 };
 
@@ -295,6 +312,7 @@ export const paxos = defineProtocol({
     medium: { ballots: 2, crashes: 2 },
     large: { ballots: 3 },
     amnesic: { ballots: 2, crashes: 1, amnesias: 1 },
+    five: { acceptors: 5, ballots: 2 },
   },
   roles,
   // Messages can be lost, duplicated and delayed: each one can be received now, later, repeatedly or never.

@@ -4,6 +4,7 @@ import { aliases, logs, looks } from './looks.ts';
 import { membersAtFirst, membershipsOf } from './membership.ts';
 import { monitors } from './monitors.ts';
 import { mutations } from './mutations.ts';
+import { isObsolete } from './obsolete.ts';
 import {
   rules,
   withFsync,
@@ -147,6 +148,8 @@ const waitsWhere = {
 export const roles = (given: Given) => {
   const { servers, entries, changes, joint, compacts, reads, clients, fsyncs } = given;
   const ids = processIds('server', servers);
+  // Smaller models keep every message, as the TLA+ specification does.
+  const dropsOld = servers >= 5 && !given.stale && !given.prevote && given.amnesias === 0;
   return {
     server: role(chartWith(given), {
       count: servers,
@@ -160,6 +163,7 @@ export const roles = (given: Given) => {
         ...(fsyncs !== 'at-once' && { waits: waitsWhere[fsyncs] }),
       }),
       durable: ['currentTerm', 'votedFor', 'log', 'snapshotIndex', 'fsyncIndex'],
+      obsolete: dropsOld ? isObsolete : undefined,
       stimuli: ({ index }) => {
         if (entries === 0) return [];
         const command = `v${index + 1}`;
@@ -272,6 +276,7 @@ export const raft = defineProtocol({
     answering: { candidates: 2, entries: 2, clients: true },
     fsyncing: { candidates: 2, fsyncs: 'while-sending', crashes: 1 },
     large: { candidates: 2, terms: 3, crashes: 1 },
+    five: { servers: 5, candidates: 2 },
   },
   roles,
   // Unless `once` is set, a message can be received at any time, repeatedly or never, as in TLA+.

@@ -1,4 +1,5 @@
 import { FaultlineError, requireKeys, type Keys } from '../errors.ts';
+import { ObsoleteReduction } from '../engine/verdict/obsolete-reduction.ts';
 import { SearchRun } from '../engine/verdict/search-run.ts';
 import { runInSlices, type SliceOptions } from '../engine/verdict/slices.ts';
 import type { CheckProgress, SearchOptions, SearchResult } from '../engine/verdict/verdict.ts';
@@ -159,6 +160,12 @@ export function featuresFor({ symmetry }: Pick<CheckOptions, 'symmetry'>) {
   return { ...judges, canonicalForm: symmetry === true ? symmetryReduction() : undefined };
 }
 
+/** Why these options need obsolete messages to stay in flight, if they do. */
+function keepsObsolete({ ignored, symbolic }: AsyncCheckOptions): string | undefined {
+  if (ignored === 'error') return 'ignored messages are errors';
+  return symbolic === true ? "a symbolic search can't drop them" : undefined;
+}
+
 /** A check that advances in slices. It connects the search with the features, which don't know each other. */
 export class CheckRun extends SearchRun {
   readonly #options: CheckOptions;
@@ -174,7 +181,8 @@ export class CheckRun extends SearchRun {
       // Some steps of a machine take milliseconds, and it has to stop in time.
       batchMin: 'isOutOfTime' in options ? 1 : undefined,
     };
-    super(model, { ...options, ...limits }, featuresFor(options));
+    const obsolete = new ObsoleteReduction(model, keepsObsolete(options));
+    super(model, { ...options, ...limits }, { ...featuresFor(options), obsolete });
     this.#options = options;
   }
 
@@ -204,7 +212,9 @@ export class CheckRun extends SearchRun {
     // With symmetry, the premise of a property may hold only in a state that is not stored.
     if (this.#options.symmetry === true) return { complete: false, items: [] };
     const { system, search } = this;
-    const complete = isExplored && !search.depthCut && search.constrained === 0;
+    // A transition that only obsolete messages take is missing in the search.
+    const isWhole = system.stateSlots.obsolete?.isAnyTaken !== true;
+    const complete = isWhole && isExplored && !search.depthCut && search.constrained === 0;
     let currentState = 0;
     const onState = (state: number) => {
       currentState = state;

@@ -16,6 +16,7 @@ import {
   processIds,
   type ActorAnswers,
   type AwaitedBy,
+  type IsObsolete,
   type ProcessId,
   type ProcessInfo,
   type Role,
@@ -46,6 +47,7 @@ export interface ProcessDeclaration {
   readonly durable: readonly string[];
   /** The processes that each timer waits for, by timer name. */
   readonly awaits: Readonly<Record<string, AwaitedBy>>;
+  readonly obsolete?: IsObsolete | undefined;
   /**
    * Whether the process is a machine that is checked on its own. What it emits reaches no process, and the search
    * records the errors that it throws and goes on without these steps. Otherwise, an error ends the search.
@@ -302,6 +304,7 @@ function processesOf(name: string, role: Role, mutation: Mutation<RoleRecord> | 
       ...(role.actors && { actors: role.actors }),
       durable: role.durable,
       awaits: role.awaits,
+      ...(role.obsolete && { obsolete: role.obsolete }),
     };
   });
 }

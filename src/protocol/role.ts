@@ -62,6 +62,26 @@ type AwaitsOf<Chart> = Chart extends AnyStateMachine
   ? Readonly<Record<string, AwaitedBy<ContextOf<Chart>>>>
   : never;
 
+/** Whether a message has no effect on a process with this context and in this state, now or later. */
+export type IsObsolete<
+  Context = Readonly<Record<string, unknown>>,
+  Message = { readonly type: string },
+  Chart extends AnyStateMachine = AnyStateMachine,
+> = (
+  context: Context,
+  message: Message,
+  state: { matches(state: StateOf<Chart>): boolean; hasTag(tag: TagOf<Chart>): boolean },
+) => boolean;
+
+type ObsoleteOf<Chart> = Chart extends AnyStateMachine
+  ? IsObsolete<ContextOf<Chart>, MessageAmong<EventFromLogic<Chart>>, Chart>
+  : never;
+
+/** The events that have a sender. If a chart's types don't say which have one, any can. */
+type MessageAmong<Event> = [Extract<Event, { readonly from: ProcessId }>] extends [never]
+  ? Event & { readonly from: ProcessId }
+  : Extract<Event, { readonly from: ProcessId }>;
+
 /**
  * What an actor that a chart invokes can answer. Each answer is a step of its own, at any moment while the
  * actor runs.
@@ -151,6 +171,12 @@ export interface RoleOptions<Chart extends AnyStateMachine, Count extends number
    * them. Checks with `symmetry` rely on this, and fail if it is false.
    */
   readonly symmetric?: boolean;
+  /**
+   * Which messages no longer matter to a process: `(context, message) => message.ballot < context.promised`. A check drops
+   * them, which can leave far fewer states. It fails if one would change or send anything, now or later, also after a
+   * restart, or if a property reads messages of its type.
+   */
+  readonly obsolete?: ObsoleteOf<Chart> | undefined;
 }
 
 /** A chart with the number of its processes and their inputs. Made by {@link role}. */
@@ -167,6 +193,7 @@ export interface Role<
   readonly durable: readonly string[];
   readonly awaits: Readonly<Record<string, AwaitedBy>>;
   readonly symmetric: boolean;
+  readonly obsolete?: IsObsolete | undefined;
 }
 
 /** The roles of a protocol by name. */
@@ -216,6 +243,7 @@ interface GivenToAny {
   readonly stimuli?: Given<readonly ({ readonly type: string } | string)[]>;
   readonly actors?: Readonly<Record<string, ActorAnswers>>;
   readonly awaits?: Readonly<Record<string, AwaitedBy>>;
+  readonly obsolete?: IsObsolete;
 }
 
 const optionKeys: Keys<RoleOptions<never, undefined>> = {
@@ -227,6 +255,7 @@ const optionKeys: Keys<RoleOptions<never, undefined>> = {
   actors: true,
   awaits: true,
   symmetric: true,
+  obsolete: true,
 };
 
 /**
@@ -245,7 +274,23 @@ export function role<Chart extends AnyStateMachine, Count extends number | undef
   requireKind(`"durable" of the chart "${chart.id}"`, durable, list, Array.isArray(durable));
   // A chart with durable data reads `input.recovered` on its first start as well.
   const none = durable.length === 0 ? undefined : {};
-  const { input = none, inputs, stimuli = [], actors, awaits = {} } = options as GivenToAny;
+  const {
+    input = none,
+    inputs,
+    stimuli = [],
+    actors,
+    awaits = {},
+    obsolete,
+  } = options as GivenToAny;
+  if (obsolete !== undefined) {
+    const example = 'a function, obsolete: (context, message) => message.term < context.term';
+    requireKind(
+      `"obsolete" of the chart "${chart.id}"`,
+      obsolete,
+      example,
+      typeof obsolete === 'function',
+    );
+  }
   return {
     kind: 'role',
     chart,
@@ -261,6 +306,7 @@ export function role<Chart extends AnyStateMachine, Count extends number | undef
     durable,
     awaits,
     symmetric,
+    ...(obsolete && { obsolete }),
   };
 }
 

@@ -1,6 +1,7 @@
 import type { Ending } from '../../engine/explore/breadth-first.ts';
 import type { Check } from '../../engine/explore/checks.ts';
 import type { ShardLink } from './shard-notes.ts';
+import { ObsoleteReduction } from '../../engine/verdict/obsolete-reduction.ts';
 import { SearchRun } from '../../engine/verdict/search-run.ts';
 import { trapStatesMax } from '../../engine/verdict/time.ts';
 import { ShardSearch, type PathFound } from './shard-search.ts';
@@ -70,7 +71,9 @@ class ClusterRun {
   constructor(model: Model, options: ClusterOptions) {
     this.#model = model;
     this.#options = options;
-    this.#features = featuresFor(options);
+    // Each process would judge by its own states whether dropping them matters.
+    const obsolete = new ObsoleteReduction(model, "a search of several processes can't drop them");
+    this.#features = { ...featuresFor(options), obsolete };
     this.#merging = Merging.ofData(options.compareAll);
   }
 
@@ -144,6 +147,7 @@ class ClusterRun {
       model: this.#model,
       system: this.#system,
       form: this.#form,
+      obsolete: this.#features.obsolete,
       search: this.#search,
       forms: new MergedForms(stateSlots),
       ending,

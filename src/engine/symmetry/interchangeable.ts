@@ -6,6 +6,7 @@ import { queuesIn, renamed, type ProcessNames } from './permutation.ts';
 import type { Trigger } from '../statechart/trigger.ts';
 import { labelOf, type EventData } from '../system/action.ts';
 import type { HeardStep } from '../system/monitor-table.ts';
+import type { DroppedAt, MessageAt } from '../system/obsolete-messages.ts';
 import type { TabledStep } from '../system/process-table.ts';
 import type { StateSlots } from '../system/state-slots.ts';
 import type { Exchange, Exchanges } from './process-exchange.ts';
@@ -37,6 +38,9 @@ export class Interchangeability {
   /** The steps that were stored and not compared yet. */
   readonly #taken: ProcessStep[] = [];
   readonly #heard: MonitorStep[] = [];
+  /** The same for the answers about obsolete messages, and for the local states in which they were verified. */
+  readonly #answered: MessageAt[] = [];
+  readonly #followed: DroppedAt[] = [];
 
   /** @throws FaultlineError `FL404` if the model treats some interchangeable processes differently. */
   constructor(stateSlots: StateSlots, exchanges: Exchanges) {
@@ -66,6 +70,10 @@ export class Interchangeability {
     for (const [monitor, table] of monitors.entries()) {
       table.onStep = (step) => this.#heard.push({ monitor, ...step });
     }
+    if (stateSlots.obsolete !== undefined) {
+      stateSlots.obsolete.onAnswer = (asked) => this.#answered.push(asked);
+      stateSlots.obsolete.onFollow = (reached) => this.#followed.push(reached);
+    }
     // The shapes with a name treat all processes alike.
     if (model.faults.partition?.shapes?.some((shape) => typeof shape !== 'string') !== true) return;
     for (const exchange of this.#exchanges) {
@@ -75,6 +83,7 @@ export class Interchangeability {
 
   /** Compares the steps stored since the last call. @throws FaultlineError `FL404` for one that distinguishes processes. */
   verify(): void {
+    this.#verifyObsolete();
     // The lists grow during the loops.
     for (const step of this.#taken) {
       for (const exchange of this.#exchanges) this.#compare(step, exchange);
@@ -84,6 +93,30 @@ export class Interchangeability {
       for (const exchange of this.#exchanges) this.#compareHeard(step, exchange);
     }
     this.#heard.length = 0;
+  }
+
+  #verifyObsolete(): void {
+    for (const asked of this.#answered) {
+      for (const exchange of this.#exchanges) this.#compareObsolete(asked, exchange);
+    }
+    this.#answered.length = 0;
+    // A representative can have another process in the place of the receiver, so a dropped message follows that one, too.
+    for (const earlier of this.#followed) {
+      const after = { earlier, action: undefined };
+      const images = this.#exchanges.map((exchange) => ({ ...exchange.messageAt(earlier), after }));
+      this.#stateSlots.obsolete!.follow(images);
+    }
+    this.#followed.length = 0;
+  }
+
+  #compareObsolete(own: MessageAt, exchange: Exchange): void {
+    const { obsolete, processes, messageTable } = this.#stateSlots;
+    if (obsolete!.drops(own) === obsolete!.drops(exchange.messageAt(own))) return;
+    const { role } = processes[own.process]!.declaration;
+    const { type } = messageTable.message(own.message).event;
+    throw notInterchangeable(
+      `"obsolete" of the role "${role}" gives another answer for "${type}" when the processes are exchanged`,
+    );
   }
 
   #compare(own: ProcessStep, exchange: Exchange): void {

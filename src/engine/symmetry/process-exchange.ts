@@ -5,6 +5,7 @@ import type { ProcessDeclaration } from '../../protocol/model.ts';
 import { emptyDisk } from '../../protocol/role.ts';
 import { withData } from '../statechart/actor-step.ts';
 import type { LocalState } from '../statechart/local-state.ts';
+import type { MessageAt } from '../system/obsolete-messages.ts';
 import type { ChannelSlot, StateSlots } from '../system/state-slots.ts';
 
 /**
@@ -103,6 +104,15 @@ export class Exchange {
   message(message: number): number {
     const { messageTable } = this.#stateSlots;
     return messageTable.messageOf(this.#item(messageTable.itemOf(message)));
+  }
+
+  /** The image of a message and of a local state of its receiver. */
+  messageAt({ process, local, message }: MessageAt): MessageAt {
+    return {
+      process: this.permutation.places[process]!,
+      local: this.local(process, local),
+      message: this.message(message),
+    };
   }
 
   #item(item: number): number {

@@ -60,7 +60,8 @@ export class PairMoves {
   #addMoves(found: Move[], index: number, pair: Pair, item: number): void {
     // Only one value has this local state and the empty inbox. A process without messages has no other values.
     if (pair.inbox === 0) {
-      for (const move of this.#find(index, pair, item)) found.push(move);
+      for (const move of this.#find(index, pair, item))
+        found.push(this.#reduced(index, pair, move));
       return;
     }
     const ofProcess = this.#known[index] as Map<number, readonly LocalMove[]>[];
@@ -68,7 +69,7 @@ export class PairMoves {
     const known = ofLocal.get(item);
     if (known === undefined) {
       const moves = this.#find(index, pair, item);
-      for (const move of moves) found.push(move);
+      for (const move of moves) found.push(this.#reduced(index, pair, move));
       // An accurate timeout depends on the messages in the inbox.
       const { time, network } = this.#stateSlots.model;
       const isOfMany = item === noItem || network.delivery === 'keeps';
@@ -81,8 +82,17 @@ export class PairMoves {
     }
     for (const { next, inbox, action, effects } of known) {
       const after = inbox === 'stays' ? pair.inbox : this.#inboxAfter(inbox, pair.inbox, item);
-      found.push({ own: this.#stateSlots.pairValue(index, next, after), action, effects });
+      found.push({ own: this.#stateSlots.reducedValue(index, next, after), action, effects });
     }
+  }
+
+  /** The move without the messages that it makes obsolete, if they are dropped. */
+  #reduced(index: number, before: Pair, move: Move): Move {
+    const { obsolete } = this.#stateSlots;
+    if (obsolete === undefined) return move;
+    const { local, inbox } = this.#stateSlots.pair(index, move.own);
+    obsolete.noteChange(index, before.local, local, move.action);
+    return { ...move, own: this.#stateSlots.reducedValue(index, local, inbox) };
   }
 
   #find(index: number, pair: Pair, item: number): readonly Move[] {

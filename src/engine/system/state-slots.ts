@@ -25,6 +25,7 @@ import { getOrMake, Merging } from './merging.ts';
 import { Channel, Inboxes, MessageTable } from './network.ts';
 import { absent, PairMap } from '../explore/pair-map.ts';
 import { MonitorTable } from './monitor-table.ts';
+import { ObsoleteMessages } from './obsolete-messages.ts';
 import { ProcessTable } from './process-table.ts';
 import { PropertyValues } from './property-values.ts';
 import {
@@ -123,6 +124,8 @@ export class StateSlots {
   /** The inboxes of all processes. A fifo network does not use them. */
   readonly inboxes: Inboxes;
   readonly channels: ChannelSlot[] = [];
+  /** Drops the messages that roles declare obsolete. Undefined if they stay in flight. */
+  readonly obsolete: ObsoleteMessages | undefined;
   /** Creates the run of moves that delivers an item to a process slot value. `Moves` sets it. */
   deliveryRun: (item: number, pair: number, slot: ChannelSlot) => number = () => -1;
 
@@ -135,8 +138,14 @@ export class StateSlots {
   /**
    * @param merging - Decides which states and messages are merged. Default: only those that
    * nothing can distinguish.
+   * @param dropsObsolete - See `ObsoleteReduction` for when this is right.
    */
-  constructor(model: Model, recheck?: RecheckOptions, merging = Merging.none) {
+  constructor(
+    model: Model,
+    recheck?: RecheckOptions,
+    merging = Merging.none,
+    dropsObsolete = false,
+  ) {
     const { network, faults, time } = model;
     this.model = model;
     this.merging = merging;
@@ -161,6 +170,7 @@ export class StateSlots {
       mayPart && faults.partition ? partitionsOf(faults.partition, model.processes) : [];
     this.faults = new FaultBudgets(model);
     this.inboxes = new Inboxes(network.order === 'set', this.messageTable);
+    this.obsolete = dropsObsolete ? new ObsoleteMessages(this) : undefined;
     this.#pairs = model.processes.map(() => new PairValues());
     model.processes.forEach(() => this.tables.addSlot(false));
     this.environmentSlot = this.faults.isNeeded || this.isTimed ? this.tables.addSlot(false) : -1;
@@ -190,6 +200,11 @@ export class StateSlots {
     const value = (this.#pairs[process] as PairValues).valueOf(local, inbox);
     this.tables.require(process, value);
     return value;
+  }
+
+  /** Like {@link pairValue}, but without the obsolete messages, if they are dropped. */
+  reducedValue(process: number, local: number, inbox: number): number {
+    return this.pairValue(process, local, this.obsolete?.without(process, local, inbox) ?? inbox);
   }
 
   /** The items in a slot with this value: those of a process's inbox or of a channel. */
@@ -276,8 +291,21 @@ export class StateSlots {
     return getOrMake(this.#effects, `${slot} ${words}`, () => ({
       parts,
       slot,
-      operator: this.tables.addOperator(slot, apply),
+      operator: this.tables.addOperator(slot, this.#reducing(slot, apply)),
     }));
+  }
+
+  /** Lets an operator on a process drop obsolete messages, and report the local states that it leads to. */
+  #reducing(slot: number, apply: Operator): Operator {
+    const { obsolete } = this;
+    if (obsolete === undefined || slot >= this.processes.length) return apply;
+    return (value) => {
+      const result = apply(value);
+      if (result < 0) return result;
+      const { local, inbox } = this.pair(slot, result);
+      obsolete.noteChange(slot, this.pair(slot, value).local, local);
+      return this.reducedValue(slot, local, inbox);
+    };
   }
 
   /** The effect that removes the head of a channel. */
@@ -343,7 +371,7 @@ export class StateSlots {
       this.#dropsAcross && table.local(local).blockedSenders.includes(from);
     const add = (value: number) => {
       const { local, inbox } = this.pair(to, value);
-      return isDropped(local) ? value : this.pairValue(to, local, this.inboxes.add(inbox, item));
+      return isDropped(local) ? value : this.reducedValue(to, local, this.inboxes.add(inbox, item));
     };
     if (this.#dropsAcross && this.partitions.length > 0) return this.effect(`add ${item}`, to, add);
     const apply = (bag: number) => this.inboxes.add(bag, item);

@@ -48,9 +48,10 @@ export class System {
    * @param merging - Decides which states and messages are merged. For a search of all states, pass
    * `Merging.ofData()` and check its claim with `MergedForms`. Default: only states and messages that
    * nothing can distinguish are merged.
+   * @param dropsObsolete - Whether to drop the messages that roles declare obsolete: see `ObsoleteReduction`.
    */
-  constructor(model: Model, recheck?: RecheckOptions, merging?: Merging) {
-    this.stateSlots = new StateSlots(model, recheck, merging);
+  constructor(model: Model, recheck?: RecheckOptions, merging?: Merging, dropsObsolete?: boolean) {
+    this.stateSlots = new StateSlots(model, recheck, merging, dropsObsolete);
     this.moves = new Moves(this.stateSlots);
     this.memory = this.stateSlots.tables.memory;
     this.#state = this.memory.allocate(0);

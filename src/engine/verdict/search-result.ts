@@ -7,6 +7,7 @@ import type { MergedForms } from '../system/merged-forms.ts';
 import { compileStatePredicate } from '../system/predicate.ts';
 import type { Merging } from '../system/merging.ts';
 import { System } from '../system/system.ts';
+import type { ObsoleteReduction } from './obsolete-reduction.ts';
 import { checkOf, safetyOf, type Judges } from './property-kinds.ts';
 import { verifyTrace, type Trace } from './trace.ts';
 import {
@@ -26,6 +27,8 @@ import {
 export interface Features extends Judges {
   /** Merges equivalent states. By default, every state is stored as it is. */
   readonly canonicalForm?: ((system: System) => CanonicalForm) | undefined;
+  /** Decides whether obsolete messages are dropped. By default, they stay in flight. */
+  readonly obsolete?: ObsoleteReduction | undefined;
 }
 
 /** A system that writes one representative for all states that are equivalent. */
@@ -66,7 +69,8 @@ export function prepareSearch(
   features: Features,
   merging?: Merging,
 ) {
-  const system = new System(model, undefined, merging);
+  const { obsolete } = features;
+  const system = new System(model, undefined, merging, obsolete?.isOn);
   const form = features.canonicalForm?.(system);
   const { constraint } = model.protocol;
   const makeInside = constraint && (() => compileStatePredicate(system, 'constraint', constraint));
@@ -74,7 +78,7 @@ export function prepareSearch(
   const properties = safetyOf(model);
   const search = {
     system: form ?? system,
-    checks: properties.map((entry) => {
+    checks: [...properties, ...(obsolete?.conditions ?? [])].map((entry) => {
       const make = () => checkOf(system, entry, features);
       return form?.everywhere(entry[0], make) ?? make();
     }),
@@ -87,7 +91,8 @@ export function prepareSearch(
     constraint: inside ?? (makeInside && form?.constraint(makeInside)),
     constraintQuestions: inside?.tree,
     stopAfter: ({ check }: { readonly check: number }) =>
-      options.keepGoing !== true && endsSearch(model, properties[check]![0]),
+      check >= properties.length ||
+      (options.keepGoing !== true && endsSearch(model, properties[check]![0])),
   };
   return { system, form, search };
 }
@@ -97,6 +102,7 @@ export interface SearchedModel {
   readonly model: Model;
   readonly system: System;
   readonly form: CanonicalForm | undefined;
+  readonly obsolete?: ObsoleteReduction | undefined;
   readonly search: {
     readonly ending: Ending | undefined;
     readonly constrained: number;
@@ -129,6 +135,7 @@ export function resultOf(searched: SearchedModel): SearchResult {
   const properties = Object.entries(model.properties).map(([name, property]) =>
     propertyResult(name, property, searched, coverage),
   );
+  const obsolete = searched.obsolete?.useIn(system);
   return {
     model,
     verdict: overallVerdict(properties, coverage, declaredOf(model)),
@@ -146,6 +153,7 @@ export function resultOf(searched: SearchedModel): SearchResult {
     merging: forms.comparison,
     search: 'breadth-first',
     symmetry: form?.permutationCount ?? 1,
+    ...(obsolete && { obsolete }),
     traces: 'shortest',
     ending,
     isExplored: coverage.complete,

@@ -9,6 +9,7 @@ import { Merging } from '../system/merging.ts';
 import type { System } from '../system/system.ts';
 import { modelParts, requireSameModel, type CheckSnapshot, type SavedCheck } from './checkpoint.ts';
 import { LivenessCheck } from './liveness.ts';
+import type { ObsoleteReduction } from './obsolete-reduction.ts';
 import { compileLiveness, isOutOfMemory, safetyOf } from './property-kinds.ts';
 import {
   prepareSearch,
@@ -19,6 +20,7 @@ import {
 } from './search-result.ts';
 import { stoppedTime, timeStops } from './time.ts';
 import { storedPath, SpecError, traceAlong, verifyTrace, type Trace } from './trace.ts';
+import { TracesWithObsolete } from './trace-with-obsolete.ts';
 import type { CheckProgress, PropertyResult, SearchOptions, SearchResult } from './verdict.ts';
 
 /** The codes of the errors that a property can throw in a state. */
@@ -36,6 +38,10 @@ interface Search {
   readonly liveness: LivenessCheck;
   /** The forms that the search has merged. */
   readonly forms: MergedForms;
+  /** Puts obsolete messages back into traces, if the search drops them. */
+  readonly traces: TracesWithObsolete | undefined;
+  /** The properties whose trace is known to be one with obsolete messages, too. */
+  readonly confirmed: Set<string>;
   /** Whether time stops in a state of the complete search, once that is known. */
   timeStops?: boolean;
 }
@@ -45,13 +51,14 @@ interface Search {
  *
  * It merges states whose data is equal. Before it reports a result, it verifies that no chart or
  * property distinguishes the merged states. If one does, the check restarts, with a new `system`
- * and a new `search`.
+ * and a new `search`. It also restarts if dropping obsolete messages turns out to matter.
  */
 export class SearchRun {
   readonly model: Model;
   readonly #options: SearchOptions;
   readonly #features: Features;
   readonly #merging: Merging;
+  readonly #obsolete: ObsoleteReduction | undefined;
   /** The names of the properties that the search itself decides, in the order of its checks. */
   readonly #names: readonly string[];
   #ending: SearchResult['ending'] | undefined;
@@ -74,6 +81,7 @@ export class SearchRun {
     this.#options = options;
     this.#features = features;
     this.#merging = Merging.ofData(options.compareAll);
+    this.#obsolete = features.obsolete;
     this.#names = safetyOf(model).map(([name]) => name);
     if (options.checkpoint !== undefined) {
       if (features.canonicalForm !== undefined) {
@@ -136,7 +144,9 @@ export class SearchRun {
     );
     const liveness = new LivenessCheck(system, search, new Map(compiled));
     const forms = new MergedForms(system.stateSlots);
-    return { system, search, form, checks: prepared.search.checks, liveness, forms };
+    const traces = system.stateSlots.obsolete && new TracesWithObsolete(system, this.#features);
+    const { checks } = prepared.search;
+    return { system, search, form, checks, liveness, forms, traces, confirmed: new Set() };
   }
 
   /**
@@ -155,11 +165,12 @@ export class SearchRun {
       this.#isComparing = false;
       if (!isOutOfMemory(error)) {
         // The error may occur only because distinguishable states were merged.
-        if (this.restartIfRefuted()) return true;
+        if (this.restartIfRefuted() || this.#restartIfDroppingMatters()) return true;
         throw hasState ? this.#withTrace(error) : error;
       }
       this.#ending = 'bytesMax';
     }
+    if (this.#restartIfDroppingMatters()) return true;
     return this.#ending === undefined || this.#isComparing;
   }
 
@@ -230,12 +241,51 @@ export class SearchRun {
   #restartIfMergeFailed(): boolean {
     const { form, forms } = this.#current;
     if (form?.isMistaken !== true && !forms.isRefuted) return false;
+    this.#restart();
+    return true;
+  }
+
+  /**
+   * Restarts the check with all messages if the search so far may have another result without the obsolete ones.
+   *
+   * @throws FaultlineError `FL409` for a wrong declaration.
+   */
+  #restartIfDroppingMatters(): boolean {
+    const { system, search, traces } = this.#current;
+    if (traces === undefined) return false;
+    const objection =
+      this.#obsolete!.objection(system, search.findings) ?? this.#unconfirmed(traces);
+    if (objection === undefined) return false;
+    // It may only be due to merged states.
+    if (this.restartIfRefuted()) return true;
+    if (typeof objection !== 'string') throw objection;
+    this.#obsolete!.keep(objection);
+    this.#restart();
+    return true;
+  }
+
+  /** The reason to keep all messages if they end a deadlock or a cycle that the search has found. */
+  #unconfirmed(traces: TracesWithObsolete): string | undefined {
+    const { confirmed } = this.#current;
+    for (const [name, property] of Object.entries(this.model.properties)) {
+      if (confirmed.has(name) || !(isLiveness(property) || property.kind === 'deadlockFree'))
+        continue;
+      const trace = this.#foundAbout(name, property);
+      if (trace === undefined) continue;
+      if (traces.about(name, property, trace) === undefined)
+        return `the property "${name}" depends on them`;
+      confirmed.add(name);
+    }
+    return undefined;
+  }
+
+  #restart(): void {
+    this.#isComparing = false;
     this.#ending = undefined;
     this.close();
     this.#isFirstSearch = false;
     this.#current = this.#newSearch();
     this.#work = this.#decide();
-    return true;
   }
 
   /**
@@ -265,9 +315,14 @@ export class SearchRun {
   /** The result. If the check has not ended, the result so far. */
   result(): SearchResult {
     const { liveness } = this.#current;
+    const cutOff = [...liveness.cutOff].map(([name, { trace, ...rest }]) => {
+      return [name, { ...rest, trace: trace && this.#withObsolete(trace) }] as const;
+    });
     const found = resultOf({
       ...this.#current,
       model: this.model,
+      obsolete: this.#obsolete,
+      liveness: { cutOff: new Map(cutOff) },
       ending: (this.#isComparing ? undefined : this.#ending) ?? 'interrupted',
       traceAbout: (name, property) => this.#traceAbout(name, property),
       undecided: (name, property) => this.#undecided(name, property),
@@ -293,14 +348,20 @@ export class SearchRun {
   }
 
   #traceAbout(name: string, property: Property): Trace | undefined {
+    const found = this.#foundAbout(name, property);
+    const trace = found && (this.#current.traces?.about(name, property, found) ?? found);
+    if (trace !== undefined) verifyTrace(trace);
+    return trace;
+  }
+
+  /** The trace about a property in the system that is searched. */
+  #foundAbout(name: string, property: Property): Trace | undefined {
     const { search, checks, liveness } = this.#current;
     const index = this.#names.indexOf(name);
     const finding = search.findings.find(({ check }) => check === index);
-    const trace = isLiveness(property)
+    return isLiveness(property)
       ? liveness.decided.get(name)
       : finding && this.#traceTo(finding, checks[index]);
-    if (trace !== undefined) verifyTrace(trace);
-    return trace;
   }
 
   /** The trace to a finding. */
@@ -315,14 +376,22 @@ export class SearchRun {
   #withTrace(error: unknown): unknown {
     if (!(error instanceof FaultlineError) || error instanceof SpecError) return error;
     const { search, liveness } = this.#current;
-    if (search.ending === undefined) return new SpecError(error, this.#traceTo(search.current));
+    if (search.ending === undefined) return this.#errorAt(error, search.current);
     return this.withTraceToState(error, liveness.currentState);
   }
 
   /** Adds the trace to the stored state in which a property threw this error. @internal */
   withTraceToState(error: unknown, from: number): unknown {
     if (!(error instanceof FaultlineError) || !propertyErrorCodes.has(error.code)) return error;
-    return new SpecError(error, this.#traceTo({ from, slots: undefined }));
+    return this.#errorAt(error, { from, slots: undefined });
+  }
+
+  #errorAt(error: FaultlineError, finding: Omit<Finding, 'check'>): SpecError {
+    return new SpecError(error, this.#withObsolete(this.#traceTo(finding)));
+  }
+
+  #withObsolete(trace: Trace): Trace {
+    return this.#current.traces?.along(trace) ?? trace;
   }
 }
 

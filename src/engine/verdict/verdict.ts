@@ -5,6 +5,7 @@ import type { Model } from '../../protocol/model.ts';
 import type { Property, PropertyKind } from '../../protocol/property.ts';
 import type { Comparison } from '../system/merging.ts';
 import type { Checkpoint } from './checkpoint.ts';
+import type { ObsoleteUse } from './obsolete-reduction.ts';
 import { showsWitness } from './property-kinds.ts';
 import type { Trace } from './trace.ts';
 
@@ -206,6 +207,8 @@ export interface SearchResult {
   readonly search: SearchOrder;
   /** The number of permutations that symmetry reduction used, or 1 without symmetry. */
   readonly symmetry: number;
+  /** Whether obsolete messages were dropped. Present only if a role declares some. */
+  readonly obsolete?: ObsoleteUse;
   /**
    * `shortest`: no other path to a violation or witness has fewer steps. Checks no longer report the other values.
    */

@@ -81,7 +81,7 @@ const checkFields = [
 
 /** What a check established, as one JSON object. */
 export interface CheckJson
-  extends Checked, Pick<CheckResult, (typeof checkFields)[number] | 'machine'> {
+  extends Checked, Pick<CheckResult, (typeof checkFields)[number] | 'obsolete' | 'machine'> {
   /** When timers fire. */
   readonly time: Time;
   readonly properties: readonly CheckJsonProperty[];
@@ -104,6 +104,7 @@ export function checkJson(result: CheckResult, about: AboutCheck): CheckJson {
     ...checkedJson(model, about),
     time: model.time,
     ...picked(result, checkFields),
+    ...(result.obsolete !== undefined && { obsolete: result.obsolete }),
     properties: result.properties.map((property) => propertyJson(property, about.spec)),
     coverage: isTold(result) ? result.coverage : null,
     ...(result.machine !== undefined && { machine: result.machine }),

@@ -192,6 +192,7 @@ function countLines(result: CheckResult, { columns, palette, seconds }: CheckTex
   const failures = failuresText(result);
   const ignored = ignoredText(result);
   const order = searchText(result);
+  const obsolete = obsoleteText(result);
   return [
     ...hangItems('', [counts, cost], columns),
     ...wrap(text, columns).map((line) => palette[tint](line)),
@@ -201,6 +202,7 @@ function countLines(result: CheckResult, { columns, palette, seconds }: CheckTex
     ...(failures === undefined ? [] : wrap(failures, columns).map(palette.dim)),
     ...(ignored === undefined ? [] : wrap(ignored, columns).map(palette.dim)),
     ...(order === undefined ? [] : wrap(order, columns).map(palette.dim)),
+    ...(obsolete === undefined ? [] : wrap(obsolete, columns).map(palette.dim)),
   ];
 }
 
@@ -282,6 +284,16 @@ export function searchText(result: CheckResult): string | undefined {
   return onOneLine(
     `The search used symmetry: it merged states that differ only by one of ${grouped(symmetry)} permutations of symmetric processes${left}.`,
   );
+}
+
+/** What the search did with the messages that roles declare obsolete. Undefined if none does. */
+function obsoleteText({ obsolete }: CheckResult): string | undefined {
+  if (obsolete === undefined) return undefined;
+  if (obsolete.kind === 'kept') {
+    return onOneLine(`The search kept obsolete messages in flight: ${obsolete.because}.`);
+  }
+  if (obsolete.messages === 0) return 'No message became obsolete.';
+  return `The search dropped obsolete messages (${grouped(obsolete.messages)} different), and verified that they have no effect.`;
 }
 
 /**

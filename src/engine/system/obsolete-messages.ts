@@ -1,0 +1,182 @@
+import { FaultlineError } from '../../errors.ts';
+import { absent, PairMap } from '../explore/pair-map.ts';
+import { eventText } from './action.ts';
+import type { NumberedStep, ProcessTable } from './process-table.ts';
+import type { StateSlots } from './state-slots.ts';
+
+type Context = Readonly<Record<string, unknown>>;
+
+/** A message and a local state of its receiver, both by number. */
+export interface MessageAt {
+  readonly process: number;
+  readonly local: number;
+  readonly message: number;
+}
+
+/** A local state in which a message that was dropped could still be in flight. */
+export interface DroppedAt extends MessageAt {
+  /** The local state before, and the number of the action from there. Undefined where the message was dropped. */
+  readonly after?: { readonly earlier: DroppedAt; readonly action: number | undefined };
+}
+
+/** What is known about the local states of one process. */
+class Receiver {
+  /** For each local state and message, 1 if the role declares it obsolete, otherwise 0. */
+  readonly declared = new PairMap();
+  /** For each local state and inbox, the inbox without obsolete messages. */
+  readonly inboxes = new PairMap();
+  /** For each local state, the next ones, each with the number of an action that leads there. */
+  readonly next: Map<number, number | undefined>[] = [];
+  /** For each local state, the messages that were dropped there or earlier. */
+  readonly dropped: Map<number, DroppedAt>[] = [];
+}
+
+/**
+ * Drops the messages that roles declare obsolete from their inboxes, and verifies the declarations.
+ *
+ * A message is dropped when it could be delivered, so dropping it is the same as a delivery without an effect. It could
+ * also stay in flight and arrive later. Therefore it follows its receiver through all local states that the search finds
+ * from there, also through crashes, and its delivery is computed in each of them.
+ *
+ * Cost: one lookup for each move of a process slot value. One local step for each local state and message dropped
+ * before it, which a search that keeps the messages would compute, too.
+ */
+export class ObsoleteMessages {
+  /** The first delivery of a dropped message that has an effect. Then the search has missed states. */
+  wrong: DroppedAt | undefined;
+  /** The dropped messages, by number, each with the first local state in which it was dropped. */
+  readonly dropped = new Map<number, MessageAt>();
+  /** Whether a chart has a transition for a dropped message, although it has no effect. */
+  isAnyTaken = false;
+  /** Called with each answer of a role's function `obsolete`. */
+  onAnswer: ((asked: MessageAt) => void) | undefined;
+  /** Called with each local state that a dropped message has followed its receiver to. */
+  onFollow: ((reached: DroppedAt) => void) | undefined;
+  readonly #stateSlots: StateSlots;
+  /** Undefined for the processes whose role declares nothing. */
+  readonly #receivers: readonly (Receiver | undefined)[];
+
+  constructor(stateSlots: StateSlots) {
+    this.#stateSlots = stateSlots;
+    this.#receivers = stateSlots.model.processes.map(({ obsolete }) => obsolete && new Receiver());
+  }
+
+  /** The inbox without the messages that are obsolete in a local state. */
+  without(process: number, local: number, inbox: number): number {
+    const receiver = this.#receivers[process];
+    if (receiver === undefined || inbox === 0) return inbox;
+    const known = receiver.inboxes.get(local, inbox);
+    if (known !== absent) return known;
+    const { inboxes } = this.#stateSlots;
+    const rest = inboxes.keep(inbox, (message) => !this.drops({ process, local, message }));
+    receiver.inboxes.set(local, inbox, rest);
+    return rest;
+  }
+
+  /**
+   * Whether a message is dropped in a local state. If so, its verification begins.
+   *
+   * @throws FaultlineError `FL409` if the role's function throws an error or doesn't return a boolean.
+   */
+  drops(asked: MessageAt): boolean {
+    const { process, local, message } = asked;
+    const { declared } = this.#receivers[process]!;
+    const known = declared.get(local, message);
+    if (known !== absent) return known === 1;
+    const isDropped = this.#canArrive(asked) && this.#isDeclared(asked);
+    declared.set(local, message, Number(isDropped));
+    if (isDropped) {
+      if (!this.dropped.has(message)) this.dropped.set(message, asked);
+      this.follow([asked]);
+    }
+    this.onAnswer?.(asked);
+    return isDropped;
+  }
+
+  /**
+   * Notes that a process can get from one local state to another.
+   *
+   * @param action - The number of the action. Undefined for a change from outside, such as a tick.
+   */
+  noteChange(process: number, from: number, to: number, action?: number): void {
+    const receiver = this.#receivers[process];
+    if (receiver === undefined || from === to) return;
+    const next = (receiver.next[from] ??= new Map());
+    if (next.has(to)) return;
+    next.set(to, action);
+    const dropped = [...(receiver.dropped[from]?.values() ?? [])];
+    this.follow(dropped.map((earlier) => ({ ...earlier, local: to, after: { earlier, action } })));
+  }
+
+  /** Verifies these deliveries, and those in all later local states. */
+  follow(open: DroppedAt[]): void {
+    // The list grows during the loop.
+    for (const earlier of open) {
+      const { process, local, message } = earlier;
+      const { dropped, next } = this.#receivers[process]!;
+      const known = (dropped[local] ??= new Map());
+      if (known.has(message) || this.wrong !== undefined) continue;
+      known.set(message, earlier);
+      this.onFollow?.(earlier);
+      if (this.hasEffect(earlier)) this.wrong = earlier;
+      for (const [later, action] of next[local] ?? []) {
+        if (dropped[later]?.has(message) === true) continue;
+        open.push({ process, local: later, message, after: { earlier, action } });
+      }
+    }
+  }
+
+  #canArrive({ process, local, message }: MessageAt): boolean {
+    const { alive, paused, blockedSenders } = this.#table(process).local(local);
+    const { from } = this.#stateSlots.messageTable.message(message);
+    return alive && !paused && !blockedSenders.includes(from);
+  }
+
+  /** Whether a message can arrive in a local state, and then changes, sends or starts anything. */
+  hasEffect(delivered: MessageAt): boolean {
+    if (!this.#canArrive(delivered)) return false;
+    const outcome = this.delivery(delivered);
+    if (outcome instanceof FaultlineError) return true;
+    const { emissions, timersStarted, actorsStarted, taken } = outcome.step;
+    this.isAnyTaken ||= taken;
+    const started = timersStarted.length + actorsStarted.length;
+    return outcome.next !== delivered.local || emissions.length + started > 0;
+  }
+
+  /** The step that delivers a message, or the error that the chart causes in it. */
+  delivery({ process, local, message }: MessageAt): NumberedStep | FaultlineError {
+    const { trigger } = this.#stateSlots.messageTable.message(message);
+    try {
+      return this.#table(process).take(local, trigger);
+    } catch (error) {
+      if (error instanceof FaultlineError) return error;
+      throw error;
+    }
+  }
+
+  #isDeclared({ process, local, message }: MessageAt): boolean {
+    const table = this.#table(process);
+    const { obsolete, role } = table.declaration;
+    const { event } = this.#stateSlots.messageTable.message(message);
+    const refuse = (what: string, cause?: unknown) =>
+      new FaultlineError(
+        'FL409',
+        `The function "obsolete" of the role "${role}" ${what} for the message ${eventText(event)}.`,
+        'let it return true or false for every message that the role receives.',
+        { cause },
+      );
+    const { snapshot } = table.local(local).state;
+    let answer: unknown;
+    try {
+      answer = obsolete!(snapshot.context as Context, event, snapshot);
+    } catch (error) {
+      throw refuse(`threw "${error instanceof Error ? error.message : String(error)}"`, error);
+    }
+    if (typeof answer === 'boolean') return answer;
+    throw refuse(`returned ${String(answer)}`);
+  }
+
+  #table(process: number): ProcessTable {
+    return this.#stateSlots.processes[process]!;
+  }
+}

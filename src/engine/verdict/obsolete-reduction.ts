@@ -1,0 +1,166 @@
+import { FaultlineError } from '../../errors.ts';
+import type { Finding } from '../explore/checks.ts';
+import { isCounted, limitOf, budgetOf, type FaultKind } from '../../protocol/faults.ts';
+import type { LtlFormula } from '../../protocol/ltl.ts';
+import type { Model } from '../../protocol/model.ts';
+import type { Property, SafetyProperty } from '../../protocol/property.ts';
+import type { View } from '../../protocol/view.ts';
+import type { System } from '../system/system.ts';
+import { safetyOf } from './property-kinds.ts';
+import { wrongDeclaration } from './wrong-obsolete.ts';
+
+/** What became of the messages that roles declare `obsolete`. */
+export type ObsoleteUse =
+  /** The search dropped them, and verified the declarations. `messages` counts the different ones. */
+  | { readonly kind: 'dropped'; readonly messages: number }
+  /** The search kept them in flight, because dropping them could change the result. */
+  | { readonly kind: 'kept'; readonly because: string };
+
+/**
+ * Decides whether the searches of a check drop obsolete messages.
+ *
+ * Dropping them leaves out only steps that deliver, lose or duplicate one, and that change nothing else. So it changes no
+ * verdict, unless a property or the model can notice these steps. Some models are known to notice them. For others it turns
+ * out during the search, which is then repeated with all messages.
+ */
+export class ObsoleteReduction {
+  readonly #model: Model;
+  readonly #isDeclared: boolean;
+  #keptBecause: string | undefined;
+
+  /** @param keptBecause - Why the caller needs all messages, if it does. */
+  constructor(model: Model, keptBecause?: string) {
+    this.#model = model;
+    this.#isDeclared = model.processes.some(({ obsolete }) => obsolete !== undefined);
+    this.#keptBecause = keptBecause ?? needsAllMessages(model);
+  }
+
+  /** Whether a new search drops obsolete messages. */
+  get isOn(): boolean {
+    return this.#isDeclared && this.#keptBecause === undefined;
+  }
+
+  /**
+   * Invariants that a search has to check after its properties: each step invariant must allow a step that changes
+   * nothing that it sees, because such steps are left out.
+   */
+  get conditions(): readonly (readonly [name: string, condition: SafetyProperty])[] {
+    if (!this.isOn) return [];
+    return safetyOf(this.#model).flatMap(([name, property]) => {
+      if (property.kind !== 'stepInvariant') return [];
+      const holds = (view: View) => {
+        try {
+          return property.holds(view, view);
+        } catch {
+          // The search with all messages reports the error if the protocol has such a step.
+          return false;
+        }
+      };
+      return [[name, { kind: 'invariant', says: property.says, holds }] as const];
+    });
+  }
+
+  /** Lets the next search keep all messages. */
+  keep(because: string): void {
+    this.#keptBecause ??= because;
+  }
+
+  /**
+   * Why a search can't be trusted so far: the reason to keep all messages, or the error in a declaration. Undefined if
+   * it can.
+   */
+  objection(system: System, findings: readonly Finding[]): string | FaultlineError | undefined {
+    const { obsolete } = system.stateSlots;
+    if (obsolete === undefined) return undefined;
+    const { mutation } = this.#model;
+    if (obsolete.wrong !== undefined) {
+      // The declaration is about the charts as they were written.
+      if (mutation !== undefined) return `they have an effect in the mutation "${mutation}"`;
+      return wrongDeclaration(system, obsolete.wrong);
+    }
+    return readsDropped(system) ?? countsFaults(system) ?? this.#brokenCondition(findings);
+  }
+
+  #brokenCondition(findings: readonly Finding[]): string | undefined {
+    const { length } = safetyOf(this.#model);
+    const found = findings.find(({ check }) => check >= length);
+    if (found === undefined) return undefined;
+    const [name] = this.conditions[found.check - length]!;
+    return `the step invariant "${name}" rejects a step that only concerns such a message`;
+  }
+
+  /** What the search of a system did. Undefined if no role declares obsolete messages. */
+  useIn({ stateSlots: { obsolete } }: System): ObsoleteUse | undefined {
+    if (obsolete !== undefined) return { kind: 'dropped', messages: obsolete.dropped.size };
+    return this.#isDeclared ? { kind: 'kept', because: this.#keptBecause! } : undefined;
+  }
+}
+
+const messageFaults: readonly FaultKind[] = ['drop', 'duplicate'];
+
+/** Whether a fault of an obsolete message would be counted. */
+function countsMessageFaults(model: Model): boolean {
+  return messageFaults.some((kind) => limitOf(budgetOf(model, kind)) > 0 && isCounted(model, kind));
+}
+
+/** Why a message without an effect on its receiver still matters in a model. Undefined if it doesn't. */
+function needsAllMessages(model: Model): string | undefined {
+  const { network, time, faults, properties } = model;
+  if (network.order === 'fifo') return 'in a "fifo" network they hold up the messages behind them';
+  if (time.delayMax !== undefined) return 'with "delayMax" time waits for them';
+  if (time.timeouts === 'accurate') return '"accurate" timeouts wait for them';
+  // These two faults can end a deadlock, so it matters whether the budget is left for them.
+  const canRescue = (['amnesia', 'drift'] as const).some((kind) => {
+    return limitOf(budgetOf(model, kind)) > 0;
+  });
+  if (faults.total !== undefined && canRescue && countsMessageFaults(model)) {
+    return 'their faults count toward the total of all faults';
+  }
+  const [name] = Object.entries(properties).find(([, property]) => countsSteps(property)) ?? [];
+  return name && `the property "${name}" counts steps with "next"`;
+}
+
+function countsSteps(property: Property): boolean {
+  const hasNext = (formula: LtlFormula): boolean => {
+    if ('operand' in formula) return formula.kind === 'next' || hasNext(formula.operand);
+    return 'left' in formula && (hasNext(formula.left) || hasNext(formula.right));
+  };
+  return property.kind === 'ltl' && hasNext(property.formula);
+}
+
+/** The error for a property or a constraint that has read messages of a type of which some were dropped. */
+function readsDropped({ stateSlots }: System): FaultlineError | undefined {
+  const { queries, obsolete, messageTable, processes } = stateSlots;
+  for (const { name, asked } of queries) {
+    for (const { subject } of asked.values()) {
+      if (subject?.kind !== 'messages') continue;
+      for (const { process, message } of obsolete!.dropped.values()) {
+        const { type } = messageTable.message(message).event;
+        if (subject.name !== undefined && subject.name !== type) continue;
+        const { role } = processes[process]!.declaration;
+        const read = subject.name === undefined ? 'all messages' : `the messages "${type}"`;
+        const other =
+          subject.name === undefined ? 'read other types with view.inFlight(type), or ' : '';
+        return new FaultlineError(
+          'FL409',
+          `${readerText(name)} reads ${read} in flight, but the role "${role}" declares some "${type}" obsolete.`,
+          `${other}let "obsolete" return false for the messages that it reads.`,
+        );
+      }
+    }
+  }
+  return undefined;
+}
+
+function readerText(name: string): string {
+  return name === 'constraint' ? 'The constraint' : `The property "${name}"`;
+}
+
+/** The reason to keep all messages if a property or a constraint could see that one was lost or duplicated. */
+function countsFaults({
+  stateSlots: { model, queries, environmentSlot },
+}: System): string | undefined {
+  if (!countsMessageFaults(model)) return undefined;
+  const reader = queries.find(({ asked }) => asked.has(`${environmentSlot} faults`));
+  return reader && `their faults count in "view.faults", which "${reader.name}" reads`;
+}

@@ -1,0 +1,151 @@
+import { sameSlots, Successors } from '../explore/transition-system.ts';
+import type { Property } from '../../protocol/property.ts';
+import { labelOf, type Action } from '../system/action.ts';
+import { System } from '../system/system.ts';
+import { stateRecord, type StateRecord } from '../system/view.ts';
+import { testPathEnd, violatingCycle, type Judges } from './property-kinds.ts';
+import {
+  changesBetween,
+  initialStates,
+  jsonKey,
+  stepsFrom,
+  stepWith,
+  traceAlong,
+  type SystemStep,
+  type Trace,
+  type TraceStep,
+} from './trace.ts';
+
+/** Obsolete messages that stay in flight make the first round of a cycle differ from the later ones. */
+const roundsMax = 3;
+
+/**
+ * Turns the traces of a search that drops obsolete messages into traces of the protocol, in which they stay in flight
+ * until they are delivered. So saved traces, replays and the lab know nothing of the reduction.
+ */
+export class TracesWithObsolete {
+  readonly #system: System;
+  readonly #judges: Judges;
+
+  /** @param reduced - The system that drops them. */
+  constructor({ stateSlots: { model, merging } }: System, judges: Judges) {
+    this.#system = new System(model, undefined, merging);
+    this.#judges = judges;
+  }
+
+  /** The trace with the same actions. */
+  along(trace: Trace): Trace {
+    const path = new Path(this.#system, trace, false);
+    path.take(trace.steps);
+    return path.trace;
+  }
+
+  /**
+   * The counterexample or witness of a property. A deadlock or a fair cycle also has the deliveries that it needs.
+   *
+   * @returns Undefined if the obsolete messages keep it from being one.
+   */
+  about(name: string, property: Property, trace: Trace): Trace | undefined {
+    const start = trace.cycle?.start;
+    if (start !== undefined) {
+      const lasso = (delivers: boolean) => this.#lasso([name, property], trace, start, delivers);
+      return lasso(false) ?? lasso(true);
+    }
+    if (property.kind !== 'deadlockFree') return this.along(trace);
+    const path = new Path(this.#system, trace, true);
+    path.take(trace.steps);
+    const isDeadlock = testPathEnd(this.#system, name, property, this.#judges);
+    return isDeadlock(path.states) ? path.trace : undefined;
+  }
+
+  #lasso(
+    [name, property]: readonly [string, Property],
+    trace: Trace,
+    start: number,
+    delivers: boolean,
+  ): Trace | undefined {
+    const path = new Path(this.#system, trace, delivers);
+    path.take(trace.steps.slice(0, start));
+    for (let round = 0; round < roundsMax; round += 1) {
+      const cycleStart = path.actions.length;
+      path.beginRound();
+      path.take(trace.steps.slice(start));
+      if (!sameSlots(path.states[cycleStart]!, path.states.at(-1)!)) continue;
+      const lasso = { path: path.states, actions: path.actions, cycleStart };
+      const cycle = violatingCycle(this.#system, name, property, lasso);
+      return cycle && { ...path.trace, cycle };
+    }
+    return undefined;
+  }
+}
+
+/** A path of the protocol that follows a trace without obsolete messages. */
+class Path {
+  readonly states: Int32Array[];
+  readonly actions: Action[] = [];
+  readonly #system: System;
+  readonly #delivers: boolean;
+  readonly #sink = new Successors();
+  /** The current state without obsolete messages. */
+  #reduced: StateRecord;
+  /** The labels of the deliveries in this round of a cycle that change nothing. Undefined before the cycle. */
+  #idle: Set<string> | undefined;
+
+  /** @param delivers - Whether to deliver obsolete messages as soon as possible. */
+  constructor(system: System, { initial, start }: Trace, delivers: boolean) {
+    this.#system = system;
+    this.#delivers = delivers;
+    this.#reduced = start;
+    this.states = [initialStates(system)[initial]!];
+    this.#deliverObsolete();
+  }
+
+  get trace(): Trace {
+    return traceAlong(this.#system.stateSlots.model, this.#system, this.states, this.actions);
+  }
+
+  /** Begins a round of a cycle. Fairness may demand that each one delivers the messages that a network keeps. */
+  beginRound(): void {
+    this.#idle = new Set();
+    this.#deliverObsolete();
+  }
+
+  take(steps: readonly TraceStep[]): void {
+    for (const { action, state } of steps) {
+      // More messages in flight disable no action.
+      this.#add(stepWith(this.#enabled, action)!);
+      this.#reduced = state;
+      this.#deliverObsolete();
+    }
+  }
+
+  #deliverObsolete(): void {
+    if (!this.#delivers) return;
+    for (let step = this.#nextDelivery(); step !== undefined; step = this.#nextDelivery()) {
+      this.#idle?.add(labelOf(step.action));
+      this.#add(step);
+    }
+  }
+
+  #nextDelivery(): SystemStep | undefined {
+    const here = this.states.at(-1)!;
+    const obsolete = changesBetween(this.#reduced, stateRecord(this.#system, here)).flatMap(
+      (change) => (change.kind === 'sent' ? [jsonKey(change.message)] : []),
+    );
+    return this.#enabled.find(({ action, slots }) => {
+      if (action.kind !== 'deliver') return false;
+      const { message, from, process: to } = action;
+      if (!obsolete.includes(jsonKey({ ...message, from, to }))) return false;
+      return !sameSlots(slots, here) || this.#idle?.has(labelOf(action)) === false;
+    });
+  }
+
+  get #enabled(): readonly SystemStep[] {
+    return stepsFrom(this.#system, this.states.at(-1)!, this.#sink);
+  }
+
+  #add({ action, slots }: SystemStep): void {
+    this.actions.push(action);
+    this.states.push(slots);
+  }
+}
