@@ -138,6 +138,7 @@ describe.concurrent('faultline check --json', () => {
       traces: 'shortest',
       distinctStates: 288,
       generatedStates: 1146,
+      growth: [],
       depth: 11,
       ending: 'complete',
       frontier: 0,

@@ -11,15 +11,34 @@ export type FoundContext = Readonly<Record<string, unknown>>;
  * Cost: one look at each value of the slot.
  */
 export function* contextsIn(stateSlots: StateSlots, slot: number): Generator<FoundContext, void> {
-  const count = stateSlots.tables.valueCount(slot);
   const process = stateSlots.processes[slot];
-  const monitor = stateSlots.monitors[slot - stateSlots.monitorSlot(0)];
-  const seen = new Set<number>();
-  for (let value = 0; value < count; value += 1) {
-    if (monitor !== undefined) yield monitor.state(value).snapshot.context as FoundContext;
-    if (process === undefined) continue;
-    const local = stateSlots.partsOf(slot).locals.table[value]!;
-    if (seen.size === seen.add(local).size) continue;
-    yield process.local(local).state.snapshot.context as FoundContext;
+  if (process !== undefined) {
+    for (const local of partsIn(stateSlots, slot, 'locals')) {
+      yield process.local(local).state.snapshot.context as FoundContext;
+    }
+    return;
   }
+  const monitor = stateSlots.monitors[slot - stateSlots.monitorSlot(0)];
+  const count = monitor === undefined ? 0 : stateSlots.tables.valueCount(slot);
+  for (let value = 0; value < count; value += 1) {
+    yield monitor!.state(value).snapshot.context as FoundContext;
+  }
+}
+
+/** The numbers of the local states or inboxes that a search has found for a process, in that order. */
+export function partsIn(
+  stateSlots: StateSlots,
+  slot: number,
+  part: 'locals' | 'inboxes',
+): readonly number[] {
+  const table = stateSlots.partsOf(slot)[part].table.subarray(0, stateSlots.tables.valueCount(slot));
+  let most = 0;
+  for (let value = 0; value < table.length; value += 1) most = Math.max(most, table[value]!);
+  const isSeen = new Uint8Array(most + 1);
+  const found: number[] = [];
+  for (let value = 0; value < table.length; value += 1) {
+    if (isSeen[table[value]!] === 0) found.push(table[value]!);
+    isSeen[table[value]!] = 1;
+  }
+  return found;
 }

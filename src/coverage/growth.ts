@@ -1,10 +1,9 @@
 import type { Ending } from '../engine/explore/breadth-first.ts';
 import { itemsIn } from '../protocol/machine.ts';
 import type { Model } from '../protocol/model.ts';
-import type { LocalState } from '../engine/statechart/local-state.ts';
 import type { StateSlots } from '../engine/system/state-slots.ts';
 import { messageSlots } from '../engine/system/view.ts';
-import { contextsIn, type FoundContext } from './found-values.ts';
+import { contextsIn, partsIn, type FoundContext } from './found-values.ts';
 
 /** A value in the states that kept growing during a search. */
 export interface Growth {
@@ -96,26 +95,18 @@ function* sizesIn(stateSlots: StateSlots): Generator<Sized> {
       const contexts = slots.flatMap((at) => [...contextsIn(stateSlots, at)]);
       return `view.all('${role}').every(({ context }) => ${boundCode('context', key, contexts)})`;
     };
-    const seen = new Set<number>();
-    for (let value = 0; value < tables.valueCount(slot); value += 1) {
-      const { local, inbox } = stateSlots.pair(slot, value);
-      yield {
-        what: `messages to ${role}`,
-        size: inboxes.items(inbox).length,
-        boundOf: boundOfMessages,
-      };
-      if (seen.size < seen.add(local).size)
-        yield* sizesOf(role, process.local(local).state, boundOfKey);
+    const what = `messages to ${role}`;
+    for (const inbox of partsIn(stateSlots, slot, 'inboxes')) {
+      yield { what, size: inboxes.items(inbox).length, boundOf: boundOfMessages };
     }
+    for (const context of contextsIn(stateSlots, slot)) yield* sizesOf(role, context, boundOfKey);
   }
   for (const [index, monitor] of monitors.entries()) {
     const { id } = monitor.declaration;
     const slot = stateSlots.monitorSlot(index);
     const boundOfKey = (key: string) =>
       boundCode(`view.monitor('${id}').context`, key, [...contextsIn(stateSlots, slot)]);
-    for (let value = 0; value < tables.valueCount(slot); value += 1) {
-      yield* sizesOf(id, monitor.state(value), boundOfKey);
-    }
+    for (const context of contextsIn(stateSlots, slot)) yield* sizesOf(id, context, boundOfKey);
   }
   for (const { slot, to, channel } of channels) {
     const what = `messages to ${processes[to]!.declaration.role}`;
@@ -152,10 +143,10 @@ function networkAsSet({ protocol, parameters }: Model): string {
 /** @param boundOfKey - Writes the test of the view that limits the value of a key. */
 function* sizesOf(
   owner: string,
-  { snapshot }: LocalState,
+  context: FoundContext,
   boundOfKey: (key: string) => string,
 ): Generator<Sized> {
-  for (const [key, value] of Object.entries(snapshot.context as object)) {
+  for (const [key, value] of Object.entries(context)) {
     yield {
       what: `${key} of ${owner}`,
       size: typeof value === 'number' ? value : itemsIn(value),

@@ -59,9 +59,9 @@ function missingKeys(stateSlots: StateSlots, questions: readonly SlotQuestion[])
   const isProcess = (key: string) => stateSlots.model.processes.some(({ id }) => id === key);
   return [...asked].flatMap(([name, slots]) => {
     if (name === undefined || isProbe(name) || isProcess(name)) return [];
-    const of = [...new Set([...slots].map((slot) => ownerOf(stateSlots, slot)))];
+    const of = [...new Set([...slots].map((slot) => stateSlots.chartAt(slot)!.owner))];
     const alike = Array.from({ length: stateSlots.tables.slotCount }, (_, slot) => slot).filter(
-      (slot) => of.includes(ownerOf(stateSlots, slot)),
+      (slot) => of.includes(stateSlots.chartAt(slot)?.owner ?? ''),
     );
     const keys = new Set<string>();
     for (const slot of alike) {
@@ -103,12 +103,6 @@ interface Typed {
   readonly type: string;
 }
 
-/** The role of a process slot, or the name of a monitor. Empty for other slots. */
-function ownerOf(stateSlots: StateSlots, slot: number): string {
-  const monitor = stateSlots.monitors[slot - stateSlots.monitorSlot(0)];
-  return stateSlots.processes[slot]?.declaration.role ?? monitor?.declaration.id ?? '';
-}
-
 /**
  * The values of contexts that the questions ask for. States of charts aren't listed: that a state is never entered is what
  * many invariants say, and coverage reports it.
@@ -118,8 +112,7 @@ function constantsOf(stateSlots: StateSlots, questions: readonly SlotQuestion[])
   const found = new Map<string, ConstantValue>();
   for (const { slot, subject: { name = null } = {} } of data) {
     const [context = {}] = contextsIn(stateSlots, slot);
-    const monitor = stateSlots.monitors[slot - stateSlots.monitorSlot(0)];
-    const of = (stateSlots.processes[slot] ?? monitor!).declaration.id;
+    const of = stateSlots.chartAt(slot)!.declaration.id;
     const value = jsonData(name === null ? context : context[name]);
     found.set(JSON.stringify([of, name]), { of, key: name, value });
   }

@@ -13,7 +13,13 @@ import { messageAction, paymentTrace, sampleTrace, stimulus } from './samples.fi
 import { sequenceChart } from './text/sequence-chart.ts';
 import { spacetime } from './spacetime/spacetime.ts';
 import { spacetimeSvg } from './spacetime/svg.ts';
-import { processChangeTexts, cycleText, omissionsOf, stepList } from './step-text.ts';
+import {
+  everyChangeTexts,
+  processChangeTexts,
+  cycleText,
+  omissionsOf,
+  stepList,
+} from './step-text.ts';
 import { plainPalette, type TextOptions } from './text-layout.ts';
 import { refinementLines, traceText } from './text/trace-text.ts';
 
@@ -113,10 +119,18 @@ describe('processChangeTexts', () => {
     });
   });
 
-  it('shows only the length of a long list', () => {
-    const entries = [{ term: 1, command: 'set' }];
-    const changes = [change('context.votes', ['b']), change('context.log', entries)];
-    expect(processChangeTexts('a', changes).context).toEqual(['votes=["b"]', 'log.length=1']);
+  it('shows the new item of a long list, or its length if that is too long', () => {
+    const entry = { term: 1, command: 'set' };
+    const changes = [
+      change('context.votes', ['b']),
+      change('context.log', [entry]),
+      change('context.queue', [{ ...entry, key: 'a key with a long name' }]),
+    ];
+    expect(processChangeTexts('a', changes).context).toEqual([
+      'votes=["b"]',
+      'log+={"term":1,"command":"set"}',
+      'queue.length=1',
+    ]);
   });
 
   it('omits records, long texts, and changes of other processes', () => {
@@ -379,5 +393,24 @@ describe('cut off', () => {
       // The start; a call; the partition; a call, and what becomes of it; the end of it; a call.
       [false, false, false, false, true, false, true, false, false, false],
     );
+  });
+});
+
+describe('everyChangeTexts', () => {
+  const [a, b, c, d] = [1, 2, 3, 4].map((id) => ({ id, state: 'committed' }));
+  const textOf = (row: unknown) => JSON.stringify(row);
+
+  it.each<[string, unknown, unknown, readonly string[]]>([
+    ['an appended item', [a], [a, b], [`rows+=${textOf(b)}`]],
+    ['two appended items', [a], [a, b, c], [`rows+=${textOf(b)}`, `rows+=${textOf(c)}`]],
+    ['an inserted item', [a, b], [c, a, b], [`rows+=${textOf(c)} at 0`]],
+    ['a removed item', [a, b, c], [a, c], [`rows-=${textOf(b)}`]],
+    ['a queue that moves', [a, b, c], [b, c, d], [`rows-=${textOf(a)}`, `rows+=${textOf(d)}`]],
+    ['an item that changes in place', [a, b], [a, { ...b, state: 'lost' }], ['rows.1.state=lost']],
+    ['a list in a record', { db: [a, b] }, { db: [c, a, b] }, [`rows.db+=${textOf(c)} at 0`]],
+    ['a new entry of a record', { x: a }, { x: a, y: b }, [`rows.y=${textOf(b)}`]],
+    ['the start of a long item', [], ['x'.repeat(99)], [`rows+=${'x'.repeat(57)}…`]],
+  ])('shows %s', (_name, before, after, texts) => {
+    expect(everyChangeTexts('rows', after, before, '…')).toEqual(texts);
   });
 });

@@ -155,7 +155,7 @@ export interface InsideChange {
 }
 
 /**
- * The innermost changes between two lists or two records.
+ * The innermost changes between two lists or two records. Items that only move along in a list haven't changed.
  *
  * @returns undefined if the values are not two lists or two records.
  */
@@ -166,6 +166,8 @@ export function changesInside(
   const [was, is] = [partsOf(before), partsOf(after)];
   if (was === undefined || is === undefined) return undefined;
   if (Array.isArray(before) !== Array.isArray(after)) return undefined;
+  const moved = Array.isArray(before) ? insertedAndRemoved(before, after as unknown[]) : undefined;
+  if (moved !== undefined) return moved;
   return [...new Set([...was.keys(), ...is.keys()])].flatMap((path): readonly InsideChange[] => {
     const [old, now] = [was.get(path), is.get(path)];
     if (!was.has(path)) return [{ sign: '+', path, before: undefined, after: now }];
@@ -174,6 +176,55 @@ export function changesInside(
     if (within !== undefined) return within.map((one) => ({ ...one, path: `${path}.${one.path}` }));
     return Object.is(old, now) ? [] : [{ sign: '±', path, before: old, after: now }];
   });
+}
+
+/** Longer lists are compared index by index, unless they differ in one place. */
+const alignedMax = 100;
+
+/**
+ * The fewest items to remove and to insert to get from one list to another: those outside a longest common subsequence.
+ *
+ * @returns Undefined if a comparison index by index finds as few changes.
+ */
+function insertedAndRemoved(
+  before: readonly unknown[],
+  after: readonly unknown[],
+): readonly InsideChange[] | undefined {
+  const textsOf = (list: readonly unknown[]) => list.map((item) => JSON.stringify(item));
+  const [was, is] = [textsOf(before), textsOf(after)];
+  const shorter = Math.min(was.length, is.length);
+  let [start, end] = [0, 0];
+  while (start < shorter && was[start] === is[start]) start += 1;
+  while (start + end < shorter && was.at(-1 - end) === is.at(-1 - end)) end += 1;
+  const [old, now] = [was.slice(start, was.length - end), is.slice(start, is.length - end)];
+  if (Math.min(old.length, now.length) > alignedMax) return undefined;
+  // The length of a longest common subsequence of the rests from two indices on.
+  const common = Array.from({ length: old.length + 1 }, () => new Int32Array(now.length + 1));
+  for (let i = old.length - 1; i >= 0; i -= 1) {
+    for (let j = now.length - 1; j >= 0; j -= 1) {
+      const [row, below] = [common[i]!, common[i + 1]!];
+      row[j] = old[i] === now[j] ? below[j + 1]! + 1 : Math.max(below[j]!, row[j + 1]!);
+    }
+  }
+  const inPlace = was.filter((text, at) => text === is[at]).length;
+  if (inPlace >= start + end + common[0]![0]!) return undefined;
+  const changes: InsideChange[] = [];
+  for (let [i, j] = [0, 0]; i < old.length || j < now.length;) {
+    if (i < old.length && j < now.length && old[i] === now[j]) [i, j] = [i + 1, j + 1];
+    else if (i < old.length && common[i + 1]![j] === common[i]![j]) {
+      changes.push({
+        sign: '−',
+        path: `${start + i}`,
+        before: before[start + i],
+        after: undefined,
+      });
+      i += 1;
+    } else {
+      changes.push({ sign: '+', path: `${start + j}`, before: undefined, after: after[start + j] });
+      j += 1;
+    }
+  }
+  return changes;
 }
 
 function partsOf(value: unknown): ReadonlyMap<string, unknown> | undefined {
@@ -191,7 +242,7 @@ export function valueText(value: unknown): string {
 export interface ProcessChangeTexts {
   /** The new state in brackets, such as `[prepared]`. Empty if unchanged. */
   readonly states: readonly string[];
-  /** Short context changes, such as `vote=yes` or `log.length=2`. */
+  /** Short context changes, such as `vote=yes` or `log+={"term":1}`. */
   readonly context: readonly string[];
   /** The monitors that changed state, such as `mutex [held]`. */
   readonly monitors: readonly string[];
@@ -228,31 +279,57 @@ export function processChangeTexts(
   return { states, context, monitors };
 }
 
-/** A new value if it is short, or else the length of a list. None for records. */
-function shortTexts(name: string, value: unknown): readonly string[] {
-  if (value !== null && typeof value === 'object' && !Array.isArray(value)) return [];
-  const texts = [
-    `${name}=${value === undefined ? 'undefined' : valueText(value)}`,
-    ...(Array.isArray(value) ? [`${name}.length=${value.length}`] : []),
-  ];
-  return texts.filter((text) => onOneLine(text).length <= contextTextMax).slice(0, 1);
+/** A new value if it is short. Otherwise the changes of a list if they are short, or its length. None for records. */
+function shortTexts(name: string, after: unknown, before: unknown): readonly string[] {
+  const whole = wholeText(name, after);
+  if (whole !== undefined) return [whole];
+  if (!Array.isArray(after)) return [];
+  const texts = insideTexts(name, after, before);
+  const areShort = texts.length <= partsMax && texts.every((text) => text.length <= valueWidth);
+  return areShort ? texts : [`${name}.length=${after.length}`];
 }
 
-/** Like {@link shortTexts}, but no change is left out: `rows.seat.owner=ada`, or at least `rows.seat changed`. */
-export function everyChangeTexts(name: string, after: unknown, before: unknown): readonly string[] {
-  const isResized = Array.isArray(after) && Array.isArray(before) && after.length !== before.length;
-  const short = shortTexts(name, after);
-  if (short.length > 0 && (isResized || short[0]?.startsWith(`${name}=`) === true)) return short;
-  const inside = changesInside(before ?? {}, after)?.map((one) => ({
-    ...one,
-    path: `${name}.${one.path}`,
-  }));
-  const texts = (inside ?? [{ sign: '±', path: name, after }]).map(
-    ({ sign, path, after: value }) => {
-      const text = sign === '−' ? `${path} removed` : `${path}=${valueText(value)}`;
-      return text.length <= valueWidth ? text : `${path} changed`;
-    },
-  );
+/** Undefined for a record or a long value. */
+function wholeText(name: string, value: unknown): string | undefined {
+  if (value !== null && typeof value === 'object' && !Array.isArray(value)) return undefined;
+  const text = `${name}=${value === undefined ? 'undefined' : valueText(value)}`;
+  return onOneLine(text).length <= contextTextMax ? text : undefined;
+}
+
+/** The changes inside a value: `seat.owner=ada`, `seat.owner removed`, and for the items of a list `log+=7`, `log+=7 at 0` and `log-=7`. */
+function insideTexts(name: string, after: unknown, before: unknown): readonly string[] {
+  const inside = changesInside(before ?? (Array.isArray(after) ? [] : {}), after) ?? [];
+  if (inside.length === 0) return [`${name}=${valueText(after)}`];
+  const inserted = new Set(inside.flatMap(({ sign, path }) => (sign === '+' ? path : [])));
+  return inside.map(({ sign, path, before: old, after: now }) => {
+    const keys = path.split('.').slice(0, -1);
+    const around = keys.reduce((value, key) => partsOf(value)?.get(key), after);
+    if (sign === '±' || !Array.isArray(around)) {
+      return sign === '−' ? `${name}.${path} removed` : `${name}.${path}=${valueText(now)}`;
+    }
+    const list = [name, ...keys].join('.');
+    if (sign === '−') return `${list}-=${valueText(old)}`;
+    const index = Number(path.split('.').at(-1));
+    const isAppended = around.every(
+      (_, at) => at <= index || inserted.has([...keys, at].join('.')),
+    );
+    return `${list}+=${valueText(now)}${isAppended ? '' : ` at ${index}`}`;
+  });
+}
+
+/** A change that needs more columns is cut off. */
+const changeWidth = 64;
+
+/** Like {@link shortTexts}, but no change is left out: `rows.seat.owner=ada`, or `rows+={"id":1}` for an inserted item. */
+export function everyChangeTexts(
+  name: string,
+  after: unknown,
+  before: unknown,
+  cut: string,
+): readonly string[] {
+  const whole = wholeText(name, after);
+  if (whole !== undefined) return [whole];
+  const texts = insideTexts(name, after, before).map((text) => truncated(text, changeWidth, cut));
   if (texts.length <= partsMax) return texts;
   return [...texts.slice(0, partsMax - 1), `${texts.length - partsMax + 1} more in ${name}`];
 }

@@ -184,6 +184,11 @@ export class StateSlots {
     return this.processes.length + Number(this.environmentSlot >= 0) + monitor;
   }
 
+  /** The process or monitor whose states a slot holds. Undefined for other slots. */
+  chartAt(slot: number): ProcessTable | MonitorTable | undefined {
+    return this.processes[slot] ?? this.monitors[slot - this.monitorSlot(0)];
+  }
+
   /** The local state and the inbox behind a value of a process slot. */
   pair(process: number, value: number): Pair {
     const { locals, inboxes } = this.partsOf(process);

@@ -260,7 +260,7 @@ function Changed({ was, value }: { readonly was: unknown; readonly value: unknow
       {valueText(value)}
       <ul class="inside">
         {inside.map(({ sign, path, before, after }) => (
-          <li key={path}>
+          <li key={sign + path}>
             {sign} {path} {sign !== '+' && <del>{valueText(before)}</del>}{' '}
             {sign !== '−' && <ins>{valueText(after)}</ins>}
           </li>

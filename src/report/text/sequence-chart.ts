@@ -216,7 +216,9 @@ function stepRows(chart: Chart, step: TakenStep, { number, isLast }: StepPlace):
   rows[0]?.put(0, numberText(chart, number), 'dim');
   const process = 'process' in action ? action.process : undefined;
   const at = process === undefined ? middleOf(chart) : laneOf(chart, process).at;
-  const { states, context, monitors } = processChangeTexts(process, changes, everyChangeTexts);
+  const { states, context, monitors } = processChangeTexts(process, changes, (...change) =>
+    everyChangeTexts(...change, chart.glyphs.cut),
+  );
   // The last row shows all states, and a crash needs no explanation.
   const ownStates = isLast || action.kind === 'crash' ? [] : states;
   const tinted = (texts: readonly string[], tint?: Tint) => texts.map((text) => ({ text, tint }));

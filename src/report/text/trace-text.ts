@@ -5,6 +5,7 @@ import type { TraceProperty } from '../../traces/files/trace-file.ts';
 import { abstractTrace, type AbstractStep, type AbstractTrace } from '../../engine/refinement.ts';
 import type { Trace, TraceCycle } from '../../engine/verdict/trace.ts';
 import { endOf, type TakenStep } from '../../traces/simulation/step.ts';
+import { dataReadAtEnd, type DataRead } from '../../traces/simulation/property-reads.ts';
 import { trafficKey } from '../../traces/simulation/traffic.ts';
 import { sequenceChart } from './sequence-chart.ts';
 import {
@@ -16,6 +17,7 @@ import {
   stepLines,
   stepList,
   nameOf,
+  valueText,
   type StepTextOptions,
 } from '../step-text.ts';
 import {
@@ -25,6 +27,7 @@ import {
   onOneLine,
   padded,
   shortened,
+  truncated,
   wrap,
   type Glyphs,
   type TextOptions,
@@ -38,7 +41,7 @@ export interface TraceTextOptions extends StepTextOptions {
 
 /**
  * Prints a trace as a message sequence chart or, if that does not fit the columns, as a list of steps. Then come the
- * messages still in flight and the property. A counterexample to a refinement is a list of steps beside those of the
+ * messages still in flight, the values that the property read, and the property. A counterexample to a refinement is a list of steps beside those of the
  * abstract protocol. The text does not end with a line break.
  */
 export function traceText(trace: Trace, options: TraceTextOptions): string {
@@ -53,6 +56,7 @@ export function traceText(trace: Trace, options: TraceTextOptions): string {
     ...leftOutLines(chart?.leftOut ?? [], options),
     ...inFlightLines(trace, options),
     ...cycleLines(trace, options),
+    ...readLines(trace, options),
     ...propertyLines(trace, options),
   ];
   const lines = chart?.lines ?? stepList(trace, options);
@@ -108,6 +112,52 @@ function inFlightTexts(messages: readonly Envelope[], arrow: string): readonly s
     });
     return `${text} ${named.join(', ')}`;
   });
+}
+
+/** In a brief text, the lines for the values that a property read, and the columns for each value. */
+const [briefReadLinesMax, briefValueWidth] = [6, 160];
+
+/** The data that the property read at the end. The states of the charts are in the last row of the sequence chart. */
+function readLines(trace: Trace, options: TraceTextOptions): readonly string[] {
+  const { property, columns, palette, isBrief = false } = options;
+  const { stepRowsMax = isBrief ? briefReadLinesMax : Infinity } = options;
+  if (property === undefined) return [];
+  const glyphs = glyphsFor(options.unicode);
+  const states = [trace.start, ...trace.steps.map(({ state }) => state)];
+  const shown = states.slice(property.kind === 'stepInvariant' ? -2 : -1);
+  const owners = new Map<string, string[]>();
+  // The list of the messages in flight lacks only their fields.
+  const hasFields = ({ type, from, to, ...fields }: Envelope) => Object.keys(fields).length > 0;
+  const isListed = !shown.some(({ messages }) => messages.some(hasFields));
+  for (const read of dataReadAtEnd(trace, property.name)) {
+    if (read.kind === 'messages' && read.name === undefined && isListed) continue;
+    const values = new Set(shown.map((state) => readText(read, state, glyphs)));
+    const value = [...values]
+      .map((text) => (isBrief ? truncated(text, briefValueWidth, glyphs.cut) : text))
+      .join(` ${glyphs.arrow} `);
+    const owner = read.of ?? `${read.name ?? 'messages'} in flight:`;
+    const name = read.kind === 'context' && read.name !== undefined ? `${read.name}=` : '';
+    owners.set(owner, [...(owners.get(owner) ?? []), name + value]);
+  }
+  if (owners.size === 0) return [];
+  const items = [...owners].map(([owner, texts]) => onOneLine(`${owner} ${texts.join(', ')}`));
+  return firstLines(
+    hangItems('The property read: ', items, columns),
+    stepRowsMax,
+    columns,
+    glyphs,
+  ).map(palette.dim);
+}
+
+function readText({ kind, name, of }: DataRead, state: StateRecord, { arrow }: Glyphs): string {
+  if (kind === 'messages') {
+    const messages = state.messages.filter(({ type }) => name === undefined || type === name);
+    return inFlightTexts(messages, arrow).join(', ') || 'none';
+  }
+  const owner = [...state.processes, ...(state.monitors ?? [])].find(({ id }) => id === of);
+  const context = (owner?.context ?? {}) as Readonly<Record<string, unknown>>;
+  const value = name === undefined ? context : context[name];
+  return value === undefined ? 'undefined' : valueText(value);
 }
 
 function propertyLines({ steps, cycle }: Trace, options: TraceTextOptions): readonly string[] {

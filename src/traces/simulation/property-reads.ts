@@ -1,6 +1,11 @@
 import type { Model } from '../../protocol/model.ts';
 import type { Property } from '../../protocol/property.ts';
 import type { View } from '../../protocol/view.ts';
+import { judges } from '../../engine/refinement.ts';
+import type { QuestionSubject } from '../../engine/system/decision-tree.ts';
+import { System } from '../../engine/system/system.ts';
+import { testPathEnd } from '../../engine/verdict/property-kinds.ts';
+import { initialStates, retraceActions, type Trace } from '../../engine/verdict/trace.ts';
 import type { StateRecord } from '../../engine/system/view.ts';
 
 /** The values that a property read, with the last one read at the end. */
@@ -35,6 +40,50 @@ export function readsOf(property: Property, after: View, before?: View): Reads |
   const listed = (reads: ReadonlyMap<string, unknown>) =>
     [...reads].map(([path, value]) => ({ path, value }));
   return { before: listed(there), here: listed(here) };
+}
+
+/** Data that a property asked for: a key of a context, or a type of message. */
+export interface DataRead extends QuestionSubject {
+  /** The process or monitor that has the context. Undefined for messages. */
+  readonly of: string | undefined;
+}
+
+/** Longer traces aren't taken again for {@link dataReadAtEnd}. */
+const retracedMax = 2000;
+
+/**
+ * The data that a property of any kind asks for at the end of a trace, in that order. A step invariant also asks about the
+ * state before.
+ *
+ * @returns Nothing for a very long trace, or if the spec throws an error.
+ *
+ * Cost: one expansion of each state in the trace.
+ */
+export function dataReadAtEnd(trace: Trace, name: string): readonly DataRead[] {
+  const property = trace.model.properties[name];
+  if (property === undefined || trace.steps.length > retracedMax) return [];
+  try {
+    const system = new System(trace.model);
+    const { stateSlots } = system;
+    const start = initialStates(system)[trace.initial]!;
+    const path = [start, ...retraceActions(system, trace).map(({ slots }) => slots)];
+    const known = stateSlots.queries.length;
+    testPathEnd(
+      system,
+      name,
+      property,
+      judges,
+    )(path.slice(property.kind === 'stepInvariant' ? -2 : -1));
+    const questions = stateSlots.queries.slice(known).flatMap(({ asked }) => [...asked.values()]);
+    const reads = questions.flatMap(({ slot, subject }): DataRead[] => {
+      const of = subject?.kind === 'context' ? stateSlots.chartAt(slot)?.declaration.id : undefined;
+      return subject === undefined ? [] : [{ ...subject, of }];
+    });
+    return [...new Map(reads.map((read) => [JSON.stringify(read), read])).values()];
+  } catch {
+    // The trace itself is still worth showing.
+    return [];
+  }
 }
 
 /** For each value that a violated property read, as `process field`, the properties that read it. */
