@@ -12,7 +12,10 @@ export interface BehaviorCheck {
 }
 
 /** The part of a protocol that a walk has seen, with the labels of one check. */
-export type WalkedPart = Pick<LassoQuestion, 'graph' | 'cycles' | 'labels'>;
+export interface WalkedPart extends Pick<LassoQuestion, 'graph' | 'cycles' | 'labels'> {
+  /** The slots of each state. */
+  readonly states: readonly Int32Array[];
+}
 
 /** Whether a walk shows a fair behavior, and the one that the check finds. */
 export interface BehaviorResult {
@@ -74,6 +77,7 @@ export class WalkGraph {
     };
     const counts = { expandedCount: this.#expandedCount, initialCount: 1 };
     return {
+      states: this.states,
       graph: listedGraph(transitions, counts),
       cycles: { ...transitions, states: Int32Array.from(this.states.keys()) },
       labels: Int32Array.from(labels),

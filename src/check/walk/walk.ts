@@ -6,7 +6,7 @@ import {
   type WalkFinding,
   type WalkProgress,
 } from './random-walk.ts';
-import { anyBehavior, findLasso } from '../../engine/explore/liveness/find-lasso.ts';
+import { anyBehavior } from '../../engine/explore/liveness/find-lasso.ts';
 import { finish, type Walked } from '../../engine/explore/transition-system.ts';
 import { choiceKeys, modelOf, type Model, type ModelChoices } from '../../protocol/model.ts';
 import { isLiveness, type LivenessProperty, type Property } from '../../protocol/property.ts';
@@ -297,10 +297,12 @@ function walkCheckOf(system: System, [name, property]: readonly [string, Propert
   return {
     kind: 'behavior',
     labelOf: read,
-    search: (walked) => {
+    search: ({ states, ...walked }) => {
       const question = { ...walked, automaton, fair };
-      const found = finish(lassoInTime(system, question));
-      const any = found ?? finish(findLasso({ ...question, automaton: anyBehavior }));
+      const slotsOf = (state: number) => states[state]!;
+      const found = finish(lassoInTime(system, question, slotsOf));
+      const any =
+        found ?? finish(lassoInTime(system, { ...question, automaton: anyBehavior }, slotsOf));
       return { isFair: any !== undefined, found };
     },
   };

@@ -2,8 +2,8 @@ import type { FaultlineError } from '../../errors.ts';
 import type { Action } from '../system/action.ts';
 import { getOrMake } from '../system/merging.ts';
 import { examinerOf } from '../system/predicate.ts';
-import { comesBeforeTick, waitsForTick } from '../verdict/time.ts';
-import { none, unit } from './diagrams.ts';
+import { comesBeforeTick } from '../verdict/time.ts';
+import { none } from './diagrams.ts';
 import { Learner } from './learning.ts';
 import type { SymbolicMove } from './move.ts';
 import { anyState, otherState } from './relation.ts';
@@ -172,33 +172,16 @@ export class StateSpace {
 
   /** Whether time stops in some state, as `timeStops` defines it. */
   *stopsTime(): Pausable<boolean> {
-    const { diagrams, encoding } = this.universe;
+    const { diagrams, relations, encoding } = this.universe;
     if (!encoding.slots.isTimed) return false;
     const withAction = (isWanted: (action: Action) => boolean) =>
       this.moves.filter(({ action }) => isWanted(encoding.system.action(action)));
-    const waiting = diagrams.minus(this.reached, this.#withoutTimers());
     const ticks = withAction(({ kind }) => kind === 'tick');
-    const due = yield* this.#disabling(waiting, ticks);
+    // Time also passes with a tick that changes nothing.
+    const ticking = relations.sources(this.reached, relations.of(ticks), anyState);
+    const due = diagrams.minus(this.reached, ticking);
+    yield;
     return this.#trapped(due, withAction(comesBeforeTick), this.checked) !== none;
-  }
-
-  /** The reached states in which no process waits for a tick. */
-  #withoutTimers(): number {
-    const { diagrams, encoding } = this.universe;
-    const key = diagrams.newKeys();
-    const select = (node: number, level: number): number => {
-      if (node === unit) return unit;
-      const known = diagrams.cached(key, node, 0);
-      if (known >= 0) return known;
-      const variable = encoding.variables[level]!;
-      const table = variable.kind === 'process' && encoding.slots.processes[variable.slot]!;
-      const result = diagrams.mapped(node, (value, child) => {
-        const waits = table && waitsForTick(table.local(encoding.localOf(variable, value)));
-        return waits ? none : select(child, level + 1);
-      });
-      return diagrams.store(key, node, 0, result);
-    };
-    return select(this.reached, 0);
   }
 
   /** The states of a set in which none of these moves is enabled. A tick that changes nothing doesn't count. */

@@ -54,6 +54,20 @@ function partitionMoves(
   );
 }
 
+/**
+ * Makes a test of whether time can pass in a state without changing it: nothing is due, and no timer or message comes closer.
+ * Such a tick is no move.
+ */
+export function idleTest(stateSlots: StateSlots): (slots: Int32Array) => boolean {
+  if (!stateSlots.isTimed) return () => false;
+  const effects = tickEffects(stateSlots, new Map());
+  return (slots) =>
+    effects.every(({ slot, operator }) => {
+      const value = slots[slot] ?? 0;
+      return stateSlots.tables.apply(operator, value) === value;
+    });
+}
+
 /** The clocks that drift during a tick, and the fault record after it. */
 interface Drift {
   readonly clocks: readonly (readonly [process: number, ticks: 1 | -1])[];

@@ -247,6 +247,10 @@ export interface CycleActions {
   readonly enabled: readonly (readonly number[])[];
   /** The actions that are taken. None if the behavior stays in its only state. */
   readonly taken: readonly number[];
+  /** The actions that would change one of its states. */
+  readonly changing: readonly number[];
+  /** Whether time can pass in one of its states without a tick: see `idleTest`. */
+  readonly hasIdleState: boolean;
 }
 
 /**
@@ -266,7 +270,7 @@ export function judgeCycle(
     reasons.filter((each) => each.reason === reason).map(({ text }) => text);
   const postponed = textsOf('postponed');
   if (postponed.length > 0) return { kind: 'unfair', to: [...new Set(postponed)] };
-  const told = (['taken', 'restarted', 'paused', 'never'] as const).flatMap((reason) => {
+  const told = (['taken', 'restarted', 'idle', 'paused', 'never'] as const).flatMap((reason) => {
     const texts = textsOf(reason);
     if (texts.length === 0) return [];
     if (reason === 'never' && texts.length > listedMax) {
@@ -282,11 +286,12 @@ export function judgeCycle(
 /** The maximum number of classes or actions that are listed one by one. */
 const listedMax = 6;
 
-type Reason = 'taken' | 'restarted' | 'paused' | 'never' | 'postponed';
+type Reason = 'taken' | 'restarted' | 'idle' | 'paused' | 'never' | 'postponed';
 
 const reasonTexts: Readonly<Record<Exclude<Reason, 'postponed'>, string>> = {
   taken: 'taken in the cycle',
   restarted: 'started anew in the cycle',
+  idle: 'possible in the cycle without any change',
   paused: 'not enabled somewhere in the cycle',
   never: 'not enabled anywhere in the cycle',
 };
@@ -302,11 +307,14 @@ interface Told {
 function reasonsFor(
   system: ActionNumbers,
   one: ProcessFairness,
-  { enabled, taken }: CycleActions,
+  { enabled, taken, hasIdleState }: CycleActions,
 ): readonly Told[] {
   const whole = (reason: Reason) => ({ reason, text: classText(one.of) });
-  if (one.of.kind === 'tick' && stopsTime(taken.map((id) => system.action(id)))) {
-    return [whole('postponed')];
+  if (one.of.kind === 'tick') {
+    const steps = taken.map((id) => system.action(id));
+    if (stopsTime(steps, hasIdleState)) return [whole('postponed')];
+    const lacksTick = steps.length > 0 && !steps.some(({ kind }) => kind === 'tick');
+    if (hasIdleState && lacksTick) return [whole('idle')];
   }
   const classes = new ActionClasses(system, [one]);
   const judge = new FairnessJudge(classes);

@@ -196,7 +196,8 @@ function judged(fairness: readonly ProcessFairness[], enabled: readonly string[]
     timer: String.fromCodePoint(id),
   });
   const numbersOf = (timers: string) => [...timers].map((timer) => timer.codePointAt(0)!);
-  const cycle = { enabled: enabled.map(numbersOf), taken: numbersOf(taken) };
+  const steps = { enabled: enabled.map(numbersOf), taken: numbersOf(taken) };
+  const cycle = { ...steps, changing: [], hasIdleState: false };
   const judgement = judgeCycle({ action, restartedBy: () => [] }, fairness, cycle);
   return judgement.kind === 'unfair' ? { postponed: judgement.to } : judgement.because;
 }

@@ -9,7 +9,6 @@ import {
   acceptsNone,
   anyBehavior,
   findBadPrefix,
-  findLasso,
   isBadPrefix,
   isLeftOpen,
   type Lasso,
@@ -20,6 +19,7 @@ import type { FairClasses } from '../explore/liveness/fairness.ts';
 import { StoredGraph } from '../explore/liveness/stored-graph.ts';
 import { besides, type Work, sameSlots } from '../explore/transition-system.ts';
 import type { Action } from '../system/action.ts';
+import { idleTest } from '../system/environment-moves.ts';
 import type { System } from '../system/system.ts';
 import {
   ActionClasses,
@@ -153,7 +153,7 @@ export class LivenessCheck {
    * however it continues.
    */
   *#violation(question: LassoQuestion): Work<Lasso | Prefix | undefined> {
-    const lasso = yield* lassoInTime(this.#system, question);
+    const lasso = yield* this.#lasso(question);
     if (lasso !== undefined) return lasso;
     if (!this.#isBounded) return undefined;
     return yield* findBadPrefix(question);
@@ -165,7 +165,11 @@ export class LivenessCheck {
    */
   *#isMeaningful(question: LassoQuestion): Work<boolean> {
     if (!(yield* isLeftOpen(question))) return true;
-    return (yield* findLasso({ ...question, automaton: anyBehavior })) !== undefined;
+    return (yield* this.#lasso({ ...question, automaton: anyBehavior })) !== undefined;
+  }
+
+  #lasso(question: LassoQuestion): Work<Lasso | undefined> {
+    return lassoInTime(this.#system, question, (state) => storedSlots(this.#search.store, state));
   }
 
   /** Prepares what the properties share. */
@@ -330,9 +334,14 @@ export function judgeLasso(
   const passed = stays ? path : path.slice(0, -1);
   const labels = passed.map((slots) => read(packedState(system, slots), 0));
   if (!acceptsLasso(violations, labels, cycleStart)) return { kind: 'kept' };
-  const steps = passed.slice(cycleStart).map((slots) => stepsFrom(system, slots));
+  const states = passed.slice(cycleStart);
+  const steps = states.map((slots) => stepsFrom(system, slots));
   return judgeCycle(system, fairness, {
     enabled: steps.map((there) => there.map(({ id }) => id)),
+    changing: steps.flatMap((there, at) =>
+      there.flatMap(({ id, slots }) => (sameSlots(slots, states[at]!) ? [] : id)),
+    ),
+    hasIdleState: states.some(idleTest(system.stateSlots)),
     taken: actions
       .slice(cycleStart)
       .flatMap((action, at) => stepWith(steps[at]!, action)?.id ?? []),

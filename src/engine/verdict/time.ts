@@ -5,7 +5,7 @@ import { StoredGraph } from '../explore/liveness/stored-graph.ts';
 import type { LassoQuestion } from '../explore/liveness/product.ts';
 import type { Work } from '../explore/transition-system.ts';
 import { roleOf, type Action } from '../system/action.ts';
-import type { ProcessState } from '../system/process-table.ts';
+import { idleTest } from '../system/environment-moves.ts';
 import type { System } from '../system/system.ts';
 import { storedSlots } from './trace.ts';
 
@@ -13,20 +13,16 @@ import { storedSlots } from './trace.ts';
 export const trapStatesMax = 50_000;
 
 /**
- * Whether a timer waits in a state from which deliveries and timeouts never lead to a tick. Only these have to happen before
- * a tick. A stimulus or a fault that ends the loop could also come later, and no search finds what happens then.
+ * Whether there is a state from which deliveries and timeouts never let time pass. Only these have to happen before a
+ * tick. A stimulus or a fault that ends the loop could also come later, and no search finds what happens then.
  */
 export function timeStops(system: System, found: Explored): boolean {
-  const { model, processes } = system.stateSlots;
-  if (model.time.timeouts !== 'timed') return false;
-  const isWaiting = (slots: Int32Array) =>
-    processes.some((process, index) =>
-      waitsForTick(process.local(system.stateSlots.pair(index, slots[index]!).local)),
-    );
+  if (!system.stateSlots.isTimed) return false;
+  const isIdle = idleTest(system.stateSlots);
   const trap = findTrap(new StoredGraph(found), {
     isWanted: (action) => system.action(action).kind === 'tick',
     isUsable: (action) => comesBeforeTick(system.action(action)),
-    isFree: (state) => !isWaiting(storedSlots(found.store, state)),
+    isFree: (state) => isIdle(storedSlots(found.store, state)),
     statesMax: trapStatesMax,
   });
   return trap >= 0;
@@ -35,45 +31,54 @@ export function timeStops(system: System, found: Explored): boolean {
 /** Why no property holds if time stops: the search misses what would follow. */
 export const stoppedTime = { why: 'time stops, because something is always due' } as const;
 
-/** Whether a process has a timer that isn't due yet. */
-export function waitsForTick({ alive, clock }: ProcessState): boolean {
-  return alive && clock.remaining.some((ticks) => ticks > 0);
-}
-
 /** Whether an action may have to happen before time goes on. */
 export function comesBeforeTick({ kind }: Action): boolean {
   return kind === 'deliver' || kind === 'timeout';
 }
 
-/** Whether these actions, repeated forever, are failures and repairs at a single instant. No clock allows that. */
-export function stopsTime(cycle: readonly Action[]): boolean {
-  return cycle.some(needsTime) && !cycle.some(({ kind }) => kind === 'tick');
+/**
+ * Whether the environment acts forever at a single instant in a cycle. No clock allows that.
+ *
+ * @param hasIdleState - Whether time can pass in one of its states without a tick: see `idleTest`.
+ */
+export function stopsTime(cycle: readonly Action[], hasIdleState: boolean): boolean {
+  return !hasIdleState && cycle.some(needsTime) && !cycle.some(({ kind }) => kind === 'tick');
 }
 
-/** Whether an action can't be repeated forever unless time goes on. */
+/** Whether an action can't be repeated forever unless time goes on: a fault, a repair, a stimulus or an answer. */
 function needsTime(action: Action): boolean {
-  return action.kind !== 'tick' && roleOf(action) !== 'progress';
+  const { kind } = action;
+  if (kind === 'stimulus' || kind === 'answer') return true;
+  return kind !== 'tick' && roleOf(action) !== 'progress';
 }
 
 /**
- * Finds a fair behavior as `findLasso` does. In a timed protocol, time goes on in it, or only charts stop it.
+ * Finds a fair behavior as `findLasso` does. If ticks are fair, time goes on in it, or only charts stop it.
  *
- * Cost: that of `findLasso`, and at most three times as much if failures without a limit can stop time.
+ * @param slotsOf - The slots of a state of the graph.
+ *
+ * Cost: that of `findLasso`, and at most three times as much if the environment can act forever at one instant.
  */
-export function* lassoInTime(system: System, question: LassoQuestion): Work<Lasso | undefined> {
+export function* lassoInTime(
+  system: System,
+  untimed: LassoQuestion,
+  slotsOf: (state: number) => Int32Array,
+): Work<Lasso | undefined> {
+  const { fair, cycles } = untimed;
+  const ticks = system.stateSlots.isTimed ? fair.of(system.moves.steps.actions.tick([])) : [];
+  if (ticks.length === 0) return yield* shortLasso(untimed);
+  const isIdle = idleTest(system.stateSlots);
+  const servedIn = (state: number) => (isIdle(slotsOf(state)) ? ticks : []);
+  const question = { ...untimed, servedIn };
   const lasso = yield* shortLasso(question);
   if (lasso === undefined) return undefined;
   const cycle = lasso.actions.slice(lasso.cycleStart).map((action) => system.action(action));
-  if (!stopsTime(cycle)) return lasso;
+  const hasIdleState = lasso.states.slice(lasso.cycleStart).map(slotsOf).some(isIdle);
+  if (!stopsTime(cycle, hasIdleState)) return lasso;
 
-  const { fair, cycles } = question;
-  const numbers = [...new Set(cycles.actions)];
-  const isTick = (action: number) => system.action(action).kind === 'tick';
-  const ticks = numbers.filter(isTick).flatMap((action) => fair.of(action));
-  if (ticks.length === 0) return lasso;
-  const required = [...new Set(ticks)];
-  const inTime = yield* shortLasso({ ...question, required });
+  const inTime = yield* shortLasso({ ...question, required: ticks });
   if (inTime !== undefined) return inTime;
+  const numbers = [...new Set(cycles.actions)];
   const excluded = new Set(numbers.filter((action) => needsTime(system.action(action))));
   const targets = cycles.targets.map((target, edge) =>
     excluded.has(cycles.actions[edge]!) ? -1 : target,

@@ -18,7 +18,7 @@ import { strongComponents, type Edges } from './strong-components.ts';
  * @returns The pairs of each component, numbered as in `Product`.
  */
 export function* fairComponents(question: LassoQuestion): Work<readonly (readonly number[])[]> {
-  const { fair, required = [] } = question;
+  const { fair, required = [], servedIn } = question;
   const pairs = yield* pairGraph(question);
   const { firsts, actions } = pairs;
   const judge = new FairnessJudge(fair, required);
@@ -41,6 +41,7 @@ export function* fairComponents(question: LassoQuestion): Work<readonly (readonl
       tried %= pairsPerPart;
       if (!component.some(pairs.isAccepting)) continue;
       addAll(judge, pairs, component, components);
+      if (servedIn) for (const pair of component) judge.serve(servedIn(pairs.stateOf(pair)));
       if (judge.postponed().length === 0) {
         found.push(component.map(pairs.numberOf));
       } else if (!required.some((one) => judge.isPostponed(one))) {
@@ -113,6 +114,8 @@ interface PairGraph extends Edges {
   readonly actions: Int32Array;
   readonly bytes: number;
   readonly isAccepting: (pair: number) => boolean;
+  /** The state of a pair in the whole graph. */
+  readonly stateOf: (pair: number) => number;
   /** The number of a pair in `Product`. */
   readonly numberOf: (pair: number) => number;
 }
@@ -155,6 +158,7 @@ function* pairGraph({ automaton, cycles, labels }: LassoQuestion): Work<PairGrap
     actions,
     bytes,
     isAccepting: (pair) => automaton.accepting[places[pair % width]!] === true,
+    stateOf: (pair) => cycles.states[Math.floor(pair / width)]!,
     numberOf: (pair) =>
       cycles.states[Math.floor(pair / width)]! * automaton.stateCount + places[pair % width]!,
   };

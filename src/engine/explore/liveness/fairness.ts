@@ -18,6 +18,8 @@ export interface FairClasses {
   readonly isStrong: readonly boolean[];
 }
 
+const noClasses: readonly number[] = [];
+
 /**
  * Finds the classes that a behavior postpones forever if it repeats some states and steps. It is unfair if there are any.
  *
@@ -39,6 +41,7 @@ export class FairnessJudge {
     this.#fair = fair;
     this.#required = required;
     this.#classes = [...required];
+    this.#makeRoom(Math.max(-1, ...required));
   }
 
   /** Starts with no states and steps. */
@@ -71,21 +74,30 @@ export class FairnessJudge {
 
   /** Adds a step. Its state must be added, too. */
   addStep(action: number): void {
-    for (const one of this.#fair.served(action)) {
+    this.serve(this.#fair.served(action));
+  }
+
+  /** Adds classes that the behavior doesn't postpone, whatever its steps. */
+  serve(classes: readonly number[] = noClasses): void {
+    for (const one of classes) {
       if (this.#served[one] === 1) continue;
       this.#add(one);
       this.#served[one] = 1;
     }
   }
 
-  /** Makes room for a class. There may be more than when the last one was added. */
   #add(one: number): void {
+    this.#makeRoom(one);
+    if (this.#last[one] === 0 && this.#served[one] === 0) this.#classes.push(one);
+  }
+
+  /** Fills the lists up to a class. There may be more classes than when the last one was added. */
+  #makeRoom(one: number): void {
     while (this.#enabled.length <= one) {
       this.#enabled.push(0);
       this.#last.push(0);
       this.#served.push(0);
     }
-    if (this.#last[one] === 0 && this.#served[one] === 0) this.#classes.push(one);
   }
 
   isPostponed(one: number): boolean {

@@ -172,11 +172,12 @@ function isCounterexample(question: LassoQuestion, lasso: Lasso): boolean {
 }
 
 function isFair(question: LassoQuestion, { states, actions, cycleStart }: Lasso): boolean {
-  const { graph, fair, required } = question;
+  const { graph, fair, required, servedIn } = question;
   const judge = new FairnessJudge(fair, required);
   for (const state of states.slice(cycleStart)) {
     graph.open(state);
     judge.addState(graph.actions, graph.firsts[state], graph.ends[state]);
+    judge.serve(servedIn?.(state));
   }
   for (const action of actions.slice(cycleStart)) judge.addStep(action);
   return judge.postponed().length === 0;
@@ -253,9 +254,10 @@ class Wanted {
   helps(edge: number, pair: number): boolean {
     const product = this.#product;
     if (this.#accepting && product.isAccepting(pair)) return true;
-    const { fair, graph } = product.question;
-    const action = graph.actions[edge]!;
-    if (fair.served(action).some((one) => this.#judge.isPostponed(one))) return true;
+    const { fair, graph, servedIn } = product.question;
+    const isPostponed = (one: number) => this.#judge.isPostponed(one);
+    if (fair.served(graph.actions[edge]!).some(isPostponed)) return true;
+    if (servedIn?.(product.stateOf(pair)).some(isPostponed) === true) return true;
     const weak = this.#postponed.filter((one) => fair.isStrong[one] === false);
     if (weak.length === 0) return false;
     const enabled = new Set(
@@ -272,7 +274,9 @@ class Wanted {
 
   #arriveAt(pair: number): void {
     const product = this.#product;
-    this.#judge.addState(product.actionsIn(product.stateOf(pair)));
+    const state = product.stateOf(pair);
+    this.#judge.addState(product.actionsIn(state));
+    this.#judge.serve(product.question.servedIn?.(state));
     this.#postponed = this.#judge.postponed();
     this.#accepting &&= !product.isAccepting(pair);
   }

@@ -17,6 +17,8 @@ export interface LassoQuestion {
   readonly fair: FairClasses;
   /** The classes that every cycle takes, enabled or not. None by default. */
   readonly required?: readonly number[];
+  /** The classes that a behavior takes without a transition whenever it is in a state. None by default. */
+  readonly servedIn?: (state: number) => readonly number[];
   /** The numbers of the actions that no cycle takes. None by default. */
   readonly excluded?: ReadonlySet<number>;
 }
