@@ -64,6 +64,14 @@ export const options = defineProtocol({
     });
   });
 
+  it.each([['--version', 'old'], ['--version=old']])('may be the version: %s', async (...words) => {
+    const versioned = join(folder, 'versioned.mjs');
+    const version = "version: { kind: 'choice', choices: ['new', 'old'], default: 'new' }";
+    writeFileSync(versioned, readFileSync(path, 'utf8').replace('parameters: {', `$& ${version},`));
+    const { stdout } = await warmFaultline(['check', versioned, '--option:json', ...words]);
+    expect(JSON.parse(stdout)).toMatchObject({ parameters: { version: 'old' } });
+  });
+
   it('is in the help, with the second name of the option', async () => {
     const { stdout } = await warmFaultline(['check', path, '--help', '--all']);
     expect(stdout).toContain(

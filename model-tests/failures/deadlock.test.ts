@@ -10,7 +10,7 @@ import {
   type Sent,
 } from '#faultline';
 import { describe, expect, it } from 'vitest';
-import { createMachine, setup } from 'xstate';
+import { createMachine, setup, type AnyStateMachine } from 'xstate';
 
 const worker = createMachine({
   initial: 'waits',
@@ -73,7 +73,11 @@ describe('A state in which only faults and repairs are enabled', () => {
     expect(properties[0]?.trace?.steps.map(({ label }) => label)).toEqual(['timeout 1 at starter']);
   });
 
-  it('is shown with the fewest faults on a shortest path', () => {
+  it.each([
+    { search: 'breadth-first' },
+    { search: 'depth-first' },
+    { search: 'depth-first', faults: { crash: { max: 1 } } },
+  ] as const)('is shown with the fewest faults on a shortest path: %o', (options) => {
     const asker = setup({
       types: { emitted: {} as Sent<{ type: 'question' }> },
       actions: { ask: send('answerer', { type: 'question' }) },
@@ -91,9 +95,71 @@ describe('A state in which only faults and repairs are enabled', () => {
       roles: () => ({ answerer: role(answerer), asker: role(asker) }),
       properties: ({ deadlockFree }) => ({ ends: deadlockFree('never', { ends: () => false }) }),
     });
-    const [ends] = checkSync(protocol).properties;
+    const [ends] = checkSync(protocol, options).properties;
     expect(ends?.trace?.steps.map(({ label }) => label)).toEqual([
       'deliver question asker → answerer',
     ]);
+  });
+});
+
+describe('A deadlock at the bounds of a search', () => {
+  /** Gets stuck after two steps, or after four by a detour. */
+  const job = createMachine({
+    initial: 'queued',
+    states: {
+      queued: { on: { next: 'running', wait: 'slow' } },
+      running: { on: { next: 'stuck' } },
+      slow: { on: { next: 'far' } },
+      far: { on: { next: 'farther' } },
+      farther: { on: { next: 'lost' } },
+      stuck: {},
+      lost: {},
+    },
+  });
+  const bounded = (outside: readonly string[], chart: AnyStateMachine = job) =>
+    defineProtocol({
+      id: 'job',
+      roles: () => ({ job: role(chart, { stimuli: ['next', 'wait'] }) }),
+      constraint: (view) => !outside.some((state) => view.processes[0]!.matches(state)),
+      properties: ({ deadlockFree }) => ({ free: deadlockFree('it never gets stuck') }),
+    });
+  const outcome = (...given: Parameters<typeof checkSync>) => {
+    const [free] = checkSync(...given).properties;
+    return [free?.verdict, free?.trace?.steps.length];
+  };
+
+  it.each([{}, { search: 'depth-first' }] as const)('is found: %o', (options) => {
+    expect(outcome(bounded([]), { ...options, depthMax: 3 })).toEqual(['violated', 2]);
+    expect(outcome(bounded(['stuck', 'slow']), options)).toEqual(['violated', 2]);
+  });
+
+  it('is found with symmetry', () => {
+    const protocol = defineProtocol({
+      id: 'jobs',
+      roles: () => ({ job: role(job, { count: 2, symmetric: true, stimuli: ['next'] }) }),
+      constraint: (view) => !view.all('job').every((one) => one.matches('stuck')),
+      properties: ({ deadlockFree }) => ({ free: deadlockFree('they never get stuck') }),
+    });
+    expect(outcome(protocol, { symmetry: true })).toEqual(['violated', 4]);
+  });
+
+  it('is shown if it is nearer than one within them', () => {
+    expect(outcome(bounded(['stuck']))).toEqual(['violated', 2]);
+  });
+
+  it('is none if a step leads on', () => {
+    expect(outcome(bounded([]), { depthMax: 2 })).toEqual(['holds in bounds', undefined]);
+    expect(outcome(bounded(['running', 'far']))).toEqual(['holds in bounds', undefined]);
+  });
+
+  it('is none if a step beyond them throws an error', () => {
+    const guard = () => {
+      throw new Error('too far');
+    };
+    const chart = createMachine({
+      initial: 'near',
+      states: { near: { on: { next: 'far', wait: 'far' } }, far: { on: { next: { guard } } } },
+    });
+    expect(outcome(bounded(['far'], chart))).toEqual(['holds in bounds', undefined]);
   });
 });

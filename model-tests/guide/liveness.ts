@@ -1,4 +1,4 @@
-import { faults, repairs, type Graph } from './search.ts';
+import { repairs, type Graph } from './search.ts';
 import type { Sketch } from './sketch.ts';
 
 type Edge = { readonly from: string } & Steps[number];
@@ -45,8 +45,8 @@ function hasFairBehavior(
       // A tick that is possible again and again happens.
       const still = states.filter((key) => !stepsOf(key).some(isTick));
       if (still.length < states.length) return hasFairBehavior(graph, still, inside, isTimed);
-      // Failures and repairs don't go on forever at one instant.
-      const charts = inside.filter(({ label }) => !faults.test(label) && !repairs.test(label));
+      // Failures, repairs and stimuli don't go on forever at one instant.
+      const charts = inside.filter(({ label }) => /^(deliver|timeout)/.test(label));
       if (charts.length < inside.length) return hasFairBehavior(graph, states, charts, isTimed);
     }
     const isFair = ({ label }: { readonly label: string }) => /^(deliver|timeout)/.test(label);

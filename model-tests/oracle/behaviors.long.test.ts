@@ -1,47 +1,14 @@
-import { checkSync, propertiesFor, strong, weak, type Fairness, type Protocol } from '#faultline';
+import { checkSync, strong, weak, type Fairness } from '#faultline';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { naivelyViolatedKinds, type Claim } from './naive-behaviors.ts';
+import { claimOf, lively, withClaim } from './lively.ts';
+import { naivelyViolatedKinds } from './naive-behaviors.ts';
 import { kinds } from './naive-lassos.ts';
 import { protocolFromSketch } from './protocol-from-sketch.ts';
-import { protocolSketch, type ProtocolSketch } from './protocol-sketch.ts';
 
 const statesMax = 80;
 /** In milliseconds, with a margin for a busy machine. */
 const timeout = 240_000;
-
-const turn = fc.record({
-  in: fc.nat({ max: 2 }),
-  on: fc.constantFrom('go', 'stop', 'soon', 'late', 'a'),
-  when: fc.constant(undefined),
-  to: fc.nat({ max: 2 }),
-  effects: fc.constant([]),
-});
-
-/** Protocols with at most one kind of fault and extra transitions between states: few states, but many cycles. */
-const lively: fc.Arbitrary<ProtocolSketch> = fc
-  .record({
-    sketch: protocolSketch,
-    fault: fc.constantFrom('crash', 'pause', 'partition', 'drift', 'none'),
-    turns: fc.array(turn, { maxLength: 3 }),
-  })
-  .map(({ sketch, fault, turns }) => {
-    const { network, time, ...faults } = sketch.failures;
-    const { loss: _loss, duplication: _twice, reordering: _before, ...reliable } = network;
-    const kept = Object.entries(faults).filter(([name]) => name === fault);
-    return {
-      ...sketch,
-      failures: { network: reliable, time, ...Object.fromEntries(kept) },
-      heardMax: undefined,
-      roles: sketch.roles.slice(0, 2).map((role) => ({
-        ...role,
-        count: 1,
-        counts: [0],
-        lamp: false,
-        rules: [...turns, ...role.rules.slice(0, 4)],
-      })),
-    };
-  });
 
 const onlyKind = { requiredKeys: ['kind' as const] };
 const process = fc.constantFrom('r01', 'r11');
@@ -69,27 +36,12 @@ const fairness: fc.Arbitrary<readonly Fairness[]> = fc
     ...more.map(([how, of]) => how(of)),
   ]);
 
-function withClaim(protocol: Protocol, { p, q, fairness: fair }: Claim): Protocol {
-  const tools = propertiesFor<Record<string, never>>();
-  const notes = { fairness: fair };
-  return {
-    ...protocol,
-    properties: {
-      eventually: tools.eventually('p holds eventually', p, notes),
-      leadsTo: tools.leadsTo('q holds eventually after p', { whenever: p, eventually: q }, notes),
-      alwaysEventually: tools.alwaysEventually('p holds infinitely often', p, notes),
-      eventuallyAlways: tools.eventuallyAlways('p holds forever from some state on', p, notes),
-    },
-  };
-}
-
 describe('The search for fair behaviors', () => {
   it('finds a violation exactly if there is one, in random protocols', { timeout }, () => {
     const seen = new Map<string, number>();
     fc.assert(
       fc.property(lively, fairness, (sketch, fair) => {
         const random = protocolFromSketch(sketch);
-        const { invariant, reachable } = random.properties;
         // A fairness assumption about a name that no chart has is rejected.
         const isKnown = (one: Fairness): boolean => {
           const holds = () => true;
@@ -101,7 +53,7 @@ describe('The search for fair behaviors', () => {
           }
         };
         const known = fair.filter(isKnown);
-        const claim = { fairness: known, p: holdsOf(invariant), q: holdsOf(reachable) };
+        const claim = claimOf(random, known);
         const protocol = withClaim(random, claim);
         fc.pre(checkSync(protocol, { statesMax }).isExplored);
         const { properties, constrainedStates, model } = checkSync(protocol, { keepGoing: true });
@@ -131,7 +83,3 @@ describe('The search for fair behaviors', () => {
     }
   });
 });
-
-function holdsOf(property: Protocol['properties'][string] | undefined): Claim['p'] {
-  return (property as unknown as { readonly holds: Claim['p'] }).holds;
-}

@@ -7,6 +7,8 @@ type Action = ReturnType<Reference['successors']>[number]['action'];
 /** A state and its steps. A step that leaves the constraint has no target. */
 interface Place {
   readonly view: SketchView;
+  /** Whether a timer or a message has to come before the next tick. */
+  readonly isDue: boolean;
   readonly steps: { readonly action: Action; readonly to: Place | undefined }[];
 }
 
@@ -36,7 +38,10 @@ export function naivelyViolatedKinds(protocol: Protocol, { p, q, fairness }: Cla
     return (place: Place) => isTrue.get(place) === false;
   };
   const [notP, notQ] = [without(p), without(q)];
-  const lasts = (places: Places, meets: Test = () => true) => hasFairLoop(places, classes, meets);
+  const { time } = modelOf(protocol);
+  const goesOn = time.timeouts === 'timed' && fairness.some(({ of }) => of.kind === 'tick');
+  const lasts = (places: Places, meets: Test = () => true) =>
+    hasFairLoop(places, { classes, meets, goesOn, mayTake: () => true });
   return {
     eventually: lasts(reachable(starts, notP)),
     leadsTo: lasts(
@@ -60,7 +65,7 @@ function placesOf(protocol: Protocol) {
     const key = reference.key(state);
     const view = naiveView(state);
     if (known.has(key) || protocol.constraint?.(view) === false) return known.get(key);
-    const place = { view, steps: [] };
+    const place = { view, isDue: isDue(state, view), steps: [] };
     known.set(key, place);
     waiting.push([place, state]);
     return place;
@@ -71,7 +76,26 @@ function placesOf(protocol: Protocol) {
       steps.push({ action, to: placeOf(state) });
     }
   }
-  return { starts, all: [...known.values()] };
+  const all = [...known.values()];
+  const isTimed = modelOf(protocol).time.timeouts === 'timed';
+  // Time also passes where a tick changes nothing. These properties can't tell a repeated state from a single one.
+  for (const place of all) {
+    const hasTick = place.steps.some(({ action }) => action.kind === 'tick' && !action.drift);
+    if (isTimed && !place.isDue && !hasTick)
+      place.steps.push({ action: { kind: 'tick' }, to: place });
+  }
+  return { starts, all };
+}
+
+function isDue({ processes, letters }: ReferenceState, view: SketchView): boolean {
+  const awake = processes.filter(({ wake, paused }) => wake === undefined && !paused);
+  const isAwake = (id: string) => awake.some(({ declaration }) => declaration.id === id);
+  return (
+    awake.some(({ ticks }) => Object.values(ticks).some((left) => left <= 0)) ||
+    letters.some(
+      ({ from, to, due }) => due <= 0 && isAwake(to) && view.reaches(from as never, to as never),
+    )
+  );
 }
 
 /** A set of actions. One of them must be taken infinitely often if the set is enabled often enough. */
@@ -91,7 +115,7 @@ function classesOf(
   { kind, of }: Fairness,
   { ids, messages }: { readonly ids: readonly string[]; readonly messages: readonly string[] },
 ): readonly FairClass[] {
-  const isStrong = kind === 'strong';
+  const isStrong = kind === 'strong' || of.kind === 'tick';
   const { process, from, message, timer, event } = of as Readonly<
     Record<string, string | undefined>
   >;
@@ -115,17 +139,35 @@ function classesOf(
   }));
 }
 
-/** Whether a fair behavior can stay within these places forever and visit one that `meets` infinitely often. */
-function hasFairLoop(places: Places, classes: readonly FairClass[], meets: Test): boolean {
+/** What the infinite part of a behavior has to satisfy. */
+interface Loop {
+  readonly classes: readonly FairClass[];
+  /** It visits such a place infinitely often. */
+  readonly meets: Test;
+  /** Whether time goes on, unless deliveries and timeouts alone stop it. */
+  readonly goesOn: boolean;
+  readonly mayTake: (action: Action) => boolean;
+}
+
+/** Whether a fair behavior can stay within these places forever. */
+function hasFairLoop(places: Places, loop: Loop): boolean {
+  const { classes, meets, goesOn, mayTake } = loop;
   const enables = (place: Place, { has }: FairClass) =>
     place.steps.some(({ action }) => has(action));
   const canStop = (place: Place) => !classes.some((each) => enables(place, each));
   if ([...places].some((place) => meets(place) && canStop(place))) return true;
-  return componentsOf(places).some((component) => {
+  return componentsOf(places, mayTake).some((component) => {
     const steps = [...component].flatMap((place) =>
-      place.steps.filter(({ to }) => to !== undefined && component.has(to)),
+      place.steps.filter(
+        ({ to, action }) => to !== undefined && component.has(to) && mayTake(action),
+      ),
     );
     if (steps.length === 0 || ![...component].some(meets)) return false;
+    const kinds = steps.map(({ action }) => action.kind);
+    const isOfCharts = (kind: string) => kind === 'deliver' || kind === 'timeout';
+    if (goesOn && !kinds.includes('tick') && !kinds.every(isOfCharts)) {
+      return hasFairLoop(component, { ...loop, mayTake: ({ kind }) => isOfCharts(kind) });
+    }
     const missed = classes.filter(({ has }) => !steps.some(({ action }) => has(action)));
     const isUnfair = missed.some(
       (each) => !each.isStrong && [...component].every((place) => enables(place, each)),
@@ -133,15 +175,17 @@ function hasFairLoop(places: Places, classes: readonly FairClass[], meets: Test)
     if (isUnfair) return false;
     const strong = missed.filter(({ isStrong }) => isStrong);
     const rest = [...component].filter((place) => !strong.some((each) => enables(place, each)));
-    return rest.length === component.size || hasFairLoop(new Set(rest), classes, meets);
+    return rest.length === component.size || hasFairLoop(new Set(rest), loop);
   });
 }
 
 /** The strongly connected components of the graph restricted to these places. */
-function componentsOf(places: Places): readonly Places[] {
+function componentsOf(places: Places, mayTake: Loop['mayTake']): readonly Places[] {
   const left = new Set(places);
   const isWithin = (place: Place) => places.has(place);
-  const reached = new Map([...places].map((place) => [place, reachable([place], isWithin)]));
+  const reached = new Map(
+    [...places].map((place) => [place, reachable([place], isWithin, mayTake)]),
+  );
   return [...places].flatMap((place) => {
     if (!left.has(place)) return [];
     const component = [...(reached.get(place) ?? [])].filter((other) =>
@@ -152,10 +196,15 @@ function componentsOf(places: Places): readonly Places[] {
   });
 }
 
-function reachable(from: readonly Place[], isAllowed: Test): Places {
+function reachable(
+  from: readonly Place[],
+  isAllowed: Test,
+  mayTake: Loop['mayTake'] = () => true,
+): Places {
   const found = new Set(from.filter(isAllowed));
   for (const { steps } of found) {
-    for (const { to } of steps) if (to !== undefined && isAllowed(to)) found.add(to);
+    for (const { to, action } of steps)
+      if (to !== undefined && isAllowed(to) && mayTake(action)) found.add(to);
   }
   return found;
 }

@@ -118,7 +118,10 @@ function chartOf(sketch: RoleSketch, at: number): AnyStateMachine {
       tags: state === 1 ? ['middle'] : [],
       ...(state === 2 && sketch.ends
         ? { type: 'final' }
-        : transitionsOf(sketch.rules.filter((rule) => rule.in === state))),
+        : transitionsOf(
+            sketch.rules.filter((rule) => rule.in === state),
+            sketch,
+          )),
     },
   ]);
   const main = { initial: 's0', states: Object.fromEntries(states) as object };
@@ -160,7 +163,8 @@ const lamp = {
 };
 
 /** The transitions of one state. Those with the same trigger keep the order of the rules. */
-function transitionsOf(rules: readonly RuleSketch[]): object {
+function transitionsOf(rules: readonly RuleSketch[], { hasIdleTimers = true }: RoleSketch): object {
+  const runs = (timer: string) => rules.some(({ on }) => on === timer);
   const triggered = (triggers: readonly string[], keyOf = (trigger: string) => trigger) =>
     Object.fromEntries(
       triggers.map((trigger) => [
@@ -172,7 +176,7 @@ function transitionsOf(rules: readonly RuleSketch[]): object {
     on: triggered(['a', 'b', 'go', 'stop']),
     // A timer without a transition runs too, but properties have no name for it.
     after: triggered(
-      rules.some(({ on }) => on === 'soon') ? ['soon', 'late'] : ['late'],
+      ['soon', 'late'].filter((timer) => runs(timer) || (timer === 'late' && hasIdleTimers)),
       (trigger) => (trigger === 'soon' ? '10' : '20'),
     ),
     // Eventless transitions only lead to a later state, so they always terminate.

@@ -47,6 +47,8 @@ export interface RoleSketch {
   readonly ends: boolean;
   /** Whether a lamp runs in parallel, with a timer of the same name as the chart's. */
   readonly lamp: boolean;
+  /** Whether each state runs the timer `late`, even if it has no rule for it. True by default. */
+  readonly hasIdleTimers?: boolean;
   readonly durable: readonly ('count' | 'peer')[];
   /** The possible initial values of its counter. */
   readonly counts: readonly number[];
