@@ -404,6 +404,11 @@ export type ActionClass =
       readonly process?: ProcessId;
       /** The type of the event. */
       readonly event?: string;
+      /**
+       * Makes each choice a class of its own, like `\A p : WF(Flush(p))` in TLA+. With `true`, a choice is a stimulus with its
+       * whole payload. With a list of fields, stimuli of one type that agree in these fields are one choice.
+       */
+      readonly each?: boolean | readonly string[];
     }
   | {
       /** A promise or an observable that the process has invoked does something. Each is a class of its own. */
@@ -434,7 +439,7 @@ export type FairKind = ActionClass['kind'];
  * wait for it. With `weak` fairness, a watchdog that is always fed in time never fires; with `strong`, it does.
  *
  * For the other kinds, the actions of one process form one class. If a process has several stimuli, taking one of them is
- * enough. To require a specific one, name the stimulus.
+ * enough. To require a specific one, name the stimulus. To require each of its payloads, add `each: true`.
  *
  * Source: Lamport, "The temporal logic of actions", TOPLAS 16(3), 1994, §5 (WF and SF).
  */
@@ -447,7 +452,7 @@ export interface Fairness {
 const classKeys = {
   deliver: { kind: true, process: true, from: true, message: true },
   timeout: { kind: true, process: true, timer: true },
-  stimulus: { kind: true, process: true, event: true },
+  stimulus: { kind: true, process: true, event: true, each: true },
   answer: { kind: true, process: true, actor: true },
   restart: { kind: true, process: true },
   resume: { kind: true, process: true },
@@ -519,7 +524,14 @@ function classOf(of: FairKind | ActionClass, extra?: unknown): ActionClass {
     );
   }
   requireKeys(`A fairness of the kind "${given.kind}"`, given, classKeys[given.kind]);
-  return given;
+  const { each = false } = given as { readonly each?: unknown };
+  const isFields = Array.isArray(each) && each.every((field) => typeof field === 'string');
+  if (typeof each === 'boolean' || isFields) return given;
+  throw new FaultlineError(
+    'FL303',
+    'The "each" of a fairness is neither true nor a list of fields.',
+    typeof each === 'string' ? `write each: ['${each}'].` : 'write each: true.',
+  );
 }
 
 /**

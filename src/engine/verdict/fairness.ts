@@ -1,6 +1,7 @@
 import { FaultlineError } from '../../errors.ts';
 import { FairnessJudge, type FairClasses } from '../explore/liveness/fairness.ts';
 import type { Model } from '../../protocol/model.ts';
+import { didYouMean } from '../../protocol/nearest.ts';
 import { isFairKind, type ActionClass, type Fairness } from '../../protocol/property.ts';
 import { hasActors, matchesType } from '../statechart/chart.ts';
 import { timerNamesIn, timersCalled } from '../statechart/names.ts';
@@ -9,6 +10,8 @@ import { eventsIn, requireKnownName } from '../system/declared-names.ts';
 import type { System } from '../system/system.ts';
 import { stopsTime } from './time.ts';
 import { jsonKey } from './trace.ts';
+
+type StimulusClass = Extract<ActionClass, { readonly kind: 'stimulus' }>;
 
 /** A fairness assumption about one process, or about the whole system. */
 export interface ProcessFairness {
@@ -37,7 +40,10 @@ export function fairnessByProcess(
       requireProcess(ids, of.from);
       requireReceived(model, 'message', of.message);
     }
-    if (of.kind === 'stimulus') requireReceived(model, 'event', of.event);
+    if (of.kind === 'stimulus') {
+      requireReceived(model, 'event', of.event);
+      requireFields(model, of);
+    }
     if (of.kind === 'timeout' && of.timer !== undefined) {
       requireKnownName(model, {
         name: of.timer,
@@ -81,6 +87,27 @@ function requireReceived(model: Model, what: 'message' | 'event', type: string |
     namesIn: eventsIn,
     isMeant: matchesType,
   });
+}
+
+/** Requires that the stimuli of an assumption have the fields that `each` names, if the model has any such stimuli. */
+function requireFields(model: Model, { event, each }: StimulusClass): void {
+  if (typeof each !== 'object') return;
+  const meant = model.processes.flatMap(({ stimuli }) =>
+    stimuli.filter(({ type }) => isMeant(event, type)),
+  );
+  const known = [...new Set(meant.flatMap((stimulus) => Object.keys(stimulus)))];
+  const unknown = each.find((field) => !known.includes(field));
+  if (unknown === undefined || meant.length === 0) return;
+  const fields = known.filter((field) => field !== 'type');
+  throw new FaultlineError(
+    'FL303',
+    `A fairness is declared for each "${unknown}", but no stimulus${event === undefined ? '' : ` "${event}"`} has this field.`,
+    didYouMean(
+      unknown,
+      fields,
+      fields.length === 0 ? 'write each: true.' : `use ${fields.join(', ')}.`,
+    ),
+  );
 }
 
 /** Whether a process can ever take actions of this class. */
@@ -130,10 +157,16 @@ function isMeant(given: string | undefined, name: string): boolean {
 
 /**
  * Identifies the class of an action within one assumption. Each message is a class of its own, by sender,
- * receiver and content, and so is each timer, and each actor that answers. All other actions form one class.
+ * receiver and content, and so is each timer, each actor that answers, and with `each`, each choice of a stimulus. All other
+ * actions form one class.
  */
-function classKey(action: Action): string {
+function classKey(action: Action, { of }: ProcessFairness): string {
   const { kind } = action;
+  if (kind === 'stimulus' && of.kind === kind && of.each) {
+    const { process, event } = action;
+    const choice = of.each === true ? event : of.each.map((field) => [field, event[field]]);
+    return JSON.stringify([kind, process, event.type, jsonKey(choice)]);
+  }
   if (kind === 'timeout') return JSON.stringify([kind, action.process, action.timer]);
   if (kind === 'answer') return JSON.stringify([kind, action.process, action.actor]);
   if (kind !== 'deliver') return '';
@@ -170,7 +203,7 @@ export class ActionClasses implements FairClasses {
 
   #classesOf(action: Action): readonly number[] {
     const classes = this.#fairness.flatMap((one, at) =>
-      isOfClass(action, one) ? [this.#numberOf(one, at, classKey(action))] : [],
+      isOfClass(action, one) ? [this.#numberOf(one, at, classKey(action, one))] : [],
     );
     return [...new Set(classes)];
   }
@@ -197,8 +230,10 @@ function classText(of: ProcessFairness['of']): string {
     }
     case 'timeout':
       return `${of.timer === undefined ? 'timeouts' : `the timeout ${of.timer}`} at ${of.process}`;
-    case 'stimulus':
-      return `${of.event === undefined ? 'stimuli' : `the stimulus ${of.event}`} at ${of.process}`;
+    case 'stimulus': {
+      const what = of.event === undefined ? 'stimuli' : `the stimulus ${of.event}`;
+      return `${of.each ? 'each choice of ' : ''}${what} at ${of.process}`;
+    }
     case 'answer':
       return `answers of ${of.actor ?? 'actors'} at ${of.process}`;
     case 'restart':
@@ -336,23 +371,36 @@ function reasonsFor(
   return [whole('taken'), ...told.filter(({ reason }) => reason !== 'taken')];
 }
 
-/** The actions that are always enabled and never taken, and could have been assumed to be fair. */
+/**
+ * The actions that are always enabled and never taken, and could have been assumed to be fair. Among them are the choices of
+ * a stimulus that would change something, although the cycle is fair because it takes another choice.
+ */
 function notAssumed(
   system: ActionNumbers,
   fairness: readonly ProcessFairness[],
-  { enabled, taken }: CycleActions,
+  { enabled, taken, changing }: CycleActions,
 ): readonly string[] {
   const byLabel = (ids: readonly number[]) =>
     new Map(ids.map((id) => [labelOf(system.action(id)), system.action(id)]));
   const [first = new Map<string, Action>(), ...others] = enabled.map(byLabel);
-  const isTaken = byLabel(taken);
-  const texts = [...first]
-    .filter(([label]) => !isTaken.has(label) && others.every((there) => there.has(label)))
-    .filter(([, action]) => isFairKind(action.kind))
-    .filter(([, action]) => !fairness.some((one) => isOfClass(action, one)))
-    .map(([, action]) => actionText(action));
+  const [isTaken, isChanging] = [byLabel(taken), byLabel(changing)];
+  const isAssumed = (action: Action) => fairness.some((one) => isOfClass(action, one));
+  const always = [...first].filter(
+    ([label]) => !isTaken.has(label) && others.every((there) => there.has(label)),
+  );
+  const choices = always.flatMap(([label, action]) =>
+    action.kind === 'stimulus' && isAssumed(action) && isChanging.has(label) ? action : [],
+  );
+  const unfair = always.flatMap(([, action]) =>
+    isFairKind(action.kind) && !isAssumed(action) ? action : [],
+  );
+  const texts = [...choices, ...unfair].map(actionText);
   if (texts.length === 0) return [];
   const more = texts.length - listedMax;
   const listed = [...texts.slice(0, listedMax), ...(more > 0 ? [`${more} more`] : [])].join(', ');
-  return [`always enabled, but not assumed to be fair: ${listed}`];
+  const fixes = [...new Set(choices.map(({ event }) => event.type))].map(
+    (type) => `weak({ kind: 'stimulus', event: '${type}', each: true })`,
+  );
+  const fix = fixes.length === 0 ? '' : `. To assume each choice, add ${fixes.join(', ')}`;
+  return [`always enabled, but not assumed to be fair: ${listed}${fix}`];
 }
