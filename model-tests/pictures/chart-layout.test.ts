@@ -142,30 +142,66 @@ describe('the picture of a chart', () => {
   });
 });
 
+describe('a large chart', () => {
+  const names = Array.from({ length: 12 }, (_, at) => `step${at}`);
+  const wordy = (target: string) => ({
+    target,
+    actions: [`rememberWhatWasAnsweredBefore_${target}`, 'tellTheServerAboutEverything'],
+  });
+  const states = names.map((name, at) => {
+    const [next = 'end', skip = 'end'] = names.slice(at + 1);
+    return [
+      name,
+      { entry: 'show', on: { next: wordy(next), skip: wordy(skip), again: wordy('step0') } },
+    ] as const;
+  });
+  const chart = createMachine({
+    initial: 'step0',
+    states: { ...Object.fromEntries(states.toReversed()), end: { type: 'final' } },
+  }) as AnyStateMachine;
+
+  it('gets short labels, keeps every arrow, and has its main path on one line', async () => {
+    const { arrows, main, isShortened } = await layoutOf(chart);
+    // The first state has no line to itself.
+    expect([isShortened, arrows.length]).toEqual([true, 3 * 12 - 1]);
+    const path = arrows.filter(({ name }) => main.includes(name));
+    const places = new Set(path.flatMap(({ points }) => points.map(({ x }) => x)));
+    expect([path.length, places.size]).toEqual([12, 1]);
+  });
+
+  it('is refused at once if it is nested too deep', async () => {
+    const deep = Array.from({ length: 200 }).reduce<object>(
+      (inner) => ({ initial: 'n', states: { n: inner } }),
+      {},
+    );
+    await expect(layoutOf(createMachine(deep))).rejects.toThrow('its states are nested 200 deep');
+  });
+});
+
 describe('the check of pictures', () => {
   it.each<[fault: string, broken: (layout: ChartLayout) => ChartLayout]>([
-    ['states off and on overlap', moveState('off', { x: 0, y: 260 })],
-    [
-      'states on.sound.loud and on.sound.mute overlap',
-      moveState('on.sound.mute', { x: 0, y: -120 }),
-    ],
-    ['states on and on.sound overlap', moveState('on.sound', { x: 0, y: -400 })],
-    ['state off is outside of the picture', moveState('off', { x: -100, y: 0 })],
+    ['states off and on overlap', stateOnto('off', 'on')],
+    ['states on.sound.loud and on.sound.mute overlap', stateOnto('on.sound.mute', 'on.sound.loud')],
+    ['states on and on.sound overlap', stateOnto('on.sound', 'off')],
+    ['state off is outside of the picture', moveState('off', { x: -1000, y: 0 })],
     ['the words of state off stick out', moveState('off', { x: 20, y: 0 })],
-    ['the labels of off.on.power and on.on.power overlap', moveLabel('off.on.power', 60)],
-    ['the label of off.on.power is away from its line', moveLabel('off.on.power', 60)],
-    ['the words of off.on.power stick out', moveLabel('off.on.power', 60)],
+    [
+      'the labels of off.on.power and on.on.power overlap',
+      labelOnto('off.on.power', 'on.on.power'),
+    ],
+    ['the label of off.on.power is away from its line', labelOnto('off.on.power', 'on.on.reset')],
+    ['the words of off.on.power stick out', labelOnto('off.on.power', 'on.on.reset')],
     [
       'the line of off.on.power does not end at state off',
       moveLine('off.on.power', { x: 2, y: 2 }),
     ],
     [
       'the line of on.on.reset runs through state on.sound.loud',
-      moveLine('on.on.reset', { x: 0, y: 20 }),
+      moveLine('on.on.reset', { x: 8, y: 8 }),
     ],
     [
       'the line of on.on.power runs through the label of off.on.power',
-      moveLine('on.on.power', { x: -60, y: 0 }),
+      labelOnto('off.on.power', 'on.on.power', 10),
     ],
     ['arrow on.onDone has an empty label', emptyLabel('on.onDone')],
   ])('finds that %s', async (fault, broken) => {
@@ -183,11 +219,27 @@ function moveState(path: string, by: { readonly x: number; readonly y: number })
   });
 }
 
-function moveLabel(name: string, by: number) {
-  return changeArrow(name, (arrow) => ({
-    ...arrow,
-    label: { ...arrow.label, x: arrow.label.x + by },
-  }));
+function stateOnto(path: string, other: string) {
+  return (layout: ChartLayout): ChartLayout => {
+    const [from, to] = [path, other].map(
+      (one) => layout.states.find((state) => state.path === one)!.box,
+    );
+    return moveState(path, { x: to!.x - from!.x, y: to!.y - from!.y })(layout);
+  };
+}
+
+/** @param margin - How far the label reaches over the other one, on each side. */
+function labelOnto(name: string, other: string, margin = 0) {
+  return (layout: ChartLayout): ChartLayout => {
+    const { x, y, width, height } = layout.arrows.find((arrow) => arrow.name === other)!.label;
+    const label = {
+      x: x - margin,
+      y: y - margin,
+      width: width + 2 * margin,
+      height: height + 2 * margin,
+    };
+    return changeArrow(name, (arrow) => ({ ...arrow, label }))(layout);
+  };
 }
 
 function moveLine(name: string, by: { readonly x: number; readonly y: number }) {

@@ -84,6 +84,8 @@ export interface Face {
   /** In units of the picture. */
   readonly size: number;
   readonly bold?: boolean;
+  /** Whether all letters are equally wide, as in code. */
+  readonly isMono?: boolean;
 }
 
 /**
@@ -94,7 +96,8 @@ export interface Face {
  *
  * Source: Adobe Systems, "Font Metrics for PDF Core 14 Fonts", Helvetica.afm and Helvetica-Bold.afm.
  */
-export function textWidth(text: string, { size, bold = false }: Face): number {
+export function textWidth(text: string, { size, bold = false, isMono = false }: Face): number {
+  if (isMono) return [...text].reduce((sum, one) => sum + widthOfCharacter(one) * 0.6 * size, 0);
   const widths = bold ? boldWidths : regularWidths;
   let thousandths = 0;
   for (let at = 0; at < text.length; at += 1) {

@@ -302,7 +302,7 @@ export const plainEngine: LayoutEngine = (graph) => {
   const place = (node: LayoutNode): LayoutNode => {
     const at = { x: 100 * count, y: 50 * count };
     count += 1;
-    places.set(node.id, at);
+    for (const { id } of [node, ...(node.ports ?? [])]) places.set(id, at);
     return {
       width: 90,
       height: 40,

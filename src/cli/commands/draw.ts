@@ -9,7 +9,7 @@ import { insideOf } from '../../report/chart/simplify.ts';
 import { chartPages, pagesPicture } from '../../report/chart/subcharts.ts';
 import { flowLayout, flowMermaid, flowPicture } from '../../report/message-flow.ts';
 import { pictureText, type Theme } from '../../report/svg.ts';
-import { jsonText, type Text } from '../../report/text-layout.ts';
+import { jsonText, shellWord, type Text } from '../../report/text-layout.ts';
 import {
   relatedCharts,
   type ChartOutline,
@@ -41,6 +41,13 @@ export const drawCommand: CommandRun = async (typed) => {
   const format = choiceOption(given, 'format', ['svg', 'mermaid', 'dot', 'json']);
   const theme = choiceOption(given, 'theme', ['auto', 'light', 'dark']);
   const path = textOption(given, 'out');
+  if (path !== undefined && otherPictures.test(path)) {
+    refuse(
+      'out',
+      path,
+      `Faultline draws SVG, so write --out ${shellWord(path.replace(otherPictures, '.svg'))}.`,
+    );
+  }
   const trace = await traceOf(found, given);
   const choices = trace === undefined ? await modelChoices(open) : {};
   const drawing: Drawing = {
@@ -58,6 +65,9 @@ export const drawCommand: CommandRun = async (typed) => {
   else writeText(path, text);
   return exitCodes.holds;
 };
+
+/** The endings of files that would be broken with SVG or text in them. */
+const otherPictures = /\.(?:png|jpe?g|gif|webp|avif|bmp|tiff?|pdf|eps)$/i;
 
 interface Drawing {
   readonly found: FoundSpec;

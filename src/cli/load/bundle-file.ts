@@ -23,6 +23,8 @@ export interface Bundle {
   readonly code: string;
   /** The source map comment after the text, so that errors refer to the user's files. */
   readonly map: string;
+  /** The source map of `code`, with the texts of the files. */
+  readonly sourceMap: string;
 }
 
 /**
@@ -55,7 +57,6 @@ export async function bundleFile(path: string, gaps?: Gaps): Promise<Bundle> {
     keepNames: true,
     jsx: 'automatic',
     sourcemap: 'external',
-    sourcesContent: false,
     logLevel: 'silent',
     // Vite defines it, and applications read it when they load.
     define: {
@@ -80,6 +81,7 @@ export async function bundleFile(path: string, gaps?: Gaps): Promise<Bundle> {
     text: requireFrom(path) + (await withSmallLibrary(code)),
     prelude: requireFrom(path),
     code,
+    sourceMap: textOf('.map'),
     map: `\n//# sourceMappingURL=${mapUrl(textOf('.map'), folder)}\n`,
   };
 }
@@ -147,7 +149,7 @@ function requireFrom(path: string): string {
 function mapUrl(text: string, folder: string): string {
   const map = JSON.parse(text) as { readonly sources: readonly string[] };
   const sources = map.sources.map((source) => pathToFileURL(resolve(folder, source)).href);
-  const json = JSON.stringify({ ...map, sources });
+  const json = JSON.stringify({ ...map, sources, sourcesContent: undefined });
   return `data:application/json;base64,${Buffer.from(json).toString('base64')}`;
 }
 
@@ -305,7 +307,8 @@ function hasOtherXState(file: string): boolean {
   if (known !== undefined) return known;
   const { dependencies, peerDependencies } = packageIn(folder) ?? {};
   const uses = { ...dependencies, ...peerDependencies }.xstate !== undefined;
-  const isOther = uses && xstateFrom(folder) !== xstateFrom(ownFolder);
+  const isOther =
+    uses && xstateFrom(folder) !== fileURLToPath(import.meta.resolve('xstate/package.json'));
   otherXState.set(folder, isOther);
   return isOther;
 }

@@ -5,10 +5,12 @@ import { dirname, extname, join } from 'node:path';
 import { Writable } from 'node:stream';
 import { pathToFileURL, URL } from 'node:url';
 import { cannotWrite } from '../../errors.ts';
+import { addWrittenCode } from '../../engine/statechart/code-text.ts';
 import { bundleFile, bundlePartly, viteVariables, type Bundle } from './bundle-file.ts';
 import { copyFolder } from './interference.ts';
 import { unloadedExport } from './spec-exports.ts';
 import { temporaryFolder } from './temporary-folder.ts';
+import { writtenCodeIn } from './written-code.ts';
 
 const ownFolder = new URL('../../', import.meta.url).href;
 
@@ -39,6 +41,7 @@ export async function importFile(
   process.setSourceMapsEnabled(true);
   const bundle = how === 'whole' ? await bundleFile(path) : await partialBundle(path);
   bundles.set(path, bundle);
+  addWrittenCode(writtenCodeIn(bundle));
   // A program may write to stdout without the console.
   const { stdout, stderr } = process;
   const write = stdout.write.bind(stdout);
@@ -146,6 +149,6 @@ const { cache } = createRequire(import.meta.url);
 /** The loaded CommonJS files, except for those of XState, esbuild and the TypeScript compiler. */
 export function commonJsFiles(): readonly string[] {
   const own =
-    /[\\/](?:node_modules[\\/](?:xstate|tsx|esbuild|get-tsconfig|resolve-pkg-maps)|dist[\\/]esbuild)[\\/]/;
+    /[\\/](?:node_modules[\\/](?:xstate|xstate-oldest|tsx|esbuild|get-tsconfig|resolve-pkg-maps)|dist[\\/]esbuild)[\\/]/;
   return Object.keys(cache).filter((file) => !own.test(file));
 }

@@ -360,7 +360,10 @@ function eventName(event: unknown, read: ReadCode): string | undefined {
 }
 
 function chartIdOf(logic: unknown): string | undefined {
-  return isRecord(logic) && 'root' in logic ? String(logic.id) : undefined;
+  if (!isRecord(logic) || !('root' in logic)) return undefined;
+  // A machine with nothing but a context stands in for an actor that the program provides.
+  const isIdle = Object.keys(logic.config as object).join() === 'context';
+  return isIdle ? undefined : String(logic.id);
 }
 
 /** The name of a function; of one without a name its code. */

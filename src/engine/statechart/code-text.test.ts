@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { codeText, mayReject, readSource } from './code-text.ts';
+import { codeText, mayReject, readSource, writtenText } from './code-text.ts';
 
 describe('codeText', () => {
   it.each([
@@ -60,4 +60,21 @@ it.each([
   ['() => load().catch(() => null)', false],
 ])('mayReject of %s is %s', (source, expected) => {
   expect(mayReject(source)).toBe(expected);
+});
+
+describe('writtenText', () => {
+  it.each([
+    ['({ context }) => context.mode === Mode.Edit, target: "a" }', 'context.mode === Mode.Edit'],
+    [
+      '({ event }: { event: Pay }): boolean => event.card!.limit > 1_000 },',
+      'event.card!.limit > 1_000',
+    ],
+    [
+      '({ context }) =>\n  context.items\n    .some(isDue)\nconst next = 1',
+      'context.items.some(isDue)',
+    ],
+    ['guard({ context }) { log("x"); return true }, other() {}', 'log("x") …'],
+  ])('reads the function at the start of %j', (source, text) => {
+    expect(writtenText(source)).toBe(text);
+  });
 });

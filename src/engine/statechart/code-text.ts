@@ -20,7 +20,69 @@ const lengthMax = 72;
  * @returns undefined for a function that is not written in JavaScript, such as a bound one.
  */
 export function codeText(code: (...args: never[]) => unknown): CodeText | undefined {
-  return readSource(Function.prototype.toString.call(code));
+  const compiled = Function.prototype.toString.call(code);
+  if (!known.has(code)) known.set(code, withWrittenText(compiled));
+  return known.get(code);
+}
+
+const known = new WeakMap<object, CodeText | undefined>();
+
+/** Finds compiled code in the file that it comes from, and returns the text from there on. */
+type FindWritten = (compiled: string) => string | undefined;
+
+/** The last one first: its functions are the most likely ones. */
+const finders: FindWritten[] = [];
+
+/** Lets labels show functions as they were written, instead of what a compiler has made of them. */
+export function addWrittenCode(find: FindWritten): void {
+  finders.unshift(find);
+}
+
+function withWrittenText(compiled: string): CodeText | undefined {
+  const read = readSource(compiled);
+  if (read === undefined) return undefined;
+  for (const find of finders) {
+    const written = find(compiled);
+    const text = written === undefined ? undefined : writtenText(written);
+    if (text !== undefined) return { ...read, text };
+  }
+  return read;
+}
+
+/** The text of a function in TypeScript, with the author's spelling and spaces. Other code may follow it. */
+export function writtenText(source: string): string | undefined {
+  const tokens = tokensOf(source);
+  const open = tokens.findIndex(({ text }) => text === '(' || text === '=>');
+  if (open < 0) return undefined;
+  let at = tokens[open]?.text === '(' ? closingOf(tokens, open) + 1 : open;
+  // The type of the result may stand before the body.
+  const isBody = (index: number) =>
+    tokens[index]!.text === '=>' ||
+    (tokens[index]!.text === '{' && tokens[index - 1]!.text !== ':');
+  while (at < tokens.length && !isBody(at)) at = closingOf(tokens, at) + 1;
+  const start = tokens[at]?.text === '=>' ? at + 1 : at;
+  const isBlock = tokens[start]?.text === '{';
+  const body = tokens.slice(
+    start + Number(isBlock),
+    isBlock ? closingOf(tokens, start) : endOf(tokens, start),
+  );
+  const [first = [], ...others] = statementsIn(body);
+  const said = withoutParentheses(first[0]?.text === 'return' ? first.slice(1) : first);
+  const words = said.map(({ written, isSpaced, isFirst }, index) => {
+    const isApart = index > 0 && isSpaced && !(isFirst && isTight(said, index));
+    const isLastComma =
+      written === ',' && said[index + 1]?.isFirst && ')]}'.includes(said[index + 1]!.text);
+    return isLastComma === true ? '' : (isApart ? ' ' : '') + written;
+  });
+  const more = isBlock && others.length > 0 ? ' …' : '';
+  return shortened(words.join('').replace(/\s+/g, ' ') + more);
+}
+
+/** The index after the expression that begins at an index. */
+function endOf(tokens: readonly Token[], start: number): number {
+  let at = start;
+  while (at < tokens.length && !/^[,;)\]}]$/.test(tokens[at]!.text)) at = closingOf(tokens, at) + 1;
+  return at;
 }
 
 /** The same from the source code. */
@@ -68,6 +130,10 @@ interface Token {
   readonly text: string;
   /** Whether a line break stands before it. */
   readonly isFirst: boolean;
+  /** Whether a space or a line break does. */
+  readonly isSpaced: boolean;
+  /** Its own spelling. */
+  readonly written: string;
 }
 
 // Comments and spaces come first, so that no other token starts with them.
@@ -78,14 +144,16 @@ const regularExpression = /\/(?![/*])(?:\\.|\[(?:\\.|[^\]\\\n])*\]|[^/\\[\n])+\/
 
 function tokensOf(source: string): readonly Token[] {
   const tokens: Token[] = [];
-  let isFirst = false;
+  let [isFirst, isSpaced] = [false, false];
   for (let at = 0; at < source.length;) {
     pieces.lastIndex = regularExpression.lastIndex = at;
     // After a value, a slash divides.
     const pattern = isValue(tokens.at(-1)) ? null : regularExpression.exec(source);
     const { 0: text, groups = { string: text } } = pattern ?? pieces.exec(source)!;
     at += text.length;
-    if (groups.space === undefined) tokens.push({ ...tokenOf(text, groups), isFirst });
+    if (groups.space === undefined)
+      tokens.push({ ...tokenOf(text, groups), written: text, isFirst, isSpaced });
+    isSpaced = groups.space !== undefined;
     isFirst = groups.space !== undefined && (isFirst || text.includes('\n'));
   }
   return tokens;

@@ -44,7 +44,7 @@ export function ChartDrawing(props: LiveChartProps) {
   const { id, active, lost, ways } = chart;
   const holder = useRef<HTMLDivElement>(null);
   const svg = useMemo(() => {
-    const picture = chartPicture(layout);
+    const picture = chartPicture(layout, {});
     const content = [...picture.content, ...innerArrows(layout)];
     return pictureText({ ...picture, content }, { id: `chart-${id}` });
   }, [layout, id]);

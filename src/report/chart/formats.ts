@@ -9,7 +9,7 @@ import {
   type NotedOutline,
 } from './labels.ts';
 import type { ChartOverlay } from './picture.ts';
-import { drawnOutline, everything } from './simplify.ts';
+import { drawnOutline } from './simplify.ts';
 
 /**
  * A statechart in the DOT language, for Graphviz. Line break at the end.
@@ -25,7 +25,7 @@ export function chartDot(
   chart: ChartOutline,
   { notes, marks: { never } }: Pick<ChartOverlay, 'notes' | 'marks'> = nothingCounted,
 ): string {
-  const outline = { ...drawnOutline(chart, everything), notes };
+  const outline = { ...drawnOutline(chart), notes };
   const ids = new Map(outline.states.map(({ path }, index) => [path, String(index)]));
   const names: Names = (path) => ids.get(path) as string;
   const lines = [
@@ -143,7 +143,7 @@ export function chartMermaid(
   chart: ChartOutline,
   { notes }: Pick<ChartOverlay, 'notes'> = nothingCounted,
 ): string {
-  const outline = { ...drawnOutline(chart, everything), notes };
+  const outline = { ...drawnOutline(chart), notes };
   const ids = new Map(outline.states.map(({ path }, index) => [path, `s${index}`]));
   const idOf = (path: string) => ids.get(path) as string;
   const [root, ...rest] = outline.states;

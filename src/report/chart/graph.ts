@@ -14,6 +14,7 @@ import {
   type Content,
   type Notes,
 } from './labels.ts';
+import { flowOf } from './main-path.ts';
 
 /** A line from a state to another, for all arrows between the two. An arrow with several targets has several. */
 export interface Connection {
@@ -33,19 +34,28 @@ const historySize = 26;
 const innerGap = 18;
 
 /** All lines of a chart that have a label. */
-export function connectionsOf({ arrows }: ChartOutline): readonly Connection[] {
+export function connectionsOf(outline: ChartOutline): readonly Connection[] {
+  const found = known.get(outline) ?? connectionsIn(outline);
+  known.set(outline, found);
+  return found;
+}
+
+/** Each state asks for the lines of its chart. */
+const known = new WeakMap<ChartOutline, readonly Connection[]>();
+
+function connectionsIn({ arrows }: ChartOutline): readonly Connection[] {
   const connections = new Map<string, Connection>();
   for (const [index, arrow] of arrows.entries()) {
     const { source } = arrow;
     for (const [at, target] of arrow.targets.entries()) {
       const ends = JSON.stringify([source, target]);
-      const known = connections.get(ends) ?? {
+      const before = connections.get(ends) ?? {
         id: `arrow ${index} ${at}`,
         arrows: [],
         source,
         target,
       };
-      connections.set(ends, { ...known, arrows: [...known.arrows, arrow] });
+      connections.set(ends, { ...before, arrows: [...before.arrows, arrow] });
     }
   }
   return [...connections.values()];
@@ -76,15 +86,9 @@ export const idOf = {
   start: (path: string) => `start ${path}`,
   /** Where a line ends whose other end is inside the same state. */
   mark: (connection: string) => `mark ${connection}`,
-  /** The label of a line that leads back to where it starts, and the way back from there. */
-  loop: (connection: string) => `loop ${connection}`,
-  back: (connection: string) => `back ${connection}`,
 };
 
-/**
- * Whether a line leads to the state in which it starts. In the graph its label is a box below the state,
- * with one line from the state for the way there and another for the way back.
- */
+/** Whether a line leads to the state in which it starts. */
 export function isLoop({ source, target }: Connection): boolean {
   return source === target;
 }
@@ -98,74 +102,32 @@ export function outerEnd({ source, target }: Connection): 'source' | 'target' | 
 
 /**
  * Whether a line leads back to a state that comes earlier. The graph inverts it, so that it has no cycles
- * and earlier states are drawn above later ones.
+ * and earlier states are drawn before later ones.
  */
 export function leadsBack(outline: ChartOutline, { source, target }: Connection): boolean {
-  const places = placesOf(outline);
+  const { places } = flowOf(outline);
   return (places.get(target) ?? 0) < (places.get(source) ?? 0);
 }
 
-/** Each line asks for the places of its ends. */
-const known = new WeakMap<ChartOutline, ReadonlyMap<string, number>>();
-
-/** The order in which states are drawn: each after the one around it, those where it begins first. */
-function placesOf(outline: ChartOutline): ReadonlyMap<string, number> {
-  const places = known.get(outline) ?? new Map(pathsInOrder(outline).map((path, at) => [path, at]));
-  known.set(outline, places);
-  return places;
-}
-
-function pathsInOrder({ states }: ChartOutline): readonly string[] {
-  const inside = new Map<string | null, OutlineState[]>();
-  for (const state of states) {
-    const siblings = inside.get(state.parent) ?? [];
-    // The others stay in the order of the chart, in which most authors tell what happens.
-    if (isStart(state, states)) siblings.unshift(state);
-    else siblings.push(state);
-    inside.set(state.parent, siblings);
-  }
-  const visit = (state: OutlineState): readonly string[] => [
-    state.path,
-    ...(inside.get(state.path) ?? []).flatMap(visit),
-  ];
-  return (inside.get(null) ?? []).flatMap(visit);
-}
-
-/** Whether the state around a state begins in it. */
-function isStart({ path, parent }: OutlineState, states: readonly OutlineState[]): boolean {
-  const initial = states.find((state) => state.path === parent)?.initial ?? null;
-  return initial === path || (initial?.startsWith(`${path}.`) ?? false);
-}
+/** The way in which a chart reads. */
+export type Direction = 'right' | 'down';
 
 /** What a graph is to be laid out in. */
 export interface Room {
   /** What states need at least, by their paths, besides what their words do. */
   readonly widths: ReadonlyMap<string, number>;
-  /** How wide the parts of a state that no line joins are to be together, in terms of their height. */
-  readonly aspectRatio: number;
+  readonly direction: Direction;
+  /** Whether to place nodes by the slower method, which keeps the main path straight. */
+  readonly isThorough: boolean;
 }
 
-/**
- * A chart as a graph of boxes, labels and lines that have sizes and no places.
- *
- */
-export function graphOf(
-  outline: ChartOutline,
-  notes: Notes,
-  { widths, aspectRatio }: Room,
-): LayoutNode {
+/** A chart as a graph of boxes, labels and lines that have sizes and no places. */
+export function graphOf(outline: ChartOutline, notes: Notes, room: Room): LayoutNode {
   const edges = [...startEdges(outline), ...connectionEdges(outline, notes)];
   return {
     id: 'picture',
-    layoutOptions: rootOptions,
-    children: nodesIn(null, {
-      outline,
-      notes,
-      widths,
-      aspectRatio,
-      edges,
-      open: openStates(outline),
-    }),
+    layoutOptions: { ...containerOptions(room), ...rootOptions },
+    children: nodesIn(null, { ...room, outline, notes, edges, open: openStates(outline) }),
     edges,
   };
 }
@@ -179,50 +141,45 @@ interface Around extends Room {
 }
 
 function nodesIn(parent: string | null, around: Around): LayoutNode[] {
-  const { outline, notes } = around;
-  const places = placesOf(outline);
+  const { outline } = around;
+  const { places } = flowOf(outline);
   const states = outline.states
     .filter((state) => state.parent === parent)
     .sort((one, other) => (places.get(one.path) ?? 0) - (places.get(other.path) ?? 0));
-  const loops = connectionsOf(outline).filter(
-    (connection) => isLoop(connection) && states.some(({ path }) => path === connection.target),
-  );
-  return [
-    ...states.map((state) => nodeOf(state, around)),
-    ...loops.map((connection) => ({
-      id: idOf.loop(connection.id),
-      ...sizeOf(labelsOf(outline, connection, notes)),
-    })),
-  ];
+  return states.map((state) => nodeOf(state, around));
 }
 
 function nodeOf(state: OutlineState, around: Around): LayoutNode {
-  const { outline, notes, widths, aspectRatio, edges, open } = around;
+  const { outline, notes, widths, direction, edges, open } = around;
   const id = idOf.state(state.path);
   if (isHistory(state)) return { id, width: historySize, height: historySize };
   const content = contentOf(outline, state, notes);
-  const { height } = content;
-  const needed = Math.max(widthForEnds(id, edges), widths.get(state.path) ?? 0);
-  const width = Math.max(content.width, needed);
+  const ends = roomForEnds(id, edges);
+  const width = Math.max(
+    content.width,
+    direction === 'down' ? ends : 0,
+    widths.get(state.path) ?? 0,
+  );
+  const height = Math.max(content.height, direction === 'right' ? ends : 0);
   if (!isContainer(state)) return { id, width, height };
   const marks = marksOf(state, outline);
-  const isPart = open.has(state.path) && open.has(state.parent ?? '');
+  const isTurned = direction === 'down' && open.has(state.path) && open.has(state.parent ?? '');
   const size = [width, height];
   return {
     id,
     layoutOptions: {
-      ...containerOptions,
+      ...containerOptions(around),
       ...(open.has(state.path) ? openOptions : closedOptions),
       // Lines from the words of the state start at its top, so everything has to stand below them.
       'elk.separateConnectedComponents': String(
         !marks.some(({ id: mark }) => mark.startsWith(idOf.mark(''))),
       ),
-      'elk.aspectRatio': String(aspectRatio),
-      'elk.padding': `[top=${height + innerGap},left=16,bottom=16,right=16]`,
+      'elk.aspectRatio': direction === 'right' ? '1' : '1.3',
+      'elk.padding': `[top=${content.height + innerGap},left=18,bottom=18,right=18]`,
       'elk.nodeSize.constraints': 'MINIMUM_SIZE',
       // The kernel lays out from left to right and turns the result, but not this pair of a state that is laid out
       // together with the one around it.
-      'elk.nodeSize.minimum': `(${(isPart ? size.toReversed() : size).join()})`,
+      'elk.nodeSize.minimum': `(${(isTurned ? size.toReversed() : size).join()})`,
     },
     children: [...marks, ...nodesIn(state.path, around)],
   };
@@ -256,14 +213,15 @@ function sizeOf(labels: readonly Content[]) {
   return { width: labels[0]?.width ?? 0, height };
 }
 
-/** What a box needs so that the heads of its arrows stand apart: lines come from above and leave below. */
-function widthForEnds(id: string, edges: readonly LayoutEdge[]): number {
+/** What a box needs so that the heads of its arrows stand apart: lines come in on one side and leave on the other. */
+function roomForEnds(id: string, edges: readonly LayoutEdge[]): number {
   const above = edges.filter(({ targets }) => targets.includes(id)).length;
   const below = edges.filter(({ sources }) => sources.includes(id)).length;
   return (Math.max(above, below) + 1) * endGap;
 }
 
-const endGap = 13;
+/** The distance between the ends of two lines on a box. */
+export const endGap = 13;
 
 function marksOf({ path, initial }: OutlineState, outline: ChartOutline): LayoutNode[] {
   const size = 2 * dotRadius;
@@ -287,20 +245,24 @@ function startEdges({ states }: ChartOutline): LayoutEdge[] {
     if (state.initial === null) return [];
     const { path, initial } = state;
     const from = isContainer(state) ? idOf.dot(path) : idOf.state(path);
-    return [{ id: idOf.start(path), sources: [from], targets: [idOf.state(initial)] }];
+    return [
+      {
+        id: idOf.start(path),
+        sources: [from],
+        targets: [idOf.state(initial)],
+        layoutOptions: straightOptions,
+      },
+    ];
   });
 }
 
 function connectionEdges(outline: ChartOutline, notes: Notes): LayoutEdge[] {
-  return connectionsOf(outline).flatMap((connection): LayoutEdge[] => {
+  const { straight } = flowOf(outline);
+  const rankOf = ({ arrows }: Connection) => Number(!arrows.some(({ name }) => straight.has(name)));
+  // The kernel puts what comes first above, or to the left.
+  const connections = connectionsOf(outline).toSorted((one, other) => rankOf(one) - rankOf(other));
+  return connections.flatMap((connection): LayoutEdge[] => {
     const { id, source, target } = connection;
-    if (isLoop(connection)) {
-      const ends = { sources: [idOf.state(target)], targets: [idOf.loop(id)] };
-      return [
-        { id, ...ends },
-        { id: idOf.back(id), ...ends },
-      ];
-    }
     const outer = outerEnd(connection);
     const ends = [
       outer === 'source' ? idOf.mark(id) : idOf.state(source),
@@ -309,7 +271,8 @@ function connectionEdges(outline: ChartOutline, notes: Notes): LayoutEdge[] {
     const [from, to] = leadsBack(outline, connection) ? [ends[1], ends[0]] : ends;
     const size = sizeOf(labelsOf(outline, connection, notes));
     const label = { id: `label ${id}`, text: id, ...size, layoutOptions: labelOptions };
-    return [{ id, sources: [from], targets: [to], labels: [label] }];
+    const layoutOptions = rankOf(connection) === 0 ? straightOptions : {};
+    return [{ id, sources: [from], targets: [to], labels: [label], layoutOptions }];
   });
 }
 
@@ -326,7 +289,14 @@ export interface LayoutNode {
   readonly height?: number;
   readonly layoutOptions?: LayoutOptions;
   readonly children?: LayoutNode[];
+  readonly ports?: LayoutPort[];
   readonly edges?: LayoutEdge[];
+}
+
+/** The place on the border of a node where an edge ends, relative to its upper left corner. */
+export interface LayoutPort extends Point {
+  readonly id: string;
+  readonly layoutOptions: LayoutOptions;
 }
 
 /** An edge between two nodes anywhere in the graph. */
@@ -335,6 +305,7 @@ export interface LayoutEdge {
   readonly sources: string[];
   readonly targets: string[];
   readonly labels?: LayoutLabel[];
+  readonly layoutOptions?: LayoutOptions;
   readonly sections?: LayoutSection[];
 }
 
@@ -366,21 +337,36 @@ type LayoutOptions = Record<string, string>;
 export type LayoutEngine = (graph: LayoutNode) => Promise<LayoutNode>;
 
 /** Options of a node that has others inside. */
-const containerOptions: LayoutOptions = {
-  'elk.algorithm': 'layered',
-  'elk.direction': 'DOWN',
-  'elk.edgeRouting': 'ORTHOGONAL',
-  'elk.layered.nodePlacement.strategy': 'BRANDES_KOEPF',
-  'elk.layered.nodePlacement.bk.fixedAlignment': 'BALANCED',
-  'elk.spacing.componentComponent': '28',
-  'elk.spacing.nodeNode': '28',
-  'elk.spacing.edgeNode': '16',
-  'elk.spacing.edgeEdge': '14',
-  'elk.spacing.edgeLabel': '4',
-  'elk.spacing.nodeSelfLoop': '14',
-  'elk.layered.spacing.nodeNodeBetweenLayers': '26',
-  'elk.layered.spacing.edgeNodeBetweenLayers': '14',
-  'elk.layered.spacing.edgeEdgeBetweenLayers': '12',
+function containerOptions({ direction, isThorough }: Room): LayoutOptions {
+  return {
+    'elk.algorithm': 'layered',
+    'elk.direction': direction.toUpperCase(),
+    'elk.edgeRouting': 'ORTHOGONAL',
+    'elk.layered.nodePlacement.strategy': isThorough ? 'NETWORK_SIMPLEX' : 'BRANDES_KOEPF',
+    'elk.layered.nodePlacement.favorStraightEdges': 'true',
+    // Above a horizontal line, and to the right of a vertical one.
+    'elk.layered.edgeLabels.sideSelection': 'ALWAYS_UP',
+    'elk.spacing.componentComponent': '24',
+    'elk.spacing.nodeNode': '28',
+    'elk.spacing.edgeNode': '18',
+    'elk.spacing.edgeEdge': '16',
+    'elk.spacing.edgeLabel': '2',
+    'elk.spacing.nodeSelfLoop': '20',
+    'elk.layered.spacing.nodeNodeBetweenLayers': direction === 'right' ? '14' : '18',
+    'elk.layered.spacing.edgeNodeBetweenLayers': '16',
+    'elk.layered.spacing.edgeEdgeBetweenLayers': '10',
+  };
+}
+
+/** Whether an edge belongs to the main path of its state. */
+export function isStraight({ layoutOptions }: LayoutEdge): boolean {
+  return layoutOptions === straightOptions;
+}
+
+/** Options of a line of the main path. */
+const straightOptions: LayoutOptions = {
+  'elk.layered.priority.straightness': '100',
+  'elk.layered.priority.shortness': '10',
 };
 
 /** Options of a state that is laid out together with what is inside the states in it. */
@@ -389,25 +375,23 @@ const openOptions: LayoutOptions = { 'elk.hierarchyHandling': 'INCLUDE_CHILDREN'
 /** Options of a state that is laid out by itself. Only there the kernel can keep to the order of the nodes. */
 const closedOptions: LayoutOptions = {
   'elk.hierarchyHandling': 'SEPARATE_CHILDREN',
-  'elk.layered.considerModelOrder.strategy': 'PREFER_NODES',
+  'elk.layered.considerModelOrder.strategy': 'PREFER_EDGES',
   'elk.layered.considerModelOrder.components': 'MODEL_ORDER',
 };
 
 /** Options of the graph as a whole: one layout of all levels, in coordinates of the picture. */
 const rootOptions: LayoutOptions = {
-  ...containerOptions,
   'elk.json.shapeCoords': 'ROOT',
   'elk.json.edgeCoords': 'ROOT',
-  'elk.padding': '[top=12,left=12,bottom=12,right=12]',
+  'elk.padding': '[top=6,left=6,bottom=6,right=6]',
 };
 
-/** Options of a label: it stands on its line. */
+/** Options of a label: it stands beside its line. */
 const labelOptions: LayoutOptions = {
   'elk.edgeLabels.placement': 'CENTER',
-  'elk.edgeLabels.inline': 'true',
 };
 
-/** Options of a mark from which a line starts, above everything else in its state. */
+/** Options of a mark from which a line starts, before everything else in its state. */
 const markOptions: LayoutOptions = {
   'elk.layered.layering.layerConstraint': 'FIRST',
 };

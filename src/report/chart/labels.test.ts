@@ -1,7 +1,7 @@
 import { createMachine } from 'xstate';
 import { describe, expect, it } from 'vitest';
 import { chartOutline } from '../../engine/statechart/chart-outline.ts';
-import { drawnOutline, everything } from './simplify.ts';
+import { drawnOutline } from './simplify.ts';
 import { lampOutline } from '../samples.fixture.ts';
 import { arrowLines, arrowTexts, happeningLines, nameLines, type Line, noNotes } from './labels.ts';
 
@@ -33,8 +33,9 @@ describe('arrowLines', () => {
     const arrow = { ...lampOutline.arrows[0], guard } as (typeof lampOutline.arrows)[number];
     expect(texts(arrowLines(arrow, [arrow], noNotes))).toEqual([
       'fail',
-      '[isCold and not isBroken and (isNight or in',
-      'on.colour.red) and hasPower]',
+      '[isCold and not isBroken and',
+      '(isNight or in on.colour.red)',
+      'and hasPower]',
     ]);
   });
 });
@@ -57,8 +58,8 @@ describe('nameLines', () => {
 });
 
 describe('the picture tells the truth', () => {
-  const textsOf = (chart: Parameters<typeof chartOutline>[0], closed: readonly string[] = []) => {
-    const outline = drawnOutline(chartOutline(chart), { ...everything, closed: new Set(closed) });
+  const textsOf = (chart: Parameters<typeof chartOutline>[0]) => {
+    const outline = drawnOutline(chartOutline(chart));
     return outline.arrows.map((arrow) =>
       arrowTexts(arrow, { ...outline, notes: noNotes }).join(' '),
     );
@@ -73,27 +74,6 @@ describe('the picture tells the truth', () => {
       },
     });
     expect(textsOf(chart)).toEqual(['1. GO [g]', '2. GO [else]', '3. GO [never]']);
-  });
-
-  it('about arrows from and to the inside of a closed state', () => {
-    const chart = createMachine({
-      initial: 'home',
-      states: {
-        home: { on: { GO: 'shop', RESUME: 'shop.pay', BEGIN: 'shop.look' } },
-        shop: {
-          initial: 'look',
-          states: {
-            look: { on: { LEAVE: '#home' } },
-            pay: { on: { LEAVE: '#home' } },
-          },
-        },
-        end: { id: 'home' },
-      },
-    });
-    expect(textsOf(chart, ['shop'])).toEqual([
-      ...['GO', 'RESUME → pay', 'BEGIN'],
-      ...['LEAVE in look', 'LEAVE in pay'],
-    ]);
   });
 
   it('about an arrow that re-enters its state, and about descriptions', () => {

@@ -13,7 +13,7 @@ import {
   type Face,
   type Point,
 } from '../geometry.ts';
-import { counted, onOneLine } from '../text-layout.ts';
+import { onOneLine } from '../text-layout.ts';
 
 /** What an author wrote is broken into lines that are no wider. */
 const textWidthMax = 230;
@@ -42,13 +42,6 @@ export function nameLines({ key, kind }: OutlineState): readonly Line[] {
 /** What the author says of a state. */
 function descriptionLines({ description }: Pick<OutlineState, 'description'>): readonly Line[] {
   return (description ?? '').split(/\s*\n\s*/).flatMap((line) => linesOf('word', line));
-}
-
-/** How many states a state has inside that are not drawn. */
-function hiddenLines({ path, hidden = 0 }: DrawnState): readonly Line[] {
-  if (hidden === 0) return [];
-  const runs = [run('word', `${counted(hidden, 'state')} inside`)];
-  return [{ runs, subchart: { kind: 'inside', name: path } }];
 }
 
 /**
@@ -88,18 +81,10 @@ function headedLines(word: string, text: string): readonly Line[] {
   return [{ runs: [run('word', word), run('plain', behind)] }, ...rest];
 }
 
-/** A state as it is drawn. */
-export interface DrawnState extends OutlineState {
-  /** How many states inside it are not drawn. */
-  readonly hidden?: number;
-}
-
 /** An arrow as it is drawn. */
 export interface DrawnArrow extends OutlineArrow {
-  /** Where it leads, if no line shows it: all of it, or where it enters a closed state. */
+  /** Where it leads, if no line shows it: to the start of its own state, or out of the picture. */
   readonly leadsTo?: string;
-  /** The path of the state in which it starts, if that is inside a closed one. */
-  readonly origin?: string;
 }
 
 /** What was counted, by the path of a state or the name of an arrow. */
@@ -119,19 +104,18 @@ export function arrowLines(
   notes: Notes,
 ): readonly Line[] {
   const { effects, name, leadsTo } = arrow;
-  const [trigger, ...more] = linesOf('trigger', arrow.trigger);
-  const start = [
-    ...orderRuns(arrow, all),
-    ...triggerRuns(arrow, trigger?.runs ?? []),
-    ...originRuns(arrow),
-  ];
+  const [trigger, ...more] = linesOf(
+    'trigger',
+    arrow.kind === 'after' ? delayText(arrow.trigger) : arrow.trigger,
+  );
+  const start = [...orderRuns(arrow, all), ...triggerRuns(arrow, trigger?.runs ?? [])];
   const whole = [{ runs: start }, ...more];
   const head = whole.at(-1)?.runs ?? [];
   const note = notes.get(name);
   return [
     ...whole.slice(0, -1),
     ...withTarget(withGuard(head, guardOf(arrow, all)), leadsTo),
-    ...linesOf('plain', effects.map(onOneLine).join(', '), '/ '),
+    ...linesOf('effect', effects.map(onOneLine).join(', '), '/ '),
     ...enteredAgain(arrow).flatMap((path) => linesOf('word', `re-enters ${keyOf(path)}`)),
     ...descriptionLines(arrow),
     ...(note === undefined ? [] : [{ runs: [run('note', note)] }]),
@@ -152,15 +136,15 @@ function joined(lines: readonly Line[], width: number): readonly Line[] {
 
 function withGuard(head: readonly LabelPiece[], guard: string): readonly Line[] {
   if (guard === '') return [{ runs: head }];
-  const [line = '', ...more] = linesOf('plain', guard).map(({ runs }) => runs[0]?.text ?? '');
+  const [line = '', ...more] = linesOf('guard', guard).map(({ runs }) => runs[0]?.text ?? '');
   // A short guard stands behind what it guards.
   if (more.length === 0 && line.length <= shortGuard) {
-    return [{ runs: [...head, run('plain', ` ${line}`)] }];
+    return [{ runs: [...head, run('guard', ` ${line}`)] }];
   }
-  return [{ runs: head }, ...[line, ...more].map((text) => ({ runs: [run('plain', text)] }))];
+  return [{ runs: head }, ...[line, ...more].map((text) => ({ runs: [run('guard', text)] }))];
 }
 
-const shortGuard = 16;
+const shortGuard = 12;
 
 function withTarget(lines: readonly Line[], leadsTo: string | undefined): readonly Line[] {
   if (leadsTo === undefined) return lines;
@@ -169,12 +153,6 @@ function withTarget(lines: readonly Line[], leadsTo: string | undefined): readon
   const joint = { runs: [...last.runs, run('plain', ' '), ...(target[0]?.runs ?? [])] };
   const isShort = target.length === 1 && lineWidth(joint) <= textWidthMax;
   return isShort ? [...lines.slice(0, -1), joint] : [...lines, ...target];
-}
-
-/** Of a closed state, usually not every state inside handles the event. */
-function originRuns({ source, origin }: DrawnArrow): readonly LabelPiece[] {
-  if (origin === undefined) return [];
-  return [run('word', ` in ${source === '' ? origin : origin.slice(source.length + 1)}`)];
 }
 
 /**
@@ -214,21 +192,23 @@ function guardOf({ guard, ...arrow }: DrawnArrow, all: readonly DrawnArrow[]): s
 function orderRuns(arrow: OutlineArrow, all: readonly OutlineArrow[]): readonly LabelPiece[] {
   const rivals = rivalsOf(arrow, all);
   const place = rivals.findIndex(({ name }) => name === arrow.name) + 1;
-  return rivals.length > 1 ? [run('word', `${place}. `)] : [];
+  return rivals.length > 1 ? [run('effect', `${place}. `)] : [];
 }
 
-/** The arrows of the same state that wait for the same. Those of different states in a closed one are no rivals. */
+/** The arrows of the same state that wait for the same. */
 function rivalsOf(
-  arrow: Pick<DrawnArrow, 'source' | 'origin' | 'kind' | 'trigger'>,
-  all: readonly DrawnArrow[],
-): readonly DrawnArrow[] {
-  const start = arrow.origin ?? arrow.source;
-  return all.filter(
-    (other) =>
-      (other.origin ?? other.source) === start &&
-      other.kind === arrow.kind &&
-      other.trigger === arrow.trigger,
-  );
+  { source, kind, trigger }: Pick<OutlineArrow, 'source' | 'kind' | 'trigger'>,
+  all: readonly OutlineArrow[],
+): readonly OutlineArrow[] {
+  return all.filter((one) => one.source === source && one.kind === kind && one.trigger === trigger);
+}
+
+/** A delay as people say it: `2 s` for 2000. A name stays as it is. */
+function delayText(delay: string): string {
+  if (!/^\d+$/.test(delay)) return delay;
+  const ms = Number(delay);
+  if (ms >= 120_000 && ms % 60_000 === 0) return `${ms / 60_000} min`;
+  return ms >= 1000 && ms % 100 === 0 ? `${ms / 1000} s` : `${ms} ms`;
 }
 
 function triggerRuns(
@@ -239,10 +219,10 @@ function triggerRuns(
     case 'event':
       return trigger;
     case 'after':
-      return [run('word', 'after '), ...trigger];
+      return [run('trigger', 'after '), ...trigger];
     case 'always':
     case 'done':
-      return [run('word', kind)];
+      return [run('trigger', kind)];
   }
 }
 
@@ -259,9 +239,12 @@ function run(face: FaceName, text: string): LabelPiece {
 /** How a piece of text of a chart is set. */
 export const faces = {
   /** The name of a state. */
-  name: { size: 13, bold: true },
+  name: { size: 14, bold: true },
   /** What an arrow waits for. */
-  trigger: { size: 12, bold: true },
+  trigger: { size: 12, isMono: true },
+  guard: { size: 12, isMono: true },
+  /** The actions of an arrow, and its place among its alternatives. */
+  effect: { size: 12, isMono: true },
   plain: { size: 12 },
   /** The state to which an arrow without a line leads. */
   target: { size: 12, bold: true },
@@ -290,10 +273,10 @@ export interface Line {
   readonly subchart?: Subchart;
 }
 
-/** A part of a chart that has a picture of its own. */
+/** A machine that a chart runs, which has a picture of its own. */
 export interface Subchart {
-  readonly kind: 'inside' | 'actor';
-  /** The path of the state around it, or the name of the actor that runs it. */
+  readonly kind: 'actor';
+  /** The name of the actor that runs it. */
   readonly name: string;
 }
 
@@ -367,7 +350,7 @@ export interface Content {
   readonly rules: readonly number[];
 }
 
-const padding = { x: 10, y: 7 };
+const padding = { x: 14, y: 10 };
 const gap = 5;
 
 /**
@@ -376,7 +359,7 @@ const gap = 5;
  * @param all - The arrows of the chart.
  */
 export function stateContent(
-  state: DrawnState,
+  state: OutlineState,
   all: readonly OutlineArrow[],
   notes: Notes,
 ): Content {
@@ -386,21 +369,21 @@ export function stateContent(
   const note = notes.get(state.path);
   const notedLines: readonly Line[] =
     note === undefined ? [] : [{ runs: [{ text: note, face: 'note' }] }];
-  const said = below(tagsBottom, [
-    ...descriptionLines(state),
-    ...hiddenLines(state),
-    ...notedLines,
-  ]);
+  const said = below(tagsBottom, [...descriptionLines(state), ...notedLines]);
   const happenings = happeningLines(state, all, notes);
+  // A few words stand below the name. More are a list of their own.
+  const isList = happenings.length > 2 || happenings.some(({ arrow }) => arrow !== undefined);
   const rule = said.bottom + gap;
-  const last = below(happenings.length > 0 ? rule + gap : said.bottom, happenings);
+  const last = below(isList ? rule + gap : said.bottom, happenings);
   const lines = [...heading.lines, ...said.lines, ...last.lines];
+  const width = widthAround(lines, tags);
+  const isCentered = !isContainer(state) && !isList && tags.length === 0;
   return {
-    width: widthAround(lines, tags),
+    width,
     height: last.bottom + padding.y,
-    lines,
+    lines: isCentered ? lines.map((line) => ({ ...line, x: (width - line.width) / 2 })) : lines,
     tags,
-    rules: happenings.length > 0 ? [rule] : [],
+    rules: isList ? [rule] : [],
   };
 }
 
@@ -415,8 +398,8 @@ export function arrowContent(
   all: readonly OutlineArrow[],
   notes: Notes,
 ): Content {
-  const { lines, bottom } = below(3, arrowLines(arrow, all, notes), 8);
-  return { width: widthAround(lines, [], 8), height: bottom + 3, lines, tags: [], rules: [] };
+  const { lines, bottom } = below(3, arrowLines(arrow, all, notes), 4);
+  return { width: widthAround(lines, [], 4), height: bottom + 3, lines, tags: [], rules: [] };
 }
 
 /** The same content when the corner of its box is at this place. */

@@ -13,8 +13,8 @@ describe('chartLayout', () => {
     // The picture, the chart, the dot in which it begins, the mark of the arrow into it, and then this one.
     const off = states.find(({ path }) => path === 'off');
     expect(off?.box).toMatchObject({ x: 400, y: 200 });
-    expect(off?.content.lines[0]).toMatchObject({ x: 410, runs: [{ text: 'off' }] });
-    expect(off?.content.tags[0]).toMatchObject({ text: 'dark', box: { x: 410 } });
+    expect(off?.content.lines[0]).toMatchObject({ x: 424, runs: [{ text: 'off' }] });
+    expect(off?.content.tags[0]).toMatchObject({ text: 'dark', box: { x: 424 } });
   });
 
   it('knows what holds others, and what is active together', async () => {
@@ -53,14 +53,8 @@ describe('chartLayout', () => {
     };
     // The graph for the engine has this one the other way round: it leads back.
     expect(arrows[2]?.points).toEqual([corner('on'), corner('off')]);
-    expect(arrows[1]).toMatchObject({ label: { x: 7, y: 8 }, content: { lines: [{ x: 15 }, {}] } });
-    // An arrow to its own state goes by its label and back.
-    const loop = arrows[3]?.label;
-    expect(arrows[3]?.points).toEqual([
-      corner('on.heat'),
-      ...[loop, loop].map((box) => box && { x: box.x, y: box.y }),
-      corner('on.heat'),
-    ]);
+    expect(arrows[1]).toMatchObject({ label: { x: 7, y: 8 }, content: { lines: [{ x: 11 }, {}] } });
+    expect(arrows[3]?.points).toEqual([corner('on.heat'), corner('on.heat')]);
   });
 
   it('lists an arrow to its own state in the state if it is not entered again', async () => {

@@ -16,22 +16,16 @@ import {
   labelsOf,
   leadsBack,
   outerEnd,
+  type Direction,
   type LayoutEdge,
   type LayoutEngine,
   type LayoutNode,
-  type Room,
 } from './graph.ts';
 import { contentAt, isContainer, noNotes, type Content, type Notes } from './labels.ts';
 import { grouped } from '../text-layout.ts';
-import {
-  drawnOutline,
-  everything,
-  moreClosed,
-  readable,
-  scaleOnScreen,
-  simplification,
-  type Simplification,
-} from './simplify.ts';
+import { flowOf } from './main-path.ts';
+import { drawnOutline, withShortLabels } from './simplify.ts';
+import { descendantsOf, straightened } from './straighten.ts';
 
 /** A statechart with the positions of all parts: plain data, ready to be drawn. */
 export interface ChartLayout {
@@ -43,6 +37,10 @@ export interface ChartLayout {
   /** The lines without label, from where a state begins, or from a history state. */
   readonly starts: readonly PlacedStart[];
   readonly arrows: readonly PlacedArrow[];
+  /** The paths of the states and the names of the arrows on the main path. */
+  readonly main: readonly string[];
+  /** Whether actions and descriptions are left out, because the chart is large. */
+  readonly isShortened: boolean;
 }
 
 /** A state in its place. */
@@ -73,7 +71,8 @@ export interface PlacedArrow extends Pick<OutlineArrow, 'name' | 'kind' | 'sourc
 }
 
 /**
- * Finds a place for all that a chart consists of.
+ * Finds a place for every state and arrow of a chart: from left to right if that fits a page, otherwise from top to
+ * bottom. A large chart gets shorter labels, but loses no arrow.
  *
  * @param engine - The `layout` of the Eclipse Layout Kernel, as the package elkjs has it.
  * @param notes - What was counted: a line of small print for an arrow, by its name, or for a state, by its
@@ -87,91 +86,69 @@ export async function chartLayout(
   notes: Notes = noNotes,
 ): Promise<ChartLayout> {
   requireDrawable(outline);
-  const place: Place = (simpler, aspectRatio) =>
-    placedChart(outline, simpler, { engine, notes, aspectRatio });
-  let { closed } = everything;
-  let best = await withFewerLines(outline, closed, place);
-  let last = best;
-  while (scaleOnScreen(best) < scaleMin) {
-    const more = moreClosed(last.states, closed);
-    if (more.size === closed.size) break;
-    closed = more;
-    last = await withFewerLines(outline, closed, place);
-    if (scaleOnScreen(last) > scaleOnScreen(best)) best = last;
+  const whole = drawnOutline(outline);
+  const short = withShortLabels(whole);
+  const canBeShorter = JSON.stringify(short) !== JSON.stringify(whole);
+  const isLarge = rowsPassed(whole) > thoroughRowsMax;
+  const sketch = async (drawn: ChartOutline): Promise<Sketch> => {
+    const toward = async (direction: Direction) => {
+      const graph = graphOf(drawn, notes, { direction, isThorough: false, widths: new Map() });
+      return { drawn, direction, placed: await engine(graph) };
+    };
+    if (isLarge || largest(rowsOf(drawn).rows) > columnsMax) return toward('down');
+    const across = await toward('right');
+    if (excessOf(across) <= 1) return across;
+    const down = await toward('down');
+    return excessOf(across) < excessOf(down) ? across : down;
+  };
+  let best = await sketch(isLarge ? short : whole);
+  if (!isLarge && canBeShorter && excessOf(best) > excessMax) {
+    const shortened = await sketch(short);
+    if (excessOf(shortened) * excessMax <= excessOf(best)) best = shortened;
   }
-  return best;
+  const layout = await finished(best, { engine, notes, isThorough: !isLarge });
+  return { ...layout, isShortened: canBeShorter && best.drawn === short };
 }
 
-type Place = (simpler: Simplification, aspectRatio: number) => Promise<ChartLayout>;
+/** A quick layout, which shows how large a picture will be. */
+interface Sketch {
+  readonly drawn: ChartOutline;
+  readonly direction: Direction;
+  readonly placed: LayoutNode;
+}
 
-/** Leaves out long lines until the picture fits a screen. Returns the largest on a screen if none does. */
-async function withFewerLines(
-  outline: ChartOutline,
-  closed: Simplification['closed'],
-  place: Place,
+/** The largest picture that a page shows well. A reader can scroll down, but a wider one is scaled. */
+const page = { width: 1250, height: 1500 };
+
+/** How many times too large a picture is for a page. */
+function excessOf({ placed: { width = 0, height = 0 } }: Sketch): number {
+  return Math.max(width / page.width, height / page.height);
+}
+
+/** More states than this in a row never fit the width of a page. */
+const columnsMax = 7;
+
+/** A larger picture gets short labels. */
+const excessMax = 1.15;
+
+/** A larger chart is laid out once, and by a faster method. */
+const thoroughRowsMax = 600;
+
+/** Lays out a sketch again, with a straight main path, until no line runs behind words. */
+async function finished(
+  { drawn, direction, placed: sketched }: Sketch,
+  { engine, notes, isThorough }: { engine: LayoutEngine; notes: Notes; isThorough: boolean },
 ): Promise<ChartLayout> {
-  const shown = drawnOutline(outline, { ...everything, closed });
-  let simpler = firstSimplification(outline, closed);
-  let aspectRatio = screenRatio;
-  let best = await place(simpler, aspectRatio);
-  let last = best;
-  for (const lengthMax of lengthsMax) {
-    if (scaleOnScreen(best) === 1) return best;
-    const next = simplification(shown, last.arrows, { before: simpler, lengthMax });
-    if (next.listed.size === simpler.listed.size && lengthMax > 0) continue;
-    simpler = next;
-    last = await place(simpler, aspectRatio);
-    if (scaleOnScreen(last) > scaleOnScreen(best)) best = last;
-    // Widen charts that are too tall, by half of what is missing, because parts move in jumps.
-    aspectRatio *= Math.sqrt((screenRatio * last.height) / last.width);
-  }
-  return best;
-}
-
-/** A picture whose text would be smaller shows fewer levels: it would be less than 7.5 pixels high on a screen. */
-const scaleMin = 0.9;
-
-/** What to leave out before the first layout, so that it takes at most 2 s. */
-function firstSimplification(
-  outline: ChartOutline,
-  closed: Simplification['closed'],
-): Simplification {
-  const before = { ...everything, closed };
-  const shown = drawnOutline(outline, before);
-  const all = new Set(outline.arrows.map(({ name }) => name));
-  const lines = connectionsOf(shown).flatMap(({ arrows, source, target }) =>
-    arrows.map(({ name }) => ({ name, source, target, points: [] })),
-  );
-  const near = simplification(shown, lines, { before, lengthMax: 0 });
-  const isQuick = (one: Simplification) => rowsPassed(drawnOutline(outline, one)) <= quickRowsMax;
-  return [before, near].find(isQuick) ?? { ...before, listed: all };
-}
-
-const quickRowsMax = 2000;
-
-const screenRatio = readable.width / readable.height;
-
-/**
- * Where a picture is too large for a screen, lines that are longer are left out, the longest first. The last
- * steps only change the proportions.
- */
-const lengthsMax = [700, 0, 0, 0, 0];
-
-/** Lays out a chart until no line runs behind words. */
-async function placedChart(
-  outline: ChartOutline,
-  simpler: Simplification,
-  {
-    engine,
-    notes,
-    aspectRatio,
-  }: { readonly engine: LayoutEngine; readonly notes: Notes } & Pick<Room, 'aspectRatio'>,
-): Promise<ChartLayout> {
-  const drawn = drawnOutline(outline, simpler);
   const widths = new Map<string, number>();
+  const place = () => {
+    const graph = graphOf(drawn, notes, { direction, isThorough, widths });
+    if (!isThorough) return engine(graph);
+    // The kernel fails on a few graphs with fixed ends. Their path is then less straight.
+    return engine(straightened(graph, sketched, direction)).catch(() => engine(graph));
+  };
   for (let attempt = 1; ; attempt += 1) {
-    const placed = await engine(graphOf(drawn, notes, { widths, aspectRatio }));
-    const { layout, cramped } = read(placed, drawn, notes);
+    const placed = attempt === 1 && !isThorough ? sketched : await place();
+    const { layout, cramped } = read(placed, drawn, notes, direction);
     if (cramped.size === 0 || attempt === attemptsMax) return layout;
     for (const [path, width] of cramped) widths.set(path, width);
   }
@@ -187,14 +164,19 @@ interface Reading {
 }
 
 /** Reads from the graph where everything is. */
-function read(placed: LayoutNode, outline: ChartOutline, notes: Notes): Reading {
-  const nodes = new Map(nodesOf(placed).map((node) => [node.id, boxOf(node)]));
+function read(
+  placed: LayoutNode,
+  outline: ChartOutline,
+  notes: Notes,
+  direction: Direction,
+): Reading {
+  const nodes = new Map(descendantsOf(placed).map((node) => [node.id, boxOf(node)]));
   const edges = new Map((placed.edges ?? []).map((edge) => [edge.id, edge]));
   const boxes: Boxes = (id) => nodes.get(id) ?? missing(id);
   const starts = outline.states
     .filter(({ initial }) => initial !== null)
     .map((state) => placedStart(state, edges, boxes));
-  const arrows = placedArrows(outline, notes, edges, boxes);
+  const arrows = placedArrows(outline, { notes, edges, boxes, direction });
   const ways = [...starts, ...arrows].map(({ points }) => points);
   const cramped = new Map<string, number>();
   const states = outline.states.map((state) => {
@@ -204,7 +186,18 @@ function read(placed: LayoutNode, outline: ChartOutline, notes: Notes): Reading 
   });
   const width = Math.ceil(placed.width ?? missing('width'));
   const height = Math.ceil(placed.height ?? missing('height'));
-  return { layout: { id: outline.id, width, height, states, starts, arrows }, cramped };
+  const main = [...flowOf(outline).main];
+  const layout = {
+    id: outline.id,
+    width,
+    height,
+    states,
+    starts,
+    arrows,
+    main,
+    isShortened: false,
+  };
+  return { layout, cramped };
 }
 
 type Boxes = (id: string) => Box;
@@ -226,14 +219,15 @@ function placedState(
   const band = { ...box, height: words.height };
   const { shift, needed } = isContainer(state)
     ? headerPlace(band, words.width, ways)
-    : { shift: 0, needed: 0 };
+    : { shift: (box.width - words.width) / 2, needed: 0 };
+  const drop = isContainer(state) || words.rules.length > 0 ? 0 : (box.height - words.height) / 2;
   const around = outline.states.find((other) => other.path === parent);
   return {
     path,
     key,
     kind,
     box,
-    content: contentAt(words, { x: box.x + shift, y: box.y }),
+    content: contentAt(words, { x: box.x + shift, y: box.y + drop }),
     header: isContainer(state) ? box.y + words.height : undefined,
     isRegion: around?.kind === 'parallel',
     needed,
@@ -251,29 +245,32 @@ function placedStart(
   return { path, dot, points: pointsOf(edge) };
 }
 
+interface PlacedGraph extends Pick<PlacedParts, 'notes' | 'boxes'> {
+  readonly edges: ReadonlyMap<string, LayoutEdge>;
+  readonly direction: Direction;
+}
+
 function placedArrows(
   outline: ChartOutline,
-  notes: Notes,
-  edges: ReadonlyMap<string, LayoutEdge>,
-  boxes: Boxes,
+  { notes, edges, boxes, direction }: PlacedGraph,
 ): readonly PlacedArrow[] {
-  const headerOf = (path: string): number => {
+  /** Lets a line begin at the left border of the state around it, or below its words. */
+  const fromBorder = (path: string, [first, ...rest]: readonly Point[]): readonly Point[] => {
     const state = outline.states.find((other) => other.path === path) ?? missing(path);
-    return boxes(idOf.state(path)).y + contentOf(outline, state, notes).height;
+    const { x, y } = boxes(idOf.state(path));
+    const border =
+      direction === 'right' ? { x } : { y: y + contentOf(outline, state, notes).height };
+    return [{ ...(first ?? missing(path)), ...border }, ...rest];
   };
   return connectionsOf(outline).flatMap((connection) => {
     const { id, source, target } = connection;
     const edge = edges.get(id) ?? missing(id);
-    const label = isLoop(connection)
-      ? boxes(idOf.loop(id))
-      : boxOf(edge.labels?.[0] ?? missing(id));
+    const label = boxOf(edge.labels?.[0] ?? missing(id));
     const way = pointsOf(edge);
     const outer = outerEnd(connection);
     const points =
-      outer === undefined ? way : endingAt(headerOf(outer === 'source' ? source : target), way);
-    const back = isLoop(connection) ? pointsOf(edges.get(idOf.back(id)) ?? missing(id)) : [];
-    const whole = [...points, ...back.toReversed()];
-    const line = leadsBack(outline, connection) ? whole.toReversed() : whole;
+      outer === undefined ? way : fromBorder(outer === 'source' ? source : target, way);
+    const line = leadsBack(outline, connection) ? points.toReversed() : points;
     let y = label.y;
     return labelsOf(outline, connection, notes).map((content, index): PlacedArrow => {
       const { name, kind } = connection.arrows[index] as OutlineArrow;
@@ -291,15 +288,6 @@ function placedArrows(
       };
     });
   });
-}
-
-/** A line that starts at this height, where the words of the outer state end. */
-function endingAt(y: number, [first, ...rest]: readonly Point[]): readonly Point[] {
-  return first === undefined ? [] : [{ x: first.x, y }, ...rest];
-}
-
-function nodesOf(node: LayoutNode): readonly LayoutNode[] {
-  return [node, ...(node.children ?? []).flatMap(nodesOf)];
 }
 
 function boxOf({ id, x, y, width, height }: Partial<Box> & { readonly id: string }): Box {
@@ -396,25 +384,41 @@ function nameOf(outline: ChartOutline): string {
   return `${id}-${checkDigits(text.slice(0, half))}-${checkDigits(text.slice(half))}`;
 }
 
-/** At this limit a layout takes 20 s and 1 GB. The largest of the bundled charts has 39 rows. */
-const rowsPassedMax = 20_000;
+/**
+ * The largest chart that is laid out. At the limit on rows, a layout takes 20 s and 1 GB; the largest of the bundled charts
+ * has 39. The kernel's time also grows steeply with the levels, and its stack with the states.
+ */
+const limits = { rows: 20_000, levels: 24, states: 1000 };
 
-/** Whether the layout of a chart has enough memory. */
+/** Why a chart can't be laid out. Undefined if it can. */
+function excessText(outline: ChartOutline): string | undefined {
+  const levels = new Map<string | null, number>();
+  for (const { path, parent } of outline.states) levels.set(path, (levels.get(parent) ?? -1) + 1);
+  const limit = (name: keyof typeof limits) => `and the limit is ${grouped(limits[name])}`;
+  const [depth, count] = [largest(levels.values()), outline.states.length - 1];
+  if (depth > limits.levels) return `its states are nested ${depth} deep, ${limit('levels')}`;
+  if (count > limits.states) return `it has ${grouped(count)} states, ${limit('states')}`;
+  const rows = rowsPassed(outline);
+  if (rows <= limits.rows) return undefined;
+  return `its arrows pass ${grouped(rows)} rows of states, ${limit('rows')}`;
+}
+
+/** Whether a chart is small enough to be laid out. */
 export function isDrawable(outline: ChartOutline): boolean {
-  return rowsPassed(outline) <= rowsPassedMax;
+  return excessText(outline) === undefined;
 }
 
 /**
- * Refuses a chart whose layout would take all memory.
+ * Refuses a chart whose layout would take minutes, or all memory.
  *
  * @throws FaultlineError `FL601`.
  */
 export function requireDrawable(outline: ChartOutline): void {
-  if (isDrawable(outline)) return;
-  const rows = rowsPassed(outline);
+  const excess = excessText(outline);
+  if (excess === undefined) return;
   throw new FaultlineError(
     'FL601',
-    `The chart "${outline.id}" is too large for a picture: its arrows pass ${grouped(rows)} rows of states, and the limit is ${grouped(rowsPassedMax)}.`,
+    `The chart "${outline.id}" is too large for a picture: ${excess}.`,
     'use faultline draw with --format dot or --format mermaid, without --trace.',
   );
 }
@@ -426,7 +430,12 @@ export function requireDrawable(outline: ChartOutline): void {
  * Cost: linear in states and arrows.
  */
 export function rowsPassed(outline: ChartOutline): number {
-  const places = new Map(outline.states.map(({ path }, place) => [path, place]));
+  return rowsOf(outline).passed;
+}
+
+/** The row of each state, and how many all arrows pass. */
+function rowsOf(outline: ChartOutline) {
+  const { places } = flowOf(outline);
   const arrows = connectionsOf(outline)
     .filter((connection) => !isLoop(connection))
     .map(({ source, target }) => {
@@ -439,8 +448,9 @@ export function rowsPassed(outline: ChartOutline): number {
   for (const { from, to } of arrows) {
     rows[to] = Math.max(rows[to] as number, (rows[from] as number) + 1);
   }
-  return arrows.reduce(
+  const passed = arrows.reduce(
     (sum, { from, to }) => sum + (rows[to] as number) - (rows[from] as number),
     0,
   );
+  return { rows, passed };
 }

@@ -34,6 +34,8 @@ export interface ChartMarks {
   readonly taken?: ReadonlySet<string>;
   /** Those that were never gone through. */
   readonly never?: ReadonlySet<string>;
+  /** Those of the main path. */
+  readonly main?: ReadonlySet<string>;
 }
 
 /** What is known of a chart besides what its author wrote. */
@@ -51,18 +53,27 @@ export type SubchartLinks = (subchart: Subchart) => string | undefined;
 /**
  * Draws a chart in its layout.
  *
+ * @param marks - By default, the main path.
  * @param caption - A line below the chart.
  */
 export function chartPicture(
   layout: ChartLayout,
-  marks: ChartMarks = {},
+  marks: ChartMarks = { main: new Set(layout.main) },
   caption?: string,
   links: SubchartLinks = () => undefined,
 ): Picture {
   const { id, width, height, states, starts, arrows } = layout;
   const hasLinks = subchartsIn(layout).some((subchart) => links(subchart) !== undefined);
-  const captions =
-    caption === undefined ? [] : wrapped(caption, Math.max(0, width - 24), faces.note);
+  const captions = [
+    ...(layout.isShortened ? ['Actions and descriptions are left out.'] : []),
+    ...(caption === undefined ? [] : [caption]),
+  ].flatMap((text) => wrapped(text, Math.max(0, width - 24), faces.note));
+  const containers = new Set(
+    states.flatMap(({ path, header }) => (header === undefined ? [] : path)),
+  );
+  const isBare = isBareChart(layout);
+  const isMainStart = ({ path }: PlacedStart) =>
+    (marks.main?.size ?? 0) > 0 && (path === states[0]?.path || marks.main?.has(path) === true);
   return {
     kind: 'chart',
     title: onOneLine(`Statechart ${id}`),
@@ -74,12 +85,12 @@ export function chartPicture(
     rules: hasLinks ? rulesWithLinks : rules,
     hasLinks,
     content: [
-      ...states.map((state) => stateBox(state, marks, links)),
-      ...starts.map(start),
+      ...states.map((state, index) => stateBox(state, marks, links, isBare && index === 0)),
+      ...starts.map((one) => start(one, isMainStart(one))),
       // All lines lie below all labels. Of arrows that share a line, the one that says most is on top.
       ...arrows
         .toSorted((one, other) => rankOf(one, marks) - rankOf(other, marks))
-        .map((arrow) => arrowLine(arrow, marks)),
+        .map((arrow) => arrowLine(arrow, marks, containers.has(arrow.source))),
       ...arrows.map((arrow) => arrowLabel(arrow, marks)),
       ...captions.map((text, index) =>
         textElement(text, {
@@ -98,31 +109,49 @@ export function subchartsIn({ states }: Pick<ChartLayout, 'states'>): readonly S
   return states.flatMap(({ content }) => content.lines.flatMap(({ subchart }) => subchart ?? []));
 }
 
-function rankOf({ name }: PlacedArrow, { taken, never }: ChartMarks): number {
+/** Whether the chart as a whole needs no frame, because nothing belongs to it but its name. */
+function isBareChart({ states: [root], arrows }: ChartLayout): boolean {
+  if (root?.kind !== 'compound' || root.content.lines.length > 1) return false;
+  return !arrows.some(({ source, target }) => source === root.path || target === root.path);
+}
+
+function rankOf({ name }: PlacedArrow, { taken, never, main }: ChartMarks): number {
   if (never?.has(name) === true) return 0;
-  return taken?.has(name) === true ? 2 : 1;
+  return (taken ?? main)?.has(name) === true ? 2 : 1;
 }
 
 const captionHeight = 16;
 
+const monoFamily = "Menlo, Consolas, 'DejaVu Sans Mono', 'Liberation Mono', monospace";
+
 const rules: StyleRules = {
-  '.box': 'fill: var(--panel); stroke: var(--line); stroke-width: 1.5',
-  '.container > .box': 'fill: var(--surface)',
+  '.box': 'fill: var(--surface); stroke: var(--line); stroke-width: 1.5',
+  '.container > .box': 'stroke-width: 1',
   '.region > .box': 'stroke-dasharray: 6 4',
+  '.bare > .box': 'stroke: none',
+  '.band': 'fill: var(--line); fill-opacity: 0.09',
   '.inner': 'fill: none; stroke: var(--line)',
   '.rule': 'stroke: var(--grid)',
   '.dot': 'fill: var(--ink)',
-  '.line': 'fill: none; stroke: var(--line); stroke-width: 1.5',
+  '.line': 'fill: none; stroke: var(--line); stroke-width: 1.3',
   '.head': 'fill: var(--line)',
-  '.label': 'fill: var(--surface); stroke: var(--line)',
-  '.word, .note': 'fill: var(--muted)',
+  '.label': 'fill: none; pointer-events: all',
+  '.word, .note, .effect': 'fill: var(--muted)',
+  '.trigger, .guard, .effect': `font-family: ${monoFamily}`,
+  '.guard': 'fill: var(--process-4); font-style: italic',
+  '.main > .box': 'fill: var(--accent-soft); stroke: var(--accent)',
+  '.main.container > .box': 'fill-opacity: 0.3',
+  '.main > .band': 'fill: var(--accent-soft); fill-opacity: 1',
+  '.main > .inner': 'stroke: var(--accent)',
+  '.main > .line': 'stroke: var(--accent); stroke-width: 3',
+  '.main > .head': 'fill: var(--accent)',
   '.tag': 'fill: var(--accent-soft); stroke: var(--accent)',
   '.active > .box': 'fill: var(--accent-soft); stroke: var(--accent); stroke-width: 3',
   '.taken > .box, .taken > .line': 'stroke: var(--accent); stroke-width: 3',
   '.taken > .head': 'fill: var(--accent)',
-  '.taken > .label': 'stroke: var(--accent); stroke-width: 2',
-  '.never > .box, .never > .line, .never > .label': 'stroke: var(--warn); stroke-dasharray: 3 3',
-  '.never > .head': 'fill: var(--warn)',
+  '.never > .box, .never > .line': 'stroke: var(--warn); stroke-dasharray: 3 3',
+  '.never > .head, .never > .note': 'fill: var(--warn)',
+  '.taken > .note': 'fill: var(--accent)',
 };
 
 const rulesWithLinks: StyleRules = {
@@ -130,20 +159,27 @@ const rulesWithLinks: StyleRules = {
   '.link text, .link tspan': 'fill: var(--accent); text-decoration: underline',
 };
 
-function stateBox(state: PlacedState, marks: ChartMarks, links: SubchartLinks): SvgElement {
+function stateBox(
+  state: PlacedState,
+  marks: ChartMarks,
+  links: SubchartLinks,
+  isBare: boolean,
+): SvgElement {
   const { path, kind, box, content, isRegion, header } = state;
   const classes = [
     'state',
     ...(header === undefined ? [] : ['container']),
     ...(isRegion ? ['region'] : []),
+    ...(isBare ? ['bare'] : []),
     ...markOf(path, marks),
   ];
   const children = isHistory(state)
     ? history(state)
     : [
-        element('rect', { class: 'box', ...box, rx: 8 }),
-        ...(kind === 'final' ? [element('rect', { class: 'inner', ...inner(state), rx: 5 })] : []),
-        ...[...content.rules, ...(header === undefined ? [] : [header])].map((y) =>
+        element('rect', { class: 'box', ...box, rx: kind === 'final' ? 18 : cornerRadius }),
+        ...(kind === 'final' ? [element('rect', { class: 'inner', ...inner(state), rx: 15 })] : []),
+        ...(header === undefined || isBare ? [] : [band(state, header)]),
+        ...content.rules.map((y) =>
           element('line', {
             class: 'rule',
             x1: box.x + 1,
@@ -155,6 +191,20 @@ function stateBox(state: PlacedState, marks: ChartMarks, links: SubchartLinks): 
         ...words(content, links),
       ];
   return element('g', { class: classes.join(' '), 'data-state': path }, children);
+}
+
+const cornerRadius = 9;
+
+/** The ground of the words of a state that has others inside. */
+function band({ box }: PlacedState, bottom: number): SvgElement {
+  const [left, right, top] = [box.x + 1, box.x + box.width - 1, box.y + 1];
+  const corners = [
+    { x: left, y: bottom },
+    { x: left, y: top },
+    { x: right, y: top },
+    { x: right, y: bottom },
+  ];
+  return element('path', { class: 'band', d: roundedPath(corners, cornerRadius) });
 }
 
 function inner({ box: { x, y, width, height } }: PlacedState) {
@@ -176,8 +226,8 @@ function history({ box, kind }: PlacedState): readonly SvgElement[] {
   ];
 }
 
-function start({ dot, points }: PlacedStart): SvgElement {
-  return element('g', { class: 'start' }, [
+function start({ dot, points }: PlacedStart, isMain: boolean): SvgElement {
+  return element('g', { class: isMain ? 'start main' : 'start' }, [
     ...(dot === undefined
       ? []
       : [element('circle', { class: 'dot', cx: dot.x, cy: dot.y, r: dotRadius })]),
@@ -185,9 +235,13 @@ function start({ dot, points }: PlacedStart): SvgElement {
   ]);
 }
 
-function arrowLine({ name, points }: PlacedArrow, marks: ChartMarks): SvgElement {
+/** @param hasFoot - Whether to mark its start: it begins at a border that other lines only cross. */
+function arrowLine({ name, points }: PlacedArrow, marks: ChartMarks, hasFoot: boolean): SvgElement {
   const classes = ['arrow', ...markOf(name, marks)].join(' ');
-  return element('g', { class: classes, 'data-arrow': name }, line(points));
+  const feet = points
+    .slice(0, hasFoot ? 1 : 0)
+    .map(({ x, y }) => element('circle', { class: 'head', cx: x, cy: y, r: 3.5 }));
+  return element('g', { class: classes, 'data-arrow': name }, [...line(points), ...feet]);
 }
 
 function arrowLabel({ name, label, content }: PlacedArrow, marks: ChartMarks): SvgElement {
@@ -198,14 +252,18 @@ function arrowLabel({ name, label, content }: PlacedArrow, marks: ChartMarks): S
   ]);
 }
 
-const headLength = 8;
+const headLength = 9;
 
 function line(points: readonly Point[]): readonly SvgElement[] {
   const tip = points.at(-1);
   const before = points.at(-2);
   if (tip === undefined || before === undefined) return [];
+  // A thick line would blunt the tip.
+  const far = Math.hypot(tip.x - before.x, tip.y - before.y);
+  const back = far > headLength ? (headLength - 2) / far : 0;
+  const end = { x: tip.x + (before.x - tip.x) * back, y: tip.y + (before.y - tip.y) * back };
   return [
-    element('path', { class: 'line', d: roundedPath(points, 6) }),
+    element('path', { class: 'line', d: roundedPath([...points.slice(0, -1), end], 8) }),
     element('polygon', { class: 'head', points: pointsText(arrowHead(before, tip, headLength)) }),
   ];
 }
@@ -238,8 +296,9 @@ function lineText({ x, y, runs }: PlacedLine): SvgElement {
   );
 }
 
-function markOf(part: string, { active, taken, never }: ChartMarks): readonly string[] {
+function markOf(part: string, { active, taken, never, main }: ChartMarks): readonly string[] {
   return [
+    ...(main?.has(part) ? ['main'] : []),
     ...(active?.has(part) ? ['active'] : []),
     ...(taken?.has(part) ? ['taken'] : []),
     ...(never?.has(part) ? ['never'] : []),

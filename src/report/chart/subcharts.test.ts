@@ -2,7 +2,6 @@ import { describe, expect, it } from 'vitest';
 import type { RelatedChart } from '../../engine/statechart/chart-outline.ts';
 import { lampOutline, plainEngine } from '../samples.fixture.ts';
 import { pictureText } from '../svg.ts';
-import type { LayoutEngine } from './graph.ts';
 import { chartPages, pagesPicture } from './subcharts.ts';
 
 const chart = (actors: readonly string[], outline = lampOutline): RelatedChart => {
@@ -32,16 +31,6 @@ describe('chartPages', () => {
     expect(pages[1]?.pageOf({ kind: 'actor', name: 'lamp' })).toBe(0);
     expect(pages[1]?.pageOf({ kind: 'actor', name: 'fuse' })).toBeUndefined();
   });
-
-  it('shows what is inside the states that are closed to fit a screen', async () => {
-    const alone = new Map([['lamp', chart([])]]);
-    const pages = await chartPages(whole('lamp'), alone, crowdedEngine);
-    expect(pages.map(({ inside }) => inside)).toEqual([undefined, 'on.colour']);
-    const [first, second] = pages.map(({ layout }) => layout.states.map(({ path }) => path));
-    expect(first).toEqual(['', 'off', 'on', 'on.colour', 'on.heat', 'broken']);
-    expect(second).toEqual(['on.colour', 'on.colour.red', 'on.colour.last']);
-    expect(pages[0]?.pageOf({ kind: 'inside', name: 'on.colour' })).toBe(1);
-  });
 });
 
 describe('pagesPicture', () => {
@@ -62,10 +51,3 @@ describe('pagesPicture', () => {
     expect(text).toContain('<view id="part-1" viewBox="0 600 1001 628"/>');
   });
 });
-
-/** Charts of more than six states come out too wide for any screen. */
-const crowdedEngine: LayoutEngine = async (graph) => {
-  const placed = await plainEngine(graph);
-  const states = JSON.stringify(graph).match(/"id":"state /g) ?? [];
-  return states.length > 6 ? { ...placed, width: 9000 } : placed;
-};

@@ -6,7 +6,7 @@ import { chartLayout, isDrawable, type ChartLayout } from './layout.ts';
 import { chartPicture, subchartsIn, type ChartOverlay } from './picture.ts';
 import { insideOf } from './simplify.ts';
 
-/** A chart, or the inside of a state that another picture leaves out. */
+/** A chart, or the inside of one of its states. */
 export interface ChartScope {
   /** The name of the chart. */
   readonly chart: string;
@@ -25,8 +25,7 @@ export interface ChartPage extends ChartScope {
 }
 
 /**
- * Lays out a chart, and whatever its picture only names: the inside of closed states, and the machines that run as its
- * actors.
+ * Lays out a chart, and the machines that run as its actors.
  *
  * @param first - The part to begin with.
  * @param family - All charts, by name.
@@ -50,8 +49,7 @@ export async function chartPages(
     const outline = outlineOf(part, family);
     const known = part.chart === first.chart ? overlay : undefined;
     const layout = await chartLayout(outline, engine, known?.notes);
-    const partOf = ({ kind, name }: Subchart): ChartScope | undefined => {
-      if (kind === 'inside') return { chart: part.chart, inside: name };
+    const partOf = ({ name }: Subchart): ChartScope | undefined => {
       const child = children.get(name);
       return child === undefined ? undefined : { chart: child, inside: undefined };
     };

@@ -2,7 +2,7 @@ import { fitted, textWidth, wrapped, type Box, type Face, type Point } from '../
 import { onOneLine } from '../text-layout.ts';
 
 /** A text in one or more lines, with its box. */
-export interface Label extends Box, Required<Face> {
+export interface Label extends Box, Required<Omit<Face, 'isMono'>> {
   readonly lines: readonly string[];
   /** The alignment of the lines in the box. */
   readonly align: 'left' | 'middle' | 'right';
@@ -161,7 +161,7 @@ export interface Spacetime {
 export const fontSize = 12;
 
 /** The maximum size of a label. */
-export interface LabelLimits extends Partial<Face> {
+export interface LabelLimits extends Partial<Omit<Face, 'isMono'>> {
   readonly widthMax: number;
   /** The maximum number of lines. Longer text is cut. */
   readonly linesMax: number;
