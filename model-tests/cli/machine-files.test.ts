@@ -31,6 +31,9 @@ const files = {
   'decorated/main.ts': `${xstate}import { size } from '#/size';\nexport const one = ${machine('size')};`,
   'nest.ts': `${xstate}const inject = () => () => {};\nclass Service { constructor(@inject() log) {} }\nexport const one = ${machine('5')};`,
   'glob.ts': `${xstate}const pages = import.meta.glob('./*.vue');\nexport const one = ${machine('5 + Object.keys(pages).length')};`,
+  'worker.ts': `${xstate}import url from './five.txt?worker&url';\nexport const one = ${machine('url.length - 4')};`,
+  'bare.ts': `${xstate}export const one = ${machine('5, table: Object.create(Object.create(null))')};`,
+  'logs.ts': `${xstate}const { warn } = console;\nexport const one = ${machine('5').replace('=> context', "=> warn('noise') ?? (process.stderr.write('noise'), context)")};`,
   'raw.ts': `${xstate}import text from './five.txt?raw';\nexport const one = ${machine('text.length')};`,
   'src/sizes/small.ts': 'export const size = 5;',
   'usual.ts': `${xstate}import { size } from '@/sizes/small';\nexport const one = ${machine('size')};`,
@@ -107,6 +110,8 @@ describe('a file with a machine', () => {
     'nest.ts',
     'glob.ts',
     'raw.ts',
+    'worker.ts',
+    'bare.ts',
     'usual.ts',
     'secret.ts',
     'texts.ts',
@@ -126,6 +131,11 @@ describe('a file with a machine', () => {
   it('ends with a test, also if the context has nothing to ask about', async () => {
     const { says } = await check('vite.ts');
     expect(says).toMatch(/expectNever\(one, \(state\) => state\.matches\('b'\)\)\); $/);
+  });
+
+  it('has its logs discarded, also those of a logger that it has made when it was loaded', async () => {
+    const { says } = await check('logs.ts');
+    expect([says.includes('visited: 2 states'), says.includes('noise')]).toEqual([true, false]);
   });
 
   it('gets made-up arguments if a function makes the machine', async () => {

@@ -10,7 +10,7 @@ import {
   type CommandInput,
   type ExitCode,
 } from './options/options.ts';
-import { requireXState } from './load/xstate-version.ts';
+import { chooseXState, otherXStateText } from './load/xstate-version.ts';
 
 /** The command that the user chose. */
 export interface Chosen {
@@ -42,15 +42,26 @@ export async function chosenCommand(words: readonly string[]): Promise<Chosen> {
   return {
     run: async () => {
       try {
-        requireXState();
-        return await (
-          await command.load()
-        )(given);
+        await chooseXState();
+        const run = await command.load();
+        const code = await run(given);
+        await sayWhichXState(given);
+        return code;
       } catch (error) {
         throw refusalOf(error) ?? error;
       }
     },
   };
+}
+
+/** Ends a result with the version of XState, if it isn't that of the user's project. */
+async function sayWhichXState({ command, options }: CommandInput): Promise<void> {
+  const text = otherXStateText();
+  if (text === undefined) return;
+  const { writeOut } = await import('./terminal.ts');
+  const hasFormat = ['json', 'format', 'mermaid'].some((name) => options[name] !== undefined);
+  const isForPeople = ['check', 'walk', 'docs'].includes(command) && !hasFormat;
+  writeOut(`${text}\n`, isForPeople ? process.stdout : process.stderr);
 }
 
 /** Explanations for errors of the operating system about files. */
@@ -170,6 +181,7 @@ function helpOn(
   return print(async () => {
     const { helpText } = await import('./help.ts');
     if (typeof spec !== 'string') return helpText(command, isWhole);
+    await chooseXState();
     const { findSpec } = await import('./load/specs.ts');
     // Help is also for those whose spec has errors.
     const found = await findSpec(spec, {}, false).catch(() => undefined);
@@ -201,6 +213,7 @@ async function givenTo(
     // Until the parameters are known, the value of one may look like an argument.
     if (given.arguments.length === 0) return given.withParameters([]);
     if (given.arguments.length === 1) return given;
+    await chooseXState();
     const { isSpecName } = await import('./load/specs.ts');
     const argument = given.arguments.find((one) => existsSync(one) || isSpecName(one));
     return { ...given, argument: argument ?? given.argument };

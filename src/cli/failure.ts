@@ -70,7 +70,7 @@ export function loadError(
     error instanceof Error ? error : { message: `it throws ${String(error)}`, stack: '' };
   const old = xstate4In(message);
   if (old !== undefined) return writtenForXState4(`The file "${path}"`, old, error);
-  if (/[\\/]node_modules[\\/]xstate[\\/]/.test(firstFrame(stack))) {
+  if (/[\\/]node_modules[\\/]xstate(?:-oldest)?[\\/]/.test(firstFrame(stack))) {
     return new FaultlineError(
       'FL211',
       `XState does not accept a chart of "${path}"${placeIn(stack)}: ${oneLine(message)}`,
@@ -144,7 +144,9 @@ function syntaxPlace(
     const [, url = '', name] = own;
     const installed =
       /[\\/]node_modules[\\/]((?:@[^\\/]+[\\/])?[^\\/.][^\\/]*)(?!.*node_modules)/.exec(url);
-    const from = installed?.[1] ?? (/[\\/]xstate[\\/]/.test(url) ? 'xstate' : 'faultline');
+    const from =
+      installed?.[1]?.replace(/^xstate-oldest$/, 'xstate') ??
+      (/[\\/]xstate[\\/]/.test(url) ? 'xstate' : 'faultline');
     return { place: '', says: `"${from}" has no export "${name}".` };
   }
   const node = /^(file:\S+?|\/\S+?):(\d+)\n/.exec(stack);

@@ -93,7 +93,7 @@ const kindTexts: Readonly<Record<MachineFindingKind, string>> = {
   notReached: 'not reached',
   neverTaken: 'never taken',
   neverLeft: 'never left, but not final',
-  grows: 'grows without a limit',
+  grows: 'still growing where the check stops',
   ignores: 'ignores',
   notLoaded: 'not loaded, and assumed to make no difference',
   ignoredOption: 'ignored by XState 5',

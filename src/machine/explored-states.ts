@@ -7,7 +7,6 @@ import { isMachine } from '../engine/statechart/xstate.ts';
 import type { MachineQuestion } from './finding.ts';
 import type { ProcessTable } from '../engine/system/process-table.ts';
 import type { System } from '../engine/system/system.ts';
-import type { SeenStep } from './hints/steps.ts';
 import { FirstValueQuestions } from './question.ts';
 import { RestoredStates } from './restored-states.ts';
 import { activeLeaves, hasTransitions, stateName } from './structure.ts';
@@ -37,12 +36,10 @@ export interface ExploredStates {
   readonly firstOf: ReadonlyMap<string, number>;
   /** The steps on events that have changed the active states without states inside. */
   readonly moves: readonly Moved[];
-  /** The keys of the states in which a step failed. */
-  readonly failing: ReadonlySet<string>;
   /** Whether another machine has run as an actor of this one. */
   readonly runsMachines: boolean;
-  /** The first steps that change the state. */
-  readonly steps: readonly SeenStep[];
+  /** The visited states, the start first. */
+  readonly states: readonly LocalState[];
   readonly question: MachineQuestion | undefined;
   /** Undefined if the check doesn't restore states. */
   readonly restored: RestoredStates | undefined;
@@ -54,9 +51,6 @@ export interface Moved {
   readonly before: readonly string[];
   readonly after: readonly string[];
 }
-
-/** More steps than this would need too much memory, and say nothing new. */
-const stepsMax = 50_000;
 
 /**
  * Visits the states of a finished search again.
@@ -76,7 +70,7 @@ export function exploredStates(
   const left = new Set<string>();
   const firstOf = new Map<string, number>();
   const moves = new Map<string, Moved>();
-  const steps: SeenStep[] = [];
+  const states: LocalState[] = [];
   const questions = new FirstValueQuestions();
   const restored = restore ? new RestoredStates() : undefined;
   // An error stops the machine, so a state that leads to one is neither stuck nor never left.
@@ -87,6 +81,7 @@ export function exploredStates(
     const local = localIn(slots);
     const { key, snapshot } = local;
     if (!firstOf.has(key)) firstOf.set(key, state);
+    states.push(local);
     runsMachines ||=
       local.actors?.actors.some(
         ({ logic }) => isMachine(logic) && logic.config !== snapshot.machine.config,
@@ -99,7 +94,6 @@ export function exploredStates(
       const next = localIn(slotsAt(store.layout, sink.words, item * store.layout.wordCount));
       const after = activeLeaves(next.snapshot).map(stateName);
       const action = system.action(sink.actions[item]!);
-      if (steps.length < stepsMax) steps.push({ from: local, action, to: next });
       const before = configuration.leaves.filter((leaf) => !after.includes(leaf));
       before.forEach((leaf) => left.add(leaf));
       if (before.length === 0 || action.kind !== 'stimulus') continue;
@@ -124,9 +118,8 @@ export function exploredStates(
     left,
     firstOf,
     moves: [...moves.values()],
-    failing,
     runsMachines,
-    steps,
+    states,
     question: questions.best(),
     restored,
   };

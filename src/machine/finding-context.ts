@@ -79,7 +79,9 @@ export function pathEvent(surroundings: FindingContext, action: Action): PathEve
       // A callback sends the same events as the program.
       const { type = '' } = (action.outcome === 'sends' ? action.value : {}) as { type?: string };
       const hasAnswers = Object.keys(machine.assumed.actors ?? {}).length > 0;
-      return { text, isAssumed: hasAnswers || assumedTypes.has(type) };
+      // Perhaps only its parent sends this event to a child.
+      const isForChild = action.outcome === 'receives';
+      return { text, isAssumed: hasAnswers || isForChild || assumedTypes.has(type) };
     }
     default:
       return { text, isAssumed: why !== undefined };

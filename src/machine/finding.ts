@@ -84,13 +84,13 @@ export type MachineFindingKind =
   | 'neverTaken'
   /** The state is never left, although it isn't final. It still handles events. */
   | 'neverLeft'
-  /** A part of the context grows without a limit. */
+  /** A part of the context was still growing where the check stopped. */
   | 'grows'
   /** The state has no transition for some events. */
   | 'ignores'
   /** Parts of the machine's file could not be loaded: `names` have stand-ins, and `detail` says why. */
   | 'notLoaded'
-  /** XState 5 ignores an option of the machine. */
+  /** XState ignores something in the machine, such as a misspelled key: `detail` says what, unless it is left over from XState 4. */
   | 'ignoredOption'
   /** A fact that may be a mistake, or intended: `detail` says it. */
   | 'hint';

@@ -5,19 +5,19 @@ import {
   enterableStates,
   hasGuardedWildcard,
   invokesActors,
-  invokesReceivers,
   lacksTransitions,
   siblingResets,
   stateName,
   unhandledFailures,
 } from './structure.ts';
+import { nodesOf } from '../engine/statechart/chart.ts';
 import { clocksRead } from '../engine/statechart/sandbox.ts';
 import { isOwnType } from '../engine/statechart/xstate.ts';
-import { leftoverOptions } from '../engine/statechart/xstate4.ts';
 import type { ProcessTable } from '../engine/system/process-table.ts';
 import { exploredStates } from './explored-states.ts';
-import { hintsAbout } from './hints/hints.ts';
-import { listed } from './transitions.ts';
+import { hintsAbout } from './hints.ts';
+import { ignoredConfig } from './ignored-config.ts';
+import { groupedBy, listed } from './transitions.ts';
 import { writersIn } from '../engine/statechart/local-step.ts';
 import type { SearchResult } from '../engine/verdict/verdict.ts';
 import type { SpecCoverage } from '../coverage/coverage.ts';
@@ -38,10 +38,10 @@ import {
 
 /**
  * The default limit on the states of a machine: enough to try everything, few enough for a few seconds. A step
- * takes ten times as long if the machine invokes actors.
+ * takes ten times as long if the machine invokes actors. A large chart gets enough to enter each of its states.
  */
 export function machineStatesMax({ chart }: SingleMachine): number {
-  return invokesActors(chart) ? 500 : 2000;
+  return Math.max(invokesActors(chart) ? 500 : 2000, 2 * nodesOf(chart).length);
 }
 
 /** The result of the search of a machine. */
@@ -124,7 +124,10 @@ export function machineFindings(searched: SearchedMachine): MachineFindings {
   const surroundings = {
     ...searched,
     explored,
-    assumedTypes: new Set(events.filter(hasPayload).map(({ type }) => type)),
+    assumedTypes: new Set([
+      ...events.filter(hasPayload).map(({ type }) => type),
+      ...machine.unnamedTypes,
+    ]),
     whyOpen: whyOpen(searched),
   };
   const ranks = ['error', 'warning', 'note'];
@@ -141,15 +144,13 @@ export function machineFindings(searched: SearchedMachine): MachineFindings {
         ...about('unhandledFailure', isLikely ? 'warning' : 'note', stateName(state)),
         names: [actor],
       })),
+      ...ignoredConfig(machine.chart),
       ...resetRegions(surroundings),
       ...neverExercised(surroundings),
       ...neverLeft(surroundings),
       ...growingParts(surroundings),
       ...ignoredEvents(surroundings),
       ...hints(surroundings),
-      ...leftoverOptions(machine.chart.config).map((name) => {
-        return { ...about('ignoredOption', 'note', null), names: [name] };
-      }),
     ].toSorted((one, other) => ranks.indexOf(one.severity) - ranks.indexOf(other.severity)),
     assumed: machine.assumed,
   };
@@ -173,7 +174,6 @@ function whyOpen({ machine, system }: SearchedMachine): string | undefined {
     unnamedTypes.length > 0 && hasGuardedWildcard(chart)
       ? `with ${unnamedTypes.join(' and ')} for wildcards`
       : undefined,
-    invokesReceivers(chart) ? 'without events for its child machines' : undefined,
   ].filter((reason) => reason !== undefined);
   return reasons.length === 0 ? undefined : reasons.join(' and ');
 }
@@ -303,9 +303,9 @@ function ignoredEvents({ explored, model }: FindingContext): readonly MachineFin
   const going = explored.configurations.filter(
     ({ isDone, dead, handled }) => !isDone && (dead < 0 || handled.size > 0),
   );
-  return [...new Set(going.flatMap(({ leaves }) => leaves))].flatMap((leaf) => {
-    const handled = going.filter(({ leaves }) => leaves.includes(leaf)).map((one) => one.handled);
-    const names = types.filter((type) => !handled.some((known) => known.has(type)));
+  const active = going.flatMap(({ leaves, handled }) => leaves.map((leaf) => ({ leaf, handled })));
+  return [...groupedBy(active, ({ leaf }) => leaf)].flatMap(([leaf, all]) => {
+    const names = types.filter((type) => !all.some(({ handled }) => handled.has(type)));
     return names.length === 0 ? [] : [{ ...about('ignores', 'note', leaf), names }];
   });
 }
@@ -315,12 +315,7 @@ function hints(surroundings: FindingContext): readonly MachineFinding[] {
   const { machine, coverage, explored } = surroundings;
   if (explored.firstOf.size === 0) return [];
   const taken = new Set(coverage.items.flatMap(({ name, exercised }) => (exercised ? [name] : [])));
-  const seen = {
-    start: explored.start,
-    steps: explored.steps,
-    isWhole: (key: string) => explored.firstOf.has(key) && !explored.failing.has(key),
-    isTaken: (name: string) => taken.has(name),
-  };
+  const seen = { states: explored.states, isTaken: (name: string) => taken.has(name) };
   const writers = [...writersIn(machine.chart)].filter((type) => !isOwnType(type));
   const writes = `${listed(writers)} ${writers.length === 1 ? 'changes' : 'change'} the context in place, so pages that show it may not notice`;
   return [

@@ -253,13 +253,13 @@ describe('an actor outside the machine', () => {
   });
 });
 
-test('the input is empty if its only part has methods and is optional', () => {
+test('the input has the methods that the machine calls', () => {
   const machine = createMachine({
     types: {} as { input: { storage?: Map<string, string> } },
     context: ({ input }) => ({ name: input.storage?.get('name') ?? '' }),
   });
   const { verdict, machine: found } = checked(machine);
-  expect([verdict, found?.assumed.input]).toEqual(['holds', {}]);
+  expect([verdict, found?.assumed.input]).toEqual(['holds', { storage: { get: { '()': 'get' } } }]);
 });
 
 describe('an event has the fields', () => {

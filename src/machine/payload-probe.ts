@@ -17,12 +17,15 @@ import {
   isId,
   keysRead,
   lateLists,
+  methodNames,
   numbered,
   Payload,
   payloadOf,
   spreadNow,
   tryValues,
+  typesRead,
   unnamedKey,
+  withFunctions,
 } from './payload.ts';
 import { keyOfInvoke } from './structure.ts';
 import {
@@ -32,11 +35,13 @@ import {
   type GuardCall,
 } from '../engine/statechart/program-answers.ts';
 import type { Executable } from '../engine/statechart/repeated-step.ts';
+import { isRecord } from '../protocol/records.ts';
 import { withoutClock } from '../protocol/without-clock.ts';
 import { clocksRead, selfOf } from '../engine/statechart/sandbox.ts';
 import {
   actionTypes,
   actorEvents,
+  errorTexts,
   isMachine,
   placesIn,
   startType,
@@ -57,6 +62,8 @@ export interface Probed {
   readonly sizes: ReadonlyMap<string, number>;
   /** Whether the machine gets to its first state. */
   readonly starts: boolean;
+  /** Whether a step has failed because it read a field of `undefined`. */
+  readonly missesValue: boolean;
 }
 
 /** How often a configuration of states is explored regardless of the context. */
@@ -80,8 +87,36 @@ const stepsPerInput = 300;
 export function examplePayloads(
   chart: AnyStateMachine,
   types: readonly string[],
-  { events = [], input, actors = {}, isOutOfTime = () => false }: MachineNotes,
+  notes: MachineNotes,
   parents: readonly AnyStateMachine[] = [],
+): Probed {
+  if (parents.length === 0) methodNames.clear();
+  const probed = probe(chart, types, notes, parents);
+  if (!isRecord(notes.input) || !probed.missesValue) return probed;
+  // What a declared input leaves out may be optional, so it is made up only if the machine fails without it.
+  const madeUp = probe(chart, types, { ...notes, input: undefined }, parents).examples.input;
+  const input = completed(notes.input, madeUp);
+  const whole = probe(chart, types, { ...notes, input }, parents);
+  const isBetter = !whole.missesValue || (whole.starts && !probed.starts);
+  return isBetter ? { ...whole, examples: { ...whole.examples, input } } : probed;
+}
+
+/** A declared value, with the fields of an example that it lacks. */
+function completed(declared: unknown, example: unknown): unknown {
+  if (declared === undefined) return example;
+  if (!isRecord(declared) || !isRecord(example)) return declared;
+  const fields = Object.keys(example).map((key) => [key, completed(declared[key], example[key])]);
+  return { ...declared, ...Object.fromEntries(fields) };
+}
+
+/** How often a machine is run again because its errors have told more about a payload. */
+const lessonsMax = 4;
+
+function probe(
+  chart: AnyStateMachine,
+  types: readonly string[],
+  { events = [], input, actors = {}, isOutOfTime = () => false }: MachineNotes,
+  parents: readonly AnyStateMachine[],
 ): Probed {
   const guards = new OpenGuards();
   const machine = readyToExplore(chart, undefined, (call) => guards.resultOf(call));
@@ -125,21 +160,26 @@ export function examplePayloads(
     known: Pick<ExamplePayloads, 'events' | 'actors'>,
     limit = stepsMax,
   ) => {
-    const stimuli = stimuliIn(known.events);
-    return explore(machine, given, guards, {
+    const stimuli = stimuliIn(withFunctions(known.events));
+    const answers = withFunctions(known.actors);
+    return explore(machine, payloadOf(given) ? given : withFunctions(given), guards, {
       isOver: (steps) => steps >= limit || isOutOfTime(),
       eventsFor: (nodes) => [
         ...stimuli,
         ...nodes.flatMap((node) =>
           node.after.map(({ eventType }) => ({ type: String(eventType) })),
         ),
-        ...nodes.flatMap((node) => answersOf(node, known.actors)),
+        ...nodes.flatMap((node) => answersOf(node, answers)),
       ],
       inputsFor: (node) => (invocations.get(node.id) ?? []).map((invocation) => invocation.input),
     });
   };
   lateLists.clear();
   let explored = run(firstInput, { events, actors });
+  for (let lesson = 0; explored.hasLearned && lesson < lessonsMax; lesson += 1) {
+    guards.tryAgain();
+    explored = run(firstInput, { events, actors });
+  }
   const fromInput = explored.copiesInput
     ? partsRead(chart).filter((part) => !explored.sizes.has(part))
     : [];
@@ -165,8 +205,8 @@ export function examplePayloads(
   const invoked = [...invocations.values()].flat();
   const keys = [...new Set(invoked.map(({ key }) => key))];
   const children = [
-    ...invoked.map(({ logic }) => logic),
-    ...Object.values(chart.implementations.actors),
+    ...invoked.map(({ key, logic }) => [key, logic] as const),
+    ...Object.entries<unknown>(chart.implementations.actors),
   ];
   const examples = {
     events: withListedIds(
@@ -176,7 +216,7 @@ export function examplePayloads(
       listed,
     ),
     actors: {
-      ...actorsOfChildren(children, { actors, isOutOfTime }, [...parents, chart]),
+      ...actorsOfChildren(new Map(children), { actors, isOutOfTime }, [...parents, chart]),
       ...Object.fromEntries(
         keys.flatMap((key) => {
           const [done, error] = [found('output', key), found('error', key)];
@@ -186,7 +226,16 @@ export function examplePayloads(
       ),
     },
   };
-  const resultOfRun = ({ sizes, reached }: Explored) => ({ sizes, starts: reached > 0 });
+  const resultOfRun = ({ sizes, reached, missesValue, boundOf }: Explored) => ({
+    sizes: new Map(
+      [...sizes].map(([part, size]) => [
+        part,
+        Math.max(size, guards.asWritten(() => boundOf(part)) ?? 0),
+      ]),
+    ),
+    starts: reached > 0,
+    missesValue,
+  });
   if (payloads.size === 0 && !inputPayload.isUsed) return { examples, ...resultOfRun(explored) };
   // An example can select more data than the payload that it stands for.
   const known = {
@@ -260,17 +309,25 @@ function sizeOf(value: unknown, around: readonly unknown[] = []): number {
   return Object.values(value).reduce((sum: number, part) => sum + 1 + sizeOf(part, inside), 0);
 }
 
-/** Examples for the actors of the machines that a machine invokes or spawns. */
+/** Examples for the machines that a machine invokes or spawns, by name: their events, and the answers of their actors. */
 function actorsOfChildren(
-  children: readonly unknown[],
+  children: ReadonlyMap<string, unknown>,
   notes: MachineNotes,
   parents: readonly AnyStateMachine[],
 ): ExamplePayloads['actors'] {
-  const machines = [...new Set(children)].filter(isMachine);
-  const found = machines.map((machine) => {
-    if (parents.some(({ config }) => config === machine.config)) return {};
+  const machines = [...new Set(children.values())].filter(isMachine);
+  const found = machines.flatMap((machine) => {
+    if (parents.some(({ config }) => config === machine.config)) return [];
     const { named, unnamed } = eventTypesOf(machine);
-    return examplePayloads(machine, [...named, ...unnamed], notes, parents).examples.actors;
+    const { events, actors } = examplePayloads(
+      machine,
+      [...named, ...unnamed],
+      notes,
+      parents,
+    ).examples;
+    const names = [...children.keys()].filter((name) => children.get(name) === machine);
+    const own = events.length === 0 ? [] : names.map((name) => ({ [name]: { receives: events } }));
+    return [actors, ...own];
   });
   return Object.assign({}, ...found) as ExamplePayloads['actors'];
 }
@@ -309,7 +366,11 @@ interface ProbeContext {
   readonly inputsFor: (node: AnyStateNode) => readonly unknown[];
 }
 
-interface Explored extends Pick<Probed, 'sizes'> {
+interface Explored extends Pick<Probed, 'sizes' | 'missesValue'> {
+  /** Whether an error has told something new about a payload. */
+  readonly hasLearned: boolean;
+  /** The number of items at which a part of the context stops growing. Undefined if it doesn't. */
+  readonly boundOf: (part: string) => number | undefined;
   /** The events whose payloads the machine adds to a list. */
   readonly listed: ReadonlySet<string>;
   /** The number of configurations that were reached. */
@@ -338,11 +399,21 @@ function explore(
   const sizes = { first: new Map<string, number>(), gains: new Map<string, number>() };
   let steps = 0;
   const listed = new Set<string>();
+  const errors = { hasLearned: false, missesValue: false };
+  /** For each part of the context, the last snapshot in which it has grown. */
+  const grown = new Map<string, AnyMachineSnapshot>();
   const attempt = (event: EventObject, step: () => unknown, before?: Context): void => {
     steps += 1;
     keysRead.length = 0;
     spreadNow.length = 0;
-    const snapshot = withoutClock(step, clocks).value as AnyMachineSnapshot | undefined;
+    typesRead.length = 0;
+    const { value, failure } = withoutClock(step, clocks);
+    const snapshot = value as AnyMachineSnapshot | undefined;
+    const error: unknown = failure?.error ?? snapshot?.error;
+    if (error instanceof Error) {
+      errors.hasLearned = learnFrom(error) || errors.hasLearned;
+      errors.missesValue ||= /\bundefined\b/.test(error.message);
+    }
     if (snapshot?.status === 'done') visits.set(stateText(snapshot.value), 1);
     if (snapshot?.status !== 'active') return;
     for (const compute of activeNodes(snapshot).flatMap(inputsFor)) {
@@ -361,7 +432,9 @@ function explore(
       if (before === undefined) first.set(part, sizeOf(value));
       else if (value !== before[part]) {
         if (isLonger(value, before[part])) listed.add(event.type);
-        gains.set(part, Math.max(gains.get(part) ?? 0, sizeOf(value) - sizeOf(before[part])));
+        const gain = sizeOf(value) - sizeOf(before[part]);
+        gains.set(part, Math.max(gains.get(part) ?? 0, gain));
+        if (gain > 0) grown.set(part, snapshot);
       }
     }
     const novel = parts.map(([part, value]) => `${text} ${part} ${shapeOf(value)}`);
@@ -400,7 +473,15 @@ function explore(
     if (next !== undefined) open.push(next);
   }
   const parts = [...new Set([...sizes.first.keys(), ...sizes.gains.keys()])];
+  const successorsOf = function* (snapshot: AnyMachineSnapshot) {
+    for (const event of eventsFor(activeNodes(snapshot))) {
+      const scope = scopeFor(noteEffect, self.in(snapshot));
+      yield withoutClock(() => machine.transition(snapshot, event, scope), clocks).value;
+    }
+  };
   return {
+    ...errors,
+    boundOf: (part) => (isOver(0) ? undefined : boundOf(part, grown.get(part), successorsOf)),
     listed,
     reached: visits.size,
     copiesInput,
@@ -408,6 +489,54 @@ function explore(
       parts.map((part) => [part, (sizes.first.get(part) ?? 0) + (sizes.gains.get(part) ?? 0)]),
     ),
   };
+}
+
+/** Gives payloads the method that a step has missed, or the type that it has asserted. Returns whether that is new. */
+function learnFrom({ message }: Error): boolean {
+  const method = /([\w$]+) is not a function/.exec(message)?.[1];
+  if (method !== undefined) return methodNames.size < methodNames.add(method).size;
+  const asserted = errorTexts.assertedTypes.exec(message)?.[1];
+  const payload = typesRead.at(-1);
+  if (asserted === undefined || payload === undefined || payloadOf(payload.asValue()) === undefined)
+    return false;
+  payload.settle(...asserted.split('", "'));
+  return true;
+}
+
+/** How far {@link boundOf} lets a part grow, and how many steps it tries for that. */
+const growthMax = { items: 400, steps: 3000 };
+
+/**
+ * Lets a part of the context grow for as long as some path of events makes it larger.
+ *
+ * @returns Its number of items then. Undefined if it is still growing at the limit.
+ */
+function boundOf(
+  part: string,
+  start: AnyMachineSnapshot | undefined,
+  successorsOf: (snapshot: AnyMachineSnapshot) => Iterable<AnyMachineSnapshot | undefined>,
+): number | undefined {
+  if (start === undefined) return undefined;
+  const sizeIn = ({ context }: AnyMachineSnapshot) => sizeOf((context as Context)[part]);
+  const first = sizeIn(start);
+  let size = first;
+  let steps = 0;
+  // One snapshot for each configuration, all of the present size. The map changes while it is visited.
+  const open = new Map([[stateText(start.value), start]]);
+  for (const snapshot of open.values()) {
+    for (const next of successorsOf(snapshot)) {
+      steps += 1;
+      if (steps > growthMax.steps || size > first + growthMax.items) return undefined;
+      const nextSize = next?.status === 'active' ? sizeIn(next) : -1;
+      if (next === undefined || nextSize < size) continue;
+      const hasGrown = nextSize > size;
+      if (hasGrown) open.clear();
+      size = nextSize;
+      if (!open.has(stateText(next.value))) open.set(stateText(next.value), next);
+      if (hasGrown) break;
+    }
+  }
+  return size;
 }
 
 /** Finds the record into which a payload was copied. From then on, the payload has the same fields. */

@@ -1,4 +1,5 @@
 import { outsideActor, outsideMark } from '../engine/statechart/outside-actor.ts';
+import { withParts } from '../protocol/plain-data.ts';
 import { searchedBy } from './searched-values.ts';
 
 type Kind = 'text' | 'number' | 'list' | 'record' | 'actor' | 'function';
@@ -32,6 +33,12 @@ export const spreadNow: Payload[] = [];
 
 /** The payloads that were read as texts before they turned out to be lists, so that no guard has seen a list yet. */
 export const lateLists = new Set<Payload>();
+
+/** The names of the fields that the machine has tried to call. Payloads have methods with these names. */
+export const methodNames = new Set<string>();
+
+/** The payloads called `type` that the current step has read. */
+export const typesRead: Payload[] = [];
 
 /** The payloads that were read since {@link tryValues} began to evaluate a guard. */
 const read = new Set<Payload>();
@@ -87,7 +94,7 @@ export class Payload {
 
   /** @param isCallable - Whether it or a part of it may be a function. Then its examples are no JSON. */
   constructor(name: string, isCallable = false) {
-    this.#name = name;
+    this.#name = name.replace(calledSuffix, '');
     this.#isCallable = isCallable;
   }
 
@@ -117,10 +124,10 @@ export class Payload {
     return choices[this.#chosen % choices.length];
   }
 
-  /** Makes the payload stand for one value from now on, such as the name of a state. */
-  settle(value: unknown): void {
-    this.#choices = [value];
-    this.#settled = value;
+  /** Makes the payload stand for one of some values from now on, such as the name of a state. */
+  settle(...values: readonly unknown[]): void {
+    this.#choices = values;
+    this.#settled = values[0];
   }
 
   /** Gives the payload the fields of a record into which they were copied, with values of the same types. */
@@ -169,7 +176,7 @@ export class Payload {
       get: (target, key) =>
         typeof key === 'symbol' || Object.hasOwn(target, key) || isAskedByPrograms(key)
           ? (Reflect.get(target, key) as unknown)
-          : this.#child(key).#value(),
+          : this.#member(key),
       has: (target, key) => key in target || this.#has(key),
       ownKeys: (target) => [...new Set([...Reflect.ownKeys(target), ...this.#keys()])],
       getOwnPropertyDescriptor: (target, key) =>
@@ -234,7 +241,7 @@ export class Payload {
           (records, [field, payload]) =>
             records
               .flatMap((record) =>
-                payload.examples(depth + 1).map((one) => ({ ...record, [field]: one })),
+                payload.examples(depth + 1).map((one) => ({ ...record, ...memberOf(field, one) })),
               )
               .slice(0, examplesMax),
           [{}],
@@ -374,7 +381,19 @@ export class Payload {
     if (name === 'includes') return this.#expect('end');
     // Lists and texts have these in common.
     if (name in Array.prototype) return this.#as('text', 'text', name);
-    return this.#child(name).#value();
+    return this.#member(name);
+  }
+
+  /** A field or a method of the payload's own. The result of a method is a field such as `accepts()`. */
+  #member(name: string): unknown {
+    if (methodNames.has(name)) {
+      this.#fields.delete(name);
+      const method = this.#child(`${name}${calledSuffix}`);
+      return () => method.#value();
+    }
+    const field = this.#child(name);
+    if (name === 'type') typesRead.push(field);
+    return field.#value();
   }
 
   /** A method that looks for a part of the text, and finds it. The example will have the part. */
@@ -438,6 +457,33 @@ export class Payload {
       return this.#choices.length > 0 ? this.choose(this.#choices) : unnamedKey;
     };
   }
+}
+
+/** Marks a field for the result of a method. Answers of the program, such as `isOnline()`, have no space. */
+const calledSuffix = ' ()';
+
+function memberOf(field: string, example: unknown): object {
+  if (!field.endsWith(calledSuffix)) return { [field]: example };
+  return { [field.slice(0, -calledSuffix.length)]: { [resultKey]: example } };
+}
+
+/** The only key of a record that stands for a function, and holds its result: `{ "accepts": { "()": true } }`. */
+const resultKey = '()';
+
+const functions = new Map<string, () => unknown>();
+
+/** An example from an events file, with functions in place of the records that stand for them. */
+export function withFunctions<Value>(example: Value): Value {
+  if (!isPlain(example)) return example;
+  if (!Object.hasOwn(example, resultKey)) return withParts(example, withFunctions) as Value;
+  // States are compared by the texts of their functions.
+  const text = JSON.stringify(example);
+  const result = withFunctions(example[resultKey]);
+  const made =
+    functions.get(text) ??
+    Object.assign(() => result, { toJSON: () => example, toString: () => text });
+  functions.set(text, made);
+  return made as Value;
 }
 
 /** Values that a guard may compare a payload with. */

@@ -1,3 +1,4 @@
+import * as xstate from 'xstate';
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import { FaultlineError } from '../errors.ts';
 import {
@@ -11,8 +12,10 @@ import { defineProtocol, type Protocol } from '../protocol/protocol.ts';
 import { role, type RoleOptions } from '../protocol/role.ts';
 import { transitionsLost } from './json.ts';
 import { madeUpArguments } from './made-machine.ts';
+import { withFunctions } from './payload.ts';
 import { examplePayloads, namesInCode } from './payload-probe.ts';
 import { clocksRead, stopClocks } from '../engine/statechart/sandbox.ts';
+import { requireXStateInside } from '../engine/statechart/xstate.ts';
 import { implementMissing } from './missing-names.ts';
 
 /**
@@ -35,6 +38,7 @@ import { implementMissing } from './missing-names.ts';
  * console.log(verdict); // holds
  */
 export function protocolOfMachine(chart: AnyStateMachine, notes: MachineNotes = {}): Protocol {
+  requireXStateInside(xstate);
   const machine = implementMissing(chart);
   const { named, unnamed } = eventTypesOf(machine);
   stopClocks(machine);
@@ -58,7 +62,8 @@ export function protocolAssuming(
 ): Protocol {
   const actors = { ...assumed.actors };
   for (const [name, answer] of answers.flatMap((one) => Object.entries(one))) {
-    actors[name] = { ...answer, ...actors[name] };
+    const receives = [...(actors[name]?.receives ?? []), ...(answer.receives ?? [])];
+    actors[name] = { ...answer, ...actors[name], ...(receives.length > 0 && { receives }) };
   }
   return declareMachine(chart, withRoutes(chart, notes), { ...assumed, actors }, probed);
 }
@@ -86,7 +91,7 @@ function declareMachine(
   { sizes, lacksPayloads }: Pick<SingleMachine, 'sizes' | 'lacksPayloads'>,
 ): Protocol {
   const events = [...(notes.events ?? []), ...(assumed.events ?? [])];
-  const input = notes.input ?? assumed.input;
+  const input = assumed.input ?? notes.input;
   const actors = Object.fromEntries(
     Object.entries({ ...assumed.actors, ...notes.actors }).map(([key, declared]) => {
       return [key, { ...assumed.actors?.[key], ...declared }];
@@ -101,11 +106,11 @@ function declareMachine(
     return declared.length > 0 ? declared : [{ type }];
   });
   const others = events.filter(({ type }) => !types.includes(type));
-  const options = {
+  const options = withFunctions({
     stimuli: [...stimuli, ...others],
     ...(input !== undefined && { input }),
     ...(Object.keys(actors).length > 0 && { actors }),
-  } as RoleOptions<AnyStateMachine, undefined>;
+  }) as RoleOptions<AnyStateMachine, undefined>;
   // A list may get many items at once, and grow by a few more, but not forever.
   const payloadMax = itemsIn([events, actors]);
   const itemsMax = (part: string) => (sizes.get(part) ?? 0) + payloadMax + itemsToGrow;

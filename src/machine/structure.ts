@@ -9,9 +9,8 @@ import {
   startOf,
 } from '../engine/statechart/chart.ts';
 import { nameOfInvoke } from '../engine/statechart/environment.ts';
-import { eventTypesOf } from '../engine/statechart/event-types.ts';
 import { partsOf } from '../engine/statechart/parts.ts';
-import { actorEvents, isNamed, placesIn } from '../engine/statechart/xstate.ts';
+import { actorEvents, isNamed, placesIn, stateDoneType } from '../engine/statechart/xstate.ts';
 
 /** The name of a state as its author wrote it: its path from the root, `form.editing`. */
 export function stateName({ path, machine }: AnyStateNode): string {
@@ -32,7 +31,7 @@ export function isActive({ id }: AnyStateNode, snapshot: AnyMachineSnapshot): bo
 export interface TransitionStructure {
   /** It only forbids an event that a parent state handles: `{ cancel: {} }`. */
   readonly isForbidding: boolean;
-  /** The source is final, or an earlier alternative for the same event has no guard: XState never gets to this one. */
+  /** The source is left at once, or an earlier alternative for the same event has no guard: XState never gets to this one. */
   readonly isShadowed: boolean;
 }
 
@@ -40,23 +39,28 @@ export interface TransitionStructure {
 export function transitionStructures(
   chart: AnyStateMachine,
 ): ReadonlyMap<string, TransitionStructure> {
-  const parts = partsOf(chart);
-  return new Map(
-    parts.flatMap(({ name, transition }, index) => {
-      if (transition === undefined) return [];
-      const isShadowed =
-        transition.source.type === 'final' ||
-        parts
-          .slice(0, index)
-          .some(
-            ({ transition: earlier }) =>
-              earlier?.source === transition.source &&
-              earlier.eventType === transition.eventType &&
-              earlier.guard === undefined,
-          );
-      const isForbidding = transition.target === undefined && transition.actions.length === 0;
-      return [[name, { isForbidding, isShadowed }]];
-    }),
+  const structures = new Map<string, TransitionStructure>();
+  const unguarded = new Set<string>();
+  for (const { name, node, transition } of partsOf(chart)) {
+    if (transition === undefined) continue;
+    const event = JSON.stringify([node.id, transition.eventType]);
+    structures.set(name, {
+      isForbidding: transition.target === undefined && transition.actions.length === 0,
+      isShadowed: unguarded.has(event) || isLeftAtOnce(node),
+    });
+    if (transition.guard === undefined) unguarded.add(event);
+  }
+  return structures;
+}
+
+/** Whether a state is final, and ends the machine or makes its parent leave it in the same step. */
+export function isLeftAtOnce({ type, parent }: AnyStateNode): boolean {
+  if (type !== 'final' || parent?.type !== 'compound') return false;
+  if (parent.parent === undefined) return true;
+  const onDone = parent.transitions.get(stateDoneType(parent.id)) ?? [];
+  return (
+    onDone.some(({ guard }) => guard === undefined) &&
+    onDone.every(({ target }) => target !== undefined)
   );
 }
 
@@ -143,10 +147,23 @@ function enteredWith(node: AnyStateNode): readonly AnyStateNode[] {
     case 'parallel':
       return children.filter(({ type }) => type !== 'history');
     case 'history':
-      return node.parent === undefined ? [] : enteredWith(node.parent);
+      return defaultsOf(node);
     default:
       return [];
   }
+}
+
+/** The states to which a history state leads if its parent was never active. */
+export function defaultsOf(history: AnyStateNode): readonly AnyStateNode[] {
+  const { parent, machine, config } = history;
+  if (parent === undefined) return [];
+  const targets = [(config as { readonly target?: string | string[] }).target ?? []].flat();
+  if (targets.length === 0) return enteredWith(parent);
+  return targets.flatMap((target) => {
+    if (target.startsWith('#')) return machine.getStateNodeById(target) as AnyStateNode;
+    const path = [...parent.path, target].join('.');
+    return nodesOf(machine as AnyStateMachine).find((node) => node.path.join('.') === path) ?? [];
+  });
 }
 
 /** Whether any state of a chart invokes an actor. */
@@ -188,18 +205,6 @@ export function unhandledFailures(chart: AnyStateMachine): readonly UnhandledFai
       return [{ state, actor: nameOfInvoke({ id, src }, state), isLikely }];
     }),
   );
-}
-
-/** Whether any state invokes a machine to which the program itself may send events. */
-export function invokesReceivers(chart: AnyStateMachine): boolean {
-  return nodesOf(chart).some((state) =>
-    state.invoke.some((_, index) => isReceiver(invokedLogic(chart, state, index))),
-  );
-}
-
-/** Whether an actor is a machine that handles events. */
-export function isReceiver(logic: unknown): boolean {
-  return knownKind(logic) === 'machine' && eventTypesOf(logic as AnyStateMachine).named.length > 0;
 }
 
 /** Whether a transition for any event has a guard, which may ask for the type. */

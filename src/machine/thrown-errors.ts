@@ -126,7 +126,9 @@ export function causeOf({ code, cause, problem }: FaultlineError): {
   }
   const lines = (cause.stack ?? '').split('\n').filter((line) => stackLine.test(line));
   // XState itself throws some errors, such as that for an unknown receiver.
-  const outside = lines.findIndex((line) => /[\\/]node_modules[\\/]xstate[\\/]/.test(line));
+  const outside = lines.findIndex((line) =>
+    /[\\/]node_modules[\\/]xstate(?:-oldest)?[\\/]/.test(line),
+  );
   const own = (outside < 0 ? lines : lines.slice(0, outside)).find(
     (line) => !/[\\/]node_modules[\\/]/.test(line),
   );

@@ -5,15 +5,6 @@ import { partsOf } from '../engine/statechart/parts.ts';
 import { actionTypes, handlerOf, ownCodeFields } from '../engine/statechart/xstate.ts';
 import { stateName } from './structure.ts';
 
-/** A fact about a machine that may be a mistake, or intended. */
-export interface Hint {
-  readonly state: string | null;
-  /** The event types concerned. */
-  readonly names: readonly string[];
-  /** A sentence without a capital and a period. */
-  readonly text: string;
-}
-
 /** A transition, and what can be read off its code. */
 export interface Transition {
   /** Its position in the chart: `prepared.on.commit[1]`. */
@@ -97,15 +88,17 @@ function nameOf(action: unknown): string | undefined {
 }
 
 /** Whether an effect is a plain function, whose result XState ignores. */
-export function isPlainFunction({ code }: Pick<ChartAction, 'code'>): boolean {
+function isPlainFunction({ code }: Pick<ChartAction, 'code'>): boolean {
   return (code as BuiltIn).type === undefined;
 }
 
 function assignedBy(code: Code): readonly string[] {
   const { type, assignment } = code as BuiltIn;
   if (type !== actionTypes.assign) return [];
-  if (typeof assignment === 'function') return codeText(assignment as Code)?.keys ?? [];
-  return Object.keys(assignment as object);
+  if (typeof assignment !== 'function') return Object.keys(assignment as object);
+  // With several results, or one that copies other fields, the keys of one object aren't all.
+  const isOpen = /\breturn\b[^]*\breturn\b|\.\.\.(?!context\b)/.test(String(assignment));
+  return isOpen ? [] : (codeText(assignment as Code)?.keys ?? []);
 }
 
 /** Whether an effect may change the context, and its code doesn't say which parts. */

@@ -111,20 +111,6 @@ describe('the way to a state that was not reached', () => {
     const left = notReached(JSON.parse(real) as MachineNotes).map(({ state }) => state);
     expect(left).not.toContain(wanted);
   });
-
-  test('can lead through a child that waits for events', () => {
-    const form = createMachine({
-      initial: 'open',
-      states: { open: { on: { send: 'sent' } }, sent: { type: 'final' } },
-    });
-    const shop = setup({ actors: { form } }).createMachine({
-      initial: 'filling',
-      states: { filling: { invoke: { src: 'form', onDone: 'done' } }, done: { type: 'final' } },
-    });
-    expect(checked(shop).of('notReached')[0]?.fix).toContain('a promise in place of its child');
-    const actors = { form: fromPromise(() => Promise.resolve()) as never };
-    expect(checked(shop.provide({ actors })).of('notReached')).toEqual([]);
-  });
 });
 
 test('a state behind a variable of the environment is not called unreachable', () => {

@@ -1,11 +1,11 @@
-import type { AnyStateMachine, AnyStateNode } from 'xstate';
+import type { AnyStateNode } from 'xstate';
 import { codeText } from '../engine/statechart/code-text.ts';
 import type { MachineNotes } from '../protocol/machine.ts';
-import { invokedLogic } from '../engine/statechart/chart.ts';
 import { actorEvents, isOwnType } from '../engine/statechart/xstate.ts';
 import type { ProcessTable } from '../engine/system/process-table.ts';
 import type { MachineFinding } from './finding.ts';
 import {
+  groupedBy,
   guardSource,
   isOpaque,
   transitionsOf,
@@ -15,9 +15,9 @@ import {
 } from './transitions.ts';
 import {
   activeLeaves,
+  defaultsOf,
   enterableStates,
   isActive,
-  isReceiver,
   keyOfInvoke,
   stateName,
   transitionStructures,
@@ -26,6 +26,9 @@ import { about, hasPayload, type FindingContext } from './finding-context.ts';
 
 /** Matches a state that has the name of an option of its parent. */
 const misplaced = /(?:^|\.)(?:onDone|after|always|invoke)$/;
+
+/** How many states that weren't reached come with the transitions toward them. Each takes a search of the chart. */
+const explainedMax = 100;
 
 /** States that were never entered and transitions that were never taken. */
 export function neverExercised(surroundings: FindingContext): readonly MachineFinding[] {
@@ -38,6 +41,7 @@ export function neverExercised(surroundings: FindingContext): readonly MachineFi
     detail !== undefined && (machine.lacks !== undefined || enterable.has(state));
   const never = coverage.items.filter(({ exercised }) => !exercised);
   const unreached = never.flatMap(({ kind, name }) => (kind === 'state' ? [name] : []));
+  const missed = new Set(unreached);
   const structures = transitionStructures(machine.chart);
   const failing = failingTransitions(surroundings);
   const guards = new Map(never.map(({ name, guard }) => [name, guard]));
@@ -50,7 +54,7 @@ export function neverExercised(surroundings: FindingContext): readonly MachineFi
       !failing.has(name.replace(/\[\d+\]$/, '')) &&
       structure?.isForbidding !== true &&
       (detail === undefined || structure?.isShadowed === true || unreached.length === 0) &&
-      !unreached.some((state) => isInside(name, state))
+      outermostAround(name, missed) === undefined
     );
   });
   const withGuard = (name: string) =>
@@ -63,8 +67,8 @@ export function neverExercised(surroundings: FindingContext): readonly MachineFi
         detail: 'it is among "states", so it is a state: move it one level up',
       }),
     })),
-    ...outermost(unreached.filter(isOpen)).map((state) => {
-      const barriers = barriersOf(state, outermost(unreached), untaken);
+    ...outermost(unreached.filter(isOpen)).map((state, index) => {
+      const barriers = index < explainedMax ? barriersOf(state, missed, untaken) : [];
       const guarded = barriers.filter(({ guard }) => guard !== undefined);
       const guardName = ({ name }: Transition) => guards.get(name)!.replace(/^a function$/, name);
       return {
@@ -90,30 +94,40 @@ export function neverExercised(surroundings: FindingContext): readonly MachineFi
   ];
 }
 
-function isInside(name: string, state: string): boolean {
-  return name.startsWith(`${state}.`);
+/** The outermost of some states that contains a state or a transition. */
+function outermostAround(name: string, states: ReadonlySet<string>): string | undefined {
+  for (let end = name.indexOf('.'); end >= 0; end = name.indexOf('.', end + 1)) {
+    if (states.has(name.slice(0, end))) return name.slice(0, end);
+  }
+  return undefined;
 }
 
 function outermost(states: readonly string[]): readonly string[] {
-  return states.filter((name) => !states.some((other) => isInside(name, other)));
+  const all = new Set(states);
+  return states.filter((name) => outermostAround(name, all) === undefined);
 }
 
 /**
  * The nearest transitions on the way to a state that start in states that were reached.
  *
- * @param unreached - The outermost states that were not reached.
+ * @param unreached - The states that were not reached.
  */
 function barriersOf(
   state: string,
-  unreached: readonly string[],
+  unreached: ReadonlySet<string>,
   untaken: readonly Transition[],
 ): readonly Transition[] {
-  const areaOf = (node: AnyStateNode) =>
-    unreached.find((one) => isInside(`${node.path.join('.')}.`, one));
+  const areaOf = (node: AnyStateNode) => outermostAround(`${node.path.join('.')}.`, unreached);
+  const ways = untaken.flatMap((move) =>
+    move.target
+      .flatMap((node) => (node.type === 'history' ? [node, ...defaultsOf(node)] : [node]))
+      .map((node) => ({ area: areaOf(node), move })),
+  );
+  const waysInto = groupedBy(ways, ({ area }) => area);
   // The set grows while it is visited.
   const areas = new Set([state]);
   for (const area of areas) {
-    const entering = untaken.filter(({ target }) => target.some((node) => areaOf(node) === area));
+    const entering = [...new Set(waysInto.get(area)?.map(({ move }) => move))];
     const barriers = entering.filter(({ source }) => areaOf(source) === undefined);
     if (barriers.length > 0) return barriers;
     for (const { source } of entering) areas.add(areaOf(source)!);
@@ -132,13 +146,11 @@ function howToGetFurther(
     linesBehind(surroundings, barrier, moves).map((line) => ({ line, barrier })),
   );
   const [first] = lines;
-  const waits = barriers.length > 0 && barriers.every((one) => waitsForChild(machine.chart, one));
   const ways = [
     first &&
       `write ${JSON.stringify(first.line)} to the events file, with values for which ${first.barrier.name} is taken`,
     machine.madeWith?.length && 'export the machine with real arguments from another file',
-    waits && 'export it with a promise in place of its child: machine.provide({ actors: { … } })',
-    !waits && !coverage.complete && 'allow more states with --states-max',
+    !coverage.complete && 'allow more states with --states-max',
   ].filter((way) => typeof way === 'string');
   return {
     names: [...new Set(lines.flatMap(({ line }) => line.events?.[0]?.type ?? []))],
@@ -185,14 +197,6 @@ function storesEvent(effect: ChartAction, parts: readonly string[]): boolean {
   const { assigns } = effect;
   const mayAssign = (part: string) => assigns.includes(part) || isOpaque(effect);
   return parts.some(mayAssign) && readsEvent(sourceOf(effect));
-}
-
-/** Whether a transition waits for the end of a machine to which the program sends events. A check sends it none. */
-function waitsForChild(chart: AnyStateMachine, { source, type }: Transition): boolean {
-  return source.invoke.some(
-    ({ id }, index) =>
-      type === actorEvents(id).onDone && isReceiver(invokedLogic(chart, source, index)),
-  );
 }
 
 /** Whether code reads its event, or parameters, which mostly come from it. */

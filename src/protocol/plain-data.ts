@@ -342,8 +342,9 @@ function instanceText(value: object, cursor: Cursor): string {
   const name = value.constructor?.name ?? 'object';
   const fields = Object.entries(value).filter(([, field]) => typeof field !== 'function');
   // An error, a URL or a regular expression writes itself as a text.
-  // eslint-disable-next-line @typescript-eslint/no-base-to-string -- It has a `toString` of its own.
-  const text = value.toString === Object.prototype.toString ? '' : JSON.stringify(value.toString());
+  const { toString } = value as { readonly toString?: (this: object) => string };
+  const hasText = typeof toString === 'function' && toString !== Object.prototype.toString;
+  const text = hasText ? JSON.stringify(toString.call(value)) : '';
   if (fields.length === 0 && text === '') texts.classes?.add(`new ${name}()`);
   const within = { ...cursor, objects: [] };
   inside.push(value);

@@ -95,6 +95,8 @@ export interface ActorAnswers<Output = unknown, Value = unknown> {
   readonly next?: readonly Value[];
   /** The events that a callback can send. By default, all events that its parent handles. */
   readonly sends?: readonly EventObject[];
+  /** For a child of a single machine: the payloads of the events that the program sends to it. */
+  readonly receives?: readonly EventObject[];
 }
 
 /* eslint-disable @typescript-eslint/no-unused-vars -- Only the fourth type parameter matters. */

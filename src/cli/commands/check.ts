@@ -39,8 +39,8 @@ import {
 } from '../options/options.ts';
 import { growthHint } from '../growth-hint.ts';
 import { progressLine, progressText, withProgress } from '../progress.ts';
+import { withMissingAnswers } from '../../check/missing-answers.ts';
 import { didYouMean } from '../../protocol/nearest.ts';
-import { processorLimit } from '../load/processor-limit.ts';
 import type { FoundSpec } from '../load/specs.ts';
 import { textOptions, writeOut } from '../terminal.ts';
 import {
@@ -86,13 +86,7 @@ export const checkCommand: CommandRun = async (typed) => {
     return checkLevels(found, given, { ...choices, ...limits, faultsMax });
   }
   const started = performance.now();
-  const isQuick = found.protocol.machine !== undefined && limits.statesMax === undefined;
-  const options = {
-    ...choices,
-    ...limits,
-    checkpoint,
-    ...(isQuick && { isOutOfTime: timeLimit() }),
-  };
+  const options = { ...choices, ...limits, checkpoint };
   const { result: checked, isPrinted } =
     shared === undefined || cluster === undefined
       ? { result: await checkVisibly(found.protocol, options), isPrinted: true }
@@ -100,7 +94,7 @@ export const checkCommand: CommandRun = async (typed) => {
   const result =
     found.protocol.machine === undefined
       ? checked
-      : await moreAboutMachine(checked, found, options);
+      : await withMissingAnswers(checked, found.notes, (again) => checkVisibly(again, options));
   await found.moduleState?.requireNoneAfter(choices, checked);
   if (isPrinted) {
     const seconds = Math.round(performance.now() - started) / 1000;
@@ -121,33 +115,6 @@ export const checkCommand: CommandRun = async (typed) => {
     sayHowToContinue(result, saves, forPeople(output));
   return exitCodeOf(result);
 };
-
-/** Checks a machine again if it has read answers of actors that aren't declared. */
-async function moreAboutMachine(
-  checked: CheckResult,
-  found: FoundSpec,
-  options: AsyncCheckOptions,
-): Promise<CheckResult> {
-  const { protocolAssuming } = await import('../../machine/protocol-of-machine.ts');
-  let result = checked;
-  // An answer may lead to the next actor whose answer is missing.
-  for (let round = 0; round < roundsMax; round += 1) {
-    const missing =
-      result.machine?.findings.flatMap(({ answers }) => (answers ? [answers] : [])) ?? [];
-    const { machine, title } = result.model.protocol;
-    const isLate = round > 0 && performance.now() > quickMaxMs / 2;
-    if (missing.length === 0 || machine === undefined || result.ending === 'interrupted' || isLate)
-      break;
-    const notes = { ...found.notes, name: title, unloaded: machine.unloaded };
-    // The last search may have used up its limit, and this one replaces it.
-    const again = { ...options, ...(options.isOutOfTime && { isOutOfTime: timeLimit() }) };
-    result = await checkVisibly(protocolAssuming(machine, notes, missing), again);
-  }
-  return result;
-}
-
-/** How often a machine is checked again with more answers. */
-const roundsMax = 5;
 
 /** Tells how a check that has ended early goes on. */
 function sayHowToContinue(
@@ -247,22 +214,6 @@ function outputOf(given: CommandInput): Output {
   return { format, theme: themeOf(given, format), folder: textOption(given, 'save') };
 }
 
-/** The time in which a machine's findings should be on the screen, from the start of the program. */
-const quickMaxMs = 10_000;
-
-/** The processor time that a search gets in any case, however long a large file or a busy computer took to load it. */
-const searchMinMs = 1500;
-
-/** Tells when to stop searching a machine. What follows the search takes up to twice as long. */
-function timeLimit(): () => boolean {
-  const started = performance.now();
-  const hasHadTime = processorLimit(searchMinMs);
-  return () => {
-    const now = performance.now();
-    return now + 2 * (now - started) > quickMaxMs && hasHadTime();
-  };
-}
-
 /** Checks with a line of progress, until the end or Ctrl-C. */
 function checkVisibly(protocol: Protocol, options: AsyncCheckOptions): Promise<CheckResult> {
   const afterMs = protocol.constraint === undefined ? growthAfterMs : boundedGrowthAfterMs;
@@ -312,7 +263,14 @@ async function print(
   const stream = forPeople(output);
   const worst = worstViolation(result);
   const linesAfter = hint?.split('\n').length ?? 0;
-  const options = { ...textOptions(given, stream), seconds, worst, machineImport, linesAfter };
+  const options = {
+    ...textOptions(given, stream),
+    seconds,
+    worst,
+    machineImport,
+    linesAfter,
+    isBrief: switchOption(given, 'verbose') !== true,
+  };
   const text = isBrief(result, given) ? checkSummary(result, options) : checkText(result, options);
   writeLine(stream, text);
   const { format, theme } = output;

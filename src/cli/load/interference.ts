@@ -1,8 +1,6 @@
-import { Console } from 'node:console';
 import crypto from 'node:crypto';
 import { syncBuiltinESMExports } from 'node:module';
 import { relative } from 'node:path';
-import { Writable } from 'node:stream';
 import { setImmediate } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { FaultlineError } from '../../errors.ts';
@@ -73,11 +71,25 @@ export function settleErrors(isProgram: boolean): void {
   const { error, restore } = spec;
   if (isProgram) {
     spec.isProgram = true;
-    globalThis.console = new Console(new Writable({ write: (_chunk, _encoding, done) => done() }));
     return;
   }
   restore?.();
   if (error !== undefined) throw error as Error;
+}
+
+/** Discards what a machine logs in its thousands of steps, also through a logger that has kept the console or a stream. */
+export function discardLogs(): void {
+  globalThis.console = new Proxy(globalThis.console, { get: () => () => undefined });
+  if (spec === undefined) return;
+  const { stderr } = process;
+  const { restore } = spec;
+  const write = stderr.write.bind(stderr);
+  const print = write as (...given: readonly unknown[]) => boolean;
+  stderr.write = (...given: readonly unknown[]) => isOfProgram() || print(...given);
+  spec.restore = () => {
+    stderr.write = write;
+    restore?.();
+  };
 }
 
 /** Keeps a program that is still running from exiting the process or printing between the results. */

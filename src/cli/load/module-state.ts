@@ -19,7 +19,7 @@ import { getOrMake } from '../../engine/system/merging.ts';
 import type { MonitorTable } from '../../engine/system/monitor-table.ts';
 import type { ProcessState, ProcessTable } from '../../engine/system/process-table.ts';
 import { knownMoves, type KnownMove } from '../../engine/system/system.ts';
-import { CheckRun, type AsyncCheckOptions, type CheckResult } from '../../check/check.ts';
+import { CheckRun, type CheckResult } from '../../check/check.ts';
 import {
   changedSince,
   globalValues,
@@ -27,10 +27,12 @@ import {
   restoreGlobals,
   type ModuleVariables,
 } from './module-variables.ts';
-import { processorLimit } from './processor-limit.ts';
 
 /** The maximum number of states to explore after a check, to find the step that depends on a variable. */
 const statesMax = 100_000;
+
+/** The same for a single machine. */
+const machineStatesMax = 200;
 
 /** About this many steps are taken between the steps of other processes. That covers every pair in a small model. */
 const interleavedMax = 400;
@@ -42,9 +44,6 @@ const interleavedMax = 400;
 function statesToCompare({ machine }: Protocol): number {
   return machine === undefined ? 200 : 50;
 }
-
-/** The processor time for exploring the steps of a single machine that are compared. */
-const machineMaxMs = 500;
 
 /** A spec file whose charts must not depend on variables of its modules. */
 export interface WatchedFile {
@@ -225,13 +224,12 @@ function exploredSteps(
   try {
     const model = modelOf(protocol, choices);
     // The steps of a machine can be slow, and each is taken several times here.
-    const isOutOfTime = protocol.machine && processorLimit(machineMaxMs);
-    const limits: AsyncCheckOptions = { statesMax: states, ...(isOutOfTime && { isOutOfTime }) };
+    const limits = { statesMax: protocol.machine ? Math.min(states, machineStatesMax) : states };
     const run = new CheckRun({ ...model, properties: {} }, limits);
     const heard = run.system.stateSlots.monitors.map((table, at) =>
       stepsOfMonitor(table, model.processes.length + at),
     );
-    while (run.advance(isOutOfTime ? 1 : states) && isOutOfTime?.() !== true);
+    while (run.advance(states));
     return { model, steps: [...stepsOf(run, model), ...heard] };
   } catch (error) {
     // A constraint with a memory would behave differently the second time.

@@ -31,7 +31,7 @@ function triedStatement(text: string): string | undefined {
   if (imported !== null) {
     const [, names = '', from = ''] = imported;
     // A name that XState lacks is a mistake in the machine itself.
-    if (from.includes('/node_modules/xstate/')) return text;
+    if (/\/node_modules\/xstate(?:-oldest)?\//.test(from)) return text;
     return triedImport(names, from) + text.replaceAll(/[^\n]/g, '');
   }
   if (/^export\b/.test(text)) return text;

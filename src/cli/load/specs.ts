@@ -10,16 +10,12 @@ import type { ModuleState } from './module-state.ts';
 import { compareLessons, isLesson, type Lesson } from '../../lessons/lesson.ts';
 import { chosenProtocol, hasMachine, hasProtocol, unloadedExport } from './spec-exports.ts';
 import type { LoadedPart } from './partial-load.ts';
-import { processorLimit } from './processor-limit.ts';
 import { writeOut } from '../terminal.ts';
 
 /** Whether it is the name of a bundled spec, or the path of a file with the name of an export. */
 export function isSpecName(word: string): boolean {
   return bundledNames().includes(word) || existsSync(splitSpec(word).path);
 }
-
-/** The processor time for making up the payloads of a machine: a part of the ten seconds that its check may take. */
-const probeMaxMs = 2500;
 
 /** A protocol, and its name on the command line. */
 export interface FoundSpec {
@@ -69,8 +65,8 @@ export async function findSpec(
     extensionOf(path) === '.json' ? undefined : await import('./interference.ts');
   let protocol: Protocol;
   try {
-    const timed = { ...notes, isOutOfTime: processorLimit(probeMaxMs) };
-    protocol = withoutConsole(() => chosenProtocol(exports, { path, id, notes: timed }));
+    if (!hasProtocol(exports, id)) interference?.discardLogs();
+    protocol = chosenProtocol(exports, { path, id, notes });
   } catch (error) {
     // An actor that the file has started may fail for the same reason, and says less about it.
     interference?.settleErrors(true);
@@ -92,6 +88,7 @@ export async function findSpec(
     ...known,
     ...notes,
     events: [...(notes.events ?? []), ...(known.events ?? [])],
+    input: known.input ?? notes.input,
     actors: { ...known.actors, ...notes.actors },
     madeWith: protocol.machine?.madeWith,
     isOutOfTime: () => true,
@@ -101,17 +98,6 @@ export async function findSpec(
   const moduleState = new ModuleState({ path, protocol, freshCopy, scope: scopes.get(file) });
   await moduleState.requireNone();
   return { ...found, moduleState };
-}
-
-/** Discards what a machine logs in the thousands of steps in which its payloads are made up. */
-function withoutConsole<Value>(run: () => Value): Value {
-  const { console } = globalThis;
-  globalThis.console = new Proxy(console, { get: () => () => undefined });
-  try {
-    return run();
-  } finally {
-    globalThis.console = console;
-  }
 }
 
 /**

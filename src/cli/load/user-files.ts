@@ -46,19 +46,23 @@ export const userFiles = (main: string, draft?: string): Plugin => ({
       return { ...(await withOldDecorators(contents, loader, path)), resolveDir: dirname(path) };
     });
     // Vite's way to import the text or the address of a file, for example.
-    bundling.onResolve({ filter: /\?(?:inline|raw|react|url|worker)$/ }, (file) => ({
-      path: file.path.startsWith('.') ? join(file.resolveDir, file.path) : file.path,
-      namespace: 'asset',
-    }));
+    bundling.onResolve(
+      { filter: /\?(?:\w+&)*(?:inline|raw|react|url|(?:shared)?worker)(?:&\w+)*$/ },
+      (file) => ({
+        path: file.path.startsWith('.') ? join(file.resolveDir, file.path) : file.path,
+        namespace: 'asset',
+      }),
+    );
     bundling.onLoad({ filter: /./, namespace: 'asset' }, ({ path }) => {
-      const [file = '', query] = path.split(/\?(?=\w+$)/);
-      if (query === 'worker')
+      const [file = '', query = ''] = path.split(/\?(?=[\w&]+$)/);
+      const has = (word: string) => query.split('&').includes(word);
+      if (has('url')) return { contents: `/${basename(file)}`, loader: 'text' };
+      if (has('worker') || has('sharedworker'))
         return {
           contents: 'export default class extends EventTarget { postMessage() {} terminate() {} }',
         };
-      const isText = query === 'raw' && existsSync(file);
-      if (isText) return { contents: decodeText(readFileSync(file)), loader: 'text' };
-      return query === 'url' ? { contents: `/${basename(file)}`, loader: 'text' } : asset;
+      const isText = has('raw') && existsSync(file);
+      return isText ? { contents: decodeText(readFileSync(file)), loader: 'text' } : asset;
     });
   },
 });

@@ -1,22 +1,42 @@
 import { createRequire } from 'node:module';
-import { relative } from 'node:path';
+import { extname, relative } from 'node:path';
 import { FaultlineError } from '../../errors.ts';
-import { oldestXState as oldest } from '../../engine/statechart/xstate.ts';
+import { isSupportedXState, oldestXState as oldest } from '../../engine/statechart/xstate.ts';
+
+const needed = `Faultline needs XState 5`;
+
+/** The version that runs the charts, and those that the user's files would load themselves. */
+const versions = { used: '', ofFiles: new Set<string>() };
 
 /**
- * Rejects an unsupported version of XState before any module that needs it is loaded.
+ * Chooses the XState that runs the charts, before any module that needs it is loaded: the installed one, or Faultline's
+ * own if that is too old.
  *
- * @throws FaultlineError `FL608`.
+ * @throws FaultlineError `FL608` without XState 5.
  */
-export function requireXState(version = xstateVersion(import.meta.url)): void {
-  if (version !== undefined && isSupported(version)) return;
-  throw new FaultlineError(
-    'FL608',
-    version === undefined
-      ? 'XState is not installed.'
-      : `XState ${version} is not supported: Faultline needs ${oldest.join('.')} or newer, but not XState 6.`,
-    'run npm install xstate@5.',
-  );
+export async function chooseXState(version = xstateVersion(import.meta.url)): Promise<void> {
+  if (version === undefined || Number.parseInt(version) !== oldest[0]) {
+    throw new FaultlineError(
+      'FL608',
+      version === undefined
+        ? 'XState is not installed.'
+        : `XState ${version} is not supported: ${needed}.`,
+      'run npm install xstate@5.',
+    );
+  }
+  versions.used = isSupportedXState(version) ? version : oldest.join('.');
+  if (versions.used === version) return;
+  const own = new URL(`./own-xstate${extname(import.meta.url)}`, import.meta.url).href;
+  await import(own);
+  // The processes that a command starts need it, too.
+  if (!process.execArgv.includes(own)) process.execArgv.push('--import', own);
+}
+
+/** Says that the user's files were loaded with another XState than that of their project. Undefined if they weren't. */
+export function otherXStateText(): string | undefined {
+  const others = [...versions.ofFiles].filter((version) => version !== versions.used);
+  if (others.length === 0) return undefined;
+  return `Faultline used its own XState ${versions.used}. Your project has ${others.join(' and ')}.`;
 }
 
 /**
@@ -28,21 +48,18 @@ export function requireXState(version = xstateVersion(import.meta.url)): void {
  */
 export function requireXStateOf(file: string): void {
   const version = xstateVersion(file);
-  if (version === undefined || Number.parseInt(version) <= oldest[0]) return;
-  throw new FaultlineError(
-    'FL608',
-    `"${relative(process.cwd(), file)}" uses XState ${version}: Faultline needs ${oldest.join('.')} or newer, but not XState 6.`,
-    'run npm install xstate@5 in the project of this file.',
-  );
+  if (version === undefined) return;
+  if (Number.parseInt(version) > oldest[0]) {
+    throw new FaultlineError(
+      'FL608',
+      `"${relative(process.cwd(), file)}" uses XState ${version}: ${needed}.`,
+      'run npm install xstate@5 in the project of this file.',
+    );
+  }
+  versions.ofFiles.add(version);
 }
 
-function isSupported(version: string): boolean {
-  const parts = version.split(/[.-]/).map(Number);
-  const differing = oldest.findIndex((part, index) => parts[index] !== part);
-  return parts[0] === oldest[0] && (differing < 0 || parts[differing]! > oldest[differing]!);
-}
-
-/** The version of XState that a module loads. Undefined if none is installed for it. */
+/** The version of XState that is installed for a module. Undefined if there is none. */
 function xstateVersion(module: string): string | undefined {
   try {
     const { version } = createRequire(module)('xstate/package.json') as {

@@ -235,14 +235,15 @@ function give(
   const actor = actors.at(index);
   const { kind } = explorable(logic);
   const { outcome } = answer;
-  if (outcome === 'sends') {
+  if (outcome === 'sends' || outcome === 'receives') {
     const event = answer.value as EventObject;
-    const declared = declaredEvents(surroundings, tree, index);
+    const declared = declaredEvents(surroundings, tree, index, outcome);
     const isDeclared = declared?.some((one) => isSameData(one, event)) ?? false;
     const given = isDeclared
       ? actors.readable({ event: frozenCopy(event) }).event
-      : standIns.event(answer.actor, event);
-    actors.send(actors.at(parent), given, actor);
+      : standIns.event({ source: answer.actor, outcome }, event);
+    if (outcome === 'receives') actors.send(actor, given);
+    else actors.send(actors.at(parent), given, actor);
     return;
   }
   const { data } = actors.readable({
@@ -299,11 +300,11 @@ class StandIns {
   }
 
   /** An event that a chart can read only by its type. */
-  event(source: string, event: EventObject): EventObject {
+  event(undeclared: Undeclared, event: EventObject): EventObject {
     const standIn = new StandIn(event.type);
     this.#types.set(standIn, event.type);
     const read = (key: string): unknown => {
-      this.#read.set(standIn, { source, outcome: 'sends' });
+      this.#read.set(standIn, undeclared);
       return (standIn.value as Readonly<Record<string, unknown>>)[key];
     };
     return new Proxy(event, {

@@ -6,9 +6,9 @@ export interface Answer {
   readonly actor: string;
   /**
    * `done`: a promise resolves, or an observable completes; `error`: either fails; `next`: an
-   * observable emits a value; `sends`: a callback sends an event to its parent.
+   * observable emits a value; `sends`: a callback sends an event to its parent; `receives`: the program sends an event to a child of a single machine.
    */
-  readonly outcome: 'done' | 'error' | 'next' | 'sends';
+  readonly outcome: 'done' | 'error' | 'next' | 'sends' | 'receives';
   /** The output, error, value or event. Missing when the role doesn't declare any. */
   readonly value?: unknown;
 }
@@ -23,10 +23,11 @@ export function answerText({ actor, outcome, value }: Answer): string {
       return shown === '' ? `${actor} fails` : `${actor} fails with ${shown}`;
     case 'next':
       return `${actor} emits ${shown === '' ? 'a value' : shown}`;
-    case 'sends': {
+    case 'sends':
+    case 'receives': {
       const { type, ...fields } = jsonData(value) as { readonly type: string };
       const content = Object.keys(fields).length === 0 ? '' : ` ${JSON.stringify(fields)}`;
-      return `${actor} sends ${type}${content}`;
+      return `${actor} ${outcome} ${type}${content}`;
     }
   }
 }

@@ -196,6 +196,13 @@ const nodesBelow = new WeakMap<AnyStateNode, readonly AnyStateNode[]>();
 
 /** The child states of a state, in document order. */
 function childrenOf(node: AnyStateNode): readonly AnyStateNode[] {
+  if (Object.hasOwn((node.config.states ?? {}) as object, '__proto__')) {
+    throw new FaultlineError(
+      'FL211',
+      `${placeOf(node)} has a state called "__proto__", which XState loses.`,
+      'give it another name.',
+    );
+  }
   return Object.values(node.states as Record<string, AnyStateNode>);
 }
 

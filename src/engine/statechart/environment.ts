@@ -32,8 +32,12 @@ export function answersIn(
   const names = actorNames(tree);
   return tree.actors.flatMap((actor, index): readonly Answer[] => {
     const { kind } = explorable(actor.logic);
-    if (!actor.isRunning || kind === 'machine' || kind === 'reducer') return [];
+    if (!actor.isRunning || kind === 'reducer') return [];
     const name = names[index]!;
+    if (kind === 'machine') {
+      const events = eventsForChild(surroundings, tree, index);
+      return events.map((value) => ({ actor: name, outcome: 'receives', value }));
+    }
     const declared = declaredFor(surroundings, tree, index);
     const parent = tree.actors[actor.parent]!.machineSnapshot;
     const isHeard = (type: string) => parent === undefined || hearsIn(parent, type);
@@ -45,7 +49,7 @@ export function answersIn(
       values?.map((value): Answer => ({ actor: name, outcome, value })) ??
       (byDefault ? [{ actor: name, outcome } as const] : []);
     const sends = (): readonly Answer[] => {
-      const events = declaredEvents(surroundings, tree, index) ?? [];
+      const events = declaredEvents(surroundings, tree, index, 'sends') ?? [];
       const named =
         parent === undefined || declared?.sends !== undefined ? [] : typesHeardBy(parent.machine);
       const bare = named.filter((type) => !events.some((event) => event.type === type));
@@ -75,6 +79,23 @@ export function answersIn(
   });
 }
 
+/** The events that the program can send to a child of a single machine, as a user interface does. */
+function eventsForChild(
+  surroundings: DeclaredEnvironment,
+  tree: ActorTree,
+  index: number,
+): readonly EventObject[] {
+  const snapshot = tree.actors[index]!.machineSnapshot;
+  if (surroundings.isSingle !== true || index === 0 || snapshot === undefined) return [];
+  const declared = declaredEvents(surroundings, tree, index, 'receives') ?? [];
+  return typesHeardBy(snapshot.machine)
+    .filter((type) => hearsIn(snapshot, type))
+    .flatMap((type) => {
+      const own = declared.filter((event) => event.type === type);
+      return own.length > 0 ? own : [{ type }];
+    });
+}
+
 /** The answers that the role declares for an actor: by its full name, its id or its source. */
 function declaredFor(
   { actors: declared }: DeclaredEnvironment,
@@ -88,13 +109,15 @@ function declaredFor(
   return name === undefined ? undefined : declared[name];
 }
 
-/** The events that a callback is declared to send. The stimuli of the process count as declared. */
+/** The events that a callback is declared to send, or a child machine to receive. The stimuli of the process count as sent. */
 export function declaredEvents(
   surroundings: DeclaredEnvironment,
   tree: ActorTree,
   index: number,
+  outcome: 'sends' | 'receives',
 ): readonly EventObject[] | undefined {
-  const declared = declaredFor(surroundings, tree, index)?.sends;
+  const declared = declaredFor(surroundings, tree, index)?.[outcome];
+  if (outcome === 'receives') return declared;
   return declared ?? (tree.actors[index]!.parent === 0 ? surroundings.stimuli : undefined);
 }
 

@@ -1,43 +1,61 @@
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import type { MachineEvent } from '../../protocol/machine.ts';
-import { isOwnType, routeType } from './xstate.ts';
+import { isMachine, isOwnType, routeType } from './xstate.ts';
 
 /** The event types that a machine can receive from outside, in document order. */
 export function eventTypesOf(machine: AnyStateMachine): {
   readonly named: readonly string[];
-  /** For each wildcard, a type that the machine doesn't name. */
+  /** The types for its wildcards: those that its code names, and one that is made up, unless the code allows no other. */
   readonly unnamed: readonly string[];
 } {
   const { root } = machine;
   const descriptors = new Set(descriptorsOf(root as AnyStateNode));
   const named = [...descriptors].filter((type) => !type.endsWith('*'));
   const wildcards = [...descriptors].filter((type) => type.endsWith('*'));
+  const code = wildcards.length === 0 ? '' : codeOf(machine);
   const unnamed = wildcards.flatMap((wildcard) => {
     const prefix = wildcard.slice(0, -1);
-    let type = `${prefix}other`;
-    while (descriptors.has(type)) type += '.other';
-    const compared = comparedTypes(root as AnyStateNode, wildcard, machine);
-    return [type, ...compared.filter((one) => one.startsWith(prefix) && !descriptors.has(one))];
+    const matching = (pattern: RegExp) =>
+      [...code.matchAll(pattern)]
+        .flatMap(([text]) => [...text.matchAll(/['"`]([^'"`*$]+)['"`]/g)].map(([, type]) => type!))
+        .filter((type) => type.startsWith(prefix) && !descriptors.has(type) && !isOwnType(type));
+    let other = `${prefix}other`;
+    while (descriptors.has(other)) other += '.other';
+    const asserted = matching(assertedTypes);
+    // `assertEvent` lists all types that are allowed.
+    return [...(asserted.length > 0 ? asserted : [other]), ...matching(comparedTypes)];
   });
-  return { named, unnamed };
+  return { named, unnamed: [...new Set(unnamed)] };
 }
 
-/** The event types that the guards of a wildcard compare with: `event.type === 'save'`. */
-function comparedTypes(
-  node: AnyStateNode,
-  wildcard: string,
-  machine: AnyStateMachine,
-): readonly string[] {
-  const guards = (node.transitions.get(wildcard) ?? []).map(({ guard }: { guard?: unknown }) => {
-    const name = typeof guard === 'string' ? guard : (guard as { type?: string } | undefined)?.type;
-    return typeof guard === 'function' ? guard : machine.implementations.guards[name ?? ''];
-  });
-  const own = guards.flatMap((guard: unknown) =>
-    [...String(guard).matchAll(/\btype\s*===?\s*['"`]([^'"`]+)/g)].map(([, type]) => type!),
-  );
-  const children = Object.values(node.states as Record<string, AnyStateNode>);
-  const inside = children.flatMap((child) => comparedTypes(child, wildcard, machine));
-  return [...new Set([...own, ...inside])];
+const assertedTypes = /\bassertEvent\d*\)?\(\s*[\w$]+\s*,[^)]*/g;
+const comparedTypes =
+  /\b(?:event\d*\.|(?<!\.))type\s*[!=]==?\s*['"`][^'"`]+['"`]|(?<=\bswitch\s*\(\s*event\d*\.type\s*\)[^]{0,2000})\bcase\s*['"`][^'"`]+['"`]/g;
+
+/** The source text of the guards and actions that run for a wildcard, or when its target is entered. */
+function codeOf(machine: AnyStateMachine): string {
+  const { guards, actions } = machine.implementations as unknown as Readonly<
+    Record<'guards' | 'actions', Readonly<Record<string, unknown>>>
+  >;
+  const usedIn = (node: AnyStateNode): readonly unknown[] => [
+    ...[...node.transitions]
+      .flatMap(([descriptor, all]) => (descriptor.endsWith('*') ? all : []))
+      .map(({ guard, actions, target = [] }): unknown => [
+        guard,
+        actions,
+        target.map(({ entry }) => entry),
+      ]),
+    ...Object.values(node.states as Record<string, AnyStateNode>).flatMap(usedIn),
+  ];
+  // The set grows while it is visited. XState keeps the author's functions in fields of its own.
+  const parts = new Set(usedIn(machine.root as AnyStateNode));
+  for (const part of parts) {
+    if (typeof part === 'string') parts.add(guards[part]).add(actions[part]);
+    if (Object(part) !== part || isMachine(part)) continue;
+    for (const inside of Object.values(part as object)) parts.add(inside);
+  }
+  const functions = [...parts].filter((part) => typeof part === 'function');
+  return functions.map((code) => Function.prototype.toString.call(code)).join('\n');
 }
 
 /** The event for each state that has a `route`. */

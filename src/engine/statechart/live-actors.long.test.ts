@@ -55,7 +55,7 @@ const observable = fromObservable<unknown, undefined>(({ self }) => ({
   subscribe: (observer: unknown) => {
     const { next, error, complete } = observer as Record<string, (value?: unknown) => void>;
     const answer = ({ outcome, value }: Answer) => {
-      ({ next, error, done: complete, sends: next })[outcome]?.(value);
+      ({ next, error, done: complete, sends: next, receives: next })[outcome]?.(value);
     };
     environment.push({ self: self as AnyActor, answer });
     return { unsubscribe: () => undefined };

@@ -18,6 +18,13 @@ import { FaultlineError } from '../../errors.ts';
 /** The oldest supported version. Earlier ones lack functions that are used here, or take some steps differently. */
 export const oldestXState = [5, 32, 4] as const;
 
+/** Whether a version of XState, such as `5.33.0`, is the oldest supported one or a later one of XState 5. */
+export function isSupportedXState(version: string): boolean {
+  const parts = version.split(/[.-]/).map(Number);
+  const differing = oldestXState.findIndex((part, index) => parts[index] !== part);
+  return differing < 0 || (differing > 0 && parts[differing]! > oldestXState[differing]!);
+}
+
 /** The states of a snapshot, in the order in which XState entered them. */
 export interface Places {
   readonly active: readonly AnyStateNode[];
@@ -317,6 +324,7 @@ export const errorTexts = {
   missingActor: /Actor logic '(.+?)' not implemented/,
   endless: /Infinite loop detected/,
   noParent: /Unable to send event to actor '#_parent'/,
+  assertedTypes: /^Expected event [^]* to have (?:one of )?types? (?:matching )?"(.*)"$/m,
   missingReceiver: /Unable to send event to actor '(.+?)' from machine/,
 } as const;
 
@@ -331,6 +339,10 @@ export function requireXStateInside(version: XState): void {
   if (isTried) return;
   const missing = missingIn(version);
   if (missing.length > 0) throw lacking(missing);
+  const installed = installedVersion();
+  if (/^\d/.test(installed) && !isSupportedXState(installed)) {
+    throw lacking(['the steps of later versions'], installed);
+  }
   isTried = true;
 }
 
@@ -354,7 +366,11 @@ function installedVersion(): string {
   };
   try {
     const require = process?.getBuiltinModule?.('node:module').createRequire(import.meta.url);
-    return (require?.('xstate/package.json') as { readonly version: string }).version;
+    // A command may import another copy than the one that `require` finds.
+    const { resolve } = import.meta as Partial<ImportMeta>;
+    const url = resolve?.('xstate/package.json');
+    const path = url && decodeURIComponent(new URL(url).pathname).replace(/^\/(?=\w:)/, '');
+    return (require?.(path ?? 'xstate/package.json') as { readonly version: string }).version;
   } catch {
     return '(unknown version)';
   }

@@ -33,6 +33,8 @@ export interface CheckTextOptions extends TextOptions {
   readonly seconds: number;
   /** Of a single machine: the statement that imports it. */
   readonly machineImport?: string | undefined;
+  /** Of a single machine: whether to leave out ignored events, and errors that made-up values may have caused. */
+  readonly isBrief?: boolean | undefined;
 }
 
 /**

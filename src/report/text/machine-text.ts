@@ -21,6 +21,8 @@ type Options = TextOptions & {
   readonly seconds: number;
   /** The statement that imports the machine, if it has one. */
   readonly machineImport?: string | undefined;
+  /** Whether to leave out ignored events, and errors that made-up values may have caused. */
+  readonly isBrief?: boolean | undefined;
 };
 
 /**
@@ -44,6 +46,9 @@ export function machineText(
   return text;
 }
 
+/** The notes that rarely point to a mistake. */
+const verboseKinds: readonly MachineFindingKind[] = ['ignores', 'mayThrow'];
+
 /** @param namedMax - How many findings of a kind are named. The rest is counted. */
 function textNaming(
   namedMax: number,
@@ -54,9 +59,12 @@ function textNaming(
   const { columns, palette, unicode } = options;
   const glyphs = glyphsFor(unicode);
   const groups = new Map<string, MachineFinding[]>();
-  for (const finding of machine.findings) {
+  const isShown = ({ kind, severity }: MachineFinding) =>
+    options.isBrief !== true || severity !== 'note' || !verboseKinds.includes(kind);
+  for (const finding of machine.findings.filter(isShown)) {
     const title = `${finding.severity} ${finding.kind}`;
-    groups.set(title, [...(groups.get(title) ?? []), finding]);
+    if (!groups.has(title)) groups.set(title, []);
+    groups.get(title)!.push(finding);
   }
   const lines = [...groups.values()].flatMap((found) =>
     severityLines(found, linesOf(found, namedMax, glyphs), options),
@@ -70,6 +78,7 @@ function textNaming(
     assumedLines(machine, options),
     [
       exploredText(result, options.seconds),
+      ...(options.isBrief === true ? failedStepsTexts(machine) : []),
       ...restoredTexts(machine),
       ...assumedTexts(result),
     ].flatMap((text) => wrap(onOneLine(text), columns).map(palette.dim)),
@@ -93,7 +102,7 @@ export function machineSummary({ findings, reached }: MachineFindings, states: n
     ...(warnings > 0 ? [counted(warnings, 'warning')] : []),
   ];
   const fine = [
-    has('mayThrow') ? 'errors only with some payloads' : 'no errors',
+    has('mayThrow') ? 'no certain errors' : 'no errors',
     has('mayBeStuck') ? 'possible dead ends' : 'no dead ends',
   ];
   const { states: own, transitions } = reached;
@@ -206,7 +215,7 @@ function linesOf(
         }),
       }));
     case 'ignoredOption':
-      return [{ text: `ignored by XState 5: ${names(found.flatMap((one) => one.names))}` }];
+      return ignoredOptionLines(found, namedMax);
     case 'unhandledFailure':
       return [
         {
@@ -235,7 +244,7 @@ function linesOf(
     case 'grows':
       return [
         {
-          text: `grows without a limit: ${names(found.map((one) => `${one.names.join()} (up to ${one.detail})`))}`,
+          text: `still growing where the check stops: ${names(found.map((one) => `${one.names.join()} (up to ${one.detail})`))}`,
         },
       ];
     case 'hint':
@@ -243,6 +252,24 @@ function linesOf(
     case 'ignores':
       return [{ text: `ignored events: ${listText(found.map(ignoredText), namedMax, '; ')}` }];
   }
+}
+
+function ignoredOptionLines(found: readonly MachineFinding[], namedMax: number): readonly Line[] {
+  const details = found.flatMap(({ detail }) => detail ?? []);
+  const leftovers = found.flatMap(({ detail, names }) => (detail === undefined ? names : []));
+  return [
+    ...details.slice(0, namedMax),
+    ...moreTexts(details.length - namedMax),
+    ...(leftovers.length === 0 ? [] : [`ignored by XState 5: ${leftovers.join(', ')}`]),
+  ].map((text) => ({ text }));
+}
+
+/** Says that the search has ended at steps whose errors aren't shown. */
+function failedStepsTexts({ findings }: MachineFindings): readonly string[] {
+  const isHidden = ({ kind, severity }: MachineFinding) =>
+    kind === 'mayThrow' && severity === 'note';
+  if (!findings.some(isHidden)) return [];
+  return ['Some steps failed with made-up values, and were not followed: --verbose lists them.'];
 }
 
 /** Probable errors are shown like certain ones, and the others in one line. */
@@ -274,7 +301,9 @@ function notReachedLine(
   found: readonly MachineFinding[],
   names: (items: readonly string[]) => string,
 ): Line {
-  const countWith = ({ fix }: MachineFinding) => found.filter((one) => one.fix === fix).length;
+  const counts = new Map<string | undefined, number>();
+  for (const { fix } of found) counts.set(fix, (counts.get(fix) ?? 0) + 1);
+  const countWith = ({ fix }: MachineFinding) => counts.get(fix) ?? 0;
   const sorted = found.toSorted((one, other) => countWith(other) - countWith(one));
   const transitions = [...new Set(sorted.flatMap((one) => one.transitions ?? []))];
   const { fix, line } = sorted.find((one) => one.fix !== undefined) ?? {};

@@ -90,7 +90,7 @@ const answer = z.object({
   kind: z.literal('answer'),
   process: z.string(),
   actor: z.string().describe('The promise, observable or callback that answers.'),
-  outcome: z.enum(['done', 'error', 'next', 'sends']),
+  outcome: z.enum(['done', 'error', 'next', 'sends', 'receives']),
   value: z.unknown().optional(),
 });
 const restart = z.object({
