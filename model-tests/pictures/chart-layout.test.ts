@@ -201,7 +201,7 @@ describe('the check of pictures', () => {
     ],
     [
       'the line of on.on.power runs through the label of off.on.power',
-      labelOnto('off.on.power', 'on.on.power', 10),
+      labelOnto('off.on.power', 'on.on.power', 100),
     ],
     ['arrow on.onDone has an empty label', emptyLabel('on.onDone')],
   ])('finds that %s', async (fault, broken) => {
