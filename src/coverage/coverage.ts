@@ -16,7 +16,9 @@ import type { LocalState } from '../engine/statechart/local-state.ts';
 import type { LocalStep } from '../engine/statechart/local-step.ts';
 import { timerNamesIn } from '../engine/statechart/names.ts';
 import { partsOf } from '../engine/statechart/parts.ts';
-import { isOwnType } from '../engine/statechart/xstate.ts';
+import { areSameItems } from '../engine/statechart/known-states.ts';
+import { absent, PairMap } from '../engine/explore/pair-map.ts';
+import { isOwnType, placesIn } from '../engine/statechart/xstate.ts';
 import { faultOf, isTimerCalled, type Action } from '../engine/system/action.ts';
 import { compileStatePredicate } from '../engine/system/predicate.ts';
 import { knownMoves, type KnownMove, type System } from '../engine/system/system.ts';
@@ -164,25 +166,87 @@ interface Open {
 
 /** Marks the moves that were certainly taken and returns the others. */
 function markCertain(system: System, log: CoverageLog): readonly Open[] {
-  const seen = system.stateSlots.processes.map(() => new Set<number>());
-  const open: Open[] = [];
-  for (const move of knownMoves(system)) {
-    const { slot, value, id, isCertain } = move;
-    const steps = seen[slot];
-    if (isCertain && steps !== undefined) {
-      // The same step occurs with many different inboxes.
-      const key = system.stateSlots.pair(slot, value).local * 2 ** 26 + id;
-      if (steps.has(key)) continue;
-      steps.add(key);
+  const exercises = new Exercises(system);
+  const uncertain = knownMoves(system, (slot, value, id, isCertain) => {
+    const exercise = exercises.of(slot, value, id);
+    if (isCertain && !exercise.isMarked) {
+      exercise.isMarked = true;
+      exercise.marks.forEach((mark) => log.mark(mark));
     }
-    const exercised = marksIn(system, move);
-    if (isCertain) exercised.forEach((mark) => log.mark(mark));
-    else open.push({ move, marks: exercised });
-  }
-  return open.filter((one) => !isSettled(one, log));
+    return !exercise.isMarked;
+  });
+  for (const exercise of exercises.all) exercise.isMarked ||= isSettled(exercise, log);
+  return uncertain.flatMap((move) => {
+    const { marks, isMarked } = exercises.of(move.slot, move.value, move.id);
+    return isMarked ? [] : [{ move, marks }];
+  });
 }
 
-function isSettled({ marks }: Open, log: CoverageLog): boolean {
+/** The parts that some moves exercise. */
+interface Exercise {
+  readonly marks: readonly CoverageMark[];
+  /** The state of the process before the first of these moves, and its step. */
+  readonly state: LocalState | undefined;
+  readonly step: LocalStep | undefined;
+  isMarked: boolean;
+}
+
+/** Finds the parts that moves exercise. Millions of moves have the same few. */
+class Exercises {
+  readonly all: Exercise[] = [];
+  readonly #system: System;
+  /** For each action, the indices in `all`. */
+  readonly #ofAction: number[][] = [];
+  /** The index for a local state and an action. The same step occurs with many different inboxes. */
+  readonly #known = new PairMap();
+
+  constructor(system: System) {
+    this.#system = system;
+  }
+
+  of(slot: number, value: number, id: number): Exercise {
+    const { stateSlots } = this.#system;
+    const process = stateSlots.processes[slot];
+    if (process === undefined) return this.all[this.#indexOf({ slot, value, id })]!;
+    const { locals, inboxes } = stateSlots.partsOf(slot);
+    const local = locals.table[value]!;
+    let index = this.#known.get(local, id);
+    if (index === absent) {
+      index = this.#indexOf({ slot, value, id }, process.local(local).state);
+      if (inboxes.table[value] !== 0) this.#known.set(local, id, index);
+    }
+    return this.all[index]!;
+  }
+
+  #indexOf(move: Pick<KnownMove, 'slot' | 'value' | 'id'>, state?: LocalState): number {
+    const step = state && this.#system.stepOf(move.id, move.value);
+    const indices = (this.#ofAction[move.id] ??= []);
+    const known = indices.find((index) => {
+      const other = this.all[index]!;
+      return step?.visited === other.step?.visited && lookAlike(state, other.state);
+    });
+    if (known !== undefined) return known;
+    // A chart with many states has many different steps.
+    if (indices.length === comparedMax) indices.shift();
+    indices.push(this.all.length);
+    return this.all.push({ marks: marksIn(this.#system, move), state, step, isMarked: false }) - 1;
+  }
+}
+
+const comparedMax = 16;
+
+/** Whether two states are equal as far as {@link marksOf} reads them. */
+function lookAlike(one: LocalState | undefined, other: LocalState | undefined): boolean {
+  if (one === undefined || other === undefined) return one === other;
+  return (
+    one.snapshot.status === other.snapshot.status &&
+    areSameItems(placesIn(one.snapshot).active, placesIn(other.snapshot).active) &&
+    one.timers.length === other.timers.length &&
+    one.timers.every(({ id, event }, at) => id === other.timers[at]!.id && event.type === other.timers[at]!.event.type)
+  );
+}
+
+function isSettled({ marks }: Pick<Open, 'marks'>, log: CoverageLog): boolean {
   return marks.every((mark) => log.has(mark));
 }
 
@@ -399,7 +463,7 @@ export function marksIn(
   // Undefined for a slot of the network or the environment.
   const process = system.stateSlots.processes[slot];
   const state = process?.local(system.stateSlots.pair(slot, value).local).state;
-  const step = process && system.stepIn(id, { [slot]: value });
+  const step = process && system.stepOf(id, value);
   return marksOf(system.action(id), process?.declaration, state, step);
 }
 

@@ -107,13 +107,9 @@ export function frozenCopy<Value>(value: Value): Value {
 /** The frozen copy of a record without objects, such as most events. Undefined for other values. */
 function flatCopy(value: unknown): object | undefined {
   if (!isObject(value) || Object.getPrototypeOf(value) !== Object.prototype) return undefined;
-  const copy: Record<string, unknown> = {};
-  for (const key of Object.keys(value)) {
-    const part = value[key];
-    if (isObject(part) || key === '__proto__') return undefined;
-    copy[key] = part;
-  }
-  return Object.freeze(copy);
+  for (const key in value) if (isObject(value[key]) || key === '__proto__') return undefined;
+  // Freezing the result of a spread takes five times as long.
+  return Object.freeze(Object.assign({}, value));
 }
 
 /**
@@ -123,7 +119,7 @@ function flatCopy(value: unknown): object | undefined {
  * @param value - Must have a canonical text.
  */
 export function transportedCopy<Value>(value: Value): Value {
-  return copyOf(value) as Value;
+  return (flatCopy(value) ?? copyOf(value)) as Value;
 }
 
 function copyOf(value: unknown, copies?: Map<object, object>): unknown {

@@ -10,7 +10,7 @@
  * @returns The value that `run` returned or the error that it threw, and the first forbidden use,
  * if any.
  *
- * Cost: about 0.3 µs, compared with 5-15 µs for a step of XState.
+ * Cost: about 0.5 µs, compared with 5-15 µs for a step of XState.
  */
 export function withoutClock<Value>(run: () => Value, stopped?: Set<string>): Outcome<Value> {
   if (!areRareClocksWrapped) wrapRareClocks();
@@ -21,9 +21,29 @@ export function withoutClock<Value>(run: () => Value, stopped?: Set<string>): Ou
   const outerDraws = draws;
   draws = 0;
   depth += 1;
+  const isWrapped = Math.random === taken?.random && Date === taken.Date;
+  const restore = isWrapped ? undefined : replaceClocks();
+  try {
+    return { value: run(), failure: undefined, used: firstUse };
+  } catch (error) {
+    return { value: undefined, failure: { error }, used: firstUse };
+  } finally {
+    restore?.();
+    depth -= 1;
+    draws = outerDraws;
+    firstUse = outerFirstUse;
+    stoppedNow = outerStopped;
+  }
+}
+
+/**
+ * Replaces the clocks and sources of randomness that charts use most. Returns a function that restores the old ones, even
+ * if those were replacements too.
+ */
+function replaceClocks(): () => void {
   const originalDate = Date;
   globalThis.Date = guardedDate(originalDate);
-  // Assigning a function costs a tenth of defining and deleting it, and a name in the code a tenth of a computed one.
+  // Assigning a function costs a tenth of defining and deleting it, and a name in the code less than a computed one.
   const { random } = Math;
   Math.random = refuseRandom;
   const clock = holderOf(performance, 'now') ?? { now: undefined };
@@ -36,22 +56,17 @@ export function withoutClock<Value>(run: () => Value, stopped?: Set<string>): Ou
   const values = holderOf(crypto, 'getRandomValues') ?? { getRandomValues: undefined };
   const { getRandomValues } = values;
   values.getRandomValues = refuseValues;
-  try {
-    return { value: run(), failure: undefined, used: firstUse };
-  } catch (error) {
-    return { value: undefined, failure: { error }, used: firstUse };
-  } finally {
+  return () => {
     values.getRandomValues = getRandomValues;
     uuids.randomUUID = randomUUID;
     clock.now = now;
     Math.random = random;
     globalThis.Date = originalDate;
-    depth -= 1;
-    draws = outerDraws;
-    firstUse = outerFirstUse;
-    stoppedNow = outerStopped;
-  }
+  };
 }
+
+/** What {@link refuseTakenClocks} has put in place. Until a program replaces these, no step has to. */
+let taken: { readonly random: unknown; readonly Date: unknown } | undefined;
 
 /** The result of {@link withoutClock}. */
 export type Outcome<Value> =
@@ -222,6 +237,7 @@ export function refuseTakenClocks(): void {
   refuseInSteps(holderOf(performance, 'now'), 'now', refuseNow);
   refuseInSteps(holderOf(crypto, 'randomUUID'), 'randomUUID', refuseUuid);
   refuseInSteps(holderOf(crypto, 'getRandomValues'), 'getRandomValues', refuseValues);
+  taken = { random: Math.random, Date };
 }
 
 const refuseDate = refusal('new Date()', 'clock', () => new Date(standing.time));

@@ -155,9 +155,12 @@ export class ModuleState {
 
   /** Takes steps of the others after each step of a process: a later step may undo what it has written. */
   #requireSameBetween(steps: readonly (readonly Followed[])[]): void {
-    const share = Math.ceil(interleavedMax / steps.flat().length);
+    const all = steps.flat();
+    const share = Math.ceil(interleavedMax / all.length);
+    let start = 0;
     for (const own of steps) {
-      const others = steps.filter((all) => all !== own).flat();
+      const others = all.toSpliced(start, own.length);
+      start += own.length;
       let next = 0;
       for (const { step, repeat } of own.slice(0, interleavedMax)) {
         repeat();
@@ -369,7 +372,8 @@ function follow(
     // States that the search hasn't expanded have no steps.
     if (known === undefined) continue;
     for (const later of [...known.values(), ...stimuli]) {
-      waiting.push({ step: { ...later, from: next }, state: next, to: then });
+      const { process, event, trigger } = later;
+      waiting.push({ step: { process, from: next, event, trigger }, state: next, to: then });
     }
   }
   return first;
@@ -412,15 +416,27 @@ function taken(take: TakeStep, step: TakenStep, from: LocalState | undefined) {
 }
 
 function resultText({ next, emissions, taken: isTaken }: LocalStep): string {
-  const { value, context, status } = next.snapshot as unknown as Readonly<
+  let state = stateTexts.get(next);
+  if (state === undefined) stateTexts.set(next, (state = steadyText(dataOf(next))));
+  const events = emissions.length === 0 ? '' : steadyText(emissions.map(({ event }) => event));
+  return `${isTaken}${events}${state}`;
+}
+
+/** Most steps stay in their state. */
+const stateTexts = new WeakMap<LocalState, string>();
+
+function dataOf({ snapshot, actors, timers }: LocalState): readonly unknown[] {
+  const { value, context, status } = snapshot as unknown as Readonly<
     Record<'value' | 'context' | 'status', unknown>
   >;
-  const actors = next.actors?.actors.map(({ id, isRunning, machineSnapshot, data }) => {
+  const ofActors = actors?.actors.map(({ id, isRunning, machineSnapshot, data }) => {
     return [id, isRunning, machineSnapshot?.value as unknown, data];
   });
-  const events = emissions.map(({ event }) => event);
-  const all = [value, context, status, next.timers, actors, events, isTaken];
-  return canonical(all, 'a step', 'any')
+  return [value, context, status, timers, ofActors];
+}
+
+function steadyText(data: unknown): string {
+  return canonical(data, 'a step', 'any')
     .replaceAll(timesAndIds, '#')
     .replaceAll(/\b0\.\d{9,}/g, '#');
 }

@@ -9,6 +9,8 @@ import { placesIn, type Places } from './xstate.ts';
 /** A state that a step has led to. */
 interface Known {
   readonly state: LocalState;
+  /** The context of the state. Each further object on the way to it is a wait for memory. */
+  readonly context: unknown;
   /** Which of its objects are the same: see `sharingText`. */
   readonly sharing: string;
   /** The next state with the same hash. */
@@ -19,7 +21,7 @@ interface Known {
  * Recognizes the states of a chart that earlier steps have led to.
  *
  * Most steps lead to a known state. Hashing its data and comparing it with that state takes a fraction of the time that
- * writing its texts takes, and all these steps then share one object. The data is checked and frozen as by
+ * writing its texts takes. The data is checked and frozen as by
  * {@link localState}, which also handles everything but arrays, records and simple values.
  *
  * Source: Goto, "Monocopy and Associative Algorithms in an Extended Lisp", 1974 (hash consing).
@@ -36,7 +38,7 @@ export class KnownStates {
   }
 
   /**
-   * The same as `localState`, or an earlier result with the same form.
+   * The same as `localState`.
    *
    * @param timers - Sorted by id.
    * @param from - The state before the step. The parts that the step has kept aren't checked again.
@@ -62,14 +64,16 @@ export class KnownStates {
       const { state } = known;
       const isSame =
         known.sharing === sharing &&
-        isSameValue(state.snapshot.context, snapshot.context) &&
+        isSameValue(known.context, snapshot.context) &&
         areSamePlaces(placesIn(state.snapshot), places) &&
         areSameTimers(state.timers, timers);
-      if (isSame) return state;
+      if (isSame)
+        return { key: state.key, form: state.form, snapshot, timers, answers: state.answers };
       tried += 1;
     }
     const state = localState(this.#chart, snapshot, timers);
-    if (tried < sameHashMax) this.#byHash.set(hash, { state, sharing, other: first });
+    if (tried < sameHashMax)
+      this.#byHash.set(hash, { state, context: snapshot.context, sharing, other: first });
     return state;
   }
 
@@ -200,6 +204,7 @@ function isSameValue(one: unknown, other: unknown): boolean {
 
 function areSamePlaces(one: Places, other: Places): boolean {
   if (!areSameItems(one.active, other.active)) return false;
+  if (one.history === other.history) return true;
   const ids = Object.keys(one.history);
   return (
     areSameItems(ids, Object.keys(other.history)) &&
@@ -219,6 +224,7 @@ function areSameTimers(timers: readonly Timer[], others: readonly Timer[]): bool
 
 /** Whether two lists have the identical items in the same order. */
 export function areSameItems(one: readonly unknown[], other: readonly unknown[]): boolean {
+  if (one === other) return true;
   if (one.length !== other.length) return false;
   for (let at = 0; at < one.length; at += 1) if (one[at] !== other[at]) return false;
   return true;

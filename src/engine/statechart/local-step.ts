@@ -41,7 +41,13 @@ import {
 } from './sandbox.ts';
 import { steadied } from './steady-data.ts';
 import { withTimer, type RaiseParams } from './timers.ts';
-import { actionTypes, requireXStateInside, startType, transitionsIn } from './xstate.ts';
+import {
+  actionTypes,
+  requireXStateInside,
+  startType,
+  transitionsIn,
+  transitionUnlessIgnored,
+} from './xstate.ts';
 
 /** The result of one process handling one event. */
 export interface LocalStep {
@@ -129,6 +135,7 @@ export function stepperOf(
   // A chart that catches errors hides that it writes to frozen data.
   const hidesWrites = hasCode([chart.config, chart.implementations], /\bcatch\b/);
   const known = new KnownStates(machine);
+  const transition = transitionUnlessIgnored(machine);
   let steps = 0;
   const stepsOnType = new Map<string, number>();
   const recheckFor = (type: string): Recheck | undefined => {
@@ -143,16 +150,11 @@ export function stepperOf(
     requireActors(machine, surroundings.actors);
     const self = selfOf(machine, process);
     const { isSingle } = surroundings;
-    const runner: Runner = { machine, self, hasAlways, isSingle };
+    const runner: Runner = { machine, self, hasAlways, isSingle, known, transition };
     const inProcess = { ...surroundings, id: process };
     const asWriter = { chart: machine, isSingle };
-    /** @param states - Without them, the next state consists of the objects that this step has made. */
-    const computing = (states?: KnownStates) => (given: StepInput) =>
-      aloneOrWithActors(machine, inProcess, given, () =>
-        stepAfter(runner, given, react(runner, given), states),
-      );
-    const computedOnce = computing();
-    const recognized = computing(known);
+    const computedOnce = (given: StepInput): LocalStep =>
+      aloneOrWithActors(machine, inProcess, given, () => stepAlone(runner, given));
     const computed = (given: StepInput): LocalStep => allowingWrites(asWriter, given, computedOnce);
     /** @throws FaultlineError `FL207` when the chart writes to what it reads, even if nothing says so. */
     const requireNoWrites = (given: StepInput): void => {
@@ -173,9 +175,9 @@ export function stepperOf(
     const checked = (given: StepInput): LocalStep => {
       const idle = idleStep(runner, given);
       if (idle !== undefined) return idle;
-      const recheck = isUnsteady ? 'on originals' : recheckFor(given.event.type);
-      if (recheck === undefined) return allowingWrites(asWriter, given, recognized);
       const step = computed(given);
+      const recheck = isUnsteady ? 'on originals' : recheckFor(given.event.type);
+      if (recheck === undefined) return step;
       const second = computed(given);
       if (recheck === 'on copies') {
         try {
@@ -197,9 +199,7 @@ export function stepperOf(
       return notesConstants(given, step.next, second.next) ? computed(given) : step;
     };
     const once = (given: StepInput): LocalStep =>
-      isUnsteady
-        ? checked(given)
-        : (idleStep(runner, given) ?? allowingWrites(asWriter, given, recognized));
+      isUnsteady ? checked(given) : (idleStep(runner, given) ?? computed(given));
     return {
       step: (from, trigger) => checked(stepInput(from, trigger)),
       once: (from, trigger) => once(stepInput(from, trigger)),
@@ -358,7 +358,7 @@ const stillSteps = new WeakMap<LocalState, LocalStep>();
  */
 export function stepOf(
   place: StepPlace,
-  { snapshot, executed, parts }: Omit<Reaction, 'event'>,
+  { snapshot, executed, parts }: Reaction,
   known?: KnownStates,
 ): LocalStep {
   const { chart, from } = place;
@@ -413,6 +413,8 @@ interface Runner extends Pick<DeclaredEnvironment, 'isSingle'> {
   readonly machine: AnyStateMachine;
   readonly self: ProcessSelf;
   readonly hasAlways: boolean;
+  readonly known: KnownStates;
+  readonly transition: ReturnType<typeof transitionUnlessIgnored>;
 }
 
 /**
@@ -428,8 +430,9 @@ function idleStep(
   return isIdle ? stillStep(from) : restingStep(from);
 }
 
-/** Lets XState take a step. */
-function react({ machine, self }: Runner, given: StepInput): Reaction {
+/** Lets XState take a step with the chart alone. */
+function stepAlone(runner: Runner, given: StepInput): LocalStep {
+  const { machine, self, hasAlways, isSingle } = runner;
   const { from, isFromOutside, copies } = given;
   // Each delivery creates new objects, which the chart cannot hold yet.
   const sent = isFromOutside ? frozenCopy(given.event) : given.event;
@@ -438,40 +441,33 @@ function react({ machine, self }: Runner, given: StepInput): Reaction {
   // Another copy of the chart may have made the state.
   const before =
     from && inMachine(copies ? ({ ...from.snapshot, context } as never) : from.snapshot, machine);
-  const chart = copies && from === undefined ? withContextIn(machine, copies) : machine;
-  const place = { chart: machine, from, event };
+  const place = { chart: machine, from, event, isSingle };
   const executed: Executable[] = [];
   const parts = new PassedParts();
-  const scope = scopeFor(
-    (action) => {
-      if (parts.pass(action)) return;
-      const { type, params, exec, info } = action;
-      executed.push({ type, params, exec, info, state: parts.state });
-    },
-    self.in(before, (step) => {
-      parts.take(transitionsIn(step));
-    }),
-  );
-  const snapshot = attempt(place, () =>
-    before === undefined
-      ? chart.getInitialSnapshot(scope, input)
-      : machine.transition(before, event, scope),
-  ) as AnyMachineSnapshot;
-  return { event, snapshot, executed, parts };
-}
-
-function stepAfter(
-  { machine, isSingle }: Runner,
-  { from, isFromOutside }: StepInput,
-  reaction: Reaction,
-  known: KnownStates | undefined,
-): LocalStep {
-  const { event, snapshot, executed, parts } = reaction;
+  const scope = () =>
+    scopeFor(
+      (action) => {
+        if (parts.pass(action)) return;
+        const { type, params, exec, info } = action;
+        executed.push({ type, params, exec, info, state: parts.state });
+      },
+      self.in(before, (step) => {
+        parts.take(transitionsIn(step));
+      }),
+    );
+  const snapshot = attempt(place, () => {
+    if (before === undefined) {
+      return (copies ? withContextIn(machine, copies) : machine).getInitialSnapshot(scope(), input);
+    }
+    return hasAlways
+      ? machine.transition(before, event, scope())
+      : runner.transition(before, event, scope);
+  }) as AnyMachineSnapshot;
   // XState returns the identical snapshot when the chart has no transition, so its key is known.
   if (from !== undefined && isFromOutside && snapshot === from.snapshot && executed.length === 0) {
     return stillStep(from, parts);
   }
-  return stepOf({ chart: machine, from, event, isSingle }, reaction, known);
+  return stepOf(place, { snapshot, executed, parts }, runner.known);
 }
 
 /**

@@ -93,13 +93,14 @@ function acts({ target, actions }: AnyTransitionDefinition): boolean {
  * `always` passes through. Of conflicting transitions in parallel states, only the one that XState takes is included.
  */
 export class PassedParts {
-  readonly #parts: ChartPart[] = [];
+  #path = start;
   #hasActed = false;
   /** The last part that has an effect. */
   #last: ChartPart | undefined;
 
+  /** Steps that pass the same parts get the same list. */
   get all(): readonly ChartPart[] {
-    return this.#parts.length === 0 ? noParts : this.#parts;
+    return (this.#path.parts ??= partsOn(this.#path));
   }
 
   /** The state whose actions run after the last part: the one that was entered, or the source of the transition. */
@@ -117,7 +118,7 @@ export class PassedParts {
   pass({ type, params }: { readonly type: string; readonly params: unknown }): boolean {
     if (type !== passedType) return false;
     this.#last = params as ChartPart;
-    this.#parts.push(this.#last);
+    this.#add(this.#last);
     return true;
   }
 
@@ -125,11 +126,34 @@ export class PassedParts {
   take(transitions: readonly AnyTransitionDefinition[]): void {
     for (const transition of transitions) {
       const part = forbidding.get(transition);
-      if (part !== undefined) this.#parts.push(part);
+      if (part !== undefined) this.#add(part);
       this.#hasActed ||= acts(transition);
     }
   }
+
+  #add(part: ChartPart): void {
+    const before = this.#path;
+    let path = before.next.get(part);
+    if (path === undefined) {
+      path = { before, part, next: new WeakMap(), parts: undefined };
+      before.next.set(part, path);
+    }
+    this.#path = path;
+  }
 }
 
-/** Most events are ignored in most states. */
-const noParts: readonly ChartPart[] = [];
+/** A sequence of parts that some step has passed, as a node of a trie. */
+interface Path {
+  readonly before?: Path;
+  readonly part?: ChartPart;
+  readonly next: WeakMap<ChartPart, Path>;
+  parts: readonly ChartPart[] | undefined;
+}
+
+const start: Path = { next: new WeakMap(), parts: [] };
+
+function partsOn(last: Path): readonly ChartPart[] {
+  const parts: ChartPart[] = [];
+  for (let path = last; path.before !== undefined; path = path.before) parts.push(path.part!);
+  return parts.reverse();
+}

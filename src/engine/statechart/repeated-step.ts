@@ -1,4 +1,4 @@
-import type { AnyActorScope, AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
+import type { AnyActorScope, AnyMachineSnapshot, AnyStateMachine } from 'xstate';
 import { outsideMark } from './outside-actor.ts';
 import type { PassedParts } from './parts.ts';
 import {
@@ -25,8 +25,6 @@ export interface Executable {
 
 /** XState's result for an event. */
 export interface Reaction {
-  /** The event as the chart received it. */
-  readonly event: EventObject;
   readonly snapshot: AnyMachineSnapshot;
   readonly executed: readonly Executable[];
   readonly parts: Pick<PassedParts, 'all' | 'hasActed'>;

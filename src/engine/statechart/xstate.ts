@@ -217,6 +217,41 @@ export function transitionsIn(event: InspectionEvent): readonly AnyTransitionDef
   return event.type === '@xstate.microstep' ? event._transitions : [];
 }
 
+/**
+ * Makes a function like `machine.transition`, for a machine without `always`. It ends as soon as XState finds no
+ * transition for the event, which saves half of the time of such a step. Guards are evaluated once, as usual.
+ *
+ * @param machine - A copy of the author's chart. It is changed.
+ */
+export function transitionUnlessIgnored(machine: AnyStateMachine) {
+  const select = machine.getTransitionData.bind(machine);
+  let selected:
+    { readonly event: EventObject; readonly transitions: ReturnType<typeof select> } | undefined;
+  machine.getTransitionData = (snapshot, event) => {
+    const known = selected;
+    selected = undefined;
+    return known !== undefined && known.event === event
+      ? known.transitions
+      : select(snapshot, event);
+  };
+  return (
+    snapshot: AnyMachineSnapshot,
+    event: EventObject,
+    scope: () => AnyActorScope,
+  ): AnyMachineSnapshot => {
+    // XState treats some of its own events differently, such as an error that no transition handles.
+    if (isOwnType(event.type)) return machine.transition(snapshot, event, scope());
+    const transitions = select(snapshot, event);
+    if (transitions.length === 0) return snapshot;
+    selected = { event, transitions };
+    try {
+      return machine.transition(snapshot, event, scope());
+    } finally {
+      selected = undefined;
+    }
+  };
+}
+
 /** The properties of `self` that XState reads when a machine takes a step without an actor. */
 export function selfProperties(of: {
   readonly parent: PropertyDescriptor;

@@ -61,6 +61,9 @@ export class Forms<Value extends Form> {
   /** The number of each value, by each of its forms and by the text that identifies it. Keys differ from forms. */
   readonly #numbers = new Map<string, number>();
   readonly #values: Value[][] = [];
+  /** A step asks for the number of its result several times. */
+  #last: string | undefined;
+  #lastNumber = 0;
   /** Whether all data was found in a single form, so that nothing was merged. */
   areSingle = true;
 
@@ -78,8 +81,14 @@ export class Forms<Value extends Form> {
 
   /** The number of a value, counted from 0. Merged values have the same number. Registers its form. */
   numberOf(value: Value): number {
-    const known = this.#numbers.get(value.form);
-    if (known !== undefined) return known;
+    if (value.form !== this.#last) {
+      this.#lastNumber = this.#numbers.get(value.form) ?? this.#add(value);
+      this.#last = value.form;
+    }
+    return this.#lastNumber;
+  }
+
+  #add(value: Value): number {
     let number = this.#isMerged ? this.#numbers.get(value.key) : undefined;
     if (number === undefined) {
       number = this.#values.push([value]) - 1;
@@ -105,7 +114,8 @@ export class Forms<Value extends Form> {
 
   /** All forms merged with a value, including its own. The list grows when more are found. */
   like(value: Value): readonly Value[] {
-    const number = this.#numbers.get(this.#isMerged ? value.key : value.form);
+    const text = this.#isMerged ? value.key : value.form;
+    const number = value.form === this.#last ? this.#lastNumber : this.#numbers.get(text);
     return number === undefined ? [value] : this.#values[number]!;
   }
 }

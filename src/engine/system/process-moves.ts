@@ -8,6 +8,8 @@ import type { Move } from './slot-tables.ts';
 import type { ProcessSteps } from './process-steps.ts';
 import type { Pair } from './state-slots.ts';
 
+const processFaults = faultKindsOn('process');
+
 /** Finds the moves of a process that need no message: timers, stimuli, restarts and faults. */
 export class ProcessMoves {
   readonly #steps: ProcessSteps;
@@ -33,14 +35,18 @@ export class ProcessMoves {
     const { alive, paused, state } = table.local(pair.local);
     if (!alive) return this.#restarts(index, pair);
     if (paused) return [...this.#crashes(index, pair), this.#resumption(index, pair)];
-    return [
-      ...state.timers.flatMap((timer) => this.#timeouts(index, pair, timer)),
-      ...table.stimuli.flatMap((trigger) => this.#offers(index, pair, trigger)),
-      ...state.answers.flatMap((answer) =>
-        this.#offers(index, pair, table.triggerLike({ kind: 'answer', answer })),
-      ),
-      ...faultKindsOn('process').flatMap((kind) => this.#faults[kind](index, pair)),
-    ];
+    // `flatMap` takes longer than a step that ignores its stimulus.
+    const moves: Move[] = [];
+    const add = (found: readonly Move[]) => {
+      for (const move of found) moves.push(move);
+    };
+    for (const timer of state.timers) add(this.#timeouts(index, pair, timer));
+    for (const trigger of table.stimuli) add(this.#offers(index, pair, trigger));
+    for (const answer of state.answers) {
+      add(this.#offers(index, pair, table.triggerLike({ kind: 'answer', answer })));
+    }
+    for (const kind of processFaults) add(this.#faults[kind](index, pair));
+    return moves;
   }
 
   #timeouts(index: number, { local, inbox }: Pair, timer: Timer): readonly Move[] {

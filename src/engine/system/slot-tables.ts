@@ -67,8 +67,8 @@ export class SlotTables {
   #directoryUsed = 0;
   /** The number of pages of each operator in the directory. */
   readonly #pageCounts: number[] = [];
-  /** The operators with a result that is `disabled`. */
-  readonly #disabling = new Set<number>();
+  /** For each operator, whether a result is `disabled`. */
+  readonly #disabling: boolean[] = [];
 
   constructor(memory = new KernelMemory()) {
     this.memory = memory;
@@ -89,23 +89,27 @@ export class SlotTables {
   }
 
   /**
-   * Adds a slot and returns its index.
+   * Adds slots and returns the index of the first. Add them together if you can: all tables are laid out anew.
    *
    * @param zeroIsNothing - Whether the value 0 contributes nothing to the hash. Such a slot can be
    * added after states have been stored, without changing their hashes.
    */
-  addSlot(zeroIsNothing: boolean): number {
-    const slot = this.#counts.push(1) - 1;
-    this.#capacities.push(pageSize);
-    this.#zeroIsNothing.push(zeroIsNothing);
+  addSlot(zeroIsNothing: boolean, count = 1): number {
+    const first = this.#counts.length;
+    for (let added = 0; added < count; added += 1) {
+      this.#counts.push(1);
+      this.#capacities.push(pageSize);
+      this.#zeroIsNothing.push(zeroIsNothing);
+    }
     this.#allocate();
     this.#newLayout();
-    return slot;
+    return first;
   }
 
   /** Adds an operator on a slot and returns its index. */
   addOperator(slot: number, apply: Operator): number {
     const operator = this.#operators.push({ slot, apply }) - 1;
+    this.#disabling.push(false);
     const pages = (this.#capacities[slot] as number) / pageSize;
     const room =
       operator < this.operatorBase.length && this.#directoryUsed + pages <= this.directory.length;
@@ -169,7 +173,7 @@ export class SlotTables {
 
   /** Whether any stored result of the operator is `disabled`. */
   isEverDisabled(operator: number): boolean {
-    return this.#disabling.has(operator);
+    return this.#disabling[operator] === true;
   }
 
   /** The number of values of a slot. Values count from 0. */
@@ -207,7 +211,7 @@ export class SlotTables {
       }
       this.directory[at] = page;
     }
-    if (result === disabled) this.#disabling.add(operator);
+    if (result === disabled) this.#disabling[operator] = true;
     const cell = 2 * (page + (value & (pageSize - 1)));
     this.cells[cell] = result;
     const { slot } = this.#operators[operator] as { slot: number };
@@ -222,8 +226,8 @@ export class SlotTables {
   /** Reallocates the tables for the current capacities and copies the stored entries. */
   #allocate(): void {
     const { memory } = this;
-    const old = { slotBase: this.slotBase, runs: this.runs, heads: this.heads };
-    memory.free(this.zobrist);
+    const { slotBase, zobrist, runs, heads } = this;
+    const old = { slotBase, zobrist, runs, heads };
     const total = this.#capacities.reduce((sum, capacity) => sum + capacity, 0);
     this.slotBase = memory.allocate(this.#capacities.length);
     this.zobrist = memory.allocate(total, false);
@@ -232,15 +236,14 @@ export class SlotTables {
     let base = 0;
     for (const [slot, capacity] of this.#capacities.entries()) {
       this.slotBase[slot] = base;
-      for (let value = 0; value < capacity; value += 1) {
+      const from = old.slotBase[slot] ?? old.runs.length;
+      const end = old.slotBase[slot + 1] ?? old.runs.length;
+      this.zobrist.set(old.zobrist.subarray(from, end), base);
+      this.runs.set(old.runs.subarray(from, end), base);
+      this.heads.set(old.heads.subarray(from, end), base);
+      for (let value = end - from; value < capacity; value += 1) {
         const nothing = value === 0 && this.#zeroIsNothing[slot] === true;
         this.zobrist[base + value] = nothing ? 0 : mix(slot, value);
-      }
-      const from = old.slotBase[slot];
-      if (from !== undefined) {
-        const end = old.slotBase[slot + 1] ?? old.runs.length;
-        this.runs.set(old.runs.subarray(from, end), base);
-        this.heads.set(old.heads.subarray(from, end), base);
       }
       base += capacity;
     }
@@ -322,7 +325,9 @@ export class Layout {
     this.shiftOf = new Int32Array(bits.length);
     this.maskOf = new Int32Array(bits.length);
     this.wordCount = this.#placeInWords();
-    for (let word = 0; word < this.wordCount; word += 1) this.#spreadSpareBits(word);
+    const words = Array.from({ length: this.wordCount }, (): number[] => []);
+    this.wordOf.forEach((word, slot) => words[word]!.push(slot));
+    words.forEach((slots, word) => this.#spreadSpareBits(word, slots));
     this.maskOf.set(this.bits.map((count) => maskOfBits(count)));
   }
 
@@ -371,10 +376,16 @@ export class Layout {
    */
   #placeInto(words: number, slots: readonly number[]): boolean {
     const room = Array.from({ length: words }, (_, word) => bitsOfWord(word));
+    let most = Math.max(...room);
+    let word = -1;
     for (const slot of slots) {
-      const most = Math.max(...room);
+      // The words up to the last one have fewer free bits than `most`.
+      word = room.indexOf(most, word + 1);
+      if (word < 0) {
+        most = Math.max(...room);
+        word = room.indexOf(most);
+      }
       if (most < this.#need(slot)) return false;
-      const word = room.indexOf(most);
       this.wordOf[slot] = word;
       room[word] = most - this.#need(slot);
     }
@@ -385,8 +396,7 @@ export class Layout {
    * Distributes the spare bits of a word in proportion to need. The largest slot gets the
    * remainder.
    */
-  #spreadSpareBits(word: number): void {
-    const slots = [...this.wordOf.keys()].filter((slot) => this.wordOf[slot] === word);
+  #spreadSpareBits(word: number, slots: readonly number[]): void {
     const needed = slots.reduce((sum, slot) => sum + this.#need(slot), 0);
     const all = bitsOfWord(word);
     let spare = all - needed;
@@ -395,9 +405,8 @@ export class Layout {
       this.bits[slot] = Math.min(31, this.#need(slot) + share);
       spare -= share;
     }
-    const largest = slots.find((slot) =>
-      slots.every((other) => this.#need(slot) >= this.#need(other)),
-    );
+    const most = Math.max(...slots.map((slot) => this.#need(slot)));
+    const largest = slots.find((slot) => this.#need(slot) === most);
     if (largest !== undefined) this.bits[largest] = Math.min(31, this.#need(largest) + spare);
     let shift = 0;
     for (const slot of slots) {

@@ -172,7 +172,7 @@ export class StateSlots {
     this.inboxes = new Inboxes(network.order === 'set', this.messageTable);
     this.obsolete = dropsObsolete ? new ObsoleteMessages(this) : undefined;
     this.#pairs = model.processes.map(() => new PairValues());
-    model.processes.forEach(() => this.tables.addSlot(false));
+    this.tables.addSlot(false, model.processes.length);
     this.environmentSlot = this.faults.isNeeded || this.isTimed ? this.tables.addSlot(false) : -1;
     this.monitors.forEach(() => this.tables.addSlot(false));
     const needsAll = mayPart || time.delayMax !== undefined || time.timeouts === 'accurate';

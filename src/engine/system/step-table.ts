@@ -12,9 +12,12 @@ export class KnownSteps {
   /** For each trigger, or none, how many merged forms were compared: see `Trial`. */
   compared: Map<Trigger | undefined, number[]> | undefined;
   readonly #stimuli: Stimuli;
-  /** Without the ignored ones among the first `#tried` stimuli. Most stimuli are ignored in most states. */
-  readonly #steps = new Map<Trigger, LocalStep>();
+  /** The number of stimuli that were tried in their order. Most are ignored in most states, and aren't stored. */
   #tried = 0;
+  /** The others among these: an index, then its step. A Map would take three times the memory. */
+  #offered: (number | LocalStep)[] = [];
+  /** All further steps. */
+  #steps: Map<Trigger, LocalStep> | undefined;
 
   constructor(state: LocalState, stimuli: Stimuli) {
     this.state = state;
@@ -23,23 +26,29 @@ export class KnownSteps {
 
   /** The step on a trigger, if it is known. */
   get(trigger: Trigger): LocalStep | undefined {
-    const step = this.#steps.get(trigger);
-    if (step !== undefined || this.#tried === 0) return step;
-    const isTried = (this.#stimuli.get(trigger) ?? Infinity) < this.#tried;
-    return isTried ? stillStep(this.state) : undefined;
+    const step = this.#steps?.get(trigger);
+    if (step !== undefined) return step;
+    const index = this.#stimuli.get(trigger);
+    if (index === undefined || index >= this.#tried) return undefined;
+    const at = this.#offered.indexOf(index);
+    return at < 0 ? stillStep(this.state) : (this.#offered[at + 1] as LocalStep);
   }
 
   /** Adds the step on a trigger. */
   set(trigger: Trigger, step: LocalStep): void {
-    const isNext = this.#stimuli.get(trigger) === this.#tried;
-    if (isNext) this.#tried += 1;
-    if (!isNext || step.taken || step !== stillStep(this.state)) this.#steps.set(trigger, step);
+    if (this.#stimuli.get(trigger) !== this.#tried) {
+      (this.#steps ??= new Map()).set(trigger, step);
+      return;
+    }
+    if (step.taken || step !== stillStep(this.state)) this.#offered.push(this.#tried, step);
+    this.#tried += 1;
+    // A list that has grown has spare room.
+    if (this.#tried === this.#stimuli.size) this.#offered = this.#offered.slice();
   }
 
   /** The triggers of all known steps. */
-  get triggers(): Iterable<Trigger> {
-    if (this.#tried === 0) return this.#steps.keys();
-    return new Set([...[...this.#stimuli.keys()].slice(0, this.#tried), ...this.#steps.keys()]);
+  get triggers(): readonly Trigger[] {
+    return [...[...this.#stimuli.keys()].slice(0, this.#tried), ...(this.#steps?.keys() ?? [])];
   }
 }
 
@@ -116,16 +125,7 @@ export class StepTable {
     const { emissions, timersBefore, timersStarted, actorsStarted, visited, taken } = step;
     const first = this.forms.like(step.next)[0]!;
     const next = first.form === step.next.form ? first : step.next;
-    // A list that has grown has spare room.
-    const kept = {
-      next,
-      emissions,
-      timersBefore,
-      timersStarted,
-      actorsStarted,
-      visited: visited.slice(),
-      taken,
-    };
+    const kept = { next, emissions, timersBefore, timersStarted, actorsStarted, visited, taken };
     if (isSilent && arrivals.length < arrivalsMax) this.#arrivals[number] = arrivals.concat(kept);
     return kept;
   }
@@ -166,9 +166,9 @@ const noSteps: readonly LocalStep[] = [];
 /** Whether two steps without emissions are equal. */
 function areAlike(one: LocalStep, other: LocalStep): boolean {
   return (
-    one.next.form === other.next.form &&
+    one.visited === other.visited &&
     one.taken === other.taken &&
-    areSameItems(one.visited, other.visited) &&
+    one.next.form === other.next.form &&
     areSameItems(one.timersBefore, other.timersBefore) &&
     areSameItems(one.timersStarted, other.timersStarted) &&
     areSameItems(one.actorsStarted, other.actorsStarted)

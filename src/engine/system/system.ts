@@ -22,7 +22,16 @@ import { requireRoleNames } from './declared-names.ts';
 import type { Merging } from './merging.ts';
 import { PairMoves } from './pair-moves.ts';
 import { ProcessSteps, type FirstStep } from './process-steps.ts';
-import { Arena, disabled, unknown, type Layout, type Move } from './slot-tables.ts';
+import {
+  Arena,
+  disabled,
+  effectCount,
+  moveLength,
+  runLength,
+  unknown,
+  type Layout,
+  type Move,
+} from './slot-tables.ts';
 import { recurrenceIn, type KnownRun } from './recurrence.ts';
 import { StateSlots, type ChannelSlot } from './state-slots.ts';
 
@@ -105,13 +114,19 @@ export class System {
   /**
    * The step that a process takes in an action. Undefined if none does: see `processOf`.
    *
-   * @param slots - The state before it, or only the slot of the process. The action must be enabled there.
+   * @param slots - The state before it. The action must be enabled there.
    */
   stepIn(id: number, slots: Readonly<Record<number, number>>): LocalStep | undefined {
+    const process = this.processOf(id);
+    return process === undefined ? undefined : this.stepOf(id, slots[process]!);
+  }
+
+  /** The same from the value of the process's slot. */
+  stepOf(id: number, value: number): LocalStep | undefined {
     const started = this.moves.steps.actions.startedBy(id);
     if (started === undefined) return undefined;
     const { process, trigger } = started;
-    const { local } = this.stateSlots.pair(process, slots[process]!);
+    const { local } = this.stateSlots.pair(process, value);
     return this.stateSlots.processes[process]!.take(local, trigger).step;
   }
 
@@ -168,7 +183,10 @@ export class System {
         this.#compute(of < 0 ? { kind: 'run', of: ~of, value } : { kind: 'operator', of, value });
         this.refresh();
         if (layout !== this.layout) return;
-      } else found.reserve(found.capacity(wordCount), wordCount);
+      } else {
+        // More than there is room for, even if the buffer is empty.
+        found.reserve(found.capacity(wordCount) + 1, wordCount);
+      }
       end = found.expand(state, wordCount);
     }
     found.count = end;
@@ -391,14 +409,16 @@ export class Moves {
 
   /** @param hasStutters - Whether moves without any effect are only counted. */
   #add(slot: number, value: number, found: readonly Move[], hasStutters = true): number {
-    const isStutter = ({ own, effects }: Move) =>
-      hasStutters && own === value && effects.length === 0;
+    const isStutter = ({ own, effects }: Move) => own === value && effects.length === 0;
     const { tables } = this.#stateSlots;
+    const hashChange = (own: number) => tables.hashChange(slot, value, own);
+    if (!hasStutters || !found.some(isStutter)) return this.arena.add(slot, found, [], hashChange);
+    const stutters = found.filter(isStutter).map(({ action }) => action);
     return this.arena.add(
       slot,
       found.filter((move) => !isStutter(move)),
-      found.filter(isStutter).map(({ action }) => action),
-      (own) => tables.hashChange(slot, value, own),
+      stutters,
+      hashChange,
     );
   }
 }
@@ -422,20 +442,34 @@ export interface KnownMove {
  * Lists the actions that a search has found, read from the tables it filled. A run of moves is
  * created when a state with that slot value is expanded.
  *
+ * @param isWanted - Selects the moves. A large search has millions.
+ *
  * Cost: one pass over the runs; no state is expanded.
  */
-export function* knownMoves(system: System): Generator<KnownMove> {
+export function knownMoves(
+  system: System,
+  isWanted: (slot: number, value: number, id: number, isCertain: boolean) => boolean = () => true,
+): readonly KnownMove[] {
   const { arena } = system.moves;
   const { tables } = system.stateSlots;
+  const found: KnownMove[] = [];
+  const add = (slot: number, value: number, id: number, isCertain: boolean): void => {
+    if (!isWanted(slot, value, id, isCertain)) return;
+    found.push({ slot, value, id, action: system.action(id), isCertain });
+  };
   for (const { slot, value, run } of knownRuns(system)) {
-    for (const { action: id, effects } of arena.moves(run)) {
-      const isCertain = !effects.some(({ operator }) => tables.isEverDisabled(operator));
-      yield { slot, value, id, action: system.action(id), isCertain };
+    const { cells } = arena;
+    for (let at = run + runLength; at < cells[run]!;) {
+      const id = cells[at + 1]!;
+      const end = at + moveLength + 2 * effectCount(cells, at);
+      let isCertain = true;
+      for (at += moveLength; at < end; at += 2)
+        isCertain &&= !tables.isEverDisabled(cells[at + 1]!);
+      add(slot, value, id, isCertain);
     }
-    for (const id of arena.stutters(run)) {
-      yield { slot, value, id, action: system.action(id), isCertain: true };
-    }
+    for (const id of arena.stutters(run)) add(slot, value, id, true);
   }
+  return found;
 }
 
 /** The runs of all slots, followed by the runs that deliver from channels to processes. */
