@@ -39,6 +39,13 @@ main() {
   npm install --silent --no-audit --no-fund jest@30
   exits 0 npx --no-install jest --testMatch '**/race.test.cjs'
 
+  echo 'Races without XState'
+  mv node_modules/xstate xstate-aside
+  exits 0 node --test race.test.cjs
+  exits 0 node --input-type=module -e "import { expectEveryInterleaving as search } from 'faultline/testing';
+    await search(({ run, call }) => run('ada', () => call('save', () => 1)))"
+  mv xstate-aside node_modules/xstate
+
   echo 'On the oldest and the newest supported Node of this major version'
   case $(node -p 'process.versions.node.split(".")[0]') in
     20) on 20.19.0 oldest; on 20 newest vitest@4 fast-check@4 ;;

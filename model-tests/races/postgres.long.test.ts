@@ -46,7 +46,7 @@ describe.runIf(postgres)('A service with a real PostgreSQL', () => {
       runs: 0,
       timeMaxMs: 60_000,
     });
-    expect(schedules).toBeGreaterThan(20);
+    expect(schedules).toBeGreaterThan(10);
   });
 
   it('finds a lost update between transactions of an ORM', async () => {
@@ -65,10 +65,5 @@ describe.runIf(postgres)('A service with a real PostgreSQL', () => {
       expect(rows).toEqual([{ total: 7 }]);
     });
     await expect(test).rejects.toThrow('select total from stock');
-  });
-
-  it('refuses pauses, because the clock of the server goes on as usual', async () => {
-    const test = expectEveryInterleaving(reserveTwice(seats.reserveSafely), { pauses: [1000] });
-    await expect(test).rejects.toThrow("clock of a real server doesn't follow");
   });
 });

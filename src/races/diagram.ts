@@ -1,51 +1,62 @@
-import { dirname, join, relative } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { glyphsFor, onOneLine, padded, widthOf, wrap } from '../report/text-layout.ts';
-import { startLabel, type ScheduleAction, type Decision, type Option } from './schedule.ts';
+import { actingTask, startLabel } from './options.ts';
+import { placeText } from './places.ts';
+import { brief } from './protocols/wire-protocol.ts';
+import type { ScheduleEvent } from './schedule.ts';
 import type { Task } from './task.ts';
 
-/** The width that a chart should have, without its lines of code. */
+/** The width that a diagram should have, without its lines of code. */
 const columns = 96;
 const labelMin = 16;
 /** A longer statement is cut off. */
 const linesMax = 3;
+/** A longer diagram loses its middle. */
+const shownMax = 200;
 
-/** One row of the chart: what happened in which lane, and where the code is that did it. */
+/** One row of the diagram: what happened in which lane, and where the code is that did it. */
 interface Row {
   /** Undefined if it concerns all lanes. */
   readonly lane: string | undefined;
   readonly text: string;
+  readonly result: string;
   readonly place: string;
 }
 
 const glyphs = glyphsFor(true);
 
-/** Lists what happened in a schedule, and the names of its tasks. */
-export function scheduleRows(
-  choices: readonly Decision[],
-  pauses: readonly number[],
-): { readonly lanes: readonly string[]; readonly rows: readonly Row[] } {
-  const actions = choices.map(({ options, taken }) => (options[taken] as Option).action);
-  const tasks = [...new Set(actions.map(taskOf))].sort((one, other) => one.index - other.index);
-  const places = new Map<Task, string>();
-  const rows = actions.flatMap((action, index): readonly Row[] => {
-    const text = textOf(action, actions[index - 1], pauses);
+/** What happened in a schedule, and the names of its tasks. */
+export interface Diagram {
+  readonly lanes: readonly string[];
+  readonly rows: readonly Row[];
+}
+
+/**
+ * Lists what happened in a schedule.
+ *
+ * An operation whose result came at once has one row. Otherwise, another one says when its caller went on.
+ */
+export function diagramOf(events: readonly ScheduleEvent[]): Diagram {
+  const tasks = [...new Set(events.map(taskOf))].sort((one, other) => one.index - other.index);
+  const rows = events.flatMap((event, index): readonly Row[] => {
+    const text = textOf(event, events[index - 1]);
     if (text === undefined) return [];
-    const lane = action.kind === 'pause' ? undefined : taskOf(action).name;
-    return [{ lane, text, place: placeOf(action, places) }];
+    const lane = event.kind === 'pause' ? undefined : taskOf(event).name;
+    const place = event.kind === 'fire' ? event.timer.place : undefined;
+    if (event.kind !== 'begin' && event.kind !== 'send') {
+      return [{ lane, text, result: '', place: placeText(place) }];
+    }
+    const { operation } = event;
+    return [
+      { lane, text, result: brief(operation.result, 100), place: placeText(operation.place) },
+    ];
   });
   return { lanes: [...new Set(tasks.map(({ name }) => name))], rows };
 }
 
-/**
- * Draws what happened in a schedule, with a lane for each task and time running down.
- *
- * A call whose result came at once has one row. Otherwise, another one says when its caller went on.
- */
-export function scheduleChart(choices: readonly Decision[], pauses: readonly number[]): string {
-  const { lanes, rows: whole } = scheduleRows(choices, pauses);
-  const labelMax = Math.max(labelMin, Math.floor(columns / lanes.length) - 4);
-  const rows = whole.map(({ text, ...row }) => ({ ...row, lines: linesOf(text, labelMax) }));
+/** Draws a diagram, with a lane for each task. Time flows downward. */
+export function diagramText({ lanes, rows: all }: Diagram): string {
+  const labelMax = Math.max(labelMin, Math.floor(columns / lanes.length) - 2);
+  const rows = all.map((row) => ({ ...row, lines: linesOf(row, labelMax) }));
   const widths = lanes.map((name) => {
     const own = rows.filter(({ lane }) => lane === name).flatMap(({ lines }) => lines.map(widthOf));
     return 2 + Math.max(widthOf(name), ...own);
@@ -63,126 +74,62 @@ export function scheduleChart(choices: readonly Decision[], pauses: readonly num
       return `${number.padStart(3)}  ${padded(cells, width)}${part === 0 ? place : ''}`.trimEnd();
     }),
   );
-  return [`     ${line((lane) => lane)}`.trimEnd(), ...body].join('\n');
+  const gap = `     ${glyphs.cut} ${body.length - shownMax} more lines`;
+  const shown =
+    body.length > shownMax + 1 ? body.toSpliced(shownMax / 2, body.length - shownMax, gap) : body;
+  return [`     ${line((lane) => lane)}`.trimEnd(), ...shown].join('\n');
 }
 
-/** The lines of a text. Those after the first are indented under it. */
-function linesOf(text: string, width: number): readonly string[] {
-  const lines = wrap(text, width - 2).map((line, index) => (index === 0 ? line : `  ${line}`));
-  if (lines.length <= linesMax) return lines;
-  return [...lines.slice(0, linesMax - 1), `${lines[linesMax - 1] ?? ''}${glyphs.cut}`];
+/** The lines of a row. Those after the first are indented under it. */
+function linesOf({ text, result }: Row, width: number): readonly string[] {
+  const whole = wrap(text, width - 2);
+  const lines = whole.slice(0, linesMax);
+  if (whole.length > linesMax) lines.push(`${lines.pop() ?? ''}${glyphs.cut}`);
+  if (result !== '') {
+    const joined = `${lines.at(-1) ?? ''} → ${result}`;
+    if (widthOf(joined) <= width - 2) lines.splice(-1, 1, joined);
+    else lines.push(...wrap(`→ ${onOneLine(result)}`, width - 2));
+  }
+  return lines.map((line, index) => (index === 0 ? line : `  ${line}`));
 }
 
-function taskOf(action: ScheduleAction): Task {
-  return action.kind === 'fire' ? action.timer.task : action.call.task;
+function taskOf(event: ScheduleEvent): Task {
+  return 'task' in event ? event.task : actingTask(event);
 }
 
-/** Undefined if the action needs no row. */
-function textOf(
-  action: ScheduleAction,
-  before: ScheduleAction | undefined,
-  pauses: readonly number[],
-): string | undefined {
-  const { event, bad, restart, headLeft, everywhere } = glyphs;
-  if (action.kind === 'fire') return `${event} ${action.timer.delayMs} ms have passed`;
-  const { call, kind } = action;
-  const isStart = call.label === startLabel;
-  const label = onOneLine(call.label());
-  switch (kind) {
+/** Undefined if the event needs no row. */
+function textOf(event: ScheduleEvent, before: ScheduleEvent | undefined): string | undefined {
+  const { event: dot, bad, restart, headLeft, everywhere } = glyphs;
+  const operation = 'operation' in event ? event.operation : undefined;
+  const label = onOneLine(operation?.label ?? '');
+  const isRightAfter =
+    before !== undefined && 'operation' in before && before.operation === operation;
+  switch (event.kind) {
     case 'begin':
-      if (isStart) return undefined;
-      return call.isBlocked ? `${event} waits for a lock: ${label}` : `${event} ${label}`;
-    case 'return': {
-      const isRightAfter = before?.kind === 'begin' && before.call === call;
-      return isStart || isRightAfter ? undefined : `${headLeft} result of ${label}`;
+    case 'send': {
+      const waitsFor = event.kind === 'send' ? event.request.wire.waitsFor : 'lock';
+      const waits = waitsFor === 'lock' ? 'waits for a lock: ' : 'waits: ';
+      const isOpen = event.kind === 'send' && event.variant === 'lateCommit';
+      return `${dot} ${event.operation.wasBlocked ? waits : ''}${isOpen ? 'not yet committed: ' : ''}${label}`;
     }
+    case 'return':
+    case 'reply':
+      return label === startLabel || isRightAfter ? undefined : `${headLeft} result of ${label}`;
+    case 'commit':
+      return `${dot} commits`;
+    case 'notify':
+      return `${headLeft} ${label}`;
+    case 'fire':
+      return `${dot} ${event.timer.node.delayMs} ms have passed`;
     case 'kill':
+    case 'killed':
       return `${bad} killed`;
     case 'loseReply':
+    case 'replyLost':
       return `${bad} reply lost: ECONNRESET`;
     case 'redeliver':
       return `${restart} will be delivered twice`;
     case 'pause':
-      return `${everywhere}${everywhere} ${(pauses[action.pause] as number) / 1000} s pass`;
+      return `${everywhere}${everywhere} ${event.ms / 1000} s pass`;
   }
-}
-
-/** The line of code that did it, or the last one that is known of the task: a query builder hides its caller. */
-function placeOf(action: ScheduleAction, places: Map<Task, string>): string {
-  if (action.kind !== 'begin' && action.kind !== 'fire') return '';
-  const task = taskOf(action);
-  const place = callSiteText(action.kind === 'fire' ? action.timer.place : action.call.place);
-  if (place === '') {
-    const known = places.get(task) ?? callSiteText(task.place);
-    return known === '' ? '' : `after ${known}`;
-  }
-  places.set(task, place);
-  return place;
-}
-
-/** The first line in the user's own code, as `src/buy.ts:12`. Empty if the stack has none. */
-export function callSiteText(place: Error | undefined): string {
-  for (const frame of (place?.stack ?? '').split('\n')) {
-    const { path, line } = positionIn(frame) ?? {};
-    if (path === undefined || isOwn(path) || /[\\/]node_modules[\\/]/.test(path)) continue;
-    return `${relative(process.cwd(), path)}:${line}`;
-  }
-  return '';
-}
-
-/** Leaves the lines that a reader of a failed test knows: those of the test and of the tested code. */
-export function hideOwnFrames(error: unknown): void {
-  if (!(error instanceof Error) || error.stack === undefined) return;
-  const frames = error.stack.split('\n');
-  error.stack = frames.filter((frame) => !isOwn(positionIn(frame)?.path ?? '')).join('\n');
-}
-
-function positionIn(frame: string): { readonly path: string; readonly line: string } | undefined {
-  const position = /(?:^at |\()(?:async )?((?:file:|\/|[A-Za-z]:[\\/]).*?):(\d+):\d+\)?$/;
-  const [, file, line] = position.exec(frame.trim()) ?? [];
-  if (file === undefined || line === undefined) return undefined;
-  return { path: file.startsWith('file:') ? fileURLToPath(file) : file, line };
-}
-
-const [ownFrame = ''] = new Error().stack?.split('\n').slice(1) ?? [];
-/** Where this module is, as source or in a package. */
-const ownFolder = dirname(positionIn(ownFrame)?.path ?? '');
-
-function isOwn(path: string): boolean {
-  const folder = dirname(path);
-  return (
-    [ownFolder, join(dirname(ownFolder), 'testing')].includes(folder) && !path.includes('.test.')
-  );
-}
-
-/** Names a call by what a reader recognizes: the statement of a query, or the method and its arguments. */
-export function callLabel(name: string, args: readonly unknown[]): string {
-  const [first, second] = args;
-  if (Array.isArray(first) && 'raw' in first) return first.join('?');
-  const {
-    text,
-    sql,
-    values = second,
-  } = (typeof first === 'object' && first !== null ? first : {}) as Readonly<
-    Record<'text' | 'sql' | 'values', unknown>
-  >;
-  const statement = [first, text, sql].find((one) => typeof one === 'string' && /\s/.test(one));
-  if (typeof statement === 'string') {
-    const given = Array.isArray(values) && values.length > 0 ? values.map(argumentText) : [];
-    return `${statement.replace(/\s+/g, ' ').trim()}${given.length > 0 ? ` [${given.join(', ')}]` : ''}`;
-  }
-  const shown = args.filter((arg) => typeof arg !== 'function').map(argumentText);
-  return [name, ...shown].join(' ');
-}
-
-function argumentText(arg: unknown): string {
-  if (typeof arg === 'string') return arg;
-  if (typeof arg === 'object' && arg !== null) {
-    try {
-      return JSON.stringify(arg) ?? '';
-    } catch {
-      return '{…}';
-    }
-  }
-  return String(arg);
 }

@@ -1,44 +1,31 @@
-import { setImmediate } from 'node:timers/promises';
-import type { VirtualClock } from './clock.ts';
-import { clearRealTimeout, fireTimer, realTime, realTimeout } from './timers.ts';
-import type { BlockingThreshold } from './blocking-threshold.ts';
-import { runAs, Task, type PendingCall, type TaskTimer } from './task.ts';
-
-/** What may go wrong in a schedule, and how often. */
-export interface Failures {
-  readonly kills: number;
-  readonly lostReplies: number;
-  readonly redeliveries: number;
-  /** In milliseconds. Each happens at most once. */
-  readonly pauses: readonly number[];
-}
-
-/** What a choice of the schedule does. */
-export type ScheduleAction =
-  | { readonly kind: 'begin' | 'return' | 'kill' | 'loseReply'; readonly call: PendingCall }
-  | { readonly kind: 'redeliver'; readonly call: PendingCall }
-  | { readonly kind: 'pause'; readonly call: PendingCall; readonly pause: number }
-  | { readonly kind: 'fire'; readonly timer: TaskTimer };
-
-/** Something that can happen next. */
-export interface Option {
-  readonly action: ScheduleAction;
-  /** A preemption takes the turn from a task that could go on. */
-  readonly cost: 'none' | 'preemption' | 'failure';
-}
-
-/** A choice that was made. */
-export interface Decision {
-  readonly options: readonly Option[];
-  readonly taken: number;
-}
+import { realTime, type Activity } from './activity.ts';
+import { connectionReset, type PendingRequest } from './connection.ts';
+import { resultText } from './labels.ts';
+import { endlessLeftover, killedTheWrongTask, serverClock } from './notes.ts';
+import { sharedConnection, storesServerTime } from './notes.ts';
+import { actingTask, optionsIn, startLabel } from './options.ts';
+import type { Decision, Failures, Option, ScheduleAction } from './options.ts';
+import type { Place } from './places.ts';
+import { settle } from './settle.ts';
+import type { Sockets } from './sockets.ts';
+import { killedMessage, runIn, Task, type Note, type PendingCall, type TaskHost } from './task.ts';
+import { VirtualTime, type TaskTimer } from './timers.ts';
 
 /** What the search gives to each of its schedules. */
 export interface ScheduleSettings {
+  readonly activity: Activity;
+  readonly sockets: Sockets;
   readonly failures: Failures;
-  readonly clock: VirtualClock;
-  readonly patience: BlockingThreshold;
-  /** Chooses an option by its index. Option 0 continues the running task, if possible. */
+  /** The preemptions that a late reply or commit counts as. */
+  readonly lateCost: number;
+  readonly isCallsOnly: boolean;
+  /** Whether the tasks of an earlier schedule have used a socket. */
+  readonly usesSockets: boolean;
+  /** How long to wait for a task that is at no step, in case it waits for something that no hook sees, and how often. */
+  readonly grace: { readonly ms: number; readonly countMax: number };
+  /** How long to wait if nothing can go on, before that is a hang. */
+  readonly hangMs: number;
+  /** Chooses an option by its index. */
   readonly choose: (options: readonly Option[], choice: number) => number;
 }
 
@@ -47,81 +34,84 @@ export interface RunSettings {
   /** Whether it begins again after it was killed. */
   readonly restarts: boolean;
   /** Where the test has started it. */
-  readonly place: Error | undefined;
+  readonly place: Place | undefined;
   /** Whether this is its second delivery. */
   readonly isAgain?: boolean;
 }
 
-/** The tasks of a test can't go on. */
-export class StuckError extends Error {
-  /** Those that wait for something that is no step. */
-  readonly outside: readonly Task[];
+/** A row of the diagram: an action, or the failure that has met a request on its way. */
+export type ScheduleEvent =
+  ScheduleAction | { readonly kind: 'killed' | 'replyLost'; readonly task: Task };
 
-  constructor(message: string, outside: readonly Task[] = []) {
-    super(message);
-    this.outside = outside;
+/** The tasks wait forever. */
+export class HangError extends Error {
+  readonly tasks: readonly Task[];
+
+  constructor(tasks: readonly Task[]) {
+    super(`These tasks wait forever: ${tasks.map(({ name }) => name).join(', ')}.`);
+    this.tasks = tasks;
   }
 }
 
-/** Names the first step of each task, which does nothing. */
-export const startLabel = (): string => 'start';
-/** How long a task may wait for something that is no step while nothing else can go on. */
-const outsideMs = 1000;
-/** The same for a call of a client. Databases take a second to find a deadlock. */
-const answerMs = 10_000;
-/** After a step, calls that wait for a lock may get it. Their answers take about as long. */
-const releaseMs = 3;
-/** How much time may pass while a task is between two steps, without a pause. */
+/** How much time may pass while a task is between two steps, without a pause. A schedule allows twice as much in all. */
 const slownessMs = 1000;
 /** More choices than a test needs: its tasks never end. */
 const choicesMax = 10_000;
+/** A task that takes this many steps in a row lets another one go first. */
+const streakMax = 500;
+/** How much of the work that tasks leave behind is scheduled. */
+const leftoverMax = { steps: 300, timers: 20 };
+/** How long a server may hold a request that has a timeout of its own, such as BLPOP. */
+const serverTimeoutMs = 10_000;
 
 /** Runs the tasks of a test once, one step at a time. */
-export class Schedule {
+export class Schedule implements TaskHost {
   readonly choices: Decision[] = [];
+  readonly events: ScheduleEvent[] = [];
+  readonly notes: Note[] = [];
+  readonly time = new VirtualTime();
   /** Rejects if the tasks can't go on. */
   readonly failure: Promise<never>;
-  /** Whether a task went on at an unexpected moment, so that the same choices needn't lead to the same steps. */
-  isUnplanned = false;
+  readonly isCallsOnly: boolean;
+  isRunning = false;
+  usesSockets: boolean;
+  /** A task went on by itself while the process seemed idle, so the same choices needn't lead to the same steps. */
+  surprise:
+    { readonly task: Task; readonly afterMs: number; readonly isInCall: boolean } | undefined;
+  fail!: (error: unknown) => void;
   readonly #settings: ScheduleSettings;
   readonly #tasks: Task[] = [];
   readonly #repeat = new Map<Task, () => void>();
-  readonly #used = { kill: 0, loseReply: 0, redeliver: 0, pauses: new Set<number>() };
+  /** Requests whose reply will meet a failure. */
+  readonly #doomed = new Map<PendingRequest, Extract<ScheduleAction, { variant: unknown }>>();
+  /** Let the test go on with the results of tasks. */
+  readonly #answers: (() => void)[] = [];
+  #failures: Failures;
   #last: Task | undefined;
-  readonly #mayFail: boolean;
-  #stepCount = 0;
-  #isDriven = false;
+  #isLastLate = false;
+  #streak = 0;
+  #changed: Task | undefined;
+  #graceCount = 0;
+  /** The time by which timers and pauses have moved the clock, and the part of it by which timers were early. */
+  readonly #passed = { totalMs: 0, earlyMs: 0 };
+  /** What has happened since the last task ended. */
+  #leftover = { steps: 0, timers: new Array<TaskTimer>(), idleMs: 0 };
+  #driving: Promise<void> | undefined;
   #isOver = false;
-  /** Whether tasks go on because of the last choice. Otherwise, something outside has let them. */
-  #isSettling = false;
-  /** Whether the last choice may have let go of a lock. */
-  #mayRelease = false;
-  #wake: (() => void) | undefined;
-  #fail!: (error: unknown) => void;
 
   constructor(settings: ScheduleSettings) {
     this.#settings = settings;
-    const { kills, lostReplies, redeliveries, pauses } = settings.failures;
-    this.#mayFail = kills + lostReplies + redeliveries + pauses.length > 0;
+    this.#failures = settings.failures;
+    this.isCallsOnly = settings.isCallsOnly;
+    this.usesSockets = settings.usesSockets;
     this.failure = new Promise((_, reject) => {
-      this.#fail = reject;
+      this.fail = reject;
     });
     this.failure.catch(() => undefined);
   }
 
-  /** How many calls of tasks were steps. */
   get stepCount(): number {
-    return this.#stepCount;
-  }
-
-  /** Whether a task has begun and not all have ended. */
-  get isRunning(): boolean {
-    return this.choices.length > 0 && this.running.length > 0;
-  }
-
-  /** Ends the schedule with an error. */
-  fail(error: unknown): void {
-    this.#fail(error);
+    return this.choices.length;
   }
 
   /** The tasks that haven't ended. */
@@ -129,20 +119,35 @@ export class Schedule {
     return this.#tasks.filter(({ state }) => state === 'running');
   }
 
+  fallbackTask(): Task {
+    if (this.#last !== undefined && this.#last.state !== 'killed') return this.#last;
+    const alive = this.#tasks.find(({ state }) => state !== 'killed');
+    return alive ?? Object.assign(this.#newTask('test', undefined), { state: 'ended' });
+  }
+
+  noteChange(task: Task): void {
+    task.isWaiting = false;
+    this.#changed = task;
+    this.#settings.activity.wake();
+  }
+
+  note(note: Note): void {
+    if (!this.notes.some(({ topic }) => topic === note.topic)) this.notes.push(note);
+  }
+
   /**
    * Starts a task. The schedule decides when it begins.
    *
-   * @returns Its result. Undefined if it was killed and doesn't restart.
+   * @returns Its result, for the last task only when the work that was left behind is done. Undefined if it was killed and
+   * doesn't restart.
    */
   async run<Value>(
     name: string,
-    job: () => Promise<Value>,
+    job: () => PromiseLike<Value>,
     { restarts, place, isAgain = false }: RunSettings,
   ): Promise<Value | undefined> {
-    const { clock } = this.#settings;
-    const index = this.#tasks.length;
-    const task = new Task({ name, index, place, clock }, (changed) => this.#noteChange(changed));
-    this.#tasks.push(task);
+    if (this.#isOver) return undefined;
+    const task = this.#newTask(name, place);
     let again: Promise<unknown> | undefined;
     if (!isAgain) {
       this.#repeat.set(task, () => {
@@ -151,20 +156,28 @@ export class Schedule {
         again = this.run(`${name} again`, job, how).catch(() => undefined);
       });
     }
-    const killed = new Promise<'killed'>((resolve) => task.atKill(() => resolve('killed')));
-    const ended = runAs(task, async () => {
-      try {
+    const outcome = new Promise<Value | undefined>((resolve) => {
+      const restart = () => (restarts ? this.run(name, job, { restarts, place }) : undefined);
+      const spare = task.atKill(() => {
+        const next = restart();
+        next?.catch(() => undefined);
+        this.#answers.push(() => resolve(next));
+      });
+      const result = runIn({ task }, async () => {
         await task.call({ label: startLabel, place });
-        return { value: await job() };
-      } finally {
-        task.end();
-      }
+        return job();
+      });
+      const end = (error?: unknown) => {
+        if (task.state === 'killed') return;
+        spare();
+        if (isKillError(error)) this.fail(killedTheWrongTask(name));
+        this.#end(task, () => resolve(result));
+      };
+      result.then(() => end(), end);
     });
     this.#drive();
     try {
-      const outcome = await Promise.race([ended, killed]);
-      if (outcome !== 'killed') return outcome.value;
-      return restarts && !this.#isOver ? await this.run(name, job, { restarts, place }) : undefined;
+      return await outcome;
     } finally {
       await again;
     }
@@ -172,293 +185,339 @@ export class Schedule {
 
   /** Stops the tasks that still run, so that nothing of them reaches the next schedule. */
   async end(): Promise<void> {
+    const { activity, sockets } = this.#settings;
     this.#isOver = true;
-    this.#wake?.();
-    const stopped = Promise.all(this.running.map((task) => task.kill()));
-    if (this.running.length > 0 || this.#tasks.some(({ calls }) => calls.length > 0)) {
-      await Promise.race([
-        stopped,
-        new Promise<void>((resolve) => realTimeout(resolve, outsideMs).unref()),
-      ]);
-    }
+    activity.wake();
+    await this.#driving;
+    await runIn('scheduler', async () => {
+      const stopped = this.running;
+      for (const task of stopped) await this.#kill(task);
+      this.#stopRunning();
+      // A connection that was busy can be reset only now.
+      for (let round = 0; round <= stopped.length; round += 1) {
+        if (sockets.all.length > 0 || stopped.length > 0)
+          await this.#settle().catch(() => undefined);
+      }
+    });
+    this.time.end();
+    activity.forgetIdleWork();
+  }
+
+  #newTask(name: string, place: Place | undefined): Task {
+    const task = new Task({ name, index: this.#tasks.length, place, host: this });
+    this.#tasks.push(task);
+    return task;
+  }
+
+  #end(task: Task, answer: () => void): void {
+    task.state = 'ended';
+    this.noteChange(task);
+    if (this.running.length > 0) answer();
+    else this.#answers.push(answer);
   }
 
   #drive(): void {
-    if (this.#isDriven) return;
-    this.#isDriven = true;
-    void runAs(undefined, async () => {
+    if (this.isRunning) return;
+    this.isRunning = true;
+    this.time.useVirtualClock();
+    this.#driving = runIn('scheduler', async () => {
       try {
         while (await this.#step());
+        if (!this.#isOver) this.#stopRunning();
       } catch (error) {
-        this.#fail(error);
+        this.fail(error);
       }
-      this.#isDriven = false;
     });
+  }
+
+  /** From now on, operations happen at once. */
+  #stopRunning(): void {
+    if (this.isRunning) this.time.useRealClock();
+    this.isRunning = false;
+    // Timers that were left behind and did nothing must not let the data expire that the test will look at.
+    this.time.now -= this.#leftover.idleMs;
+    this.#leftover = { steps: 0, timers: [], idleMs: 0 };
+    for (const call of this.isCallsOnly ? [] : this.#tasks.flatMap(({ calls }) => [...calls])) {
+      if (call.state === 'made' && call.call.isEnabled?.() === false) continue;
+      if (call.state === 'made') this.#begin(call);
+      this.#return(call, call.answer);
+    }
+    this.#settings.sockets.letGo();
+    for (const answer of this.#answers.splice(0)) answer();
   }
 
   /** Lets one thing happen. False if there is nothing left to do. */
   async #step(): Promise<boolean> {
-    await this.#settled();
-    if (this.#isOver || this.running.length === 0) return false;
+    await this.#settle();
+    if (this.#isOver) return false;
+    const { running } = this;
+    if (running.length > 0 && this.#answers.length > 0) {
+      for (const answer of this.#answers.splice(0)) answer();
+      return true;
+    }
     const options = this.#options();
-    if (options.length === 0) throw stuck(this.running);
-    if (this.choices.length === choicesMax) throw endless(this.running);
+    if (running.length === 0 && !this.#hasLeftover(options)) return false;
+    if (options.length === 0) {
+      const isHeld = this.#settings.sockets.away.some(
+        ({ queue }) => queue[0]?.wire.waitsFor === 'data',
+      );
+      if (await this.#awaitChange(isHeld ? serverTimeoutMs : this.#settings.hangMs)) return true;
+      throw new HangError(running);
+    }
+    if (await this.#giveGrace(options)) return true;
+    if (this.choices.length === choicesMax) throw endless(running);
     const chosen = this.#settings.choose(options, this.choices.length);
     const taken = chosen < options.length ? chosen : 0;
     this.choices.push({ options, taken });
-    this.#settings.clock.tick();
-    this.#isSettling = true;
-    // A task that another one lets go on may do something slow first.
-    if (this.#settings.patience.isWary) for (const task of this.#tasks) task.isWaiting = false;
+    this.time.now += 1;
     await this.#take((options[taken] as Option).action);
     return true;
   }
 
-  async #take(action: ScheduleAction): Promise<void> {
-    const { clock, failures } = this.#settings;
-    if (action.kind === 'fire') {
-      this.#last = action.timer.task;
-      this.#last.isWaiting = false;
-      fireTimer(action.timer);
-      return;
+  async #settle(): Promise<void> {
+    const { activity, sockets } = this.#settings;
+    do await settle(activity, sockets);
+    while ((await this.#meetFailures()) || this.time.fireIncidental());
+  }
+
+  /** Applies the kills and lost replies whose requests have taken effect. False if there is nothing to do. */
+  async #meetFailures(): Promise<boolean> {
+    const { sockets } = this.#settings;
+    for (const [request, { operation, connection, variant }] of this.#doomed) {
+      if (request.state !== 'answered') continue;
+      const { task } = operation;
+      this.#doomed.delete(request);
+      this.events.push({ kind: variant === 'kill' ? 'killed' : 'replyLost', task });
+      if (variant === 'kill') await this.#kill(task);
+      else connection.break(task, connectionReset());
+      return true;
     }
-    const { call } = action;
-    this.#last = call.task;
+    return sockets.resetKilled();
+  }
+
+  async #kill(task: Task): Promise<void> {
+    const killed = task.kill();
+    this.#settings.sockets.resetKilled();
+    for (const other of this.#settings.sockets.all) other.pump();
+    await Promise.race([killed, this.#settle()]);
+  }
+
+  #options(): readonly Option[] {
+    const { sockets, lateCost, failures } = this.#settings;
+    const isCounted = ({ state }: Task) =>
+      this.isCallsOnly ? state === 'running' : state !== 'killed';
+    const isOver = this.running.length === 0;
+    const slowMs = Math.max(slownessMs, ...failures.pauses);
+    const slownessLeftMs = this.isCallsOnly ? slowMs : 2 * slowMs - this.#passed.earlyMs;
+    return optionsIn({
+      tasks: this.#tasks.filter(isCounted),
+      connections: sockets.all,
+      timers: this.time.pending.filter((timer) => {
+        if (this.isCallsOnly) return isCounted(timer.task);
+        return !isOver || this.#outlivesTasks(timer);
+      }),
+      now: this.time.now,
+      earlyMaxMs: Math.min(slowMs, slownessLeftMs),
+      last: this.#last,
+      isLastLate: this.#isLastLate,
+      failures: this.#failures,
+      mayRedeliver: (task) => this.#repeat.has(task),
+      lateCost,
+      isCallsOnly: this.isCallsOnly,
+    });
+  }
+
+  /** Whether a timer still fires when all tasks have ended. A library's long timers are for expiry and upkeep. */
+  #outlivesTasks(timer: TaskTimer): boolean {
+    const { owner, node, client } = timer;
+    if (!node.hasRef || (node.repeats && this.#leftover.timers.includes(timer))) return false;
+    if (owner === 'user' && client === undefined) return true;
+    return !node.repeats && node.delayMs < slownessMs;
+  }
+
+  /** Whether work that the tasks have left behind is to be scheduled. */
+  #hasLeftover([first]: readonly Option[]): boolean {
+    if (first === undefined) return false;
+    const { steps, timers } = this.#leftover;
+    if (steps < leftoverMax.steps && timers.length < leftoverMax.timers) return true;
+    this.note(endlessLeftover(actingTask(first.action).name));
+    return false;
+  }
+
+  /** Waits a moment for tasks that are at no step. True if one went on. */
+  async #giveGrace(options: readonly Option[]): Promise<boolean> {
+    const { ms, countMax } = this.#settings.grace;
+    if (this.#graceCount >= countMax) return false;
+    const ready = options.flatMap(({ action }) =>
+      action.kind === 'fire' ? [] : actingTask(action),
+    );
+    const queued = this.#settings.sockets.all.flatMap(({ queue }) =>
+      queue.map(({ step }) => step?.task),
+    );
+    const away = this.running.filter(
+      (task) => !task.isWaiting && !ready.includes(task) && !queued.includes(task),
+    );
+    if (away.length === 0) return false;
+    if (await this.#awaitChange(ms)) return true;
+    this.#graceCount += 1;
+    for (const task of away) task.isWaiting = true;
+    return false;
+  }
+
+  /** Whether something happens by itself within this time. */
+  async #awaitChange(ms: number): Promise<boolean> {
+    const { activity, sockets } = this.#settings;
+    const begunAt = realTime();
+    const traffic = () => sockets.all.filter((one) => one.ready ?? one.notifications[0]).length;
+    const trafficBefore = traffic();
+    const callers = this.#tasks.filter(({ calls }) => calls.some(({ state }) => state === 'begun'));
+    this.#changed = undefined;
+    for (let leftMs = ms; leftMs > 0 && !this.#isOver; leftMs = begunAt + ms - realTime()) {
+      await activity.wait(leftMs);
+      await this.#settle();
+      const task = this.#changed as Task | undefined;
+      if (task !== undefined) {
+        this.surprise = { task, afterMs: realTime() - begunAt, isInCall: callers.includes(task) };
+      }
+      if (task !== undefined || traffic() !== trafficBefore) return true;
+    }
+    return this.#isOver;
+  }
+
+  async #take(action: ScheduleAction): Promise<void> {
+    this.#noteTurn(action);
     switch (action.kind) {
       case 'begin':
-        this.#stepCount += 1;
-        this.#begin(call);
-        this.#mayRelease = true;
-        return;
+        return this.#begin(action.operation);
       case 'return':
-        this.#settle(call, call.answer);
-        return;
+        action.operation.task.noteResult(action.operation);
+        return this.#return(action.operation, action.operation.answer);
       case 'kill':
-        this.#used.kill += 1;
-        await call.task.kill();
-        this.#mayRelease = true;
-        return;
+        this.#spend('kills');
+        return this.#kill(action.operation.task);
       case 'loseReply':
-        this.#used.loseReply += 1;
-        await call.disconnect?.();
-        this.#settle(call, Promise.reject(connectionReset()));
-        return;
+        this.#spend('lostReplies');
+        await action.operation.call.disconnect?.();
+        return this.#return(action.operation, Promise.reject(connectionReset()));
       case 'redeliver':
-        this.#used.redeliver += 1;
-        this.#repeat.get(call.task)?.();
-        this.#repeat.delete(call.task);
-        return;
-      case 'pause':
-        this.#used.pauses.add(action.pause);
+        this.#spend('redeliveries');
+        this.#repeat.get(action.operation.task)?.();
+        return void this.#repeat.delete(action.operation.task);
+      case 'send':
+        return this.#send(action);
+      case 'commit':
+      case 'reply':
+        return action.connection.advance();
+      case 'notify':
+        return action.connection.notify();
+      case 'pause': {
+        const { pauses } = this.#failures;
+        this.#failures = {
+          ...this.#failures,
+          pauses: pauses.toSpliced(pauses.indexOf(action.ms), 1),
+        };
         this.#last = undefined;
-        clock.advanceTo(clock.now() + (failures.pauses[action.pause] as number));
+        return this.#passTime(action.ms);
+      }
+      case 'fire':
+        return this.#fire(action.timer);
     }
+  }
+
+  #noteTurn(action: ScheduleAction): void {
+    const task = actingTask(action);
+    const previous = this.events.at(-1);
+    // A call is blocked if another task goes on before it is answered.
+    if (previous?.kind === 'begin' && previous.operation.state === 'begun') {
+      const { operation } = previous;
+      operation.wasBlocked =
+        operation.task.calls.every(({ state }) => state === 'begun') && task !== operation.task;
+    }
+    this.events.push(action);
+    this.#streak = task === this.#last ? this.#streak + 1 : 0;
+    if (this.#streak >= streakMax) task.isPolling = true;
+    // What this step does may end the wait of the others.
+    if (task !== this.#last && !task.isPolling)
+      for (const other of this.#tasks) other.isPolling = false;
+    this.#last = task;
+    this.#isLastLate = action.kind === 'send' && action.variant.startsWith('late');
+    task.steppedAt = this.choices.length;
+    if (this.running.length > 0) return;
+    this.#leftover.steps += 1;
+    if (action.kind === 'fire') this.#leftover.timers.push(action.timer);
+    else this.#leftover.idleMs = 0;
+  }
+
+  #spend(failure: 'kills' | 'lostReplies' | 'redeliveries'): void {
+    this.#failures = { ...this.#failures, [failure]: this.#failures[failure] - 1 };
   }
 
   #begin(call: PendingCall): void {
     call.state = 'begun';
-    call.begunAt = realTime();
-    call.answer = new Promise((resolve) => resolve(call.begin?.()));
-    const answered = (hasFailed: boolean) => {
+    call.answer = new Promise((resolve) => resolve(call.call.begin?.()));
+    const answered = (hasFailed: boolean) => (value: unknown) => {
       call.state = 'answered';
       call.hasFailed = hasFailed;
-      this.#notePace(call);
-      call.task.isWaiting = false;
-      this.#wake?.();
+      call.result = resultText(value, hasFailed);
+      this.noteChange(call.task);
     };
-    call.answer.then(
-      () => answered(false),
-      () => answered(true),
-    );
+    call.answer.then(answered(false), answered(true));
   }
 
-  /** Learns how long a call takes until it is answered, or lets the task go on in a callback. */
-  #notePace(call: PendingCall): void {
-    const { begunAt, isBlocked, pace = '' } = call;
-    call.begunAt = undefined;
-    if (begunAt === undefined || isBlocked) return;
-    this.#settings.patience.noteCall(pace, realTime() - begunAt);
-  }
-
-  #settle(call: PendingCall, answer: Promise<unknown>): void {
+  #return(call: PendingCall, answer: Promise<unknown>): void {
     call.task.calls.splice(call.task.calls.indexOf(call), 1);
     call.settle(answer);
   }
 
-  #noteChange(task: Task): void {
-    if (task.isWaiting && !this.#isSettling) {
-      this.isUnplanned = true;
-      this.#settings.patience.grow();
+  #send(action: Extract<ScheduleAction, { variant: unknown }>): void {
+    const { connection, request, variant, operation } = action;
+    const { clock, label } = request.wire;
+    const { totalMs, earlyMs } = this.#passed;
+    if (clock !== undefined && totalMs - earlyMs > slownessMs) {
+      if (clock === 'compares') throw serverClock(label, totalMs);
+      this.note(storesServerTime(label));
     }
-    task.isWaiting = false;
-    for (const call of task.calls) this.#notePace(call);
-    this.#wake?.();
+    if (connection.queue.some(({ step }) => step !== undefined && step.task !== operation.task)) {
+      this.note(sharedConnection(connection.protocol.name));
+    }
+    if (variant === 'kill' || variant === 'loseReply') {
+      this.#spend(variant === 'kill' ? 'kills' : 'lostReplies');
+      this.#doomed.set(request, action);
+    }
+    request.isLate = variant !== 'plain';
+    connection.advance({ commitsLate: variant === 'lateCommit' });
   }
 
-  /** Waits until every task is at a step, waits for another task, or has ended. */
-  async #settled(): Promise<void> {
-    let since = realTime();
-    for (;;) {
-      // Whatever needs nothing from outside goes on in this turn of the event loop.
-      await setImmediate();
-      this.#isSettling = false;
-      if (this.#isOver) return;
-      const away = this.running.filter((task) => !isAtStep(task));
-      if (away.length === 0) return;
-      const canGoOn = this.#options().length > 0;
-      const busy = away.filter((task) => !canGoOn || !task.isWaiting);
-      if (busy.length === 0) {
-        if (!this.#mayRelease || !away.some(({ calls }) => calls.length > 0)) return;
-        this.#mayRelease = false;
-        if (await this.#changed(releaseMs)) continue;
-        return;
-      }
-      const waitMs = Math.max(...busy.map((task) => this.#patienceFor(task, canGoOn)));
-      const leftMs = since + waitMs - realTime();
-      if (leftMs > 0) {
-        if (await this.#changed(leftMs)) since = realTime();
-        continue;
-      }
-      if (!canGoOn) throw stuck(busy);
-      for (const task of busy) {
-        task.isWaiting = true;
-        for (const call of task.calls) call.isBlocked = true;
-      }
-    }
+  async #fire(timer: TaskTimer): Promise<void> {
+    const ms = Math.max(0, timer.dueAt - this.time.now);
+    const isEarly = this.choices.at(-1)?.options.some(({ action }) => action.kind !== 'fire');
+    if (isEarly === true && ms <= slownessMs) this.#passed.earlyMs += ms;
+    await this.#passTime(ms);
+    this.time.fire(timer);
   }
 
-  #patienceFor(task: Task, canGoOn: boolean): number {
-    const { patience } = this.#settings;
-    const call = task.calls.find(({ state }) => state === 'begun');
-    if (call !== undefined) return canGoOn ? patience.forCall(call.pace ?? '') : answerMs;
-    if ([...task.timers].some(({ repeats }) => !repeats)) return patience.timerMs;
-    return canGoOn ? patience.idleMs : outsideMs;
-  }
-
-  /** Whether a task did something within this time. */
-  async #changed(ms: number): Promise<boolean> {
-    const isChanged = await new Promise<boolean>((resolve) => {
-      const timer = realTimeout(() => resolve(false), ms);
-      this.#wake = () => {
-        clearRealTimeout(timer);
-        resolve(true);
-      };
-    });
-    this.#wake = undefined;
-    return isChanged;
-  }
-
-  /** What can happen next. The first option continues the running task, if possible. */
-  #options(): readonly Option[] {
-    const tasks = this.running;
-    const last = this.#last?.state === 'running' ? this.#last : undefined;
-    const own = last === undefined ? [] : readyCalls(last);
-    const cost = own.length > 0 ? 'preemption' : 'none';
-    const options = own.map((call, index) => option(call, index === 0 ? 'none' : 'preemption'));
-    const others: Option[] = [];
-    for (const task of tasks) {
-      if (task === last) continue;
-      // Calls that one task makes at the same time seldom depend on each other.
-      readyCalls(task).forEach((call, index) =>
-        others.push(option(call, index === 0 ? cost : 'preemption')),
-      );
-    }
-    const ready = [...options, ...others];
-    if (tasks.some(({ timers }) => timers.size > 0)) {
-      options.push(...this.#timers(tasks, ready.length > 0, cost));
-    }
-    options.push(...others);
-    if (this.#mayFail) {
-      const calls = ready.flatMap(({ action }) => ('call' in action ? action.call : []));
-      options.push(...this.#failures(calls));
-    }
-    return options;
-  }
-
-  /** Timers that are due, and the next one if nothing else can go on or if the others are slow. */
-  #timers(tasks: readonly Task[], canGoOn: boolean, cost: Option['cost']): readonly Option[] {
-    const { clock, failures } = this.#settings;
-    const now = clock.now();
-    const timers = tasks.flatMap((task) => [...task.timers]).sort((a, b) => a.dueAt - b.dueAt);
-    const due = timers.filter(({ dueAt }) => dueAt <= now);
-    if (due.length > 0) return due.map((timer) => ({ action: { kind: 'fire', timer }, cost }));
-    const [timer] = timers;
-    if (timer === undefined) return [];
-    const isSoon = timer.dueAt - now <= Math.max(slownessMs, ...failures.pauses);
-    if (canGoOn && !isSoon) return [];
-    return [{ action: { kind: 'fire', timer }, cost: canGoOn ? 'preemption' : 'none' }];
-  }
-
-  #failures(ready: readonly PendingCall[]): readonly Option[] {
-    const { kills, lostReplies, redeliveries, pauses } = this.#settings.failures;
-    const actions: ScheduleAction[] = [];
-    const [first] = ready;
-    for (const call of ready) {
-      const isStart = call.label === startLabel;
-      const isAnswered = call.state === 'answered' && !isStart;
-      if (isAnswered && this.#used.kill < kills) actions.push({ kind: 'kill', call });
-      if (isAnswered && this.#used.loseReply < lostReplies && !call.hasFailed) {
-        actions.push({ kind: 'loseReply', call });
-      }
-      if (isStart && this.#repeat.has(call.task) && this.#used.redeliver < redeliveries) {
-        actions.push({ kind: 'redeliver', call });
-      }
-    }
-    if (first !== undefined) {
-      pauses.forEach((_, pause) => {
-        if (!this.#used.pauses.has(pause)) actions.push({ kind: 'pause', call: first, pause });
-      });
-    }
-    return actions.map((action) => ({ action, cost: 'failure' }));
+  async #passTime(ms: number): Promise<void> {
+    if (ms === 0) return;
+    const { sockets } = this.#settings;
+    const isLeftover = this.running.length === 0;
+    this.time.now += ms;
+    this.#passed.totalMs += ms;
+    if (isLeftover) this.#leftover.idleMs += ms;
+    sockets.passTime(ms, isLeftover ? 'before the next step' : 'now');
+    if (sockets.away.length > 0) await settle(this.#settings.activity, sockets);
   }
 }
 
-function option(call: PendingCall, cost: Option['cost']): Option {
-  return { action: { kind: call.state === 'answered' ? 'return' : 'begin', call }, cost };
-}
-
-/** Calls that can begin or return. */
-function readyCalls({ calls }: Task): readonly PendingCall[] {
-  return calls.filter(
-    ({ state, isEnabled }) => state === 'answered' || (state === 'made' && (isEnabled?.() ?? true)),
-  );
-}
-
-function isAtStep({ calls }: Task): boolean {
-  return calls.some(({ state }) => state !== 'begun');
-}
-
-function connectionReset(): Error {
-  return Object.assign(new Error('read ECONNRESET'), {
-    code: 'ECONNRESET',
-    errno: -104,
-    syscall: 'read',
-  });
-}
-
-function namesOf(tasks: readonly Task[]): string {
-  return tasks.map(({ name }) => name).join(', ');
-}
-
-function stuck(tasks: readonly Task[]): StuckError {
-  const outside = tasks.filter(({ calls }) => calls.length === 0);
-  const begun = tasks.flatMap(({ calls }) => calls.filter(({ state }) => state === 'begun'));
-  if (outside.length > 0) {
-    return new StuckError(`${namesOf(outside)}: waits for something that is no step.`, outside);
-  }
-  const [call] = begun;
-  if (call !== undefined) {
-    return new StuckError(
-      `"${call.label()}" of ${call.task.name} hasn't answered for ${answerMs / 1000} seconds.`,
-    );
-  }
-  return new StuckError(
-    `These tasks wait forever: ${namesOf(tasks)}. Every await must go through the world.`,
+function isKillError(error: unknown): boolean {
+  const { message, cause } = (error ?? {}) as Partial<Error>;
+  return [message, (cause as Partial<Error> | undefined)?.message].some((text) =>
+    text?.includes(killedMessage),
   );
 }
 
 function endless(tasks: readonly Task[]): Error {
+  const names = tasks.map(({ name }) => name).join(', ');
   return new Error(
-    `After ${choicesMax} steps, these tasks still go on: ${namesOf(tasks)}.\n  Fix: let loops end, such as the polling of a worker.`,
+    `After ${choicesMax} steps, these tasks still go on: ${names}.\n  Fix: let loops end, such as the polling of a worker.`,
   );
 }

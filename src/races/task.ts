@@ -1,112 +1,151 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
-import type { VirtualClock } from './clock.ts';
+import type { Place } from './places.ts';
+
+/** The data that an operation uses. The search tries conflicts first, so a wrong guess only delays a finding. */
+export interface Access {
+  /** A table, a key, a collection or a path. */
+  readonly target: string;
+  /** Values that select rows of the target. Empty if it may be any row. */
+  readonly rows?: readonly string[];
+  readonly isRead: boolean;
+}
+
+/** A request on a socket, or a call of a wrapped client: a row of a diagram. */
+export interface Operation {
+  readonly task: Task;
+  /** The statement or call, with its arguments as they were. */
+  readonly label: string;
+  readonly access: Access | undefined;
+  readonly place: Place | undefined;
+  /** Its result as text. Empty until it is answered, and if there is nothing to show. */
+  result: string;
+  /** Whether it had to wait for another task, as for a lock. */
+  wasBlocked: boolean;
+}
 
 /** A call that a task makes, and that its schedule lets happen. */
 export interface Call {
-  /** Names it in the chart of a failure. Read only then. */
-  readonly label: () => string;
-  /** Holds the stack of its caller, if places are recorded. */
-  readonly place: Error | undefined;
+  readonly label: string;
+  readonly access?: Access;
+  readonly place: Place | undefined;
   /** Lets it take effect. It may return a promise of its result. Without it, the caller only waits for its turn. */
   readonly begin?: () => unknown;
   /** Whether it can take effect now. By default, always. */
   readonly isEnabled?: () => boolean;
-  /** Names calls that take about the same time. */
-  readonly pace?: string;
   /** Closes the connection on which it was made, as a network does that loses the reply. */
   readonly disconnect?: () => Promise<void>;
 }
 
 /** A call on its way: `made`, then `begun`, then `answered`. Then the schedule hands the result to the caller. */
-export interface PendingCall extends Call {
-  readonly task: Task;
+export interface PendingCall extends Operation {
+  readonly call: Call;
   /** Lets the caller continue with this. */
   readonly settle: (answer: Promise<unknown>) => void;
   state: 'made' | 'begun' | 'answered';
   /** Resolved or rejected once it is answered. */
   answer: Promise<unknown>;
   hasFailed: boolean;
-  /** Whether it waited for something that another task had to do, such as to release a lock. */
-  isBlocked: boolean;
-  /** When it began, by the real clock. Undefined once it is known how long it takes to show a result. */
-  begunAt: number | undefined;
 }
 
-/** A timer of a task. Times are those of the controlled clock, in milliseconds. */
-export interface TaskTimer {
-  readonly task: Task;
-  readonly delayMs: number;
-  readonly repeats: boolean;
-  readonly place: Error | undefined;
-  readonly fire: () => void;
-  dueAt: number;
+/** What tasks, and the hooks that watch them, need of their schedule. */
+export interface TaskHost {
+  /** Whether operations wait for their turn. Before and after the tasks, they happen at once. */
+  readonly isRunning: boolean;
+  /** Whether it is numbered as before requests were steps: only the wrapped calls of running tasks are. */
+  readonly isCallsOnly: boolean;
+  /** Whether a task has used a socket, so that a killed one must unwind and return its connections. */
+  usesSockets: boolean;
+  /** The number of choices so far. */
+  readonly stepCount: number;
+  /** The task to which an operation belongs if its context names none. */
+  fallbackTask(): Task;
+  /** A task has made an operation, got an answer, set a timer, or ended. */
+  noteChange(task: Task): void;
+  /** Names something in the result, once for each topic. */
+  note(note: Note): void;
+  /** Ends the schedule with an error. */
+  fail(error: unknown): void;
 }
+
+/** A line of the result. */
+export interface Note {
+  readonly topic: string;
+  readonly text: string;
+  /** Continues "not complete, because". A remark has none. */
+  readonly why?: string;
+  /** A `gap` makes the search incomplete. `traffic` is a gap in a test that wraps clients, and an error in others. */
+  readonly kind: 'remark' | 'gap' | 'traffic';
+}
+
+/** The message of the error with which the operations of a killed task fail. */
+export const killedMessage = 'Faultline has killed this task.';
+
+/** A task polls if it gets the same result for the same operation this often. A loop of ten equal calls doesn't. */
+const repeatsMin = 12;
 
 /** One of the activities that run at the same time, such as a request, a job or a process. */
 export class Task {
   readonly name: string;
   /** Counts the tasks of a schedule from 0. */
   readonly index: number;
-  /** Where the test has started it. */
-  readonly place: Error | undefined;
-  readonly clock: VirtualClock;
+  readonly host: TaskHost;
+  /** A task that has ended may have left work behind. */
   state: 'running' | 'ended' | 'killed' = 'running';
-  /** Whether it waits for something that only another task can do, such as to release a lock. */
+  /** The last known line of its code. */
+  place: Place | undefined;
+  /** Whether it only repeats itself, and so lets the others go first. */
+  isPolling = false;
+  /** The number of the choice that last let it go on. */
+  steppedAt = 0;
+  /** Whether it was given time to go on by itself, and didn't. */
   isWaiting = false;
   readonly calls: PendingCall[] = [];
-  readonly timers = new Set<TaskTimer>();
-  readonly #noteChange: (task: Task) => void;
+  readonly #exchanges = new Map<string, number>();
   readonly #atKill = new Set<() => void | Promise<void>>();
 
-  /** @param noteChange - Called when it has made a call, started a timer, or ended. */
-  constructor(
-    { name, index, place, clock }: Pick<Task, 'name' | 'index' | 'place' | 'clock'>,
-    noteChange: (task: Task) => void,
-  ) {
+  constructor({ name, index, place, host }: Pick<Task, 'name' | 'index' | 'place' | 'host'>) {
     this.name = name;
     this.index = index;
     this.place = place;
-    this.clock = clock;
-    this.#noteChange = noteChange;
+    this.host = host;
   }
 
-  /** Makes a call. Its promise never settles if the task is killed. */
+  /** Makes a call. If the task is killed, its promise never settles, or rejects if the tasks use sockets. */
   call(call: Call): Promise<unknown> {
-    return new Promise((resolve) => {
-      if (this.state === 'killed') return;
-      this.calls.push({
-        ...call,
+    return new Promise((settle) => {
+      const pending: PendingCall = {
         task: this,
-        settle: resolve,
+        label: call.label,
+        access: call.access,
+        place: call.place,
+        result: '',
+        wasBlocked: false,
+        call,
+        settle,
         state: call.begin === undefined ? 'answered' : 'made',
         answer: Promise.resolve(),
         hasFailed: false,
-        isBlocked: false,
-        begunAt: undefined,
-      });
-      this.#noteChange(this);
+      };
+      if (this.state === 'killed') return this.#refuse(pending);
+      this.calls.push(pending);
+      this.host.noteChange(this);
     });
   }
 
-  startTimer(timer: TaskTimer): void {
-    if (this.state === 'killed') return;
-    this.timers.add(timer);
-    this.#noteChange(this);
+  /** Counts an operation whose result the task gets. */
+  noteResult({ label, result }: Operation): void {
+    const exchange = `${label}\n${result}`;
+    const count = (this.#exchanges.get(exchange) ?? 0) + 1;
+    this.#exchanges.set(exchange, count);
+    this.isPolling = count >= repeatsMin;
   }
 
-  end(): void {
-    if (this.state !== 'running') return;
-    this.state = 'ended';
-    this.#noteChange(this);
-  }
-
-  /** Stops it for good, as `kill -9` does: neither `catch` nor `finally` runs, and its connections close. */
+  /** Stops its calls for good, and closes the connections that wrapped clients have given it. */
   async kill(): Promise<void> {
     this.state = 'killed';
-    this.timers.clear();
-    const begun = this.calls.filter(({ state }) => state === 'begun').map(({ answer }) => answer);
+    const calls = this.calls.splice(0);
+    for (const call of calls) this.#refuse(call);
     await Promise.all([...this.#atKill].map(async (close) => close()));
-    await Promise.allSettled(begun);
   }
 
   /** Has something done when the task is killed. Returns a function that takes this back. */
@@ -114,45 +153,65 @@ export class Task {
     this.#atKill.add(close);
     return () => void this.#atKill.delete(close);
   }
-}
 
-/** What runs: a task, or a client on behalf of one. Nothing means the test itself. */
-type Running = Task | 'client' | undefined;
-
-// There is one for all schedules: each that was ever used makes every later promise slower.
-const running = new AsyncLocalStorage<Running>();
-
-/** The task whose code is running. Undefined in the test itself, and inside clients. */
-export function currentTask(): Task | undefined {
-  const current = running.getStore();
-  return current === 'client' ? undefined : current;
-}
-
-/** Whether the running code belongs to a client that a task has called. */
-export function isInClient(): boolean {
-  return running.getStore() === 'client';
-}
-
-/** Runs code as a task, as a client, or as the test. */
-export function runAs<Value>(current: Running, work: () => Value): Value {
-  return running.run(current, work);
-}
-
-let stackTraceLimit: number | undefined;
-
-/** Records where calls are made. This takes longer than most calls of fakes, so only a repeated failure does it. */
-export function recordPlaces(isOn: boolean): void {
-  if (isOn) {
-    stackTraceLimit = Error.stackTraceLimit;
-    // There may be an ORM between the code and its database.
-    Error.stackTraceLimit = 50;
-  } else {
-    Error.stackTraceLimit = stackTraceLimit ?? Error.stackTraceLimit;
-    stackTraceLimit = undefined;
+  #refuse(call: PendingCall): void {
+    if (this.host.usesSockets) call.settle(Promise.reject(new Error(killedMessage)));
   }
 }
 
-/** The stack of the running code, if places are recorded. */
-export function callSite(): Error | undefined {
-  return stackTraceLimit === undefined ? undefined : new Error();
+/** A call of a wrapped client, while the client's own code runs. */
+export interface ClientCall {
+  /** The client has written to a socket whose requests are steps. */
+  readonly noteRequest?: () => void;
+  /** How many of its timers have fired as part of its step. */
+  timerCount: number;
+}
+
+/** Whose code runs: a task's, that of a client on behalf of a task, or the scheduler's. Undefined in the test itself. */
+export type Context =
+  { readonly task: Task; readonly client?: ClientCall } | 'scheduler' | undefined;
+
+// There is one for all schedules: each that was ever used makes every later promise slower.
+const contexts = new AsyncLocalStorage<Context>();
+let host: TaskHost | undefined;
+
+/** Makes a schedule the one to which the hooks report. */
+export function setHost(next: TaskHost | undefined): void {
+  host = next;
+}
+
+/** The schedule that the test runs in. */
+export function currentHost(): TaskHost | undefined {
+  return host;
+}
+
+/** The context of the running code. A library's own loops may have kept that of an earlier schedule, which counts as none. */
+export function currentContext(): Context {
+  const context = contexts.getStore();
+  return typeof context === 'object' && context.task.host !== host ? undefined : context;
+}
+
+/** The task that the context of the running code names, also inside a client. */
+export function ownTask(): Task | undefined {
+  const context = currentContext();
+  return typeof context === 'object' ? context.task : undefined;
+}
+
+/** The task whose step a call is. Undefined if it happens at once: before and after the tasks, and inside clients. */
+export function callingTask(): Task | undefined {
+  const context = currentContext();
+  if (host === undefined || context === 'scheduler' || context?.client) return undefined;
+  if (context?.task.state === 'killed') return context.task;
+  if (!host.isRunning) return undefined;
+  return context?.task ?? (host.isCallsOnly ? undefined : host.fallbackTask());
+}
+
+/** Runs code in a context. */
+export function runIn<Value>(context: Context, work: () => Value): Value {
+  return contexts.run(context, work);
+}
+
+/** Continues the running code in a context. */
+export function enterContext(context: Context): void {
+  contexts.enterWith(context);
 }

@@ -1,169 +1,141 @@
-import { syncBuiltinESMExports } from 'node:module';
-import timers from 'node:timers';
-import timersPromises from 'node:timers/promises';
-import type { VirtualClock } from './clock.ts';
-import { currentTask, callSite, runAs, type Task, type TaskTimer } from './task.ts';
+import { isTimerModule, NodeTimer } from './node-internals.ts';
+import { callers, currentPlace, isLibrary, type Place } from './places.ts';
+import { currentContext, runIn, type ClientCall, type Task } from './task.ts';
 
 const RealDate = Date;
 const realNow = Date.now.bind(Date);
-const { setTimeout, clearTimeout, setInterval, clearInterval } = globalThis;
-const realSleep = timersPromises.setTimeout;
-const realAbortTimeout = AbortSignal.timeout.bind(AbortSignal);
 
-/** A timer that no schedule controls. */
-export const realTimeout: (done: () => void, ms: number) => NodeJS.Timeout = setTimeout;
-/** Ends a {@link realTimeout}. */
-export const clearRealTimeout = clearTimeout;
-/** The real time, in milliseconds since some moment. */
-export const realTime: () => number = performance.now.bind(performance);
+/** A timer that a task has set. Times are those of the schedule's clock, in milliseconds. */
+export interface TaskTimer {
+  readonly task: Task;
+  /** The wrapped call inside which it was set. */
+  readonly client: ClientCall | undefined;
+  readonly owner: 'user' | 'library' | 'driver';
+  readonly node: NodeTimer;
+  readonly place: Place | undefined;
+  /** Infinity once it has fired. */
+  dueAt: number;
+}
 
-/** How many searches use the controlled timers. */
-let userCount = 0;
-/** The clock of the schedule that runs. */
-let clock: VirtualClock | undefined;
+/** The packages that manage connections. Their timeouts guard against a server that is slow, which no schedule means to be. */
+const drivers =
+  /[\\/](?:pg|pg-pool|postgres|mysql2?|mariadb|ioredis|iovalkey|@redis|mongodb|undici|tarn|sequelize-pool|generic-pool|@prisma)[\\/]|[\\/]runtime[\\/](?:client|library)\.m?js$/;
+/** A driver's longer timers, for idle connections and for timeouts, stay on the real clock. Shorter ones may reconnect. */
+const driverDelayMaxMs = 1000;
+/** A driver's timer of up to this delay only defers work. */
+const deferralMaxMs = 5;
+/** A timer of up to this delay inside a wrapped call is the latency of a fake, unless the call sets more than ten. */
+const latencyMaxMs = 150;
+const latencyCountMax = 10;
 
 /**
- * Puts the timers of tasks, and everyone's `Date`, under the control of schedules. Timers that clients and the test start
- * stay real.
- *
- * @returns Ends this.
+ * The clock and the timers of a schedule. The clock starts at the real time, and then only steps, timers and pauses move it,
+ * so that the same choices lead to the same times.
  */
-export function controlTimers(): () => void {
-  if (userCount === 0) installTimers();
-  userCount += 1;
-  return () => {
-    userCount -= 1;
-    if (userCount > 0) return;
-    clock = undefined;
-    restoreTimers();
-  };
-}
+export class VirtualTime {
+  now = realNow();
+  #timers: TaskTimer[] = [];
+  #isInDriverTimer = false;
 
-/** Makes `Date` follow the clock of the next schedule. */
-export function useClock(next: VirtualClock): void {
-  clock = next;
-}
+  /** The timers that may fire, the next one first. */
+  get pending(): readonly TaskTimer[] {
+    if (this.#timers.length === 0) return this.#timers;
+    this.#timers = this.#timers.filter(({ node }) => node.isSet);
+    return this.#timers
+      .filter(({ dueAt, task, owner }) => {
+        return dueAt < Infinity && (task.state !== 'killed' || owner === 'driver');
+      })
+      .sort((one, other) => one.dueAt - other.dueAt);
+  }
 
-/** Lets a timer fire in its task. */
-export function fireTimer(timer: TaskTimer): void {
-  const { task } = timer;
-  task.clock.advanceTo(timer.dueAt);
-  if (timer.repeats) timer.dueAt = task.clock.now() + timer.delayMs;
-  else task.timers.delete(timer);
-  runAs(task, timer.fire);
-}
+  /** Takes over a new timer of Node, if a task has set it. */
+  adopt(resource: object): void {
+    const context = currentContext();
+    if (typeof context !== 'object' || !context.task.host.isRunning) return;
+    const node = NodeTimer.of(resource);
+    const file = node && callers().find(({ file }) => !isTimerModule(file))?.file;
+    if (node === undefined || file?.startsWith('node:') === true) return;
+    const owner = ownerOf(file ?? '');
+    const isUpkeep = node.repeats || node.delayMs > driverDelayMaxMs || this.#isInDriverTimer;
+    if (owner === 'driver' && isUpkeep) return;
+    const { task, client } = context;
+    const dueAt = this.now + node.delayMs;
+    const timer = { task, client, owner, node, place: currentPlace(), dueAt };
+    this.#timers.push(timer);
+    this.#park(timer);
+    task.host.noteChange(task);
+  }
 
-function now(): number {
-  return (currentTask()?.clock ?? clock)?.now() ?? realNow();
-}
+  /** Lets a timer fire in its task. */
+  fire(timer: TaskTimer): void {
+    const { task, client, node } = timer;
+    timer.dueAt = node.repeats ? this.now + node.delayMs : Infinity;
+    this.#isInDriverTimer = timer.owner === 'driver';
+    try {
+      runIn(client === undefined ? { task } : { task, client }, () => node.fire());
+    } finally {
+      this.#isInDriverTimer = false;
+    }
+  }
 
-const ControlledDate = new Proxy(RealDate, {
-  construct: (date, args, target) =>
-    Reflect.construct(date, args.length === 0 ? [now()] : args, target) as Date,
-  apply: () => new RealDate(now()).toString(),
-  get: (date, name) => (name === 'now' ? now : (Reflect.get(date, name) as unknown)),
-});
-
-type Callback = (...args: unknown[]) => void;
-
-const controlledTimers = {
-  setTimeout: (callback: Callback, delayMs?: number, ...args: unknown[]) => {
-    const task = currentTask();
-    if (task === undefined) return setTimeout(callback, delayMs, ...args);
-    return new ControlledTimer(task, delayMs, () => callback(...args));
-  },
-  setInterval: (callback: Callback, delayMs?: number, ...args: unknown[]) => {
-    const task = currentTask();
-    if (task === undefined) return setInterval(callback, delayMs, ...args);
-    return new ControlledTimer(task, delayMs, () => callback(...args), true);
-  },
-  clearTimeout: stopTimer,
-  clearInterval: stopTimer,
-};
-
-function installTimers(): void {
-  Object.assign(globalThis, controlledTimers, { Date: ControlledDate });
-  Object.assign(timers, controlledTimers);
-  Object.assign(timersPromises, { setTimeout: controlledSleep });
-  AbortSignal.timeout = controlledAbortTimeout;
-  syncBuiltinESMExports();
-}
-
-function restoreTimers(): void {
-  const realTimers = { setTimeout, clearTimeout, setInterval, clearInterval };
-  Object.assign(globalThis, realTimers, { Date: RealDate });
-  Object.assign(timers, realTimers);
-  Object.assign(timersPromises, { setTimeout: realSleep });
-  AbortSignal.timeout = realAbortTimeout;
-  syncBuiltinESMExports();
-}
-
-function stopTimer(timer?: ControlledTimer | NodeJS.Timeout): void {
-  if (timer instanceof ControlledTimer) timer.close();
-  else clearTimeout(timer);
-}
-
-function controlledSleep(
-  delayMs?: number,
-  value?: unknown,
-  options?: { readonly signal?: AbortSignal },
-): Promise<unknown> {
-  const task = currentTask();
-  if (task === undefined) return realSleep(delayMs, value, options);
-  return new Promise((resolve, reject) => {
-    const timer = new ControlledTimer(task, delayMs, () => resolve(value));
-    options?.signal?.addEventListener('abort', () => {
-      timer.close();
-      reject(options.signal?.reason as Error);
+  /** Fires a timer that is part of a step, and no step of its own. False if there is none. */
+  fireIncidental(): boolean {
+    const timer = this.pending.find(({ owner, client, node, task }) => {
+      if (owner === 'driver') return node.delayMs <= deferralMaxMs;
+      if (client === undefined || node.repeats || node.delayMs > latencyMaxMs) return false;
+      const isAwaited = task.calls.some(({ state }) => state === 'begun');
+      return isAwaited && client.timerCount < latencyCountMax;
     });
-  });
-}
-
-function controlledAbortTimeout(delayMs: number): AbortSignal {
-  const task = currentTask();
-  if (task === undefined) return realAbortTimeout(delayMs);
-  const controller = new AbortController();
-  const reason = new DOMException('The operation was aborted due to timeout', 'TimeoutError');
-  new ControlledTimer(task, delayMs, () => controller.abort(reason));
-  return controller.signal;
-}
-
-/** What `setTimeout` returns to a task. */
-class ControlledTimer {
-  readonly #timer: TaskTimer;
-
-  constructor(task: Task, delay: number | undefined, fire: () => void, repeats = false) {
-    const delayMs = Math.max(1, Number(delay) || 1);
-    const place = callSite();
-    this.#timer = { task, delayMs, repeats, place, fire, dueAt: task.clock.now() + delayMs };
-    task.startTimer(this.#timer);
-  }
-
-  close(): this {
-    this.#timer.task.timers.delete(this.#timer);
-    return this;
-  }
-
-  refresh(): this {
-    const { task, delayMs } = this.#timer;
-    this.#timer.dueAt = task.clock.now() + delayMs;
-    task.startTimer(this.#timer);
-    return this;
-  }
-
-  ref(): this {
-    return this;
-  }
-
-  unref(): this {
-    return this;
-  }
-
-  hasRef(): boolean {
+    if (timer === undefined) return false;
+    if (timer.client !== undefined) timer.client.timerCount += 1;
+    this.fire(timer);
     return true;
   }
 
-  [Symbol.dispose](): void {
-    this.close();
+  /** While no task runs, timers follow the real clock: the test may wait for one. */
+  useRealClock(): void {
+    const pending = new Set(this.pending);
+    for (const timer of this.#timers) {
+      if (pending.has(timer)) timer.node.unpark();
+      else timer.node.stop();
+    }
   }
+
+  /** Takes the timers back when further tasks start. */
+  useVirtualClock(): void {
+    for (const timer of this.pending) this.#park(timer);
+  }
+
+  /** Ends the user's timers. Those of libraries go on, because their state may outlive the schedule. */
+  end(): void {
+    for (const { node, owner, client } of this.#timers.splice(0)) {
+      if (owner === 'user' && client === undefined) node.stop();
+    }
+  }
+
+  #park(timer: TaskTimer): void {
+    timer.node.park(() => {
+      timer.dueAt = this.now + timer.node.delayMs;
+    });
+  }
+}
+
+function ownerOf(file: string): TaskTimer['owner'] {
+  if (!isLibrary(file)) return 'user';
+  return drivers.test(file.slice(file.lastIndexOf('node_modules') + 1)) ? 'driver' : 'library';
+}
+
+/** Makes everyone's `Date` follow a clock. Returns a function that ends this. */
+export function controlDate(clock: () => number | undefined): () => void {
+  const now = () => Math.floor(clock() ?? realNow());
+  const previous = globalThis.Date;
+  globalThis.Date = new Proxy(RealDate, {
+    construct: (date, args, target) =>
+      Reflect.construct(date, args.length === 0 ? [now()] : args, target) as Date,
+    apply: () => new RealDate(now()).toString(),
+    get: (date, name) => (name === 'now' ? now : (Reflect.get(date, name) as unknown)),
+  });
+  return () => {
+    globalThis.Date = previous;
+  };
 }

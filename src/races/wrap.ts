@@ -1,23 +1,18 @@
+import { syncBuiltinESMExports } from 'node:module';
 import { types } from 'node:util';
-import { callLabel } from './diagram.ts';
-import { breakConnection, closeWithTask, isOpened, noteCall } from './connections.ts';
-import { currentTask, isInClient, callSite, runAs, type Task } from './task.ts';
-
-/** What wrapped clients report to the search. */
-export interface ClientEvents {
-  readonly wrapped: (client: object) => void;
-  /** A call began before the schedule could decide when, because it wasn't known to be asynchronous. */
-  readonly learned: () => void;
-  /** A task began a transaction, but its next query may use another connection. */
-  readonly poolTransaction: () => void;
-  /** Neither a task nor a client made a call. */
-  readonly outsideCall: (label: () => string) => void;
-}
+import { isClass, isClient, isObject, methodNames } from './client-shapes.ts';
+import { breakConnection, closeWithTask, isOpened, noteCall } from './fake-connections.ts';
+import { describeCall } from './labels.ts';
+import { poolTransaction, unscheduledCallback } from './notes.ts';
+import { currentPlace } from './places.ts';
+import { callingTask, currentContext, currentHost, runIn } from './task.ts';
+import type { ClientCall, Task } from './task.ts';
+import { SocketClients } from './transparency.ts';
 
 type AnyFunction = (this: unknown, ...args: unknown[]) => unknown;
 
-/** How a function returns: at once, or with a promise. */
-type Pace = 'sync' | 'async';
+/** How a function returns: at once, with a promise, or by calling back once with an error or a result. */
+type Pace = 'sync' | 'async' | 'callback';
 
 /** By source text: a test makes the functions of its fakes anew for each schedule. */
 const paces = new Map<string, Pace>();
@@ -25,29 +20,39 @@ const paceKeys = new WeakMap<object, string>();
 
 const originals = new WeakMap<object, object>();
 
+/** Methods that keep their callback for later events. */
+const listens = /^(?:on|once|off|subscribe|watch\w*|(?:add|prepend|remove)\w*Listener)$/;
+
+const removes = /^(?:off|remove\w*Listener)$/;
+
 /**
- * Makes steps of the asynchronous calls of a client.
+ * Makes steps of the asynchronous calls of a client that has no socket, such as PGlite or a fake.
  *
- * Only calls that a task makes are steps. Those of the test itself and those that the client makes inside happen at once.
+ * Only calls that are made while tasks run are steps. Those that the client makes inside happen at once.
  */
 export class ClientWrapper {
-  readonly #events: ClientEvents;
+  /** Whether a call turned out to be a step, or none, when it had begun already. The schedule has to run again then. */
+  hasLearned = false;
+  /** Whether a client is PGlite. */
+  hasOneConnection = false;
   readonly #proxies = new WeakMap<object, object>();
   readonly #intercepted = new Map<object, () => void>();
-
-  constructor(events: ClientEvents) {
-    this.#events = events;
-  }
+  readonly #socketClients = new SocketClients();
+  /** The functions that have written to a socket, by their pace keys. */
+  readonly #socketFunctions = new Set<string>();
+  /** For each task, the function that a client gets for a callback. It must be the same for `on` and `off`. */
+  readonly #callbacks = new WeakMap<object, WeakMap<Task, AnyFunction>>();
+  readonly #lastCallbacks = new WeakMap<object, AnyFunction>();
 
   wrap<Client>(client: Client): Client {
-    if (isObject(client)) this.#events.wrapped(client);
+    this.hasOneConnection ||= isObject(client) && 'execProtocolRaw' in client;
     return this.#wrapped(client) as Client;
   }
 
   /** Makes steps of the calls of this very object, for code that imports its client. */
   intercept(client: object): void {
-    if (this.#intercepted.has(client)) return;
-    this.#events.wrapped(client);
+    if (this.#intercepted.has(client) || this.#isTransparent(client)) return;
+    this.hasOneConnection ||= 'execProtocolRaw' in client;
     const replaced: string[] = [];
     for (const name of methodNames(client)) {
       const own = Object.getOwnPropertyDescriptor(client, name);
@@ -66,12 +71,15 @@ export class ClientWrapper {
     this.#intercepted.set(client, () => {
       for (const name of replaced) Reflect.deleteProperty(client, name);
     });
+    // The client may be a module of Node, whose functions are imported by name.
+    syncBuiltinESMExports();
   }
 
   /** Gives intercepted clients their own methods back. */
   restore(): void {
     for (const restore of this.#intercepted.values()) restore();
     this.#intercepted.clear();
+    syncBuiltinESMExports();
   }
 
   /** What a client returns, with the clients in it wrapped. Data stays as it is. */
@@ -84,8 +92,12 @@ export class ClientWrapper {
     return isClient(value) ? this.#proxy(value) : value;
   }
 
+  #isTransparent(client: object): boolean {
+    return currentHost()?.isCallsOnly !== true && this.#socketClients.has(client);
+  }
+
   #proxy(client: object): object {
-    if (originals.has(client)) return client;
+    if (originals.has(client) || this.#isTransparent(client)) return client;
     let proxy = this.#proxies.get(client);
     if (proxy === undefined) {
       proxy =
@@ -118,7 +130,12 @@ export class ClientWrapper {
   #method(client: object, method: AnyFunction, name: PropertyKey): AnyFunction {
     if (typeof name === 'symbol') return method.bind(client);
     if (name === 'then') return this.#lazyResult(client, method);
-    return this.#function(method, client, name);
+    const then: unknown = name === 'catch' || name === 'finally' ? Reflect.get(client, 'then') : 0;
+    if (typeof then === 'function') {
+      const start = this.#lazyResult(client, then as AnyFunction);
+      return (handler) => (start() as Promise<unknown>)[name as 'catch'](handler as () => void);
+    }
+    return isClass(method) ? method : this.#function(method, client, name);
   }
 
   #function(run: AnyFunction, client?: object, name: PropertyKey = run.name): AnyFunction {
@@ -143,13 +160,17 @@ export class ClientWrapper {
         then.call(query, resolve, reject);
       });
     const wrapper: AnyFunction = (resolve, reject) => {
-      const task = currentTask();
-      const label = () => callLabel(queryName(query), []);
-      const place = callSite();
+      const task = callingTask();
+      const key = paceKey(then, []);
       const result =
-        task === undefined
+        task === undefined || this.#socketFunctions.has(key)
           ? begin()
-          : task.call({ label, place, begin: () => runAs('client', begin) });
+          : task.call({
+              ...describeCall('', [queryName(query)]),
+              label: queryName(query),
+              place: currentPlace(),
+              begin: () => runIn({ task, client: this.#clientCall(key, query) }, begin),
+            });
       return result
         .then((value) => this.#wrapped(value))
         .then(resolve as (value: unknown) => unknown, reject as (error: unknown) => unknown);
@@ -157,49 +178,126 @@ export class ClientWrapper {
     return wrapper;
   }
 
-  #call({ run, self, args, name }: MadeCall): unknown {
-    const task = currentTask();
-    const label = () => callLabel(name, args);
-    if (task === undefined) {
-      if (!isInClient()) this.#events.outsideCall(label);
-      return this.#result(undefined, run.apply(self, args.map(original)));
+  #call(made: MadeCall): unknown {
+    const { run, self, args, name } = made;
+    const task = callingTask();
+    const key = paceKey(run, args);
+    if (task === undefined || this.#socketFunctions.has(key)) {
+      const given = args.map(
+        (arg) => (removes.test(name) && this.#knownCallback(arg)) || original(arg),
+      );
+      return this.#result(undefined, run.apply(self, given));
     }
     const client = isObject(self) ? self : undefined;
     if (
       client !== undefined &&
       isPool(client) &&
-      /^(?:query |execute )?(?:begin|start transaction)\b/i.test(label())
+      name !== 'transaction' &&
+      beginsTransaction(describeCall(name, args).label)
     ) {
-      this.#events.poolTransaction();
+      task.host.fail(poolTransaction());
     }
-    const begin = () => {
+    const call = this.#clientCall(key, client ?? run);
+    const begin = (given: readonly unknown[]) => {
       if (client !== undefined) noteCall(client, name);
-      const own = args.map((arg) => this.#argument(task, arg));
-      return runAs('client', () => run.apply(self, own));
+      const own = given.map((arg) => this.#argument(task, arg));
+      return runIn({ task, client: call }, () => run.apply(self, own));
     };
-    const pace = paceKey(run, args);
-    if ((paces.get(pace) ?? declaredPace(run)) === 'async') {
-      const disconnect =
-        client !== undefined && isOpened(client) ? () => breakConnection(client) : undefined;
-      return task.call({
-        label,
-        place: callSite(),
-        pace,
-        ...(disconnect && { disconnect }),
-        begin: async () => {
-          const value = await begin();
-          if (name === 'connect' && client !== undefined && !isClient(value)) {
-            closeWithTask(task, client);
-          }
-          return this.#received(task, value);
-        },
-      });
-    }
-    const value = begin();
+    const pace = paces.get(key) ?? declaredPace(run);
+    if (pace === 'async') return this.#step(task, made, () => begin(args));
+    if (pace === 'callback' && !task.host.isCallsOnly) return this.#callbackStep(task, made, begin);
+    const value = this.#probe(task, made, call, begin);
     const isAsync = types.isPromise(value) && !isLazy(value);
-    paces.set(pace, isAsync ? 'async' : 'sync');
-    if (isAsync) this.#events.learned();
+    if (isAsync) this.#learn(key, 'async');
     return this.#result(task, value);
+  }
+
+  #learn(key: string, pace: Pace): void {
+    this.hasLearned ||= paces.get(key) !== pace;
+    paces.set(key, pace);
+  }
+
+  #clientCall(key: string, client: object): ClientCall {
+    const noteRequest = () => {
+      if (currentHost()?.isCallsOnly !== false || this.#socketFunctions.has(key)) return;
+      this.#socketFunctions.add(key);
+      this.#socketClients.add(client);
+      this.hasLearned = true;
+    };
+    return { noteRequest, timerCount: 0 };
+  }
+
+  #step(task: Task, { self, args, name }: MadeCall, begin: () => unknown): Promise<unknown> {
+    const client = isObject(self) ? self : undefined;
+    const { label, access } = describeCall(name, args);
+    return task.call({
+      label,
+      access,
+      place: currentPlace(),
+      disconnect: async () => (client && isOpened(client) ? breakConnection(client) : undefined),
+      begin: async () => {
+        const value = await begin();
+        if (name === 'connect' && client !== undefined && !isClient(value)) {
+          closeWithTask(task, client);
+        }
+        return this.#received(task, value);
+      },
+    });
+  }
+
+  /** A call whose last argument gets an error or its results. */
+  #callbackStep(task: Task, made: MadeCall, begin: (args: readonly unknown[]) => unknown): void {
+    const callback = made.args.at(-1) as AnyFunction;
+    let results: readonly unknown[] | undefined;
+    const start = () =>
+      new Promise((resolve, reject) => {
+        const done = (error?: Error | null, ...values: unknown[]) => {
+          if (results !== undefined) return void callback(error, ...values);
+          results = values;
+          if (error) reject(error);
+          else resolve(original(values[0]));
+        };
+        begin(made.args.with(-1, done));
+      });
+    this.#step(task, made, start)
+      .then(
+        () => callback(null, ...(results ?? [])),
+        (error: unknown) => callback(error),
+      )
+      .catch((error: unknown) => task.host.fail(error));
+  }
+
+  /** Makes a call that isn't known to be a step, and watches how it uses its callback. */
+  #probe(
+    task: Task,
+    made: MadeCall,
+    call: ClientCall,
+    begin: (args: readonly unknown[]) => unknown,
+  ): unknown {
+    const { run, args, name } = made;
+    const callback = args.at(-1);
+    const isWatched =
+      typeof callback === 'function' && !originals.has(callback) && !isClass(callback);
+    if (!isWatched || listens.test(name) || task.host.isCallsOnly) return begin(args);
+    let returned: { readonly value: unknown } | undefined;
+    const inTask = this.#argument(task, callback) as AnyFunction;
+    const watched: AnyFunction = (...results) => {
+      const context = currentContext();
+      const isOwnAnswer = typeof context === 'object' && context.client === call;
+      if (isOwnAnswer && returned !== undefined && !types.isPromise(returned.value)) {
+        const isUsual =
+          results[0] === undefined || results[0] === null || types.isNativeError(results[0]);
+        if (isUsual && returned.value === undefined) this.#learn(paceKey(run, args), 'callback');
+        else if (!this.#socketFunctions.has(paceKey(run, args)))
+          task.host.note(unscheduledCallback(name));
+      }
+      return inTask(...results);
+    };
+    // It must run in the client's context, to tell an answer from an event that another call causes.
+    const bare = () => undefined;
+    originals.set(bare, watched);
+    returned = { value: begin(args.with(-1, bare)) };
+    return returned.value;
   }
 
   #result(task: Task | undefined, value: unknown): unknown {
@@ -216,12 +314,27 @@ export class ClientWrapper {
   /** What a client gets: itself instead of its wrapper, and callbacks that run in the task. */
   #argument(task: Task, arg: unknown): unknown {
     if (typeof arg !== 'function' || originals.has(arg) || isClass(arg)) return original(arg);
-    return (...args: unknown[]) => {
+    const known = this.#callbacks.get(arg) ?? new WeakMap<Task, AnyFunction>();
+    this.#callbacks.set(arg, known);
+    const inTask: AnyFunction = (...args) => {
       const work = () => (arg as AnyFunction)(...args.map((one) => this.#wrapped(one)));
-      const result = runAs(task, work);
+      const result = runIn({ task }, work);
       return types.isPromise(result) ? untilKilled(task, result) : result;
     };
+    if (!known.has(task)) known.set(task, inTask);
+    this.#lastCallbacks.set(arg, known.get(task) ?? inTask);
+    return known.get(task);
   }
+
+  /** What a client has got for a callback, so that the test can remove a listener that a task has added. */
+  #knownCallback(arg: unknown): AnyFunction | undefined {
+    return typeof arg === 'function' ? this.#lastCallbacks.get(arg) : undefined;
+  }
+}
+
+/** Whether the label of a call begins a transaction. */
+export function beginsTransaction(label: string): boolean {
+  return /^(?:query |exec |execute )?(?:begin|(?:start )?transaction)\b/i.test(label);
 }
 
 interface MadeCall {
@@ -271,85 +384,6 @@ function paceKey(run: AnyFunction, args: readonly unknown[]): string {
 
 function declaredPace(run: AnyFunction): Pace {
   return types.isAsyncFunction(run) || run.name === 'fetch' ? 'async' : 'sync';
-}
-
-/** Data with methods, which no client is. Found by tag, because Jest gives tests globals of their own. */
-const dataTags = new Set(
-  [
-    ...[
-      'Date',
-      'RegExp',
-      'Map',
-      'Set',
-      'WeakMap',
-      'WeakSet',
-      'ArrayBuffer',
-      'SharedArrayBuffer',
-      'DataView',
-      'Error',
-    ],
-    ...[
-      'URL',
-      'URLSearchParams',
-      'Headers',
-      'Request',
-      'Response',
-      'Blob',
-      'File',
-      'FormData',
-      'ReadableStream',
-    ],
-    ...['AbortSignal', 'Generator', 'Array Iterator', 'Map Iterator', 'Set Iterator'],
-  ].map((name) => `[object ${name}]`),
-);
-
-/** Whether a value has methods that could be steps. */
-function isClient(value: unknown): value is object {
-  if (typeof value === 'function') return !isClass(value);
-  if (!isObject(value) || Array.isArray(value) || ArrayBuffer.isView(value)) return false;
-  if (types.isNativeError(value) || dataTags.has(Object.prototype.toString.call(value)))
-    return false;
-  return methodNames(value).length > 0 || (isPlain(value) && hasNestedMethods(value));
-}
-
-/** Such as `{ users: { find() { … } } }`. */
-function hasNestedMethods(value: object): boolean {
-  return Object.values(value).some(
-    (part) => isObject(part) && isPlain(part) && methodNames(part).length > 0,
-  );
-}
-
-function isPlain(value: object): boolean {
-  const prototype: unknown = Object.getPrototypeOf(value);
-  return prototype === null || Object.getPrototypeOf(prototype) === null;
-}
-
-function methodNames(value: object): readonly string[] {
-  const names = new Set<string>();
-  for (
-    let part: object | null = value;
-    part !== null;
-    part = Object.getPrototypeOf(part) as object | null
-  ) {
-    // The last prototype belongs to every object.
-    if (part !== value && Object.getPrototypeOf(part) === null) break;
-    for (const [name, property] of Object.entries(Object.getOwnPropertyDescriptors(part))) {
-      if (name !== 'constructor' && typeof property.value === 'function') names.add(name);
-    }
-  }
-  return [...names];
-}
-
-function isClass(value: object): boolean {
-  if (!Object.hasOwn(value, 'prototype')) return false;
-  const { prototype, name } = value as { prototype?: object; name: string };
-  if (/^class\b/.test(Function.prototype.toString.call(value))) return true;
-  const isEmpty = prototype === undefined || Object.getOwnPropertyNames(prototype).length < 2;
-  return !isEmpty || /^[A-Z]/.test(name);
-}
-
-function isObject(value: unknown): value is object {
-  return (typeof value === 'object' && value !== null) || typeof value === 'function';
 }
 
 /** The client of a wrapper, also in a list. */

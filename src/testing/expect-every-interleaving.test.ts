@@ -32,10 +32,10 @@ async function resultOf(
   return result ?? expect.unreachable('no result was reported');
 }
 
-/** The chart in a message, without the lines of code. */
-function chartIn(message: string): readonly string[] {
-  const chart = message.split('\n\n').find((part) => part.includes('●')) ?? '';
-  const lines = chart.split('\n').filter((line) => line !== '');
+/** The diagram in a message, without the lines of code. */
+function diagramIn(message: string): readonly string[] {
+  const diagram = message.split('\n\n').find((part) => part.includes('●')) ?? '';
+  const lines = diagram.split('\n').filter((line) => line !== '');
   return lines.map((line) => line.replace(/ +(after )?\S+\.ts:\d+$/, ''));
 }
 
@@ -74,10 +74,10 @@ describe('expectEveryInterleaving', () => {
   it('finds a lost update, and draws it', async () => {
     const { message, schedule } = await failureOf(incrementTwice());
     expect(message).toContain('count: expected 1 to be 2');
-    expect(chartIn(message)).toEqual([
+    expect(diagramIn(message)).toEqual([
       '     ada              eve',
-      '  1  ● get            │',
-      '  2  │                ● get',
+      '  1  ● get → 0        │',
+      '  2  │                ● get → 0',
       '  3  │                ● set 1',
       '  4  ◄ result of get  │',
       '  5  ● set 1          │',
@@ -104,7 +104,9 @@ describe('expectEveryInterleaving', () => {
     const { text, ...result } = await resultOf(test, { preemptionsMax: 5 });
     // Each begins, calls and gets its result. Two times three steps in order: 6! / (3! 3!).
     expect(result).toEqual({ schedules: 20, isComplete: true, endedBy: 'all schedules' });
-    expect(text).toMatch(/^Tried 20 schedules in \d+\.\d s: all that are possible\.$/);
+    expect(text).toMatch(
+      /^Tried 20 schedules in \d+\.\d s: complete, all with up to 5 preemptions\.$/,
+    );
     const bounded = await resultOf(test, { preemptionsMax: 0, runs: 5 });
     expect(bounded).toMatchObject({ schedules: 7, isComplete: true });
     const cut = await resultOf(test, { schedulesMax: 3 });
@@ -140,7 +142,9 @@ describe('expectEveryInterleaving', () => {
       ]);
       expect(await counter.get()).toBe(2);
     });
-    expect(chartIn(message).join('\n')).toMatch(/● connect[^]*● transaction[^]*● set 1[^]*● set 1/);
+    expect(diagramIn(message).join('\n')).toMatch(
+      /● connect[^]*● transaction[^]*● set 1[^]*● set 1/,
+    );
   });
 
   it('makes steps of an object that the code imports, until the search ends', async () => {
@@ -184,7 +188,7 @@ describe('expectEveryInterleaving', () => {
       },
       { kills: 1 },
     );
-    expect(chartIn(message).slice(1)).toEqual([
+    expect(diagramIn(message).slice(1)).toEqual([
       '  1  ● connect',
       '  2  ● save order',
       '  3  ✗ killed',
@@ -254,7 +258,7 @@ describe('expectEveryInterleaving', () => {
       await run('ada', () => new Promise(() => undefined));
     });
     expect(outside.message).toMatch(
-      /no step: ada at src\/testing\/expect-every-interleaving\.test\.ts:\d+\./,
+      /They wait here: ada at src\/testing\/expect-every-interleaving\.test\.ts:\d+\./,
     );
   });
 });

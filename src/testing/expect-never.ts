@@ -7,7 +7,7 @@ import { unnamed } from '../engine/statechart/chart.ts';
 import { protocolOfMachine } from '../machine/protocol-of-machine.ts';
 import { checkSync, type CheckOptions, type CheckResult } from '../check/check.ts';
 import { machineEventText } from '../machine/finding-context.ts';
-import { shareText } from './shared-page.ts';
+import { shareText } from './share-text.ts';
 
 /** What to assume about a machine, and how many of its states to try. */
 export interface NeverOptions extends Omit<MachineNotes, 'name'>, Pick<CheckOptions, 'statesMax'> {}

@@ -17,7 +17,8 @@ import type { Trace } from '../engine/verdict/trace.ts';
 import { endsSearch } from '../engine/verdict/verdict.ts';
 import { WalkedModel } from '../check/walk/walk.ts';
 import { testCoverage } from './coverage-file.ts';
-import { fileOf, testFolder } from './shared-page.ts';
+import { testFolder } from './share-text.ts';
+import { fileOf } from './shared-page.ts';
 
 /** The maximum number of steps for which a run keeps one order of actions. */
 const timesMax = 30;

@@ -1,4 +1,4 @@
-import { runAs, type Task } from './task.ts';
+import { runIn, type Task } from './task.ts';
 
 type Method = (this: unknown, ...args: unknown[]) => unknown;
 
@@ -45,7 +45,7 @@ async function close(client: object, names: readonly string[]): Promise<void> {
     if (method === undefined) continue;
     try {
       // A pool destroys a connection that is released with `true`.
-      await runAs('client', () => method.call(client, ...(name === 'release' ? [true] : [])));
+      await runIn('scheduler', () => method.call(client, ...(name === 'release' ? [true] : [])));
     } catch {
       // It was closed already, or has no transaction.
     }

@@ -1,0 +1,138 @@
+import { createHook } from 'node:async_hooks';
+import { clearTimeout, setImmediate, setTimeout } from 'node:timers';
+import { changesFiles, isAtWork, resourceKind, type ResourceKind } from './node-internals.ts';
+import { unscheduledFiles, unscheduledTraffic } from './notes.ts';
+import { callers } from './places.ts';
+import { currentContext, type Context } from './task.ts';
+
+/** The real time, in milliseconds since some moment. */
+export const realTime: () => number = performance.now.bind(performance);
+
+/** Something that ends by itself, such as reading a file or opening a connection. */
+export interface RealWork {
+  readonly name: string;
+  /** `idle` work may become busy again. */
+  readonly state: () => 'busy' | 'idle' | 'done';
+}
+
+/** A task that spins on `setImmediate` for this many turns waits for another one. */
+const spinsMax = 200;
+/** An addon may keep a resource for callbacks that never come. */
+const addonMs = 2000;
+
+/** Watches what goes on in this process, to tell when nothing will happen unless the scheduler lets it. */
+export class Activity {
+  readonly #work = new Map<number | object, RealWork>();
+  #eventCount = 0;
+  #immediateCount = 0;
+  #wake: (() => void) | undefined;
+  readonly #starts;
+  // This one slows down every promise, so it is enabled only while there is work.
+  readonly #ends = createHook({
+    after: (id) => {
+      const work = this.#work.get(id);
+      if (work === undefined) return;
+      if (work.name !== 'zlib') this.#work.delete(id);
+      this.note();
+    },
+  });
+
+  /** @param onTimer - Gets each new timer. */
+  constructor(onTimer: (resource: object) => void) {
+    this.#starts = createHook({
+      init: (id, type, _, resource: object) => {
+        if (type === 'PROMISE') return;
+        const kind = resourceKind(type, resource);
+        const context = currentContext();
+        if (kind === 'promise' || context === 'scheduler') return;
+        if (kind === 'timer') onTimer(resource);
+        else if (kind === 'immediate') this.#immediateCount += 1;
+        else this.#noteResource(id, kind, resource, context);
+      },
+    }).enable();
+  }
+
+  close(): void {
+    this.#starts.disable();
+    this.#ends.disable();
+  }
+
+  /** Something has happened that may lead to more. */
+  note(): void {
+    this.#eventCount += 1;
+    this.#wake?.();
+  }
+
+  /** Ends a {@link Activity.wait}. */
+  wake(): void {
+    this.#wake?.();
+  }
+
+  /** Adds work that no hook sees. It replaces earlier work with the same key. */
+  expect(key: object, work: RealWork): void {
+    this.#work.set(key, work);
+  }
+
+  /** Resolves after a turn of the event loop in which nothing happened. */
+  async quietTurn(): Promise<void> {
+    for (let spins = 0; spins < spinsMax; spins += 1) {
+      const events = this.#eventCount;
+      const immediates = this.#immediateCount;
+      await new Promise((resolve) => setImmediate(resolve));
+      if (events !== this.#eventCount) spins = 0;
+      else if (immediates === this.#immediateCount) return;
+    }
+  }
+
+  /** The name of some work that is on its way. */
+  pendingWork(): string | undefined {
+    if (this.#work.size === 0) return undefined;
+    for (const [key, work] of this.#work) {
+      const state = work.state();
+      if (state === 'busy') return work.name;
+      if (state === 'done') this.#work.delete(key);
+    }
+    return undefined;
+  }
+
+  /** Resolves to true when something happens, or to false after this time. */
+  wait(ms: number): Promise<boolean> {
+    return new Promise((resolve) => {
+      const end = (hasHappened: boolean) => {
+        clearTimeout(timer);
+        this.#wake = undefined;
+        resolve(hasHappened);
+      };
+      const timer = setTimeout(end, ms, false);
+      this.#wake = () => end(true);
+    });
+  }
+
+  /** Forgets the streams of a schedule that has ended. */
+  forgetIdleWork(): void {
+    for (const [key, work] of this.#work) if (work.state() !== 'busy') this.#work.delete(key);
+    if (this.#work.size === 0) this.#ends.disable();
+  }
+
+  #noteResource(id: number, kind: ResourceKind, resource: object, context: Context): void {
+    this.#eventCount += 1;
+    const own = typeof context === 'object' && context.task.host.isRunning ? context : undefined;
+    if (own !== undefined && own.client === undefined) {
+      const { host, name } = own.task;
+      if (kind === 'file' && callers().some(({ file, name }) => changesFiles(file, name))) {
+        host.note(unscheduledFiles(name));
+      }
+      if (['child process', 'worker thread', 'HTTP/2', 'UDP'].includes(kind)) {
+        host.note(unscheduledTraffic(name, kind));
+      }
+    }
+    // A process that the test starts, such as a server, may run for as long as the test.
+    const isAwaited = own !== undefined && (kind === 'child process' || kind === 'addon');
+    if (!isAwaited && !['file', 'lookup', 'crypto', 'zlib'].includes(kind)) return;
+    const endsAt = kind === 'addon' ? realTime() + addonMs : Infinity;
+    const rest = kind === 'zlib' ? 'idle' : 'done';
+    const state = () => (isAtWork(kind, resource) && realTime() < endsAt ? 'busy' : rest);
+    this.#work.set(id, { name: kind, state });
+    this.#ends.enable();
+  }
+}

@@ -1,0 +1,84 @@
+// Tells clients from data, for `wrap`.
+import { types } from 'node:util';
+
+/** Data with methods, which no client is. Found by tag, because Jest gives tests globals of their own. */
+const dataTags = new Set(
+  [
+    ...[
+      'Date',
+      'RegExp',
+      'Map',
+      'Set',
+      'WeakMap',
+      'WeakSet',
+      'ArrayBuffer',
+      'SharedArrayBuffer',
+      'DataView',
+      'Error',
+    ],
+    ...[
+      'URL',
+      'URLSearchParams',
+      'Headers',
+      'Request',
+      'Response',
+      'Blob',
+      'File',
+      'FormData',
+      'ReadableStream',
+    ],
+    ...['AbortSignal', 'Generator', 'Array Iterator', 'Map Iterator', 'Set Iterator'],
+  ].map((name) => `[object ${name}]`),
+);
+
+/** Whether a value has methods that could be steps. */
+export function isClient(value: unknown): value is object {
+  if (typeof value === 'function') return !isClass(value);
+  if (!isObject(value) || Array.isArray(value) || ArrayBuffer.isView(value)) return false;
+  if (types.isNativeError(value) || dataTags.has(Object.prototype.toString.call(value)))
+    return false;
+  return methodNames(value).length > 0 || (isPlain(value) && hasNestedMethods(value));
+}
+
+/** Such as `{ users: { find() { … } } }`. */
+function hasNestedMethods(value: object): boolean {
+  return Object.values(value).some(
+    (part) => isObject(part) && isPlain(part) && methodNames(part).length > 0,
+  );
+}
+
+function isPlain(value: object): boolean {
+  const prototype: unknown = Object.getPrototypeOf(value);
+  return prototype === null || Object.getPrototypeOf(prototype) === null;
+}
+
+/** The names of an object's methods, inherited ones included. */
+export function methodNames(value: object): readonly string[] {
+  const names = new Set<string>();
+  for (
+    let part: object | null = value;
+    part !== null;
+    part = Object.getPrototypeOf(part) as object | null
+  ) {
+    // The last prototype belongs to every object.
+    if (part !== value && Object.getPrototypeOf(part) === null) break;
+    for (const [name, property] of Object.entries(Object.getOwnPropertyDescriptors(part))) {
+      if (name !== 'constructor' && typeof property.value === 'function') names.add(name);
+    }
+  }
+  return [...names];
+}
+
+/** Whether a function is meant to be called with `new`. */
+export function isClass(value: object): boolean {
+  if (!Object.hasOwn(value, 'prototype')) return false;
+  const { prototype, name } = value as { prototype?: object; name: string };
+  if (/^class\b/.test(Function.prototype.toString.call(value))) return true;
+  const isEmpty = prototype === undefined || Object.getOwnPropertyNames(prototype).length < 2;
+  return !isEmpty || /^[A-Z]/.test(name);
+}
+
+/** Whether a value can have properties. */
+export function isObject(value: unknown): value is object {
+  return (typeof value === 'object' && value !== null) || typeof value === 'function';
+}

@@ -1,0 +1,262 @@
+// Everything that the scheduler uses of Node and that Node doesn't document. Any version of Node may change it.
+import * as asyncHooks from 'node:async_hooks';
+import { Socket } from 'node:net';
+import { clearTimeout, setTimeout } from 'node:timers';
+
+type Done = (error?: Error | null) => void;
+type Chunk = { readonly chunk: Buffer | string; readonly encoding: BufferEncoding };
+type Method<Args extends unknown[], Result = void> = (this: Socket, ...args: Args) => Result;
+
+interface SocketMethods {
+  _write: Method<[Buffer | string, BufferEncoding, Done]>;
+  _writev: Method<[readonly Chunk[], Done]>;
+  _final: Method<[Done]>;
+  push: Method<[Buffer | null, BufferEncoding?], boolean>;
+  connect: Method<unknown[], Socket>;
+}
+
+const prototype = Socket.prototype as unknown as SocketMethods;
+const { _write, _writev, _final, push, connect } = prototype;
+
+/** Gets the traffic of all sockets, in plain text even with TLS. A handler that returns true has taken it over. */
+export interface SocketHandlers {
+  /** @param port - Undefined for a pipe. */
+  readonly connect: (socket: Socket, port: number | undefined) => void;
+  readonly write: (socket: Socket, bytes: Buffer) => boolean;
+  /** @param finish - Closes the writing side. */
+  readonly end: (socket: Socket, finish: () => void) => boolean;
+  /** @param bytes - Null at the end of the stream. */
+  readonly read: (socket: Socket, bytes: Buffer | null) => boolean;
+}
+
+/** Passes the traffic of all sockets, open ones included, to the handlers. Returns a function that ends this. */
+export function hookSockets(handlers: SocketHandlers): () => void {
+  const hooks: SocketMethods = {
+    _write(chunk, encoding, done) {
+      if (handlers.write(this, bytesOf({ chunk, encoding }))) done();
+      else _write.call(this, chunk, encoding, done);
+    },
+    _writev(chunks, done) {
+      if (handlers.write(this, Buffer.concat(chunks.map(bytesOf)))) done();
+      else _writev.call(this, chunks, done);
+    },
+    _final(done) {
+      const finish = () => _final.call(this, done);
+      if (!handlers.end(this, finish)) finish();
+    },
+    push(bytes, encoding) {
+      return handlers.read(this, bytes) || push.call(this, bytes, encoding);
+    },
+    connect(...args) {
+      // `net.connect` passes its arguments as a list.
+      const [first] = args.flat();
+      const port = typeof first === 'object' ? (first as { port?: unknown } | null)?.port : first;
+      handlers.connect(this, Number(port) || undefined);
+      return connect.apply(this, args);
+    },
+  };
+  Object.assign(prototype, hooks);
+  return () => {
+    Object.assign(prototype, { _write, _writev, _final, connect });
+    Reflect.deleteProperty(prototype, 'push');
+  };
+}
+
+function bytesOf({ chunk, encoding }: Chunk): Buffer {
+  return typeof chunk === 'string' ? Buffer.from(chunk, encoding) : chunk;
+}
+
+/** Both ends of a socket, past the hooks. */
+export interface RawSocket {
+  /** Sends bytes to the server. Wait for one write before the next: TLS aborts the process otherwise. */
+  readonly send: (bytes: Buffer) => Promise<void>;
+  /** Hands bytes to the driver, or the end of the stream. */
+  readonly give: (bytes: Buffer | null) => void;
+  readonly restore: () => void;
+}
+
+/** @param read - Gets the input of a socket with the option `onread`, which bypasses {@link SocketHandlers.read}. */
+export function rawSocket(socket: Socket, read: (bytes: Buffer) => void): RawSocket {
+  type OnRead = (length: number, bytes: Buffer) => unknown;
+  const key = onreadKey(socket) as symbol;
+  const onread = Reflect.get(socket, key) as OnRead | null;
+  const divert: OnRead = (length, bytes) => read(Buffer.from(bytes.subarray(0, length)));
+  if (onread) Reflect.set(socket, key, divert);
+  return {
+    send: (bytes) =>
+      new Promise((resolve) =>
+        _write.call(socket, bytes, 'buffer' as BufferEncoding, () => resolve()),
+      ),
+    give: (bytes) => {
+      if (bytes !== null && onread) onread.call(socket, bytes.length, bytes);
+      else push.call(socket, bytes);
+      if (bytes === null) socket.read(0);
+    },
+    restore: () => void Reflect.set(socket, key, onread),
+  };
+}
+
+function onreadKey(socket: Socket): symbol | undefined {
+  return Object.getOwnPropertySymbols(socket).find((key) => key.description === 'kBufferCb');
+}
+
+/** Which end of a connection a socket is. */
+export function socketSide(socket: Socket): 'client' | 'server' | 'stdio' {
+  const { server, _isStdio, fd } = socket as { server?: unknown; _isStdio?: boolean; fd?: number };
+  if (_isStdio === true || fd === 0) return 'stdio';
+  return server ? 'server' : 'client';
+}
+
+/** Whether a socket waits for TCP's or TLS's handshake. */
+export function isShakingHands(socket: Socket): boolean {
+  return socket.connecting || Reflect.get(socket, 'secureConnecting') === true;
+}
+
+/** What an asynchronous resource means to the scheduler. */
+export type ResourceKind =
+  | 'promise'
+  | 'timer'
+  | 'immediate'
+  | 'file'
+  | 'lookup'
+  | 'crypto'
+  | 'zlib'
+  | 'child process'
+  | 'addon'
+  | 'worker thread'
+  | 'HTTP/2'
+  | 'UDP'
+  | 'other';
+
+const kindsByType: readonly (readonly [RegExp, ResourceKind])[] = [
+  [/^(?:PROMISE|TickObject|Microtask)$/, 'promise'],
+  [/^Timeout$/, 'timer'],
+  [/^Immediate$/, 'immediate'],
+  [/^(?:FSREQ|FILEHANDLECLOSEREQ)/, 'file'],
+  [/^(?:GET\w+REQWRAP|QUERYWRAP)$/, 'lookup'],
+  [/^(?!HTTP)[A-Z0-9]+REQUEST$/, 'crypto'],
+  [/^ZLIB$/, 'zlib'],
+  [/^PROCESSWRAP$/, 'child process'],
+  [/^WORKER$/, 'worker thread'],
+  [/^HTTP2STREAM$/, 'HTTP/2'],
+  [/^UDPSENDWRAP$/, 'UDP'],
+];
+const knownKinds = new Map<string, ResourceKind>();
+const providers = Reflect.get(asyncHooks, 'asyncWrapProviders') as object | undefined;
+
+/** Classifies a resource by the type that an async hook gets. */
+export function resourceKind(type: string, resource: object): ResourceKind {
+  let kind = knownKinds.get(type);
+  if (kind === undefined) {
+    const isNodes = type in (providers ?? {}) || resource instanceof asyncHooks.AsyncResource;
+    kind = kindsByType.find(([types]) => types.test(type))?.[1] ?? (isNodes ? 'other' : 'addon');
+    knownKinds.set(type, kind);
+  }
+  return kind;
+}
+
+/** Whether a resource whose callback hasn't run is at work. A synchronous job has no callback, and a stream may be idle. */
+export function isAtWork(kind: ResourceKind, resource: object): boolean {
+  const { ondone, buffer } = resource as { ondone?: unknown; buffer?: unknown };
+  if (kind === 'crypto') return ondone !== undefined;
+  return kind !== 'zlib' || Boolean(buffer);
+}
+
+/** Whether a function of this file may be between `setTimeout` and its caller. Other timers are Node's own. */
+export function isTimerModule(file: string): boolean {
+  return /^node:(?:internal\/)?(?:timers|async_hooks|abort_controller)/.test(file);
+}
+
+/** Whether a function of Node changes files. */
+export function changesFiles(file: string, name: string): boolean {
+  const changes = /^(?:write|append|rename|unlink|rm|mkdir|link|symlink|copy|f?truncate)/;
+  return /^node:(?:internal\/)?fs/.test(file) && changes.test(name);
+}
+
+interface Timeout extends Omit<NodeJS.Timeout, '_onTimeout'> {
+  _idleTimeout: number;
+  _idleStart: number | null;
+  _repeat: number | null;
+  _onTimeout: ((...args: unknown[]) => void) | null;
+  _timerArgs: readonly unknown[] | undefined;
+}
+
+/** The longest delay that Node accepts: 24 days. */
+const parkedMs = 2 ** 31 - 1;
+
+/** A timer of Node that fires only on command. It remains the same object, so `clearTimeout` and `unref` work. */
+export class NodeTimer {
+  readonly delayMs: number;
+  readonly repeats: boolean;
+  readonly #timeout: Timeout;
+
+  /** The timer that an async hook has got. Undefined if it isn't new, but refreshed. */
+  static of(resource: object): NodeTimer | undefined {
+    const timeout = resource as Timeout;
+    return timeout._idleStart === null ? new NodeTimer(timeout) : undefined;
+  }
+
+  private constructor(timeout: Timeout) {
+    this.#timeout = timeout;
+    this.delayMs = timeout._idleTimeout;
+    this.repeats = timeout._repeat !== null;
+  }
+
+  /** False once it is cleared, or has fired by the real clock. */
+  get isSet(): boolean {
+    return this.#timeout._onTimeout !== null && Reflect.get(this.#timeout, '_destroyed') !== true;
+  }
+
+  get hasRef(): boolean {
+    return this.#timeout.hasRef();
+  }
+
+  /** Takes it off the real clock. */
+  park(onRefresh: () => void): void {
+    const timeout = this.#timeout;
+    timeout._idleTimeout = parkedMs;
+    if (timeout._idleStart !== null) timeout.refresh();
+    timeout.refresh = () => {
+      onRefresh();
+      return timeout as NodeJS.Timeout;
+    };
+  }
+
+  /** Starts it again on the real clock. */
+  unpark(): void {
+    Reflect.deleteProperty(this.#timeout, 'refresh');
+    if (!this.isSet) return;
+    this.#timeout._idleTimeout = this.delayMs;
+    this.#timeout.refresh();
+  }
+
+  fire(): void {
+    this.#timeout._onTimeout?.(...(this.#timeout._timerArgs ?? []));
+  }
+
+  /** Leaves it like a timer that has fired: only `refresh` starts it again. */
+  stop(): void {
+    const timeout = this.#timeout;
+    const { _onTimeout } = timeout;
+    Reflect.deleteProperty(timeout, 'refresh');
+    if (!this.isSet) return;
+    timeout.close();
+    Object.assign(timeout, { _onTimeout, _idleTimeout: this.delayMs });
+  }
+}
+
+/** The internals that this version of Node lacks, by name. */
+export function missingInternals(): readonly string[] {
+  const timeout = setTimeout(() => undefined, 1);
+  const timerFields = ['_idleTimeout', '_idleStart', '_repeat', '_onTimeout', '_destroyed'];
+  const present = {
+    'Socket.prototype._write': typeof _write === 'function',
+    'Socket.prototype._writev': typeof _writev === 'function',
+    'Socket.prototype._final': typeof _final === 'function',
+    "a socket's kBufferCb": onreadKey(new Socket()) !== undefined,
+    'async_hooks.asyncWrapProviders': providers !== undefined,
+    ...Object.fromEntries(timerFields.map((name) => [`Timeout.${name}`, name in timeout])),
+  };
+  clearTimeout(timeout);
+  return Object.entries(present).flatMap(([name, isPresent]) => (isPresent ? [] : name));
+}

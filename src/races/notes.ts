@@ -1,0 +1,170 @@
+// What a search says about a test: the notes of its result, and the errors for a test that can't work.
+import type { Note } from './task.ts';
+
+/** The test is written in a way that can't work. */
+export class SetupError extends Error {}
+
+/** Said of every search in which PGlite runs a transaction. */
+export const oneConnection: Note = {
+  topic: 'PGlite',
+  kind: 'remark',
+  text: 'PGlite has one connection: transactions ran one after another, so races between them that PostgreSQL has were not tried.',
+};
+
+/** Said if the requests of two tasks have waited on one connection. */
+export function sharedConnection(protocol: string): Note {
+  return {
+    topic: `shared ${protocol}`,
+    kind: 'remark',
+    text: `The tasks share a ${protocol} connection, which keeps the order of their requests, as in one process. To test several processes, give each task its own client.`,
+  };
+}
+
+/** Said if a driver throws when its connection breaks. */
+export function uncaughtReset(protocol: string): Note {
+  return {
+    topic: 'uncaught',
+    kind: 'remark',
+    text: `When a ${protocol} connection broke, its client had no listener for 'error'. The search ignored that exception, which would end a real process.`,
+  };
+}
+
+/** Said if a socket speaks a protocol that the scheduler doesn't know. */
+export function unknownProtocol(
+  task: string | undefined,
+  port: number | undefined,
+  protocol = 'an unknown protocol',
+): Note {
+  const where = port === undefined ? 'a pipe' : `port ${port}`;
+  const ignore =
+    port === undefined ? '' : `, or pass { ignorePorts: [${port}] } if its order doesn't matter`;
+  return {
+    topic: where,
+    why: `the traffic to ${where} was not scheduled`,
+    kind: task === undefined || port === undefined ? 'gap' : 'traffic',
+    text: `${task ?? 'Code outside of the tasks'} talks to ${where} in ${protocol}, so those requests are not steps. Pass their client through wrap(client)${ignore}.`,
+  };
+}
+
+/** Said if a task works through something whose inside the scheduler can't see. */
+export function unscheduledTraffic(task: string, kind: string): Note {
+  const isRefused = kind === 'HTTP/2' || kind === 'worker thread';
+  const what = kind === 'HTTP/2' || kind === 'UDP' ? `uses ${kind}` : `starts a ${kind}`;
+  return {
+    topic: kind,
+    why: `${task} ${what}`,
+    kind: isRefused ? 'traffic' : 'gap',
+    text: `${task} ${what}, which can't be scheduled. Make it a step with wrap(client) or call(label, operation).`,
+  };
+}
+
+/** Said if a task changes files. */
+export function unscheduledFiles(task: string): Note {
+  return {
+    topic: 'files',
+    why: 'file operations were not scheduled',
+    kind: 'gap',
+    text: `${task} changes files, and file operations are not steps. To schedule them, use intercept(fs) or intercept(fs.promises).`,
+  };
+}
+
+/** Said if a wrapped function calls back later, but not once with an error or a result. */
+export function unscheduledCallback(name: string): Note {
+  return {
+    topic: 'callback',
+    why: `"${name}" was not scheduled`,
+    kind: 'gap',
+    text: `"${name}" of a wrapped client reports to a callback, and is not a step. Wrap a version that returns a promise.`,
+  };
+}
+
+/** Said if a task keeps going on by itself while the process seems idle. */
+export function unseenWork(task: string): Note {
+  return {
+    topic: 'unseen',
+    why: `${task} waits for something that is not a step`,
+    kind: 'gap',
+    text: `${task} waits for something that is not a step, such as a worker thread or a timer that was set outside of the tasks. Start it inside a task, or pass its client through wrap(client).`,
+  };
+}
+
+/** Said if the work that tasks leave behind doesn't end. */
+export function endlessLeftover(task: string): Note {
+  return {
+    topic: 'leftover',
+    why: `the work that ${task} leaves behind doesn't end`,
+    kind: 'gap',
+    text: `${task} leaves work behind that doesn't end, so only its beginning was scheduled. Stop its loops before the task returns.`,
+  };
+}
+
+/** Said if the server couldn't be asked about its locks. */
+export function assumedBlocked(protocol: string, label: string): Note {
+  const privilege = protocol === 'MySQL' ? ' Grant the PROCESS privilege to its user.' : '';
+  return {
+    topic: 'blocked',
+    why: 'a wait for a lock was assumed',
+    kind: 'gap',
+    text: `The server couldn't be asked whether "${label}" waits for a lock, so that was assumed after half a second.${privilege}`,
+  };
+}
+
+/** Said if a statement stores the server's time after the tasks' clock has jumped. */
+export function storesServerTime(label: string): Note {
+  return {
+    topic: 'clock',
+    why: "the server's clock stayed behind",
+    kind: 'gap',
+    text: `"${label}" stores the time of the server, whose clock didn't follow the sleeps and pauses of the tasks. Pass the time as a parameter: new Date().`,
+  };
+}
+
+/** Said if the same choices led to different steps. */
+export const notRepeatable: Note = {
+  topic: 'repeatable',
+  why: "the test doesn't repeat its steps",
+  kind: 'gap',
+  text: "The same choices didn't always lead to the same steps, so some orders may be missing. Reset the data and caches for each schedule, and seed random delays.",
+};
+
+/** The tasks never came to a step. */
+export function noSteps(): Error {
+  return new SetupError(
+    'The tasks made no step, so every schedule was the same.\n  Fix: let them use a real server, or pass an in-memory client through wrap(client), or call intercept(client) if they import it.',
+  );
+}
+
+/** Tasks go on after the end of the test. */
+export function notAwaited(names: readonly string[]): Error {
+  return new SetupError(
+    `The test has ended, but these tasks still run: ${names.join(', ')}.\n  Fix: await what run(…) returns.`,
+  );
+}
+
+/** A statement depends on the server's clock after the tasks' clock has jumped. */
+export function serverClock(label: string, passedMs: number): Error {
+  return new SetupError(
+    `${passedMs / 1000} s have passed for the tasks, but the clock of a real server doesn't follow, and this request reads it: ${label}\n  Fix: pass the time or a lifetime as a parameter, such as new Date(), or use PGlite, whose clock follows.`,
+  );
+}
+
+/** A transaction was begun on a pool. */
+export function poolTransaction(): Error {
+  return new SetupError(
+    'A transaction is begun through a pool, but each query of a pool may use another connection: the transaction and its locks protect nothing.\n  Fix: take one connection for all of its queries: const client = await pool.connect().',
+  );
+}
+
+/** A task that is alive has got the error of a killed one. */
+export function killedTheWrongTask(task: string): Error {
+  return new SetupError(
+    `${task} got the error that was meant for a killed task: they share a queue in memory, such as that of a full pool, and a kill stands for the death of a whole process.\n  Fix: give the pool a connection for each task, and create queues inside the tasks.`,
+  );
+}
+
+/** This version of Node can't be hooked. */
+export function unsupportedNode(missing: readonly string[]): Error {
+  return new SetupError(
+    `expectEveryInterleaving needs internals that Node ${process.versions.node} lacks: ${missing.join(', ')}.\n  Fix: run the test with Node 20, 22, 24 or 26.`,
+  );
+}

@@ -1,0 +1,107 @@
+import { createHook, executionAsyncResource } from 'node:async_hooks';
+import { dirname, join, relative } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { ownTask } from './task.ts';
+
+/** Where code ran. A driver often writes from a callback, so the user's line may be in the stack that led to it. */
+export interface Place {
+  readonly stack: Error;
+  readonly cause: Place | undefined;
+}
+
+let isRecording = false;
+const causes = new WeakMap<object, Place>();
+const hook = createHook({
+  init(_id, _type, _trigger, resource: object) {
+    const task = ownTask();
+    const place = task && currentPlace();
+    if (task === undefined || place === undefined) return;
+    causes.set(resource, place);
+    task.place = place;
+  },
+});
+
+/** Records places while `work` runs. This makes every promise slow, so only the repetition of a failure does it. */
+export async function withPlaces<Value>(work: () => Promise<Value>): Promise<Value> {
+  const { stackTraceLimit } = Error;
+  // There may be an ORM between the code and its database.
+  Error.stackTraceLimit = 50;
+  isRecording = true;
+  hook.enable();
+  try {
+    return await work();
+  } finally {
+    hook.disable();
+    isRecording = false;
+    Error.stackTraceLimit = stackTraceLimit;
+  }
+}
+
+/** The place of the running code, if places are recorded. */
+export function currentPlace(): Place | undefined {
+  if (!isRecording) return undefined;
+  return { stack: new Error(), cause: causes.get(executionAsyncResource()) ?? ownTask()?.place };
+}
+
+/** The nearest line of the user's own code, as `src/buy.ts:12`. Empty if none is known. */
+export function placeText(place: Place | undefined): string {
+  for (let next = place; next !== undefined; next = next.cause) {
+    for (const frame of (next.stack.stack ?? '').split('\n')) {
+      const { path, line } = positionIn(frame) ?? {};
+      if (path === undefined || isOwn(path) || isLibrary(path)) continue;
+      return `${relative(process.cwd(), path)}:${line}`;
+    }
+  }
+  return '';
+}
+
+/** A function on the stack. */
+export interface Caller {
+  readonly file: string;
+  readonly name: string;
+}
+
+/** The innermost functions on the stack, without Faultline's. It skips source maps, so it is quick. */
+export function callers(): readonly Caller[] {
+  const prepareStackTrace: unknown = Reflect.get(Error, 'prepareStackTrace');
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = 24;
+  Error.prepareStackTrace = (_, sites) => sites;
+  const sites = new Error().stack as unknown as readonly NodeJS.CallSite[];
+  Object.assign(Error, { prepareStackTrace, stackTraceLimit });
+  return sites
+    .map((site) => ({ file: pathOf(site.getFileName() ?? ''), name: site.getFunctionName() ?? '' }))
+    .filter(({ file }) => file !== '' && !isOwn(file));
+}
+
+/** Whether a file belongs to a package, or to the client that Prisma generates. */
+export function isLibrary(path: string): boolean {
+  return /[\\/]node_modules[\\/]|[\\/]runtime[\\/](?:client|library)\.m?js$/.test(path);
+}
+
+/** Leaves the lines that a reader of a failed test knows: those of the test and of the tested code. */
+export function hideOwnFrames(error: unknown): void {
+  if (!(error instanceof Error) || error.stack === undefined) return;
+  const frames = error.stack.split('\n');
+  error.stack = frames.filter((frame) => !isOwn(positionIn(frame)?.path ?? '')).join('\n');
+}
+
+function positionIn(frame: string): { readonly path: string; readonly line: string } | undefined {
+  const position = /(?:^at |\()(?:async )?((?:file:|\/|[A-Za-z]:[\\/]).*?):(\d+):\d+\)?$/;
+  const [, file, line] = position.exec(frame.trim()) ?? [];
+  if (file === undefined || line === undefined) return undefined;
+  return { path: pathOf(file), line };
+}
+
+function pathOf(file: string): string {
+  return file.startsWith('file:') ? fileURLToPath(file) : file;
+}
+
+const [ownFrame = ''] = new Error().stack?.split('\n').slice(1) ?? [];
+/** Where this module is, as source or in a package. */
+const ownFolder = dirname(positionIn(ownFrame)?.path ?? '');
+const ownFolders = [ownFolder, join(ownFolder, 'protocols'), join(dirname(ownFolder), 'testing')];
+
+function isOwn(path: string): boolean {
+  return ownFolders.includes(dirname(path)) && !path.includes('.test.');
+}

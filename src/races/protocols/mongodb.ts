@@ -1,0 +1,200 @@
+// Sources: MongoDB's manual, "MongoDB Wire Protocol", and bsonspec.org.
+import { killedMessage } from '../task.ts';
+import { brief, type Link, type Session } from './wire-protocol.ts';
+import type { WireProtocol, WireRequest } from './wire-protocol.ts';
+
+const opcodes = { query: 2004, compressed: 2012, message: 2013 };
+const moreToCome = 2;
+
+/** MongoDB's protocol. */
+export const mongodbProtocol: WireProtocol = {
+  name: 'MongoDB',
+  matches: (bytes) =>
+    bytes.length >= 21 &&
+    bytes.readInt32LE(8) === 0 &&
+    Object.values(opcodes).includes(bytes.readInt32LE(12)),
+  // The driver's monitor asks a question that the server answers again and again.
+  isUpkeep: (bytes) =>
+    mongodbProtocol.matches(bytes) &&
+    bytes.length < 1000 &&
+    bytes.includes('topologyVersion\0') &&
+    bytes.includes('maxAwaitTimeMS\0'),
+  open: (link) => new MongodbSession(link),
+};
+
+type Document = Readonly<Record<string, unknown>>;
+
+const upkeep = /^(?:hello|ismaster|ping|sasl\w+|authenticate|buildinfo|endsessions|killcursors)$/i;
+/** The fields of a command that say what it does. */
+const shownFields = ['filter', 'query', 'update', 'updates', 'deletes', 'documents', 'pipeline'];
+
+class MongodbSession implements Session {
+  isLendable = false;
+  readonly #link: Link;
+  /** What each request does to the set of open transactions once it is answered. */
+  readonly #effects = new WeakMap<WireRequest, () => void>();
+
+  constructor(link: Link) {
+    this.#link = link;
+  }
+
+  get id(): number | undefined {
+    return this.#link.localPort();
+  }
+
+  nextRequest(bytes: Buffer): WireRequest | undefined {
+    const length = this.messageLength(bytes);
+    if (length === 0) return undefined;
+    const opcode = bytes.readInt32LE(12);
+    if (opcode === opcodes.query) {
+      return { length, label: 'login', kind: 'upkeep', isLast: () => true };
+    }
+    const command = bodyOf(bytes.subarray(0, length));
+    const [[name, collection] = ['compressed command', '']] = Object.entries(command);
+    const target = typeof collection === 'string' ? collection : '';
+    const details = shownFields.flatMap((field) =>
+      field !== name && field in command ? JSON.stringify(command[field]) : [],
+    );
+    const isUnanswered = opcode === opcodes.message && (bytes.readUInt32LE(16) & moreToCome) !== 0;
+    const request: WireRequest = {
+      length,
+      label: brief([name, target, ...details].join(' ').trim(), 200),
+      kind: upkeep.test(name) ? 'upkeep' : 'step',
+      isLast: isUnanswered ? undefined : () => true,
+      access: { target, isRead: /^(?:find|aggregate|count|distinct|getMore)$/.test(name) },
+      isRollback: name === 'abortTransaction',
+      waitsFor: name === 'getMore' ? 'data' : 'lock',
+      ...(details.some((text) => text.includes('$$NOW')) && { clock: 'compares' }),
+    };
+    const session = JSON.stringify(command.lsid);
+    if (command.startTransaction === true) {
+      this.#effects.set(request, () => this.#link.shared().add(session));
+    } else if (name.endsWith('Transaction')) {
+      this.#effects.set(request, () => this.#link.shared().delete(session));
+    }
+    return request;
+  }
+
+  messageLength(bytes: Buffer): number {
+    const length = bytes.length < 4 ? Infinity : bytes.readInt32LE();
+    return length <= bytes.length ? length : 0;
+  }
+
+  resultText([message]: readonly Buffer[]): string {
+    if (message === undefined) return '';
+    const { errmsg, writeErrors, cursor, value, n } = bodyOf(message);
+    const error = errmsg ?? (writeErrors as readonly Document[] | undefined)?.[0]?.errmsg;
+    if (typeof error === 'string') return `error: ${error}`;
+    const { firstBatch, nextBatch } = (cursor ?? {}) as Document;
+    const found = firstBatch ?? nextBatch ?? value;
+    if (found !== undefined) return brief(JSON.stringify(found), 60);
+    return typeof n === 'number' ? `${n} ${n === 1 ? 'document' : 'documents'}` : '';
+  }
+
+  noteReply(request: WireRequest): void {
+    this.isLendable ||= request.kind === 'step';
+    this.#effects.get(request)?.();
+  }
+
+  async areBlocked(ports: readonly number[]): Promise<boolean | undefined> {
+    // A write keeps its count of conflicts while it tries again after the transaction has ended.
+    if (this.#link.shared().size === 0) return false;
+    const question = encoded({ currentOp: 1, $ownOps: 1, $db: 'admin' }, 0);
+    const [reply] = await this.#link.ask(question, () => true);
+    const operations = reply && (bodyOf(reply).inprog as readonly Document[] | undefined);
+    if (operations === undefined) return undefined;
+    return ports.every((port) =>
+      operations.some(
+        ({ client, writeConflicts, waitingForLock }) =>
+          String(client).endsWith(`:${port}`) &&
+          (waitingForLock === true || Number(writeConflicts) > 0),
+      ),
+    );
+  }
+
+  refusal(request: Buffer): Buffer {
+    // Code 8 is "unknown error", which no driver retries.
+    return encoded({ ok: 0, errmsg: killedMessage, code: 8 }, request.readInt32LE(4));
+  }
+}
+
+/** The command or reply in a message, with its sequences of documents as fields. Empty if it is compressed. */
+function bodyOf(message: Buffer): Document {
+  const body: Record<string, unknown> = {};
+  if (message.readInt32LE(12) !== opcodes.message) return body;
+  // A checksum of four bytes may follow the last section.
+  for (let at = 20; at + 5 < message.length; at += 1 + message.readInt32LE(at + 1)) {
+    if (message[at] === 0) {
+      Object.assign(body, documentAt(message, at + 1));
+      continue;
+    }
+    const nameEnd = message.indexOf(0, at + 5);
+    body[message.toString('utf8', at + 5, nameEnd)] = [documentAt(message, nameEnd + 1)];
+  }
+  return body;
+}
+
+/** Reads BSON as far as a label needs it: it stops at a type that is rare. */
+function documentAt(bytes: Buffer, start: number): Document {
+  const document: Record<string, unknown> = {};
+  for (let at = start + 4; bytes[at] !== 0;) {
+    const nameEnd = bytes.indexOf(0, at + 1);
+    const field = fieldAt(bytes, bytes[at] ?? 0, nameEnd + 1);
+    if (field === undefined) break;
+    document[bytes.toString('utf8', at + 1, nameEnd)] = field[0];
+    at = nameEnd + 1 + field[1];
+  }
+  return document;
+}
+
+/** A value and its size. */
+function fieldAt(bytes: Buffer, type: number, at: number): readonly [unknown, number] | undefined {
+  const size = () => bytes.readInt32LE(at);
+  switch (type) {
+    case 0x01:
+      return [bytes.readDoubleLE(at), 8];
+    case 0x02:
+      return [bytes.toString('utf8', at + 4, at + 3 + size()), 4 + size()];
+    case 0x03:
+      return [documentAt(bytes, at), size()];
+    case 0x04:
+      return [Object.values(documentAt(bytes, at)), size()];
+    case 0x05:
+      return [bytes.toString('hex', at + 5, at + 5 + Math.min(16, size())), 5 + size()];
+    case 0x07:
+      return [`…${bytes.toString('hex', at + 9, at + 12)}`, 12];
+    case 0x08:
+      return [bytes[at] === 1, 1];
+    case 0x09:
+      return [new Date(Number(bytes.readBigInt64LE(at))), 8];
+    case 0x0a:
+      return [null, 0];
+    case 0x10:
+      return [size(), 4];
+    case 0x11:
+    case 0x12:
+      return [Number(bytes.readBigInt64LE(at)), 8];
+    case 0x13:
+      return ['(decimal)', 16];
+    default:
+      return undefined;
+  }
+}
+
+/** A message with one document of integers and strings. */
+function encoded(document: Readonly<Record<string, number | string>>, replyTo: number): Buffer {
+  const fields = Object.entries(document).flatMap(([name, value]) =>
+    typeof value === 'number'
+      ? [Buffer.from(`\u0010${name}\0`), int32(value)]
+      : [Buffer.from(`\u0002${name}\0`), int32(value.length + 1), Buffer.from(`${value}\0`)],
+  );
+  const body = Buffer.concat([...fields, Buffer.alloc(1)]);
+  const header = [body.length + 25, 0, replyTo, opcodes.message, 0].map(int32);
+  return Buffer.concat([...header, Buffer.alloc(1), int32(body.length + 4), body]);
+}
+
+function int32(value: number): Buffer {
+  const bytes = Buffer.alloc(4);
+  bytes.writeInt32LE(value);
+  return bytes;
+}

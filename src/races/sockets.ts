@@ -1,0 +1,350 @@
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
+import type { IncomingMessage } from 'node:http';
+import type { Socket } from 'node:net';
+import { realTime, type Activity } from './activity.ts';
+import { Connection, type PendingRequest, type Server } from './connection.ts';
+import { hookSockets, isShakingHands, socketSide } from './node-internals.ts';
+import { assumedBlocked, poolTransaction, unknownProtocol } from './notes.ts';
+import { callers, currentPlace } from './places.ts';
+import { httpProtocol } from './protocols/http.ts';
+import { mongodbProtocol } from './protocols/mongodb.ts';
+import { mysqlProtocol } from './protocols/mysql.ts';
+import { postgresProtocol } from './protocols/postgres.ts';
+import { redisProtocol } from './protocols/redis.ts';
+import type { WireProtocol } from './protocols/wire-protocol.ts';
+import { currentContext, currentHost, enterContext, ownTask, runIn } from './task.ts';
+
+const protocols = [httpProtocol, redisProtocol, mongodbProtocol, postgresProtocol, mysqlProtocol];
+
+/** How long a new connection may be silent, or an old one take to close, before it counts as idle. */
+const silenceMs = 200;
+/** If the server can't be asked, a request that may wait counts as blocked after this time. */
+const assumedBlockedMs = { lock: 500, data: 50 };
+/** The channel on which Node's HTTP servers announce a request. */
+const requestChannel = 'http.server.request.start';
+
+/** A request that a server in this process is handling. */
+interface Served {
+  readonly request: IncomingMessage;
+  /** The same request, as its client has written it. */
+  readonly sent: PendingRequest | undefined;
+  /** What {@link Connection.inputLength} will be when all that the server has written has arrived. */
+  inputLength: number;
+}
+
+/** The client sockets of this process, during a search. */
+export class Sockets {
+  /** Whether to look for a transaction that is begun through a pool, which costs a stack trace. */
+  checksPools = false;
+  readonly #activity: Activity;
+  readonly #ignoredPorts: readonly number[];
+  readonly #connections = new Map<Socket, Connection>();
+  readonly #servers = new Map<string, Server>();
+  readonly #serverNames = new WeakMap<Socket, string>();
+  readonly #served = new Map<Connection, Served>();
+  /** The version of the server at which a connection was last known to be blocked. */
+  readonly #blockedAt = new WeakMap<Connection, number>();
+  /** Sockets that are no longer looked at, with the name of what they speak. Null if they are harmless. */
+  readonly #unscheduled = new WeakMap<Socket, string | null>();
+  /** A socket tells its port only once it has connected. */
+  readonly #ports = new WeakMap<Socket, number | undefined>();
+  readonly #silent = new Set<Socket>();
+  readonly #unhook: () => void;
+
+  constructor(activity: Activity, ignoredPorts: readonly number[]) {
+    this.#activity = activity;
+    this.#ignoredPorts = ignoredPorts;
+    this.#unhook = hookSockets({
+      connect: (socket, port) => this.#onConnect(socket, port),
+      write: (socket, bytes) => this.#onWrite(socket, bytes),
+      end: (socket, finish) => this.#onEnd(socket, finish),
+      read: (socket, bytes) => this.#onRead(socket, bytes),
+    });
+    subscribe(requestChannel, this.#onServed);
+  }
+
+  close(): void {
+    this.#unhook();
+    unsubscribe(requestChannel, this.#onServed);
+    for (const connection of this.all) connection.release();
+    this.#connections.clear();
+  }
+
+  get all(): readonly Connection[] {
+    return [...this.#connections.values()];
+  }
+
+  /** The connections whose request or question is on its way, unless a server of this process has stopped at a step. */
+  get away(): readonly Connection[] {
+    return this.all.filter((connection) => {
+      return connection.socket.destroyed || (connection.isBusy && !this.#isServed(connection));
+    });
+  }
+
+  /** Whether a server of this process has a connection's request, and is waiting for the scheduler. */
+  #isServed(connection: Connection): boolean {
+    const { request, sent, inputLength = 0 } = this.#served.get(connection) ?? {};
+    if (request?.socket.destroyed !== false || sent !== connection.queue[0]) return false;
+    const hasArrived = request.complete || request.readableLength >= request.readableHighWaterMark;
+    return hasArrived && inputLength <= connection.inputLength;
+  }
+
+  /**
+   * Whether the servers hold the requests of all these connections until a task goes on.
+   *
+   * @param waitedMs - Decides only if a server can't be asked.
+   */
+  async areBlocked(away: readonly Connection[], waitedMs: number): Promise<boolean> {
+    const mayWait = ({ queue: [first], socket }: Connection) =>
+      first?.state === 'sent' && first.wire.waitsFor !== undefined && !socket.destroyed;
+    if (!away.every(mayWait)) return false;
+    for (const server of new Set(away.map(({ server }) => server))) {
+      const waiters = away.filter((connection) => connection.server === server);
+      const { version } = server;
+      if (waiters.every((waiter) => this.#blockedAt.get(waiter) === version)) continue;
+      const isBlocked = (await this.#askServer(waiters)) ?? this.#assumeBlocked(waiters, waitedMs);
+      // A reply in the meantime may have released a lock.
+      if (!isBlocked || server.version !== version) return false;
+      for (const waiter of waiters) this.#blockedAt.set(waiter, version);
+    }
+    for (const { queue } of away) if (queue[0]?.step) queue[0].step.wasBlocked = true;
+    return away.every(({ isBusy }) => isBusy);
+  }
+
+  async #askServer(waiters: readonly Connection[]): Promise<boolean | undefined> {
+    const ids = waiters.flatMap(({ session }) => session.id ?? []);
+    const via = this.all.find(({ server, isIdle }) => isIdle && server === waiters[0]?.server);
+    if (via === undefined || ids.length < waiters.length) return undefined;
+    if (waiters.some(({ queue, protocol }) => isTailing(protocol, queue[0]?.wire.waitsFor))) return;
+    return via.borrow(async () => via.session.areBlocked?.(ids));
+  }
+
+  #assumeBlocked(waiters: readonly Connection[], waitedMs: number): boolean {
+    const locked = waiters.find(({ queue }) => queue[0]?.wire.waitsFor === 'lock');
+    // Without another connection there is no other task whose lock it could wait for.
+    const isAlone = !this.all.some((other) => other.server === locked?.server && !other.isBusy);
+    if (locked === undefined) return waitedMs >= assumedBlockedMs.data;
+    if (isAlone || waitedMs < assumedBlockedMs.lock) return false;
+    currentHost()?.note(assumedBlocked(locked.protocol.name, locked.queue[0]?.wire.label ?? ''));
+    return true;
+  }
+
+  /** Starts a round trip on each listening connection that a step may have notified. False if there is none. */
+  collectNotifications(): boolean {
+    const listeners = this.all.filter(({ session, isBusy, server, queue }) => {
+      const isFree = !isBusy && session.isInTransaction !== true && !queue[0]?.isLate;
+      return session.isListening === true && isFree && server.mayHaveNotified;
+    });
+    for (const server of this.#servers.values()) server.mayHaveNotified = false;
+    for (const listener of listeners) void listener.borrow(async () => listener.session.ping?.());
+    return listeners.length > 0;
+  }
+
+  /** Lets the data of the servers age: at once, or before the next step that could see it. */
+  passTime(ms: number, when: 'now' | 'before the next step'): void {
+    for (const server of this.#servers.values()) {
+      server.lagMs += ms;
+      const via = this.all.find((one) => one.server === server && one.isIdle);
+      if (when === 'now' && via?.session.passTime) void via.borrow(() => via.catchUp());
+    }
+  }
+
+  /** Starts to do to the connections of killed tasks what the death of a process would do. False if that is done. */
+  resetKilled(): boolean {
+    // The server finishes a statement that is on its way before it notices.
+    const abandoned = this.all.filter(({ user, isBusy }) => user?.state === 'killed' && !isBusy);
+    for (const connection of abandoned) {
+      connection.user = undefined;
+      connection.withdrawReply();
+      void connection.borrow(async () => {
+        await connection.session.reset?.();
+        connection.server.version += 1;
+      });
+    }
+    return abandoned.length > 0;
+  }
+
+  /** Lets everything go that waits for its turn, when the tasks are over. */
+  letGo(): void {
+    for (const server of this.#servers.values()) server.lagMs = 0;
+    for (const connection of this.all) connection.pump();
+  }
+
+  #onConnect(socket: Socket, port: number | undefined): void {
+    this.#ports.set(socket, port);
+    this.#silent.add(socket);
+    let silentSince: number | undefined;
+    const state = () => {
+      if (!isShakingHands(socket)) silentSince ??= realTime();
+      const isIdle = realTime() - (silentSince ?? Infinity) > silenceMs;
+      if (isIdle || socket.destroyed || this.#isIgnored(socket)) this.#silent.delete(socket);
+      return this.#silent.has(socket) ? 'busy' : 'done';
+    };
+    this.#activity.expect(socket, { name: 'a new connection', state });
+  }
+
+  #onWrite(socket: Socket, bytes: Buffer): boolean {
+    const side = socketSide(socket);
+    if (side === 'stdio' || bytes.length === 0 || this.#isIgnored(socket)) return false;
+    this.#activity.note();
+    if (side === 'server') {
+      for (const served of this.#served.values()) {
+        if (served.request.socket === socket) served.inputLength += bytes.length;
+      }
+      return false;
+    }
+    const connection = this.#connectionOf(socket, bytes);
+    if (connection === undefined) return false;
+    const context = currentContext();
+    const task = ownTask();
+    if (task !== undefined) task.host.usesSockets = true;
+    if (typeof context === 'object') context.client?.noteRequest?.();
+    if (this.checksPools && task !== undefined && beginsThroughPool(bytes)) {
+      task.host.fail(poolTransaction());
+    }
+    connection.write(bytes, { task, place: currentPlace() });
+    return true;
+  }
+
+  /** The connection that takes these bytes. Undefined if they go to the server unseen. */
+  #connectionOf(socket: Socket, bytes: Buffer): Connection | undefined {
+    const known = this.#connections.get(socket);
+    const isNew = known === undefined && !this.#unscheduled.has(socket);
+    const candidates = isNew ? protocols : known === undefined ? [] : [known.protocol];
+    const upkept = candidates.find(({ isUpkeep }) => isUpkeep?.(bytes));
+    if (upkept !== undefined && (isNew || upkept === mongodbProtocol)) {
+      // A monitor's replies never end. After a request for TLS, another socket takes over.
+      if (known !== undefined) this.#forget(known);
+      if (upkept === mongodbProtocol) this.#silent.delete(socket);
+      this.#unscheduled.set(socket, null);
+      return undefined;
+    }
+    if (known !== undefined) return known;
+    for (const other of this.#silent) {
+      const isSame = other.localPort === socket.localPort && other.localPort !== undefined;
+      if (other === socket || isSame) this.#silent.delete(other);
+    }
+    const protocol = candidates.find(({ matches }) => matches(bytes));
+    if (protocol !== undefined) return this.#open(socket, protocol);
+    const speaks = this.#unscheduled.get(socket);
+    const host = currentHost();
+    if (speaks !== null && host?.isRunning === true && !host.isCallsOnly) {
+      const context = currentContext();
+      // A wrapped call is a step, whatever it speaks.
+      if (typeof context === 'object' && context.client !== undefined) return undefined;
+      host.note(unknownProtocol(ownTask()?.name, this.#portOf(socket), speaks));
+    }
+    return undefined;
+  }
+
+  #open(socket: Socket, protocol: WireProtocol): Connection {
+    const connection = new Connection(socket, protocol, {
+      activity: this.#activity,
+      serverOf: () => this.#serverOf(socket, protocol),
+      forget: (_, why) => {
+        if (why === 'upgraded') this.#unscheduled.set(socket, 'WebSocket or a tunnel');
+        const peer = this.#served.get(connection)?.request.socket;
+        if (why === 'closed' && peer !== undefined) this.#awaitClose(peer);
+        this.#forget(connection);
+      },
+    });
+    this.#connections.set(socket, connection);
+    return connection;
+  }
+
+  #forget(connection: Connection): void {
+    // The server releases the locks of a connection that closes.
+    connection.server.version += 1;
+    this.#connections.delete(connection.socket);
+    this.#served.delete(connection);
+    connection.release();
+    this.#activity.note();
+  }
+
+  #serverOf(socket: Socket, { name }: WireProtocol): Server {
+    const address = socket.remoteAddress?.replace(/^(?:::1|::ffff:127\.0\.0\.1)$/, '127.0.0.1');
+    const key = this.#serverNames.get(socket) ?? `${name} ${address} ${socket.remotePort}`;
+    if (!socket.connecting) this.#serverNames.set(socket, key);
+    let server = this.#servers.get(key);
+    if (server === undefined) {
+      server = { shared: new Set(), lagMs: 0, version: 0, mayHaveNotified: false };
+      this.#servers.set(key, server);
+    }
+    return server;
+  }
+
+  #onEnd(socket: Socket, finish: () => void): boolean {
+    const connection = this.#connections.get(socket);
+    connection?.end(() => {
+      this.#awaitClose(socket);
+      finish();
+    });
+    return connection !== undefined;
+  }
+
+  #awaitClose(socket: Socket): void {
+    const endsAt = realTime() + silenceMs;
+    let isClosed = socket.closed;
+    socket.once('close', () => {
+      isClosed = true;
+      this.#activity.note();
+    });
+    const state = () => (isClosed || realTime() > endsAt ? 'done' : 'busy');
+    this.#activity.expect(socket, { name: 'a connection that closes', state });
+  }
+
+  #onRead(socket: Socket, bytes: Buffer | null): boolean {
+    let connection = this.#connections.get(socket);
+    if (connection === undefined && bytes !== null && socketSide(socket) === 'client') {
+      // A connection that has subscribed before the search may never write again.
+      const protocol = protocols.find(({ matchesNotification }) => matchesNotification?.(bytes));
+      if (protocol !== undefined && !this.#isIgnored(socket) && !this.#unscheduled.has(socket)) {
+        connection = this.#open(socket, protocol);
+        connection.session.isListening = true;
+      }
+    }
+    this.#activity.note();
+    connection?.read(bytes);
+    return connection !== undefined;
+  }
+
+  /** A server of this process has got a request: its handler goes on as the task that has sent it. */
+  readonly #onServed = (message: unknown): void => {
+    const { request } = message as { request: IncomingMessage };
+    const connection = this.all.find(({ protocol, isBusy, socket }) => {
+      return protocol === httpProtocol && isBusy && socket.localPort === request.socket.remotePort;
+    });
+    if (connection === undefined) return;
+    const { queue, inputLength } = connection;
+    this.#served.set(connection, { request, sent: queue[0], inputLength });
+    const task = connection.user;
+    const emit = request.emit.bind(request) as (...args: unknown[]) => boolean;
+    request.emit = (...args: unknown[]) => runIn(task && { task }, () => emit(...args));
+    enterContext(task && { task });
+    this.#activity.note();
+  };
+
+  #portOf(socket: Socket): number | undefined {
+    return socket.remotePort ?? this.#ports.get(socket);
+  }
+
+  #isIgnored(socket: Socket): boolean {
+    return this.#ignoredPorts.some((port) => port === this.#portOf(socket));
+  }
+}
+
+/** MongoDB doesn't say that a cursor waits for changes. */
+function isTailing(protocol: WireProtocol, waitsFor: 'lock' | 'data' | undefined): boolean {
+  return protocol === mongodbProtocol && waitsFor === 'data';
+}
+
+/** Whether the `query` of a pool of `pg` or `mysql2` has written a BEGIN. */
+function beginsThroughPool(bytes: Buffer): boolean {
+  if (!/^.{5}(?:begin|start transaction);?\0?$/is.test(bytes.toString('latin1', 0, 30)))
+    return false;
+  const files = callers().map(({ file }) => file.replaceAll('\\', '/'));
+  const afterDriver = files.find(
+    (file) => !/^node:|\/pg\/lib\/|\/mysql2\/.*(?<!\/pool)\.js$/.test(file),
+  );
+  return /\/pg-pool\/|\/mysql2\/.*\/pool\.js$/.test(afterDriver ?? '');
+}
