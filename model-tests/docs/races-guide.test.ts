@@ -1,83 +1,80 @@
-import { PGlite } from '@electric-sql/pglite';
-import RedisMock from 'ioredis-mock';
-import { afterAll, describe, expect, it, vi } from 'vitest';
+import { Pool } from 'pg';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { postgres, startPostgres } from '../races/postgres-server.ts';
 import { codeBlocksIn } from './code-blocks.ts';
 import { readPage } from './page-files.ts';
 import { testsIn } from './run-block.ts';
 
 const guide = readPage('docs/guide/races.md');
 const skill = readPage('docs/skills/find-races/SKILL.md');
-const readme = readPage('README.md');
-const blocks = codeBlocksIn(guide);
-const textOf = (name: string) => blocks.find((block) => block.name === name)?.text ?? '';
+const blockOf = (page: string, name: string) =>
+  codeBlocksIn(page).find((block) => block.name === name)?.text ?? '';
 
-// Starting a database takes longer than all tests.
-const database = new PGlite();
-afterAll(() => database.close());
-
-/** Runs the only test of a module, with an empty database. */
-async function run(module: string): Promise<void> {
-  await database.exec('drop schema public cascade; create schema public');
-  const given = {
-    RedisMock,
-    PGlite: function sharedDatabase() {
-      return database;
-    },
-  };
-  const [[, test] = expect.unreachable('there is no test')] = await testsIn(module, given);
+/** Runs the only test of a module. What it imports from its own folder is given. */
+async function run(module: string, given: Record<string, unknown> = {}): Promise<void> {
+  const code = module.replace(/^import .* from '\.\/.*$/gm, '').replace(/^export /gm, '');
+  const [[, test] = expect.unreachable('there is no test')] = await testsIn(code, given);
   await test();
 }
 
-/** The test of the tickets, with the code that it imports. */
-function ticketTest(code: string): string {
-  const test = textOf('tickets.test.ts').replace("import { buy } from './tickets.ts';\n", '');
-  return `${test}\n${code.replace(/^import .*$/gm, '').replace('export ', '')}`;
+/** A diagram without the places of code, which runs from elsewhere here. */
+function diagramIn(text: string): string {
+  const [diagram] = /^ {5}ada +eve\n(?: [ \d]{2} {2}.*\n)+/m.exec(text) ?? [];
+  return (diagram ?? expect.unreachable(text)).replace(/ +[\w./-]+\.ts:\d+.*$/gm, '');
 }
 
-/** A chart without the places of code, which runs from elsewhere here. */
-const withoutPlaces = (text: string) => text.replace(/ +[\w./-]+\.ts:\d+.*$/gm, '');
+describe.runIf(postgres)('With a real PostgreSQL', () => {
+  let pool: Pool;
+  let stop = () => Promise.resolve();
+  beforeAll(async () => {
+    const server = await startPostgres(postgres ?? '');
+    pool = new Pool(server.address);
+    stop = () => pool.end().then(server.stop);
+    await pool.query('create table orders (buyer text); create table account (balance int)');
+  });
+  afterAll(() => stop());
+
+  const failureOf = (module: string) =>
+    run(module, { pool }).then(
+      () => expect.unreachable('no race was found'),
+      ({ message }: Error) => message,
+    );
+  const code = blockOf(guide, 'tickets.ts');
+  const test = blockOf(guide, 'tickets.test.ts');
+  const withBody = (sql: string) =>
+    `${test}\nconst buy = (buyer: string) => pool.query(${JSON.stringify(sql)}, [buyer]);`;
+
+  it('the guide finds the race that it shows', async () => {
+    const message = await failureOf(`${test}\n${code}`);
+    expect(diagramIn(message)).toBe(diagramIn(guide));
+    expect(guide).toContain(message.split('\n')[0]);
+    expect(guide).toContain(/^To repeat it.*$/m.exec(message)?.[0]);
+  });
+
+  it('the guide rejects one repair, and accepts the other', async () => {
+    const checked = 'insert into orders select $1 where not exists (select from orders)';
+    expect(await failureOf(withBody(checked))).toContain('not yet committed');
+    await pool.query('delete from orders; create unique index one on orders ((true))');
+    const report = vi.spyOn(console, 'info').mockReturnValue();
+    await run(withBody('insert into orders values ($1) on conflict do nothing'), { pool });
+    const withoutTime = (text: string) => text.replace(/ in [\d.]+ s/g, '');
+    expect(withoutTime(guide)).toContain(withoutTime(report.mock.calls.flat().join()));
+    report.mockRestore();
+    await pool.query('drop index one');
+  });
+
+  it('the instructions for coding assistants find the race that they show', async () => {
+    expect(diagramIn(await failureOf(blockOf(skill, 'race.test.ts')))).toBe(diagramIn(skill));
+  });
+});
 
 describe('The guide to races', () => {
-  const code = textOf('tickets.ts');
-
-  it('finds the race that it shows, which the README shows too', async () => {
-    const [chart = ''] = /^ {5}ada +eve\n(?: +\d+ {2}.*\n)+/m.exec(guide) ?? [];
-    expect(readme).toContain(chart);
-    const failed = run(ticketTest(code));
-    await expect(failed).rejects.toThrow('to have a length of 1 but got 2');
-    const message = await failed.catch((error: Error) => withoutPlaces(error.message));
-    expect(message).toContain(withoutPlaces(chart));
-  });
-
-  it('accepts the repaired code', async () => {
-    const write = "  await db.query('update tickets set sold = true');\n";
-    const repaired = code
-      .replace(/ {2}const \{ rows \}[^]*?return false;\n/, '')
-      .replace(
-        write,
-        "  const { affectedRows } = await db.query('update tickets set sold = true where not sold');\n  if (affectedRows === 0) return false;\n",
-      );
-    expect(repaired).toContain('where not sold');
-    const report = vi.spyOn(console, 'info').mockReturnValue();
-    await run(ticketTest(repaired));
-    expect(report.mock.calls.flat().join()).toMatch(/^Tried \d+ schedules .* all with up to 2/);
-    report.mockRestore();
-  });
-
-  it.each(['lock.test.ts', 'payment.test.ts', 'registry.test.ts'])('runs %s', (name) =>
-    run(textOf(name)),
-  );
+  it.each(['payment.test.ts', 'registry.test.ts'])('runs %s', (name) => run(blockOf(guide, name)));
 });
 
 describe('The instructions for coding assistants', () => {
   it('fit on a screen or two', () => {
     expect(skill.split('\n').length).toBeLessThanOrEqual(120);
     expect(skill).toMatch(/^---\nname: find-races\ndescription: .+\n---\n/);
-  });
-
-  it('have a template that finds the race that they show', async () => {
-    const [template] = codeBlocksIn(skill).filter(({ name }) => name === 'race.test.ts');
-    const failed = run(template?.text ?? '');
-    await expect(failed).rejects.toThrow('● update account set balance = $1');
   });
 });
