@@ -138,6 +138,8 @@ export default {
     },
   ].map((rule) => ({ severity: 'error', ...rule })),
   options: {
+    // These test the built package, with dependencies of their own.
+    exclude: { path: '^model-tests/clients/.*\\.js$' },
     doNotFollow: { path: 'node_modules' },
     tsPreCompilationDeps: true,
     tsConfig: { fileName: 'tsconfig.json' },

@@ -1,0 +1,186 @@
+// It needs no package and no server, and runs on each supported version of Node.
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { pbkdf2, subtle } from 'node:crypto';
+import { lookup } from 'node:dns/promises';
+import { once } from 'node:events';
+import fs from 'node:fs';
+import http from 'node:http';
+import http2 from 'node:http2';
+import net from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { promisify } from 'node:util';
+import { Worker } from 'node:worker_threads';
+import { gzip } from 'node:zlib';
+import { expectLostUpdate, expectNoRace, expectRace, resultOf, twice } from './expectations.js';
+
+async function listening(t, server) {
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => {
+    server.closeAllConnections?.();
+    server.close();
+  });
+  return server.address().port;
+}
+
+const clients = {
+  fetch: async (url, body) => (await fetch(url, { method: 'POST', body })).text(),
+  'node:http': async (url, body) => {
+    const [response] = await once(http.request(url, { method: 'POST' }).end(body), 'response');
+    return (await response.toArray()).join('');
+  },
+};
+
+for (const [name, post] of Object.entries(clients)) {
+  test(`${name} with a server in this process`, async (t) => {
+    let count = 0;
+    const server = http.createServer(async (request, response) => {
+      const body = (await request.toArray()).join('');
+      if (request.url === '/set') count = Number(body);
+      if (request.url === '/add') await sleep(3_600_000).then(() => (count += 1));
+      response.end(String(count));
+    });
+    const url = `http://127.0.0.1:${await listening(t, server)}`;
+    const message = await expectLostUpdate({
+      reset: () => (count = 0),
+      read: () => count,
+      racy: async () => post(`${url}/set`, String(Number(await post(`${url}/get`)) + 1)),
+      safe: () => post(`${url}/add`),
+    });
+    assert.match(message, /● POST \/get → 200 0/);
+  });
+}
+
+test('a socket that reads through onread', async (t) => {
+  let count = 0;
+  const port = await listening(
+    t,
+    http.createServer((_, response) => response.end(String((count += 1)))),
+  );
+  const ask = () =>
+    new Promise((resolve) => {
+      const callback = (length, bytes) => {
+        resolve(bytes.toString('latin1', length - 1, length));
+        socket.destroy();
+      };
+      const socket = net.connect({
+        port,
+        host: '127.0.0.1',
+        onread: { buffer: Buffer.alloc(999), callback },
+      });
+      socket.write('GET / HTTP/1.1\r\nHost: test\r\n\r\n');
+    });
+  await expectRace(async ({ run }) => {
+    count = 0;
+    assert.deepEqual(await twice(run, ask), ['1', '2'], 'eve was first');
+  }, /eve was first/);
+});
+
+const realWork = {
+  'a file': () =>
+    fs.promises.readFile(process.execPath.replace(/[^/]*$/, 'missing')).catch(() => 0),
+  'a hash': () => promisify(pbkdf2)('word', 'salt', 20_000, 32, 'sha256'),
+  'Web Crypto': () => subtle.digest('SHA-256', Buffer.alloc(4_000_000)),
+  zlib: () => promisify(gzip)(Buffer.alloc(1_000_000)),
+  DNS: () => lookup('localhost'),
+};
+
+for (const [name, work] of Object.entries(realWork)) {
+  test(`no timeout fires while a task waits for ${name}`, () =>
+    expectNoRace(
+      async ({ run, call }) => {
+        await twice(run, async () => {
+          const signal = AbortSignal.timeout(60_000);
+          await work();
+          await call('save', () => signal.throwIfAborted());
+        });
+      },
+      { preemptionsMax: 0, runs: 2 },
+    ));
+}
+
+test('timers follow the clock of the tasks', () =>
+  expectNoRace(async ({ run, call }) => {
+    await run('ada', async () => {
+      const begunAt = Date.now();
+      let ticks = 0;
+      const interval = setInterval(() => (ticks += 1), 1_000_000);
+      const cleared = setTimeout(assert.fail, 2000);
+      clearTimeout(cleared);
+      const refreshed = setTimeout(assert.fail, 3_000_000);
+      await sleep(2_500_000);
+      refreshed.refresh();
+      await once(AbortSignal.timeout(1_100_000), 'abort');
+      [interval, refreshed].forEach(clearTimeout);
+      await call('look', () => assert.equal(ticks, 3));
+      assert.equal(Math.round((Date.now() - begunAt) / 1000), 3600);
+    });
+  }));
+
+test('an unknown protocol is an error, a warning beside wrap, or ignored', async (t) => {
+  const port = await listening(
+    t,
+    net.createServer((socket) => socket.resume()),
+  );
+  const log = () => once(net.connect(port, '127.0.0.1').end('a line\n'), 'close');
+  await assert.rejects(
+    resultOf(({ run }) => run('ada', log)),
+    /ada talks to port \d+ in an unknown/,
+  );
+  const test = ({ run, wrap }) => run('ada', () => log().then(wrap({ save: async () => 0 }).save));
+  const { text, isComplete } = await resultOf(test);
+  assert.match(text, /not complete, because the traffic to port \d+ was not scheduled\.$/);
+  assert.equal(isComplete, false);
+  const quiet = ({ run, call }) =>
+    run('ada', () =>
+      call('save', () => 0).then(() => void net.connect(port, '127.0.0.1').end('a line\n')),
+    );
+  await expectNoRace(quiet, { ignorePorts: [port] });
+});
+
+test('HTTP/2 and worker threads are refused', async (t) => {
+  const server = http2.createServer((_, response) => response.end());
+  const session = http2.connect(`http://127.0.0.1:${await listening(t, server)}`);
+  t.after(() => session.destroy());
+  await once(session, 'connect');
+  const ask = () => once(session.request().resume(), 'end');
+  await assert.rejects(
+    resultOf(({ run }) => run('ada', ask)),
+    /ada uses HTTP\/2/,
+  );
+  const work = () => void new Worker('', { eval: true });
+  await assert.rejects(
+    resultOf(({ run }) => run('ada', work)),
+    /ada starts a worker thread/,
+  );
+});
+
+test('files and child processes are named, and the calls of an intercepted fs are steps', async (t) => {
+  const folder = fs.mkdtempSync(join(tmpdir(), 'faultline-hooks-'));
+  t.after(() => fs.rmSync(folder, { recursive: true }));
+  const file = join(folder, 'lock');
+  const after =
+    (work) =>
+    ({ run, call }) =>
+      run('ada', () => work().then(() => call('save', () => 0)));
+  assert.match(
+    (await resultOf(after(() => fs.promises.writeFile(file, '')))).text,
+    /ada changes files/,
+  );
+  assert.match(
+    (await resultOf(after(() => promisify(execFile)('true')))).text,
+    /ada starts a child process/,
+  );
+  const lock = () =>
+    new Promise((resolve) => {
+      fs.stat(file, (missing) => (missing ? fs.writeFile(file, '', () => resolve(1)) : resolve(0)));
+    });
+  await expectRace(async ({ run, intercept }) => {
+    fs.rmSync(file, { force: true });
+    intercept(fs);
+    assert.notDeepEqual(await twice(run, lock), [1, 1], 'two holders');
+  }, /two holders[^]*● stat/);
+});

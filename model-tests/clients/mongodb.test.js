@@ -1,0 +1,48 @@
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { MongoClient } from 'mongodb';
+import { expectLostUpdate, expectNoRace, MONGO_URL, twice } from './expectations.js';
+
+const client = await new MongoClient(MONGO_URL).connect();
+after(() => client.close());
+
+// Transactions need a replica set.
+const admin = client.db('admin');
+if ((await admin.command({ hello: 1 })).setName === undefined) {
+  await admin.command({ replSetInitiate: {} });
+}
+while (!(await admin.command({ hello: 1 })).isWritablePrimary) await sleep(100);
+
+const counters = client.db().collection('counters');
+const counter = {
+  reset: () => counters.replaceOne({ _id: 1 }, { n: 0 }, { upsert: true }),
+  read: async () => (await counters.findOne()).n,
+};
+
+async function readAndWrite(session) {
+  const { n } = await counters.findOne({ _id: 1 }, { session });
+  await counters.updateOne({ _id: 1 }, { $set: { n: n + 1 } }, { session });
+}
+
+const incrementAtOnce = () => counters.updateOne({ _id: 1 }, { $inc: { n: 1 } });
+const inTransaction = (db) => db.withSession((session) => session.withTransaction(readAndWrite));
+
+test('mongodb', async () => {
+  const racy = () => readAndWrite();
+  const message = await expectLostUpdate({ ...counter, racy, safe: incrementAtOnce });
+  assert.match(message, /● find counters {"_id":1}/);
+});
+
+test('a write waits for a transaction, which a kill aborts', () =>
+  expectNoRace(
+    async ({ run, wrap }) => {
+      await counter.reset();
+      const ends = await twice(run, async (name) => {
+        await (name === 'ada' ? inTransaction(wrap(client)) : incrementAtOnce());
+        return true;
+      });
+      assert.ok((await counter.read()) >= ends.filter(Boolean).length);
+    },
+    { kills: 1, preemptionsMax: 1, runs: 0 },
+  ));
