@@ -5,6 +5,7 @@ export function established({
   model,
   coverage,
   growth,
+  largest,
   bytes,
   localSteps,
   ...result

@@ -5,6 +5,8 @@ import { runInSlices, type SliceOptions } from '../engine/verdict/slices.ts';
 import type { CheckProgress, SearchOptions, SearchResult } from '../engine/verdict/verdict.ts';
 import { specCoverage, type SpecCoverage } from '../coverage/coverage.ts';
 import { growthUntil, type Growth } from '../coverage/growth.ts';
+import type { StateProfile } from '../coverage/profile.ts';
+import { largestParts, type ValueCount } from '../coverage/value-counts.ts';
 import { withVacuity } from '../coverage/vacuity.ts';
 import { failedStart, machineStatesMax, withFindings } from '../machine/findings.ts';
 import { isFailedStart } from '../machine/thrown-errors.ts';
@@ -64,7 +66,12 @@ export async function check(
 ): Promise<CheckResult> {
   if (options.symbolic === true) return checkWithDiagrams(protocol, options);
   const run = runFor(protocol, options);
-  return run instanceof CheckRun ? runToEnd(run, options) : run;
+  if (!(run instanceof CheckRun)) return run;
+  const result = await runToEnd(run, options);
+  if (options.profile !== true) return result;
+  const { stateProfile } = await import('../coverage/profile.ts');
+  // A copy would compute the coverage.
+  return Object.assign(result, { profile: stateProfile(run.system, result.isExplored) });
 }
 
 /**
@@ -94,7 +101,7 @@ export async function checkWithDiagrams(
  * @internal
  */
 export async function runToEnd(run: CheckRun, options: AsyncCheckOptions): Promise<CheckResult> {
-  const { isShortOfMemory, isOutOfTime, onProgress, onGrowth } = options;
+  const { isShortOfMemory, isOutOfTime, onProgress, onGrowth, onLargest } = options;
   const isOver = () => {
     const isFull = isShortOfMemory?.() === true;
     if (!isFull && isOutOfTime?.() !== true) return false;
@@ -108,6 +115,7 @@ export async function runToEnd(run: CheckRun, options: AsyncCheckOptions): Promi
   let lookAt = growthAfter;
   const note = (progress: CheckProgress) => {
     onProgress?.(progress);
+    if (progress.frontier > 0) onLargest?.(() => largestParts(run.system.stateSlots));
     if (onGrowth !== undefined && progress.distinct >= lookAt) {
       lookAt = 1.5 * progress.distinct;
       onGrowth(() => growthUntil('interrupted', run.system.stateSlots));
@@ -192,8 +200,11 @@ export class CheckRun extends SearchRun {
     let known: SpecCoverage | undefined;
     // The closure holds the whole search in memory, so it is released after its only call.
     let compute: (() => SpecCoverage) | undefined = () => this.#coverage(found);
+    const isCutShort = !found.isExplored && found.ending !== 'stopped';
+    const hasLargest = isCutShort && model.protocol.machine === undefined;
     const result = {
       ...found,
+      ...(hasLargest && { largest: largestParts(system.stateSlots) }),
       growth: growthUntil(search.ending ?? found.ending, system.stateSlots),
       get coverage() {
         known ??= (compute as () => SpecCoverage)();
@@ -241,6 +252,10 @@ export interface CheckResult extends SearchResult {
    * check.
    */
   readonly growth: readonly Growth[];
+  /** The two parts of the state with the most values, if a limit or an interrupt ended the search of a protocol. */
+  readonly largest?: readonly ValueCount[];
+  /** Where the states come from, if the option `profile` asks for it. */
+  readonly profile?: StateProfile;
   /**
    * Which parts of the spec were exercised. It is computed on first access. Until then, the result keeps all
    * states in memory.
@@ -273,6 +288,10 @@ export interface AsyncCheckOptions extends CheckOptions, SliceOptions<CheckProgr
    * models where many similar processes talk to a hub, and is as exact. Liveness properties then stay undecided.
    */
   readonly symbolic?: boolean | undefined;
+  /** Adds {@link CheckResult.profile} to the result of a search that isn't symbolic. False by default. */
+  readonly profile?: boolean | undefined;
+  /** Called regularly during the search, with a function that finds the two parts of the state with the most values. */
+  readonly onLargest?: ((findLargest: () => readonly ValueCount[]) => void) | undefined;
   /** Called after 10 000 states and whenever their number has grown by half, with a function that finds out what keeps growing. */
   readonly onGrowth?: ((findGrowth: () => readonly Growth[]) => void) | undefined;
   /** Called regularly. If it returns true, the check stops as it does at `bytesMax`. */
@@ -301,6 +320,8 @@ export const checkOptionKeys: Keys<AsyncCheckOptions> = {
   workers: true,
   onProgress: true,
   onGrowth: true,
+  onLargest: true,
+  profile: true,
   signal: true,
   isShortOfMemory: true,
   isOutOfTime: true,

@@ -357,6 +357,10 @@ export const commands: readonly CommandDeclaration[] = [
             says: 'merge states that differ only by a permutation of symmetric processes; skips liveness properties',
           },
           {
+            flags: '--profile',
+            says: 'say where the states come from: the values of each key and type of message, and messages without any effect',
+          },
+          {
             flags: '--compare-all',
             says: 'compare all merged states, however long it takes; the result says if some were left out',
           },

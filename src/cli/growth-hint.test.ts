@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { growthHint } from './growth-hint.ts';
+import { growthHint, largestHint } from './growth-hint.ts';
 
 /** What is told if the sizes are these, one after another, a second apart. */
 function toldAfter(...looks: readonly Readonly<Record<string, number>>[]) {
@@ -29,4 +29,21 @@ it('says nothing about what has stopped growing', () => {
 it('names a counter that grew a while before the messages', () => {
   const sizes = (receipt: number, messages: number) => ({ receipt, messages, peers: 7 });
   expect(toldAfter(sizes(7, 7), sizes(8, 7), sizes(8, 8))).toEqual([['receipt', 'messages']]);
+});
+
+it('names the parts with the most values once, and counts them only then', () => {
+  const told: unknown[] = [];
+  let [isLong, countings] = [false, 0];
+  const hint = largestHint(
+    (largest) => told.push(largest),
+    () => isLong,
+  );
+  const findLargest = () => [
+    { kind: 'key', name: 'log', of: 'node', values: (countings += 1) } as const,
+  ];
+  hint(findLargest);
+  isLong = true;
+  hint(findLargest);
+  hint(findLargest);
+  expect([told, countings]).toEqual([[[{ kind: 'key', name: 'log', of: 'node', values: 1 }]], 1]);
 });

@@ -1,4 +1,5 @@
 import type { Growth } from '../coverage/growth.ts';
+import type { ValueCount } from '../coverage/value-counts.ts';
 
 /** Watches what grows during a check. */
 export interface GrowthHint {
@@ -38,6 +39,19 @@ export function growthHint(
       // A counter may be the cause, although it last grew a while before the messages that contain it.
       tell(grownSince(first));
     },
+  };
+}
+
+/** Tells once which parts of the state have the most values, when the check has taken long. */
+export function largestHint(
+  tell: (largest: readonly ValueCount[]) => void,
+  hasTakenLong: () => boolean,
+): (findLargest: () => readonly ValueCount[]) => void {
+  let isTold = false;
+  return (findLargest) => {
+    if (isTold || !hasTakenLong()) return;
+    isTold = true;
+    tell(findLargest());
   };
 }
 

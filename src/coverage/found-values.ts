@@ -42,3 +42,13 @@ export function partsIn(
   }
   return found;
 }
+
+/** The code that reads a key of an object: `context.term`. */
+export function fieldCode(object: string, key: string): string {
+  return /^[a-z_$][\w$]*$/i.test(key) ? `${object}.${key}` : `${object}[${quotedCode(key)}]`;
+}
+
+/** A text as code. */
+export function quotedCode(text: string): string {
+  return /^[\w .:-]*$/.test(text) ? `'${text}'` : JSON.stringify(text);
+}

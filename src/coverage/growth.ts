@@ -3,7 +3,7 @@ import { itemsIn } from '../protocol/machine.ts';
 import type { Model } from '../protocol/model.ts';
 import type { StateSlots } from '../engine/system/state-slots.ts';
 import { messageSlots } from '../engine/system/view.ts';
-import { contextsIn, partsIn, type FoundContext } from './found-values.ts';
+import { contextsIn, fieldCode, partsIn, type FoundContext } from './found-values.ts';
 
 /** A value in the states that kept growing during a search. */
 export interface Growth {
@@ -157,9 +157,7 @@ function* sizesOf(
 
 /** The strictest limit for a key that all these contexts satisfy, as code. */
 function boundCode(context: string, key: string, contexts: readonly FoundContext[]): string {
-  const field = /^[a-z_$][\w$]*$/i.test(key)
-    ? `${context}.${key}`
-    : `${context}[${JSON.stringify(key)}]`;
+  const field = fieldCode(context, key);
   const values = contexts.map((one) => one[key]).filter((one) => one !== undefined && one !== null);
   const or = (empty: string) => (values.length < contexts.length ? `${field} ?? ${empty}` : field);
   const grouped = (empty: string) => (or(empty) === field ? field : `(${or(empty)})`);

@@ -70,6 +70,8 @@ export {
 export type { Checkpoint, CheckSnapshot } from '../engine/verdict/checkpoint.ts';
 export { searchWorkers } from '../engine/threads/parallel-rounds.ts';
 export type { Workers } from '../engine/explore/workers.ts';
+export type { IdleMessages, IdleType, StateProfile } from '../coverage/profile.ts';
+export type { ValueCount } from '../coverage/value-counts.ts';
 export type { CoverageItem, CoverageKind, SpecCoverage } from '../coverage/coverage.ts';
 export type { MachineFinding, MachineFindingKind, MachineFindings } from '../machine/finding.ts';
 export type {

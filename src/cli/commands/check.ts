@@ -5,6 +5,7 @@ import { checkJson, levelsJson } from '../../report/formats/check-json.ts';
 import { checkSummary } from '../../report/text/check-summary.ts';
 import { checkText, levelsText } from '../../report/text/check-text.ts';
 import { growingLines } from '../../report/text/growth-text.ts';
+import { mostValuesLines, profileSections } from '../../report/text/profile-text.ts';
 import type { Theme } from '../../report/svg.ts';
 import { jsonText } from '../../report/text-layout.ts';
 import {
@@ -37,10 +38,11 @@ import {
   type ExitCode,
   type CommandRun,
 } from '../options/options.ts';
-import { growthHint } from '../growth-hint.ts';
+import { growthHint, largestHint } from '../growth-hint.ts';
 import { progressLine, progressText, withProgress } from '../progress.ts';
 import { withMissingAnswers } from '../../check/missing-answers.ts';
 import { didYouMean } from '../../protocol/nearest.ts';
+import { processorLimit } from '../load/processor-limit.ts';
 import type { FoundSpec } from '../load/specs.ts';
 import { textOptions, writeOut } from '../terminal.ts';
 import {
@@ -67,6 +69,7 @@ export const checkCommand: CommandRun = async (typed) => {
   requireMachine(found, limits);
   const output = outputOf(given);
   const choices = await modelChoices(open);
+  const profile = asksForProfile(given, found.protocol);
   makeFolder(output.folder);
   // What few checks need is loaded for them only: the others start faster.
   const has = (...names: readonly string[]) =>
@@ -86,7 +89,7 @@ export const checkCommand: CommandRun = async (typed) => {
     return checkLevels(found, given, { ...choices, ...limits, faultsMax });
   }
   const started = performance.now();
-  const options = { ...choices, ...limits, checkpoint };
+  const options = { ...choices, ...limits, checkpoint, profile };
   const { result: checked, isPrinted } =
     shared === undefined || cluster === undefined
       ? { result: await checkVisibly(found.protocol, options), isPrinted: true }
@@ -146,6 +149,15 @@ function requireMachine({ protocol, spec }: FoundSpec, { restore }: CheckOptions
     `The option "--restore" is for a single machine, and "${spec}" is a protocol.`,
     'leave it out.',
   );
+}
+
+/** @throws FaultlineError `FL403` for a search that has no profile. */
+function asksForProfile(given: CommandInput, { parameters }: Protocol): boolean {
+  if (switchOption(given, 'profile') !== true) return false;
+  const other = ['faultsUpTo', 'cluster', 'symbolic'].find((name) => name in given.options);
+  if (other === undefined) return true;
+  const [own, flag] = ['profile', other].map((name) => flagFor(name, parameters));
+  throw new FaultlineError('FL403', `${own} can't be combined with ${flag}.`, `leave out ${flag}.`);
 }
 
 /** The protocol with the properties that `--only` names, or with all. */
@@ -227,8 +239,14 @@ function checkVisibly(protocol: Protocol, options: AsyncCheckOptions): Promise<C
     progressText(hint.isGrowing() ? { ...progress, remaining: undefined } : progress, seconds),
   );
   const onGrowth = protocol.machine === undefined ? hint.look : undefined;
+  const onLargest = largestHint((largest) => {
+    if (protocol.machine !== undefined || options.profile === true) return;
+    line.erase();
+    const { columns } = textOptions(undefined, process.stderr);
+    for (const text of mostValuesLines(largest, protocol, columns)) writeLine(process.stderr, text);
+  }, processorLimit(largestAfterMs));
   return withProgress(line, (visible) =>
-    check(protocol, { ...options, ...visible, onGrowth, isShortOfMemory: heapTest() }),
+    check(protocol, { ...options, ...visible, onGrowth, onLargest, isShortOfMemory: heapTest() }),
   );
 }
 
@@ -236,6 +254,8 @@ function checkVisibly(protocol: Protocol, options: AsyncCheckOptions): Promise<C
 const growthAfterMs = 5000;
 /** With a constraint, much that grows comes to an end, but not all. */
 const boundedGrowthAfterMs = 12_000;
+/** A search that has taken this much processor time names the parts of the state with the most values. */
+const largestAfterMs = 10_000;
 
 interface Printed {
   readonly given: CommandInput;
@@ -273,6 +293,7 @@ async function print(
   };
   const text = isBrief(result, given) ? checkSummary(result, options) : checkText(result, options);
   writeLine(stream, text);
+  for (const lines of profileSections(result, options)) writeLine(stream, `\n${lines.join('\n')}`);
   const { format, theme } = output;
   if (!isExchangeFormat(format) || worst?.trace === undefined) return;
   const error = tooLong(format, worst.trace.steps.length);

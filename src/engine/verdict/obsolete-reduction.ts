@@ -104,7 +104,7 @@ function countsMessageFaults(model: Model): boolean {
 }
 
 /** Why a message without an effect on its receiver still matters in a model. Undefined if it doesn't. */
-function needsAllMessages(model: Model): string | undefined {
+export function needsAllMessages(model: Model): string | undefined {
   const { network, time, faults, properties } = model;
   if (network.order === 'fifo') return 'in a "fifo" network they hold up the messages behind them';
   if (time.delayMax !== undefined) return 'with "delayMax" time waits for them';

@@ -81,7 +81,12 @@ const checkFields = [
 
 /** What a check established, as one JSON object. */
 export interface CheckJson
-  extends Checked, Pick<CheckResult, (typeof checkFields)[number] | 'obsolete' | 'machine'> {
+  extends
+    Checked,
+    Pick<
+      CheckResult,
+      (typeof checkFields)[number] | 'obsolete' | 'machine' | 'largest' | 'profile'
+    > {
   /** When timers fire. */
   readonly time: Time;
   readonly properties: readonly CheckJsonProperty[];
@@ -107,6 +112,8 @@ export function checkJson(result: CheckResult, about: AboutCheck): CheckJson {
     ...(result.obsolete !== undefined && { obsolete: result.obsolete }),
     properties: result.properties.map((property) => propertyJson(property, about.spec)),
     coverage: isTold(result) ? result.coverage : null,
+    ...(result.largest && { largest: result.largest }),
+    ...(result.profile && { profile: result.profile }),
     ...(result.machine !== undefined && { machine: result.machine }),
   };
 }

@@ -14,6 +14,7 @@ import {
 } from './check-text.ts';
 import { caveatLines, shortestTrap, trapLines } from './caveat-text.ts';
 import { growthLines } from './growth-text.ts';
+import { largestLines } from './profile-text.ts';
 import { counted, durationText, glyphsFor, hang, onOneLine, wrap } from '../text-layout.ts';
 
 /** What a summary needs besides the result. */
@@ -167,6 +168,7 @@ function endLines(
   const never = neverText(result, { namedMax: 2, whereRest: ' (--verbose)' });
   const warnings = [never, failuresText(result)].filter((one) => one !== undefined);
   return [
+    ...largestLines(result, columns).map(palette.warn),
     ...growthLines(result, columns).map(palette.warn),
     ...warnings.flatMap((warning) => wrap(warning, columns).map(palette.warn)),
     ...caveatLines(result.properties, { columns, palette }),

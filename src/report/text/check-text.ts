@@ -7,6 +7,7 @@ import type { CoverageItem } from '../../coverage/coverage.ts';
 import type { PropertyResult } from '../../engine/verdict/verdict.ts';
 import { caveatLines, trapLines } from './caveat-text.ts';
 import { growthLines } from './growth-text.ts';
+import { largestLines } from './profile-text.ts';
 import { machineText, mergingText } from './machine-text.ts';
 import { failureTexts, networkText, parametersText } from './model-text.ts';
 import {
@@ -199,6 +200,7 @@ function countLines(result: CheckResult, { columns, palette, seconds }: CheckTex
     ...hangItems('', [counts, cost], columns),
     ...wrap(text, columns).map((line) => palette[tint](line)),
     ...caveatLines(result.properties, { columns, palette }),
+    ...largestLines(result, columns).map(palette.warn),
     ...growthLines(result, columns).map(palette.warn),
     ...(never === undefined ? [] : wrap(never, columns).map(palette.warn)),
     ...(failures === undefined ? [] : wrap(failures, columns).map(palette.dim)),
