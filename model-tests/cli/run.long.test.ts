@@ -24,7 +24,7 @@ describe('faultline run', () => {
     expect(ran.code).toBe(0);
 
     const explained = await faultline(['validate', log, '--spec', 'raft', ...model]);
-    expect(explained.stdout).toMatch(/^✓ A behavior of Raft explains all [\d ]+ events\.\n$/m);
+    expect(explained.stdout).toMatch(/^✓ A behavior of Raft explains all [\d ]+ events\.$/m);
     expect(explained.code).toBe(0);
 
     const forged = join(folder, 'forged.ndjson');

@@ -4,7 +4,9 @@ import { pipeline } from 'node:stream';
 import { createBrotliDecompress, createGunzip } from 'node:zlib';
 import { FaultlineError } from '../errors.ts';
 import { decodeChunks } from '../report/decode-text.ts';
+import { shellWord } from '../report/text-layout.ts';
 import type { LoggedEvent } from '../traces/logs/logged-event.ts';
+import { splitLogLine } from './log-lines.ts';
 
 /** Logs, and the files beside them that aren't read. */
 export interface LogFiles {
@@ -65,27 +67,51 @@ export interface LogOverview {
   readonly processes: ReadonlySet<string>;
   /** The places of lines that a crash has cut off. */
   readonly cutLines: readonly string[];
+  /** The compressed files that end early. */
+  readonly cutFiles: readonly string[];
+  readonly emptyFiles: readonly string[];
+}
+
+/** Is told what is missing in a file: the rest of a line, with its place, or the rest of the compressed data. */
+interface OnCut {
+  readonly line?: (place: string) => void;
+  readonly file?: () => void;
 }
 
 /**
  * Reads all logs, and finds out which continue each other: those with events of the same process.
  *
- * @throws FaultlineError `FL705` for an invalid line, `FL604` for a file that can't be read.
+ * @throws FaultlineError `FL705` for an invalid line or a file that is cut off before its first event, `FL604` for a file that can't be read.
  */
 export async function overviewOf(files: readonly string[]): Promise<LogOverview> {
   const kinds = new Set<LoggedEvent['kind']>();
   const processes = new Set<string>();
-  const cutLines: string[] = [];
+  const [cutLines, cutFiles, emptyFiles]: [string[], string[], string[]] = [[], [], []];
   let series: { readonly files: readonly DatedFile[]; readonly of: ReadonlySet<string> }[] = [];
   for (const file of files) {
     const of = new Set<string>();
     let time: number | undefined;
-    for await (const { event } of entriesOf(file, (place) => cutLines.push(place))) {
+    let isEmpty = true;
+    const cutCount = cutLines.length + cutFiles.length;
+    const onCut: OnCut = { line: (place) => cutLines.push(place), file: () => cutFiles.push(file) };
+    for await (const { event } of entriesOf(file, onCut)) {
+      isEmpty = false;
       kinds.add(event.kind);
       processes.add(event.process);
       // Another program may have noticed a crash.
       if (event.kind !== 'crashed') of.add(event.process);
       time ??= timeOf(event);
+    }
+    if (isEmpty && cutLines.length + cutFiles.length > cutCount) {
+      throw new FaultlineError(
+        'FL705',
+        `The log "${file}" is cut off before the end of its first event.`,
+        'copy the whole file again, or remove it to check the other logs.',
+      );
+    }
+    if (isEmpty) {
+      emptyFiles.push(file);
+      continue;
     }
     const continued = series.filter((one) => [...of].some((process) => one.of.has(process)));
     series = [
@@ -96,7 +122,8 @@ export async function overviewOf(files: readonly string[]): Promise<LogOverview>
       },
     ];
   }
-  return { series: series.map((one) => inOrder(one.files)), kinds, processes, cutLines };
+  const ordered = series.map((one) => inOrder(one.files));
+  return { series: ordered, kinds, processes, cutLines, cutFiles, emptyFiles };
 }
 
 interface DatedFile {
@@ -162,42 +189,35 @@ export async function* readLogEvents(
 }
 
 async function* inTurn(files: readonly string[]): AsyncGenerator<LogEntry> {
-  for (const file of files) yield* entriesOf(file, () => undefined);
+  for (const file of files) yield* entriesOf(file, {});
 }
 
-async function* entriesOf(file: string, onCut: (place: string) => void): AsyncGenerator<LogEntry> {
+async function* entriesOf(file: string, onCut: OnCut): AsyncGenerator<LogEntry> {
   let line = 0;
-  for await (const { text, isEnded } of linesOf(file)) {
+  for await (const { text, isEnded } of linesOf(file, onCut)) {
     line += 1;
     const place = `${file}:${line}`;
     // After a power failure, some file systems leave zeros.
     const plain = text.replaceAll('\0', '').trim();
     if (plain === '') continue;
-    const whole = isJson(plain) ? plain : afterCut(plain);
-    if (whole !== plain && (whole !== undefined || !isEnded)) onCut(place);
-    if (whole !== undefined) yield { event: eventIn(whole, place), file, line };
-    else if (isEnded) eventIn(plain, place);
+    const { values, cut, hasText } = splitLogLine(plain);
+    if (hasText || (cut === 'end' && isEnded)) throw notJson(plain, file, place);
+    if (cut !== undefined) onCut.line?.(place);
+    for (const value of values) yield { event: eventIn(value, place), file, line };
   }
 }
 
-function isJson(text: string): boolean {
-  try {
-    JSON.parse(text);
-    return true;
-  } catch {
-    return false;
+function notJson(line: string, file: string, place: string): FaultlineError {
+  const start = line.indexOf('{');
+  if (start <= 0 || splitLogLine(line.slice(start)).values.length === 0) {
+    return invalidLine(place, 'this is not JSON');
   }
-}
-
-/** The event that a restarted process has written behind the cut one, on the same line. */
-function afterCut(text: string): string | undefined {
-  for (let at = text.indexOf('{', 1); at > 0; at = text.indexOf('{', at + 1)) {
-    const rest = text.slice(at);
-    if (!isJson(rest)) continue;
-    const { kind, process } = JSON.parse(rest) as { readonly kind?: unknown; process?: unknown };
-    if (typeof kind === 'string' && typeof process === 'string') return rest;
-  }
-  return undefined;
+  const read = /\.gz$/i.test(file) ? 'gunzip -c' : /\.br$/i.test(file) ? 'brotli -dc' : 'cat';
+  return new FaultlineError(
+    'FL705',
+    `${place}: there is text before the event: ${JSON.stringify(line.slice(0, start).slice(0, 60))}.`,
+    `remove it from each line, and validate the copy:\n    ${read} ${shellWord(file)} | sed 's/^[^{]*//' > events.ndjson`,
+  );
 }
 
 interface Line {
@@ -207,17 +227,20 @@ interface Line {
 }
 
 /** The lines of a file. `readline` would also end them at U+2028, which JSON may contain. */
-async function* linesOf(file: string): AsyncGenerator<Line> {
+async function* linesOf(file: string, onCut: OnCut): AsyncGenerator<Line> {
   let rest = '';
   try {
     for await (const text of decodeChunks(bytesOf(file))) {
-      const lines = `${rest}${text}`.split('\n');
+      // Only the new text is searched: a log without line ends is one long line.
+      const lines = text.split('\n');
+      lines[0] = rest + lines[0];
       rest = lines.pop() ?? '';
       for (const line of lines) yield { text: line, isEnded: true };
     }
   } catch (error) {
     // The program that compressed it was stopped.
     if ((error as NodeJS.ErrnoException).code !== 'Z_BUF_ERROR') throw unreadable(file, error);
+    onCut.file?.();
   }
   yield { text: rest, isEnded: false };
 }
@@ -280,21 +303,20 @@ const fields = {
   timer: 'timer',
 } as const satisfies Record<LoggedEvent['kind'], string | undefined>;
 
-/** Reads an event. Further fields, such as a time, are ignored. */
+function invalidLine(place: string, why: string): FaultlineError {
+  return new FaultlineError(
+    'FL705',
+    `${place}: ${why}.`,
+    'write each event as JSON on a line: {"kind":"received","process":"server1","message":{"type":"vote","from":"server2"}}.',
+  );
+}
+
+/** Reads an event from valid JSON. Further fields, such as a time, are ignored. */
 function eventIn(text: string, place: string): LoggedEvent {
   const refuseLine = (why: string): never => {
-    throw new FaultlineError(
-      'FL705',
-      `${place}: ${why}.`,
-      'write each event as JSON on a line: {"kind":"received","process":"server1","message":{"type":"vote","from":"server2"}}.',
-    );
+    throw invalidLine(place, why);
   };
-  let value: unknown;
-  try {
-    value = JSON.parse(text);
-  } catch {
-    return refuseLine('this is not JSON');
-  }
+  const value: unknown = JSON.parse(text);
   const { kind, process, ...rest } = (value ?? {}) as Readonly<Record<string, unknown>>;
   if (typeof kind !== 'string' || !Object.hasOwn(fields, kind)) {
     return refuseLine(

@@ -46,9 +46,12 @@ function errorText(
   { code, problem, fix }: Pick<FaultlineError, 'code' | 'problem' | 'fix'>,
   columns: number,
 ): string {
+  // A command to paste follows the fix on an indented line, which must not be broken.
+  const [advice = '', ...commands] = fix.split(/\n(?= {4}\S)/);
   const lines = [
     ...fill(`[${code}] ${problem}`.split(/\s+/), columns),
-    ...fill(`Fix: ${fix}`.split(/\s+/), columns - 2).map((line) => `  ${line}`),
+    ...fill(`Fix: ${advice}`.split(/\s+/), columns - 2).map((line) => `  ${line}`),
+    ...commands,
   ];
   return lines.join('\n');
 }

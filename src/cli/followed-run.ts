@@ -10,6 +10,7 @@ import { isExplained, LogFollower, type Unexplained } from '../traces/logs/follo
 import type { LoggedEvent } from '../traces/logs/logged-event.ts';
 import { traceOfLog } from '../traces/logs/merge-logs.ts';
 import { changesBetween, textsOf, type Trace, type TraceStep } from '../engine/verdict/trace.ts';
+import { LogTally } from './log-tally.ts';
 
 /** Writes the log of a run, and compares it with the protocol while it grows. */
 export class FollowedRun {
@@ -20,8 +21,8 @@ export class FollowedRun {
   unexplained: Unexplained | undefined;
   /** The first safety property that is violated and not declared to be. */
   violated: string | undefined;
-  /** How many events of each kind there were. */
-  readonly counts = new Map<LoggedEvent['kind'], number>();
+  /** What the events have covered. */
+  readonly tally: LogTally;
   /** The visited states and transitions, if they are collected. */
   readonly visited: VisitedParts | undefined;
   readonly #follower: LogFollower;
@@ -41,6 +42,7 @@ export class FollowedRun {
     { coverage, isWatched }: { readonly coverage: boolean; readonly isWatched: boolean },
   ) {
     this.model = model;
+    this.tally = new LogTally(model);
     this.#isWatched = isWatched;
     this.path = path;
     this.#follower = new LogFollower(model, { onStep: (step) => this.visited?.addLogged(step) });
@@ -66,14 +68,13 @@ export class FollowedRun {
   take(event: LoggedEvent): readonly TraceStep[] {
     if (this.isOver) return [];
     this.#file.write(`${JSON.stringify({ at: new Date().toISOString(), ...event })}\n`);
-    this.counts.set(event.kind, (this.counts.get(event.kind) ?? 0) + 1);
+    this.tally.add(event);
     const actions = this.#follower.take(event);
     if (!isExplained(actions)) {
       this.unexplained = actions;
       return [];
     }
-    const declared = this.model.protocol.expectationsFor(this.model.parameters);
-    this.violated = this.#follower.violations().find((name) => declared[name] === undefined);
+    [this.violated] = this.tally.unexpected(this.#follower.violations());
     if (actions.length === 0 || !this.#isWatched) return [];
     const before = this.#state;
     const after = this.#follower.state;

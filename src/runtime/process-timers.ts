@@ -2,7 +2,7 @@ import { FaultlineError } from '../errors.ts';
 import type { Deadlines } from './stored-step.ts';
 
 /** The longest delay that `setTimeout` keeps. After a longer one, it fires at once. */
-const timeoutMsMax = 2 ** 31 - 1;
+export const timeoutMsMax = 2 ** 31 - 1;
 /** A timer that has run for so long keeps its time if the process restarts. */
 const longMs = 1000;
 

@@ -6,6 +6,7 @@ import type { ProcessId } from '../protocol/role.ts';
 import type { LoggedEvent } from '../traces/logs/logged-event.ts';
 import type { ChaosEvent } from './chaos.ts';
 import type { FromChild, ToChild } from './child-process.ts';
+import { timeoutMsMax } from './process-timers.ts';
 import type { TransportFrame } from './transport.ts';
 
 /** The options of {@link runProtocol}. */
@@ -108,8 +109,9 @@ class ProtocolRun {
   #after(ms: number, act: () => void): NodeJS.Timeout {
     const timer = setTimeout(() => {
       this.#timers.delete(timer);
-      act();
-    }, ms);
+      if (ms > timeoutMsMax) this.#after(ms - timeoutMsMax, act);
+      else act();
+    }, Math.min(ms, timeoutMsMax));
     this.#timers.add(timer);
     return timer;
   }

@@ -4,10 +4,10 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { modelOf } from '../../protocol/model.ts';
-import { isLiveness, type Property } from '../../protocol/property.ts';
+import type { Property } from '../../protocol/property.ts';
 import { stepsOf } from '../../traces/simulation/step.ts';
 import { LiveSequenceChart } from '../../report/text/sequence-chart.ts';
-import { counted, onOneLine } from '../../report/text-layout.ts';
+import { counted, durationText, onOneLine } from '../../report/text-layout.ts';
 import { traceText } from '../../report/text/trace-text.ts';
 import { chaosCounts, planChaos, type ChaosEvent, type ChaosKind } from '../../runtime/chaos.ts';
 import { runProtocol } from '../../runtime/run-protocol.ts';
@@ -61,12 +61,15 @@ export const runCommand: CommandRun = async (typed) => {
     end.abort();
   };
   for (const name of signals) process.once(name, interrupt);
+  const chaos = planChaos(model, plan.chaos, plan);
+  let faultCount = 0;
+  const started = performance.now();
   try {
     await runProtocol({
       model,
       seed: plan.seed,
       durationMs: plan.durationMs,
-      chaos: planChaos(model, plan.chaos, plan),
+      chaos,
       stimulusEveryMs: 1000 / stimuliPerSecond / plan.speed,
       childModule: fileURLToPath(new URL(`../run-child.${extension}`, import.meta.url)),
       childArguments: (process) => {
@@ -88,14 +91,22 @@ export const runCommand: CommandRun = async (typed) => {
         screen.event(event);
         if (followed.isOver) end.abort();
       },
-      onChaos: screen.chaos,
+      onChaos: (event, isOver) => {
+        if (!isOver) faultCount += 1;
+        screen.chaos(event, isOver);
+      },
       signal: end.signal,
     });
     await followed.close();
     coverage?.append(followed.visited, 'runs', found.spec);
     const { timeouts } = modelOf(found.protocol, choices).time;
     const breaksTiming = plan.chaos.size > 0 && timeouts !== 'nondeterministic';
-    const code = await report(followed, given, { ...plan, spec: found.spec, breaksTiming });
+    const faults = chaos.length === 0 ? '' : `, with ${faultCount} of ${counted(chaos.length, 'fault')}`;
+    const interruption = interrupted.signal.aborted
+      ? `The run was interrupted after ${durationText((performance.now() - started) / 1000)} of ${durationText(plan.durationMs / 1000)}${faults}.`
+      : undefined;
+    const about = { spec: found.spec, breaksTiming, interruption };
+    const code = await report(followed, given, { ...plan, ...about });
     if (live !== undefined && !interrupted.signal.aborted) {
       live.end();
       writeOut('The lab stays open. Ctrl-C closes it.\n');
@@ -189,20 +200,21 @@ interface ReportedRun {
   readonly spec: string;
   /** Whether the run had faults, and the protocol restricts when timers fire. */
   readonly breaksTiming: boolean;
+  /** How far the run got, if a signal has ended it. */
+  readonly interruption: string | undefined;
 }
 
 async function report(
   followed: FollowedRun,
   given: CommandInput,
-  { seed, folder, log, spec, breaksTiming }: Plan & ReportedRun,
+  { seed, folder, log, spec, breaksTiming, interruption }: Plan & ReportedRun,
 ): Promise<(typeof exitCodes)[keyof typeof exitCodes]> {
-  const { model, unexplained, violated } = followed;
+  const { model, unexplained, violated, tally } = followed;
   const options = textOptions(given);
-  const count = (kind: LoggedEvent['kind']) => followed.counts.get(kind) ?? 0;
   const ran = [
-    counted(count('received'), 'message'),
-    counted(count('timer'), 'timeout'),
-    counted(count('crashed'), 'crash', 'crashes'),
+    counted(tally.count('received'), 'message'),
+    counted(tally.count('timer'), 'timeout'),
+    counted(tally.count('crashed'), 'crash', 'crashes'),
   ].join(', ');
   const lines = [
     `Ran ${onOneLine(model.protocol.title)} with ${counted(model.processes.length, 'process')}: ${ran} (${flagFor('seed', model.protocol.parameters)} ${seed}).`,
@@ -216,16 +228,14 @@ async function report(
     await printText(`${lines.join('\n')}\n`);
     return exitCodes.violated;
   }
-  lines.push('✓ Every step is a behavior of the protocol.');
+  const explained = 'Every step is a behavior of the protocol.';
   if (violated === undefined) {
-    const safety = Object.values(model.properties).filter(
-      (one) => !isLiveness(one) && one.kind !== 'reachable',
-    );
-    const kept = `✓ No state violates ${counted(safety.length, 'safety property')}.`;
-    lines.push(safety.length === 0 ? 'The protocol has no safety property to check.' : kept);
+    const ending = tally.ending(explained);
+    lines.push(...ending.lines, ...(interruption === undefined ? [] : [interruption]));
     await printText(`${lines.join('\n')}\n`);
-    return exitCodes.holds;
+    return ending.code;
   }
+  lines.push(`✓ ${explained}`);
   const property = resultOf(violated, model.properties[violated] as Property, followed);
   const result = { model, properties: [property] };
   const { trace } = property;

@@ -9,7 +9,8 @@ import {
 } from '../../traces/logs/logged-event.ts';
 import { LogMerger } from '../../traces/logs/merge-logs.ts';
 import { coverageFile } from '../coverage-file.ts';
-import { readLogEvents, logFilesAt, overviewOf } from '../event-logs.ts';
+import { readLogEvents, logFilesAt, overviewOf, type LogOverview } from '../event-logs.ts';
+import { LogTally } from '../log-tally.ts';
 import { modelChoices, openSpec } from '../options/model-options.ts';
 import {
   exitCodes,
@@ -27,7 +28,8 @@ export const validateCommand: CommandRun = async (typed) => {
   const { found, given } = open;
   const model = modelForLogs(found.protocol, await modelChoices(open));
   const { files, leftOut } = logFilesAt(given.argument);
-  const { series, kinds, processes, cutLines } = await overviewOf(files);
+  const overview = await overviewOf(files);
+  const { series, kinds, processes } = overview;
   if (processes.size === 0) {
     throw new FaultlineError(
       'FL705',
@@ -44,15 +46,31 @@ export const validateCommand: CommandRun = async (typed) => {
     onStep: coverage && ((step) => visited.addLogged(step)),
   });
   const visited = VisitedParts.ofLog(model);
-  const notes = [
-    ...(leftOut.length === 0 ? [] : [`Not read: ${leftOut.join(', ')}.`]),
-    ...cutLines.map((place) => `A line was cut off, perhaps by a crash: ${place}.`),
-  ];
+  const notes = unreadLines(leftOut, overview);
   const code = await validated(follower, series, { unlogged, silent, notes });
   follower.end();
   coverage?.append(visited, 'production', found.spec);
   return code;
 };
+
+/** How many places of cut lines are named. */
+const placesMax = 5;
+
+/** What was not read, as sentences. */
+function unreadLines(
+  leftOut: readonly string[],
+  { cutLines, cutFiles, emptyFiles }: LogOverview,
+): readonly string[] {
+  const more = cutLines.length > placesMax ? ` and ${cutLines.length - placesMax} more` : '';
+  const what = cutLines.length === 1 ? 'A line was' : `${counted(cutLines.length, 'line')} were`;
+  const places = `${cutLines.slice(0, placesMax).join(', ')}${more}`;
+  return [
+    ...(leftOut.length === 0 ? [] : [`Not read: ${leftOut.join(', ')}.`]),
+    ...(emptyFiles.length === 0 ? [] : [`Without events: ${emptyFiles.join(', ')}.`]),
+    ...cutFiles.map((file) => `The compressed file ends early, and its rest is missing: ${file}.`),
+    ...(cutLines.length === 0 ? [] : [`${what} cut off, perhaps by a crash: ${places}.`]),
+  ];
+}
 
 const optionalKinds: readonly OptionalKind[] = [
   'received',
@@ -77,16 +95,17 @@ async function validated(
   { unlogged, silent, notes }: Missing,
 ): Promise<ExitCode> {
   const { model } = follower;
-  const declared = model.protocol.expectationsFor(model.parameters);
+  const tally = new LogTally(model);
   const violated = new Map<string, number>();
   let explained = 0;
   const judge = () => {
-    for (const name of follower.violations()) {
-      if (declared[name] === undefined && !violated.has(name)) violated.set(name, explained);
+    for (const name of tally.unexpected(follower.violations())) {
+      if (!violated.has(name)) violated.set(name, explained);
     }
   };
   judge();
-  const onTaken = () => {
+  const onTaken = (event: LoggedEvent) => {
+    tally.add(event);
     explained += 1;
     judge();
   };
@@ -112,10 +131,17 @@ async function validated(
     ...(silent.length === 0
       ? []
       : [`The log has no events of ${silent.join(', ')}: missing ones are assumed.`]),
+  ];
+  const whole = notes.length === 0 ? '' : ' that could be read';
+  const all = `A behavior of ${onOneLine(model.protocol.title)} explains all ${counted(explained, 'event')}${whole}.`;
+  if (unexplained === undefined && violated.size === 0) {
+    const ending = tally.ending(all);
+    await printText(`${[...lines, ...ending.lines].join('\n')}\n`);
+    return ending.code;
+  }
+  lines.push(
     ...(unexplained === undefined
-      ? [
-          `✓ A behavior of ${onOneLine(model.protocol.title)} explains all ${counted(explained, 'event')}.`,
-        ]
+      ? [`✓ ${all}`]
       : [
           `✗ ${counted(explained, 'event')} can be explained. The next one can't (${places.get(unexplained.event) ?? last}):`,
           `  ${JSON.stringify(unexplained.event)}`,
@@ -127,7 +153,7 @@ async function validated(
       ([name, after]) =>
         `✗ ${model.properties[name]?.says ?? name} (${name}): violated after ${counted(after, 'event')}.`,
     ),
-  ];
+  );
   await printText(`${lines.join('\n')}\n`);
-  return unexplained === undefined && violated.size === 0 ? exitCodes.holds : exitCodes.violated;
+  return exitCodes.violated;
 }

@@ -566,3 +566,8 @@ function emissionText({ type, to, ...fields }: EventData, hasFields = false): st
   const content = hasFields ? ` with ${JSON.stringify(jsonData(fields))}` : '';
   return `"${type}"${receiver}${content}`;
 }
+
+/** Whether the steps of a log are checked against a property. */
+export function isCheckedInLogs({ kind }: Model['properties'][string]): boolean {
+  return kind === 'invariant' || kind === 'stepInvariant';
+}

@@ -1,0 +1,73 @@
+/** What a line of a log contains. */
+export interface LineContent {
+  /** The texts of its whole JSON values, in order. A logger may have left out the line ends between them. */
+  readonly values: readonly string[];
+  /** Where an object breaks off: before another event, or at the end of the line. Undefined if none does. */
+  readonly cut: 'inside' | 'end' | undefined;
+  /** Whether it has other text, with which no JSON object begins. */
+  readonly hasText: boolean;
+}
+
+/**
+ * Splits a line of a log into JSON objects. A process that a crash has cut off continues on the same line when it restarts.
+ *
+ * Cost: one pass over the line, and one more for each cut.
+ */
+export function splitLogLine(line: string): LineContent {
+  if (parsed(line) !== undefined) return { values: [line], cut: undefined, hasText: false };
+  const values: string[] = [];
+  let cut: LineContent['cut'];
+  for (let at = 0; at < line.length; at = afterSpace(line, at)) {
+    if (!/^\{\s*(?:["}{]|$)/.test(line.slice(at, at + 100))) return { values, cut, hasText: true };
+    const end = objectEnd(line, at);
+    if (end !== undefined && parsed(line.slice(at, end)) !== undefined) {
+      values.push(line.slice(at, end));
+      at = end;
+      continue;
+    }
+    const next = nextEvent(line, at);
+    if (next === undefined) return { values, cut: 'end', hasText: false };
+    [cut, at] = ['inside', next];
+  }
+  return { values, cut, hasText: false };
+}
+
+/** The start of the first event after a position that is not a value inside another one. */
+function nextEvent(line: string, from: number): number | undefined {
+  for (let at = line.indexOf('{', from + 1); at > 0; at = line.indexOf('{', at + 1)) {
+    const end = objectEnd(line, at);
+    if (end === undefined || (line[afterSpace(line, end)] ?? '{') !== '{') continue;
+    const { kind, process } = (parsed(line.slice(at, end)) ?? {}) as Record<string, unknown>;
+    if (typeof kind === 'string' && typeof process === 'string') return at;
+  }
+  return undefined;
+}
+
+/** The position after the brace that closes an object. Undefined if there is none. */
+function objectEnd(line: string, start: number): number | undefined {
+  let [depth, isInString] = [0, false];
+  for (let at = start; at < line.length; at += 1) {
+    const character = line[at];
+    if (character === '\\') at += 1;
+    else if (character === '"') isInString = !isInString;
+    else if (!isInString && character === '{') depth += 1;
+    else if (!isInString && character === '}') depth -= 1;
+    if (depth === 0) return at + 1;
+  }
+  return undefined;
+}
+
+function afterSpace(line: string, from: number): number {
+  let at = from;
+  while (/\s/.test(line[at] ?? '')) at += 1;
+  return at;
+}
+
+/** Undefined if the text is not JSON. */
+function parsed(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,73 @@
+import type { Model } from '../protocol/model.ts';
+import type { ProcessId } from '../protocol/role.ts';
+import { counted, onOneLine } from '../report/text-layout.ts';
+import { isCheckedInLogs } from '../traces/logs/explain-event.ts';
+import type { LoggedEvent } from '../traces/logs/logged-event.ts';
+import { exitCodes, type ExitCode } from './options/options.ts';
+
+/** What the events of a log have covered, for the last lines of `run` and `validate`. */
+export class LogTally {
+  readonly #model: Model;
+  readonly #counts = new Map<LoggedEvent['kind'], number>();
+  /** The processes that have done more than to start and to crash. */
+  readonly #active = new Set<ProcessId>();
+  /** The violated properties that the spec expects to be. */
+  readonly #expected = new Set<string>();
+  readonly #declared: Readonly<Partial<Record<string, unknown>>>;
+
+  constructor(model: Model) {
+    this.#model = model;
+    this.#declared = model.protocol.expectationsFor(model.parameters);
+  }
+
+  /** Counts an event. */
+  add({ kind, process }: LoggedEvent): void {
+    this.#counts.set(kind, this.count(kind) + 1);
+    if (kind !== 'started' && kind !== 'crashed') this.#active.add(process);
+  }
+
+  /** How many events of a kind there were. */
+  count(kind: LoggedEvent['kind']): number {
+    return this.#counts.get(kind) ?? 0;
+  }
+
+  /** Notes the violations that the spec expects, and returns the others. */
+  unexpected(violated: readonly string[]): readonly string[] {
+    for (const name of violated) if (this.#declared[name] !== undefined) this.#expected.add(name);
+    return violated.filter((name) => this.#declared[name] === undefined);
+  }
+
+  /**
+   * The end of a result in which every event is explained and nothing unexpected is violated.
+   *
+   * @param explained - The sentence that says so of the events.
+   */
+  ending(explained: string): { readonly lines: readonly string[]; readonly code: ExitCode } {
+    const { properties, processes } = this.#model;
+    const names = Object.keys(properties);
+    if (this.#active.size === 0) {
+      return {
+        lines: ['Nothing was checked: no process has done more than to start.'],
+        code: names.length === 0 ? exitCodes.holds : exitCodes.unknown,
+      };
+    }
+    const skipped = names.filter((name) => !isCheckedInLogs(properties[name]!));
+    const keptCount = names.length - skipped.length - this.#expected.size;
+    const idle = processes.map(({ id }) => id).filter((id) => !this.#active.has(id));
+    const lines = [
+      `✓ ${explained}`,
+      ...(keptCount === 0
+        ? []
+        : [`✓ No state violates ${counted(keptCount, 'safety property')}.`]),
+      ...(names.length === skipped.length ? ['The protocol has no invariant to check.'] : []),
+      ...listed('Violated, as the spec expects', [...this.#expected]),
+      ...listed('No step was seen of', idle),
+      ...listed('Not checked, because only invariants are', skipped),
+    ];
+    return { lines, code: exitCodes.holds };
+  }
+}
+
+function listed(title: string, names: readonly string[]): readonly string[] {
+  return names.length === 0 ? [] : [onOneLine(`${title}: ${names.join(', ')}.`)];
+}
