@@ -167,7 +167,7 @@ describe('a counterexample of 30 000 steps', () => {
     const whole = await faultline(['replay', link, '--spec', spec]);
     expect(whole.code).toBe(1);
     expect(whole.stdout).toContain('✗ violated after step 6000');
-    expect(whole.stderr).toContain('The link does not end in check digits (k=…).');
+    expect(whole.stdout).toContain('The link does not end in check digits (k=…).');
     const damaged = await faultline(['replay', `${link}.%`, '--spec', spec]);
     expect(damaged).toMatchObject({ code: 2, stdout: '' });
     expect(damaged.stderr).toContain('[FL503] Step 6001 of the 6001 steps of the link');

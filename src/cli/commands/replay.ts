@@ -1,10 +1,18 @@
 import { existsSync } from 'node:fs';
 import { FaultlineError } from '../../errors.ts';
+import { nearest } from '../../protocol/nearest.ts';
+import { counted, jsonText, onOneLine, wrap } from '../../report/text-layout.ts';
 import { traceFormats, type TraceFormat } from '../../report/formats/trace-formats.ts';
 import { linkIn, unreadStep, type Link } from '../../traces/files/link.ts';
 import { replayItf } from '../../traces/files/replay-itf.ts';
 import { anyTraceFromJson, replayTrace } from '../../traces/files/replay.ts';
-import type { AboutTrace, ItfTrace, TraceFile } from '../../traces/files/trace-file.ts';
+import { upToViolation } from '../../traces/files/passed-violation.ts';
+import {
+  traceToJson,
+  type AboutTrace,
+  type ItfTrace,
+  type TraceFile,
+} from '../../traces/files/trace-file.ts';
 import { traceOfLink } from '../../traces/files/trace-link.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
 import { modelChoices, openSpec } from '../options/model-options.ts';
@@ -24,6 +32,12 @@ import { aboutFile, printText, readText, themeOf, tooLong, traceFormatOf } from 
 interface Replayed {
   readonly trace: Trace;
   readonly about: AboutTrace;
+  /** What the replay has covered and left out, as sentences. */
+  readonly notes: readonly string[];
+  /** Whether it has compared no step, although it should have. */
+  readonly isEmpty?: boolean;
+  /** For a trace of another tool: the number of its states, and its variables that name nothing in the model. */
+  readonly matched?: { readonly states: number; readonly notCompared: readonly string[] };
 }
 
 /** `faultline replay`. */
@@ -34,13 +48,33 @@ export const replayCommand: CommandRun = async (given) => {
   requireFits(format, link?.choices.length ?? 0);
   const replayed =
     link === undefined ? await replayFile(given, format) : await replayLink(given, link);
-  const { trace, about } = replayed;
-  await printText(
-    await traceFormats[format].write(trace, about, { theme, text: textOptions(given) }),
-  );
-  const { property } = about;
-  return property?.verdict === 'violated' ? exitCodes.violated : exitCodes.holds;
+  const { trace, about, notes, isEmpty = false, matched } = replayed;
+  const text = textOptions(given);
+  if (format === 'json' && matched !== undefined) {
+    await printText(jsonText({ ...traceToJson(trace, about), matched }));
+  } else {
+    await printText(await traceFormats[format].write(trace, about, { theme, text }));
+    const lines = notes.flatMap((note) => wrap(onOneLine(note), text.columns)).join('\n');
+    // Other formats are for a file or the next program.
+    if (lines !== '' && format === 'text') writeOut(`\n${lines}\n`);
+    else if (lines !== '') writeOut(`${lines}\n`, process.stderr);
+  }
+  if (about.property?.verdict === 'violated') return exitCodes.violated;
+  return isEmpty ? exitCodes.unknown : exitCodes.holds;
 };
+
+/** A run that claims no result. It is cut off at a violation that it passes through. */
+function checkedRun(whole: Trace, spec: string): Replayed {
+  const passed = upToViolation(whole);
+  if (passed === undefined) return { trace: whole, about: { spec }, notes: [] };
+  const { trace, violated } = passed;
+  const rest = whole.steps.length - trace.steps.length;
+  return {
+    trace,
+    about: { spec, property: { ...violated, verdict: 'violated' } },
+    notes: rest === 0 ? [] : [`The run goes on for ${counted(rest, 'step')} after the violation.`],
+  };
+}
 
 /** Rejects a trace that is too long for a format, before replaying it. */
 function requireFits(format: TraceFormat, steps: number): void {
@@ -56,10 +90,17 @@ function linkOf(argument: string): Link | undefined {
 
 async function replayLink(given: CommandInput, link: Link): Promise<Replayed> {
   await refuseChoices(given);
-  requireWhole(given.argument, link);
+  requireWhole(given.argument);
   const { protocol, spec } = await specOf(link.settings.spec, textOption(given, 'spec'));
   const { trace, violated } = traceOfLink(protocol, link);
-  return { trace, about: { spec, property: violated && { ...violated, verdict: 'violated' } } };
+  const property = violated && { ...violated, verdict: 'violated' as const };
+  const run = property ? { trace, about: { spec, property }, notes: [] } : checkedRun(trace, spec);
+  const isEmpty = link.choices.length === 0 && run.about.property === undefined;
+  if (!isEmpty && (link.choices.length === 0 || link.check !== undefined)) return run;
+  const note = isEmpty
+    ? 'Nothing was checked: the link has no steps. If it was cut off, copy the whole link.'
+    : 'The link does not end in check digits (k=…). If it was cut off, steps are missing; copy the whole link.';
+  return { ...run, notes: [...run.notes, note], isEmpty };
 }
 
 async function replayFile(given: CommandInput, format: TraceFormat): Promise<Replayed> {
@@ -70,14 +111,9 @@ async function replayFile(given: CommandInput, format: TraceFormat): Promise<Rep
 }
 
 /** Rejects a link that cannot be read completely, because the rest may not show the violation. */
-function requireWhole(argument: string, { choices, check }: Link): void {
+function requireWhole(argument: string): void {
   const unread = unreadStep(argument.slice(argument.indexOf('#')));
   if (unread !== undefined) throw new FaultlineError('FL503', unread, 'copy the whole link again.');
-  if (choices.length === 0 || check !== undefined) return;
-  writeOut(
-    'The link does not end in check digits (k=…). If it was cut off, steps are missing; copy the whole link.\n',
-    process.stderr,
-  );
 }
 
 /** Replays a trace written by Faultline, which contains its model. */
@@ -86,8 +122,8 @@ async function replayOwn(given: CommandInput, file: TraceFile): Promise<Replayed
   const { protocol, spec } = await specOf(file.spec, textOption(given, 'spec'));
   const trace = await aboutFile(given.argument, () => replayTrace(protocol, file));
   const { property, verdict } = file;
-  const shown = property !== null && verdict !== null ? { ...property, verdict } : undefined;
-  return { trace, about: { spec, property: shown } };
+  if (property === null || verdict === null) return checkedRun(trace, spec);
+  return { trace, about: { spec, property: { ...property, verdict } }, notes: [] };
 }
 
 /** Replays a trace from another tool by finding the steps between its states. */
@@ -104,11 +140,29 @@ async function replayForeign(typed: CommandInput, itf: ItfTrace): Promise<Replay
   const { found, given } = open;
   const hiddenSteps = countOption(given, 'hiddenSteps', 0);
   const choices = await modelChoices(open);
-  const { trace, violated } = await aboutFile(given.argument, () =>
+  const { trace, violated, notCompared, comparable } = await aboutFile(given.argument, () =>
     replayItf(found.protocol, itf, { ...choices, hiddenSteps }),
   );
   const property = violated && { ...violated, verdict: 'violated' as const };
-  return { trace, about: { spec: found.spec, property } };
+  const { length } = itf.states;
+  // The states differ, but only in what isn't compared.
+  const isEmpty = violated === undefined && trace.steps.length === 0 && !isConstant(itf);
+  const ignored = notCompared.map((name) => {
+    const meant = nearest(name.slice(name.lastIndexOf(':') + 1), comparable);
+    return meant === undefined ? name : `${name} (did you mean "${meant}"?)`;
+  });
+  const steps = violated === undefined ? ` in ${counted(trace.steps.length, 'step')}` : '';
+  const notes = [
+    `Matched ${counted(length, 'state')} of the trace${steps}.`,
+    ...(ignored.length === 0 ? [] : [`Not compared: ${ignored.join(', ')}.`]),
+    ...(isEmpty ? ['Nothing was checked: no variable that is compared ever changes.'] : []),
+  ];
+  const matched = { states: length, notCompared };
+  return { trace, about: { spec: found.spec, property }, notes, isEmpty, matched };
+}
+
+function isConstant({ states }: ItfTrace): boolean {
+  return new Set(states.map(({ '#meta': _meta, ...given }) => JSON.stringify(given))).size <= 1;
 }
 
 /** Rejects options that the trace already determines. */

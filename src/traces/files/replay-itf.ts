@@ -16,7 +16,8 @@ import {
   type KeyedState,
   type KnownProcess,
 } from './itf-agreement.ts';
-import { aboutProperty, type ItfTrace, type TraceProperty } from './trace-file.ts';
+import { upToViolation } from './passed-violation.ts';
+import { aboutProperty, networkVariables, type ItfTrace, type TraceProperty } from './trace-file.ts';
 
 /** The options for replaying a trace of another tool. */
 export interface ReplayItfOptions extends ModelChoices {
@@ -31,6 +32,10 @@ export interface ReplayItfOptions extends ModelChoices {
 export interface ReplayedItf {
   readonly trace: Trace;
   readonly violated: TraceProperty | undefined;
+  /** The variables of the trace that name nothing in the model, so that they weren't compared. */
+  readonly notCompared: readonly string[];
+  /** The names that a variable can have. */
+  readonly comparable: readonly string[];
 }
 
 /**
@@ -38,7 +43,8 @@ export interface ReplayedItf {
  * named like a process or a role, and `messages` and `faults`.
  *
  * @param itf - Read by `anyTraceFromJson`.
- * @returns A shortest trace through matching states, replayed through XState.
+ * @returns A shortest trace through matching states, replayed through XState. If it passes through a violation and ends
+ * without one, it is cut off there.
  * @throws FaultlineError `FL504` if no variable is known or no steps connect the states. `FL1xx` for an
  * invalid choice.
  *
@@ -62,17 +68,41 @@ export function replayItf(
       'let "loop" be the index of a state.',
     );
   }
-  const agreements = agreementsOf(system, itf);
+  const processes = knownProcesses(system);
+  const agreements = agreementsOf(processes, itf);
   const way = matchStates(system, { agreements, loop, hiddenSteps });
   const plain = traceAlong(model, system, way.path, way.actions);
   const found = violatedBy(system, way, judges);
   const trace = { ...plain, ...(found?.cycle && { cycle: found.cycle }) };
   verifyTrace(trace);
-  return { trace, violated: found && aboutProperty(found.name, found.property) };
+  const shown =
+    found === undefined
+      ? (upToViolation(trace) ?? { trace, violated: undefined })
+      : { trace, violated: aboutProperty(found.name, found.property) };
+  const { messages, faults, partition } = networkVariables(processes.map(({ id }) => id));
+  const names = new Set(processes.flatMap(({ id, role }) => [role, id]));
+  return {
+    ...shown,
+    notCompared: uncomparedIn(itf, processes),
+    comparable: [...names, messages, faults, partition],
+  };
 }
 
-function agreementsOf(system: System, itf: ItfTrace): readonly (readonly Agreement[])[] {
-  const processes = knownProcesses(system);
+function uncomparedIn({ states }: ItfTrace, processes: readonly KnownProcess[]): readonly string[] {
+  const isCompared = new Map<string, boolean>();
+  for (const { '#meta': _meta, ...given } of states) {
+    for (const [name, value] of Object.entries(given)) {
+      if (isCompared.get(name) === true) continue;
+      isCompared.set(name, agreementsWith({ [name]: value }, processes).length > 0);
+    }
+  }
+  return [...isCompared].flatMap(([name, is]) => (is ? [] : name));
+}
+
+function agreementsOf(
+  processes: readonly KnownProcess[],
+  itf: ItfTrace,
+): readonly (readonly Agreement[])[] {
   return itf.states.map((state, index) => {
     const { '#meta': _meta, ...given } = state;
     const agreements = agreementsWith(given, processes);

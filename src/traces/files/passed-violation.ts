@@ -1,0 +1,39 @@
+import { judges } from '../../engine/refinement.ts';
+import { System } from '../../engine/system/system.ts';
+import { safetyOf, showsWitness, testPathEnd } from '../../engine/verdict/property-kinds.ts';
+import { initialStates, retraceActions, type Trace } from '../../engine/verdict/trace.ts';
+import { declaredOf } from '../../engine/verdict/verdict.ts';
+import { aboutProperty, type TraceProperty } from './trace-file.ts';
+
+/**
+ * The start of a trace, up to the first state or step that violates a safety property. A run that was logged or played can
+ * pass through a violation and end without one. Violations that the protocol declares don't count.
+ *
+ * @returns Undefined if there is no such violation.
+ *
+ * Cost: one expansion for each step.
+ */
+export function upToViolation(
+  trace: Trace,
+): { readonly trace: Trace; readonly violated: TraceProperty } | undefined {
+  const { model, initial, start, steps } = trace;
+  const system = new System(model);
+  const declared = declaredOf(model);
+  const tests = safetyOf(model)
+    .filter(([name, { kind }]) => !showsWitness(kind) && declared[name] === undefined)
+    .map(([name, property]) => {
+      return { name, property, isViolated: testPathEnd(system, name, property, judges) };
+    });
+  const after = retraceActions(system, trace).map(({ slots }) => slots);
+  const path: Int32Array[] = [];
+  for (const slots of [initialStates(system)[initial]!, ...after]) {
+    path.push(slots);
+    const found = tests.find(({ isViolated }) => isViolated(path));
+    if (found === undefined) continue;
+    return {
+      trace: { model, initial, start, steps: steps.slice(0, path.length - 1) },
+      violated: aboutProperty(found.name, found.property),
+    };
+  }
+  return undefined;
+}
