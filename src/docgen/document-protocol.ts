@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { dirname, join, relative, resolve, sep } from 'node:path';
 import { FaultlineError } from '../errors.ts';
 import { modelOf, type Model } from '../protocol/model.ts';
 import type { Protocol } from '../protocol/protocol.ts';
@@ -21,7 +21,16 @@ import { uncheckedMachinePage } from './machine-page.ts';
 import { proseOf } from './markdown.ts';
 import { planFiles, readUtf8, writeFiles, type PlannedFile } from './output.ts';
 import { pagesAbout } from './page.ts';
-import { inOrder, study, type Found, type Study, type StudyOptions } from './study.ts';
+import { withFigures, type FigureSearch } from './readme-figures.ts';
+import {
+  gapTexts,
+  inOrder,
+  questionsOf,
+  study,
+  type Found,
+  type Study,
+  type StudyOptions,
+} from './study.ts';
 
 /** The protocol to document, and the output folder. */
 export interface DocumentOptions extends Omit<StudyOptions, 'known'> {
@@ -46,6 +55,8 @@ export interface DocumentResult {
   readonly checked: number;
   readonly known: number;
   readonly interrupted: boolean;
+  /** The checks that were cut off, or that didn't come out as the spec expects, as sentences. */
+  readonly gaps: readonly string[];
   /** Why a single machine can't be checked. Its page then has only its chart. */
   readonly unchecked?: FaultlineError;
 }
@@ -68,12 +79,14 @@ export async function documentProtocol(options: DocumentOptions): Promise<Docume
   const { [protocol.id]: before } = readKnown(path);
   if (before !== undefined) requireSameFile(folder, { id: protocol.id, file }, before);
   const same = before?.key === key ? before : undefined;
-  const prose = proseIn(readme);
+  const prose = protocol.machine === undefined ? proseIn(readme, folder) : undefined;
   const pages = pagesKey([key, options.spec, prose ?? null, selection ?? null]);
   const unchanged = unchangedFiles(folder, pages, same?.pages);
-  if (unchanged !== undefined) return { ...unchanged, checked: 0, interrupted: false };
-  requireDrawableCharts(protocol);
   const known = foundIn(same);
+  if (unchanged !== undefined) {
+    return { ...unchanged, checked: 0, interrupted: false, gaps: gapsIn(known.checks, options) };
+  }
+  requireDrawableCharts(protocol);
   const found = await studyOrError(protocol, { ...options, known });
   if (found instanceof FaultlineError) return documentUnchecked(options, found, { key, before });
   const made = [...found.checks.keys()].filter((name) => !known.checks.has(name)).length;
@@ -89,16 +102,32 @@ export async function documentProtocol(options: DocumentOptions): Promise<Docume
   // Keep the record of the previous files until the new ones are written.
   if (writes && made > 0) keepKnown(path, protocol.id, { ...kept, pages: before?.pages });
   const whole = inOrder(protocol, found, selection);
-  const counts = { checked: made, known: found.checks.size - made, interrupted: whole.isPartial };
-  if (whole.isPartial) return { files: [], ...counts };
-  const files = await documentation({ protocol, study: whole, prose });
+  const gaps = gapsIn(found.checks, options);
+  const counts = { checked: made, known: found.checks.size - made, gaps };
+  const files = whole.isPartial ? undefined : await unlessInterrupted(whole, prose, options);
+  if (files === undefined) return { files: [], ...counts, interrupted: true };
   const planned = (writes ? writeFiles : planFiles)(folder, files, before?.pages?.files);
   if (writes) {
     const isRepeatable = checks.length === found.checks.size;
     const written = writtenPages(isRepeatable ? pages : '', files, found.checks.size);
     keepKnown(path, protocol.id, { ...kept, pages: written });
   }
-  return { files: planned, ...counts };
+  return { files: planned, ...counts, interrupted: false };
+}
+
+/** The documentation. Undefined if the search for one of its figures was interrupted. */
+async function unlessInterrupted(
+  whole: Study,
+  prose: string | undefined,
+  { protocol, signal, pause, bytesMax, isShortOfMemory }: DocumentOptions,
+): Promise<ReadonlyMap<string, string> | undefined> {
+  const search = { signal, pause, bytesMax, isShortOfMemory };
+  try {
+    return await documentation({ protocol, study: whole, prose, search });
+  } catch (error) {
+    if (signal?.aborted === true) return undefined;
+    throw error;
+  }
 }
 
 /** Studies a protocol. Returns the error of a single machine whose chart can't be checked: it can still be drawn. */
@@ -139,7 +168,7 @@ async function documentUnchecked(
   const pages = writtenPages('', files, 0);
   const kept = { key, file: relative(folder, file), checks: {}, steps: {}, pages };
   if (writes) keepKnown(join(folder, knownFile), id, kept);
-  return { files: planned, checked: 0, known: 0, interrupted: false, unchecked: error };
+  return { files: planned, checked: 0, known: 0, interrupted: false, gaps: [], unchecked: error };
 }
 
 /** Rejects a chart that is too large for a picture, before any check. */
@@ -149,8 +178,24 @@ function requireDrawableCharts(protocol: Protocol): void {
   for (const chart of charts) requireDrawable(chartOutline(chart));
 }
 
-function proseIn(path: string): string | undefined {
-  return existsSync(path) ? proseOf(readUtf8(path)) : undefined;
+/** The introduction of a README. Its pictures stay where they are. */
+function proseIn(readme: string, folder: string): string | undefined {
+  if (!existsSync(readme)) return undefined;
+  return proseOf(readUtf8(readme), (address) => {
+    const file = resolve(dirname(readme), decodeURIComponent(address.replace(/[?#].*/, '')));
+    if (existsSync(file)) return encodeURI(`./${relative(folder, file).split(sep).join('/')}`);
+    throw new FaultlineError(
+      'FL604',
+      `The picture "${address}" in "${readme}" does not exist.`,
+      'correct its path, or remove it and the text about it.',
+    );
+  });
+}
+
+/** What the checks for a page have not confirmed, as sentences. */
+function gapsIn(checks: Found['checks'], { protocol, selection }: DocumentOptions) {
+  const asked = questionsOf(protocol, selection).flatMap(({ name }) => checks.get(name) ?? []);
+  return gapTexts(asked);
 }
 
 /** The input of a protocol's documentation. */
@@ -159,6 +204,8 @@ export interface Documented {
   readonly study: Study;
   /** The hand-written introduction, as Markdown. */
   readonly prose?: string | undefined;
+  /** For counterexamples that the introduction shows and the study lacks. */
+  readonly search?: FigureSearch;
 }
 
 /**
@@ -166,15 +213,22 @@ export interface Documented {
  *
  * @returns The files by path in the output folder: a page first, and in a folder of the same name its pictures and, if there
  * is an introduction, the report.
+ * @throws FaultlineError `FL601` for a figure of the introduction that can't be drawn.
  */
 export async function documentation({
   protocol,
   study,
   prose,
+  search = {},
 }: Documented): Promise<ReadonlyMap<string, string>> {
   const files = new Map<string, string>();
-  const figures = await makeFigures(protocol, study, savingTo(files, protocol.id));
-  return new Map([...pagesAbout(protocol, { study, figures, prose }), ...files]);
+  const keep = savingTo(files, protocol.id);
+  const figures = await makeFigures(protocol, study, keep);
+  const shown =
+    prose === undefined
+      ? undefined
+      : await withFigures(prose, { protocol, study, figures, keep, search });
+  return new Map([...pagesAbout(protocol, { study, figures, prose: shown }), ...files]);
 }
 
 /** Keeps pictures in a folder, and returns the path of each. */

@@ -23,7 +23,7 @@ import {
 } from '../engine/statechart/chart-outline.ts';
 import { mergedSteps, partsAlong, type ExploredSteps } from '../coverage/explored-steps.ts';
 import { replayTrace } from '../traces/files/replay.ts';
-import type { TraceFile } from '../traces/files/trace-file.ts';
+import type { TraceFile, TraceProperty } from '../traces/files/trace-file.ts';
 import { linkTextTo } from '../traces/files/trace-link.ts';
 import { stateGraph } from '../traces/simulation/state-graph.ts';
 import type { Trace } from '../engine/verdict/trace.ts';
@@ -71,15 +71,9 @@ export async function makeFigures(
     link: ({ trace }) => (trace === null ? undefined : linkTextTo(replayed(trace), protocol.id)),
     trace: ({ size, mutation }, { name, says, trace }) => {
       if (trace === null) return undefined;
-      const pages = spacetimeSvgPages(replayed(trace), {
-        property: { name, says, kind: trace.property?.kind ?? 'invariant' },
-      });
+      const property = { name, says, kind: trace.property?.kind ?? 'invariant' };
       const file = [mutation ?? size, name].filter((part) => part !== null).join('.');
-      return pages
-        .map((svg, index) =>
-          picture(index === 0 ? file : `${file}.${index + 1}`, `A trace: ${name}`, svg),
-        )
-        .join('\n\n');
+      return traceFigure(replayed(trace), property, { file, keep });
     },
     way: (check, property) =>
       first?.check === check && first.property === property
@@ -100,6 +94,21 @@ export async function makeFigures(
       return picture('messages', 'Who sends what to whom', svg);
     },
   };
+}
+
+/** Draws a trace as a space-time diagram, in several pictures if it is long. */
+export function traceFigure(
+  trace: Trace,
+  property: TraceProperty | undefined,
+  { file, keep }: { readonly file: string; readonly keep: (name: string, text: string) => string },
+): string {
+  const alt = property === undefined ? 'A trace' : `A trace: ${property.name}`;
+  return spacetimeSvgPages(trace, { property })
+    .map((svg, index) => {
+      const name = fileName(index === 0 ? file : `${file}.${index + 1}`);
+      return image(alt, keep(`${name}.svg`, marked(svg)));
+    })
+    .join('\n\n');
 }
 
 /** Draws a chart without the results of a check. */

@@ -15,6 +15,7 @@ export { contentKey } from './cache.ts';
 export { groupedDigits, proseOf } from './markdown.ts';
 export { sectionsOf, withSection, withSections, type SizeResult } from './sections.ts';
 export {
+  gapTexts,
   inOrder,
   questionsOf,
   study,

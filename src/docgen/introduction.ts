@@ -1,23 +1,14 @@
 import type { Protocol } from '../protocol/protocol.ts';
+import type { CheckJsonProperty } from '../report/formats/check-json.ts';
 import { counted } from '../report/text-layout.ts';
-import type { Figures } from './figures.ts';
-import {
-  codes,
-  joined,
-  plain,
-  sentence,
-  withFigures,
-  type IntroductionFigure,
-  type Part,
-} from './markdown.ts';
+import { codes, joined, plain, sentence, type Part } from './markdown.ts';
 import { pageMark } from './output.ts';
-import { rolesOf, type Study } from './study.ts';
+import type { Study } from './study.ts';
 
 /** The input of the page that explains a protocol. */
 interface IntroductionParts {
   readonly study: Study;
-  readonly figures: Figures;
-  /** The hand-written introduction, as Markdown. */
+  /** The hand-written introduction with its figures, as Markdown. */
   readonly prose: string;
   /** The path of the report, relative to the page. */
   readonly report: string;
@@ -32,7 +23,7 @@ export function introductionPage(protocol: Protocol, parts: IntroductionParts): 
   const text = joined(
     pageMark,
     `# ${plain(protocol.title)}`,
-    withFigures(prose, (wanted) => introductionFigure(wanted, protocol, parts)),
+    prose,
     promisesSection(protocol, parts),
     bugsSection(protocol, parts),
     reportSection(parts),
@@ -49,49 +40,50 @@ export function dividedProse(prose: string): { readonly explains: string; readon
   return { explains: prose.replace(modeled, '').trim(), models };
 }
 
-/** The statechart of a role, or a counterexample. */
-function introductionFigure(
-  { kind, name }: IntroductionFigure,
-  { mutations }: Protocol,
-  { study, figures }: IntroductionParts,
-): Part {
-  if (kind === 'chart') {
-    const role = rolesOf(study).find((one) => one.name === name);
-    return role && figures.chart(role).shown;
-  }
-  for (const check of name === '' ? study.sizes : study.mutations) {
-    if (name !== (check.mutation ?? '')) continue;
-    const property = check.properties.find(
-      (one) =>
-        one.verdict === 'violated' &&
-        one.trace !== null &&
-        (name === '' || one.name === mutations[name]?.violates),
-    );
-    if (property !== undefined) return figures.trace(check, property);
-  }
-  return undefined;
+/** What the check of a size says about a property. A violation that the spec expects counts, even if the check was cut off. */
+type Standing = 'holds' | 'bounded' | 'broken' | 'open';
+
+function standingOf({ verdict, expected }: CheckJsonProperty): Standing {
+  if (verdict === 'holds') return 'holds';
+  if (verdict === 'holds in bounds') return 'bounded';
+  return verdict === 'violated' || expected === 'violated' ? 'broken' : 'open';
 }
 
-/** What holds, with the sizes that are exceptions, and what holds in no size. */
+/** For each standing, the best first: what precedes the properties that have no better one, and the sizes that have it. */
+const standings = {
+  holds: { title: undefined, sizes: 'in' },
+  bounded: {
+    title: 'It does not promise these beyond the bounds of the model, within which they hold:',
+    sizes: 'only within bounds in',
+  },
+  broken: { title: 'It does not promise:', sizes: 'except in' },
+  open: {
+    title: 'It does not promise what the checks for this page could not decide:',
+    sizes: 'not decided in',
+  },
+} as const satisfies Record<Standing, { readonly title: Part; readonly sizes: string }>;
+
+/** What holds, with the sizes that are exceptions, and what holds in no size. Only the verdict `holds` makes a promise. */
 function promisesSection({ properties }: Protocol, { study: { sizes } }: IntroductionParts): Part {
-  const promises = Object.entries(properties).flatMap(([name, { kind, says }]) => {
-    const asked = sizes.flatMap(({ size, properties: results }) => {
-      const found = results.find((one) => one.name === name);
-      return found === undefined ? [] : [{ size, isBroken: found.verdict === 'violated' }];
-    });
-    if (kind === 'reachable' || asked.length === 0) return [];
-    const broken = asked.filter(({ isBroken }) => isBroken).map(({ size }) => size ?? 'defaults');
-    const isKept = broken.length < asked.length;
-    const except = !isKept || broken.length === 0 ? '' : ` (except in ${codes(broken)})`;
-    return [{ isKept, line: `- ${plain(says)}${except}` }];
+  const ranked = Object.keys(standings) as Standing[];
+  const lines = Object.entries(properties).flatMap(([name, { kind, says }]) => {
+    const sizesWith = (standing: Standing) =>
+      sizes.flatMap(({ size, properties: results }) =>
+        results.some((one) => one.name === name && standingOf(one) === standing)
+          ? (size ?? 'defaults')
+          : [],
+      );
+    const [best, ...others] = ranked.filter((standing) => sizesWith(standing).length > 0);
+    if (kind === 'reachable' || best === undefined) return [];
+    const exceptions = others.map((one) => `${standings[one].sizes} ${codes(sizesWith(one))}`);
+    const except = exceptions.length === 0 ? '' : ` (${exceptions.join('; ')})`;
+    return [{ best, line: `- ${plain(says)}${except}` }];
   });
-  const listed = (wanted: boolean) =>
-    promises.flatMap(({ isKept, line }) => (isKept === wanted ? line : [])).join('\n');
-  const [kept, broken] = [listed(true), listed(false)];
-  return joined(
-    kept === '' ? undefined : joined('## What it promises', kept),
-    broken === '' ? undefined : joined('It does not promise:', broken),
-  );
+  const lists = (['holds', 'broken', 'bounded', 'open'] as const).map((standing) => {
+    const own = lines.flatMap(({ best, line }) => (best === standing ? line : []));
+    return own.length === 0 ? undefined : joined(standings[standing].title, own.join('\n'));
+  });
+  return lines.length === 0 ? undefined : joined('## What it promises', ...lists);
 }
 
 /** The first mutations that were caught, each with a link to its counterexample. */

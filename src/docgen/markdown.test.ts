@@ -9,7 +9,6 @@ import {
   plain,
   proseOf,
   table,
-  withFigures,
 } from './markdown.ts';
 
 /** Names that mean something in Markdown, VitePress, Vue or HTML. */
@@ -124,16 +123,22 @@ describe('proseOf', () => {
       '## Properties',
       part('properties'),
     ].join('\n\n');
-    const shown = (found: readonly string[]) =>
-      withFigures(proseOf(readme) ?? '', ({ kind, name }) =>
-        found.includes(name) ? `![${kind}](${name}.svg)` : undefined,
-      );
-    const start = 'What it is.\n\nThe chart of a server:\n\n![chart](server.svg)';
-    const chart = `${start}\n\n## Why?`;
-    expect(shown(['server'])).toBe(start);
-    expect(shown(['server', 'figure-8'])).toBe(`${chart}\n\nAnd:\n\n![trace](figure-8.svg)`);
-    expect(shown(['server', 'vote-twice'])).toBe(
-      `${chart}\n\nBecause:\n\n![trace](vote-twice.svg)`,
+    expect(proseOf(readme)?.split('\n\n')).toEqual([
+      'What it is.',
+      'The chart of a server:',
+      '<!-- figure: draw raft --chart server -->',
+      '## Why?',
+      'Because:',
+      '<!-- figure: check raft --mutation vote-twice --servers 3 -->',
+      'And:',
+      '<!-- figure: replay #raft/-?m=figure-8&t=0.1 -->',
+    ]);
+  });
+
+  it('keeps pictures, also inside links, if it knows where they are', () => {
+    const readme = '# Title\n\n![A](a.png "a") [![B](b.svg)](b.md) ![C](https://example.org/c.png)';
+    expect(proseOf(readme, (path) => `../${path}`)).toBe(
+      '![A](../a.png "a") ![B](../b.svg) ![C](https://example.org/c.png)',
     );
   });
 

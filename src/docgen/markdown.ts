@@ -209,23 +209,19 @@ function limitOf({ ending, distinctStates }: CheckJson, usual: number): readonly
 /**
  * Extracts the introduction of a README: the text after the title, up to the section with the first generated part.
  * Without generated parts, it ends at the first section. Generated charts and counterexamples belong to it:
- * {@link withFigures} shows those of the page instead.
+ * each is replaced by a mark with its command, where the page draws it again.
  *
  * Links to files next to the README would break, so only their text is kept. A sentence that only links to such a file,
  * such as `In full: [references](…)`, is omitted.
  *
+ * @param pictureAt - The address on the page of a picture next to the README. Without it, such pictures are omitted.
  * @returns Undefined if nothing is left.
  */
-export function proseOf(readme: string): string | undefined {
+export function proseOf(readme: string, pictureAt?: (path: string) => string): string | undefined {
   const [, ...lines] = readme
     .replace(/^\s*(?=# )/, '')
     .replace(/^<!-- generated: about -->\n([^]*?)\n<!-- end -->$/m, '$1')
-    .replace(drawn, (_, chart?: string, command?: string) => {
-      const [, mutation = ''] = /(?:--mutation |[?&]m=)([\w-]+)/.exec(command ?? '') ?? [];
-      return chart === undefined
-        ? `<!-- figure: trace ${mutation} -->`
-        : `<!-- figure: chart ${chart} -->`;
-    })
+    .replace(drawn, '<!-- figure: $1 -->')
     .split('\n');
   const generated = lines.findIndex((line) => line.startsWith('<!-- generated:'));
   const sections = [...lines.keys()].filter((index) => lines[index]?.startsWith('## '));
@@ -234,39 +230,19 @@ export function proseOf(readme: string): string | undefined {
     .slice(0, end ?? (generated < 0 ? undefined : generated))
     .join('\n')
     .replace(leading, '')
-    .replace(/!\[[^\]]*\]\((?!https?:)[^)]*\)/g, '')
-    .replace(/\[([^\]]*)\]\((?!https?:)[^)]*\)/g, '$1')
+    .replace(
+      /(!\[[^\]]*\])\((?!https?:|data:)([^)\s]*)([^)]*)\)/g,
+      (_, alt: string, path: string, title: string) =>
+        pictureAt === undefined ? '' : `${alt}(${pictureAt(path)}${title})`,
+    )
+    .replace(/(?<!!)\[((?:!\[[^\]]*\]\([^)]*\)|[^[\]])*)\]\((?!https?:)[^)]*\)/g, '$1')
     .trim();
   return text === '' ? undefined : text;
 }
 
 /** A generated chart or counterexample, with the command that made it. */
 const drawn =
-  /^<!-- generated: (?:draw \S+ --chart (\S+)|((?:check|replay) .+)) -->\n[^]*?^<!-- end -->$/gm;
-
-/** A figure that an introduction asks for. */
-export interface IntroductionFigure {
-  readonly kind: 'chart' | 'trace';
-  /** A role, or a mutation; empty for a counterexample of the protocol itself. */
-  readonly name: string;
-}
-
-/** Shows the figures of an introduction. Omits the paragraph that announces a missing one, and a section left empty. */
-export function withFigures(prose: string, figureOf: (wanted: IntroductionFigure) => Part): string {
-  const blocks = prose.split(/\n{2,}/).map((text) => {
-    const [, kind, name = ''] = /^<!-- figure: (chart|trace) (.*?) ?-->$/.exec(text) ?? [];
-    if (kind !== 'chart' && kind !== 'trace') return { text, isMissing: false };
-    const figure = figureOf({ kind, name }) ?? '';
-    return { text: figure, isMissing: figure === '' };
-  });
-  const isShown = ({ text }: { readonly text: string }, index: number) =>
-    !(text.endsWith(':') && blocks[index + 1]?.isMissing === true);
-  const texts = blocks.filter(isShown).flatMap(({ text }) => (text === '' ? [] : text));
-  const isHeading = (text: string | undefined) => text === undefined || text.startsWith('## ');
-  return joined(
-    ...texts.filter((text, index) => !(isHeading(text) && isHeading(texts[index + 1]))),
-  );
-}
+  /^<!-- generated: (draw \S+ --chart \S+|(?:check|replay) .+) -->\n[^]*?^<!-- end -->$/gm;
 
 /** A sentence of up to three words, a colon and a link to a file. */
 const leading =

@@ -53,7 +53,7 @@ export function pagesAbout(protocol: Protocol, parts: PageParts): ReadonlyMap<st
   const folder = encodeURIComponent(id);
   const report = `${folder}/report.md`;
   return new Map([
-    [path, introductionPage(protocol, { study, figures, prose: explains, report })],
+    [path, introductionPage(protocol, { study, prose: explains, report })],
     // The pictures are beside the report.
     [
       `${id}/report.md`,

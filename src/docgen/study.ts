@@ -153,7 +153,8 @@ async function answer(
   return { run, result };
 }
 
-function asking(protocol: Protocol, name: string): Protocol {
+/** The protocol with only one of its properties. */
+export function asking(protocol: Protocol, name: string): Protocol {
   const properties = Object.entries(protocol.properties).filter(([property]) => property === name);
   return { ...protocol, properties: Object.fromEntries(properties), expectationsFor: () => ({}) };
 }
@@ -185,6 +186,26 @@ export function inOrder(
     },
     isPartial: questions.some(({ name }) => !found.has(name)),
   };
+}
+
+/** Names the checks that were cut off, or that didn't come out as the spec expects. No sentences if there are none. */
+export function gapTexts(checks: readonly CheckJson[]): readonly string[] {
+  const listed = (title: string, isWanted: (check: CheckJson) => boolean) => {
+    const names = checks
+      .filter(isWanted)
+      .map(({ size, mutation }) => mutation ?? size ?? 'defaults');
+    return names.length === 0 ? [] : [`${title}: ${names.join(', ')}.`];
+  };
+  const isOpen = ({ verdict, ending }: CheckJson) =>
+    verdict === 'unknown' || (verdict !== 'violated' && ending !== 'complete');
+  return [
+    ...listed('Violated', (one) => one.mutation === null && one.verdict === 'violated'),
+    ...listed('Not decided', isOpen),
+    ...listed(
+      'Not caught',
+      (one) => one.mutation !== null && one.verdict !== 'violated' && !isOpen(one),
+    ),
+  ];
 }
 
 /** A role or a monitor with its chart, and the results of the sizes that use this chart. */

@@ -60,7 +60,7 @@ export const docsCommand: CommandRun = async (given) => {
   if (!compares) makeFolder(folder);
   let code: ExitCode = exitCodes.holds;
   for (const one of found) {
-    const { files, interrupted, unchecked, ...counts } = await documented(one, wantedOf(one));
+    const { files, interrupted, unchecked, gaps, ...counts } = await documented(one, wantedOf(one));
     if (interrupted) {
       writeOut(
         `Interrupted: ${counted(counts.checked, 'check')} of ${one.spec} cached for the next run.\n`,
@@ -70,7 +70,7 @@ export const docsCommand: CommandRun = async (given) => {
     }
     const stale = files.filter(({ state }) => state !== 'same');
     const says = summary(one.spec, counts, { stale, files, folder, compares });
-    writeOut(`${fill(says.split(' '), textOptions(undefined).columns).join('\n')}\n`);
+    printFilled([says, ...gaps]);
     if (unchecked !== undefined) {
       writeOut(
         'The page has no findings, because the machine cannot be checked:\n',
@@ -83,6 +83,11 @@ export const docsCommand: CommandRun = async (given) => {
   if (code !== exitCodes.holds) writeOut(`\nTo update them:\n  ${again(given)}\n`, process.stderr);
   return code;
 };
+
+function printFilled(sentences: readonly string[]): void {
+  const { columns } = textOptions(undefined);
+  for (const one of sentences) writeOut(`${fill(one.split(' '), columns).join('\n')}\n`);
+}
 
 /** The number of states that end a check. A machine whose context grows has infinitely many. */
 function limitsFor({ machine }: Protocol, statesMax: number | undefined) {
@@ -127,7 +132,7 @@ async function fillSections(
   { protocol, spec }: FoundSpec,
   { writes, selection: { sizes }, ...limits }: Wanted,
 ): Promise<ExitCode> {
-  const { inOrder, study, withSections } = await import('faultline/docgen');
+  const { gapTexts, inOrder, study, withSections } = await import('faultline/docgen');
   const stored = readFileSync(path, 'utf8');
   const present = stored.replaceAll('\r\n', '\n');
   // A file without sections is refused before the checks.
@@ -142,6 +147,7 @@ async function fillSections(
   const isStale = text !== present;
   if (isStale && writes) writeText(path, stored === present ? text : text.replaceAll('\n', '\r\n'));
   writeOut(`${path}: ${isStale ? (writes ? 'written' : 'out of date') : 'up to date'}.\n`);
+  printFilled(gapTexts(whole.sizes));
   return isStale && !writes ? exitCodes.violated : exitCodes.holds;
 }
 

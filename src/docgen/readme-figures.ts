@@ -1,0 +1,147 @@
+import { FaultlineError } from '../errors.ts';
+import { check, type AsyncCheckOptions } from '../check/check.ts';
+import type { Trace } from '../engine/verdict/trace.ts';
+import { worstViolation } from '../engine/verdict/verdict.ts';
+import { faultKinds } from '../protocol/faults.ts';
+import { modelOf } from '../protocol/model.ts';
+import type { Protocol } from '../protocol/protocol.ts';
+import { counted } from '../report/text-layout.ts';
+import {
+  choicesOf,
+  linkedBudgets,
+  linkIn,
+  settingsFor,
+  type Settings,
+} from '../traces/files/link.ts';
+import type { TraceProperty } from '../traces/files/trace-file.ts';
+import { traceOfLink } from '../traces/files/trace-link.ts';
+import { chartFigure, traceFigure, type Figures } from './figures.ts';
+import { asking, monitorsOf, rolesOf, type Study } from './study.ts';
+
+/** What the figures of an introduction are made of. */
+export interface FigureSources {
+  readonly protocol: Protocol;
+  readonly study: Study;
+  readonly figures: Figures;
+  /** Saves a file, and returns its path relative to the page. */
+  readonly keep: (name: string, text: string) => string;
+  readonly search: FigureSearch;
+}
+
+/** How the search for a counterexample can be limited and interrupted. */
+export type FigureSearch = Pick<
+  AsyncCheckOptions,
+  'signal' | 'pause' | 'bytesMax' | 'isShortOfMemory'
+>;
+
+/** The limits of a page are for its tables. An introduction needs its counterexample, whatever they are. */
+const figureStatesMax = 5_000_000;
+
+const marks = /^<!-- figure: (.+) -->$/gm;
+
+/**
+ * Draws the figures of an introduction, which `proseOf` has marked with their commands.
+ *
+ * @throws FaultlineError `FL601` for a figure that can't be drawn: the text around it would make no sense without it.
+ */
+export async function withFigures(prose: string, sources: FigureSources): Promise<string> {
+  const shown = new Map<string, string>();
+  for (const [, command = ''] of prose.matchAll(marks)) {
+    try {
+      shown.set(command, await figureOf(command, `figure-${shown.size + 1}`, sources));
+    } catch (error) {
+      if (!(error instanceof FaultlineError)) throw error;
+      const problem = `The figure "${command}" in the README of "${sources.protocol.id}" cannot be drawn. ${error.problem}`;
+      throw new FaultlineError('FL601', problem, error.fix, { cause: error });
+    }
+  }
+  return prose.replace(marks, (_, command: string) => shown.get(command) ?? '');
+}
+
+async function figureOf(command: string, file: string, sources: FigureSources): Promise<string> {
+  const { protocol, study, figures, keep, search } = sources;
+  const [verb, argument = '', ...words] = command.split(/\s+/);
+  if (verb === 'draw') return chartOf(words[1] ?? '', sources);
+  if (verb === 'replay') {
+    const link = linkIn(argument.replaceAll(/^.*?(?=#)|['"]$/g, ''));
+    if (link === undefined || !argument.includes('#')) {
+      throw undrawable(
+        'Only links are replayed.',
+        'write a link to the lab: replay #spec/size?t=….',
+      );
+    }
+    const { trace, violated } = traceOfLink(protocol, link);
+    return traceFigure(trace, violated, { file, keep });
+  }
+  const [flag, mutation] = words;
+  const known = study.mutations.find((one) => one.mutation === mutation);
+  const caught = known?.properties.find(
+    ({ verdict, trace }) => verdict === 'violated' && trace !== null,
+  );
+  if (flag === '--mutation' && words.length === 2 && known !== undefined && caught !== undefined) {
+    return figures.trace(known, caught) ?? '';
+  }
+  const { trace, property } = await counterexampleOf(protocol, settingsIn(protocol, words), search);
+  return traceFigure(trace, property, { file, keep });
+}
+
+/** The chart of a role or a monitor, with the counts of the checked sizes if one of them has it. */
+async function chartOf(name: string, { protocol, study, figures, keep }: FigureSources) {
+  const charted = [...rolesOf(study), ...monitorsOf(study)].find((one) => one.name === name);
+  if (charted !== undefined) return figures.chart(charted).shown;
+  const { processes } = modelOf(protocol);
+  const process = processes.find(({ role }) => role === name);
+  if (process !== undefined) return (await chartFigure(name, process.chart, keep)).shown;
+  const roles = [...new Set(processes.map(({ role }) => role))];
+  throw undrawable(`There is no chart "${name}".`, `name one of ${roles.join(', ')}.`);
+}
+
+/** Reads the options of `check` that choose a model. As on the command line, a parameter wins over a kind of fault. */
+function settingsIn(protocol: Protocol, words: readonly string[]): Settings {
+  const options = ` ${words.join(' ')}`.split(' --').slice(1);
+  return options.reduce(
+    (settings: Settings, option) => {
+      const [flag = '', value = 'true'] = option.split(/[ =]/);
+      const name = flag.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase());
+      if (Object.hasOwn(protocol.parameters, name)) {
+        return { ...settings, parameters: { ...settings.parameters, [name]: value } };
+      }
+      if (name === 'size' || name === 'mutation') return { ...settings, [name]: value };
+      const budget = linkedBudgets.find((one) =>
+        [one.name, faultKinds[one.kind].counter].some((word) => word === name),
+      );
+      if (budget !== undefined && /^\d+$/.test(value)) {
+        return { ...settings, budgets: { ...settings.budgets, [budget.name]: Number(value) } };
+      }
+      throw undrawable(
+        `A figure can't have the option "--${option}".`,
+        'use only --size, --mutation, parameters and numbers of faults, or replay a link to the lab.',
+      );
+    },
+    settingsFor(protocol.id, undefined),
+  );
+}
+
+async function counterexampleOf(
+  protocol: Protocol,
+  settings: Settings,
+  search: FigureSearch,
+): Promise<{ readonly trace: Trace; readonly property: TraceProperty }> {
+  const choices = choicesOf(protocol, settings);
+  const aimed = protocol.mutations[settings.mutation ?? '']?.violates;
+  const asked = aimed === undefined ? protocol : asking(protocol, aimed);
+  const result = await check(asked, { ...choices, ...search, statesMax: figureStatesMax });
+  const property = [worstViolation(result), ...result.properties].find(
+    (one) => one?.verdict === 'violated' && one.trace !== undefined,
+  );
+  if (property?.trace !== undefined) return { trace: property.trace, property };
+  const states = counted(result.distinctStates, 'state');
+  throw undrawable(
+    `The check finds no counterexample in ${result.isExplored ? 'all' : 'the first'} ${states}.`,
+    'choose a model with a violation, or remove the figure and the text about it.',
+  );
+}
+
+function undrawable(problem: string, fix: string): FaultlineError {
+  return new FaultlineError('FL601', problem, fix);
+}
