@@ -67,7 +67,10 @@ export function withFindings(
     findings: found.findings.map((one) => (isError(one) ? { ...one, severity: 'error' } : one)),
   };
   const isBroken = machine.findings.some(({ severity }) => severity === 'error');
-  const isPartial = machine.findings.some(({ kind }) => kind === 'notExplored');
+  const isPartial =
+    machine.findings.some(({ kind }) => kind === 'notExplored') ||
+    // A limit has stopped the search before it tried an event.
+    (result.distinctStates === 1 && !coverage.complete);
   const verdict = ending === 'statesMax' ? 'holds in bounds' : result.verdict;
   return {
     ...result,
@@ -75,6 +78,18 @@ export function withFindings(
     verdict: isBroken ? 'violated' : isPartial ? 'unknown' : verdict,
     machine,
   };
+}
+
+/** Whether a search never left the initial state, although a limit or an assumption may be the reason. */
+export function isUntried(
+  result: Pick<MachineResult, 'distinctStates' | 'coverage'> & {
+    readonly machine?: MachineFindings | undefined;
+  },
+): boolean {
+  const { distinctStates, coverage, machine } = result;
+  const isOpen = ({ kind, severity }: MachineFinding) =>
+    kind === 'notReached' || (kind === 'neverTaken' && severity === 'note');
+  return distinctStates === 1 && (!coverage.complete || machine?.findings.some(isOpen) === true);
 }
 
 /** The result for a machine that fails when it starts, so that there is no state to search. */

@@ -259,9 +259,9 @@ describe('An implementation with a mistake that the model has no step for', () =
 
   it('says if the search was cut', async () => {
     const warn = vi.spyOn(console, 'warn').mockImplementation(() => undefined);
-    const [tested] = await expectConforms(keeping, { role: 'keeper', statesMax: 3 });
+    const [tested] = await expectConforms(keeping, { role: 'keeper', statesMax: 5 });
     expect(tested?.complete).toBe(false);
-    expect(warn.mock.calls.join()).toContain('in the first 3 states of Keeping');
+    expect(warn.mock.calls.join()).toContain('in the first 5 states of Keeping');
     warn.mockRestore();
   });
 });

@@ -1,3 +1,5 @@
+import { FaultlineError } from '../errors.ts';
+import { didYouMean } from '../protocol/nearest.ts';
 import { modelOf } from '../protocol/model.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import type { ContextOf, ProcessId } from '../protocol/role.ts';
@@ -31,6 +33,8 @@ export interface ProcessPaths extends TestedProcess {
   /** The distinct steps of the process in all reachable states. The paths cover each of them. */
   readonly steps: number;
   readonly paths: readonly PathTest[];
+  /** False if the search was cut at `statesMax`, so that some steps may be missing. Otherwise absent. */
+  readonly complete?: false;
 }
 
 /** The options of {@link processPaths}. */
@@ -76,8 +80,8 @@ export interface Conformance {
  * @param protocol - Made by `defineProtocol`.
  * @param options - The implementation, size, parameters and faults. A tiny size covers most steps of a chart.
  * @returns The tested steps, by process.
- * @throws The error of the first step that differs, with a short path to it; an error shortly before Vitest's timeout;
- * FaultlineError and SpecError like `checkSync`.
+ * @throws The error of the first step that differs, with a short path to it; an error shortly before Vitest's timeout, or
+ * if there is no step to test; FaultlineError and SpecError like `checkSync`.
  *
  * @example
  * it('runs as it was explored', async () => {
@@ -114,7 +118,7 @@ export async function expectConforms<Chart extends AnyChart = never>(
     planned = processes
       .flatMap(({ paths }) => paths.map(({ steps }) => steps.length))
       .reduce((sum, count) => sum + count, 0);
-    for (const { paths, visit, shorter, isComplete, ...process } of processes) {
+    for (const { paths, visit, shorter, complete, ...process } of processes) {
       const subject = implementation({ ...process, answerFrom: handlers.answerFrom });
       let count = 0;
       const test = (path: PathTest) => {
@@ -141,25 +145,23 @@ export async function expectConforms<Chart extends AnyChart = never>(
       await subject.crash();
       if (coverage !== undefined) visit(coverage.visited);
       const { id, role, steps } = process;
-      const cut = isComplete ? {} : { complete: false as const };
-      tested.push({ process: id, role, steps, paths: paths.length, ...cut });
+      tested.push({ process: id, role, steps, paths: paths.length, ...(complete === false && { complete }) });
     }
     coverage?.save();
-    if (tested.some(({ complete }) => complete === false)) console.warn(cutText(protocol, options));
     return tested;
   });
 }
 
 function cutText({ title }: Protocol, { statesMax = statesMaxDefault }: StepsOptions): string {
   const states = statesMax.toLocaleString('en');
-  return `expectConforms has tested the steps in the first ${states} states of ${title}. To test all, choose a smaller size, or a higher "statesMax".`;
+  return `Only the steps in the first ${states} states of ${title} are tested. To test all, choose a smaller size, or a higher "statesMax".`;
 }
 
 /**
  * Finds few paths that cover every step of every process, for tests that run them in their own way.
  *
  * @returns By process, in the order of the protocol.
- * @throws FaultlineError and SpecError like `checkSync`.
+ * @throws Error if there is no step to test; FaultlineError and SpecError like `checkSync`.
  *
  * Cost: the search, a second expansion of each state, and the cost of `coverSteps`.
  */
@@ -168,10 +170,10 @@ export async function processPaths(
   options: PathsOptions = {},
 ): Promise<readonly ProcessPaths[]> {
   const processes = await plannedProcesses(protocol, options);
-  return processes.map(({ id, role, chart, steps, paths }) => ({ id, role, chart, steps, paths }));
+  return processes.map(({ visit: _visit, shorter: _shorter, ...process }) => process);
 }
 
-interface PlannedProcess extends ProcessPaths, Pick<LocalStepGraph, 'visit' | 'isComplete'> {
+interface PlannedProcess extends ProcessPaths, Pick<LocalStepGraph, 'visit'> {
   /** Shorter paths that end like a given one, the shortest first. They probably fail like it. */
   readonly shorter: (path: readonly ExpectedStep[]) => Iterable<PathTest>;
 }
@@ -181,19 +183,43 @@ async function plannedProcesses(
   { role, stepsMax = 50, TestModel, ...choices }: PathsOptions,
 ): Promise<readonly PlannedProcess[]> {
   const runner = TestModel ?? (await xstateTestModel());
-  return localSteps(protocol, choices)
-    .filter((process) => role === undefined || process.role === role)
-    .map((process) => {
-      const { visit, isComplete } = process;
-      return { ...pathsOf(process, stepsMax, runner), visit, isComplete };
-    });
+  const roles = [...new Set(modelOf(protocol, choices).processes.map((one) => one.role))];
+  if (role !== undefined && !roles.includes(role)) {
+    throw new FaultlineError(
+      'FL108',
+      `No process of "${protocol.id}" has the role "${role}".`,
+      didYouMean(role, roles, `the roles are ${roles.join(', ')}.`),
+    );
+  }
+  const graphs = localSteps(protocol, choices).filter((one) => one.role === (role ?? one.role));
+  const isCut = graphs.some(({ isComplete }) => !isComplete);
+  if (graphs.every(isIdle)) {
+    const fix = isCut ? 'raise "statesMax"' : 'give a role "stimuli", or choose a size in which it acts';
+    throw new Error(
+      `There is nothing to test: no ${role ?? 'process'} of "${protocol.id}" does more than to start.\n  Fix: ${fix}.`,
+    );
+  }
+  if (isCut) console.warn(cutText(protocol, choices));
+  return graphs.map((graph) => ({
+    ...pathsOf(graph, stepsMax, runner),
+    visit: graph.visit,
+    ...(isCut && { complete: false as const }),
+  }));
+}
+
+/** Whether a process only starts and crashes, without emitting anything or ignoring anything. */
+function isIdle({ arrows, ignored }: LocalStepGraph): boolean {
+  return [...arrows, ...ignored].every(
+    ({ step: { cause, emitted } }) =>
+      (cause.kind === 'start' || cause.kind === 'crash') && emitted.length === 0,
+  );
 }
 
 function pathsOf(
   { process: id, role, chart, arrows, ignored }: LocalStepGraph,
   stepsMax: number,
   TestModel: TestModelClass,
-): Omit<PlannedProcess, 'visit' | 'isComplete'> {
+): Omit<PlannedProcess, 'visit'> {
   const all = [...arrows, ...ignored];
   const stepsOf = (path: readonly number[]) => path.map((index) => all[index]!.step);
   // A process remembers nothing across a start, except durable data.

@@ -1,8 +1,8 @@
 import type { Protocol } from '../protocol/protocol.ts';
 import { worstViolation } from '../engine/verdict/verdict.ts';
 import { caveatLines, shortestTrap, trapLines } from '../report/text/caveat-text.ts';
-import { checkText } from '../report/text/check-text.ts';
-import { plainPalette, sectionsText } from '../report/text-layout.ts';
+import { checkText, emptyTexts } from '../report/text/check-text.ts';
+import { counted, plainPalette, sectionsText } from '../report/text-layout.ts';
 import { checkSync, type CheckOptions, type CheckResult } from '../check/check.ts';
 import { shareTraceText } from './shared-page.ts';
 
@@ -77,12 +77,19 @@ export function expectCaught(
 
 const textOptions = { columns: 80, unicode: true, palette: plainPalette };
 
-function warnOfCaveats({ model, properties }: CheckResult): void {
-  const caveats = caveatLines(properties, textOptions);
+function warnOfCaveats(result: CheckResult): void {
+  const { model, properties } = result;
+  const caveats = [...gapsOf(result), ...caveatLines(properties, textOptions)];
   if (caveats.length === 0) return;
   const trapped = shortestTrap(properties);
   const path = trapped === undefined ? [] : trapLines(trapped, { ...textOptions, isBrief: true });
   console.warn(sectionsText([[`"${model.protocol.id}" holds, but:`], path, caveats]));
+}
+
+/** What the result lacks as a whole. The limit of a machine is the only one that doesn't make the verdict `unknown`. */
+function gapsOf(result: CheckResult): readonly string[] {
+  const cut = `Only the first ${counted(result.distinctStates, 'state')} were visited.`;
+  return [...emptyTexts(result), ...(result.ending === 'statesMax' ? [cut] : [])];
 }
 
 /** The result of a check, and its duration. */

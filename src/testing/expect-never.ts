@@ -3,10 +3,13 @@ import type { MachineNotes } from '../protocol/machine.ts';
 import { propertiesFor } from '../protocol/property.ts';
 import type { ProcessView } from '../protocol/view.ts';
 import { traceHtml } from '../report/network/network-player.ts';
-import { unnamed } from '../engine/statechart/chart.ts';
+import { nodesOf, stateText, unnamed } from '../engine/statechart/chart.ts';
 import { protocolOfMachine } from '../machine/protocol-of-machine.ts';
 import { checkSync, type CheckOptions, type CheckResult } from '../check/check.ts';
 import { machineEventText } from '../machine/finding-context.ts';
+import type { MachineFinding } from '../machine/finding.ts';
+import { isUntried } from '../machine/findings.ts';
+import { counted } from '../report/text-layout.ts';
 import { shareText } from './share-text.ts';
 
 /** What to assume about a machine, and how many of its states to try. */
@@ -17,12 +20,14 @@ export interface NeverOptions extends Omit<MachineNotes, 'name'>, Pick<CheckOpti
  * events that lead there.
  *
  * It tries every event in every state, with the payloads that `faultline check` makes up, unless you declare some. If the
- * machine has too many states, it tries every list of events up to a length: see `ending` in the result.
+ * machine has too many states, it tries every list of events up to a length. If it passes, it warns on the console about what
+ * it didn't reach.
  *
  * @param machine - A machine made by XState's `createMachine`. No protocol is needed.
  * @param isWrong - Whether a state is one of those. It must depend on nothing but the state.
  * @returns The result of the check, for more assertions.
- * @throws Error if the machine gets there, or if a part of it can't be explored; FaultlineError like `checkSync`.
+ * @throws Error if the machine gets there, or if that isn't known: a part of it can't be explored, no event left its initial
+ * state, or `isWrong` asks for a state that other payloads or a higher limit may reach. FaultlineError like `checkSync`.
  *
  * @example
  * const cart = createMachine({
@@ -45,9 +50,10 @@ export function expectNever<Machine extends AnyStateMachine>(
 ): CheckResult {
   const protocol = protocolOfMachine(machine, notes);
   const { invariant } = propertiesFor();
+  const asked = { states: new Set<string>(), tags: new Set<string>() };
   const never = invariant(
     'the machine never gets there',
-    ({ processes }) => !isWrong(processes[0] as unknown as ProcessView<Machine>),
+    ({ processes }) => !isWrong(noting(processes[0] as unknown as ProcessView<Machine>, asked)),
   );
   const result = checkSync({ ...protocol, properties: { never } }, { statesMax });
   const name = machine.id === unnamed ? 'The machine' : `The machine "${machine.id}"`;
@@ -62,12 +68,82 @@ export function expectNever<Machine extends AnyStateMachine>(
     const page = () => traceHtml(trace, { spec: protocol.id, property });
     throw failure(`${name} gets into such a state. ${way}\n${shareText(protocol.id, page)}`);
   }
-  const open = result.machine?.findings.find(({ kind }) => kind === 'notExplored');
-  if (open === undefined) return result;
-  const { names, state, detail, fix } = open;
-  throw failure(
-    `${name} may get into such a state: ${names.join()} in ${state} was not explored, because it ${detail}.\nFix: ${fix}`,
+  const tagged = nodesOf(machine).filter(({ tags }) => tags.some((tag) => asked.tags.has(tag)));
+  const doubt = doubtText(result, [...asked.states, ...tagged.map(({ path }) => path.join('.'))]);
+  if (doubt !== undefined) throw failure(`${name} may get into such a state: ${doubt}`);
+  const gaps = gapTexts(result);
+  if (gaps.length > 0)
+    console.warn([`${name} didn't get into such a state, but:`, ...gaps].join('\n  '));
+  return result;
+}
+
+/** A state that notes which states and tags are asked for. */
+function noting<Machine extends AnyStateMachine>(
+  state: ProcessView<Machine>,
+  asked: { readonly states: Set<string>; readonly tags: Set<string> },
+): ProcessView<Machine> {
+  const matches: typeof state.matches = (value) => {
+    for (const path of stateText(value).split(', ')) asked.states.add(path);
+    return state.matches(value);
+  };
+  const hasTag: typeof state.hasTag = (tag) => {
+    asked.tags.add(String(tag));
+    return state.hasTag(tag);
+  };
+  // The other fields are getters, which must be called only if the test reads them.
+  return Object.create(Object.getPrototypeOf(state) as object, {
+    ...Object.getOwnPropertyDescriptors(state),
+    ...Object.getOwnPropertyDescriptors({ matches, hasTag }),
+  }) as ProcessView<Machine>;
+}
+
+/**
+ * Why a search without a violation doesn't answer the question, with a fix. Undefined if it does.
+ *
+ * @param asked - The paths of the states that the test asks for.
+ */
+function doubtText(result: CheckResult, asked: readonly string[]): string | undefined {
+  const { findings = [] } = result.machine ?? {};
+  const open = findings.find(({ kind }) => kind === 'notExplored');
+  if (open !== undefined) {
+    const { names, state, detail, fix } = open;
+    return `${names.join()} in ${state} was not explored, because it ${detail}.\nFix: ${fix}`;
+  }
+  const unreached = findings.filter(({ kind }) => kind === 'notReached');
+  const missed = unreached.find(({ state }) =>
+    asked.some((path) => `${path}.`.startsWith(`${state}.`)),
   );
+  if (missed !== undefined) return `${unreachedText(missed)}\nFix: ${fixOf(result, missed)}`;
+  if (!isUntried(result)) return undefined;
+  return `nothing was checked, because no event left its initial state.\nFix: ${fixOf(result, unreached[0])}`;
+}
+
+function unreachedText({ state, detail }: MachineFinding): string {
+  return `${state} was not reached ${detail}.`;
+}
+
+function fixOf({ ending, machine }: CheckResult, unreached: MachineFinding | undefined): string {
+  if (ending === 'statesMax') return 'raise the option "statesMax".';
+  const notes = JSON.stringify(unreached?.line ?? machine?.assumed ?? {});
+  return notes === '{}'
+    ? (unreached?.fix ?? 'see what `faultline check` says about the machine.')
+    : `pass ${notes} as the options, with the values that occur in your program.`;
+}
+
+/** What a search without a violation has left out. */
+function gapTexts({ machine, ending, distinctStates }: CheckResult): readonly string[] {
+  const lines = (machine?.findings ?? []).flatMap((finding) => {
+    const { kind, severity, state, names, detail } = finding;
+    if (kind === 'notReached') return unreachedText(finding);
+    if (kind === 'neverTaken' && severity === 'note')
+      return `${names.join()} was never taken ${detail}.`;
+    const fails = kind === 'throws' || kind === 'mayThrow' || kind === 'loops';
+    return fails
+      ? `Nothing was tried after ${names.join()} in ${state}, which fails: ${detail}`
+      : [];
+  });
+  const cut = `Only its first ${counted(distinctStates, 'state')} were visited. The option "statesMax" sets this limit.`;
+  return ending === 'statesMax' ? [cut, ...lines] : lines;
 }
 
 function failure(message: string): Error {

@@ -1,10 +1,10 @@
 import { existsSync, mkdirSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { cannotWrite } from '../errors.ts';
+import { cannotWrite, FaultlineError } from '../errors.ts';
 import type { IRawProperty, Parameters, RunDetails } from 'fast-check';
 import type { Chooser, WalkFinding } from '../check/walk/random-walk.ts';
 import { modelOf, type Model, type ModelChoices } from '../protocol/model.ts';
-import type { Property } from '../protocol/property.ts';
+import { isLiveness, type Property } from '../protocol/property.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import { counted, plainPalette, shellWord } from '../report/text-layout.ts';
 import { traceText } from '../report/text/trace-text.ts';
@@ -14,7 +14,7 @@ import { traceToJson } from '../traces/files/trace-file.ts';
 import type { VisitedParts } from '../coverage/coverage-record.ts';
 import { shortenTrace } from '../traces/simulation/shorten.ts';
 import type { Trace } from '../engine/verdict/trace.ts';
-import { endsSearch } from '../engine/verdict/verdict.ts';
+import { declaredOf, endsSearch } from '../engine/verdict/verdict.ts';
 import { WalkedModel } from '../check/walk/walk.ts';
 import { testCoverage } from './coverage-file.ts';
 import { testFolder } from './share-text.ts';
@@ -63,12 +63,13 @@ export class ViolationError extends Error {
  * Runs a protocol at random if it is too large to check. fast-check chooses every step, and all properties are checked
  * along the way. A run that violates one is shrunk, and fails the test.
  *
- * Runs without a violation prove nothing. fast-check must be installed.
+ * Runs without a violation prove nothing. The test also fails if fast-check takes fewer runs than asked for, or if the runs
+ * check nothing. It warns on the console about properties that no run could judge. fast-check must be installed.
  *
  * @param protocol - Made by `defineProtocol`.
  * @param options - Size, parameters, mutation, faults; the number and length of the runs.
  * @throws ViolationError with the shortened trace, the command that replays it, and the seed of fast-check;
- * FaultlineError and SpecError like `checkSync`.
+ * Error if too little was checked; FaultlineError and SpecError like `checkSync`.
  *
  * @example
  * it('holds for nine participants as far as runs can tell', async () => {
@@ -79,6 +80,7 @@ export async function expectNoViolation(
   protocol: Protocol,
   { runs = 100, stepsMax = 200, faultWeight = 1, ...options }: RunsOptions = {},
 ): Promise<void> {
+  requireLimits({ runs, stepsMax, faultWeight });
   const fc = await needed('fast-check', () => import('fast-check'));
   const { seed, path, save, spec, ...choices } = options;
   const model = modelOf(protocol, choices);
@@ -98,22 +100,69 @@ export async function expectNoViolation(
     { numRuns: runs, ...(seed !== undefined && { seed }), ...(path !== undefined && { path }) },
   );
   coverage?.save(spec);
-  if (!details.failed) return;
+  const { seed: usedSeed, counterexample, counterexamplePath, numRuns } = details;
   // Rethrow an error in a chart or a property with the trace that leads to it.
-  const found = chosen.follow(details.counterexample?.[0] ?? []);
-  if (found === undefined) throw new Error(`fast-check found a run and lost it again.`);
-  const trace = chosen.traceTo(found);
-  const { seed: usedSeed, counterexamplePath, numRuns } = details;
+  const found = counterexample === null ? chosen.sideEffect : chosen.follow(counterexample[0]);
+  if (found === undefined && counterexample !== null) {
+    throw new Error(`fast-check found a run and lost it again.`);
+  }
+  if (found === undefined) {
+    // A path selects a single run.
+    requireChecked(chosen, { taken: numRuns, asked: path === undefined ? runs : 1 });
+    return;
+  }
+  const again = `seed: ${usedSeed}${counterexamplePath === null ? '' : `, path: '${counterexamplePath}'`}`;
   throw violation(
     model,
-    { property: found.property, trace },
-    {
-      save,
-      spec,
-      numRuns,
-      again: `seed: ${usedSeed}, path: '${counterexamplePath ?? ''}'`,
-    },
+    { property: found.property, trace: chosen.traceTo(found) },
+    { save, spec, numRuns: counterexample === null ? found.run : numRuns, again },
   );
+}
+
+/** @throws FaultlineError `FL108` for limits with which nothing would be checked. */
+function requireLimits(limits: Readonly<Record<'runs' | 'stepsMax' | 'faultWeight', number>>) {
+  for (const [name, value] of Object.entries(limits)) {
+    const isWeight = name === 'faultWeight';
+    if (isWeight ? Number.isFinite(value) && value >= 0 : Number.isInteger(value) && value >= 1) {
+      continue;
+    }
+    throw new FaultlineError(
+      'FL108',
+      `The option "${name}" of expectNoViolation is ${value}.`,
+      isWeight ? 'give a number, 0 or more.' : 'give a whole number, 1 or more.',
+    );
+  }
+}
+
+/** Fails if runs without a violation have checked too little, and warns about what they have left out. */
+function requireChecked(
+  chosen: ChosenRuns,
+  runs: { readonly taken: number; readonly asked: number },
+): void {
+  const { protocol, properties } = chosen.model;
+  const unknown = `It is not known whether runs of "${protocol.id}" violate a property`;
+  if (runs.taken < runs.asked) {
+    throw new Error(
+      `${unknown}: fast-check stopped after ${runs.taken} of ${counted(runs.asked, 'run')}.\n  Fix: raise the time limit that is configured for fast-check, or lower "runs".`,
+    );
+  }
+  const asked = Object.entries(properties).filter(([, { kind }]) => kind !== 'reachable');
+  if (asked.length === 0) {
+    console.warn(`"${protocol.id}" has no property that a run can violate.`);
+    return;
+  }
+  if (chosen.steps === 0) {
+    throw new Error(
+      `${unknown}: no run took a step.\n  Fix: give a role "stimuli", or let a chart send a message when it starts.`,
+    );
+  }
+  const open = asked.flatMap(([name, one]) =>
+    isLiveness(one) && !chosen.judged.has(name) ? name : [],
+  );
+  if (open.length === 0) return;
+  const why = `no run could judge ${open.join(', ')}, because none ended in a fair cycle or could stay in its last state`;
+  if (open.length < asked.length) console.warn(`In "${protocol.id}", ${why}.`);
+  else throw new Error(`${unknown}: ${why}.\n  Fix: raise "stepsMax", or use expectHolds.`);
 }
 
 type FastCheck = typeof import('fast-check');
@@ -175,6 +224,8 @@ export interface FoundInRun {
   /** The name of the property. */
   readonly property: string;
   readonly finding: WalkFinding;
+  /** The number of the run, counted from 1. */
+  readonly run: number;
 }
 
 /** A choice in a run. */
@@ -198,8 +249,15 @@ export interface RunChoice {
  * on Networking 6(1), 1998: highest random weight.
  */
 export class ChosenRuns {
+  readonly model: Model;
+  /** The number of steps in all runs. */
+  steps = 0;
+  /** The liveness properties that some run could judge. */
+  readonly judged = new Set<string>();
+  /** With a mutation, the first unexpected violation of another property than the one that the mutation names. */
+  sideEffect: FoundInRun | undefined;
+  #runs = 0;
   readonly #walked: WalkedModel;
-  readonly #model: Model;
   readonly #faultWeight: number;
   readonly #stepsMax: number;
   readonly #visited: VisitedParts | undefined;
@@ -217,7 +275,7 @@ export class ChosenRuns {
   ) {
     this.#visited = visited;
     this.#walked = new WalkedModel(model);
-    this.#model = model;
+    this.model = model;
     this.#stepsMax = limits.stepsMax;
     this.#faultWeight = limits.faultWeight;
   }
@@ -230,7 +288,7 @@ export class ChosenRuns {
    */
   follow(choices: readonly RunChoice[]): FoundInRun | undefined {
     const { names } = this.#walked;
-    const isLookedFor = ({ check }: WalkFinding) => endsSearch(this.#model, names[check]!);
+    const isLookedFor = ({ check }: WalkFinding) => endsSearch(this.model, names[check]!);
     const pick = this.#picking(choices);
     const walk = this.#walked.walk({
       plan: { seed: 0, walks: 1, depth: Infinity, guided: 'none' },
@@ -245,12 +303,23 @@ export class ChosenRuns {
     while (this.#walked.advance(walk, stepsPerSlice));
     const finding = walk.findings.find(isLookedFor);
     if (finding !== undefined) this.#visited?.addPath(this.#walked.system, finding);
-    return finding && { property: names[finding.check]!, finding };
+    this.#runs += 1;
+    this.steps += walk.progress().steps;
+    for (const [check, name] of names.entries()) if (walk.judgedFor(check) > 0) this.judged.add(name);
+    const foundIn = (one: WalkFinding | undefined) =>
+      one && { property: names[one.check]!, finding: one, run: this.#runs };
+    this.sideEffect ??= foundIn(walk.findings.find(({ check }) => this.#isUnexpected(names[check]!)));
+    return foundIn(finding);
   }
 
   /** The trace of a violation, without unnecessary steps, replayed through XState. */
   traceTo({ property, finding }: FoundInRun): Trace {
     return shortenTrace(this.#walked.traceTo(finding), property);
+  }
+
+  #isUnexpected(name: string): boolean {
+    const { model } = this;
+    return model.properties[name]?.kind !== 'reachable' && declaredOf(model)[name] === undefined;
   }
 
   #picking(choices: readonly RunChoice[]): Chooser {
@@ -298,7 +367,7 @@ export class ChosenRuns {
 
   #kindOf(action: Action): string {
     const role =
-      'process' in action && this.#model.processes.find(({ id }) => id === action.process)?.role;
+      'process' in action && this.model.processes.find(({ id }) => id === action.process)?.role;
     const what =
       action.kind === 'timeout'
         ? action.timer

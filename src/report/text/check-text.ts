@@ -243,10 +243,15 @@ export function completenessText(result: CheckResult): CoverageText {
   };
 }
 
-/** What a verdict doesn't rest on, although its reader may think so. */
-function emptyTexts({ model, properties, endStates, isExplored }: CheckResult): readonly string[] {
+/** What a verdict doesn't rest on, although its reader may think so. @internal */
+export function emptyTexts(result: CheckResult): readonly string[] {
+  const { model, properties, endStates, isExplored, distinctStates, generatedStates } = result;
   if (model.protocol.machine !== undefined) return [];
-  if (properties.length === 0) return ['Nothing was checked: there are no properties.'];
+  if (properties.length === 0) {
+    const which = notAskedIn(model).length === 0 ? '' : ' for these parameters';
+    return [`Nothing was checked: there are no properties${which}.`];
+  }
+  const isStill = isExplored && generatedStates === distinctStates && result.depth === 1;
   const named = (which: (property: PropertyResult) => boolean) =>
     onOneLine(
       properties
@@ -264,6 +269,7 @@ function emptyTexts({ model, properties, endStates, isExplored }: CheckResult): 
       ? named((property) => property.kind === 'deadlockFree' && isHeld(property))
       : '';
   return [
+    ...(isStill && result.frontier === 0 ? ['No step is possible: nothing ever happens.'] : []),
     ...(kept === '' ? [] : [`A violation was expected and did not happen: ${kept}.`]),
     ...(endless === ''
       ? []

@@ -1,3 +1,4 @@
+import { isUntried } from '../../machine/findings.ts';
 import { clocksRead } from '../../engine/statechart/sandbox.ts';
 import type { CheckResult } from '../../check/check.ts';
 import type { MachineFinding, MachineFindingKind, MachineFindings } from '../../machine/finding.ts';
@@ -426,7 +427,11 @@ function exploredText(result: CheckResult, seconds: number): string {
   const isOpen = result.machine?.findings.some(({ kind }) => kind === 'notExplored') === true;
   if (isOpen) return `Visited ${states}: all that don't need what is not explored.`;
   if (distinctStates === 0) return `No state was visited: the machine doesn't start.`;
-  return isExplored
+  if (isUntried(result)) {
+    const why = result.coverage.complete ? 'with what the check assumes' : 'within the limit';
+    return `Only the initial state was visited: no event leaves it ${why}.`;
+  }
+  return isExplored && result.frontier === 0
     ? `Every reachable state was visited: ${states}.`
     : `Visited ${states}: every path of up to ${counted(Math.max(depth - 2, 0), 'event')}.`;
 }
