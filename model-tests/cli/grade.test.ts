@@ -30,7 +30,7 @@ it('prints a table, and names edited files with exit code 1', async () => {
   expect(stdout).toContain('Interleaving: 1 student');
   expect(stdout).toMatch(/^Ada {6}\. {2}\+ .* 1 of 5 +1 +2$/m);
   expect(stdout).toContain(`${join(folder, 'eve.json')}\n    The file was edited`);
-  expect(stdout).not.toContain('notes.txt');
+  expect(stdout).toContain('notes.txt\n    It was not read');
   expect(code).toBe(1);
 });
 

@@ -11,7 +11,13 @@ import { withVacuity } from '../coverage/vacuity.ts';
 import { failedStart, machineStatesMax, withFindings } from '../machine/findings.ts';
 import { isFailedStart } from '../machine/thrown-errors.ts';
 import type { FindingOptions, MachineFindings } from '../machine/finding.ts';
-import { choiceKeys, modelOf, type Model, type ModelChoices } from '../protocol/model.ts';
+import {
+  choiceKeys,
+  modelOf,
+  notAskedIn,
+  type Model,
+  type ModelChoices,
+} from '../protocol/model.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import { judges } from '../engine/refinement.ts';
 import type { SymbolicTuning } from '../engine/symbolic/symbolic-run.ts';
@@ -197,6 +203,8 @@ export class CheckRun extends SearchRun {
   override result(): CheckResult {
     const { system, search, model } = this;
     const found = withVacuity(super.result(), system.stateSlots);
+    // The protocol has properties, but none for these parameters.
+    const isUnasked = found.properties.length === 0 && notAskedIn(model).length > 0;
     let known: SpecCoverage | undefined;
     // The closure holds the whole search in memory, so it is released after its only call.
     let compute: (() => SpecCoverage) | undefined = () => this.#coverage(found);
@@ -205,6 +213,7 @@ export class CheckRun extends SearchRun {
     const result = {
       ...found,
       ...(hasLargest && { largest: largestParts(system.stateSlots) }),
+      ...(isUnasked && found.verdict !== 'violated' && { verdict: 'unknown' as const }),
       growth: growthUntil(search.ending ?? found.ending, system.stateSlots),
       get coverage() {
         known ??= (compute as () => SpecCoverage)();

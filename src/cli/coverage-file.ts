@@ -1,5 +1,6 @@
 import { appendFileSync, readFileSync } from 'node:fs';
 import { FaultlineError } from '../errors.ts';
+import { shellWord } from '../report/text-layout.ts';
 import {
   coverageRecordsIn,
   type CoverageRecord,
@@ -35,7 +36,7 @@ export function coverageFile(given: CommandInput): CoverageFile | undefined {
 /**
  * Reads all records of a file.
  *
- * @throws FaultlineError `FL604` if it can't be read; `FL501` or `FL502` for an invalid line.
+ * @throws FaultlineError `FL604` if it can't be read; `FL501` or `FL502` for an invalid line, or if there is none.
  */
 export function readCoverage(path: string): readonly CoverageRecord[] {
   let text: string;
@@ -49,5 +50,11 @@ export function readCoverage(path: string): readonly CoverageRecord[] {
       { cause: error },
     );
   }
-  return coverageRecordsIn(text, path);
+  const records = coverageRecordsIn(text, path);
+  if (records.length > 0) return records;
+  throw new FaultlineError(
+    'FL501',
+    `The coverage "${path}" has no records.`,
+    `add some: npx faultline run <spec> --coverage ${shellWord(path)}.`,
+  );
 }

@@ -10,7 +10,6 @@ import type { SliceOptions } from '../engine/verdict/slices.ts';
 import { SpecError } from '../engine/verdict/trace.ts';
 import type { CheckProgress } from '../engine/verdict/verdict.ts';
 import { exploreModel } from './explore.ts';
-import type { ModulePlace } from './state/own-file.ts';
 import { loadSpec } from './state/spec-files.ts';
 import type {
   CheckedModel,
@@ -19,6 +18,7 @@ import type {
   GraphNews,
   GraphOrder,
   HintOrder,
+  ModulePlace,
   ShortenOrder,
   FullCheckOrder,
 } from './state/worker-messages.ts';

@@ -147,6 +147,11 @@ export class RandomWalk {
     };
   }
 
+  /** The number of steps with some of the actions. */
+  stepsWith(isWanted: (action: number) => boolean): number {
+    return this.#taken.reduce((sum, times, action) => sum + (isWanted(action) ? times : 0), 0);
+  }
+
   /** The number of walks with fair behaviors that were checked. */
   judgedFor(check: number): number {
     return this.#behaviors.find(({ index }) => index === check)?.judged ?? 0;

@@ -46,14 +46,16 @@ export interface WalkedProperty extends PropertyResult {
 /** The result of random walks. */
 export interface WalkResult {
   readonly model: Model;
-  /** Declared violations don't count. */
-  readonly verdict: 'violated' | 'no violation found';
+  /** Declared violations don't count. `unknown` if there are properties, but the walks took no step or could judge none. */
+  readonly verdict: 'violated' | 'no violation found' | 'unknown';
   readonly properties: readonly WalkedProperty[];
   /** Pass it as `seed` to repeat the walks. */
   readonly seed: number;
   /** The number of walks started. */
   readonly walks: number;
   readonly steps: number;
+  /** The number of steps that were faults. */
+  readonly faultSteps: number;
   /** The number of distinct actions taken. */
   readonly actions: number;
   /** The number of states on the longest walk, including the initial state. */
@@ -131,18 +133,22 @@ class WalkRun {
 
   /** The results so far. */
   result(): WalkResult {
-    const { model, names } = this.#walked;
+    const { model, names, system } = this.#walked;
     const properties = names.map((name, check) => this.#propertyResult(name, check));
     const declared = declaredOf(model);
     const isViolated = properties.some(
       ({ name, verdict }) => verdict === 'violated' && declared[name] !== 'violated',
     );
+    const progress = this.walk.progress();
+    const isJudged = progress.steps > 0 && properties.some(({ verdict }) => verdict !== 'unknown');
+    const unviolated = isJudged || properties.length === 0 ? 'no violation found' : 'unknown';
     return {
       model,
-      verdict: isViolated ? 'violated' : 'no violation found',
+      verdict: isViolated ? 'violated' : unviolated,
       properties,
       seed: this.#seed,
-      ...this.walk.progress(),
+      ...progress,
+      faultSteps: this.walk.stepsWith((action) => isFault(system.action(action))),
       ending: this.walk.ending ?? 'interrupted',
     };
   }

@@ -7,7 +7,7 @@ import { checkText, levelsText } from '../../report/text/check-text.ts';
 import { growingLines } from '../../report/text/growth-text.ts';
 import { mostValuesLines, profileSections } from '../../report/text/profile-text.ts';
 import type { Theme } from '../../report/svg.ts';
-import { jsonText } from '../../report/text-layout.ts';
+import { jsonText, onOneLine, wrap, type TextOptions } from '../../report/text-layout.ts';
 import {
   isExchangeFormat,
   traceFormats,
@@ -65,6 +65,9 @@ export const checkCommand: CommandRun = async (typed) => {
   const open = await openSpec(typed);
   const { given } = open;
   const found = { ...open.found, protocol: withAskedOnly(open.found.protocol, given) };
+  const skipped = Object.keys(open.found.protocol.properties).filter(
+    (name) => !Object.hasOwn(found.protocol.properties, name),
+  );
   const limits = await limitsOf(given);
   requireMachine(found, limits);
   const output = outputOf(given);
@@ -86,7 +89,7 @@ export const checkCommand: CommandRun = async (typed) => {
     if (checkpoint !== undefined) {
       return refuse('checkpoint', textOption(given, 'checkpoint'), 'leave out --faults-up-to.');
     }
-    return checkLevels(found, given, { ...choices, ...limits, faultsMax });
+    return checkLevels(found, given, { ...choices, ...limits, faultsMax }, skipped);
   }
   const started = performance.now();
   const options = { ...choices, ...limits, checkpoint, profile };
@@ -108,7 +111,7 @@ export const checkCommand: CommandRun = async (typed) => {
       hint = nextStepText(result, given, output);
     } finally {
       const { spec, machineImport } = found;
-      await print(result, { given, output, seconds, spec, machineImport, hint });
+      await print(result, { given, output, seconds, spec, machineImport, hint, skipped });
     }
     if (hint !== undefined) writeLine(forPeople(output), hint);
   }
@@ -265,6 +268,8 @@ interface Printed {
   readonly machineImport: string | undefined;
   /** What is printed afterward. */
   readonly hint: string | undefined;
+  /** The properties that `--only` leaves out. */
+  readonly skipped: readonly string[];
 }
 
 /** Whether to print a summary. For a machine, there is only one text. */
@@ -274,10 +279,10 @@ function isBrief({ machine }: CheckResult, given: CommandInput): boolean {
 
 async function print(
   result: CheckResult,
-  { given, output, seconds, spec, machineImport, hint }: Printed,
+  { given, output, seconds, spec, machineImport, hint, skipped }: Printed,
 ): Promise<void> {
   if (output.format === 'json') {
-    await printText(jsonText(checkJson(result, { seconds, spec })));
+    await printText(jsonText(withSkipped(checkJson(result, { seconds, spec }), skipped)));
     return;
   }
   const stream = forPeople(output);
@@ -292,7 +297,7 @@ async function print(
     isBrief: switchOption(given, 'verbose') !== true,
   };
   const text = isBrief(result, given) ? checkSummary(result, options) : checkText(result, options);
-  writeLine(stream, text);
+  writeLine(stream, [text, ...skippedLines(skipped, options)].join('\n'));
   for (const lines of profileSections(result, options)) writeLine(stream, `\n${lines.join('\n')}`);
   const { format, theme } = output;
   if (!isExchangeFormat(format) || worst?.trace === undefined) return;
@@ -304,6 +309,15 @@ async function print(
     // The verdict stands, and so does its exit code.
     writeLine(stream, `\n${failureText(error, textOptions(given, stream))}`);
   }
+}
+
+function withSkipped(json: object, skipped: readonly string[]): object {
+  return skipped.length === 0 ? json : { ...json, skipped };
+}
+
+function skippedLines(skipped: readonly string[], { columns, palette }: TextOptions) {
+  if (skipped.length === 0) return [];
+  return wrap(onOneLine(`Left out by --only: ${skipped.join(', ')}.`), columns).map(palette.warn);
 }
 
 /** A trace in a format is for a file or the next program, the verdict for people. */
@@ -367,6 +381,7 @@ async function checkLevels(
   { protocol, spec, moduleState }: FoundSpec,
   given: CommandInput,
   options: CheckOptions & Pick<FaultLevelOptions, 'faultsMax'>,
+  skipped: readonly string[],
 ): Promise<ExitCode> {
   const format = traceFormatOf(given);
   themeOf(given, format);
@@ -381,10 +396,14 @@ async function checkLevels(
   const last = levels.levels.at(-1);
   if (last !== undefined) await moduleState?.requireNoneAfter(options, last);
   const seconds = Math.round(performance.now() - started) / 1000;
+  const layout = { ...textOptions(given), seconds };
   await saveAndPrint(levels, given, {
     spec,
-    json: format === 'json' ? () => levelsJson(levels, { spec, seconds }) : undefined,
-    text: () => levelsText(levels, { ...textOptions(given), seconds }),
+    json:
+      format === 'json'
+        ? () => withSkipped(levelsJson(levels, { spec, seconds }), skipped)
+        : undefined,
+    text: () => [levelsText(levels, layout), ...skippedLines(skipped, layout)].join('\n'),
   });
   return exitCodeOf({ verdict: levels.verdict, ending: last?.ending ?? 'complete' });
 }

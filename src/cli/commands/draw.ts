@@ -9,13 +9,13 @@ import { insideOf } from '../../report/chart/simplify.ts';
 import { chartPages, pagesPicture } from '../../report/chart/subcharts.ts';
 import { flowLayout, flowMermaid, flowPicture } from '../../report/message-flow.ts';
 import { pictureText, type Theme } from '../../report/svg.ts';
-import { jsonText, shellWord, type Text } from '../../report/text-layout.ts';
+import { counted, jsonText, shellWord, type Text } from '../../report/text-layout.ts';
 import {
   relatedCharts,
   type ChartOutline,
   type RelatedChart,
 } from '../../engine/statechart/chart-outline.ts';
-import { exploredSteps, partsAlong } from '../../coverage/explored-steps.ts';
+import { exploredSteps, partsAlong, type ExploredSteps } from '../../coverage/explored-steps.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
 import { modelChoices, openSpec } from '../options/model-options.ts';
 import {
@@ -29,6 +29,7 @@ import {
   type CommandRun,
 } from '../options/options.ts';
 import type { FoundSpec } from '../load/specs.ts';
+import { writeOut } from '../terminal.ts';
 import { printText, savedTrace, writeText } from '../trace-files.ts';
 
 /** `faultline draw`. */
@@ -50,6 +51,8 @@ export const drawCommand: CommandRun = async (typed) => {
   }
   const trace = await traceOf(found, given);
   const choices = trace === undefined ? await modelChoices(open) : {};
+  const statesMax = countOption(given, 'statesMax');
+  let explored: ExploredSteps | undefined;
   const drawing: Drawing = {
     found,
     choices,
@@ -57,12 +60,16 @@ export const drawCommand: CommandRun = async (typed) => {
     format,
     theme,
     given,
-    statesMax: countOption(given, 'statesMax'),
+    explore: () => (explored ??= exploredSteps(found.protocol, { ...choices, statesMax })),
   };
   requireTrace(drawing);
   const text = switchOption(given, 'flow') === true ? flowText(drawing) : await chartText(drawing);
   if (path === undefined) await printText(text);
   else writeText(path, text);
+  if (explored?.complete === false) {
+    const states = counted(explored.distinctStates, 'state');
+    writeOut(`The picture has the steps of only the first ${states}.\n`, process.stderr);
+  }
   return exitCodes.holds;
 };
 
@@ -76,16 +83,22 @@ interface Drawing {
   readonly trace: Trace | undefined;
   readonly format: 'svg' | 'mermaid' | 'dot' | 'json';
   readonly theme: Theme;
-  readonly statesMax: number | undefined;
+  /** Explores the model, once. */
+  readonly explore: () => ExploredSteps;
   readonly given: CommandInput;
 }
 
-function flowText({ found, choices, format, theme, statesMax }: Drawing): Text {
+function flowText({ format, theme, explore }: Drawing): Text {
   if (format === 'dot') return refuse('format', format, 'use svg, mermaid or json with --flow.');
-  const explored = exploredSteps(found.protocol, { ...choices, statesMax });
+  const explored = explore();
   if (format === 'mermaid') return flowMermaid(explored);
   const layout = flowLayout(explored);
-  return format === 'json' ? jsonText(layout) : pictureText(flowPicture(layout), { theme });
+  if (format === 'json') return jsonText({ ...layout, ...exploredJson(explored) });
+  return pictureText(flowPicture(layout), { theme });
+}
+
+function exploredJson({ distinctStates, complete }: ExploredSteps) {
+  return { explored: { distinctStates, complete } };
 }
 
 async function chartText(drawing: Drawing): Promise<Text> {
@@ -100,7 +113,11 @@ async function chartText(drawing: Drawing): Promise<Text> {
   if (format === 'dot') return chartDot(part, overlay);
   // The layout kernel takes longer to load than all the rest.
   const { layoutEngine } = await import('../layout-engine.ts');
-  if (format === 'json') return jsonText(await chartLayout(part, layoutEngine, overlay?.notes));
+  if (format === 'json') {
+    const layout = await chartLayout(part, layoutEngine, overlay?.notes);
+    const isCounted = switchOption(given, 'coverage') === true;
+    return jsonText({ ...layout, ...(isCounted && exploredJson(drawing.explore())) });
+  }
   const pages = await chartPages({ chart: role, inside }, charts, layoutEngine, overlay);
   return pictureText(pagesPicture(pages), { theme });
 }
@@ -117,10 +134,10 @@ function stateOf({ states }: ChartOutline, given: CommandInput): string | undefi
 
 function coverageFor(
   role: string,
-  { found, choices, statesMax, given }: Drawing,
+  { explore, given }: Drawing,
 ): ChartOverlay | undefined {
   if (switchOption(given, 'coverage') !== true) return undefined;
-  const explored = exploredSteps(found.protocol, { ...choices, statesMax });
+  const explored = explore();
   if (explored.model.processes.some((process) => process.role === role)) {
     return coverageOf(explored, role);
   }

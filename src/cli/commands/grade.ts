@@ -47,25 +47,34 @@ export const gradeCommand: CommandRun = async (given) => {
     );
   }
   const found = await findLesson(name);
-  const grades = gradedFiles(found, paths.flatMap(filesIn));
-  const { students, stages, rejected } = grades;
+  const listed = paths.map(filesIn);
+  const files = listed.flatMap((one) => one.files);
+  const grades = { ...gradedFiles(found, files), notRead: listed.flatMap((one) => one.notRead) };
+  const { students, rejected, unanswered } = grades;
   const { id, title } = found.lesson;
   if (switchOption(given, 'json') === true) {
     const lesson = { id, title, protocol: found.protocol.id };
-    writeOut(`${JSON.stringify({ lesson, students, stages, rejected }, undefined, 2)}\n`);
-  } else if (switchOption(given, 'csv') === true) writeOut(gradesCsv(students));
-  else writeOut(gradesText(title, grades, textOptions(given)));
-  return rejected.length === 0 ? exitCodes.holds : exitCodes.violated;
+    writeOut(`${JSON.stringify({ lesson, ...grades }, undefined, 2)}\n`);
+  } else if (switchOption(given, 'csv') === true) {
+    writeOut(gradesCsv(students));
+    const left = ungradedLines(grades, textOptions(given, process.stderr)).slice(1);
+    for (const line of left) writeOut(`${line}\n`, process.stderr);
+  } else writeOut(gradesText(title, grades, textOptions(given)));
+  if (rejected.length > 0) return exitCodes.violated;
+  return unanswered.length === students.length ? exitCodes.unknown : exitCodes.holds;
 };
 
-function filesIn(path: string): readonly string[] {
+/** A file, or the JSON files of a folder and its other entries. */
+function filesIn(path: string): Readonly<Record<'files' | 'notRead', readonly string[]>> {
   if (!existsSync(path)) {
     const fix = 'give the folder with the files that your students have saved in the lab.';
     throw new FaultlineError('FL604', `There is no file or folder "${path}".`, fix);
   }
-  if (!statSync(path).isDirectory()) return [path];
-  const names = readdirSync(path).filter((name) => name.endsWith('.json'));
-  if (names.length > 0) return names.sort().map((name) => join(path, name));
+  if (!statSync(path).isDirectory()) return { files: [path], notRead: [] };
+  const names = readdirSync(path).filter((name) => name.endsWith('.json') || !name.startsWith('.'));
+  const all = names.sort().map((name) => join(path, name));
+  const files = all.filter((file) => file.endsWith('.json'));
+  if (files.length > 0) return { files, notRead: all.filter((file) => !files.includes(file)) };
   throw new FaultlineError(
     'FL604',
     `The folder "${path}" has no JSON files.`,
@@ -86,12 +95,17 @@ interface Grades {
   readonly students: readonly GradedStudent[];
   readonly stages: readonly AskedStage[];
   readonly rejected: readonly RejectedFile[];
+  /** The files that have no work for this lesson. */
+  readonly unanswered: readonly string[];
+  /** The entries of folders that aren't JSON files. */
+  readonly notRead: readonly string[];
 }
 
-function gradedFiles({ protocol, lesson }: FoundLesson, files: readonly string[]): Grades {
+function gradedFiles({ protocol, lesson }: FoundLesson, files: readonly string[]): Omit<Grades, 'notRead'> {
   const grade = lessonGrader(protocol, lesson);
   const students: GradedStudent[] = [];
   const rejected: RejectedFile[] = [];
+  const unanswered: string[] = [];
   const works: StageWorks[] = [];
   for (const file of files) {
     try {
@@ -99,6 +113,7 @@ function gradedFiles({ protocol, lesson }: FoundLesson, files: readonly string[]
       const stages = grade(lessons);
       students.push({ file, name, stages });
       works.push(lessons[lesson.id] ?? {});
+      if (lessons[lesson.id] === undefined) unanswered.push(file);
       const invalid = stages.filter(({ result }) => result === 'invalid');
       if (invalid.length === 0) continue;
       const where = invalid.map(({ stage }) => stage).join(', ');
@@ -112,7 +127,7 @@ function gradedFiles({ protocol, lesson }: FoundLesson, files: readonly string[]
   const asked = lesson.stages.flatMap((stage, index) =>
     isExercise(stage) ? [askedStage(stage, index, works)] : [],
   );
-  return { students, stages: asked, rejected };
+  return { students, stages: asked, rejected, unanswered };
 }
 
 /** What a student has done in each stage, by its index. */
@@ -160,10 +175,11 @@ const signs: Readonly<Record<StageResult, readonly [string, string, string]>> = 
 
 function gradesText(
   title: string,
-  { students, stages: asked, rejected }: Grades,
+  grades: Grades,
   options: TextOptions,
 ): string {
-  const { strong, dim, bad } = options.palette;
+  const { students, stages: asked } = grades;
+  const { strong, dim } = options.palette;
   const signOf = (result: StageResult) => signs[result][options.unicode ? 0 : 1];
   const stages = students[0]?.stages ?? [];
   const head = ['student', ...stages.map(({ stage }) => `${stage}`), 'solved', 'attempts', 'hints'];
@@ -197,13 +213,27 @@ function gradesText(
         return hang('     ', `${who} answered: ${onOneLine(answer)}`, options.columns);
       }),
     ]),
-    ...(rejected.length === 0 ? [] : ['', bad('Look at these files:')]),
-    ...rejected.flatMap(({ file, problem }) => [
+    ...ungradedLines(grades, options),
+    '',
+  ].join('\n');
+}
+
+/** The files that have no grade, after an empty line. No lines if there are none. */
+function ungradedLines({ rejected, unanswered, notRead }: Grades, { palette }: TextOptions) {
+  const ungraded = [
+    ...rejected,
+    ...unanswered.map((file) => ({ file, problem: 'It has no answers for this lesson.' })),
+    ...notRead.map((file) => ({ file, problem: 'It was not read: only *.json files are.' })),
+  ];
+  if (ungraded.length === 0) return [];
+  return [
+    '',
+    palette.bad('Look at these files:'),
+    ...ungraded.flatMap(({ file, problem }) => [
       `  ${onOneLine(file)}`,
       `    ${onOneLine(problem)}`,
     ]),
-    '',
-  ].join('\n');
+  ];
 }
 
 function sumOf(stages: readonly StageGrade[], what: 'attempts' | 'hints'): number {

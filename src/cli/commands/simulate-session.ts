@@ -43,7 +43,8 @@ export class SimulationSession {
   opening(): string {
     const { protocol } = this.#simulation.model;
     const { strong } = this.#options.palette;
-    return [strong(onOneLine(protocol.title)), this.#stateText(), '', this.#whatNext()].join('\n');
+    const title = strong(onOneLine(protocol.title));
+    return [title, this.#stateText(), ...this.#violations(), '', this.#whatNext()].join('\n');
   }
 
   /** Runs the command in a line. */
@@ -64,7 +65,7 @@ export class SimulationSession {
         return this.#take(command.number);
       case 'begin':
         simulation.begin(command.number - 1);
-        return [this.#stateText(), '', this.#whatNext()].join('\n');
+        return [this.#stateText(), ...this.#violations(), '', this.#whatNext()].join('\n');
       case 'undo':
         return this.#undo(command.steps);
       case 'list':
@@ -89,13 +90,18 @@ export class SimulationSession {
   #take(number: number): string {
     const simulation = this.#simulation;
     const taken = simulation.take(number - 1);
-    const violations = this.#orError(() => violationsText(simulation.judge(), this.#options));
     return [
       takenStepText(taken, simulation.length, this.#options),
-      ...(violations === '' ? [] : [violations]),
+      ...this.#violations(),
       '',
       this.#whatNext(),
     ].join('\n');
+  }
+
+  /** What the current state violates. No lines if it violates nothing. */
+  #violations(): readonly string[] {
+    const text = this.#orError(() => violationsText(this.#simulation.judge(), this.#options));
+    return text === '' ? [] : [text];
   }
 
   #undo(steps: number): string {

@@ -1,4 +1,5 @@
 import { signal } from '@preact/signals';
+import type { ModulePlace } from './worker-messages.ts';
 
 /** What the server reports about the file with which the lab was started. */
 export interface FileNews {
@@ -19,13 +20,6 @@ export interface DraftProblem {
   /** From 1. */
   readonly line: number;
   /** From 1. */
-  readonly column: number;
-}
-
-/** A position in the code that the server made from the file. */
-export interface ModulePlace {
-  readonly module: string;
-  readonly line: number;
   readonly column: number;
 }
 

@@ -8,7 +8,6 @@ import type { NearestViolation } from '../../traces/simulation/nearest-violation
 import type { StateGraph } from '../../traces/simulation/state-graph.ts';
 import type { CheckResult } from '../../check/check.ts';
 import type { SearchOrder, Verdict } from '../../engine/verdict/verdict.ts';
-import type { ModulePlace } from './own-file.ts';
 
 /** A request to check a model. */
 export interface FullCheckOrder extends Omit<CheckOrder, 'statesMax'> {
@@ -82,6 +81,13 @@ export interface CheckedModel extends Omit<SearchCounters, 'liveness'> {
   readonly verdict: Verdict;
   readonly ending: CheckResult['ending'];
   readonly properties: readonly CheckedProperty[];
+}
+
+/** A position in the code that the server made from the file. */
+export interface ModulePlace {
+  readonly module: string;
+  readonly line: number;
+  readonly column: number;
 }
 
 /** A message from the worker about a check. */

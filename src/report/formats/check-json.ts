@@ -186,7 +186,7 @@ export interface WalkJsonProperty extends CheckJsonProperty {
 }
 
 /** The fields of the result of walks that its JSON form has, too, in order. */
-const walkFields = ['verdict', 'seed', 'walks', 'steps', 'actions', 'depth', 'ending'] as const;
+const walkFields = ['verdict', 'seed', 'walks', 'steps', 'faultSteps', 'actions', 'depth', 'ending'] as const;
 
 /** What random walks established, as one JSON object. */
 export interface WalkJson extends Checked, Pick<WalkResult, (typeof walkFields)[number]> {

@@ -14,6 +14,7 @@ function sampleWalk(differences: Partial<WalkResult> = {}): WalkResult {
     seed: 7,
     walks: 1000,
     steps: 9234,
+    faultSteps: 0,
     actions: 1,
     depth: 12,
     ...differences,
@@ -43,7 +44,9 @@ const trace = paymentTrace({ order: 'unordered' });
 
 describe('walkText', () => {
   it('contains statistics and the seed', () => {
-    const [figures, ...verdict] = textOf(sampleWalk()).split('\n').slice(-3);
+    const [figures, ...verdict] = textOf(sampleWalk({ properties: [walked({})] }))
+      .split('\n')
+      .slice(-3);
     expect(figures).toBe('1 000 walks, 9 234 steps, depth 12; 1 different action, 0.50 s, seed 7');
     expect(verdict.join(' ')).toBe(
       'No violation found. All walks are done; states that they did not visit are unchecked.',
@@ -119,6 +122,7 @@ describe('walkJson', () => {
       seed: 7,
       walks: 1000,
       steps: 9234,
+      faultSteps: 0,
       actions: 1,
       depth: 12,
     });

@@ -1,4 +1,5 @@
 import { unreachable } from '../../errors.ts';
+import { allFaultKinds, budgetOf } from '../../protocol/faults.ts';
 import type { WalkedProperty, WalkResult } from '../../check/walk/walk.ts';
 import { asExpected, headLines, propertyLines, stepsText, traceLines } from './check-text.ts';
 import {
@@ -6,6 +7,7 @@ import {
   durationText,
   grouped,
   hangItems,
+  onOneLine,
   sectionsText,
   wrap,
   type TextOptions,
@@ -52,10 +54,11 @@ function closingLines(result: WalkResult, options: WalkTextOptions): readonly st
     `${counted(walks, 'walk')}, ${counted(steps, 'step')}, depth ${grouped(depth)}`,
     `${counted(actions, 'different action')}, ${durationText(seconds)}, seed ${seed}`,
   ];
-  const tint = verdict === 'violated' ? palette.bad : palette.good;
+  const tint = { violated: palette.bad, unknown: palette.warn, 'no violation found': palette.good };
   return [
     ...hangItems('', figures, columns),
-    ...wrap(verdictText(result), columns).map(tint),
+    ...wrap(verdictText(result), columns).map(tint[verdict]),
+    ...gapTexts(result).flatMap((text) => wrap(onOneLine(text), columns).map(palette.warn)),
     ...behaviorLines(result, options),
   ];
 }
@@ -63,9 +66,32 @@ function closingLines(result: WalkResult, options: WalkTextOptions): readonly st
 function verdictText(result: WalkResult): string {
   const { verdict, properties } = result;
   if (verdict === 'violated') return `Violated. ${endingText(result)}.`;
+  if (verdict === 'unknown') {
+    const why = result.steps === 0 ? 'took no step' : 'could judge no property';
+    return `Unknown. Nothing was checked: the walks ${why}.`;
+  }
   const isBroken = properties.some((property) => property.verdict === 'violated');
   const but = isBroken ? ', except for the expected violations' : '';
   return `No violation found${but}. ${endingText(result)}; states that they did not visit are unchecked.`;
+}
+
+/** What walks without a violation have never met. */
+function gapTexts({ verdict, properties, model, faultSteps }: WalkResult): readonly string[] {
+  if (verdict !== 'no violation found') return [];
+  const listed = (title: string, isWanted: (property: WalkedProperty) => boolean) => {
+    const names = properties.filter(isWanted).map(({ name }) => name);
+    return names.length === 0 ? [] : [`${title}: ${names.join(', ')}.`];
+  };
+  const mayFail = allFaultKinds.some((kind) => (budgetOf(model, kind)?.max ?? 0) !== 0);
+  return [
+    ...(properties.length === 0 ? ['Nothing was checked: there are no properties.'] : []),
+    ...(mayFail && faultSteps === 0 ? ['No walk had a fault, although the model allows some.'] : []),
+    ...listed('Not reached', (one) => one.kind === 'reachable' && one.verdict === 'unknown'),
+    ...listed('Not judged on any walk', (one) => one.behaviors === 0 && one.verdict === 'unknown'),
+    ...listed('A violation was expected, but not found', (one) => {
+      return one.expected === 'violated' && one.verdict === 'no violation found';
+    }),
+  ];
 }
 
 function endingText({ ending, model }: WalkResult): string {
