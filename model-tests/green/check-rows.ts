@@ -74,7 +74,7 @@ export const checkRows: Rows = {
     },
   },
   expectHolds: {
-    "a property is cut off or can't fail, as in the four rows above": () => {
+    "a property is cut off or can't fail, as for `check`": () => {
       const warn = vi.spyOn(console, 'warn').mockImplementation(() => undefined);
       expectHolds(
         defineProtocol({

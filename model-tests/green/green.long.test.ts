@@ -1,9 +1,18 @@
+import * as testing from 'faultline/testing';
 import { describe, expect, it } from 'vitest';
+import { commands } from '../../src/cli/command-table.ts';
 import { readPage } from '../docs/page-files.ts';
 import { checkRows } from './check-rows.ts';
-import type { Rows } from './row.ts';
+import { logRows } from './log-rows.ts';
+import { pageRows } from './page-rows.ts';
+import { searchRows } from './search-rows.ts';
+import { testingRows } from './testing-rows.ts';
 
-const tests: Rows = { ...checkRows };
+const tests = [checkRows, searchRows, logRows, pageRows, testingRows]
+  .flatMap((some) => Object.entries(some))
+  .flatMap(([subject, own]) =>
+    Object.entries(own).map(([when, test]) => ({ title: `${subject}: ${when}`, test })),
+  );
 
 const [, section = ''] = readPage('docs/reference/verdicts.md').split(
   /^## What does a green result cover\?$|^## What "holds" assumes$/m,
@@ -17,21 +26,23 @@ const rows = section
   .map((line) => line.split('|').map((cell) => cell.trim()))
   .map(([, , when = '', , ending = ''], index, all) => {
     const subject = all.findLast(([, first], at) => at <= index && first !== '')?.[1] ?? '';
-    return { subject: subject.replaceAll('`', ''), when, ending };
+    const name = subject.replaceAll('`', '');
+    return { name, title: `${name}: ${when}`, ending };
   });
 
 describe('the table of green results', () => {
-  it('has a test for each row, and a row for each test', () => {
-    const tested = Object.entries(tests).flatMap(([subject, own]) =>
-      Object.keys(own).map((when) => `${subject}: ${when}`),
+  it('has rows for every command and every function of faultline/testing', () => {
+    const functions = Object.keys(testing).filter((name) => !name.endsWith('Error'));
+    expect(new Set(rows.map(({ name }) => name))).toEqual(
+      new Set([...commands.map(({ name }) => name), ...functions]),
     );
-    expect(rows.map(({ subject, when }) => `${subject}: ${when}`).sort()).toEqual(tested.sort());
   });
 
-  it.each(rows.map(({ subject, when, ending }) => [subject, when, ending]))(
-    '%s: %s',
-    async (subject, when, ending) => {
-      expect(String(await tests[subject]?.[when]?.())).toBe(ending);
-    },
-  );
+  it('has a test for each row, and a row for each test', () => {
+    expect(rows.map(({ title }) => title).sort()).toEqual(tests.map(({ title }) => title).sort());
+  });
+
+  it.each(rows.map(({ title, ending }) => [title, ending]))('%s', async (title, ending) => {
+    expect(String(await tests.find((one) => one.title === title)?.test())).toBe(ending);
+  });
 });

@@ -4,8 +4,8 @@ import { afterAll, expect } from 'vitest';
 import { top } from '../cli/support/built.ts';
 import { warmFaultline } from '../cli/support/warm.ts';
 
-/** How a row ends: with the exit code of a command, or as a test does. */
-export type Ending = number | null | 'passes' | 'fails';
+/** How a row ends: with the exit code of a command, as a test does, or with an answer of the lab. */
+export type Ending = number | null | 'passes' | 'fails' | 'answers';
 
 /** The tests of rows of the table in docs/reference/verdicts.md, by their first cell and their second. */
 export type Rows = Readonly<
