@@ -270,6 +270,30 @@ describe('States are merged only if nothing distinguishes them', () => {
     expect(outcomeOf(chart, 'a b c', () => true)).toEqual(['holds', 8]);
   });
 
+  it('and without a comparison, if no function can read the order', () => {
+    type Put = { readonly type: 'put'; readonly key: string };
+    const store = setup({ types: { context: {} as { data: object }, events: {} as Put } });
+    const chart = store.createMachine({
+      context: { data: {} },
+      on: {
+        put: {
+          actions: assign({ data: ({ context, event }) => ({ ...context.data, [event.key]: 1 }) }),
+        },
+      },
+    });
+    const stimuli = ['a', 'b', 'c'].map((key): Put => ({ type: 'put', key }));
+    const protocol = defineProtocol({
+      id: 'store',
+      roles: () => ({ store: role(chart, { stimuli }) }),
+      properties: ({ invariant }) => ({ any: invariant('true', () => true) }),
+    });
+    const holds = { verdict: 'holds', distinctStates: 8 };
+    expect(checkSync(protocol)).toMatchObject({ ...holds, merging: { made: 0, needed: 0 } });
+    // The 8 states have 16 forms.
+    const merging = { made: 8 * 3, needed: 8 * 3 };
+    expect(checkSync(protocol, { compareAll: true })).toMatchObject({ ...holds, merging });
+  });
+
   // The votes have 13 700 orders, more than are compared.
   it('not if only some of too many forms are compared', () => {
     type Memory = { readonly votes: object; readonly first: string };

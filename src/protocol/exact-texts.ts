@@ -26,10 +26,12 @@ export class ExactTexts implements Texts {
   readonly #numbers = new Map<string, string>();
 
   readonly classes: Texts['classes'];
+  readonly sortsKeys: boolean;
 
-  /** @param classes - See {@link Texts}. */
-  constructor(classes?: Texts['classes']) {
+  /** For the parameters, see {@link Texts}. */
+  constructor(classes?: Texts['classes'], sortsKeys = false) {
     this.classes = classes;
+    this.sortsKeys = sortsKeys;
   }
 
   /**

@@ -51,6 +51,8 @@ const longTextMin = 64;
 export interface Texts {
   /** The cached texts, by array or record. These are deeply frozen, so their texts stay valid. */
   readonly known: WeakMap<object, KnownText>;
+  /** Whether the exact text leaves out the order of keys in records. */
+  readonly sortsKeys?: boolean;
   /** Whether only values are allowed that JSON returns unchanged. */
   readonly isJson?: boolean;
   /** Collects the classes of objects that are no data. Undefined if these are refused. */
@@ -401,7 +403,7 @@ function keysOf(record: object, cursor: Cursor): readonly string[] {
       'store its value, or compute it where you need it, in a function that takes the context.',
     );
   }
-  return keys;
+  return cursor.texts.sortsKeys === true ? keys.sort() : keys;
 }
 
 /**

@@ -44,10 +44,11 @@ export function send<
   to: Expression<Fixed<Context>, Fixed<Event>, P, ProcessId>,
   message: Expression<Fixed<Context>, Fixed<Event>, P, Fixed<Body<Emitted>>>,
 ): ActionFunction<Context, Event, AllEvents, P, never, never, never, never, Emitted> {
-  return xstate.emit((args: SendArguments<Context, Event>, params: P) => ({
-    ...(valueOf(message, args, params) as EventObject),
-    to: valueOf(to, args, params),
-  })) as never;
+  const eventOf = (args: SendArguments<Context, Event>, params: P) => {
+    return { ...(valueOf(message, args, params) as EventObject), to: valueOf(to, args, params) };
+  };
+  expressions.set(eventOf, to === senderOf ? [message] : [to, message]);
+  return xstate.emit(eventOf) as never;
 }
 
 /**
@@ -70,10 +71,10 @@ export function reply<
 >(
   message: Expression<Fixed<Context>, Fixed<Event>, P, Fixed<Body<Emitted>>>,
 ): ActionFunction<Context, Event, AllEvents, P, never, never, never, never, Emitted> {
-  return send<Context, Event, P, AllEvents, Emitted>(({ event }) => senderOf(event), message);
+  return send<Context, Event, P, AllEvents, Emitted>(senderOf, message);
 }
 
-function senderOf(event: EventObject): ProcessId {
+function senderOf({ event }: { readonly event: EventObject }): ProcessId {
   if ('from' in event && typeof event.from === 'string') return event.from;
   throw new Error(`reply() answers a message, and the event "${event.type}" comes from nobody.`);
 }
@@ -94,14 +95,23 @@ export function broadcast<
   recipients: Expression<Fixed<Context>, Fixed<Event>, P, readonly ProcessId[]>,
   message: Expression<Fixed<Context>, Fixed<Event>, P, Fixed<Body<Emitted>>>,
 ): ActionFunction<Context, Event, AllEvents, P, never, never, never, never, Emitted> {
-  return xstate.enqueueActions(({ context, event, enqueue }, params) => {
+  const action = xstate.enqueueActions(({ context, event, enqueue }, params) => {
     const args = { context, event } as unknown as SendArguments<Context, Event>;
     const body = valueOf(message, args, params as P) as unknown as EventObject;
     for (const to of valueOf(recipients, args, params as P)) {
       const sent: Sent<EventObject> = { ...body, to };
       enqueue.emit(sent);
     }
-  }) as never;
+  });
+  expressions.set(action, [recipients, message]);
+  return action as never;
+}
+
+const expressions = new WeakMap<object, readonly unknown[]>();
+
+/** The values and functions that the author has given to `send`, `reply` or `broadcast`. Undefined for other functions. */
+export function expressionsOf(code: object): readonly unknown[] | undefined {
+  return expressions.get(code);
 }
 
 /**

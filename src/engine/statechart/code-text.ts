@@ -125,7 +125,8 @@ export function mayReject(source: string): boolean {
 const neverRejects =
   /^(?:if|for|while|switch|delay|sleep|wait|setTimeout|Promise\.(?:resolve|allSettled)|(?:Math|console)\.\w+)$|\.(?:filter|find|map|slice)$/;
 
-interface Token {
+/** A word of source code. */
+export interface Token {
   readonly kind: 'string' | 'number' | 'name' | 'sign';
   readonly text: string;
   /** Whether a line break stands before it. */
@@ -142,7 +143,8 @@ const pieces =
 
 const regularExpression = /\/(?![/*])(?:\\.|\[(?:\\.|[^\]\\\n])*\]|[^/\\[\n])+\/[a-z]*/y;
 
-function tokensOf(source: string): readonly Token[] {
+/** Splits source code, and leaves out comments. A template and a regular expression count as strings. */
+export function tokensOf(source: string): readonly Token[] {
   const tokens: Token[] = [];
   let [isFirst, isSpaced] = [false, false];
   for (let at = 0; at < source.length;) {
@@ -229,7 +231,7 @@ function statementsIn(body: readonly Token[]): readonly (readonly Token[])[] {
 }
 
 /** Whether a token ends a value, so that a bracket behind it is a call and a minus a difference. */
-function isValue(token: Token | undefined): boolean {
+export function isValue(token: Token | undefined): boolean {
   if (token === undefined) return false;
   if (token.kind === 'sign') return [')', ']', '}'].includes(token.text);
   return !keywords.has(token.text);
@@ -240,7 +242,7 @@ const keywords = new Set(
 );
 
 /** The index of the bracket that closes the one at an index; that index itself when there is no bracket. */
-function closingOf(tokens: readonly Token[], open: number): number {
+export function closingOf(tokens: readonly Token[], open: number): number {
   let depth = 0;
   for (let at = open; at < tokens.length; at += 1) {
     const { kind, text } = tokens[at] as Token;

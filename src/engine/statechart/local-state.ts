@@ -103,9 +103,9 @@ export function localState(
   chart: AnyStateMachine,
   snapshot: AnyMachineSnapshot,
   timers: readonly Timer[],
+  texts = textsFor(chart),
 ): LocalState {
   const { active, history } = placesIn(snapshot);
-  const texts = textsFor(chart);
   const running = sortedById(timers);
   const data: readonly Named[] = [
     [snapshot.context, `the context of chart "${chart.id}"`],

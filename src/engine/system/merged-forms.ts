@@ -14,6 +14,7 @@ const stepsPerSlice = 1_000;
  * Checks that a search was right to merge states and messages with equal data: from each merged form, every event that the
  * search has found must have the same result, and lead to forms that are merged again.
  *
+ * No step is needed if the forms differ only in the order of keys, and no chart can read it: see `ignoresKeyOrder`.
  * If the forms are too many, each step is compared with at least one other form, and then with more in turn.
  *
  * Source: Moore, "Gedanken-experiments on Sequential Machines", 1956.
@@ -29,6 +30,8 @@ export class MergedForms {
   /** The number of steps that the search had taken when it was last compared. */
   #searched = -1;
   #isWhole = false;
+  /** Whether no steps were compared, so that some forms weren't found. */
+  #isProved = false;
 
   constructor(stateSlots: StateSlots) {
     this.#stateSlots = stateSlots;
@@ -41,7 +44,7 @@ export class MergedForms {
 
   /** Whether the search has taken no steps since the last comparison. */
   get isCurrent(): boolean {
-    return this.#searched === this.#stepsTaken;
+    return this.#searched === this.#stepsTaken && !(this.#isProved && this.#needsAllForms);
   }
 
   /**
@@ -64,8 +67,16 @@ export class MergedForms {
     const { messageTable, model } = this.#stateSlots;
     const searched = this.#stepsTaken;
     const tables = this.#tables;
+    const isMerged = ![...tables, messageTable].every(({ areSingle }) => areSingle);
+    // A record can travel from any chart to any other, so all have to ignore the order.
+    this.#isProved =
+      isMerged &&
+      !comparesAll &&
+      this.#needed === 0 &&
+      !this.#needsAllForms &&
+      tables.every(({ isMergeProved }) => isMergeProved);
     if (tables.some(({ isOutdated }) => isOutdated)) this.isRefuted = true;
-    else if (![...tables, messageTable].every(({ areSingle }) => areSingle)) {
+    else if (isMerged && !this.#isProved) {
       // The author of a machine waits for the result.
       const more = model.protocol.machine === undefined ? stepsMax : 0;
       yield* this.#compareUpTo(comparesAll ? Infinity : searched + more);
@@ -89,6 +100,11 @@ export class MergedForms {
   get #tables(): readonly (ProcessTable | MonitorTable)[] {
     const { processes, monitors } = this.#stateSlots;
     return [...processes, ...monitors];
+  }
+
+  /** Whether a property has to know in which orders values can occur. */
+  get #needsAllForms(): boolean {
+    return this.#stateSlots.queries.some(({ comparesInOrder }) => comparesInOrder);
   }
 
   get #stepsTaken(): number {

@@ -1,6 +1,7 @@
 import { FaultlineError } from '../../errors.ts';
 import type { MonitorDeclaration } from '../../protocol/model.ts';
-import { vocabularyOf, type Vocabulary } from '../statechart/chart.ts';
+import { ignoresKeyOrder } from '../statechart/key-order.ts';
+import { hasActors, vocabularyOf, type Vocabulary } from '../statechart/chart.ts';
 import { noteConstant } from '../../protocol/exact-texts.ts';
 import { canonical } from '../../protocol/plain-data.ts';
 import type { LocalState } from '../statechart/local-state.ts';
@@ -146,6 +147,13 @@ export class MonitorTable {
   /** See `ProcessTable`. */
   get isOutdated(): boolean {
     return this.#steps.isOutdated;
+  }
+
+  /** See `ProcessTable`. */
+  get isMergeProved(): boolean {
+    const { chart, input } = this.declaration;
+    const declared = [chart.config, chart.implementations, input];
+    return !hasActors(chart) && ignoresKeyOrder(declared) && this.#steps.differInKeyOrder;
   }
 
   /** See `ProcessTable`. */

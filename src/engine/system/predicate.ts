@@ -198,6 +198,10 @@ class AskedProperty implements Query {
     }
   }
 
+  get comparesInOrder(): boolean {
+    return this.#comparedInOrder.size > 0;
+  }
+
   ownersReadInOrder(): readonly string[] {
     const stateSlots = this.#stateSlots;
     const { propertyValues, processes, monitors, messageTable } = stateSlots;

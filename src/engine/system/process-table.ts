@@ -2,7 +2,8 @@ import { FaultlineError } from '../../errors.ts';
 import { isInScope, limitOf } from '../../protocol/faults.ts';
 import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
 import { durablePart, emptyDisk, restartInput } from '../../protocol/role.ts';
-import { vocabularyOf, type Vocabulary } from '../statechart/chart.ts';
+import { ignoresKeyOrder } from '../statechart/key-order.ts';
+import { hasActors, vocabularyOf, type Vocabulary } from '../statechart/chart.ts';
 import { noteConstant } from '../../protocol/exact-texts.ts';
 import { canonical, requireJson, transportedCopy } from '../../protocol/plain-data.ts';
 import type { LocalState, Timer } from '../statechart/local-state.ts';
@@ -371,6 +372,18 @@ export class ProcessTable {
   /** See {@link StepTable.isOutdated}. */
   get isOutdated(): boolean {
     return this.#steps.isOutdated;
+  }
+
+  /** Whether merged forms differ only in the order of keys, which the process is proved to ignore. */
+  get isMergeProved(): boolean {
+    const { chart, inputs, awaits, obsolete, isSingle } = this.declaration;
+    const declared = [chart.config, chart.implementations, inputs, awaits, obsolete];
+    return (
+      isSingle !== true &&
+      !hasActors(chart) &&
+      ignoresKeyOrder(declared) &&
+      this.#steps.differInKeyOrder
+    );
   }
 
   /** Whether the search found every state in a single form, so that nothing was merged. */

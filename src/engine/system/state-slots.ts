@@ -78,6 +78,8 @@ export interface Query {
   readonly name: string;
   /** Asks about earlier states again. @throws FaultlineError `FL302` for another answer. */
   askAgain(): void;
+  /** Whether it may tell equal values apart if their keys are in different orders. */
+  readonly comparesInOrder: boolean;
   /**
    * The roles and monitors whose Sets or Maps it reads in order, and whose states were found in several forms.
    *

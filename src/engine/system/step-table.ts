@@ -1,7 +1,8 @@
+import { ExactTexts } from '../../protocol/exact-texts.ts';
 import type { ProcessDeclaration } from '../../protocol/model.ts';
 import { ignoresEntryOrder } from '../statechart/entry-order.ts';
 import { areSameItems } from '../statechart/known-states.ts';
-import type { LocalState } from '../statechart/local-state.ts';
+import { localState, type LocalState } from '../statechart/local-state.ts';
 import { stillStep, type LocalStep } from '../statechart/local-step.ts';
 import type { Trigger } from '../statechart/trigger.ts';
 import { Forms, getOrMake, type Merging, type Trial } from './merging.ts';
@@ -99,6 +100,19 @@ export class StepTable {
   /** Whether the chart has turned out to read the order of entry, which the forms of its states leave out. */
   get isOutdated(): boolean {
     return this.#ignoresOrder && !ignoresEntryOrder(this.#chart);
+  }
+
+  /** Whether the forms that are merged differ in nothing but the order of keys in records. */
+  get differInKeyOrder(): boolean {
+    const texts = new ExactTexts(undefined, true);
+    const formOf = ({ snapshot, timers }: LocalState) =>
+      localState(this.#chart, snapshot, timers, texts).form;
+    return [...this.forms.all].every(
+      (states) =>
+        states.length === 1 ||
+        (states.every(({ actors }) => actors === undefined) &&
+          new Set(states.map(formOf)).size === 1),
+    );
   }
 
   /** The known steps from a state and those that are merged with it. */
