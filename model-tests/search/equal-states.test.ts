@@ -289,8 +289,8 @@ describe('States are merged only if nothing distinguishes them', () => {
     });
     const holds = { verdict: 'holds', distinctStates: 8 };
     expect(checkSync(protocol)).toMatchObject({ ...holds, merging: { made: 0, needed: 0 } });
-    // The 8 states have 16 forms.
-    const merging = { made: 8 * 3, needed: 8 * 3 };
+    // The 8 states have 8 further forms. Each is compared as it is, and after each of the 3 stimuli.
+    const merging = { made: 8 * 4, needed: 8 * 4 };
     expect(checkSync(protocol, { compareAll: true })).toMatchObject({ ...holds, merging });
   });
 
@@ -457,62 +457,66 @@ describe('States are merged only if nothing distinguishes them', () => {
     expect(result.merging.made).toBeGreaterThan(1957);
   });
 
-  it('not in a counterexample of a search that is interrupted before the comparison', async () => {
-    const one = chartWith<{ record: object; first: string }>().createMachine({
-      context: { record: {}, first: '' },
-      initial: 'empty',
-      states: {
-        empty: {
-          on: {
-            ab: { target: 'filled', actions: assign({ record: () => ({ a: 1, b: 1 }) }) },
-            ba: {
-              target: 'filled',
-              actions: [
-                assign({ record: () => ({ b: 1, a: 1 }) }),
-                emit({ type: 'hello', to: 'two' }) as never,
-              ],
+  it.each([undefined, () => false])(
+    'not in a counterexample of a search that is interrupted before the comparison (%#)',
+    async (isPauseDue) => {
+      const one = chartWith<{ record: object; first: string }>().createMachine({
+        context: { record: {}, first: '' },
+        initial: 'empty',
+        states: {
+          empty: {
+            on: {
+              ab: { target: 'filled', actions: assign({ record: () => ({ a: 1, b: 1 }) }) },
+              ba: {
+                target: 'filled',
+                actions: [
+                  assign({ record: () => ({ b: 1, a: 1 }) }),
+                  emit({ type: 'hello', to: 'two' }) as never,
+                ],
+              },
+            },
+          },
+          filled: {
+            on: {
+              ask: { actions: assign({ first: ({ context }) => Object.keys(context.record)[0]! }) },
             },
           },
         },
-        filled: {
-          on: {
-            ask: { actions: assign({ first: ({ context }) => Object.keys(context.record)[0]! }) },
+      });
+      const two = chartWith<{ count: number; isGreeted: boolean }>().createMachine({
+        context: { count: 0, isGreeted: false },
+        on: {
+          hello: { actions: assign({ isGreeted: true }) },
+          more: {
+            guard: ({ context }) => context.count < 400,
+            actions: assign({ count: ({ context }) => context.count + 1 }),
           },
         },
-      },
-    });
-    const two = chartWith<{ count: number; isGreeted: boolean }>().createMachine({
-      context: { count: 0, isGreeted: false },
-      on: {
-        hello: { actions: assign({ isGreeted: true }) },
-        more: {
-          guard: ({ context }) => context.count < 400,
-          actions: assign({ count: ({ context }) => context.count + 1 }),
-        },
-      },
-    });
-    const protocol = defineProtocol({
-      id: 'interrupted',
-      title: 'Interrupted',
-      roles: () => ({
-        one: role(one, { stimuli: [{ type: 'ab' }, { type: 'ba' }, { type: 'ask' }] as never }),
-        two: role(two, { stimuli: [{ type: 'more' }] as never }),
-      }),
-      properties: ({ invariant }) => ({
-        good: invariant('a greeting comes with b as the first key', (view) => {
-          const { first } = view.process('one').context as { readonly first: string };
-          const { isGreeted } = view.process('two').context as { readonly isGreeted: boolean };
-          return !(isGreeted && first === 'a');
+      });
+      const protocol = defineProtocol({
+        id: 'interrupted',
+        title: 'Interrupted',
+        roles: () => ({
+          one: role(one, { stimuli: [{ type: 'ab' }, { type: 'ba' }, { type: 'ask' }] as never }),
+          two: role(two, { stimuli: [{ type: 'more' }] as never }),
         }),
-      }),
-    });
-    const interrupt = new AbortController();
-    const { properties } = await check(protocol, {
-      keepGoing: true,
-      signal: interrupt.signal,
-      onProgress: () => interrupt.abort(),
-    });
-    expect(properties[0]).toMatchObject({ verdict: 'unknown', trace: undefined });
-    expect(checkSync(protocol).verdict).toBe('holds');
-  });
+        properties: ({ invariant }) => ({
+          good: invariant('a greeting comes with b as the first key', (view) => {
+            const { first } = view.process('one').context as { readonly first: string };
+            const { isGreeted } = view.process('two').context as { readonly isGreeted: boolean };
+            return !(isGreeted && first === 'a');
+          }),
+        }),
+      });
+      const interrupt = new AbortController();
+      const { properties } = await check(protocol, {
+        keepGoing: true,
+        isPauseDue,
+        signal: interrupt.signal,
+        onProgress: () => interrupt.abort(),
+      });
+      expect(properties[0]).toMatchObject({ verdict: 'unknown', trace: undefined });
+      expect(checkSync(protocol).verdict).toBe('holds');
+    },
+  );
 });

@@ -280,7 +280,7 @@ export interface CheckResult extends SearchResult {
 
 /** The options of a check. */
 export interface CheckOptions
-  extends ModelChoices, Omit<SearchOptions, 'batchMin'>, FindingOptions {
+  extends ModelChoices, Omit<SearchOptions, 'batchMin' | 'isPauseDue'>, FindingOptions {
   /** Has no effect: the traces of a check are the shortest. */
   readonly shorten?: boolean | undefined;
   /**
@@ -334,5 +334,6 @@ export const checkOptionKeys: Keys<AsyncCheckOptions> = {
   signal: true,
   isShortOfMemory: true,
   isOutOfTime: true,
+  isPauseDue: true,
   pause: true,
 };

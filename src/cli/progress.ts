@@ -83,6 +83,7 @@ function remainingText({ min, max }: NonNullable<CheckProgress['remaining']>): s
 /** The callbacks of a long-running command. */
 export interface Visible<Progress> extends Pick<Interruption, 'signal'> {
   readonly onProgress: (progress: Progress) => void;
+  readonly isPauseDue: () => boolean;
   readonly pause: () => Promise<void>;
 }
 
@@ -99,13 +100,15 @@ export async function withProgress<Progress, Result>(
 ): Promise<Result> {
   const started = performance.now();
   let paused = started;
+  const isPauseDue = () => performance.now() - paused >= pauseEveryMs;
   const { signal, listen, stop } = interruption();
   try {
     return await act({
       signal,
       onProgress: line.update,
+      isPauseDue,
       pause: async () => {
-        if (performance.now() - paused < pauseEveryMs) return;
+        if (!isPauseDue()) return;
         if (performance.now() - started >= listenAfterMs) listen();
         await setImmediate();
         paused = performance.now();

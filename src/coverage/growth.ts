@@ -120,10 +120,10 @@ function* sizesIn(stateSlots: StateSlots): Generator<Sized> {
 function messagesMost(stateSlots: StateSlots): number {
   const { tables } = stateSlots;
   let sum = 0;
-  for (const { slot, itemsAt } of messageSlots(stateSlots)) {
+  for (const { slot } of messageSlots(stateSlots)) {
     let most = 0;
     for (let value = 0; value < tables.valueCount(slot); value += 1) {
-      most = Math.max(most, itemsAt(value).length);
+      most = Math.max(most, stateSlots.itemsAt(slot, value).length);
     }
     sum += most;
   }

@@ -50,7 +50,7 @@ export interface Study {
 /** The options of a study. */
 export interface StudyOptions extends Pick<
   AsyncCheckOptions,
-  'signal' | 'pause' | 'bytesMax' | 'isShortOfMemory'
+  'signal' | 'isPauseDue' | 'pause' | 'bytesMax' | 'isShortOfMemory'
 > {
   /** The name of the protocol in the commands on the page. */
   readonly spec: string;
@@ -147,6 +147,7 @@ async function answer(
   const result = await runToEnd(run, {
     onProgress: ({ distinct }) => onProgress?.(question, distinct),
     signal: callbacks.signal,
+    isPauseDue: callbacks.isPauseDue,
     pause: callbacks.pause,
     isShortOfMemory: callbacks.isShortOfMemory,
   });

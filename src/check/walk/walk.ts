@@ -88,7 +88,16 @@ export async function walk(
   options: AsyncWalkOptions = {},
 ): Promise<WalkResult> {
   const run = new WalkRun(protocol, options);
-  await runInSlices(run, stepsPerSlice, options);
+  const { isPauseDue } = options;
+  const advance = (steps: number) => {
+    if (isPauseDue === undefined) return run.advance(steps);
+    for (let step = 0; step < steps; step += 1) {
+      if (!run.advance(1)) return false;
+      if (isPauseDue()) break;
+    }
+    return true;
+  };
+  await runInSlices({ advance, progress: () => run.progress() }, stepsPerSlice, options);
   return run.result();
 }
 
@@ -220,6 +229,7 @@ const walkOptionKeys: Keys<AsyncWalkOptions> = {
   shorten: true,
   onProgress: true,
   signal: true,
+  isPauseDue: true,
   pause: true,
 };
 

@@ -160,11 +160,12 @@ function visibly<Result>(
     process.stderr,
     ([{ name }, distinct]) => `${spec}: ${name}  ${grouped(distinct)} distinct`,
   );
-  return withProgress(line, ({ signal, pause, onProgress }) =>
+  return withProgress(line, ({ signal, isPauseDue, pause, onProgress }) =>
     checks({
       spec,
       onProgress: (question, distinct) => onProgress([question, distinct]),
       signal,
+      isPauseDue,
       pause,
       isShortOfMemory: heapTest(),
     }),

@@ -12,7 +12,7 @@ import { Snapshots, type BatchStart } from './snapshots.ts';
 import type { StateStore } from './state-store.ts';
 import { nothingInside, StoredChecks } from './stored-checks.ts';
 import type { Questions } from './test-table.ts';
-import { slotsAt } from './transition-system.ts';
+import { finish, slotsAt } from './transition-system.ts';
 import type { Workers } from './workers.ts';
 
 /** The limits that can end a search early. */
@@ -94,6 +94,9 @@ export class BreadthFirst {
   #depthFound = 0;
   /** False before the first call of `advance`, and after one that threw an error. */
   #isBetweenBatches = false;
+  /** The rest of a batch that has paused. */
+  #batch: Generator<undefined, void> | undefined;
+  #isPauseDue: (() => boolean) | undefined;
   readonly #snapshots = new Snapshots();
   /** The counters before the present batch. If a limit ends the search in it, a later one repeats the batch. */
   #beforeBatch: BatchStart | undefined;
@@ -128,9 +131,12 @@ export class BreadthFirst {
   /**
    * Continues until about this many more states have been expanded, or the search ends.
    *
+   * @param isPauseDue - Asked after slow work on a state. If so, the search returns at once, and the next call continues
+   * the batch. Pauses don't change the result.
    * @returns Whether there is more to do.
    */
-  advance(states: number): boolean {
+  advance(states: number, isPauseDue?: () => boolean): boolean {
+    this.#isPauseDue = isPauseDue;
     // After an error, successors that weren't stored are still in the cache.
     if (!this.#isBetweenBatches && this.#levels.depth > 0) {
       this.#expander.recent.clear(this.store.layout);
@@ -138,9 +144,18 @@ export class BreadthFirst {
     this.#isBetweenBatches = false;
     if (this.#levels.depth === 0) this.#begin();
     const until = this.#next + states;
-    while (this.ending === undefined && this.#border === undefined && this.#next < until) {
-      if (!this.#expandRound()) this.#expandBatch();
+    const goesOn = () =>
+      this.ending === undefined && this.#border === undefined && this.#next < until;
+    while (this.#batch !== undefined || goesOn()) {
+      const batch = this.#batch ?? (this.#expandRound() ? undefined : this.#expandBatch());
+      this.#batch = undefined;
+      if (batch?.next().done === false) {
+        this.#batch = batch;
+        this.#isBetweenBatches = true;
+        return true;
+      }
       this.#endLevel();
+      if (isPauseDue?.() === true) break;
     }
     this.#checkBorder();
     this.#avoidFaults();
@@ -162,7 +177,7 @@ export class BreadthFirst {
     }
     this.#levels.depth = 1;
     sink.parents.fill(-1, 0, sink.count);
-    this.#insertAll(0);
+    finish(this.#insertAll(0));
     if (this.store.count === 0 && this.constrained > 0) {
       // The error is about the first initial state.
       this.#checks.item = 0;
@@ -170,7 +185,7 @@ export class BreadthFirst {
     }
     sink.clear();
     this.#levels.end = this.store.count;
-    this.#checkNew();
+    finish(this.#checkNew());
     this.#cutAtDepth();
   }
 
@@ -188,11 +203,11 @@ export class BreadthFirst {
   }
 
   /** Expands the next states into the buffer, stores those that are new, and checks them. */
-  #expandBatch(): void {
+  *#expandBatch(): Generator<undefined, void> {
     this.#beforeBatch = this.#batchNow();
     const { store } = this;
     const { sink } = this.#expander;
-    const end = this.#fillBatch(this.#expander.batchCount(this.#batchStart, this.#next));
+    const end = yield* this.#fillBatch(this.#expander.batchCount(this.#batchStart, this.#next));
     if (this.ending === undefined) {
       if (
         this.#checks.constraint === undefined &&
@@ -200,10 +215,10 @@ export class BreadthFirst {
       ) {
         store.addAll(sink);
         this.#next = end;
-      } else this.#next = this.#insertAll(end);
+      } else this.#next = yield* this.#insertAll(end);
     }
     sink.clear();
-    this.#checkNew();
+    yield* this.#checkNew();
     this.#batchStart = this.#next;
   }
 
@@ -212,7 +227,7 @@ export class BreadthFirst {
    *
    * @param known - The number of successors that the batch already has.
    */
-  #fillBatch(known: number): number {
+  *#fillBatch(known: number): Generator<undefined, number> {
     const { store } = this;
     const expander = this.#expander;
     const { sink, system, recent } = expander;
@@ -242,6 +257,7 @@ export class BreadthFirst {
           continue;
         }
       }
+      if (this.#pauses()) yield;
       const { count, generated } = sink;
       const { computed } = system;
       this.#indexInHand = index;
@@ -268,6 +284,10 @@ export class BreadthFirst {
       index += 1;
     }
     return index;
+  }
+
+  #pauses(): boolean {
+    return this.ending === undefined && this.#isPauseDue?.() === true;
   }
 
   #checkDeadlock(index: number): void {
@@ -354,7 +374,7 @@ export class BreadthFirst {
    * @param end - The state after those that were expanded.
    * @returns The same, or the state in which the search has ended.
    */
-  #insertAll(end: number): number {
+  *#insertAll(end: number): Generator<undefined, number> {
     const { store } = this;
     const { sink } = this.#expander;
     let last = end;
@@ -372,6 +392,7 @@ export class BreadthFirst {
         store.addNew(sink, item);
       }
       item += 1;
+      if (this.#pauses()) yield;
     }
     return this.ending === undefined ? end : last;
   }
@@ -407,7 +428,7 @@ export class BreadthFirst {
   }
 
   /** Checks the states that were added since the last call. */
-  #checkNew(): void {
+  *#checkNew(): Generator<undefined, void> {
     const { store } = this;
     for (let index = this.#checked; ; index += 1) {
       if (this.#checks.open.state.length === 0 || this.ending === 'stopped') break;
@@ -416,6 +437,7 @@ export class BreadthFirst {
       if (index >= store.count) break;
       this.#indexInHand = index;
       this.#checkState(store.segmentOf(index), store.offsetOf(index), true);
+      if (this.#pauses()) yield;
     }
     this.#checked = store.count;
   }
@@ -511,7 +533,8 @@ export class BreadthFirst {
     const { steps } = this.#expander;
     if (steps === undefined || !this.#isBetweenBatches) return undefined;
     if (this.#border !== undefined && this.ending === undefined) return undefined;
-    const at = this.ending === 'statesMax' ? this.#beforeBatch : this.#batchNow();
+    const isInBatch = this.ending === 'statesMax' || this.#batch !== undefined;
+    const at = isInBatch ? this.#beforeBatch : this.#batchNow();
     if (at === undefined || this.ending === 'stopped') return undefined;
     return this.#snapshots.take(at, {
       store: this.store,

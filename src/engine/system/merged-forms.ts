@@ -1,3 +1,4 @@
+import { finish } from '../explore/transition-system.ts';
 import type { SentMessage } from '../statechart/local-state.ts';
 import type { LocalStep } from '../statechart/local-step.ts';
 import type { Comparison, Trial } from './merging.ts';
@@ -30,6 +31,7 @@ export class MergedForms {
   /** The number of steps that the search had taken when it was last compared. */
   #searched = -1;
   #isWhole = false;
+  #isPauseDue: (() => boolean) | undefined;
   /** Whether no steps were compared, so that some forms weren't found. */
   #isProved = false;
 
@@ -52,7 +54,11 @@ export class MergedForms {
    *
    * @param comparesAll - Whether to compare more than a sample. Default: what the `Merging` says.
    */
-  *compare(comparesAll = this.#stateSlots.merging.comparesAll): Generator<undefined, void> {
+  *compare(
+    comparesAll = this.#stateSlots.merging.comparesAll,
+    isPauseDue?: () => boolean,
+  ): Generator<undefined, void> {
+    this.#isPauseDue = isPauseDue;
     const { queries, merging } = this.#stateSlots;
     for (const query of queries) query.askAgain();
     if (!this.isCurrent || (comparesAll && !this.#isWhole)) yield* this.#compareSteps(comparesAll);
@@ -64,10 +70,10 @@ export class MergedForms {
   }
 
   *#compareSteps(comparesAll: boolean): Generator<undefined, void> {
-    const { messageTable, model } = this.#stateSlots;
+    const { model } = this.#stateSlots;
     const searched = this.#stepsTaken;
     const tables = this.#tables;
-    const isMerged = ![...tables, messageTable].every(({ areSingle }) => areSingle);
+    const isMerged = this.#isMerged;
     // A record can travel from any chart to any other, so all have to ignore the order.
     this.#isProved =
       isMerged &&
@@ -87,8 +93,13 @@ export class MergedForms {
 
   /** Compares without pauses: see {@link compare}. */
   finish(comparesAll?: boolean): void {
-    const comparison = this.compare(comparesAll);
-    while (comparison.next().done !== true);
+    finish(this.compare(comparesAll));
+  }
+
+  /** Counts the steps that are left to compare, and takes none. */
+  count(): void {
+    if (this.#tables.some(({ isOutdated }) => isOutdated)) this.isRefuted = true;
+    else if (this.#isMerged) finish(this.#compareUpTo(this.#made));
   }
 
   /** Compares without pauses. Returns whether the search must be repeated. */
@@ -100,6 +111,10 @@ export class MergedForms {
   get #tables(): readonly (ProcessTable | MonitorTable)[] {
     const { processes, monitors } = this.#stateSlots;
     return [...processes, ...monitors];
+  }
+
+  get #isMerged(): boolean {
+    return ![...this.#tables, this.#stateSlots.messageTable].every(({ areSingle }) => areSingle);
   }
 
   /** Whether a property has to know in which orders values can occur. */
@@ -119,8 +134,10 @@ export class MergedForms {
       this.#needed = 0;
       for (const trial of this.#trials()) {
         this.#needed += trial.stateCount() * trial.eventCount() - 1;
-        if (this.#made < limit) this.#try(trial, Math.min(tries, limit - this.#made));
-        if (this.#made < pauseAt) continue;
+        const made = this.#made;
+        if (made < limit) this.#try(trial, Math.min(tries, limit - made));
+        const isDue = this.#made >= pauseAt || (this.#made > made && this.#isPauseDue?.() === true);
+        if (!isDue) continue;
         pauseAt = this.#made + stepsPerSlice;
         yield;
       }

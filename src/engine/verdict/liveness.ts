@@ -52,6 +52,7 @@ export class LivenessCheck {
   readonly #properties: ReadonlyMap<string, CompiledLiveness>;
   /** The undecided properties: no fair behavior stays within the bounds. */
   readonly #withoutBehaviors = new Set<string>();
+  #isPauseDue: (() => boolean) | undefined;
   readonly #work: Work<void>;
 
   /** @param properties - The properties by name. */
@@ -80,7 +81,8 @@ export class LivenessCheck {
    * @param bytesMax - The maximum memory use, which the check never exceeds.
    * @returns Whether there is more to do, or whether it would need too much memory.
    */
-  advance(bytesMax: number): 'more' | 'done' | 'bytesMax' {
+  advance(bytesMax: number, isPauseDue?: () => boolean): 'more' | 'done' | 'bytesMax' {
+    this.#isPauseDue = isPauseDue;
     const isTooMuch = (bytes: number) => bytes > bytesMax || bytes === Infinity;
     if (isTooMuch(this.bytes)) return 'bytesMax';
     const part = this.#work.next();
@@ -219,6 +221,8 @@ export class LivenessCheck {
       for (let state = first; state < end; state += 1) {
         this.currentState = state;
         labels[state] = read(store.segmentOf(state), store.offsetOf(state));
+        // A property can be slow, but most states only need a look into its tables.
+        if (state % 32 === 0 && this.#isPauseDue?.() === true) yield labels.byteLength;
       }
       yield labels.byteLength;
     }

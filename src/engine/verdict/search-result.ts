@@ -99,6 +99,8 @@ export function prepareSearch(
 
 /** A model that has been searched, at least in part. */
 export interface SearchedModel {
+  /** Whether the caller wants the result at once after an interruption. Merged states are then compared no further. */
+  readonly isAwaited?: boolean;
   readonly model: Model;
   readonly system: System;
   readonly form: CanonicalForm | undefined;
@@ -123,11 +125,24 @@ export interface SearchedModel {
 
 /** The result of a search. */
 export function resultOf(searched: SearchedModel): SearchResult {
-  const { model, search, system, forms, ending, form } = searched;
-  const { distinct, generated, depth, frontier, bytes } = search.progress();
+  const { forms, ending, isAwaited } = searched;
+  if (ending === 'interrupted' && isAwaited === true && !forms.isCurrent) {
+    forms.count();
+    try {
+      return resultNow(searched);
+    } catch {
+      // XState can't replay a trace. The comparison may show why.
+    }
+  }
   // The merged states of an interrupted search were not compared, and its counterexamples may be impossible in the
   // protocol. A sample has to do.
   if (!forms.isCurrent) forms.finish(false);
+  return resultNow(searched);
+}
+
+function resultNow(searched: SearchedModel): SearchResult {
+  const { model, search, system, forms, ending, form } = searched;
+  const { distinct, generated, depth, frontier, bytes } = search.progress();
   const coverage: Completeness = {
     complete: search.ending === 'complete' && !forms.isRefuted,
     bounded: search.depthCut || search.constrained > 0,

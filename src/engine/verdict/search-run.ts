@@ -178,13 +178,13 @@ export class SearchRun {
   *#decide(): Generator<undefined, void> {
     const { search, liveness } = this.#current;
     if (search.progress().depth === 0) this.#probeInitialStates();
-    while (search.advance(this.#slice)) yield;
+    while (search.advance(this.#slice, this.#options.isPauseDue)) yield;
     if (search.ending === 'complete') {
       // A sample is enough until everything is decided. The rest is compared at the end, when it can be interrupted.
       yield* this.#compare(false);
       const left = (this.#options.bytesMax ?? Infinity) - search.progress().bytes;
-      let outcome = liveness.advance(left);
-      for (; outcome === 'more'; outcome = liveness.advance(left)) yield;
+      let outcome = liveness.advance(left, this.#options.isPauseDue);
+      for (; outcome === 'more'; outcome = liveness.advance(left, this.#options.isPauseDue)) yield;
       this.#ending = outcome === 'done' ? 'complete' : outcome;
     } else this.#ending = search.ending;
     // Liveness properties may be the first to distinguish merged states.
@@ -194,7 +194,7 @@ export class SearchRun {
   /** Compares merged states. A restart abandons this generator. */
   *#compare(comparesAll?: boolean): Generator<undefined, void> {
     this.#isComparing = true;
-    yield* this.#current.forms.compare(comparesAll);
+    yield* this.#current.forms.compare(comparesAll, this.#options.isPauseDue);
     this.#isComparing = false;
     this.#restartIfMergeFailed();
     yield;
@@ -321,6 +321,7 @@ export class SearchRun {
     const found = resultOf({
       ...this.#current,
       model: this.model,
+      isAwaited: this.#options.isPauseDue !== undefined,
       obsolete: this.#obsolete,
       liveness: { cutOff: new Map(cutOff) },
       ending: (this.#isComparing ? undefined : this.#ending) ?? 'interrupted',

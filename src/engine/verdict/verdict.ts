@@ -256,6 +256,8 @@ export type SearchOrder = 'breadth-first' | 'depth-first';
 
 /** The options of a search for states. */
 export interface SearchOptions {
+  /** See `SliceOptions`. @internal */
+  readonly isPauseDue?: (() => boolean) | undefined;
   /** Stops with `unknown` after this many distinct states. */
   readonly statesMax?: number | undefined;
   /** The maximum number of states on a path, including the initial state. */
