@@ -15,15 +15,19 @@ const { values } = parseArgs({
     json: { type: 'boolean', default: false },
     markdown: { type: 'boolean', default: false },
     repeat: { type: 'string', default: '3' },
-    only: { type: 'string', default: '' },
+    only: { type: 'string', multiple: true, default: [''] },
   },
 });
 const repeats = Math.max(1, Number(values.repeat));
 const withSpin = hasSpin();
 if (!withSpin) process.stderr.write('Without spin and gcc there is nothing to compare with.\n');
-const measured = benchModels
-  .filter(({ name }) => name.includes(values.only))
-  .map((model) => measure(model));
+const chosen = benchModels.filter(({ name }) => values.only.some((text) => name.includes(text)));
+if (chosen.length === 0) {
+  const names = benchModels.map(({ name }) => `  ${name}\n`).join('');
+  process.stderr.write(`--only selects no model. Give it a part of one of these names:\n${names}`);
+  process.exit(2);
+}
+const measured = chosen.map((model) => measure(model));
 process.stdout.write(
   values.json
     ? `${JSON.stringify(measured, undefined, 2)}\n`

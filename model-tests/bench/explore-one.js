@@ -5,22 +5,17 @@ import { checkSync, searchWorkers } from 'faultline';
 // Explores one model in its own process and reports the cost, including start-up. It is plain
 // JavaScript, so that the measurement includes the package but no loader.
 // As in src/cli/main.ts.
-if (process.versions.node.startsWith('20.')) setFlagsFromString('--interrupt-budget=1000000');
-const { spec, size, parameters, liveness, workers = 1 } = JSON.parse(process.argv[2]);
-const exported = await import(`faultline/specs/${spec}`);
-const protocol = Object.values(exported).find(({ kind }) => kind === 'protocol');
-const safety = Object.entries(protocol.properties).filter(([, one]) => !('fairness' in one));
-const plain = {
-  ...protocol,
-  properties: Object.fromEntries(safety),
-  expectationsFor: () => ({}),
-};
-const { distinctStates, generatedStates, localSteps } = checkSync(liveness ? protocol : plain, {
-  ...(size && { size }),
+setFlagsFromString('--no-allocation-site-pretenuring');
+const {
+  spec,
+  shape,
+  size,
   parameters,
-  keepGoing: true,
-  ...(workers > 1 && { workers: searchWorkers(Worker, workers) }),
-});
+  liveness,
+  symmetry,
+  workers = 1,
+} = JSON.parse(process.argv[2]);
+const { distinctStates, generatedStates, localSteps } = await explore();
 const { userCPUTime, systemCPUTime, maxRSS } = process.resourceUsage();
 const cost = {
   distinct: distinctStates,
@@ -33,3 +28,26 @@ const cost = {
   localSteps,
 };
 process.stdout.write(JSON.stringify(cost));
+
+async function explore() {
+  if (shape === 'plain loop') return (await import('./shapes.js')).plainLoop();
+  const protocol =
+    spec === undefined
+      ? (await import('./shapes.js')).shapes[shape]
+      : Object.values(await import(`faultline/specs/${spec}`)).find(
+          ({ kind }) => kind === 'protocol',
+        );
+  const safety = Object.entries(protocol.properties).filter(([, one]) => !('fairness' in one));
+  const plain = {
+    ...protocol,
+    properties: Object.fromEntries(safety),
+    expectationsFor: () => ({}),
+  };
+  return checkSync(liveness ? protocol : plain, {
+    ...(size && { size }),
+    parameters,
+    symmetry,
+    keepGoing: true,
+    ...(workers > 1 && { workers: searchWorkers(Worker, workers) }),
+  });
+}

@@ -1,8 +1,11 @@
 /** A model for the benchmark. */
 export interface BenchModel {
   readonly name: string;
-  /** The bundled spec. */
-  readonly spec: string;
+  /** A bundled spec. */
+  readonly spec?: string;
+  /** Otherwise, a model of `shapes.js`. */
+  readonly shape?: 'one chart' | 'plain loop' | 'keys in any order' | 'fixed keys' | 'broadcast';
+  readonly symmetry?: boolean;
   readonly size?: string;
   readonly parameters?: Readonly<Record<string, number>>;
   /** Whether to check liveness properties too. Otherwise, only the states are explored. */
@@ -57,4 +60,12 @@ export const benchModels: readonly BenchModel[] = [
     parameters: { entries: 2 },
     runsMax: 1,
   },
+  { name: 'paxos, five', spec: 'paxos', size: 'five', runsMax: 1 },
+  { name: 'raft, five', spec: 'raft', size: 'five', runsMax: 1 },
+  { name: 'one chart with much data', shape: 'one chart' },
+  { name: 'one chart with much data, XState alone', shape: 'plain loop' },
+  { name: 'record with keys in any order', shape: 'keys in any order' },
+  { name: 'record with fixed keys', shape: 'fixed keys' },
+  { name: 'broadcast', shape: 'broadcast' },
+  { name: 'broadcast, with symmetry', shape: 'broadcast', symmetry: true },
 ];
