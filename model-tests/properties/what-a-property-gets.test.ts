@@ -8,6 +8,7 @@ import {
 } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine, raise, setup } from 'xstate';
+import { agreedIn, explicitly, withDiagrams, withoutLiveness } from '../symbolic/comparison.ts';
 
 /** For each property, its verdict and the length of its trace. */
 function outcomes(protocol: Protocol, options: CheckOptions = {}) {
@@ -145,6 +146,12 @@ describe('A memoized selector', () => {
       step: ['violated', 1],
       liveness: ['violated', 1],
     });
+  });
+
+  it('does so in a symbolic search, too', async () => {
+    const safety = withoutLiveness(protocol);
+    const symbolic = await withDiagrams(safety, { keepGoing: true });
+    expect(agreedIn(symbolic)).toEqual(agreedIn(explicitly(safety)));
   });
 
   it('does so in random walks, too', () => {

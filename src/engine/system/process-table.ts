@@ -183,6 +183,11 @@ export class ProcessTable {
     return this.#locals.valueOf(id);
   }
 
+  /** Whether any state found so far runs a timer that is due when it starts. */
+  get hasInstantTimer(): boolean {
+    return this.#locals.values.some(({ state }) => state.timers.some(({ delay }) => delay <= 0));
+  }
+
   /** Whether any state found so far has this key in its context. */
   hasEverKey(key: string): boolean {
     return this.#locals.values.some(({ state }) =>

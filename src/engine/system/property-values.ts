@@ -56,9 +56,15 @@ export class PropertyValues {
   // What a state may contain has been decided before.
   readonly #texts = new ExactTexts(new Set());
   readonly #known = new WeakMap<object, Texts>();
-  readonly #shown = new Map<SharedOrder, Map<string, Shown>>();
+  readonly #shown: Readonly<Record<SharedOrder, Map<string, Shown>>> = {
+    written: new Map(),
+    'keys ascending': new Map(),
+    'keys descending': new Map(),
+    'entries ascending': new Map(),
+    'entries descending': new Map(),
+  };
   /** The separate copies for the present question by source, and their number for each value. */
-  readonly #separate = new Map<string, object>();
+  readonly #separate = new Map<string | number, object>();
   readonly #copyCounts = new Map<string, number>();
   /** Whether any value since this was last set to false contains keys or entries that can have another order. */
   hasOrder = false;
@@ -80,7 +86,7 @@ export class PropertyValues {
    *
    * @param source - Names the place in the state from which it comes.
    */
-  show<Value>(value: Value, source: string, order: KeyOrder = 'written'): Value {
+  show<Value>(value: Value, source: string | number, order: KeyOrder = 'written'): Value {
     if (typeof value !== 'object' || value === null) return value;
     const isSeparate = typeof order === 'number';
     const shown = this.#show(value, isSeparate ? 'written' : order);
@@ -91,6 +97,7 @@ export class PropertyValues {
 
   /** Call this before a property is asked. */
   begin(): void {
+    if (this.#separate.size === 0) return;
     this.#separate.clear();
     this.#copyCounts.clear();
   }
@@ -117,10 +124,12 @@ export class PropertyValues {
   #show(value: object, order: SharedOrder): Shown {
     const arrangement = arrangements[order];
     const { data, ordered } = this.#textsOf(value);
-    const shown = getOrMake(this.#shown, order, () => new Map<string, Shown>());
-    return getOrMake(shown, arrangement.entries === 'written' ? ordered : data, () =>
-      this.#copy(value, arrangement, (part) => this.#show(part, order)),
-    );
+    const text = arrangement.entries === 'written' ? ordered : data;
+    const known = this.#shown[order].get(text);
+    if (known !== undefined) return known;
+    const shown = this.#copy(value, arrangement, (part) => this.#show(part, order));
+    this.#shown[order].set(text, shown);
+    return shown;
   }
 
   /** A new copy, whose parts are new, too. */

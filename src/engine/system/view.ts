@@ -9,6 +9,7 @@ import { aheadOf } from './clock.ts';
 import type { ValueParts } from '../explore/test-table.ts';
 import type { Asked, Counting, QuestionSubject } from './decision-tree.ts';
 import { timerTest } from './declared-names.ts';
+import { getOrMake } from './merging.ts';
 import type { MonitorTable } from './monitor-table.ts';
 import { ticksUntil, type ProcessState, type ProcessTable } from './process-table.ts';
 import type { KeyOrder } from './property-values.ts';
@@ -290,25 +291,42 @@ function inFlight(
   type: string | undefined,
 ): readonly Envelope[] {
   const { messageTable, propertyValues } = stateSlots;
-  const isWanted = (item: number): boolean =>
-    type === undefined || messageTable.message(messageTable.messageOf(item)).event.type === type;
-  const subject = { kind: 'messages', name: type } as const;
-  return messageSlots(stateSlots).flatMap(({ slot, itemsAt, parts }) => {
-    const answerFor = (value: number) =>
-      itemsAt(value)
-        .filter(isWanted)
-        .map((item) => messageTable.messageOf(item))
-        .join(',');
-    ask({
-      key: `${slot} messages ${type ?? '*'}`,
-      side,
-      question: { slot, answerFor, parts, subject },
+  const envelopes: Envelope[] = [];
+  for (const { key, question, itemsAt } of messageQuestions(stateSlots, type)) {
+    ask({ key, side, question });
+    for (const item of itemsAt(slots[question.slot]!)) {
+      const envelope = messageTable.envelope(messageTable.messageOf(item));
+      envelopes.push(propertyValues.show(envelope, item, order));
+    }
+  }
+  return envelopes;
+}
+
+/** The question about the messages of some type in a slot, and how to read them from its values. */
+interface MessageQuestion extends Omit<Asked, 'side'>, Pick<MessageSlot, 'itemsAt'> {}
+
+/** The questions about each type of message. Some properties ask them in most states. */
+const knownQuestions = new WeakMap<StateSlots, Map<string, readonly MessageQuestion[]>>();
+
+function messageQuestions(stateSlots: StateSlots, type: string | undefined) {
+  const { messageTable, channels } = stateSlots;
+  const known = knownQuestions.get(stateSlots) ?? new Map<string, readonly MessageQuestion[]>();
+  if (known.size === 0) knownQuestions.set(stateSlots, known);
+  // A search adds channels when they are first used.
+  const name = type === undefined ? `${channels.length}` : `${channels.length} ${type}`;
+  return getOrMake(known, name, () => {
+    const isWanted = (item: number) =>
+      messageTable.message(messageTable.messageOf(item)).event.type === type;
+    const subject = { kind: 'messages', name: type } as const;
+    return messageSlots(stateSlots).map(({ slot, itemsAt: allAt, parts }) => {
+      const itemsAt = type === undefined ? allAt : (value: number) => allAt(value).filter(isWanted);
+      const answerFor = (value: number) =>
+        itemsAt(value)
+          .map((item) => messageTable.messageOf(item))
+          .join(',');
+      const question = { slot, answerFor, parts, subject };
+      return { key: `${slot} messages ${type ?? '*'}`, question, itemsAt };
     });
-    return itemsAt(slots[slot] as number)
-      .filter(isWanted)
-      .map((item) =>
-        propertyValues.show(messageTable.envelope(messageTable.messageOf(item)), `${item}`, order),
-      );
   });
 }
 

@@ -17,7 +17,13 @@ export const trapStatesMax = 50_000;
  * tick. A stimulus or a fault that ends the loop could also come later, and no search finds what happens then.
  */
 export function timeStops(system: System, found: Explored): boolean {
-  if (!system.stateSlots.isTimed) return false;
+  const { isTimed, model, processes } = system.stateSlots;
+  if (!isTimed) return false;
+  // Otherwise each delivery and timeout leaves less that is due.
+  const mayStayDue =
+    model.time.delayMax === 0 ||
+    processes.some(({ hasInstantTimer, errors }) => hasInstantTimer || errors.length > 0);
+  if (!mayStayDue) return false;
   const isIdle = idleTest(system.stateSlots);
   const trap = findTrap(new StoredGraph(found), {
     isWanted: (action) => system.action(action).kind === 'tick',
