@@ -61,6 +61,7 @@ const guide: DefaultTheme.SidebarItem[] = [
   { text: 'Build on etcd, Redis or ZooKeeper', link: '/guide/services' },
   { text: 'Document it', link: '/guide/documentation' },
   { text: 'Use it in CI', link: '/guide/ci' },
+  { text: 'Check a trillion states', link: '/guide/large-models' },
   { text: 'Check on several machines', link: '/guide/cluster' },
   { text: 'Coming from another tool', link: '/guide/coming-from' },
 ];

@@ -1,6 +1,6 @@
 import { setFlagsFromString } from 'node:v8';
 import { Worker } from 'node:worker_threads';
-import { checkSync, searchWorkers } from 'faultline';
+import { check, checkSync, searchWorkers } from 'faultline';
 
 // Explores one model in its own process and reports the cost, including start-up. It is plain
 // JavaScript, so that the measurement includes the package but no loader.
@@ -13,9 +13,12 @@ const {
   parameters,
   liveness,
   symmetry,
+  symbolic,
+  only,
   workers = 1,
 } = JSON.parse(process.argv[2]);
-const { distinctStates, generatedStates, localSteps } = await explore();
+const result = await explore();
+const { distinctStates, generatedStates, localSteps } = result;
 const { userCPUTime, systemCPUTime, maxRSS } = process.resourceUsage();
 const cost = {
   distinct: distinctStates,
@@ -26,6 +29,7 @@ const cost = {
   workers,
   peakRssBytes: maxRSS * 1024,
   localSteps,
+  ...(symbolic && { exactStates: result.symbolic.states }),
 };
 process.stdout.write(JSON.stringify(cost));
 
@@ -37,16 +41,19 @@ async function explore() {
       : Object.values(await import(`faultline/specs/${spec}`)).find(
           ({ kind }) => kind === 'protocol',
         );
-  const safety = Object.entries(protocol.properties).filter(([, one]) => !('fairness' in one));
+  const safety = Object.entries(protocol.properties).filter(
+    ([name, one]) => !('fairness' in one) && name === (only ?? name),
+  );
   const plain = {
     ...protocol,
     properties: Object.fromEntries(safety),
     expectationsFor: () => ({}),
   };
-  return checkSync(liveness ? protocol : plain, {
+  return (symbolic ? check : checkSync)(liveness ? protocol : plain, {
     ...(size && { size }),
     parameters,
     symmetry,
+    symbolic,
     keepGoing: true,
     ...(workers > 1 && { workers: searchWorkers(Worker, workers) }),
   });

@@ -16,6 +16,10 @@ export interface BenchModel {
   readonly workers?: number;
   /** The maximum number of runs, for models that take minutes. */
   readonly runsMax?: number;
+  /** Whether to use the symbolic search. */
+  readonly symbolic?: boolean;
+  /** The only property to check. By default, all safety properties. */
+  readonly only?: string;
 }
 
 const abstract = (resourceManagers: number): BenchModel => ({
@@ -31,11 +35,22 @@ const crashing: BenchModel = {
   parameters: { participants: 3, crashes: 3 },
 };
 
+/** The explicit search that the symbolic ones are compared with. */
+export const yardstick = abstract(9);
+
+const symbolic = (spec: string, about: string, choices: Partial<BenchModel>): BenchModel => ({
+  name: `symbolic: ${spec}, ${about}`,
+  spec,
+  symbolic: true,
+  runsMax: 1,
+  ...choices,
+});
+
 /** The models of `npm run bench`, in order. */
 export const benchModels: readonly BenchModel[] = [
   abstract(7),
   abstract(8),
-  abstract(9),
+  yardstick,
   {
     name: 'two-phase-commit-abstract, 9 resource managers, 2 threads',
     spec: 'two-phase-commit-abstract',
@@ -68,4 +83,20 @@ export const benchModels: readonly BenchModel[] = [
   { name: 'record with fixed keys', shape: 'fixed keys' },
   { name: 'broadcast', shape: 'broadcast' },
   { name: 'broadcast, with symmetry', shape: 'broadcast', symmetry: true },
+  ...[9, 13].map((resourceManagers) =>
+    symbolic('two-phase-commit-abstract', `${resourceManagers} resource managers`, {
+      parameters: { resourceManagers },
+    }),
+  ),
+  ...[6, 7].map((participants) =>
+    symbolic('two-phase-commit', `${participants} participants, 2 crashes`, {
+      parameters: { participants, crashes: 2 },
+    }),
+  ),
+  symbolic('three-phase-commit', '7 participants, agreement', {
+    parameters: { participants: 7 },
+    only: 'agreement',
+  }),
+  symbolic('redlock', 'large with 5 servers', { size: 'large', parameters: { nodes: 5 } }),
+  symbolic('saga', 'large with 12 services', { size: 'large', parameters: { services: 12 } }),
 ];

@@ -1,3 +1,5 @@
+import { yardstick } from './models.ts';
+
 /** The cost of exploring one model. */
 export interface Measured {
   readonly model: string;
@@ -12,17 +14,41 @@ export interface Measured {
   readonly localSteps: number;
   /** SPIN's CPU time for the equivalent model. Omitted without such a model or without SPIN. */
   readonly spinCpuSeconds?: number;
+  /** Of a symbolic search: the number of states in decimal digits. */
+  readonly exactStates?: string;
 }
 
 /** The measurements as text of at most 80 columns. */
 export function tableText(measured: readonly Measured[]): string {
-  return measured.map(linesOf).join('\n');
+  const ofSymbolic = (one: Measured) =>
+    Object.entries(symbolicColumns(measured)).map(([name, cell]) => [name, cell(one)]);
+  return measured
+    .map((one) => linesOf(one, isSymbolic(one) ? ofSymbolic(one) : rowsOf(one)))
+    .join('\n');
 }
 
-function linesOf(one: Measured): string {
+type Columns = Readonly<Record<string, (one: Measured) => string>>;
+
+function isSymbolic({ exactStates }: Measured): boolean {
+  return exactStates !== undefined;
+}
+
+/** *T* is the time of the explicit search for the yardstick in the same run. */
+function symbolicColumns(measured: readonly Measured[]): Columns {
+  const unit = measured.find(({ model }) => model === yardstick.name)?.cpuSeconds;
+  return {
+    distinct: ({ exactStates = '' }) => grouped(exactStates),
+    'CPU s': ({ cpuSeconds }) => cpuSeconds.toFixed(2),
+    'in T': ({ cpuSeconds }) => (unit === undefined ? '-' : (cpuSeconds / unit).toFixed(2)),
+    'peak RSS': ({ peakRssBytes }) => `${grouped(peakRssBytes / 2 ** 20)} MiB`,
+    'local steps': ({ localSteps }) => grouped(localSteps),
+  };
+}
+
+function rowsOf(one: Measured): readonly (readonly string[])[] {
   const { distinct, generated, cpuSeconds, wallSeconds, workers } = one;
   const { peakRssBytes, localSteps, spinCpuSeconds } = one;
-  const rows = [
+  return [
     ['distinct states', grouped(distinct)],
     ['generated states', grouped(generated)],
     ['CPU seconds', cpuSeconds.toFixed(2)],
@@ -42,14 +68,17 @@ function linesOf(one: Measured): string {
           ["SPIN's CPU time / ours", (spinCpuSeconds / cpuSeconds).toFixed(2)],
         ]),
   ];
+}
+
+function linesOf(one: Measured, rows: readonly (readonly string[])[]): string {
   return [one.model, ...rows.map(([name = '', value]) => `  ${name.padEnd(38)}${value}`), ''].join(
     '\n',
   );
 }
 
-/** The measurements as the table of docs/benchmarks.md. */
+/** The measurements as the tables of docs/benchmarks.md. */
 export function markdownTable(measured: readonly Measured[]): string {
-  const columns: Readonly<Record<string, (one: Measured) => string>> = {
+  const columns: Columns = {
     distinct: ({ distinct }) => grouped(distinct),
     generated: ({ generated }) => grouped(generated),
     'CPU s': ({ cpuSeconds }) => cpuSeconds.toFixed(2),
@@ -61,6 +90,16 @@ export function markdownTable(measured: readonly Measured[]): string {
     'SPIN / ours': ({ spinCpuSeconds, cpuSeconds }) =>
       spinCpuSeconds === undefined ? '-' : (spinCpuSeconds / cpuSeconds).toFixed(2),
   };
+  const explicit = measured.filter((one) => !isSymbolic(one));
+  const tables = [
+    tableOf(explicit, columns),
+    tableOf(measured.filter(isSymbolic), symbolicColumns(measured)),
+  ];
+  return tables.filter((table) => table !== '').join('\n');
+}
+
+function tableOf(measured: readonly Measured[], columns: Columns): string {
+  if (measured.length === 0) return '';
   const rows = [
     ['model', ...Object.keys(columns)],
     ['---', ...Object.keys(columns).map(() => '---:')],
@@ -69,6 +108,9 @@ export function markdownTable(measured: readonly Measured[]): string {
   return rows.map((row) => `| ${row.join(' | ')} |\n`).join('');
 }
 
-function grouped(number: number): string {
-  return String(Math.round(number)).replace(/\B(?=(?:\d{3})+$)/g, ' ');
+function grouped(number: number | string): string {
+  return String(typeof number === 'string' ? number : Math.round(number)).replace(
+    /\B(?=(?:\d{3})+$)/g,
+    ' ',
+  );
 }

@@ -41,6 +41,24 @@ export const checkRows: Rows = {
       });
       return says(`check ${abstract}`, '288 states');
     },
+    '`--symbolic` visited every state': async () => {
+      const line = 'check two-phase-commit-abstract --resource-managers 7 --symbolic';
+      expect(await jsonOf(line)).toMatchObject({
+        symbolic: { states: '296448' },
+        coverage: { complete: true },
+      });
+      return says(line, 'Holds in all 296 448 states');
+    },
+    '`--symbolic` left a liveness property undecided': () =>
+      says(
+        'check two-phase-commit --size medium --symbolic',
+        'unknown: the symbolic search decides no liveness',
+      ),
+    '`--symbolic` reached the limit on memory': () =>
+      says(
+        'check two-phase-commit --participants 8 --symbolic --memory-max 16',
+        'memory was reached after at least',
+      ),
     'a limit on states or memory was reached': () =>
       says(`check ${abstract} --states-max 10`, 'Unknown.'),
     'a value was still growing at that limit': async () => {

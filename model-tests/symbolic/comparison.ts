@@ -1,5 +1,5 @@
-import { checkSync, type CheckOptions, type CheckResult, type Protocol } from '#faultline';
-import { checkWithDiagrams } from '../../src/check/check.ts';
+import { modelOf, type CheckOptions, type CheckResult, type Protocol } from '#faultline';
+import { CheckRun, checkWithDiagrams } from '../../src/check/check.ts';
 import type { SymbolicTuning } from '../../src/engine/symbolic/symbolic-run.ts';
 import { isLiveness } from '../../src/protocol/property.ts';
 
@@ -37,9 +37,15 @@ export function withoutLiveness(protocol: Protocol): Protocol {
   return { ...protocol, properties, expectationsFor };
 }
 
-/** The explicit search without reductions, to its end. */
+/** The explicit search to its end, with the obsolete messages that the symbolic one keeps. */
 export function explicitly(protocol: Protocol, options: CheckOptions = {}): CheckResult {
-  return checkSync(protocol, { ...options, keepGoing: true });
+  const run = new CheckRun(modelOf(protocol, options), {
+    ...options,
+    keepGoing: true,
+    symbolic: true,
+  });
+  while (run.advance(10_000));
+  return run.result();
 }
 
 /** A hard way to search, chosen by a number: any order of variables, a tiny cache, and garbage collection at every pause. */

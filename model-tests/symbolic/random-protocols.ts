@@ -26,7 +26,13 @@ export async function* comparedAtRandom(seed: number, count: number) {
 
 /** What the results for a random protocol must agree on. */
 export function agreedAtRandom(result: Parameters<typeof agreedIn>[0]) {
-  return { ...agreedIn(result), coverage: result.coverage };
+  // With a constraint, the explicit search also counts some steps from states outside it.
+  const { complete, items } = result.coverage;
+  return {
+    ...agreedIn(result),
+    complete,
+    items: complete && items.map((item) => JSON.stringify(item)).sort(),
+  };
 }
 
 /** Most sketches have too many states. This one has two roles, at most two faults, and often a limit on messages. */

@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest';
-import { agreedIn } from './comparison.ts';
-import { comparedAtRandom } from './random-protocols.ts';
+import { agreedAtRandom, comparedAtRandom } from './random-protocols.ts';
 
 /** `SYMBOLIC_SAMPLES=5000` compares more. */
 const samples = Number(process.env.SYMBOLIC_SAMPLES ?? 100);
@@ -8,7 +7,7 @@ const samples = Number(process.env.SYMBOLIC_SAMPLES ?? 100);
 it('agrees with the explicit search on random protocols', { timeout: 3000 * samples }, async () => {
   let compared = 0;
   for await (const { sketch, explicit, symbolic } of comparedAtRandom(20_261_226, samples)) {
-    expect(agreedIn(symbolic), JSON.stringify(sketch)).toEqual(agreedIn(explicit));
+    expect(agreedAtRandom(symbolic), JSON.stringify(sketch)).toEqual(agreedAtRandom(explicit));
     if (symbolic.symbolic !== undefined) compared += 1;
   }
   expect(compared).toBeGreaterThan(samples / 3);

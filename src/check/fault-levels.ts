@@ -1,3 +1,4 @@
+import { FaultlineError } from '../errors.ts';
 import { allFaultKinds, budgetOf, limitOf } from '../protocol/faults.ts';
 import { modelOf, type Model } from '../protocol/model.ts';
 import type { Protocol } from '../protocol/protocol.ts';
@@ -70,6 +71,13 @@ export async function checkFaultLevels(
   options: FaultLevelOptions,
 ): Promise<FaultLevels> {
   const { faultsMax, onLevel, ...given } = options;
+  if (given.symbolic === true) {
+    throw new FaultlineError(
+      'FL403',
+      "A symbolic search can't check level by level.",
+      'leave out symbolic.',
+    );
+  }
   const declared = modelOf(protocol, given);
   const faultsPossible = possibleIn(declared);
   const last = Math.min(faultsMax, faultsPossible);

@@ -1,7 +1,7 @@
 import { FaultlineError } from '../errors.ts';
 import type { SpecCoverage } from '../coverage/coverage.ts';
-import type { Growth } from '../coverage/growth.ts';
-import { growthUntil } from '../coverage/growth.ts';
+import { growthUntil, type Growth } from '../coverage/growth.ts';
+import { symbolicCoverage } from '../coverage/symbolic-coverage.ts';
 import { withVacuity } from '../coverage/vacuity.ts';
 import { SymbolicRun, type SymbolicTuning } from '../engine/symbolic/symbolic-run.ts';
 import type { SearchRun } from '../engine/verdict/search-run.ts';
@@ -12,6 +12,7 @@ import type { Model } from '../protocol/model.ts';
 /** The options of a check that a symbolic one uses or refuses. */
 interface SymbolicOptions extends SearchOptions, SliceOptions<CheckProgress> {
   readonly symmetry?: boolean | undefined;
+  readonly profile?: boolean | undefined;
   readonly isShortOfMemory?: (() => boolean) | undefined;
   readonly isOutOfTime?: (() => boolean) | undefined;
 }
@@ -38,10 +39,15 @@ export async function checkSymbolically(
   if (run.isExplicit) return undefined;
   const { stateSlots } = explicit.system;
   const found = withVacuity(run.result(), stateSlots);
+  const { space } = run;
+  let coverage: SpecCoverage | undefined;
   return {
     ...found,
     growth: growthUntil(found.isExplored ? 'complete' : found.ending, stateSlots),
-    coverage: { complete: false, items: [] },
+    get coverage() {
+      if (space === undefined || !found.isExplored) return { complete: false, items: [] };
+      return (coverage ??= symbolicCoverage(space, found.properties));
+    },
   };
 }
 
@@ -53,6 +59,7 @@ export async function checkSymbolically(
 export function requireSymbolic({ protocol }: Model, options: SymbolicOptions): void {
   const refusals = [
     [protocol.machine !== undefined, 'check a single machine', 'symbolic'],
+    [options.profile === true, 'make a profile', 'profile or symbolic'],
     [options.symmetry === true, 'use symmetry', 'symmetry or symbolic'],
     [
       options.statesMax !== undefined,

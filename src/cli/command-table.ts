@@ -354,6 +354,10 @@ export const commands: readonly CommandDeclaration[] = [
         isAdvanced: true,
         options: [
           {
+            flags: '--symbolic',
+            says: 'hold sets of states as decision diagrams, for many similar processes; skips liveness properties',
+          },
+          {
             flags: '--symmetry',
             says: 'merge states that differ only by a permutation of symmetric processes; skips liveness properties',
           },

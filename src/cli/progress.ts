@@ -59,6 +59,18 @@ export function progressText(progress: CheckProgress, seconds: number): string {
       memoryText(bytes),
     ].join('  ');
   }
+  if (progress.symbolic !== undefined) {
+    const { task, property, nodes, localSteps } = progress.symbolic;
+    const count = distinct < 1e9 ? grouped(distinct) : distinct.toExponential(1);
+    const doing = property === undefined ? `finding ${task}` : `deciding ${onOneLine(property)}`;
+    const states = `${task === 'states' ? 'at least ' : ''}${count} states`;
+    const sizes = [
+      `${grouped(nodes)} nodes`,
+      memoryText(bytes),
+      `${grouped(localSteps)} local steps`,
+    ];
+    return [doing, states, ...sizes].join('  ');
+  }
   if (liveness !== undefined) {
     const parts = [`liveness: ${onOneLine(liveness)}`, `${grouped(distinct)} distinct`];
     return [...parts, `${grouped(generated)} generated`, memoryText(bytes)].join('  ');

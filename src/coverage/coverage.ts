@@ -22,7 +22,7 @@ import { isOwnType, placesIn } from '../engine/statechart/xstate.ts';
 import { faultOf, isTimerCalled, type Action } from '../engine/system/action.ts';
 import { compileStatePredicate } from '../engine/system/predicate.ts';
 import { knownMoves, type KnownMove, type System } from '../engine/system/system.ts';
-import { premisesOf, showsWitness } from '../engine/verdict/property-kinds.ts';
+import { premisesOf, showsWitness, type Premise } from '../engine/verdict/property-kinds.ts';
 import { expandedAgain } from '../engine/explore/explored.ts';
 import type { PropertyResult } from '../engine/verdict/verdict.ts';
 
@@ -95,12 +95,32 @@ export function specCoverage(
   search: BreadthFirst,
   { complete, results, onState }: CheckedFor,
 ): SpecCoverage {
+  return coverageOf(system, {
+    complete,
+    results,
+    markMoves: (log) => markMoves(system, search, log),
+    isEver: (name, holds) =>
+      isEver(search.store, compileStatePredicate(system, name, holds), onState),
+  });
+}
+
+/** What a search knows about its states and steps. */
+interface Covered extends Omit<CheckedFor, 'onState'> {
+  /** Marks the parts that its steps exercise. */
+  readonly markMoves: (log: CoverageLog) => void;
+  /** Whether the premise of a property is true in one of its states. */
+  readonly isEver: (name: string, holds: Premise['holds']) => boolean;
+}
+
+/** Like {@link specCoverage}, for any kind of search. */
+export function coverageOf(system: System, covered: Covered): SpecCoverage {
   const log = new CoverageLog();
   markNames(system, log);
-  markSteps(system, search, log);
+  markStarts(system, log);
+  covered.markMoves(log);
   markObservations(system, log);
-  markPremises(system, search.store, results, { log, onState });
-  return { complete, items: sorted(log.items()) };
+  markPremises(system, covered, log);
+  return { complete: covered.complete, items: sorted(log.items()) };
 }
 
 const order: readonly CoverageItem['kind'][] = [
@@ -118,7 +138,13 @@ function sorted(items: readonly CoverageItem[]): readonly CoverageItem[] {
  *
  * Cost: one pass over the tables. If some parts remain open, one expansion of each state until all are found.
  */
-function markSteps(system: System, search: BreadthFirst, log: CoverageLog): void {
+function markMoves(system: System, search: BreadthFirst, log: CoverageLog): void {
+  const open = markCertain(system, log);
+  if (open.length > 0) markTaken(search, log, open);
+}
+
+/** Declares the parts of the charts and the faults, and marks those that first steps exercise. */
+function markStarts(system: System, log: CoverageLog): void {
   const { model, processes } = system.stateSlots;
   declareRoles(model, log);
   declareParts(model, log);
@@ -129,8 +155,6 @@ function markSteps(system: System, search: BreadthFirst, log: CoverageLog): void
       partMarks(process.declaration, step).forEach((mark) => log.mark(mark));
     }
   }
-  const open = markCertain(system, log);
-  if (open.length > 0) markTaken(search, log, open);
 }
 
 function declareRoles({ protocol, parameters, processes }: Model, log: CoverageLog): void {
@@ -332,20 +356,11 @@ function markObservations(system: System, log: CoverageLog): void {
 /**
  * Finds the properties whose premise, or whose condition if they are `reachable`, is true in no state.
  *
- * @param results - The results of the check. If a `reachable` property has a witness, its condition is true
- * somewhere.
- * @param onState - Called with each state before a premise is evaluated there.
- *
  * Cost: one evaluation per state until a premise is true.
  */
-function markPremises(
-  system: System,
-  store: StateStore,
-  results: readonly PropertyResult[],
-  { log, onState }: { readonly log: CoverageLog; readonly onState: (state: number) => void },
-): void {
+function markPremises(system: System, covered: Covered, log: CoverageLog): void {
   const { properties } = system.stateSlots.model.protocol;
-  for (const { name, kind, trace } of results) {
+  for (const { name, kind, trace } of covered.results) {
     if (showsWitness(kind)) {
       const item = { kind: 'premise', role: null, name } as const;
       log.declare(item);
@@ -354,7 +369,7 @@ function markPremises(
     for (const { part, holds } of premisesOf(properties[name] as Property)) {
       const item = { kind: 'premise', role: null, name: `${name}${part}` } as const;
       log.declare(item);
-      if (isEver(store, compileStatePredicate(system, name, holds), onState)) log.mark(item);
+      if (covered.isEver(name, holds)) log.mark(item);
     }
   }
 }

@@ -107,7 +107,8 @@ async function checked(order: FullCheckOrder): Promise<CheckedModel> {
   const asked = { ...choicesOf(protocol, settings), ...options, bytesMax };
   const first = await check(protocol, { ...asked, ...reportingProgress() });
   const statesMax = Math.min(options.statesMax ?? Infinity, statesAfterViolation);
-  const isEarly = first.ending === 'stopped' && first.distinctStates < statesMax;
+  const isEarly =
+    first.ending === 'stopped' && first.distinctStates < statesMax && options.symbolic !== true;
   const result = isEarly
     ? await check(protocol, { ...asked, ...reportingProgress(), statesMax, keepGoing: true })
     : first;
@@ -119,11 +120,11 @@ function reportingProgress(): SliceOptions<CheckProgress> {
   let toldAt = performance.now();
   let answered = Promise.resolve();
   return {
-    onProgress: ({ distinct, generated, frontier, depth, bytes, liveness }) => {
+    onProgress: ({ distinct, generated, frontier, depth, bytes, liveness, symbolic }) => {
       if (performance.now() - toldAt < progressEveryMs) return;
       tell({
         kind: 'progress',
-        counters: { distinct, generated, frontier, depth, bytes, liveness },
+        counters: { distinct, generated, frontier, depth, bytes, liveness, symbolic },
       });
       answered = new Promise((resolve) => {
         resume = () => {
@@ -169,6 +170,7 @@ function checkedOf(result: CheckResult, spec: string): Omit<CheckedModel, 'optio
     never: neverText(result, { whereRest: '' }),
     distinct: distinctStates,
     generated: generatedStates,
+    symbolic: result.symbolic,
     untaken: untakenIn(result),
     vacuous: vacuousIn(result),
     properties: result.properties.map((property) => {

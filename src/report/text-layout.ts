@@ -355,13 +355,16 @@ export class Row {
 }
 
 /** A whole number with groups of three digits: `10 340 352`. */
-export function grouped(number: number): string {
-  return String(Math.round(number)).replace(/\B(?=(?:\d{3})+$)/g, ' ');
+export function grouped(number: number | bigint): string {
+  return String(typeof number === 'bigint' ? number : Math.round(number)).replace(
+    /\B(?=(?:\d{3})+$)/g,
+    ' ',
+  );
 }
 
 /** A number with its noun: `1 state`, `2 states`. */
-export function counted(count: number, one: string, many = pluralOf(one)): string {
-  return `${grouped(count)} ${count === 1 ? one : many}`;
+export function counted(count: number | bigint, one: string, many = pluralOf(one)): string {
+  return `${grouped(count)} ${Number(count) === 1 ? one : many}`;
 }
 
 /** `server` → `servers`, `process` → `processes`, `proxy` → `proxies`. */

@@ -27,7 +27,7 @@ import { betweenSlices } from '../../engine/verdict/slices.ts';
 import { SpecError, traceAlong, verifyTrace, type Trace } from '../../engine/verdict/trace.ts';
 
 /** The options of {@link checkTogether}. */
-export interface ClusterOptions extends AsyncCheckOptions {
+export interface ClusterOptions extends Omit<AsyncCheckOptions, 'symbolic'> {
   readonly link: ShardLink;
   /** What else has to be the same for all processes, by name. */
   readonly inputs?: Readonly<Record<string, string>>;

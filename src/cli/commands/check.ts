@@ -1,11 +1,13 @@
 import { Worker } from 'node:worker_threads';
 import { FaultlineError } from '../../errors.ts';
+import { modelOf } from '../../protocol/model.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
 import { checkJson, levelsJson } from '../../report/formats/check-json.ts';
 import { checkSummary } from '../../report/text/check-summary.ts';
 import { checkText, levelsText } from '../../report/text/check-text.ts';
 import { growingLines } from '../../report/text/growth-text.ts';
 import { mostValuesLines, profileSections } from '../../report/text/profile-text.ts';
+import { suitsSymbolic } from '../../report/text/symbolic-text.ts';
 import type { Theme } from '../../report/svg.ts';
 import { jsonText, onOneLine, wrap, type TextOptions } from '../../report/text-layout.ts';
 import {
@@ -70,6 +72,7 @@ export const checkCommand: CommandRun = async (typed) => {
   );
   const limits = await limitsOf(given);
   requireMachine(found, limits);
+  if (limits.symbolic === true) requireSingleSearch(given, found.protocol);
   const output = outputOf(given);
   const choices = await modelChoices(open);
   const profile = asksForProfile(given, found.protocol);
@@ -138,9 +141,15 @@ function sayHowToContinue(
     saves === 'none' &&
     ending === 'bytesMax' &&
     search === 'breadth-first' &&
-    symmetry === 1
+    symmetry === 1 &&
+    result.symbolic === undefined
   ) {
     writeLine(stream, '\nWith --checkpoint <folder>, a check can continue on a larger machine.');
+  }
+  const isCutShort = !result.isExplored && ending !== 'stopped' && result.growth.length === 0;
+  const isLarge = result.distinctStates >= largeAtEnd && result.symbolic === undefined;
+  if (isCutShort && isLarge && suitsSymbolic(result.model)) {
+    writeLine(stream, `\n${symbolicHint(result.model.protocol)}`);
   }
 }
 
@@ -161,6 +170,14 @@ function asksForProfile(given: CommandInput, { parameters }: Protocol): boolean 
   if (other === undefined) return true;
   const [own, flag] = ['profile', other].map((name) => flagFor(name, parameters));
   throw new FaultlineError('FL403', `${own} can't be combined with ${flag}.`, `leave out ${flag}.`);
+}
+
+/** @throws FaultlineError `FL403` for the options of the command that a symbolic check doesn't support. */
+function requireSingleSearch({ options }: CommandInput, { parameters }: Protocol): void {
+  const other = ['faultsUpTo', 'cluster', 'checkpoint'].find((name) => options[name] !== undefined);
+  if (other === undefined) return;
+  const problem = `${flagFor('symbolic', parameters)} can't be combined with ${flagFor(other, parameters)}.`;
+  throw new FaultlineError('FL403', problem, 'leave out one of them.');
 }
 
 /** The protocol with the properties that `--only` names, or with all. */
@@ -197,7 +214,7 @@ async function codeToSave(given: CommandInput): Promise<string | undefined> {
   return importedCode();
 }
 
-async function limitsOf(given: CommandInput): Promise<CheckOptions> {
+async function limitsOf(given: CommandInput): Promise<AsyncCheckOptions> {
   const workers = countOption(given, 'workers') ?? 1;
   return {
     statesMax: countOption(given, 'statesMax'),
@@ -207,6 +224,7 @@ async function limitsOf(given: CommandInput): Promise<CheckOptions> {
     search: switchOption(given, 'depthFirst') === true ? 'depth-first' : 'breadth-first',
     shorten: switchOption(given, 'shorten'),
     symmetry: switchOption(given, 'symmetry'),
+    symbolic: switchOption(given, 'symbolic'),
     compareAll: switchOption(given, 'compareAll'),
     workers:
       workers === 1
@@ -229,6 +247,13 @@ function outputOf(given: CommandInput): Output {
   return { format, theme: themeOf(given, format), folder: textOption(given, 'save') };
 }
 
+/** The symbolic search is suggested after this many states if a check ends early, and while it is still running. */
+const [largeAtEnd, largeWhileRunning] = [1_000_000, 20_000_000];
+
+function symbolicHint({ parameters }: Protocol): string {
+  return `With this many similar processes, ${flagFor('symbolic', parameters)} may be far faster. It skips liveness.`;
+}
+
 /** Checks with a line of progress, until the end or Ctrl-C. */
 function checkVisibly(protocol: Protocol, options: AsyncCheckOptions): Promise<CheckResult> {
   const afterMs = protocol.constraint === undefined ? growthAfterMs : boundedGrowthAfterMs;
@@ -248,8 +273,25 @@ function checkVisibly(protocol: Protocol, options: AsyncCheckOptions): Promise<C
     const { columns } = textOptions(undefined, process.stderr);
     for (const text of mostValuesLines(largest, protocol, columns)) writeLine(process.stderr, text);
   }, processorLimit(largestAfterMs));
+  let maySuggest = options.symbolic !== true;
+  const onProgress = (progress: CheckProgress) => {
+    if (maySuggest && progress.distinct >= largeWhileRunning && progress.frontier > 0) {
+      maySuggest = false;
+      if (hint.isGrowing() || !suitsSymbolic(modelOf(protocol, options))) return;
+      line.erase();
+      writeLine(process.stderr, `${symbolicHint(protocol)}\n`);
+    }
+    line.update(progress);
+  };
   return withProgress(line, (visible) =>
-    check(protocol, { ...options, ...visible, onGrowth, onLargest, isShortOfMemory: heapTest() }),
+    check(protocol, {
+      ...options,
+      ...visible,
+      onProgress,
+      onGrowth,
+      onLargest,
+      isShortOfMemory: heapTest(),
+    }),
   );
 }
 

@@ -38,16 +38,12 @@ export class Diagrams {
    * earlier one stays valid for its nodes until garbage is collected.
    */
   edges = new Int32Array(1024);
-  /** For each node, where its edges start and end. */
-  starts = new Int32Array(256);
-  ends = new Int32Array(256);
-  /** For each node, 1 if it is known to be saturated: see `Saturation`. */
-  saturated = new Int32Array(256);
   /** How often garbage was collected. */
   collections = 0;
   /** For each node, the number of its tuples, rounded. */
   #sizes = new Float64Array(256);
-  #hashes = new Int32Array(256);
+  /** Four integers for each node, in one cache line: the start and end of its edges, its hash, and 1 if it is saturated. */
+  #nodes = new Int32Array(1024);
   #edgesEnd = 0;
   #nodesEnd = 2;
   #freeNodes: number[] = [];
@@ -71,7 +67,28 @@ export class Diagrams {
     this.#cachedMax = Math.min(cachedMax, bytesMax / 64);
     this.#collectAt = this.#edgesMin = Math.min(edgesMin, bytesMax / 64);
     this.#cache = new Int32Array(4 * Math.min(cachedMax, 1024));
-    this.saturated[none] = this.saturated[unit] = this.#sizes[unit] = 1;
+    this.#sizes[unit] = 1;
+    this.markSaturated(none);
+    this.markSaturated(unit);
+  }
+
+  /** The index of the first edge of a node in {@link edges}. */
+  start(node: number): number {
+    return this.#nodes[4 * node]!;
+  }
+
+  /** The index after its last edge. */
+  end(node: number): number {
+    return this.#nodes[4 * node + 1]!;
+  }
+
+  /** Whether a node is known to be saturated: see `Saturation`. */
+  isSaturated(node: number): boolean {
+    return this.#nodes[4 * node + 3] === 1;
+  }
+
+  markSaturated(node: number): void {
+    this.#nodes[4 * node + 3] = 1;
   }
 
   /** The number of nodes, including garbage. */
@@ -82,7 +99,7 @@ export class Diagrams {
   /** The memory for nodes and cached results. */
   get bytes(): number {
     const tables = this.edges.length + this.#unique.length + this.#cache.length;
-    return 4 * tables + 24 * this.starts.length;
+    return 4 * tables + 24 * this.#sizes.length;
   }
 
   /** Begins a node. {@link push} its edges in the order of their values, and pass the result to {@link make}. */
@@ -104,7 +121,7 @@ export class Diagrams {
    * @throws DiagramsFull
    */
   make(base: number): number {
-    const { edges, starts, ends } = this;
+    const { edges } = this;
     const stack = this.#stack;
     const length = this.#top - base;
     this.#top = base;
@@ -116,14 +133,14 @@ export class Diagrams {
     let place = hash & mask;
     for (; unique[place] !== none; place = (place + 1) & mask) {
       const node = unique[place]!;
-      const start = starts[node]!;
-      if (this.#hashes[node] !== hash || ends[node] !== start + length) continue;
+      const start = this.start(node);
+      if (this.#nodes[4 * node + 2] !== hash || this.end(node) !== start + length) continue;
       let same = 0;
       while (same < length && edges[start + same] === stack[base + same]) same += 1;
       if (same === length) return node;
     }
     const node = this.#newNode(base, length);
-    this.#hashes[node] = hash;
+    this.#nodes[4 * node + 2] = hash;
     unique[place] = node;
     if (2 * this.nodeCount > mask) this.#rehash(2 * unique.length);
     return node;
@@ -138,7 +155,7 @@ export class Diagrams {
       edges.set(this.edges);
       this.edges = edges;
     }
-    if (this.#nodesEnd === this.starts.length) this.#growNodes();
+    if (this.#nodesEnd === this.#sizes.length) this.#growNodes();
     const node = this.#freeNodes.pop() ?? this.#nodesEnd++;
     let size = 0;
     for (let at = 0; at < length; at += 2) {
@@ -147,20 +164,17 @@ export class Diagrams {
       this.edges[start + at + 1] = child;
       size += this.#sizes[child]!;
     }
-    this.starts[node] = start;
-    this.ends[node] = this.#edgesEnd = start + length;
-    this.saturated[node] = 0;
+    this.#nodes[4 * node] = start;
+    this.#nodes[4 * node + 1] = this.#edgesEnd = start + length;
+    this.#nodes[4 * node + 3] = 0;
     this.#sizes[node] = size;
     return node;
   }
 
   #growNodes(): void {
-    this.#require(48 * this.starts.length);
-    this.starts = longer(this.starts, 0);
-    this.ends = longer(this.ends, 0);
-    this.saturated = longer(this.saturated, 0);
-    this.#hashes = longer(this.#hashes, 0);
-    const sizes = new Float64Array(this.starts.length);
+    this.#require(48 * this.#sizes.length);
+    this.#nodes = longer(this.#nodes, 0);
+    const sizes = new Float64Array(2 * this.#sizes.length);
     sizes.set(this.#sizes);
     this.#sizes = sizes;
   }
@@ -169,8 +183,8 @@ export class Diagrams {
     this.#require(4 * length);
     const unique = new Int32Array(length);
     for (let node = 2; node < this.#nodesEnd; node += 1) {
-      if (this.ends[node] === 0) continue;
-      let place = this.#hashes[node]! & (length - 1);
+      if (this.end(node) === 0) continue;
+      let place = this.#nodes[4 * node + 2]! & (length - 1);
       while (unique[place] !== none) place = (place + 1) & (length - 1);
       unique[place] = node;
     }
@@ -190,7 +204,7 @@ export class Diagrams {
   /** The cached result of an operation, or -1. */
   cached(key: number, one: number, other: number): number {
     const cache = this.#cache;
-    const at = mix(key, one, other) & (cache.length - 4);
+    const at = placeOf(key, one, other) & (cache.length - 4);
     const isHit = cache[at] === key && cache[at + 1] === one && cache[at + 2] === other;
     return isHit ? cache[at + 3]! : -1;
   }
@@ -204,7 +218,7 @@ export class Diagrams {
 
   #put(key: number, one: number, other: number, result: number): void {
     const cache = this.#cache;
-    const at = mix(key, one, other) & (cache.length - 4);
+    const at = placeOf(key, one, other) & (cache.length - 4);
     cache[at] = key;
     cache[at + 1] = one;
     cache[at + 2] = other;
@@ -228,25 +242,25 @@ export class Diagrams {
 
   /** Frees all nodes that these sets don't use, and empties the cache. The other nodes keep their numbers. */
   collect(roots: Iterable<number>): void {
-    const { edges, starts, ends } = this;
+    const { edges } = this;
     const isUsed = new Uint8Array(this.#nodesEnd).fill(1, 0, 2);
     let length = 0;
     const mark = (node: number): void => {
       if (isUsed[node] === 1) return;
       isUsed[node] = 1;
-      length += ends[node]! - starts[node]!;
-      for (let at = starts[node]!; at < ends[node]!; at += 2) mark(edges[at + 1]!);
+      length += this.end(node) - this.start(node);
+      for (let at = this.start(node); at < this.end(node); at += 2) mark(edges[at + 1]!);
     };
     for (const root of roots) mark(root);
     this.edges = new Int32Array(length);
     this.#edgesEnd = 0;
     this.#freeNodes = [];
     for (let node = 2; node < this.#nodesEnd; node += 1) {
-      const [start, end] = [starts[node]!, ends[node]!];
-      starts[node] = this.#edgesEnd;
+      const [start, end] = [this.start(node), this.end(node)];
+      this.#nodes[4 * node] = this.#edgesEnd;
       if (isUsed[node] === 0) this.#freeNodes.push(node);
       else for (let at = start; at < end; at += 1) this.edges[this.#edgesEnd++] = edges[at]!;
-      ends[node] = isUsed[node] === 0 ? 0 : this.#edgesEnd;
+      this.#nodes[4 * node + 1] = isUsed[node] === 0 ? 0 : this.#edgesEnd;
     }
     this.#rehash(this.#unique.length);
     this.#cache.fill(0);
@@ -263,10 +277,10 @@ export class Diagrams {
     if (known >= 0) return known;
     const { edges } = this;
     const base = this.#top;
-    const oneEnd = this.ends[one]!;
-    const otherEnd = this.ends[other]!;
-    let i = this.starts[one]!;
-    let j = this.starts[other]!;
+    const oneEnd = this.end(one);
+    const otherEnd = this.end(other);
+    let i = this.start(one);
+    let j = this.start(other);
     while (i < oneEnd || j < otherEnd) {
       const left = i < oneEnd ? edges[i]! : noValue;
       const right = j < otherEnd ? edges[j]! : noValue;
@@ -277,7 +291,7 @@ export class Diagrams {
       if (right <= left) j += 2;
     }
     const result = this.make(base);
-    this.saturated[result]! |= this.saturated[one]! & this.saturated[other]!;
+    if (this.isSaturated(one) && this.isSaturated(other)) this.markSaturated(result);
     return this.store(unionKey, one, other, result);
   }
 
@@ -307,16 +321,21 @@ export class Diagrams {
   mapped(node: number, childFor: (value: number, child: number) => number): number {
     const { edges } = this;
     const base = this.#top;
-    for (let at = this.starts[node]!, end = this.ends[node]!; at < end; at += 2) {
-      this.push(edges[at]!, childFor(edges[at]!, edges[at + 1]!));
+    let isSame = true;
+    for (let at = this.start(node), end = this.end(node); at < end; at += 2) {
+      const child = childFor(edges[at]!, edges[at + 1]!);
+      isSame &&= child === edges[at + 1];
+      this.push(edges[at]!, child);
     }
-    return this.make(base);
+    if (!isSame) return this.make(base);
+    this.#top = base;
+    return node;
   }
 
   /** Visits the edges of a node. */
   forEach(node: number, visit: (value: number, child: number) => void): void {
     const { edges } = this;
-    for (let at = this.starts[node]!, end = this.ends[node]!; at < end; at += 2) {
+    for (let at = this.start(node), end = this.end(node); at < end; at += 2) {
       visit(edges[at]!, edges[at + 1]!);
     }
   }
@@ -324,8 +343,8 @@ export class Diagrams {
   /** The child of a node for a value, or the empty set. */
   child(node: number, value: number): number {
     const { edges } = this;
-    let low = this.starts[node]!;
-    let high = this.ends[node]!;
+    let low = this.start(node);
+    let high = this.end(node);
     while (low < high) {
       const middle = ((low + high) >>> 2) << 1;
       if (edges[middle] === value) return edges[middle + 1]!;
@@ -340,7 +359,7 @@ export class Diagrams {
     let values = this.cached(valuesKey, node, index);
     if (values >= 0) return values;
     values = index === 0 ? this.mapped(node, () => unit) : none;
-    for (let at = this.starts[node]!; index > 0 && at < this.ends[node]!; at += 2) {
+    for (let at = this.start(node); index > 0 && at < this.end(node); at += 2) {
       values = this.union(values, this.valuesAt(this.edges[at + 1]!, index - 1));
     }
     return this.store(valuesKey, node, index, values);
@@ -363,8 +382,8 @@ export class Diagrams {
   /** The first tuple of a set that isn't empty. */
   first(set: number): number[] {
     const tuple = [];
-    for (let node = set; node !== unit; node = this.edges[this.starts[node]! + 1]!) {
-      tuple.push(this.edges[this.starts[node]!]!);
+    for (let node = set; node !== unit; node = this.edges[this.start(node) + 1]!) {
+      tuple.push(this.edges[this.start(node)]!);
     }
     return tuple;
   }
@@ -386,6 +405,11 @@ export class Diagrams {
     };
     return countOf(set);
   }
+}
+
+/** Nodes that were made together are often used together, so their results are neighbors in memory. */
+function placeOf(key: number, one: number, other: number): number {
+  return mix(key, one >> 2, other) ^ ((one & 3) << 2);
 }
 
 function mix(a: number, b: number, c: number): number {

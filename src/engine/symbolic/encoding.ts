@@ -149,7 +149,7 @@ export class Encoding {
     const { kind, slot, from, to } = owner;
     switch (kind) {
       case 'process':
-        return this.#pairMoves.moves(slot, this.#slotWith(owner, value));
+        return this.#pairMoves.moves(slot, this.slotWith(owner, value));
       case 'environment':
         return environmentMoves(slots, this.system.moves.steps.actions, value);
       case 'queue':
@@ -193,13 +193,17 @@ export class Encoding {
   #taker(channel: Variable, item: number, left: number): VariableOperator {
     const { inboxes } = this.slots;
     return getOrMake(this.#takers, `${item} ${left}`, () => {
-      return new VariableOperator(channel, (value) => {
-        if (!this.offered(channel, value).includes(item)) return -1;
-        // The move removes the head of a queue by an effect of its own.
-        if (channel.kind === 'queue') return value;
-        const rest = inboxes.remove(value, item);
-        return inboxes.items(left).reduce((bag, one) => inboxes.add(bag, one), rest);
-      });
+      return new VariableOperator(
+        channel,
+        (value) => {
+          if (!this.offered(channel, value).includes(item)) return -1;
+          // The move removes the head of a queue by an effect of its own.
+          if (channel.kind === 'queue') return value;
+          const rest = inboxes.remove(value, item);
+          return inboxes.items(left).reduce((bag, one) => inboxes.add(bag, one), rest);
+        },
+        'precondition',
+      );
     });
   }
 
@@ -272,7 +276,7 @@ export class Encoding {
   #alternativesOf({ slot, operator, parts }: Effect): Alternatives {
     const variable = this.variableOf(slot);
     const onSlot = (value: number) => {
-      const result = this.slots.tables.apply(operator, this.#slotWith(variable, value));
+      const result = this.slots.tables.apply(operator, this.slotWith(variable, value));
       return result < 0 ? result : this.#valueIn(variable, result);
     };
     if (variable.kind === 'monitor') return [[this.#onMonitor(variable, onSlot)]];
@@ -312,7 +316,7 @@ export class Encoding {
         return value;
       }
     };
-    const operator: VariableOperator = new VariableOperator(monitor, attempt, true);
+    const operator: VariableOperator = new VariableOperator(monitor, attempt, 'late');
     return operator;
   }
 
@@ -335,11 +339,11 @@ export class Encoding {
   }
 
   /** The value of a slot that contains this value of a variable, and nothing else. */
-  #slotWith(variable: Variable, value: number): number {
+  slotWith(variable: Variable, value: number): number {
     return this.#isLocal(variable) ? this.slots.pairValue(variable.slot, value, 0) : value;
   }
 
-  /** Undoes {@link #slotWith}. */
+  /** Undoes {@link slotWith}. */
   #valueIn(variable: Variable, value: number): number {
     if (variable.kind === 'bag') return this.slots.pair(variable.slot, value).inbox;
     return this.#isLocal(variable) ? this.slots.pair(variable.slot, value).local : value;

@@ -59,7 +59,7 @@ export class Findings {
     const predicate = new SetPredicate(universe, examinerOf(system, name, wanted.ask));
     this.predicates.set(name, predicate);
     this.#space.tidy();
-    const { found, failed } = yield* this.#select(predicate, wanted);
+    const { found, failed } = yield* this.#select(name, predicate, wanted);
     const goal = universe.diagrams.union(found, failed);
     if (goal === none) return undefined;
     const path = yield* this.#pathTo(goal);
@@ -91,15 +91,21 @@ export class Findings {
     }
   }
 
-  *#select(predicate: SetPredicate, { among, result }: Wanted): Pausable<Selected> {
+  *#select(name: string, predicate: SetPredicate, { among, result }: Wanted): Pausable<Selected> {
     const { checked, reached, deadlocks, moves } = this.#space;
+    const { queries } = this.#space.universe.encoding.slots;
+    const asked = new Map(
+      queries.flatMap((query) => (query.name === name ? [...query.asked] : [])),
+    );
     if (among !== 'steps') {
+      predicate.expect(asked);
       return yield* predicate.select(among === 'states' ? checked : deadlocks, result);
     }
     // Most properties allow steps that change nothing that they read. Then few moves are left.
     const { found, failed } = yield* predicate.select(reached, result);
     const isStrict = found !== none || failed !== none;
-    const noticed = moves.filter((move) => isStrict || predicate.canNotice(move));
+    const noticed = isStrict ? moves : moves.filter(predicate.noticeTest(true));
+    predicate.expect(asked);
     return yield* predicate.select(reached, result, noticed);
   }
 

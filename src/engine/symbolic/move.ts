@@ -22,13 +22,21 @@ export class VariableOperator {
   readonly isLate: boolean;
   /** For each result so far, the values that lead to it. */
   readonly sources: (number[] | undefined)[] = [];
+  /** Whether it has disabled a move for some value. False if the move is only learned where it passes. */
+  mayDisable = false;
+  readonly #isPrecondition: boolean;
   readonly #compute: (value: number) => number;
   /** For each value: 0 for unknown, 1 for disabled, otherwise the result plus 2. */
   #results = new Int32Array(16);
 
-  constructor(variable: Variable, compute: (value: number) => number, isLate = false) {
+  constructor(
+    variable: Variable,
+    compute: (value: number) => number,
+    kind?: 'late' | 'precondition',
+  ) {
     this.variable = variable;
-    this.isLate = isLate;
+    this.isLate = kind === 'late';
+    this.#isPrecondition = kind === 'precondition';
     this.#compute = compute;
   }
 
@@ -40,6 +48,7 @@ export class VariableOperator {
     const result = Math.max(-1, this.#compute(value));
     this.#results[value] = result + 2;
     if (result >= 0) (this.sources[result] ??= []).push(value);
+    else this.mayDisable = !this.#isPrecondition;
     return result;
   }
 

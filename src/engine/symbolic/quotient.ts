@@ -1,9 +1,10 @@
 import { getOrMake } from '../system/merging.ts';
 import { none, unit } from './diagrams.ts';
 import { NodeDraft } from './draft.ts';
-import type { SymbolicMove } from './move.ts';
+import type { SymbolicMove, VariableOperator } from './move.ts';
 import type { Relation } from './relation.ts';
 import type { Universe } from './universe.ts';
+import type { Variable } from './variables.ts';
 
 /** The part of a question that is about one variable. */
 export interface Reading {
@@ -79,11 +80,23 @@ export class Quotient {
     this.#key = diagrams.newKeys();
   }
 
-  /** Whether a move may change the answer to a question. */
-  canNotice({ owner, from, to, operators }: SymbolicMove): boolean {
-    const own = this.#classesAt(owner.level);
-    if (own !== undefined && own.classOf(from) !== own.classOf(to)) return true;
-    return operators.some(({ variable }) => this.#indices[variable.level] !== undefined);
+  /**
+   * Tests whether a move may change the answer to a question.
+   *
+   * @param isExplored - Whether operators have been applied to all values that matter.
+   */
+  noticeTest(isExplored: boolean): (move: SymbolicMove) => boolean {
+    const differ = ({ level }: Variable, from: number, to: number) =>
+      this.#classesAt(level)?.classOf(from) !== this.#classesAt(level)?.classOf(to);
+    const known = new Map<VariableOperator, boolean>();
+    const isNoticed = (operator: VariableOperator) => {
+      const { variable, sources } = operator;
+      if (this.#classesAt(variable.level) === undefined) return false;
+      const changes = () =>
+        sources.some((all, to) => all?.some((from) => differ(variable, from, to)));
+      return !isExplored || getOrMake(known, operator, changes);
+    };
+    return ({ owner, from, to, operators }) => differ(owner, from, to) || operators.some(isNoticed);
   }
 
   /** The quotient of a set of states, or of the steps of a relation that change them. */

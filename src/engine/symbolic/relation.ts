@@ -39,8 +39,8 @@ export class Relation {
 }
 
 /** Saturation uses the first key of a relation. */
-const keyOffsets = { successors: 1, predecessors: 2, sources: 3, reaching: 4 };
-const keyCount = 5;
+const keyOffsets = { successors: 1, predecessors: 2, sources: 3, reaching: 4, isEnabled: 5 };
+const keyCount = 6;
 
 /** For {@link Relations.sources}: any successor. */
 export const anyState = -1;
@@ -199,6 +199,20 @@ export class Relations {
       return found;
     });
     return diagrams.store(key, set, target, result);
+  }
+
+  /** Whether one of the moves is enabled in one of the states. */
+  isEnabled(set: number, relation: Relation): boolean {
+    if (set === none || relation === this.identity) return set !== none;
+    const diagrams = this.#diagrams;
+    const key = relation.key + keyOffsets.isEnabled;
+    if (diagrams.cached(key, set, 0) === none) return false;
+    let isFound = false;
+    diagrams.forEach(set, (value, child) => {
+      relation.forEach(value, (_, rest) => (isFound ||= this.isEnabled(child, rest)));
+    });
+    if (!isFound) diagrams.store(key, set, 0, none);
+    return isFound;
   }
 
   /**

@@ -150,7 +150,7 @@ export class Saturation {
 
   #known(node: number, relation: Relation): number {
     const isIdentity = relation === this.#relations.identity;
-    if (isIdentity && this.#diagrams.saturated[node] === 1) return node;
+    if (isIdentity && this.#diagrams.isSaturated(node)) return node;
     return this.#diagrams.cached(isIdentity ? this.#key : relation.key, node, 0);
   }
 
@@ -164,9 +164,9 @@ export class Saturation {
 
   /** First, the task is applied to each edge of the node. Then the moves of the level are taken until nothing grows. */
   #nextEdge(frame: Frame): boolean {
-    const { edges, starts, ends } = this.#diagrams;
-    const at = starts[frame.node]! + 2 * frame.edgeCount;
-    if (at < ends[frame.node]!) {
+    const { edges } = this.#diagrams;
+    const at = this.#diagrams.start(frame.node) + 2 * frame.edgeCount;
+    if (at < this.#diagrams.end(frame.node)) {
       frame.edgeCount += 1;
       frame.beginEdge(edges[at]!, edges[at + 1]!, frame.task);
       return true;
@@ -181,7 +181,7 @@ export class Saturation {
 
   #ascend({ node, task, draft }: Frame): void {
     const result = draft.finish();
-    this.#diagrams.saturated[result] = 1;
+    this.#diagrams.markSaturated(result);
     this.#diagrams.store(task === this.#relations.identity ? this.#key : task.key, node, 0, result);
     this.#level -= 1;
     if (this.#level < 0) this.#result = result;

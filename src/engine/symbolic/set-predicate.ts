@@ -1,11 +1,12 @@
 import { FaultlineError } from '../../errors.ts';
-import type { Asked, Counting, Examine } from '../system/decision-tree.ts';
+import type { Asked, Counting, Examine, SlotQuestion } from '../system/decision-tree.ts';
 import { getOrMake } from '../system/merging.ts';
 import type { KeyOrder } from '../system/property-values.ts';
 import { none } from './diagrams.ts';
 import { OtherVariables } from './encoding.ts';
 import type { SymbolicMove } from './move.ts';
 import { Quotient, type Reading, type Sum } from './quotient.ts';
+import type { Relation } from './relation.ts';
 import type { Pausable, Universe } from './universe.ts';
 import type { Variable } from './variables.ts';
 
@@ -80,32 +81,56 @@ export class SetPredicate {
     return this.#questions.size;
   }
 
-  /** Whether a move may change the result for a state that has been evaluated. */
-  canNotice(move: SymbolicMove): boolean {
-    return this.#quotient.canNotice(move);
+  /** Tests whether a move may change the result for a state that has been evaluated: see {@link Quotient.noticeTest}. */
+  noticeTest(isExplored: boolean): (move: SymbolicMove) => boolean {
+    return this.#quotient.noticeTest(isExplored);
   }
 
   /** The states of a set that have a result or, given moves, that are changed by a step with this result. */
   *select(set: number, result: boolean, moves?: readonly SymbolicMove[]): Pausable<Selected> {
     if (set === none) return { found: none, failed: none };
-    const { diagrams, relations } = this.#universe;
-    const steps = moves && relations.of(moves);
-    if (this.#collections !== diagrams.collections) this.#known = nothingKnown();
-    this.#collections = diagrams.collections;
-    const base = diagrams.first(set);
-    while (!(yield* this.#evaluate(this.#quotient.of(set, steps), base))) {
-      this.#quotient = new Quotient(this.#universe, [...this.#questions.values()].flat());
-      this.#known = nothingKnown();
-      this.#isTooCoarse = false;
-    }
+    const steps = moves && this.#universe.relations.of(moves);
+    yield* this.#decide(set, steps, false);
     return {
       found: this.#quotient.lift(set, steps, this.#known[`${result}`]),
       failed: this.#quotient.lift(set, steps, this.#known.error),
     };
   }
 
+  /**
+   * Whether the result is true for a state of a set. Use a new predicate for this.
+   *
+   * @throws FaultlineError if it isn't, and the predicate throws an error.
+   */
+  *isEver(set: number): Pausable<boolean> {
+    yield* this.#decide(set, undefined, true);
+    if (this.#known.true === none && this.error !== undefined) throw this.error;
+    return this.#known.true !== none;
+  }
+
+  /** Adds the questions that the same function has asked elsewhere. This saves quotients that would be too coarse. */
+  expect(questions: ReadonlyMap<string, SlotQuestion>): void {
+    for (const [key, question] of questions) this.#readingsOf(key, question);
+    if (this.#isTooCoarse) this.#refine();
+  }
+
+  *#decide(set: number, steps: Relation | undefined, endsAtTrue: boolean): Pausable<void> {
+    const { diagrams } = this.#universe;
+    if (this.#collections !== diagrams.collections) this.#known = nothingKnown();
+    this.#collections = diagrams.collections;
+    const base = diagrams.first(set);
+    while (!(yield* this.#evaluate(this.#quotient.of(set, steps), base, endsAtTrue)))
+      this.#refine();
+  }
+
+  #refine(): void {
+    this.#quotient = new Quotient(this.#universe, [...this.#questions.values()].flat());
+    this.#known = nothingKnown();
+    this.#isTooCoarse = false;
+  }
+
   /** Finds the outcome of each tuple. Returns false if the quotient is too coarse. */
-  *#evaluate(tuples: number, base: readonly number[]): Pausable<boolean> {
+  *#evaluate(tuples: number, base: readonly number[], endsAtTrue: boolean): Pausable<boolean> {
     const { diagrams, encoding } = this.#universe;
     const unknown = Object.values(this.#known).reduce((a, b) => diagrams.minus(a, b), tuples);
     const open: OpenPart[] =
@@ -128,6 +153,7 @@ export class SetPredicate {
         part = alike;
       }
       this.#known[outcome] = diagrams.union(this.#known[outcome], part);
+      if (endsAtTrue && outcome === 'true') break;
       if (++this.runs % runsPerSlice === 0) yield;
     }
     return true;
@@ -147,13 +173,17 @@ export class SetPredicate {
     }
   }
 
-  #note({ path, tested }: Run, { key, side, question }: Asked): void {
-    const readings = getOrMake(this.#questions, key, () => {
+  #readingsOf(key: string, question: SlotQuestion): readonly Reading[] {
+    return getOrMake(this.#questions, key, () => {
       this.#isTooCoarse = true;
       return this.#universe.encoding
         .partsOf(question)
         .map(([{ level }, textFor]) => ({ level, answerFor: numbered(textFor) }));
     });
+  }
+
+  #note({ path, tested }: Run, { key, side, question }: Asked): void {
+    const readings = this.#readingsOf(key, question);
     if (this.#isTooCoarse) return;
     for (const reading of readings) {
       if (reading.level === tested?.level && side === tested.side) tested.asked.push(reading);

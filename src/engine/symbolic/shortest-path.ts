@@ -1,10 +1,10 @@
 import { FaultlineError } from '../../errors.ts';
 import { successorsOf } from '../verdict/trace.ts';
 import { none, unit } from './diagrams.ts';
-import type { SymbolicMove, VariableOperator } from './move.ts';
 import type { Relation } from './relation.ts';
 import type { StateSpace } from './state-space.ts';
 import type { Pausable } from './universe.ts';
+import { ValueGraph } from './value-graph.ts';
 
 /**
  * Finds shortest paths from the initial states, after a search.
@@ -25,17 +25,13 @@ export class ShortestPaths {
   constructor(space: StateSpace) {
     const { diagrams, relations, encoding } = space.universe;
     const { moves } = space;
-    const operators = [...new Set(moves.flatMap((move) => move.operators))];
+    const graphs = ValueGraph.ofAll(moves);
     this.#space = space;
     this.#backward = relations.reversed(moves);
     this.#distances = encoding.variables.map((variable) => {
       const starts: number[] = [];
       diagrams.forEach(diagrams.valuesAt(space.initial, variable.level), (one) => starts.push(one));
-      return distancesFrom(
-        starts,
-        moves.filter(({ owner }) => owner === variable),
-        operators.filter((operator) => operator.variable === variable),
-      );
+      return (graphs.get(variable) ?? new ValueGraph()).distancesFrom(starts);
     });
     this.#key = diagrams.newKeys(2);
   }
@@ -43,7 +39,7 @@ export class ShortestPaths {
   /** The slots of the states on a shortest path to a set of checked states. It may collect garbage. */
   *to(goal: number): Pausable<Int32Array[]> {
     const space = this.#space;
-    const { diagrams, relations } = space.universe;
+    const { diagrams } = space.universe;
     // Both are indexed by the number of steps to the goal.
     const open = [goal];
     const layers: number[] = [];
@@ -54,13 +50,11 @@ export class ShortestPaths {
         open[steps] = diagrams.minus(open[steps]!, near);
         const fresh = diagrams.minus(near, closed);
         if (fresh === none) continue;
-        const starts = diagrams.intersection(space.initial, fresh);
-        if (starts !== none) return this.#pathThrough(starts, layers.slice(0, steps));
+        const rest = this.#dive(fresh, length - steps);
+        if (rest !== undefined) return this.#pathThrough([...layers.slice(0, steps), ...rest]);
         closed = diagrams.union(closed, fresh);
         layers[steps] = diagrams.union(layers[steps] ?? none, fresh);
-        const before = relations.predecessors(fresh, this.#backward);
-        const reached = diagrams.intersection(before, space.reached);
-        open[steps + 1] = diagrams.union(open[steps + 1] ?? none, reached);
+        open[steps + 1] = diagrams.union(open[steps + 1] ?? none, this.#before(fresh));
         space.tidy(closed, ...open, ...layers);
         yield;
       }
@@ -68,11 +62,36 @@ export class ShortestPaths {
     throw disagreement();
   }
 
-  /** Follows the steps of the explicit search from an initial state, through each layer from the last to the first. */
-  #pathThrough(starts: number, layers: readonly number[]): Int32Array[] {
+  /**
+   * Tries one path from a set back to an initial state. No shorter path to the goal is left, so the first success ends the
+   * search, without the other orders of the same steps.
+   *
+   * @returns Its states, each as a set.
+   */
+  #dive(set: number, stepsMax: number): readonly number[] | undefined {
+    const { universe, initial } = this.#space;
+    const { diagrams } = universe;
+    const path: number[] = [];
+    for (let choices = set; choices !== none;) {
+      const starts = diagrams.intersection(initial, choices);
+      path.push(diagrams.single(diagrams.first(starts === none ? choices : starts)));
+      if (starts !== none) return path;
+      choices = this.#within(this.#before(path.at(-1)!), 0, stepsMax - path.length);
+    }
+    return undefined;
+  }
+
+  #before(set: number): number {
+    const { universe, reached } = this.#space;
+    const { diagrams, relations } = universe;
+    return diagrams.intersection(relations.predecessors(set, this.#backward), reached);
+  }
+
+  /** Follows the steps of the explicit search through some sets, from the last, which has an initial state, to the first. */
+  #pathThrough(layers: readonly number[]): Int32Array[] {
     const { diagrams, encoding } = this.#space.universe;
-    const path = [encoding.slotsOf(diagrams.first(starts))];
-    for (const layer of layers.toReversed()) {
+    const path = [encoding.slotsOf(diagrams.first(layers.at(-1)!))];
+    for (const layer of layers.slice(0, -1).reverse()) {
       const step = successorsOf(encoding.system, path.at(-1)!).find(({ slots }) =>
         diagrams.has(layer, encoding.stateOf(slots)),
       );
@@ -107,32 +126,6 @@ export class ShortestPaths {
     );
     return diagrams.store(this.#key + 1, node, steps, result);
   }
-}
-
-/** The distance of each value of a variable, if its own moves count 1, and the operators of other moves count 0. */
-function distancesFrom(
-  starts: readonly number[],
-  moves: readonly SymbolicMove[],
-  operators: readonly VariableOperator[],
-): readonly number[] {
-  const own: number[][] = [];
-  const free: number[][] = [];
-  for (const { from, to } of moves) (own[from] ??= []).push(to);
-  for (const { sources } of operators) {
-    sources.forEach((values, to) => values?.forEach((from) => (free[from] ??= []).push(to)));
-  }
-  const distances: number[] = [];
-  for (let [layer, distance] = [[...starts], 0]; layer.length > 0; distance += 1) {
-    const next: number[] = [];
-    for (const value of layer) {
-      if (distances[value] !== undefined) continue;
-      distances[value] = distance;
-      for (const to of free[value] ?? []) layer.push(to);
-      for (const to of own[value] ?? []) next.push(to);
-    }
-    layer = next;
-  }
-  return distances;
 }
 
 /** The error for a path or a finding of the symbolic search that the explicit one doesn't confirm. */

@@ -10,6 +10,7 @@ import { anyState, otherState } from './relation.ts';
 import { Saturation } from './saturation.ts';
 import { SetPredicate } from './set-predicate.ts';
 import type { Pausable, Universe } from './universe.ts';
+import { mayFormCycle } from './value-graph.ts';
 
 /** The reachable states of a model, as sets. */
 export class StateSpace {
@@ -23,6 +24,8 @@ export class StateSpace {
   failed = none;
   /** The deadlocked states that have been found. */
   deadlocks = none;
+  /** The moves of the reached states, once all are found. */
+  movesInside: readonly SymbolicMove[] = [];
   readonly constraint: SetPredicate | undefined;
   readonly #learner: Learner;
   readonly #saturation: Saturation;
@@ -49,7 +52,7 @@ export class StateSpace {
     this.#branchesPerSlice = branchesPerSlice;
   }
 
-  /** The moves of all reached states. */
+  /** All moves so far. Deadlocks need some of states outside the constraint. */
   get moves(): readonly SymbolicMove[] {
     return this.#learner.moves;
   }
@@ -93,7 +96,11 @@ export class StateSpace {
    */
   *explore(): Pausable<void> {
     const { constraint } = this;
-    if (constraint === undefined) return yield* this.#saturate(this.initial);
+    yield* constraint ? this.#exploreWithin(constraint) : this.#saturate(this.initial);
+    this.movesInside = [...this.moves];
+  }
+
+  *#exploreWithin(constraint: SetPredicate): Pausable<void> {
     const { relations } = this.universe;
     for (let hasGrown = yield* this.#admit(this.initial, constraint); hasGrown;) {
       hasGrown = false;
@@ -113,7 +120,7 @@ export class StateSpace {
     this.outside = diagrams.union(this.outside, diagrams.minus(fresh, found));
     this.failed = diagrams.union(this.failed, failed);
     if (constraint.questionCount !== questionCount) {
-      this.#saturation.leaveOut((move) => constraint.canNotice(move));
+      this.#saturation.leaveOut(constraint.noticeTest(false));
     }
     if (found !== none) yield* this.#saturate(diagrams.union(this.reached, found));
     this.tidy();
@@ -176,12 +183,14 @@ export class StateSpace {
     if (!encoding.slots.isTimed) return false;
     const withAction = (isWanted: (action: Action) => boolean) =>
       this.moves.filter(({ action }) => isWanted(encoding.system.action(action)));
-    const ticks = withAction(({ kind }) => kind === 'tick');
+    const urgent = withAction(comesBeforeTick);
+    // Without a cycle, these moves end in a state that has none of them. Such states are few.
+    const ends = mayFormCycle(urgent) ? this.reached : yield* this.#disabling(this.reached, urgent);
+    const ticks = relations.of(withAction(({ kind }) => kind === 'tick'));
     // Time also passes with a tick that changes nothing.
-    const ticking = relations.sources(this.reached, relations.of(ticks), anyState);
-    const due = diagrams.minus(this.reached, ticking);
+    const due = diagrams.minus(ends, relations.sources(ends, ticks, anyState));
     yield;
-    return this.#trapped(due, withAction(comesBeforeTick), this.checked) !== none;
+    return this.#trapped(due, urgent, this.checked) !== none;
   }
 
   /** The states of a set in which none of these moves is enabled. A tick that changes nothing doesn't count. */
@@ -205,6 +214,7 @@ export class StateSpace {
    */
   #trapped(set: number, moves: readonly SymbolicMove[], all: number): number {
     const { diagrams, relations } = this.universe;
+    if (set === none) return none;
     const leaving = relations.sources(set, relations.of(moves), diagrams.minus(all, set));
     return diagrams.minus(set, relations.reaching(set, leaving, relations.byLevel(moves)));
   }

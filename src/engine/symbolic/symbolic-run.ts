@@ -29,8 +29,8 @@ export interface SymbolicTuning extends Omit<DiagramLimits, 'bytesMax'> {
   readonly branchesPerSlice?: number | undefined;
 }
 
-/** The explicit search ends at either limit: both take well under a second. Its local steps are used again. */
-const explicitMax = { states: 100_000, localSteps: 10_000 };
+/** The explicit search ends at any of these limits, after less than a second. Its local steps are used again. */
+const explicitMax = { states: 50_000, localSteps: 5_000, tableEntries: 30_000 };
 
 /** A property is named in the result if its function has run this often, which takes about a second. */
 const costlyRunsMin = 10_000;
@@ -113,7 +113,7 @@ export class SymbolicRun {
       try {
         const isStopped = yield* this.#searchSymbolically(known);
         this.#task = 'merging';
-        yield* explicit.forms.compare();
+        yield* explicit.forms.compare(undefined, this.#options.isPauseDue);
         if (explicit.restartIfRefuted()) continue;
         this.#ending = isStopped ? 'stopped' : 'complete';
       } catch (error) {
@@ -128,7 +128,10 @@ export class SymbolicRun {
     const { explicitStatesMax: statesMax = explicitMax.states } = this.#tuning;
     while (explicit.advance(Math.min(statesMax, 1000))) {
       const { search, system } = explicit;
-      const isLarge = search.store.count >= statesMax || system.localSteps > explicitMax.localSteps;
+      const isLarge =
+        search.store.count >= statesMax ||
+        system.localSteps > explicitMax.localSteps ||
+        system.computed > explicitMax.tableEntries;
       if (isLarge && search.ending === undefined) return false;
       yield;
     }
@@ -222,8 +225,10 @@ export class SymbolicRun {
     const { diagrams } = space.universe;
     const { model, system, forms } = this.#explicit;
     const ending = this.#ending ?? 'interrupted';
-    if (ending !== 'complete' && ending !== 'stopped') forms.finish(false);
     const { error } = space;
+    // Traces are replayed. Anything else is only valid if merging is.
+    const needsMerging = error !== undefined || [...decided.values()].includes(undefined);
+    if (needsMerging && ending !== 'complete' && ending !== 'stopped') forms.finish(false);
     if (error !== undefined && !forms.isRefuted) throw error;
     const progress = this.progress();
     // A rounded count may be too high, so a lower bound keeps only the digits that are certain.
@@ -234,6 +239,7 @@ export class SymbolicRun {
       forms,
       ending,
       form: undefined,
+      isAwaited: this.#options.isPauseDue !== undefined,
       search: {
         ending: isExplored ? 'complete' : undefined,
         constrained: diagrams.size(space.outside),

@@ -68,7 +68,8 @@ function ordered(slots: StateSlots, channels: readonly Unordered[]): readonly Un
       .filter((channel) => homeOf(channel) === process)
       .sort((one, other) => one.from + one.to - other.from - other.to || one.from - other.from);
     const variable = ofSlot('process', process);
-    return areHubsOnTop ? [...own, variable] : [variable, ...own];
+    const isAbove = ({ to }: Unordered) => areHubsOnTop || to === process;
+    return [...own.filter(isAbove), variable, ...own.filter((channel) => !isAbove(channel))];
   };
   const isHub = (process: number) => sizes[process]! < Math.max(...sizes);
   const hubs = [...processes.keys()].filter(isHub).flatMap(withChannels);

@@ -87,6 +87,7 @@ function waitEndsIf(
   const localAt = (value: number) => steps.table(other).local(stateSlots.pair(other, value).local);
   const isDeaf = (value: number) => neverHeals && localAt(value).blockedSenders.includes(index);
   const mayBeLost = isSuspected || isCutOff;
+  const mayBeHeld = neverHeals && stateSlots.partitions.length > 0;
   const alternatives = () => {
     const isSilent = onlyInFlight(stateSlots, other, index, false);
     const down = [only('down', (value) => !localAt(value).alive, onlyLocal), isSilent];
@@ -94,7 +95,7 @@ function waitEndsIf(
     const lost = [isUp, isSilent, onlyInFlight(stateSlots, index, other, false)];
     const isAsked = onlyInFlight(stateSlots, index, other, true);
     const held = [isUp, only(`deaf to ${index}`, isDeaf, onlyLocal), isSilent, isAsked];
-    return [down, ...(mayBeLost ? [lost] : []), ...(neverHeals ? [held] : [])];
+    return [down, ...(mayBeLost ? [lost] : []), ...(mayBeHeld ? [held] : [])];
   };
   if (network.order === 'fifo') return alternatives();
   // With inboxes, a single effect decides the same, and also knows which messages in flight are on their way.

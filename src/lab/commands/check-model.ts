@@ -1,3 +1,4 @@
+import { suitsSymbolic } from '../../report/text/symbolic-text.ts';
 import { modelFor, type Settings } from '../../traces/files/link.ts';
 import {
   canBeViolated,
@@ -15,6 +16,7 @@ import { announcement, notices, tellAndOffer } from '../state/page.ts';
 import { addressOf } from '../state/spec-files.ts';
 import {
   searchOptions,
+  symbolicSearch,
   usualSearch,
   verdictText,
   type Checking,
@@ -64,7 +66,7 @@ async function lookForViolation(
 ): Promise<void> {
   stopPlaying();
   const { model, settings } = shown;
-  const ended = await search(shown, settings, options, faultBudgetText(model));
+  const ended = await search(shown, settings, options, { failures: faultBudgetText(model) });
   if (ended.kind !== 'done') {
     checking.value = ended;
     notices.value = [ended.problem];
@@ -80,6 +82,8 @@ async function lookForViolation(
   const isOpen = (searches: readonly Searched[]) =>
     ended.checked.ending !== 'complete' && worstFound(searches)?.isKnown !== false;
   const smaller = known.length === 0 && isOpen([whole]) ? await searchSmaller(shown) : known;
+  const isLarge = known.length === 0 && isOpen([whole, ...smaller]) && suitsSymbolic(model);
+  if (isLarge && (await answerSymbolically(shown, canGoWrongText(whole, smaller)))) return;
   // The checker shows only results about the model that is open.
   checking.value = ended;
   const worst = worstFound([whole, ...smaller]);
@@ -90,6 +94,32 @@ async function lookForViolation(
     const take = () => void lookForViolation(shown, { ...options, statesMax: undefined }, smaller);
     tellAndOffer(answer, { word: 'Check all states', take });
   } else notices.value = answer;
+}
+
+/**
+ * Checks a model that has too many states with decision diagrams. Returns whether that has answered the question.
+ *
+ * @param soFar - The answer until then, which stays on the screen.
+ */
+async function answerSymbolically(shown: OpenProtocol, soFar: readonly string[]): Promise<boolean> {
+  const { model, settings } = shown;
+  const ended = await search(shown, settings, symbolicSearch, {
+    failures: faultBudgetText(model),
+    soFar,
+  });
+  if (ended.kind === 'done' && !['complete', 'stopped'].includes(ended.checked.ending))
+    return false;
+  checking.value = ended;
+  if (ended.kind === 'failed') {
+    notices.value = [ended.problem];
+    return true;
+  }
+  const whole = { model, checked: ended.checked };
+  const worst = worstFound([whole]);
+  if (worst !== undefined) loadFound(worst.property);
+  notices.value = canGoWrongText(whole, []);
+  announcement.value = notices.value.join(' ');
+  return true;
 }
 
 /** Tries further failures on a model that holds, and opens the model in which one leads to a violation. */
@@ -137,7 +167,7 @@ async function searchWith(
   const settings = { ...shown.settings, budgets: { ...shown.settings.budgets, ...budgets } };
   const model = possibleModel(shown, settings);
   if (model === undefined) return [];
-  const ended = await search(shown, settings, usualSearch, faultBudgetText(model));
+  const ended = await search(shown, settings, usualSearch, { failures: faultBudgetText(model) });
   return ended.kind === 'done' ? [{ model, checked: ended.checked, settings, ended }] : [];
 }
 
@@ -153,14 +183,14 @@ function possibleModel({ model }: OpenProtocol, settings: Settings) {
 /**
  * Replaces the last check by a new one, and shows its progress.
  *
- * @param failures - The failures in words, if notices should tell the progress, too.
+ * @param told - Given if notices should tell the progress, too.
  * @returns How it has ended. It never settles if the check is discarded.
  */
 function search(
   { entry }: OpenProtocol,
   settings: Settings,
   options: LabSearchOptions,
-  failures?: string,
+  told?: ToldProgress,
 ): Promise<Extract<Checking, { kind: 'done' | 'failed' }>> {
   const order = { module: addressOf(entry.module), protocol: entry.protocol, settings, options };
   return new Promise((resolve) => {
@@ -168,21 +198,32 @@ function search(
       startCheck(order, (news) => {
         if (news.kind === 'done' || news.kind === 'failed') resolve(news);
         else checking.value = news;
-        if (failures !== undefined) tellProgress(news, failures);
+        if (told !== undefined) tellProgress(news, told);
       }),
     );
   });
 }
 
-function tellProgress(news: Checking, failures: string): void {
+/** What notices say besides the progress. */
+interface ToldProgress {
+  /** The failures in words. */
+  readonly failures: string;
+  /** The paragraphs above it. */
+  readonly soFar?: readonly string[];
+}
+
+function tellProgress(news: Checking, { failures, soFar = [] }: ToldProgress): void {
   if (news.kind !== 'running' && news.kind !== 'stopped') return;
   const { distinct, liveness } = news.counters;
   const states = `${distinct.toLocaleString('en')} states`;
   if (news.kind === 'stopped') {
     const notice = `Stopped without an answer, after ${states} ${failures}.`;
-    tellAndOffer(notice, { word: 'Continue', take: news.resume });
+    tellAndOffer([...soFar, notice], { word: 'Continue', take: news.resume });
   } else {
     const cycles = liveness === undefined ? '' : ', and now their cycles';
-    tellAndOffer(`Checking ${failures}: ${states}${cycles}…`, { word: 'Stop', take: news.stop });
+    tellAndOffer([...soFar, `Checking ${failures}: ${states}${cycles}…`], {
+      word: 'Stop',
+      take: news.stop,
+    });
   }
 }

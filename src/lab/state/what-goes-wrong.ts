@@ -1,6 +1,7 @@
 import { linkedBudgets, type Settings } from '../../traces/files/link.ts';
 import { allFaultKinds, budgetOf, faultKinds } from '../../protocol/faults.ts';
 import type { Model } from '../../protocol/model.ts';
+import { isLiveness } from '../../protocol/property.ts';
 import { showsWitness } from '../../engine/verdict/property-kinds.ts';
 import { counted } from '../../report/text-layout.ts';
 import type { CheckedModel, CheckedProperty } from './worker-messages.ts';
@@ -8,7 +9,10 @@ import type { CheckedModel, CheckedProperty } from './worker-messages.ts';
 /** A model, and what a check of it has found. */
 export interface Searched {
   readonly model: Model;
-  readonly checked: Pick<CheckedModel, 'verdict' | 'ending' | 'distinct' | 'properties'>;
+  readonly checked: Pick<
+    CheckedModel,
+    'verdict' | 'ending' | 'distinct' | 'properties' | 'symbolic'
+  >;
 }
 
 /** A violation with its counterexample. */
@@ -103,6 +107,13 @@ export function canGoWrongText(whole: Searched, others: readonly Searched[]): re
       : [found];
   }
   if (isProven(whole)) return provenText(whole, others);
+  if (isSafe(whole)) {
+    const open = whole.checked.properties.filter(({ verdict }) => verdict === 'unknown');
+    return [
+      `Nothing bad can happen ${sizeOf(whole.model)}${faultBudgetText(whole.model)}${boundsText(whole)}. No violation in all ${statesText(whole)} from the initial state.`,
+      `With so many states, the checker can’t tell whether ${list.format(open.map(({ says }) => `“${says}”`))}.`,
+    ];
+  }
   if (ending === 'complete') {
     return [
       `That is not known. There is no counterexample ${whereText(whole.model)}, but the checker can’t confirm every property. Checker has the details.`,
@@ -111,6 +122,14 @@ export function canGoWrongText(whole: Searched, others: readonly Searched[]): re
   const proven = others.filter(isProven).map(({ model }) => faultBudgetText(model));
   const part = proven.length === 0 ? '' : ` It can’t go wrong ${proven.join(', or ')}.`;
   return [`No violation so far, but ${uncheckedText(whole)} ${whereText(whole.model)}.${part}`];
+}
+
+/** Whether a symbolic search has confirmed everything but the liveness properties, which it can't decide. */
+function isSafe({ model, checked: { symbolic, verdict, ending, properties } }: Searched): boolean {
+  const isDecided = ({ name, verdict: own }: CheckedProperty) =>
+    own !== 'unknown' || isLiveness(model.properties[name]!);
+  const isComplete = symbolic !== undefined && ending === 'complete';
+  return isComplete && verdict === 'unknown' && properties.every(isDecided);
 }
 
 function foundText({ property, model, isKnown }: Violation): string {
@@ -142,8 +161,8 @@ function whereText(model: Model): string {
   return `from the initial state, ${sizeOf(model)}${faultBudgetText(model)}`;
 }
 
-function statesText({ checked: { distinct } }: Searched): string {
-  return `${distinct.toLocaleString('en')} ${distinct === 1 ? 'state' : 'states'}`;
+function statesText({ checked: { distinct, symbolic } }: Searched): string {
+  return `${BigInt(symbolic?.states ?? distinct).toLocaleString('en')} ${distinct === 1 ? 'state' : 'states'}`;
 }
 
 function uncheckedText(searched: Searched): string {

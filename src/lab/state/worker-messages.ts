@@ -53,6 +53,8 @@ export interface SearchCounters {
   readonly bytes: number;
   /** The liveness property being checked, after the exploration. */
   readonly liveness: string | undefined;
+  /** Present for a symbolic search, which knows only the number of states. */
+  readonly symbolic?: object | undefined;
 }
 
 /** The result for one property. */
@@ -72,6 +74,7 @@ export interface CheckedProperty {
 export interface CheckedModel extends Omit<SearchCounters, 'liveness'> {
   /** The search options used. */
   readonly options: LabSearchOptions;
+  readonly symbolic?: CheckResult['symbolic'];
   /** The unexercised parts of the spec, in a sentence; undefined if there are none. */
   readonly never: string | undefined;
   /** The transitions that are never taken, by role; empty if the exploration was incomplete. */
@@ -181,6 +184,8 @@ export interface LabSearchOptions {
   readonly statesMax: number | undefined;
   /** The maximum depth, where initial states have depth 1; undefined for no limit. */
   readonly depthMax: number | undefined;
+  /** Whether to use the symbolic search, which allows none of the other options. */
+  readonly symbolic?: boolean;
 }
 
 /** The options of a check that the reader hasn't changed. It ends after some seconds. */
@@ -189,6 +194,13 @@ export const usualSearch: LabSearchOptions = {
   symmetry: false,
   statesMax: 2_000_000,
   depthMax: undefined,
+};
+
+/** The options of a check with decision diagrams. */
+export const symbolicSearch: LabSearchOptions = {
+  ...usualSearch,
+  statesMax: undefined,
+  symbolic: true,
 };
 
 /** The options for the next check. */
@@ -225,7 +237,7 @@ export function verdictText({
  */
 export function commandFor(
   settings: Settings,
-  { search, symmetry, depthMax }: LabSearchOptions,
+  { search, symmetry, symbolic, depthMax }: LabSearchOptions,
   path = settings.spec,
 ): string {
   const { size, parameters, budgets, mutation } = settings;
@@ -243,6 +255,7 @@ export function commandFor(
     ...[...Object.entries(parameters), ...counted].map(([name, value]) => `--${name}=${value}`),
     ...(search === 'depth-first' ? ['--depth-first'] : []),
     ...(symmetry ? ['--symmetry'] : []),
+    ...(symbolic === true ? ['--symbolic'] : []),
     ...(depthMax === undefined ? [] : [`--depth-max=${depthMax}`]),
   ];
   return words.map(shellWord).join(' ');

@@ -69,7 +69,14 @@ interface NumbersProps {
 }
 
 function Numbers({ counters, seconds }: NumbersProps) {
-  const { distinct, generated, frontier, depth, bytes, liveness } = counters;
+  const { distinct, generated, frontier, depth, bytes, liveness, symbolic } = counters;
+  if (symbolic !== undefined) {
+    return (
+      <p class="counters">
+        At least {count(distinct)} states, as decision diagrams · {kibibytes(bytes)}
+      </p>
+    );
+  }
   return (
     <p class="counters">
       {count(distinct)} states · {count(generated)} steps · {count(frontier)} in the frontier ·
@@ -88,7 +95,7 @@ interface ResultProps {
 
 function Result({ checked, seconds, shown }: ResultProps) {
   const { verdict, distinct, generated, depth, ending, properties, never, vacuous } = checked;
-  const { bytes, options } = checked;
+  const { bytes, options, symbolic } = checked;
   const tone = verdict === 'violated' ? 'bad' : verdict === 'unknown' ? 'warn' : 'good';
   return (
     <div data-verdict={verdict}>
@@ -98,8 +105,11 @@ function Result({ checked, seconds, shown }: ResultProps) {
         </strong>
       </p>
       <p class="counters">
-        {count(distinct)} states · {count(generated)} steps · depth {depth} · {kibibytes(bytes)} ·{' '}
-        {seconds.toFixed(1)} s{rate(distinct, seconds)}
+        {symbolic === undefined
+          ? `${count(distinct)} states · ${count(generated)} steps · depth ${depth}`
+          : `${count(BigInt(symbolic.states))} states, as decision diagrams`}{' '}
+        · {kibibytes(bytes)} · {seconds.toFixed(1)} s
+        {symbolic === undefined && rate(distinct, seconds)}
       </p>
       {options.depthMax !== undefined && verdict !== 'violated' && (
         <p>States deeper than {count(options.depthMax)} were not explored.</p>
@@ -115,7 +125,7 @@ function Result({ checked, seconds, shown }: ResultProps) {
           </button>
         </p>
       )}
-      {ending !== 'complete' && (
+      {ending !== 'complete' && (symbolic === undefined || ending !== 'stopped') && (
         <p>
           The search stopped at {count(distinct)} states
           {ending === 'bytesMax' && ', for lack of memory'}.{' '}
@@ -191,7 +201,7 @@ function kibibytes(bytes: number): string {
   return `${count(Math.ceil(bytes / 1024))} KiB`;
 }
 
-function count(number: number): string {
+function count(number: number | bigint): string {
   return number.toLocaleString('en');
 }
 

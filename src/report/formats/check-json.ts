@@ -85,7 +85,7 @@ export interface CheckJson
     Checked,
     Pick<
       CheckResult,
-      (typeof checkFields)[number] | 'obsolete' | 'machine' | 'largest' | 'profile'
+      (typeof checkFields)[number] | 'obsolete' | 'symbolic' | 'machine' | 'largest' | 'profile'
     > {
   /** When timers fire. */
   readonly time: Time;
@@ -110,6 +110,7 @@ export function checkJson(result: CheckResult, about: AboutCheck): CheckJson {
     time: model.time,
     ...picked(result, checkFields),
     ...(result.obsolete !== undefined && { obsolete: result.obsolete }),
+    ...(result.symbolic !== undefined && { symbolic: result.symbolic }),
     properties: result.properties.map((property) => propertyJson(property, about.spec)),
     coverage: isTold(result) ? result.coverage : null,
     ...(result.largest && { largest: result.largest }),
@@ -186,7 +187,16 @@ export interface WalkJsonProperty extends CheckJsonProperty {
 }
 
 /** The fields of the result of walks that its JSON form has, too, in order. */
-const walkFields = ['verdict', 'seed', 'walks', 'steps', 'faultSteps', 'actions', 'depth', 'ending'] as const;
+const walkFields = [
+  'verdict',
+  'seed',
+  'walks',
+  'steps',
+  'faultSteps',
+  'actions',
+  'depth',
+  'ending',
+] as const;
 
 /** What random walks established, as one JSON object. */
 export interface WalkJson extends Checked, Pick<WalkResult, (typeof walkFields)[number]> {

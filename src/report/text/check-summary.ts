@@ -15,6 +15,7 @@ import {
 import { caveatLines, shortestTrap, trapLines } from './caveat-text.ts';
 import { growthLines } from './growth-text.ts';
 import { largestLines } from './profile-text.ts';
+import { costlyText, exactStates } from './symbolic-text.ts';
 import { counted, durationText, glyphsFor, hang, onOneLine, wrap } from '../text-layout.ts';
 
 /** What a summary needs besides the result. */
@@ -163,10 +164,12 @@ function endLines(
   const { text, tint, isPlain } = completenessText(result);
   const time = durationText(seconds);
   const verdict = isPlain
-    ? `Holds in all ${counted(result.distinctStates, 'state')} (${time}).`
+    ? `Holds in all ${counted(exactStates(result), 'state')} (${time}).`
     : `${text} It took ${time}.`;
   const never = neverText(result, { namedMax: 2, whereRest: ' (--verbose)' });
-  const warnings = [never, failuresText(result)].filter((one) => one !== undefined);
+  const warnings = [never, failuresText(result), costlyText(result.symbolic)].filter(
+    (one) => one !== undefined,
+  );
   return [
     ...largestLines(result, columns).map(palette.warn),
     ...growthLines(result, columns).map(palette.warn),

@@ -26,6 +26,7 @@ import {
   type TextOptions,
   type Tint,
 } from '../text-layout.ts';
+import { costlyText, exactStates, symbolicEndingText } from './symbolic-text.ts';
 import { traceText, type TraceTextOptions } from './trace-text.ts';
 
 /** What a check text needs besides the result. */
@@ -183,13 +184,22 @@ export const quantifiers: Readonly<Record<PropertyResult['kind'], string>> = {
 /** Where there are fewer states, most of the memory is room for more of them. */
 const statesToShareMin = 100_000;
 
-function countLines(result: CheckResult, { columns, palette, seconds }: CheckTextOptions) {
-  const { distinctStates, generatedStates, bytes } = result;
+/** The size of a search, and its cost. */
+function figuresOf(result: CheckResult, seconds: number): readonly string[] {
+  const { distinctStates, generatedStates, bytes, symbolic } = result;
+  if (symbolic !== undefined) {
+    const states = `${result.isExplored ? '' : 'At least '}${counted(exactStates(result), 'distinct state')}`;
+    const nodes = `${states} in decision diagrams with ${counted(symbolic.nodes, 'node')}`;
+    return [nodes, `${durationText(seconds)}, ${memoryText(bytes)}`];
+  }
   const rate = seconds > 0 ? `, ${grouped(distinctStates / seconds)} states/s` : '';
   const counts = `${counted(distinctStates, 'distinct state')}, ${grouped(generatedStates)} generated, depth ${result.depth}`;
   const share =
     distinctStates < statesToShareMin ? '' : `, ${grouped(bytes / distinctStates)} bytes/state`;
-  const cost = `${durationText(seconds)}${rate}, ${memoryText(bytes)}${share}`;
+  return [counts, `${durationText(seconds)}${rate}, ${memoryText(bytes)}${share}`];
+}
+
+function countLines(result: CheckResult, { columns, palette, seconds }: CheckTextOptions) {
   const { text, tint } = completenessText(result);
   const never = neverText(result);
   const failures = failuresText(result);
@@ -197,7 +207,7 @@ function countLines(result: CheckResult, { columns, palette, seconds }: CheckTex
   const order = searchText(result);
   const obsolete = obsoleteText(result);
   return [
-    ...hangItems('', [counts, cost], columns),
+    ...hangItems('', figuresOf(result, seconds), columns),
     ...wrap(text, columns).map((line) => palette[tint](line)),
     ...caveatLines(result.properties, { columns, palette }),
     ...largestLines(result, columns).map(palette.warn),
@@ -278,13 +288,13 @@ export function emptyTexts(result: CheckResult): readonly string[] {
 }
 
 /**
- * Explains what a search with symmetry merged, and which properties it doesn't decide.
+ * Explains what a search with symmetry merged and doesn't decide, or what made a symbolic search slow.
  *
  * @returns Undefined for any other search.
  */
 export function searchText(result: CheckResult): string | undefined {
   const { symmetry, model } = result;
-  if (symmetry === 1) return undefined;
+  if (symmetry === 1) return costlyText(result.symbolic);
   const declared = Object.entries(model.properties);
   const open = declared.filter(([, property]) => isLiveness(property)).map(([name]) => name);
   const left =
@@ -364,6 +374,7 @@ function verdictText({ verdict, properties }: CheckResult, condition: string): s
 }
 
 function endingText(result: CheckResult): string {
+  if (result.symbolic !== undefined) return symbolicEndingText(result);
   const { ending, distinctStates, frontier, depth, model, isExplored } = result;
   if (isExplored && ending !== 'complete') return undecidedText(result);
   const covered = `${grouped(distinctStates - frontier)} of the ${counted(distinctStates, 'state')} found were explored`;

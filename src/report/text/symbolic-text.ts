@@ -1,0 +1,52 @@
+import type { Model } from '../../protocol/model.ts';
+import type { SearchResult, SymbolicResult } from '../../engine/verdict/verdict.ts';
+import { counted, grouped, onOneLine } from '../text-layout.ts';
+
+/** The number of distinct states that a check has found, exact also beyond 2^53. */
+export function exactStates({
+  distinctStates,
+  symbolic,
+}: Pick<SearchResult, 'distinctStates' | 'symbolic'>): bigint {
+  return BigInt(symbolic?.states ?? distinctStates);
+}
+
+/** How a symbolic search has ended, and what it has covered. */
+export function symbolicEndingText(result: SearchResult): string {
+  const { ending, isExplored, constrainedStates, model } = result;
+  const states = counted(exactStates(result), 'state');
+  const within = constrainedStates > 0 ? ' within the constraint' : '';
+  const visited = `Every reachable state was visited${within}: ${states}.`;
+  if (ending === 'complete') return visited;
+  if (ending === 'stopped') {
+    const when =
+      model.mutation === undefined
+        ? 'at the first unexpected violation'
+        : 'when the mutation was caught';
+    return `${visited} The check stopped ${when}.`;
+  }
+  const what = {
+    interrupted: 'The check was interrupted',
+    bytesMax: 'The limit on memory was reached',
+    statesMax: 'The limit on time was reached',
+  }[ending];
+  return isExplored
+    ? `${visited} ${what} before everything was decided.`
+    : `${what} after at least ${states}. The symbolic search decides properties only when it has all states.`;
+}
+
+/** The properties that took long in a symbolic search, and what helps. Undefined if there are none. */
+export function costlyText(symbolic: SymbolicResult | undefined): string | undefined {
+  if (symbolic === undefined || symbolic.costly.length === 0) return undefined;
+  const named = symbolic.costly.map(({ property, runs }) => `${property} (${grouped(runs)} runs)`);
+  return onOneLine(
+    `Slow: ${named.join(', ')}. A property runs once for each combination of the values that it reads. To read fewer, use view.count, or stop early with every and some.`,
+  );
+}
+
+/** With fewer processes of one role, the explicit search is about as fast. */
+const similarMin = 4;
+
+/** Whether the symbolic search is worth a try: a model has many similar processes. */
+export function suitsSymbolic({ processes }: Model): boolean {
+  return processes.some(({ index }) => index + 1 >= similarMin);
+}
