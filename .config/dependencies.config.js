@@ -104,7 +104,7 @@ const entries = [
   '^src/(index|exports/for-specs)\\.ts$',
   '^src/(testing|docgen|runtime)/index\\.ts$',
   '^src/(cli|docgen|runtime|lab|cli/lab)/main\\.tsx?$',
-  '^src/(lab/(editor|from-disk|protocol-lab)|cli/watched-check)\\.ts$',
+  '^src/(lab/(editor|from-disk|protocol-lab)|cli/watched-check|cli/project/typedoc|cli/load/own-xstate)\\.ts$',
   '[/-](worker|thread)\\.ts$',
   tests,
 ];

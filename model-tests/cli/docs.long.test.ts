@@ -339,24 +339,24 @@ it('documents Raft, and finds the pages up to date the second time', async () =>
 });
 
 describe('faultline docs for a single machine', () => {
-  const documented = async (name: string, config: string) => {
+  const documented = async (name: string, config: string, ...more: readonly string[]) => {
     const file = join(folder, `${name}.ts`);
     writeFileSync(
       file,
       `import { assign, createMachine } from 'xstate';\nexport const ${name} = createMachine(${config});`,
     );
-    const outcome = await faultline(['docs', file, '--out', join(folder, name)]);
+    const outcome = await faultline(['docs', file, '--out', join(folder, name), ...more]);
     return { ...outcome, text: readFileSync(join(folder, name, `${name}.md`), 'utf8') };
   };
 
   it('shows the chart of one that cannot be checked, and the reason', async () => {
-    const { code, stderr, text } = await documented(
+    const { code, text } = await documented(
       'door',
       `{ context: { get log() { return 1; } }, initial: 'open', states: { open: { on: { shut: { guard: 'isClear', target: 'shut' } } }, shut: {} } }`,
+      '--findings',
     );
     expect(code).toBe(0);
-    expect(stderr).toContain('[FL202]');
-    expect(text).toContain('| `open` | `shut` | `isClear` | `shut` |');
+    expect(text).toContain('| `open` | `shut`<br>if `isClear` | `shut` |');
     expect(text).toContain('## Why it was not checked');
     expect(text).toContain('is a getter, which is not plain data');
     expect(readdirSync(join(folder, 'door/door'))).toEqual(['chart-door.svg']);
@@ -366,6 +366,7 @@ describe('faultline docs for a single machine', () => {
     const { code, text } = await documented(
       'counter',
       `{ context: { count: 0 }, on: { add: { actions: assign({ count: ({ context }) => context.count + 1 }) } } }`,
+      '--findings',
     );
     expect(code).toBe(0);
     expect(text).toMatch(/^npx faultline check .* --states-max 2000$/m);
@@ -381,12 +382,11 @@ describe('faultline docs for a single machine', () => {
       `{ invoke: { src: createMachine({ id: 'child', initial: 'a', states: { a: {} } }) } }`,
     );
     expect(code).toBe(0);
-    expect(text).toContain('With pictures of their own: [`child`](#chart-parent.child).');
+    expect(text).toContain('| [`child`](#chart-parent.child) | machine | any state |');
     expect(text).toContain(
       '<a id="chart-parent.child"></a>\n\n## `child`\n\n![The statechart of child](parent/chart-parent.child.svg)',
     );
     const picture = (name: string) => readFileSync(join(folder, 'parent/parent', name), 'utf8');
-    expect(picture('chart-parent.svg')).toContain('href="chart-parent.child.svg"');
     expect(picture('chart-parent.child.svg')).toContain('data-state="a"');
   });
 });

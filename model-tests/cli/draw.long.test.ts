@@ -25,6 +25,11 @@ describe.concurrent('faultline draw', () => {
     expect(shown.stdout).toContain('>decisionTimeout</tspan>');
   });
 
+  it('refuses to write SVG into a file that is called PNG', async () => {
+    const { code, stderr } = await warmFaultline([...participant, '--out', 'chart.png']);
+    expect([code, stderr]).toEqual([2, expect.stringContaining('write --out chart.svg.')]);
+  });
+
   it('draws with a single theme', async () => {
     const { code, stdout } = await warmFaultline([...participant, '--theme', 'dark']);
     expect(code).toBe(0);

@@ -95,7 +95,9 @@ for (const [name, text] of Object.entries(files)) {
 }
 
 async function check(file: string) {
-  const { code, stdout, stderr } = await warmFaultline(['check', file], { cwd: folder });
+  const { code, stdout, stderr } = await warmFaultline(['check', file, '--verbose'], {
+    cwd: folder,
+  });
   return { code, says: (stdout + stderr).replaceAll(/\s+/g, ' ') };
 }
 

@@ -147,7 +147,7 @@ const documentCommands: readonly CommandDeclaration[] = [
     name: 'docs',
     argument: '<spec…>',
     takesParameters: false,
-    says: 'Generates documentation: charts, verdicts, counterexamples.',
+    says: 'Writes a page for each machine and protocol, and an index.',
     sections: [
       {
         title: 'Output',
@@ -155,7 +155,7 @@ const documentCommands: readonly CommandDeclaration[] = [
           { flags: '--out <folder>', says: 'the folder for the pages (default: docs)' },
           {
             flags: '--into <file>',
-            says: 'instead of pages, fill the marked sections of a file such as README.md',
+            says: 'instead of pages, fill the marked sections of a file such as README.md with charts and tables',
           },
           { flags: '--check', says: 'write nothing; list the files that are out of date' },
           eventsOption,
@@ -165,6 +165,7 @@ const documentCommands: readonly CommandDeclaration[] = [
       {
         title: 'Checks',
         options: [
+          { flags: '--findings', says: 'add what a check finds to the page of each machine' },
           {
             flags: '--size <names>',
             says: 'check only these sizes, such as tiny,small; skips mutations unless you name them',
@@ -179,10 +180,13 @@ const documentCommands: readonly CommandDeclaration[] = [
       },
     ],
     notes: [
-      'By default, every size and every mutation is checked. The page lists what was',
-      'left out. Results are cached in <folder>/.faultline-docs.json, so an unchanged',
-      'spec is not checked again. Each page starts with the text of the README.md next',
-      'to the spec, if there is one.',
+      'A <spec> can also be a folder or a glob, such as src/. A file that does not load',
+      'is reported, and stops no other.',
+      '',
+      'For a protocol, every size and every mutation is checked. The page lists what',
+      'was left out. Results are cached in <folder>/.faultline-docs.json, so an',
+      'unchanged spec is not checked again. The page starts with the text of the',
+      'README.md next to the spec, if there is one.',
       '',
       ...specNote,
       '',

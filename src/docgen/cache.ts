@@ -32,6 +32,9 @@ export interface KnownChecks {
   readonly pages?: WrittenPages | undefined;
 }
 
+/** The cache file in the output folder. */
+export const knownFile = '.faultline-docs.json';
+
 interface KnownFile {
   readonly format: 'faultline-docs';
   readonly version: 4;
@@ -75,6 +78,7 @@ export function keepKnown(path: string, id: string, known: KnownChecks): void {
  *
  * @param file - Absolute path of the file that exports the protocol.
  * @throws FaultlineError `FL605` if the page is about another file that still exists.
+ * @internal
  */
 export function requireSameFile(
   folder: string,

@@ -1,13 +1,15 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import { FaultlineError } from '../errors.ts';
-import { modelOf, type Model } from '../protocol/model.ts';
+import { describeMachines } from '../machine/description.ts';
+import { modelOf } from '../protocol/model.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import { requireDrawable } from '../report/chart/layout.ts';
-import { chartOutline, outlineWithCode } from '../engine/statechart/chart-outline.ts';
+import { chartOutline } from '../engine/statechart/chart-outline.ts';
 import {
   contentKey,
   keepKnown,
+  knownFile,
   pagesKey,
   readKnown,
   requireSameFile,
@@ -16,8 +18,8 @@ import {
   writtenPages,
   type KnownChecks,
 } from './cache.ts';
-import { chartFigure, makeFigures } from './figures.ts';
-import { uncheckedMachinePage } from './machine-page.ts';
+import { makeFigures } from './figures.ts';
+import { machineFiles, type MachinePage } from './machine-page.ts';
 import { proseOf } from './markdown.ts';
 import { planFiles, readUtf8, writeFiles, type PlannedFile } from './output.ts';
 import { pagesAbout } from './page.ts';
@@ -60,9 +62,6 @@ export interface DocumentResult {
   /** Why a single machine can't be checked. Its page then has only its chart. */
   readonly unchecked?: FaultlineError;
 }
-
-/** The cache file in the output folder. */
-const knownFile = '.faultline-docs.json';
 
 /**
  * Checks a protocol in its sizes and mutations, unless the results are cached, and writes a page about it with
@@ -153,22 +152,28 @@ function foundIn(known: KnownChecks | undefined): Found {
 
 /** Writes the page about a machine that can't be checked: its chart, and the reason. */
 async function documentUnchecked(
-  { protocol, spec, file, folder, writes }: DocumentOptions,
+  { protocol, file, folder, writes }: DocumentOptions,
   error: FaultlineError,
   { key, before }: { readonly key: string; readonly before: KnownChecks | undefined },
 ): Promise<DocumentResult> {
-  const { id, title } = protocol;
-  const [{ role, chart }] = modelOf(protocol).processes as [Model['processes'][number]];
-  const outline = outlineWithCode(chart);
-  const pictures = new Map<string, string>();
-  const figure = await chartFigure(role, chart, savingTo(pictures, id));
-  const page = uncheckedMachinePage({ title, outline, figure, spec, error });
-  const files = new Map([[`${id}.md`, page], ...pictures]);
+  const { id } = protocol;
+  const files = await checkedMachineFiles(protocol, error);
   const planned = (writes ? writeFiles : planFiles)(folder, files, before?.pages?.files);
   const pages = writtenPages('', files, 0);
   const kept = { key, file: relative(folder, file), checks: {}, steps: {}, pages };
   if (writes) keepKnown(join(folder, knownFile), id, kept);
   return { files: planned, checked: 0, known: 0, interrupted: false, gaps: [], unchecked: error };
+}
+
+/** The page about the machine of a protocol from `protocolOfMachine`, with the result of its check. */
+function checkedMachineFiles({ id, title, machine }: Protocol, check: MachinePage['check']) {
+  const keys = new Set<string>();
+  const machines = describeMachines(machine!.chart, (_, name = title) => {
+    const key = `${name} ${keys.size}`;
+    keys.add(key);
+    return { key, title: name };
+  });
+  return machineFiles({ name: id, chart: machine!.process, machines, check });
 }
 
 /** Rejects a chart that is too large for a picture, before any check. */
@@ -221,6 +226,7 @@ export async function documentation({
   prose,
   search = {},
 }: Documented): Promise<ReadonlyMap<string, string>> {
+  if (protocol.machine !== undefined) return checkedMachineFiles(protocol, study.sizes[0]);
   const files = new Map<string, string>();
   const keep = savingTo(files, protocol.id);
   const figures = await makeFigures(protocol, study, keep);

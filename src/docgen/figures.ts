@@ -128,7 +128,7 @@ export async function chartFigure(
 }
 
 /** Loads the large library that lays out charts. Do so only if the documentation has changed. */
-async function loadEngine(): Promise<LayoutEngine> {
+export async function loadEngine(): Promise<LayoutEngine> {
   const { default: ELK } = await import('elkjs/lib/elk.bundled.js');
   const elk = new ELK.default();
   return (graph) => elk.layout(graph) as Promise<LayoutNode>;
@@ -224,7 +224,7 @@ async function drawnPages(
 }
 
 /** A file name that differs from others on every file system. */
-function freeName(name: string, taken: ReadonlySet<string>): string {
+export function freeName(name: string, taken: ReadonlySet<string>): string {
   const isTaken = [...taken].some((other) => other.toLowerCase() === name.toLowerCase());
   return isTaken ? freeName(`${name}-`, taken) : name;
 }
@@ -243,7 +243,7 @@ function savedFigure(
 }
 
 /** Marks the picture as generated, so that it may be replaced. */
-function marked(svg: string): string {
+export function marked(svg: string): string {
   const at = svg.indexOf('>') + 1;
   if (at === 0) throw new FaultlineError('FL901', 'A picture is no SVG.', 'please report this.');
   return `${svg.slice(0, at)}${pictureMark}${svg.slice(at)}`;

@@ -11,9 +11,15 @@ export {
   documentation,
   type Documented,
 } from './document-protocol.ts';
-export { contentKey } from './cache.ts';
-export { groupedDigits, proseOf } from './markdown.ts';
-export { sectionsOf, withSection, withSections, type SizeResult } from './sections.ts';
+export { contentKey, requireSameFile } from './cache.ts';
+export { groupedDigits, image, proseOf } from './markdown.ts';
+export {
+  hasProtocolSections,
+  sectionsOf,
+  withSection,
+  withSections,
+  type SizeResult,
+} from './sections.ts';
 export {
   gapTexts,
   inOrder,
@@ -25,3 +31,12 @@ export {
   type StudyOptions,
 } from './study.ts';
 export { planFiles, writeFiles, type PlannedFile } from './output.ts';
+export { presentPages } from './present-pages.ts';
+export {
+  indexPage,
+  machineFiles,
+  machineSvg,
+  type IndexedProtocol,
+  type MachinePage,
+} from './machine-page.ts';
+export { aboutMachine, machineTables } from './machine-tables.ts';

@@ -1,79 +1,149 @@
-import type { FaultlineError } from '../errors.ts';
-import type { Role } from '../protocol/role.ts';
-import { machineSummary } from '../report/text/machine-text.ts';
-import { shellWord } from '../report/text-layout.ts';
-import type { ChartOutline } from '../engine/statechart/chart-outline.ts';
-import { SpecError } from '../engine/verdict/trace.ts';
+import type { MachineDescription } from '../machine/description.ts';
 import type { MachineFinding, MachineFindingKind } from '../machine/finding.ts';
-import type { ChartFigure, Figures } from './figures.ts';
+import { chartLayout, isDrawable } from '../report/chart/layout.ts';
+import { chartPicture } from '../report/chart/picture.ts';
+import type { CheckJson } from '../report/formats/check-json.ts';
+import { pictureText } from '../report/svg.ts';
+import { isVerbose, machineSummary } from '../report/text/machine-text.ts';
+import { freeName, loadEngine, marked } from './figures.ts';
+import { aboutMachine, machineTables, type MachineLinks } from './machine-tables.ts';
 import {
   checkCommandLine,
   code,
   codeBlock,
   codes,
   groupedDigits,
+  image,
   joined,
+  link,
   plain,
-  numberedSteps,
   table,
   type Part,
 } from './markdown.ts';
-import { pageMark } from './output.ts';
-import {
-  chartTables,
-  machineSection,
-  otherCharts,
-  pictureWithLinks,
-  statesSection,
-} from './roles.ts';
-import { rolesOf, type Charted, type Study } from './study.ts';
+import { pageMark, sourceMark } from './output.ts';
+import { fileName } from './study.ts';
 
-/** Generates the page about a single machine in Markdown: its picture, states and findings. */
-export function machinePage(title: string, study: Study, figures: Figures): string {
-  const [role] = rolesOf(study) as [Charted<Role>];
-  const figure = figures.chart(role);
-  const text = joined(
-    pageMark,
-    `# ${plain(title)}`,
-    machineSection(role, figure),
-    findingsSection(study),
-    // The first states of a large or infinite graph show nothing, and take as long as the check.
-    study.sizes[0]?.ending === 'complete' ? statesSection(study, figures) : undefined,
-    otherCharts(figure, '##'),
-  );
-  return `${text}\n`;
+/** The page about a machine. @internal */
+export interface MachinePage {
+  /** The name of its file without `.md`, which is also that of the folder with its pictures. */
+  readonly name: string;
+  /** The name of the machine in the names of its pictures. */
+  readonly chart: string;
+  /** The machine, then those of its actors that get a section on this page. */
+  readonly machines: readonly MachineDescription[];
+  /** The path of its source file, relative to the page. */
+  readonly source?: string | undefined;
+  /** The function that makes the machine, if it wasn't called by its own program. */
+  readonly madeBy?: string | undefined;
+  /** The names of the other pages, by the keys of their machines. */
+  readonly others?: ReadonlyMap<string, string> | undefined;
+  /** The machines that run this one. */
+  readonly parents?: readonly MachineDescription[] | undefined;
+  /** What a check has found, or why there is none. Without it, the page says nothing about checks. */
+  readonly check?: CheckJson | { readonly problem: string } | undefined;
 }
 
-/** The parts of a page about a machine that can't be checked. */
-export interface UncheckedMachine {
+/**
+ * Generates the page about a machine: its chart, what its author says, and tables.
+ *
+ * @returns The files by path in the output folder, the page first.
+ * @internal
+ */
+export async function machineFiles(page: MachinePage): Promise<ReadonlyMap<string, string>> {
+  const { name, chart, machines, source, madeBy, others, parents = [], check } = page;
+  const pictureNames = new Map<string, string>();
+  for (const [index, { key, title }] of machines.entries()) {
+    const wanted = fileName(index === 0 ? `chart-${chart}` : `chart-${chart}.${title}`);
+    pictureNames.set(key, freeName(wanted, new Set(pictureNames.values())));
+  }
+  const links: MachineLinks = (key) => {
+    const other = others?.get(key);
+    if (other !== undefined) return `${other}.md`;
+    return pictureNames.has(key) ? `#${pictureNames.get(key)}` : undefined;
+  };
+  const pictures = new Map<string, string>();
+  const sections: Part[] = [];
+  for (const [index, machine] of machines.entries()) {
+    const own = pictureNames.get(machine.key)!;
+    const path = `${name}/${own}.svg`;
+    const svg = await machineSvg(machine);
+    if (svg !== undefined) pictures.set(path, svg);
+    const isFirst = index === 0;
+    sections.push(
+      isFirst ? `# ${plain(machine.title)}` : `<a id="${own}"></a>\n\n## ${code(machine.title)}`,
+      aboutMachine(machine),
+      svg === undefined ? tooLarge : image(`The statechart of ${machine.title}`, path),
+      isFirst ? originText({ source, madeBy, parents }, links) : undefined,
+      machineTables(machine, isFirst ? '##' : '###', links),
+      isFirst && check !== undefined ? findingsSection(check) : undefined,
+    );
+  }
+  const marks = source === undefined ? pageMark : `${pageMark}\n${sourceMark(source)}`;
+  return new Map([[`${name}.md`, `${joined(marks, ...sections)}\n`], ...pictures]);
+}
+
+const tooLarge = 'This chart is too large for a picture.';
+
+/** The picture of a machine as SVG. Undefined if it is too large. @internal */
+export async function machineSvg({ outline }: MachineDescription): Promise<string | undefined> {
+  if (!isDrawable(outline)) return undefined;
+  return marked(pictureText(chartPicture(await chartLayout(outline, await loadEngine()))));
+}
+
+function originText(
+  { source, madeBy, parents = [] }: Pick<MachinePage, 'source' | 'madeBy' | 'parents'>,
+  links: MachineLinks,
+): string {
+  const users = parents.map(({ key, title }) => `[${code(title)}](${links(key)})`);
+  return [
+    ...(source === undefined ? [] : [`Source: ${sourceLink(source)}.`]),
+    ...(madeBy === undefined
+      ? []
+      : [`${code(madeBy)} makes this machine, which may differ with its arguments.`]),
+    ...(users.length === 0 ? [] : [`It runs as an actor of ${users.join(', ')}.`]),
+  ].join(' ');
+}
+
+function sourceLink(source: string): string {
+  return link(code(source.replace(/^(?:\.\.?\/)+/, '')), source);
+}
+
+/** A protocol in the index. @internal */
+export interface IndexedProtocol {
+  readonly id: string;
   readonly title: string;
-  readonly outline: ChartOutline;
-  readonly figure: ChartFigure;
-  /** How the user names the machine. */
-  readonly spec: string;
-  /** Why it can't be checked. */
-  readonly error: FaultlineError;
+  /** The path of its source file, relative to the index. */
+  readonly source: string;
 }
 
-/** The page about a machine that can't be checked, in Markdown: its picture, its states, and the reason. */
-export function uncheckedMachinePage(machine: UncheckedMachine): string {
-  const { title, outline, figure, spec, error } = machine;
-  const { description } = outline.states[0] ?? {};
+/** Generates the page that lists all others, and shows which machine runs which. @internal */
+export function indexPage(
+  pages: readonly MachinePage[],
+  protocols: readonly IndexedProtocol[],
+): string {
+  const byKey = new Map(pages.map((page) => [page.machines[0]!.key, page]));
+  const linkTo = ({ name, machines }: MachinePage) => link(code(machines[0]!.title), `${name}.md`);
+  const rows = pages.map((page) => {
+    const [machine] = page.machines as [MachineDescription];
+    const childrenWith = (isInvoked: boolean) => {
+      const actors = machine.actors.filter(({ states }) => states.length > 0 === isInvoked);
+      const children = actors.flatMap((actor) => byKey.get(actor.machine ?? '') ?? []);
+      return [...new Set(children)].map(linkTo).join(', ');
+    };
+    const [summary = ''] = aboutMachine(machine).split('\n');
+    const source = page.source === undefined ? '' : sourceLink(page.source);
+    return [linkTo(page), summary, childrenWith(true), childrenWith(false), source];
+  });
+  const listed = table(
+    ['protocol', 'source'],
+    protocols.map(({ id, title, source }) => [link(plain(title), `${id}.md`), sourceLink(source)]),
+  );
   const text = joined(
     pageMark,
-    `# ${plain(title)}`,
-    description ? plain(description) : undefined,
-    pictureWithLinks(figure),
-    codeBlock('sh', [`npx faultline draw ${shellWord(spec)}`]),
-    chartTables(outline, () => undefined),
-    '## Why it was not checked',
-    plain(error.problem),
-    ...(error instanceof SpecError && error.trace.steps.length > 0
-      ? ['These steps lead there:', numberedSteps(error.trace)]
-      : []),
-    `To check it, ${plain(error.fix)}`,
-    codeBlock('sh', [`npx faultline check ${shellWord(spec)}`]),
-    otherCharts(figure, '##'),
+    pages.length === 0 ? '# Protocols' : '# Machines',
+    table(['machine', 'description', 'invokes', 'can spawn', 'source'], rows),
+    pages.length > 0 && listed !== undefined ? '## Protocols' : undefined,
+    listed,
   );
   return `${text}\n`;
 }
@@ -100,8 +170,9 @@ const kindTexts: Readonly<Record<MachineFindingKind, string>> = {
   hint: 'worth a look',
 };
 
-function findingsSection({ sizes: [check] }: Study): Part {
-  if (check?.machine === undefined) return undefined;
+function findingsSection(check: NonNullable<MachinePage['check']>): Part {
+  if ('problem' in check) return joined('## Why it was not checked', plain(check.problem));
+  if (check.machine === undefined) return undefined;
   const { findings, assumed } = check.machine;
   const { events = [], input, actors = {} } = assumed;
   const notes = {
@@ -111,10 +182,11 @@ function findingsSection({ sizes: [check] }: Study): Part {
   };
   const isWhole = check.ending === 'complete' && check.constrainedStates === 0;
   const visited = `${groupedDigits(check.distinctStates)} states were visited`;
+  const shown = findings.filter((finding) => !isVerbose(finding));
   return joined(
     '## What a check found',
-    `${capitalized(machineSummary(check.machine, check.distinctStates))}.${isWhole ? '' : ` ${visited}, and there are more.`}`,
-    table(['what', 'state', 'details', 'shortest path'], findings.map(findingRow)),
+    `${machineSummary(check.machine, check.distinctStates)}.${isWhole ? '' : ` ${visited}, and there are more.`}`,
+    table(['what', 'state', 'details', 'shortest path'], shown.map(findingRow)),
     codeBlock('sh', [checkCommandLine(check)]),
     Object.keys(notes).length === 0
       ? undefined
@@ -123,10 +195,6 @@ function findingsSection({ sizes: [check] }: Study): Part {
           codeBlock('json', JSON.stringify(notes, undefined, 2).split('\n')),
         ),
   );
-}
-
-function capitalized(text: string): string {
-  return text.charAt(0).toUpperCase() + text.slice(1);
 }
 
 function findingRow(finding: MachineFinding): string[] {

@@ -80,7 +80,13 @@ function htmlText(text: string): string {
   return text.replace(/[&<>{"]/g, (sign) => `&#${sign.charCodeAt(0)};`);
 }
 
-/** Shows a picture. @param path - Its path relative to the page. */
+/** Links to a file. @param path - Its path relative to the page. */
+export function link(text: string, path: string): string {
+  const address = path.split('/').map(encodeURIComponent).join('/');
+  return `[${text}](${address.replaceAll('(', '%28').replaceAll(')', '%29')})`;
+}
+
+/** Shows a picture. @param path - Its path relative to the page. @internal */
 export function image(alt: string, path: string): string {
   const address = path.split('/').map(encodeURIComponent).join('/');
   // In the description of an image, Markdown drops what is escaped.

@@ -80,7 +80,8 @@ export function writeFiles(
   return planned;
 }
 
-function isOurs(text: string): boolean {
+/** Whether a text is that of a generated page or picture. */
+export function isOurs(text: string): boolean {
   return text.startsWith(pageMark) || text.includes(pictureMark);
 }
 
@@ -135,6 +136,17 @@ export function inTheWay(path: string): FaultlineError {
 /** This first line marks a page as generated, so that it may be replaced. */
 export const pageMark =
   '<!-- Written by `faultline docs` from the spec: changes made here are lost. -->';
+
+/** The second line of a page about a machine, by which a later run notices that the machine is gone. */
+export function sourceMark(path: string): string {
+  return `<!-- Source: ${encodeURI(path).replaceAll('--', '-%2D')} -->`;
+}
+
+/** The path in the {@link sourceMark} of a page. Undefined if it has none. */
+export function sourceIn(page: string): string | undefined {
+  const path = /^.*\n<!-- Source: (\S+) -->\n/.exec(page)?.[1];
+  return path && decodeURI(path);
+}
 
 /** This text marks a picture as generated, so that it may be replaced. */
 export const pictureMark = '<!-- Written by `faultline docs`. -->';

@@ -23,7 +23,6 @@ import {
   type Part,
 } from './markdown.ts';
 import { dividedProse, introductionPage } from './introduction.ts';
-import { machinePage } from './machine-page.ts';
 import { pageMark } from './output.ts';
 import { monitorsSection, rolesSection, statesSection } from './roles.ts';
 import { propertiesTable, sizesTable } from './sections.ts';
@@ -44,10 +43,9 @@ export interface PageParts {
  * @returns The pages by their paths.
  */
 export function pagesAbout(protocol: Protocol, parts: PageParts): ReadonlyMap<string, string> {
-  const { id, title, machine } = protocol;
+  const { id } = protocol;
   const { study, figures, prose } = parts;
   const path = `${id}.md`;
-  if (machine !== undefined) return new Map([[path, machinePage(title, study, figures)]]);
   if (prose === undefined) return new Map([[path, reportPage(protocol, parts)]]);
   const { explains, models } = dividedProse(prose);
   const folder = encodeURIComponent(id);

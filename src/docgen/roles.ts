@@ -53,25 +53,6 @@ function foldedTables(outline: ChartOutline, isTaken: (name: string) => boolean 
   return tables === '' ? undefined : folded('Its states and transitions', tables);
 }
 
-/** A single machine: its picture, with its states and transitions as tables. */
-export function machineSection(role: Charted<Role>, figure: ChartFigure): Part {
-  const { name, outline, within } = role;
-  const [first] = within.sizes;
-  const isExercised = exercisedIn(within, name);
-  const isOpen = first?.machine?.findings.some(({ kind }) =>
-    ['notReached', 'notExplored'].includes(kind),
-  );
-  const isComplete = first?.ending === 'complete' && isOpen !== true;
-  const { description } = outline.states[0] ?? {};
-  return joined(
-    description ? plain(description) : undefined,
-    pictureWithLinks(figure),
-    first && codeBlock('sh', [drawCommandLine(first)]),
-    // Transitions that were not taken so far may still be taken.
-    chartTables(outline, (arrow) => (isComplete ? isExercised('transition', arrow) : undefined)),
-  );
-}
-
 /** The picture of a chart, with links to the sections about what it only names. */
 export function pictureWithLinks({ shown, others }: ChartFigure): string {
   const links = others.map((part) => {

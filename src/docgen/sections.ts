@@ -45,6 +45,11 @@ export function withSections(
   );
 }
 
+/** Whether a page has a section that {@link withSections} fills. @internal */
+export function hasProtocolSections(page: string): boolean {
+  return sectionsOf(page).some((name) => sections.has(name));
+}
+
 /**
  * Replaces what is between the lines `<!-- generated: NAME -->` and `<!-- end -->`, which are kept.
  *

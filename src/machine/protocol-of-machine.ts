@@ -156,13 +156,13 @@ function requireHandled(machine: AnyStateMachine, type: string, named: readonly 
 }
 
 /** A name that can appear in commands, labels and links: letters, digits, `_` and `-`. */
-function processName(name: string): string {
+export function processName(name: string): string {
   const words = name.replaceAll(/[^\w-]+/g, '-').replaceAll(/^[^A-Za-z]+|-+$/g, '');
   return words === '' ? 'machine' : words;
 }
 
 /** `fetchUser` as `fetch-user`. */
-function protocolId(name: string): string {
+export function protocolId(name: string): string {
   const words = name.replaceAll(/([a-z0-9])([A-Z])/g, '$1-$2').toLowerCase();
   return words.replaceAll(/[^a-z0-9]+/g, '-').replaceAll(/^-+|-+$/g, '');
 }

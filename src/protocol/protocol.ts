@@ -266,6 +266,21 @@ const mutationKeys: Keys<Mutation> = {
  * out of range, `FL103` for a size that sets an unknown parameter, `FL105` for a mutation or expectation that
  * names an unknown property, `FL107` for a monitor without a violation or hot state, `FL108` for an unknown
  * key.
+ *
+ * @example
+ * const lamp = createMachine({
+ *   initial: 'off',
+ *   states: { off: { on: { press: 'on' } }, on: { after: { 1000: 'off' } } },
+ * });
+ * const hall = defineProtocol({
+ *   id: 'hall',
+ *   title: 'Two lamps',
+ *   roles: () => ({ lamp: role(lamp, { count: 2, stimuli: ['press'] }) }),
+ *   properties: ({ reachable }) => ({
+ *     bright: reachable('both are on', (view) => view.all('lamp').every((one) => one.matches('on'))),
+ *   }),
+ * });
+ * console.log(checkSync(hall).verdict); // holds
  */
 export function defineProtocol<
   const Roles extends RoleRecord,

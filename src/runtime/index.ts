@@ -1,7 +1,7 @@
 /**
  * Runs the processes of a checked protocol for real: with timers, messages and storage.
  *
- * @module
+ * @module faultline/runtime
  */
 
 export { runProcess, type RunningProcess, type RunOptions } from './run-process.ts';

@@ -45,7 +45,8 @@ import { progressLine, progressText, withProgress } from '../progress.ts';
 import { withMissingAnswers } from '../../check/missing-answers.ts';
 import { didYouMean } from '../../protocol/nearest.ts';
 import { processorLimit } from '../load/processor-limit.ts';
-import type { FoundSpec } from '../load/specs.ts';
+import { bundledNames, type FoundSpec } from '../load/specs.ts';
+import { areFiles, isFolderOrGlob } from '../project/source-files.ts';
 import { textOptions, writeOut } from '../terminal.ts';
 import {
   makeFolder,
@@ -63,6 +64,9 @@ export const checkCommand: CommandRun = async (typed) => {
   if (typed.options.watch !== undefined) {
     const { asksToWatch, watchChecks } = await import('../watch.ts');
     if (await asksToWatch(typed)) return watchChecks(typed);
+  }
+  if (isFolderOrGlob(typed.argument, bundledNames()) || areFiles(typed.arguments)) {
+    return (await import('../project/check-project.ts')).checkProject(typed);
   }
   const open = await openSpec(typed);
   const { given } = open;

@@ -2,9 +2,7 @@ import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { PlannedFile, Question, Selection, StudyOptions } from 'faultline/docgen';
 import { FaultlineError } from '../../errors.ts';
-import type { Protocol } from '../../protocol/protocol.ts';
 import { counted, fill, grouped, shellWord } from '../../report/text-layout.ts';
-import { machineStatesMax } from '../../machine/findings.ts';
 import { machineNotes } from '../options/events-file.ts';
 import { reportFailure } from '../failure.ts';
 import {
@@ -21,7 +19,18 @@ import {
   type CommandRun,
 } from '../options/options.ts';
 import { progressLine, withProgress } from '../progress.ts';
-import { findSpec, type FoundSpec } from '../load/specs.ts';
+import type { FoundSpec } from '../load/specs.ts';
+import { withCharts } from '../project/chart-sections.ts';
+import { checkApart, wordsFor } from '../project/check-project.ts';
+import { docsSources, type DocsSources } from '../project/docs-sources.ts';
+import {
+  documentMachines,
+  pagesOfFiles,
+  pagesOfProject,
+  pathFrom,
+  type PlannedPage,
+} from '../project/machine-pages.ts';
+import { inTurns } from '../project/read-files.ts';
 import { textOptions, versionText, writeOut } from '../terminal.ts';
 import { makeFolder, writeText } from '../trace-files.ts';
 
@@ -40,27 +49,53 @@ export const docsCommand: CommandRun = async (given) => {
     sizes: namesOption(given, 'size'),
     mutations: namesOption(given, 'mutation'),
   };
-  const found: FoundSpec[] = [];
   const notes = await machineNotes(given);
-  for (const spec of given.arguments) found.push(await findSpec(spec, notes));
-  requireOneEach(found);
-  const wantedOf = ({ protocol }: FoundSpec): Wanted => ({
+  const line = progressLine<string>(process.stderr, (text) => text);
+  const sources = await docsSources(given.arguments, notes, (path) =>
+    line.update(`Loading ${path}`),
+  ).finally(line.erase);
+  const { protocols, problems } = sources;
+  requireOneEach(protocols);
+  const wanted: Wanted = {
     folder,
-    ...limitsFor(protocol, statesMax),
+    ...(statesMax === undefined ? defaultLimits : { statesMax, mutationStatesMax: statesMax }),
     bytesMax: memoryLimit(given),
     selection,
     writes: !compares,
-  });
+  };
   const into = textOption(given, 'into');
-  if (into !== undefined) {
-    const [only] = found;
-    if (only !== undefined && found.length === 1) return fillSections(into, only, wantedOf(only));
-    return refuse('into', into, 'name one spec; a file has the sections of one.');
+  const code =
+    into === undefined
+      ? await writePages(sources, wanted, given)
+      : problems.length > 0
+        ? exitCodes.refused
+        : await fillSections(into, sources, wanted);
+  for (const problem of problems) writeOut(`${problem}\n`, process.stderr);
+  if (into === undefined && code === exitCodes.violated) {
+    writeOut(`\nTo update them:\n  ${again(given)}\n`, process.stderr);
   }
-  if (!compares) makeFolder(folder);
-  let code: ExitCode = exitCodes.holds;
-  for (const one of found) {
-    const { files, interrupted, unchecked, gaps, ...counts } = await documented(one, wantedOf(one));
+  return problems.length > 0 && code === exitCodes.holds ? exitCodes.refused : code;
+};
+
+async function writePages(
+  sources: DocsSources,
+  wanted: Wanted,
+  given: CommandInput,
+): Promise<ExitCode> {
+  const { folder, writes } = wanted;
+  const compares = !writes;
+  if (writes) makeFolder(folder);
+  const ofMachines = await machinePages(sources, wanted, given);
+  let isStale = ofMachines.some(({ state }) => state !== 'same');
+  let hasFailed = false;
+  for (const one of sources.protocols) {
+    const result = await documented(one, wanted).catch((error: unknown) => {
+      if (sources.project === undefined) throw error;
+      reportFailure(error);
+      hasFailed = true;
+    });
+    if (result === undefined) continue;
+    const { files, interrupted, gaps, ...counts } = result;
     if (interrupted) {
       writeOut(
         `Interrupted: ${counted(counts.checked, 'check')} of ${one.spec} cached for the next run.\n`,
@@ -68,31 +103,68 @@ export const docsCommand: CommandRun = async (given) => {
       );
       return exitCodes.interrupted;
     }
-    const stale = files.filter(({ state }) => state !== 'same');
-    const says = summary(one.spec, counts, { stale, files, folder, compares });
-    printFilled([says, ...gaps]);
-    if (unchecked !== undefined) {
-      writeOut(
-        'The page has no findings, because the machine cannot be checked:\n',
-        process.stderr,
-      );
-      reportFailure(unchecked);
-    }
-    if (compares && stale.length > 0) code = exitCodes.violated;
+    const checks = `${counted(counts.checked, 'check')} run, ${counts.known} cached`;
+    printFilled([summary(one.spec, checks, { files, folder, compares }), ...gaps]);
+    isStale ||= files.some(({ state }) => state !== 'same');
   }
-  if (code !== exitCodes.holds) writeOut(`\nTo update them:\n  ${again(given)}\n`, process.stderr);
-  return code;
-};
+  if (compares && isStale) return exitCodes.violated;
+  return hasFailed ? exitCodes.refused : exitCodes.holds;
+}
+
+/** Writes the pages about machines and, for more than one, an index. */
+async function machinePages(
+  { protocols, named, project, isKnown }: DocsSources,
+  { folder, writes }: Wanted,
+  given: CommandInput,
+): Promise<readonly PlannedFile[]> {
+  if (project === undefined && named.length === 0) return [];
+  const ids = protocols.map(({ protocol }) => protocol.id);
+  const ofProject = pagesOfProject(project ?? [], folder, ids);
+  const planned = [
+    ...ofProject,
+    ...pagesOfFiles(named, folder, [...ids, ...ofProject.map(({ name }) => name)]),
+  ];
+  const hasFindings = switchOption(given, 'findings') ?? given.options.events !== undefined;
+  const pages = hasFindings ? await withFindings(planned, given) : planned;
+  const indexed = protocols.map(({ protocol: { id, title }, file }) => ({
+    id,
+    title,
+    source: pathFrom(folder, file),
+  }));
+  const line = progressLine<string>(process.stderr, (name) => `Drawing ${name}`);
+  const files = await documentMachines({
+    folder,
+    pages,
+    indexed: project !== undefined || pages.length > 1 ? indexed : undefined,
+    isKnown,
+    writes,
+    onProgress: line.update,
+  }).finally(line.erase);
+  const subject =
+    given.arguments.length > 2
+      ? counted(given.arguments.length, 'source')
+      : given.arguments.join(' ');
+  printFilled([
+    summary(subject, counted(pages.length, 'machine'), { files, folder, compares: !writes }),
+  ]);
+  return files;
+}
+
+function withFindings(pages: readonly PlannedPage[], given: CommandInput) {
+  const words = wordsFor(given, ['events', 'statesMax', 'memoryMax']);
+  return Promise.all(
+    inTurns(pages, async (page) => {
+      if (page.spec === undefined)
+        return { ...page, check: { problem: 'Its file does not export it.' } };
+      const { check, problem = '' } = await checkApart(page.spec, words);
+      return { ...page, check: check ?? { problem } };
+    }),
+  );
+}
 
 function printFilled(sentences: readonly string[]): void {
   const { columns } = textOptions(undefined);
   for (const one of sentences) writeOut(`${fill(one.split(' '), columns).join('\n')}\n`);
-}
-
-/** The number of states that end a check. A machine whose context grows has infinitely many. */
-function limitsFor({ machine }: Protocol, statesMax: number | undefined) {
-  const limit = statesMax ?? (machine && machineStatesMax(machine));
-  return limit === undefined ? defaultLimits : { statesMax: limit, mutationStatesMax: limit };
 }
 
 /** Rejects two specs whose pages would have the same path. */
@@ -126,28 +198,43 @@ async function documented({ protocol, spec, file, readme }: FoundSpec, wanted: W
   );
 }
 
-/** Writes the tables about a protocol into a hand-written file. They show no counterexample, so no mutation is checked. */
+/** Writes charts and tables into a hand-written file. They show no counterexample, so no mutation is checked. */
 async function fillSections(
   path: string,
-  { protocol, spec }: FoundSpec,
+  sources: DocsSources,
   { writes, selection: { sizes }, ...limits }: Wanted,
 ): Promise<ExitCode> {
-  const { gapTexts, inOrder, study, withSections } = await import('faultline/docgen');
+  const docgen = await import('faultline/docgen');
+  const { protocols } = sources;
   const stored = readFileSync(path, 'utf8');
   const present = stored.replaceAll('\r\n', '\n');
-  // A file without sections is refused before the checks.
-  withSections(present, protocol, []);
-  const selection = { sizes, mutations: [] };
-  const found = await visibly(spec, (options) =>
-    study(protocol, { ...limits, ...options, selection }),
-  );
-  const whole = inOrder(protocol, found, selection);
-  if (whole.isPartial) return exitCodes.interrupted;
-  const text = withSections(present, protocol, whole.sizes);
-  const isStale = text !== present;
-  if (isStale && writes) writeText(path, stored === present ? text : text.replaceAll('\n', '\r\n'));
+  const charted = await withCharts(present, sources, { path, folder: limits.folder });
+  let { text } = charted;
+  let gaps: readonly string[] = [];
+  if (protocols.length === 0) {
+    // This says how to mark a section.
+    if (!charted.hasCharts) docgen.withSection(present, 'chart', '');
+  } else if (!charted.hasCharts || docgen.hasProtocolSections(present)) {
+    if (protocols.length > 1)
+      refuse('into', path, 'name one spec; a file has the sections of one.');
+    const [{ protocol, spec }] = protocols as [FoundSpec];
+    // A file without sections is refused before the checks.
+    docgen.withSections(present, protocol, []);
+    const selection = { sizes, mutations: [] };
+    const found = await visibly(spec, (options) =>
+      docgen.study(protocol, { ...limits, ...options, selection }),
+    );
+    const whole = docgen.inOrder(protocol, found, selection);
+    if (whole.isPartial) return exitCodes.interrupted;
+    text = docgen.withSections(text, protocol, whole.sizes);
+    gaps = docgen.gapTexts(whole.sizes);
+  }
+  const pictures = (writes ? docgen.writeFiles : docgen.planFiles)(limits.folder, charted.pictures);
+  const isStale = text !== present || pictures.some(({ state }) => state !== 'same');
+  if (text !== present && writes)
+    writeText(path, stored === present ? text : text.replaceAll('\n', '\r\n'));
   writeOut(`${path}: ${isStale ? (writes ? 'written' : 'out of date') : 'up to date'}.\n`);
-  printFilled(gapTexts(whole.sizes));
+  printFilled(gaps);
   return isStale && !writes ? exitCodes.violated : exitCodes.holds;
 }
 
@@ -173,18 +260,14 @@ function visibly<Result>(
 }
 
 interface Outcome {
-  readonly stale: readonly PlannedFile[];
   readonly files: readonly PlannedFile[];
   readonly folder: string;
   readonly compares: boolean;
 }
 
-function summary(
-  spec: string,
-  { checked, known }: { readonly checked: number; readonly known: number },
-  { stale, files, folder, compares }: Outcome,
-): string {
-  const checks = `${counted(checked, 'check')} run, ${known} cached`;
+/** @param checks - What the pages are about, or are based on. */
+function summary(spec: string, checks: string, { files, folder, compares }: Outcome): string {
+  const stale = files.filter(({ state }) => state !== 'same');
   const page = files[0] === undefined ? '' : resolve(folder, files[0].path);
   if (stale.length === 0) return `${spec}: up to date (${checks}).`;
   if (compares)

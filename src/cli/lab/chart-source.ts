@@ -1,11 +1,16 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
-import type { SyntaxNode } from '@lezer/common';
+import type { SyntaxNode, Tree } from '@lezer/common';
 import { highlightCode, tagHighlighter, tags } from '@lezer/highlight';
 import { parser } from '@lezer/javascript';
 
 // `npm run build` puts the parser into this module, so that it is no dependency of the package.
 const typescript = parser.configure({ dialect: 'ts' });
+
+/** The syntax tree of a text in TypeScript. */
+export function syntaxOf(source: string, hasJsx: boolean): Tree {
+  return (hasJsx ? parser.configure({ dialect: 'ts jsx' }) : typescript).parse(source);
+}
 
 /** The source code of a chart, which the page shows next to its picture. */
 export interface ChartText extends ChartLines {

@@ -10,7 +10,8 @@ import { protocolOfMachine } from '../../machine/protocol-of-machine.ts';
 import { requireXState5 } from '../../engine/statechart/xstate4.ts';
 import type { Exports } from './import-file.ts';
 
-type Machine = NonNullable<Protocol['machine']>['chart'];
+/** A machine of XState. */
+export type Machine = NonNullable<Protocol['machine']>['chart'];
 
 /** The name of the export with the machines that a file only uses itself. */
 export const hiddenMachines = 'faultline$$machines';
@@ -64,6 +65,35 @@ export function chosenProtocol(module: Exports, { path, id, notes }: ExportChoic
   );
 }
 
+/** A machine that a command can ask a file for, by its name. */
+export interface OfferedMachine extends NamedMachine {
+  readonly access: 'exported' | 'made' | 'hidden';
+}
+
+/** All protocols and machines of a file, also those that its functions make with made-up arguments. */
+export function offeredBy(
+  module: Exports,
+  path: string,
+): { readonly protocols: readonly Protocol[]; readonly machines: readonly OfferedMachine[] } {
+  const exports = allExports(module);
+  const protocols = protocolsIn(exports);
+  const listed = (access: OfferedMachine['access'], found: Exports) =>
+    machinesIn(found, path).map((one) => ({ ...one, access }));
+  const ready = [...listed('exported', exports), ...listed('hidden', hiddenIn(module))];
+  if (protocols.length > 0) return { protocols, machines: ready };
+  // What `createMachine` takes is a machine of its own only if the file makes none.
+  const makers = Object.entries(exports).filter(
+    ([, one]) => typeof one === 'function' || ready.length === 0,
+  );
+  const made = listed(
+    'made',
+    Object.fromEntries(makers.map(([name, one]) => [name, madeOf(one, {})])),
+  );
+  // Nothing can ask for these, but each tells its machine to those who listen.
+  for (const one of Object.values(hiddenIn(module))) if (typeof one === 'function') madeOf(one, {});
+  return { protocols, machines: [...ready, ...made] };
+}
+
 /** Whether a file exports a protocol, or the one with this id. If not, it may export a machine. */
 export function hasProtocol(module: Exports, id: string | undefined): boolean {
   return protocolsIn(allExports(module)).some((one) => id === undefined || one.id === id);
@@ -85,7 +115,7 @@ function allExports(module: Exports): Exports {
 }
 
 /** The machines that a file makes and doesn't export. */
-function hiddenIn({ [hiddenMachines]: hidden }: Exports): Exports {
+export function hiddenIn({ [hiddenMachines]: hidden }: Exports): Exports {
   return isRecord(hidden) ? hidden : {};
 }
 
@@ -102,7 +132,8 @@ export function isProtocol(value: unknown): value is Protocol {
   return isRecord(value) && value.kind === 'protocol';
 }
 
-interface NamedMachine {
+/** A machine, and the name of its export or variable. */
+export interface NamedMachine {
   readonly name: string;
   readonly machine: Machine;
 }
@@ -125,11 +156,7 @@ function machinesIn(exports: Exports, path: string): readonly NamedMachine[] {
  * @throws FaultlineError `FL603` if the only function needs arguments.
  */
 function machinesMade(exports: Exports, path: string, notes: MachineNotes): Exports {
-  const made = Object.entries(exports).map(([name, value]) => {
-    if (typeof value !== 'function') return [name, machineFromConfig(value)] as const;
-    const make = makerOf(value);
-    return [name, make && resultOf(make as () => Machine, notes)] as const;
-  });
+  const made = Object.entries(exports).map(([name, one]) => [name, madeOf(one, notes)] as const);
   const needy = made.find(([, result]) => result instanceof Error)?.[0];
   if (needy === undefined || made.some(([, result]) => isMachine(result))) {
     return Object.fromEntries(made);
@@ -141,6 +168,13 @@ function machinesMade(exports: Exports, path: string, notes: MachineNotes): Expo
     `The file "${path}" exports the function "${needy}", which makes a machine only with certain arguments.`,
     `check another file, with these two lines: import ${what} from '${file}'; export const machine = ${name}(…);`,
   );
+}
+
+/** The machine of a configuration or of a function, or an error. Undefined for any other value. */
+function madeOf(value: unknown, notes: MachineNotes): unknown {
+  if (typeof value !== 'function') return isMachine(value) ? undefined : machineFromConfig(value);
+  const make = makerOf(value);
+  return make && resultOf(make as () => Machine, notes);
 }
 
 /** The function itself or the method of a class, whichever makes a machine. */

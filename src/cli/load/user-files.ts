@@ -116,17 +116,24 @@ async function immerSetup(text: string, loader: Loader): Promise<string> {
   return `\nimport { enableMapSet as $enableMapSet, enablePatches as $enablePatches } from 'immer';\n$enableMapSet();\n$enablePatches();`;
 }
 
-/** An export of the machines that a file makes at its top level and doesn't export. */
+/** An export of the machines that a file makes at its top level and doesn't export, and of what it makes them with. */
 async function exportOfHidden(text: string, loader: Loader): Promise<string> {
   const statements = text.split(/^(?=[A-Za-z@])/m);
   const names = statements.flatMap((statement) => {
-    const name = /^(?:const|let|var) (\w+)\b[^=]*=/.exec(statement)?.[1];
+    const name = /^(?:const|let|var|function) (\w+)\b/.exec(statement)?.[1];
     return name !== undefined && /\bcreateMachine\(/.test(statement) ? [name] : [];
   });
+  // A function that can't be called may make its machine from a configuration outside it.
+  for (const [, name] of text.matchAll(
+    /\bcreateMachine\(\s*(?!(?:this|null|undefined|true|false)\b)([A-Z_a-z]\w*)\s*[,)]/g,
+  ))
+    names.push(name!);
   // Only in an ES module: another one has a single export.
   if (names.length === 0 || !/^(?:import|export)\b/m.test(await codeOnly(text, loader))) return '';
   // The line may be in a comment or a function.
-  const fields = names.map((name) => `...(typeof ${name} !== 'undefined' && { ${name} })`);
+  const fields = [...new Set(names)].map(
+    (name) => `...(typeof ${name} !== 'undefined' && { ${name} })`,
+  );
   return `\nexport const ${hiddenMachines} = { ${fields.join(', ')} };`;
 }
 

@@ -1,6 +1,6 @@
 import * as xstate from 'xstate';
 import type { AnyStateMachine, AnyStateNode, AnyTransitionDefinition } from 'xstate';
-import { nodesOf, startOf } from './chart.ts';
+import { nodesOf, startOf, unnamed } from './chart.ts';
 import { codeText, type CodeText } from './code-text.ts';
 import { partsOf, type ChartPart } from './parts.ts';
 import { actionTypes, actorEvents, isAfter, stateDoneType } from './xstate.ts';
@@ -182,12 +182,14 @@ function actorOf({ name, logic }: NamedLogic): OutlineActor {
   return { name, chart: chartIdOf(logic) ?? null };
 }
 
-interface NamedLogic {
+/** What an actor runs, and its name. */
+export interface NamedLogic {
   readonly name: string;
   readonly logic: unknown;
 }
 
-function invokedBy(node: AnyStateNode): readonly NamedLogic[] {
+/** The actors that a state invokes, with the names that pictures give them. */
+export function invokedBy(node: AnyStateNode): readonly NamedLogic[] {
   // XState replaces inline logic by a name; only the author's declaration still has it.
   const { invoke: declared = [] } = node.config as { readonly invoke?: unknown };
   const sources = [declared].flat() as readonly { readonly src?: unknown; readonly id?: string }[];
@@ -246,14 +248,14 @@ export function relatedCharts(
       children.set(actor.name, known);
     }
     for (const actor of ambiguous) children.delete(actor);
-    found.set(name, { outline: titled(outlineWithCode(chart), name), children });
+    const outline = outlineWithCode(chart);
+    found.set(name, { outline: chart.id === unnamed ? titled(outline, name) : outline, children });
   }
   return found;
 }
 
-/** XState calls a chart without an id "(machine)". */
-function titled(outline: ChartOutline, name: string): ChartOutline {
-  if (outline.id !== '(machine)') return outline;
+/** The same chart under another name. */
+export function titled(outline: ChartOutline, name: string): ChartOutline {
   const [root, ...states] = outline.states as [OutlineState, ...OutlineState[]];
   return { ...outline, id: name, states: [{ ...root, key: name }, ...states] };
 }

@@ -289,11 +289,16 @@ interface BuiltIn {
 
 /** Whether a chart names any actor that it may invoke or spawn. */
 export function hasActors(chart: AnyStateMachine): boolean {
-  return (
-    Object.keys(chart.implementations.actors).length > 0 ||
-    nodesOf(chart).some(({ invoke }) => invoke.length > 0)
-  );
+  const has =
+    withActors.get(chart) ??
+    (Object.keys(chart.implementations.actors).length > 0 ||
+      nodesOf(chart).some(({ invoke }) => invoke.length > 0));
+  withActors.set(chart, has);
+  return has;
 }
+
+/** The coverage asks for each step. */
+const withActors = new WeakMap<AnyStateMachine, boolean>();
 
 /** The logic of an actor that a state invokes, by its position in the state. */
 export function invokedLogic(chart: AnyStateMachine, node: AnyStateNode, index: number): unknown {

@@ -268,6 +268,19 @@ export function systemProperties(on: {
   return { _bookId: { value: on.newActor }, _sendInspectionEvent: { value: on.inspection } };
 }
 
+/** Lets a function see each state when XState has resolved its transitions. For the root, that ends the making of a machine. */
+export function afterInitializing(
+  stateNode: typeof xstate.StateNode,
+  listener: (node: AnyStateNode) => void,
+): void {
+  const prototype = stateNode.prototype as unknown as { _initialize: (this: AnyStateNode) => void };
+  const initialize = prototype._initialize;
+  prototype._initialize = function (this: AnyStateNode) {
+    initialize.call(this);
+    listener(this);
+  };
+}
+
 /** Whether a value is a machine. */
 export function isMachine(value: unknown): value is AnyStateMachine {
   return typeof value === 'object' && value !== null && '__xstatenode' in value;

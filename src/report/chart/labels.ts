@@ -204,7 +204,7 @@ function rivalsOf(
 }
 
 /** A delay as people say it: `2 s` for 2000. A name stays as it is. */
-function delayText(delay: string): string {
+export function delayText(delay: string): string {
   if (!/^\d+$/.test(delay)) return delay;
   const ms = Number(delay);
   if (ms >= 120_000 && ms % 60_000 === 0) return `${ms / 60_000} min`;
@@ -353,6 +353,9 @@ export interface Content {
 const padding = { x: 14, y: 10 };
 const gap = 5;
 
+/** Of the further lines of a transition inside a state. */
+const indent = 14;
+
 /**
  * What stands in a state, or above the states inside it.
  *
@@ -375,7 +378,11 @@ export function stateContent(
   const isList = happenings.length > 2 || happenings.some(({ arrow }) => arrow !== undefined);
   const rule = said.bottom + gap;
   const last = below(isList ? rule + gap : said.bottom, happenings);
-  const lines = [...heading.lines, ...said.lines, ...last.lines];
+  const listed = last.lines.map((line, index) => {
+    const goesOn = line.arrow !== undefined && line.arrow === last.lines[index - 1]?.arrow;
+    return goesOn ? { ...line, x: line.x + indent } : line;
+  });
+  const lines = [...heading.lines, ...said.lines, ...listed];
   const width = widthAround(lines, tags);
   const isCentered = !isContainer(state) && !isList && tags.length === 0;
   return {

@@ -47,8 +47,10 @@ export function machineText(
   return text;
 }
 
-/** The notes that rarely point to a mistake. */
-const verboseKinds: readonly MachineFindingKind[] = ['ignores', 'mayThrow'];
+/** Whether a finding rarely points to a mistake, so that only `--verbose` shows it. */
+export function isVerbose({ kind, severity }: MachineFinding): boolean {
+  return severity === 'note' && (kind === 'ignores' || kind === 'mayThrow');
+}
 
 /** @param namedMax - How many findings of a kind are named. The rest is counted. */
 function textNaming(
@@ -60,8 +62,7 @@ function textNaming(
   const { columns, palette, unicode } = options;
   const glyphs = glyphsFor(unicode);
   const groups = new Map<string, MachineFinding[]>();
-  const isShown = ({ kind, severity }: MachineFinding) =>
-    options.isBrief !== true || severity !== 'note' || !verboseKinds.includes(kind);
+  const isShown = (finding: MachineFinding) => options.isBrief !== true || !isVerbose(finding);
   for (const finding of machine.findings.filter(isShown)) {
     const title = `${finding.severity} ${finding.kind}`;
     if (!groups.has(title)) groups.set(title, []);

@@ -1,0 +1,228 @@
+import type { SyntaxNode } from '@lezer/common';
+import type { AuthorNotes } from '../../machine/description.ts';
+import { syntaxOf } from '../lab/chart-source.ts';
+
+/** A call of `createMachine` in a source text. */
+export interface WrittenMachine {
+  /** The line of the word `createMachine`, from 1. */
+  readonly line: number;
+  /** The name of the variable, function or field that it belongs to. */
+  readonly name: string | undefined;
+  /** Its id, if that is written as a text. */
+  readonly id: string | undefined;
+  /** The variable that holds its configuration, if that isn't written into the call. */
+  readonly config: string | undefined;
+  readonly notes: AuthorNotes;
+}
+
+type Member = readonly [key: string, value: SyntaxNode, property: SyntaxNode];
+
+/** Finds the machines that a source text makes, with their doc comments and the declared payloads of their events. */
+export function writtenMachines(source: string, hasJsx: boolean): readonly WrittenMachine[] {
+  const file = new SourceFile(source, hasJsx);
+  return file.calls.map((call) => file.machineAt(call));
+}
+
+class SourceFile {
+  readonly calls: SyntaxNode[] = [];
+  readonly #source: string;
+  /** The values of variables and the definitions of types, by name. Null for a name that is defined twice. */
+  readonly #definitions = new Map<string, SyntaxNode | null>();
+
+  constructor(source: string, hasJsx: boolean) {
+    this.#source = source;
+    syntaxOf(source, hasJsx).iterate({
+      enter: ({ name, node }) => {
+        const isCall = name === 'CallExpression' && /\bcreateMachine$/.test(this.#callee(node));
+        if (isCall) this.calls.push(node);
+        if (name !== 'VariableDefinition' && name !== 'TypeDefinition') return;
+        const key = `${name === 'TypeDefinition' ? 'type ' : ''}${this.#text(node)}`;
+        const value = partsOf(node.parent!).findLast((part) => part.name !== ';');
+        const isDeclared = /Declaration$/.test(node.parent!.name) && value !== undefined;
+        if (isDeclared) this.#definitions.set(key, this.#definitions.has(key) ? null : value);
+      },
+    });
+  }
+
+  machineAt(call: SyntaxNode): WrittenMachine {
+    const [config, more] = argumentsOf(call).map((one) => this.#members(one));
+    const holder = call.firstChild?.name === 'MemberExpression' ? call.firstChild.firstChild : null;
+    const setup = holder === null ? [] : this.#members(holder);
+    const comments = new Map<string, string>();
+    const note = (part: string, node: SyntaxNode) => {
+      const comment = this.#comment(node);
+      if (comment !== undefined) comments.set(part, comment);
+    };
+    this.#noteState(config ?? [], '', note);
+    for (const [section, value] of [...setup, ...(more ?? [])]) {
+      if (!['actions', 'guards', 'actors', 'delays'].includes(section)) continue;
+      for (const [name, , property] of this.#members(value))
+        note(`${section.slice(0, -1)} ${name}`, property);
+    }
+    const payloads = new Map<string, readonly string[]>();
+    for (const type of this.#eventTypes([...setup, ...(config ?? [])])) {
+      const fields = type.getChildren('PropertyType').map((field) => this.#field(field));
+      const name = /^type: (['"])([^'"]*)\1$/.exec(fields.find(isTypeField) ?? '')?.[2];
+      if (name === undefined) continue;
+      payloads.set(
+        name,
+        fields.filter((field) => !isTypeField(field)),
+      );
+      note(`event ${name}`, type);
+    }
+    const [first] = argumentsOf(call);
+    const owner = ownerOf(call);
+    const name = owner?.getChild('VariableDefinition') ?? owner?.getChild('PropertyDefinition');
+    const [, id] = config?.find(([key]) => key === 'id') ?? [];
+    return {
+      line: this.#source.slice(0, call.firstChild!.to).split('\n').length,
+      name: name && this.#text(name) !== 'src' ? this.#text(name) : undefined,
+      id: id?.name === 'String' ? unquoted(this.#text(id)) : undefined,
+      config: first?.name === 'VariableName' ? this.#text(first) : undefined,
+      notes: {
+        about:
+          owner && this.#comment(owner.parent?.name === 'ExportDeclaration' ? owner.parent : owner),
+        comments: Object.fromEntries(comments),
+        payloads: Object.fromEntries(payloads),
+      },
+    };
+  }
+
+  /** @param prefix - The path of the state, with a dot at the end. */
+  #noteState(
+    members: readonly Member[],
+    prefix: string,
+    note: (part: string, node: SyntaxNode) => void,
+  ): void {
+    const noteTransitions = (place: string, [key, value, property]: Member) => {
+      const choices = value.name === 'ArrayExpression' ? value.getChildren('Expression') : [];
+      const name = `transition ${prefix}${place}${key}`;
+      note(choices.length > 1 ? `${name}[0]` : name, property);
+      if (value.getChild('Spread') !== null) return;
+      for (const [at, choice] of choices.entries())
+        note(choices.length > 1 ? `${name}[${at}]` : name, choice);
+    };
+    for (const member of members) {
+      const [key, value] = member;
+      if (key === 'always' || key === 'onDone') noteTransitions('', member);
+      if (key === 'on' || key === 'after' || key === 'invoke') {
+        for (const inner of this.#members(value)) noteTransitions(`${key}.`, inner);
+      }
+      for (const [name, state, property] of key === 'states' ? this.#members(value) : []) {
+        note(`state ${prefix}${name}`, property);
+        this.#noteState(this.#members(state), `${prefix}${name}.`, note);
+      }
+    }
+  }
+
+  /** The members of an object, which may be in a variable, in a cast, or the first argument of a call. */
+  #members(node: SyntaxNode | undefined, depth = 0): readonly Member[] {
+    if (node === undefined || depth > depthMax) return [];
+    if (node.name !== 'ObjectExpression') return this.#members(this.#inside(node), depth + 1);
+    return node.getChildren('Property').flatMap((property): readonly Member[] => {
+      const [key, ...rest] = partsOf(property);
+      if (key === undefined || key.name === '[') return [];
+      if (key.name === 'Spread') return this.#members(rest.at(-1), depth + 1);
+      const value = rest.at(-1) ?? this.#definitions.get(this.#text(key)) ?? key;
+      const name = this.#text(key);
+      return [[key.name === 'Number' ? name.replaceAll('_', '') : unquoted(name), value, property]];
+    });
+  }
+
+  #inside(node: SyntaxNode): SyntaxNode | undefined {
+    if (node.name === 'VariableName') return this.#definitions.get(this.#text(node)) ?? undefined;
+    if (node.name === 'BinaryExpression') return node.firstChild ?? undefined;
+    const isOfXState = /\b(?:setup|createStateConfig)$/.test(this.#callee(node));
+    return node.name === 'CallExpression' && isOfXState ? argumentsOf(node)[0] : undefined;
+  }
+
+  /** The object types in `types: { events: {} as A | B }`, or in `types: {} as { events: A | B }`. */
+  #eventTypes(members: readonly Member[]): readonly SyntaxNode[] {
+    const [, types] = members.find(([key]) => key === 'types') ?? [];
+    if (types === undefined) return [];
+    const [, cast] = this.#members(types).find(([key]) => key === 'events') ?? [];
+    const declared = this.#objectTypes(types.lastChild)
+      .flatMap((type) => type.getChildren('PropertyType'))
+      .find((field) => this.#field(field).startsWith('events:'));
+    return this.#objectTypes(cast?.lastChild ?? declared?.getChild('TypeAnnotation')?.lastChild);
+  }
+
+  #objectTypes(node: SyntaxNode | null | undefined, depth = 0): readonly SyntaxNode[] {
+    if (node === null || node === undefined || depth > depthMax) return [];
+    // An interface that extends another has more fields than it shows.
+    if (node.name === 'ObjectType') return node.parent?.getChild('extends') ? [] : [node];
+    if (node.name === 'TypeName') {
+      return this.#objectTypes(this.#definitions.get(`type ${this.#text(node)}`), depth + 1);
+    }
+    const isUnion = node.name === 'UnionType' || node.name === 'ParenthesizedType';
+    return isUnion ? partsOf(node).flatMap((part) => this.#objectTypes(part, depth + 1)) : [];
+  }
+
+  #field(node: SyntaxNode): string {
+    const text = this.#text(node).replaceAll(/\/\*[^]*?\*\/|(?<=\s)\/\/.*/g, '');
+    return text
+      .replace(/^readonly /, '')
+      .replaceAll(/\s+/g, ' ')
+      .replace(/ ?: ?/, ': ')
+      .replace(/[;,]? ?$/, '');
+  }
+
+  /** The doc comment that ends just before a node, without its tags. */
+  #comment(node: SyntaxNode): string | undefined {
+    const before = this.#source.slice(0, node.from).trimEnd().replace(/\|$/, '').trimEnd();
+    if (!before.endsWith('*/')) return undefined;
+    const comment = before.slice(before.lastIndexOf('/*'));
+    if (!comment.startsWith('/**')) return undefined;
+    const text = comment
+      .slice(3, -2)
+      .replaceAll(/^[ \t]*\* ?/gm, '')
+      .replace(/(?:^|\n)\s*@[^]*/, '')
+      .replaceAll(/\{@link ([^}]*)\}/g, '`$1`')
+      .trim();
+    return text === '' ? undefined : text;
+  }
+
+  #callee({ firstChild }: SyntaxNode): string {
+    return firstChild === null
+      ? ''
+      : this.#text(firstChild)
+          .replace(/<[^]*>$/, '')
+          .slice(-40);
+  }
+
+  #text({ from, to }: SyntaxNode): string {
+    return this.#source.slice(from, to);
+  }
+}
+
+/** Variables and types may refer to each other in a cycle. */
+const depthMax = 50;
+
+function isTypeField(field: string): boolean {
+  return field.startsWith('type:');
+}
+
+function unquoted(text: string): string {
+  return text.replace(/^(['"])(.*)\1$/s, '$2');
+}
+
+/** The children of a node, without comments. */
+function partsOf(node: SyntaxNode): readonly SyntaxNode[] {
+  const parts: SyntaxNode[] = [];
+  for (let part = node.firstChild; part !== null; part = part.nextSibling) {
+    if (!part.name.endsWith('Comment')) parts.push(part);
+  }
+  return parts;
+}
+
+function argumentsOf(call: SyntaxNode): readonly SyntaxNode[] {
+  return call.getChild('ArgList')?.getChildren('Expression') ?? [];
+}
+
+/** The nearest declaration or property around a node. */
+function ownerOf(node: SyntaxNode): SyntaxNode | undefined {
+  for (let around = node.parent; around !== null; around = around.parent) {
+    if (around.name === 'Property' || around.name.endsWith('Declaration')) return around;
+  }
+  return undefined;
+}

@@ -1,0 +1,89 @@
+import { dirname, join } from 'node:path';
+import { FaultlineError } from '../../errors.ts';
+import { describeMachines, type MachineDescription } from '../../machine/description.ts';
+import { modelOf } from '../../protocol/model.ts';
+import { monitorChart } from '../../report/chart/graph.ts';
+import { requireDrawable } from '../../report/chart/layout.ts';
+import type { DocsSources } from './docs-sources.ts';
+import { machinesNamed, pathFrom } from './machine-pages.ts';
+import { machinesOf } from './read-files.ts';
+
+/** A hand-written page with its charts, and their pictures by path in the output folder. */
+export interface PageWithCharts {
+  readonly text: string;
+  readonly pictures: ReadonlyMap<string, string>;
+  readonly hasCharts: boolean;
+}
+
+/**
+ * Fills the sections `chart` and `tables` of a page. If there are several charts, a name follows: `chart participant`.
+ *
+ * @param places - The path of the page, and the folder for pictures.
+ * @throws FaultlineError `FL601` if a section names no chart, or has no end.
+ */
+export async function withCharts(
+  page: string,
+  sources: DocsSources,
+  { path, folder }: { readonly path: string; readonly folder: string },
+): Promise<PageWithCharts> {
+  const docgen = await import('faultline/docgen');
+  const sections = docgen.sectionsOf(page).filter((name) => /^(?:chart|tables)(?: |$)/.test(name));
+  const charts = sections.length === 0 ? [] : chartsOf(sources);
+  const pictures = new Map<string, string>();
+  let text = page;
+  for (const section of sections) {
+    const [kind = '', ...words] = section.split(' ');
+    const name = words.join(' ');
+    const [chart, other] = charts.filter(({ names }) => name === '' || names.includes(name));
+    if (chart === undefined || other !== undefined) throw unclear(section, kind, charts);
+    const { machine } = chart;
+    if (kind === 'tables') {
+      text = docgen.withSection(text, section, docgen.machineTables(machine, '###'));
+      continue;
+    }
+    requireDrawable(machine.outline);
+    const file = `chart-${(name || machine.title).replaceAll(/[^\p{L}\p{N}_.-]+/gu, '-')}.svg`;
+    pictures.set(file, (await docgen.machineSvg(machine))!);
+    const address = pathFrom(dirname(path), join(folder, file));
+    text = docgen.withSection(
+      text,
+      section,
+      docgen.image(`The statechart of ${machine.title}`, address),
+    );
+  }
+  return { text, pictures, hasCharts: sections.length > 0 };
+}
+
+interface NamedChart {
+  readonly names: readonly string[];
+  readonly machine: MachineDescription;
+}
+
+function chartsOf({ protocols, named, project = [] }: DocsSources): readonly NamedChart[] {
+  const machines = [...named.flatMap(machinesNamed), ...machinesOf(project)];
+  const roles = protocols.flatMap(({ protocol }) => {
+    const model = modelOf(protocol);
+    return [
+      ...new Map([
+        ...model.processes.map(({ role, chart }) => [role, chart] as const),
+        ...model.monitors.map(({ id, chart }) => [monitorChart(id, model), chart] as const),
+      ]),
+    ];
+  });
+  return [
+    ...machines.map((machine) => ({ names: [machine.title, machine.name], machine })),
+    ...roles.map(([name, chart]) => {
+      const [machine] = describeMachines(chart, (_, title = name) => ({ key: title, title }));
+      return { names: [name], machine: machine! };
+    }),
+  ];
+}
+
+function unclear(section: string, kind: string, charts: readonly NamedChart[]): FaultlineError {
+  const names = charts.map((chart) => chart.names[0]!);
+  return new FaultlineError(
+    'FL601',
+    `The section "${section}" has to name exactly one of these charts: ${names.join(', ')}.`,
+    `begin it with a line such as <!-- generated: ${kind} ${names[0]} -->.`,
+  );
+}

@@ -1,0 +1,166 @@
+import { relative } from 'node:path';
+import type { CheckJson } from '../../report/formats/check-json.ts';
+import { machineSummary } from '../../report/text/machine-text.ts';
+import {
+  counted,
+  glyphsFor,
+  hang,
+  jsonText,
+  onOneLine,
+  shellWord,
+} from '../../report/text-layout.ts';
+import {
+  exitCodes,
+  refuse,
+  switchOption,
+  type CommandInput,
+  type ExitCode,
+} from '../options/options.ts';
+import { textOptions, writeOut } from '../terminal.ts';
+import { printText } from '../trace-files.ts';
+import { inTurns, machinesOf, readFiles, runModule } from './read-files.ts';
+import { isFolderOrGlob, makesCharts, nothingIn, sourceFiles } from './source-files.ts';
+
+/** The check of one machine or protocol, or why there is none. */
+interface Line {
+  /** The argument with which to repeat it. */
+  readonly spec: string;
+  readonly code: number;
+  readonly check?: CheckJson | undefined;
+  readonly problem?: string | undefined;
+}
+
+/** The options that mean the same for every machine. */
+const sharedOptions = ['statesMax', 'depthMax', 'memoryMax', 'stuck', 'ignored', 'size', 'restore'];
+const ownOptions = ['json', 'color', 'ascii', 'columns', 'verbose'];
+
+/** `faultline check` for folders and globs: a line for each machine and protocol. */
+export async function checkProject(given: CommandInput): Promise<ExitCode> {
+  const [other] = Object.entries({ ...given.parameters, ...given.options }).filter(
+    ([name]) => !sharedOptions.includes(name) && !ownOptions.includes(name),
+  );
+  if (other !== undefined) refuse(...other, 'leave it out, or check a single file.');
+  const paths = given.arguments.flatMap((one) =>
+    isFolderOrGlob(one, []) ? sourceFiles(one).paths : [one].filter(makesCharts),
+  );
+  const files = await readFiles([...new Set(paths)]);
+  const machines = machinesOf(files);
+  const children = new Set(machines.flatMap(({ actors }) => actors.map(({ machine }) => machine)));
+  const protocols = new Map(
+    files.flatMap(({ path, protocols }) => protocols.map(({ id }) => [id, `${path}#${id}`])),
+  );
+  const left: readonly Line[] = [
+    ...files.flatMap(({ path, problems }) =>
+      problems.map((problem) => ({ spec: path, code: exitCodes.refused, problem })),
+    ),
+    // A child without a name of its own is explored with its parent.
+    ...machines
+      .filter(({ spec, key }) => spec === undefined && !children.has(key))
+      .map(({ file, line, title }) => ({
+        spec: `${relative('.', file)}:${line}`,
+        code: exitCodes.unknown,
+        problem: `not checked: export the machine "${title}".`,
+      })),
+  ];
+  const tasks = [
+    ...machines.flatMap(({ spec }) => (spec === undefined ? [] : [{ spec, omitted: 'size' }])),
+    ...[...protocols.values()].map((spec) => ({ spec, omitted: 'restore' })),
+  ];
+  if (tasks.length + left.length === 0) throw nothingIn(given.arguments);
+  const isJson = switchOption(given, 'json') === true;
+  const lines: Line[] = [];
+  const checks = inTurns(tasks, ({ spec, omitted }) =>
+    checkApart(
+      spec,
+      wordsFor(
+        given,
+        sharedOptions.filter((name) => name !== omitted),
+      ),
+    ),
+  );
+  for (const pending of [...checks, ...left]) {
+    lines.push(await pending);
+    if (!isJson) writeOut(lineText(lines.at(-1)!, given));
+  }
+  if (isJson) await printText(jsonText({ checks: lines }));
+  else writeOut(lastLines(lines));
+  const worst = [exitCodes.violated, exitCodes.refused, exitCodes.unknown] as const;
+  return worst.find((code) => lines.some((line) => line.code === code)) ?? exitCodes.holds;
+}
+
+/** Some options of a command as words for another. */
+export function wordsFor({ options }: CommandInput, names: readonly string[]): readonly string[] {
+  return names.flatMap((name) => {
+    const value = options[name] as string | number | boolean | undefined;
+    const flag = `--option:${name.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
+    if (value === undefined || value === false) return [];
+    return value === true ? [flag] : [flag, String(value)];
+  });
+}
+
+/** Runs `faultline check` in a process of its own, so that the result is the same as that of the command. */
+export async function checkApart(spec: string, words: readonly string[]): Promise<Line> {
+  const { code, stdout, stderr } = await runModule('../main', [
+    'check',
+    spec,
+    '--option:json',
+    ...words,
+  ]);
+  const isDecided =
+    code === exitCodes.holds || code === exitCodes.violated || code === exitCodes.unknown;
+  if (isDecided && stdout.startsWith('{'))
+    return { spec, code, check: JSON.parse(stdout) as CheckJson };
+  const problem = /^\[FL\d+\][^]*/m.exec(stderr)?.[0] ?? 'The check ended without a result.';
+  return { spec, code: exitCodes.refused, problem: problem.trim() };
+}
+
+function lineText({ spec, code, check, problem = '' }: Line, given: CommandInput): string {
+  const { columns, unicode, palette } = textOptions(given);
+  const glyphs = glyphsFor(unicode);
+  const hasWarning = check?.machine?.findings.some(({ severity }) => severity === 'warning');
+  const [sign, paint] =
+    code === exitCodes.violated || code === exitCodes.refused
+      ? [glyphs.bad, palette.bad]
+      : code !== exitCodes.holds || hasWarning === true
+        ? ['!', palette.warn]
+        : [glyphs.good, palette.good];
+  const says = check === undefined ? problem.split(/\n\s*Fix:/)[0]! : resultText(check);
+  const text = onOneLine(`${spec}: ${says.replaceAll(/\s+/g, ' ')}`);
+  // A line for each machine is easy to search, so only errors are wrapped.
+  const lines = check === undefined ? hang(`${sign} `, text, columns) : [`${sign} ${text}`];
+  return `${paint(sign)}${lines.join('\n').slice(sign.length)}\n`;
+}
+
+function resultText({
+  machine,
+  verdict,
+  distinctStates,
+  ending,
+  constrainedStates,
+  properties,
+}: CheckJson): string {
+  if (machine !== undefined) {
+    const isWhole = ending === 'complete' && constrainedStates === 0;
+    return (
+      machineSummary(machine, distinctStates) +
+      (isWhole || distinctStates === 0 ? '' : ' (there are more states)')
+    );
+  }
+  const broken = properties.filter(
+    (one) => one.verdict === 'violated' && one.expected !== 'violated',
+  );
+  const names = broken.length === 0 ? '' : ` (${broken.map(({ name }) => name).join(', ')})`;
+  return `${verdict}${names}, ${counted(distinctStates, 'state')}`;
+}
+
+function lastLines(lines: readonly Line[]): string {
+  const checked = lines.filter(({ check }) => check !== undefined);
+  const left = lines.length - checked.length;
+  const count = `\n${checked.length} checked${left === 0 ? '' : `, ${left} not checked`}.`;
+  const hasProblem = ({ check }: Line) =>
+    check?.machine?.findings.some(({ severity }) => severity !== 'note');
+  const example =
+    checked.find(({ code }) => code !== exitCodes.holds) ?? checked.find(hasProblem) ?? checked[0];
+  if (example === undefined) return `${count}\n`;
+  return `${count} For details:\n  npx faultline check ${shellWord(example.spec)}\n`;
+}

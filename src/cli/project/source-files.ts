@@ -1,0 +1,89 @@
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { join, resolve, sep } from 'node:path';
+import { FaultlineError } from '../../errors.ts';
+import { decodeText } from '../../report/decode-text.ts';
+
+const wildcard = /[*?{]/;
+
+/** Whether an argument stands for several files: it is a folder or a glob. A bare word is one only if no spec has its name. */
+export function isFolderOrGlob(argument: string, specNames: readonly string[]): boolean {
+  if (specNames.includes(argument)) return false;
+  if (existsSync(argument)) return statSync(argument).isDirectory();
+  // What follows a `#` is the name of an export.
+  return wildcard.test(argument) && !argument.includes('#');
+}
+
+/** Whether the arguments of a command are several source files, as when a shell has expanded a glob. */
+export function areFiles(names: readonly string[]): boolean {
+  return names.length > 1 && names.every((name) => sourceFile.test(name) && existsSync(name));
+}
+
+/** The files of a folder or a glob. */
+export interface SourceFiles {
+  /** Those that make a machine or a protocol, in alphabetical order, as they would be typed. */
+  readonly paths: readonly string[];
+  /** Whether an absolute path is among them, or would be if its file existed and made one. */
+  readonly covers: (path: string) => boolean;
+}
+
+/** What a project installs, generates, or uses only to test. */
+const skippedFolder = /^(?:\..*|node_modules|dist|build|out|coverage|__tests__|__mocks__)$/;
+const skippedFile = /\.(?:test|spec|test-d|stories|d|min)\.\w+$/;
+const sourceFile = /\.(?:[cm]?[jt]s|[jt]sx|vue|svelte|astro)$/i;
+
+/** Finds the files of a folder, or those that match a glob with `*`, `**`, `?` and `{a,b}`. */
+export function sourceFiles(argument: string): SourceFiles {
+  const parts = argument.split(/[\\/]/);
+  const fixed = existsSync(argument) ? parts.length : parts.findIndex((one) => wildcard.test(one));
+  const folder = parts.slice(0, fixed).join('/') || (fixed === 0 ? '.' : '/');
+  const pattern = globPattern(parts.slice(fixed).join('/') || '**');
+  const top = join(resolve(folder), sep);
+  const covers = (path: string) =>
+    path.startsWith(top) && pattern.test(path.slice(top.length).replaceAll(sep, '/'));
+  const isWanted = (path: string) =>
+    covers(resolve(path)) &&
+    (argument.endsWith('.json') || (sourceFile.test(path) && makesCharts(path)));
+  return { paths: existsSync(folder) ? filesIn(folder).filter(isWanted) : [], covers };
+}
+
+/** Whether the text of a file names a function that makes a machine or a protocol. Other files are never run. */
+export function makesCharts(path: string): boolean {
+  return /\b(?:createMachine|defineProtocol)\b/.test(decodeText(readFileSync(path)));
+}
+
+/** The error for folders and globs without any machine. */
+export function nothingIn(names: readonly string[]): FaultlineError {
+  return new FaultlineError(
+    'FL602',
+    `There is no machine and no protocol in ${names.map((name) => `"${name}"`).join(', ')}.`,
+    'name a folder with a file that calls createMachine or defineProtocol. Tests and built files are left out.',
+  );
+}
+
+function filesIn(folder: string): readonly string[] {
+  return readdirSync(folder, { withFileTypes: true })
+    .sort((one, other) => (one.name < other.name ? -1 : 1))
+    .flatMap((entry) => {
+      const path = join(folder, entry.name);
+      if (entry.isDirectory()) return skippedFolder.test(entry.name) ? [] : filesIn(path);
+      // Links to folders can form a cycle.
+      const isFile = statSync(path, { throwIfNoEntry: false })?.isFile() === true;
+      return isFile && !skippedFile.test(entry.name) ? [path] : [];
+    });
+}
+
+/** A glob that matches a folder also matches the files in it. */
+function globPattern(glob: string): RegExp {
+  const meanings: Readonly<Record<string, string>> = {
+    '**/': '(?:.*/)?',
+    '**': '.*',
+    '*': '[^/]*',
+    '?': '[^/]',
+  };
+  const source = glob.replace(/\/$/, '').replaceAll(/\*\*\/?|\{[^{}]*\}|[^\w/]/g, (sign) => {
+    if (!sign.endsWith('}') || sign.length === 1) return meanings[sign] ?? `\\${sign}`;
+    const choices = sign.slice(1, -1).split(',');
+    return `(?:${choices.map((one) => one.replaceAll(/\W/g, '\\$&')).join('|')})`;
+  });
+  return new RegExp(`^${source}(?:/.*)?$`);
+}
