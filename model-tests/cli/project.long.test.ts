@@ -43,7 +43,7 @@ const files = {
   'src/shop/config.ts':
     "export const gate = { id: 'gate', initial: 'shut', states: { shut: {} } };",
   'src/shop/start.ts': `${xstate}import { gate } from './config';
-    export const start = (text: string) => [JSON.parse(text), createMachine(gate)];`,
+    export const start = () => [connect(), createMachine(gate)];`,
   'src/exits.ts': `${xstate}process.exit(0);\nexport const one = createMachine({});`,
   'src/pay.test.ts': `${xstate}export const fake = createMachine({});`,
   'src/server.ts': "throw new Error('A file without machines is never run.');",

@@ -4,7 +4,7 @@ import { nodesOf } from '../engine/statechart/chart.ts';
 import {
   invokedBy,
   outlineWithCode,
-  titled,
+  renamedOutline,
   type ChartOutline,
 } from '../engine/statechart/chart-outline.ts';
 import { descriptorsOf } from '../engine/statechart/event-types.ts';
@@ -71,7 +71,7 @@ export function describeMachines(
       family.set(logic.config, child);
       return { name, states, kind: 'machine', machine: child.key };
     });
-    const outline = titled(outlineWithCode(machine), title);
+    const outline = renamedOutline(outlineWithCode(machine), title);
     const events = [...new Set(descriptorsOf(machine.root))];
     descriptions.push({ key, title, outline, events, actors, notes });
   }

@@ -24,7 +24,7 @@ export interface Hint {
 }
 
 /** What a check has seen of a machine. */
-export interface Seen {
+export interface VisitedMachine {
   /** The visited states, the start first. */
   readonly states: readonly LocalState[];
   /** Whether a transition was taken, by its position. */
@@ -36,7 +36,7 @@ export interface Seen {
  *
  * Cost: linear in the size of the chart and in the visited states.
  */
-export function hintsAbout(chart: AnyStateMachine, seen: Seen): readonly Hint[] {
+export function hintsAbout(chart: AnyStateMachine, seen: VisitedMachine): readonly Hint[] {
   const moves = transitionsOf(chart);
   const hints = [
     ...unusedNames(chart, moves),
@@ -104,7 +104,7 @@ const emptyMax = 2;
 function neverFilled(
   chart: AnyStateMachine,
   moves: readonly Transition[],
-  { states, isTaken }: Seen,
+  { states, isTaken }: VisitedMachine,
 ): readonly Hint[] {
   const effects = [
     ...nodesOf(chart).flatMap(({ entry, exit }) => effectsIn(chart, [...entry, ...exit])),
@@ -145,7 +145,7 @@ function notEnteredAgain(move: Transition): readonly Hint[] {
 function unlikeOthers(
   chart: AnyStateMachine,
   moves: readonly Transition[],
-  seen: Seen,
+  seen: VisitedMachine,
 ): readonly Hint[] {
   const sent = moves.filter(({ type }) => type !== '' && !isOwnType(type));
   const groups = groupedBy(sent, ({ type, target }) => `${type} ${target.map(stateName).join()}`);
@@ -184,7 +184,7 @@ function mayHappenAnyway(
   chart: AnyStateMachine,
   { source, target, effects }: Transition,
   operation: string,
-  { states }: Seen,
+  { states }: VisitedMachine,
 ): boolean {
   const related = (node: AnyStateNode) => [...ancestorsOf(node).slice(0, -1), ...withInside(node)];
   const around = [

@@ -17,7 +17,7 @@ import {
   isId,
   keysRead,
   lateLists,
-  methodNames,
+  calledNames,
   numbered,
   Payload,
   payloadOf,
@@ -90,7 +90,7 @@ export function examplePayloads(
   notes: MachineNotes,
   parents: readonly AnyStateMachine[] = [],
 ): Probed {
-  if (parents.length === 0) methodNames.clear();
+  if (parents.length === 0) calledNames.clear();
   const probed = probe(chart, types, notes, parents);
   if (!isRecord(notes.input) || !probed.missesValue) return probed;
   // What a declared input leaves out may be optional, so it is made up only if the machine fails without it.
@@ -494,7 +494,7 @@ function explore(
 /** Gives payloads the method that a step has missed, or the type that it has asserted. Returns whether that is new. */
 function learnFrom({ message }: Error): boolean {
   const method = /([\w$]+) is not a function/.exec(message)?.[1];
-  if (method !== undefined) return methodNames.size < methodNames.add(method).size;
+  if (method !== undefined) return calledNames.size < calledNames.add(method).size;
   const asserted = errorTexts.assertedTypes.exec(message)?.[1];
   const payload = typesRead.at(-1);
   if (asserted === undefined || payload === undefined || payloadOf(payload.asValue()) === undefined)

@@ -35,7 +35,7 @@ export const spreadNow: Payload[] = [];
 export const lateLists = new Set<Payload>();
 
 /** The names of the fields that the machine has tried to call. Payloads have methods with these names. */
-export const methodNames = new Set<string>();
+export const calledNames = new Set<string>();
 
 /** The payloads called `type` that the current step has read. */
 export const typesRead: Payload[] = [];
@@ -386,7 +386,7 @@ export class Payload {
 
   /** A field or a method of the payload's own. The result of a method is a field such as `accepts()`. */
   #member(name: string): unknown {
-    if (methodNames.has(name)) {
+    if (calledNames.has(name)) {
       this.#fields.delete(name);
       const method = this.#child(`${name}${calledSuffix}`);
       return () => method.#value();

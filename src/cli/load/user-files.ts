@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, extname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { type Loader, type Plugin, transform } from '#esbuild';
@@ -29,7 +29,8 @@ export const userFiles = (main: string, draft?: string): Plugin => ({
     const { initialOptions } = bundling;
     const variables = Object.entries(places).map(([name, [variable]]) => [name, variable] as const);
     initialOptions.define = { ...initialOptions.define, ...Object.fromEntries(variables) };
-    bundling.onLoad({ filter: /./, namespace: 'file' }, async ({ path }) => {
+    bundling.onLoad({ filter: /./, namespace: 'file' }, async (found) => {
+      const path = withRealCase(found.path);
       const typed = path === main ? draft : undefined;
       if (extname(path).toLowerCase() === '.json') {
         const value = parseLenientJson(typed ?? decodeText(readFileSync(path)));
@@ -66,6 +67,13 @@ export const userFiles = (main: string, draft?: string): Plugin => ({
     });
   },
 });
+
+/** esbuild finds a file whose import differs in case, as macOS and Windows do, and returns the path of the import. */
+function withRealCase(path: string): string {
+  if (existsSync(path) || !existsSync(dirname(path))) return path;
+  const isSame = (name: string) => name.toLowerCase() === basename(path).toLowerCase();
+  return join(dirname(path), readdirSync(dirname(path)).find(isSame) ?? basename(path));
+}
 
 const folderVariable = ['faultline$dirname', dirname] as const;
 const pathVariable = ['faultline$filename', (path: string) => path] as const;

@@ -21,7 +21,9 @@ export function writtenCodeIn({
     const before = code.slice(0, at).split('\n');
     const [line, column] = [before.length - 1, before.at(-1)!.length];
     const found = map.findEntry(line, column) as Partial<SourceMapping>;
-    if (found.generatedLine !== line || found.generatedColumn !== column) return undefined;
+    // The call that keeps the name of a function has the same place as the function.
+    const isHere = /^(?:\/\*.*\*\/ )?(?:__name\d*\()?$/.test(before.at(-1)!.slice(found.generatedColumn));
+    if (found.generatedLine !== line || !isHere) return undefined;
     const text = payload.sourcesContent[payload.sources.indexOf(found.originalSource!)];
     const lines = text?.split(/\r?\n/).slice(found.originalLine, found.originalLine! + linesMax);
     return lines?.join('\n').slice(found.originalColumn);

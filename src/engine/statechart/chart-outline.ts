@@ -249,13 +249,13 @@ export function relatedCharts(
     }
     for (const actor of ambiguous) children.delete(actor);
     const outline = outlineWithCode(chart);
-    found.set(name, { outline: chart.id === unnamed ? titled(outline, name) : outline, children });
+    found.set(name, { outline: chart.id === unnamed ? renamedOutline(outline, name) : outline, children });
   }
   return found;
 }
 
 /** The same chart under another name. */
-export function titled(outline: ChartOutline, name: string): ChartOutline {
+export function renamedOutline(outline: ChartOutline, name: string): ChartOutline {
   const [root, ...states] = outline.states as [OutlineState, ...OutlineState[]];
   return { ...outline, id: name, states: [{ ...root, key: name }, ...states] };
 }
