@@ -7,6 +7,7 @@ import { once } from 'node:events';
 import fs from 'node:fs';
 import http from 'node:http';
 import http2 from 'node:http2';
+import https from 'node:https';
 import net from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -53,6 +54,29 @@ for (const [name, post] of Object.entries(clients)) {
     assert.match(message, /● POST \/get → 200 0/);
   });
 }
+
+test('a request over TLS', async (t) => {
+  // A shared key needs no certificate.
+  const psk = Buffer.alloc(32, 1);
+  const tls = { ciphers: 'PSK-AES128-GCM-SHA256', maxVersion: 'TLSv1.2' };
+  let count = 0;
+  const server = https.createServer({ ...tls, pskCallback: () => psk }, (_, response) =>
+    response.end(String((count += 1))),
+  );
+  const options = {
+    ...tls,
+    host: '127.0.0.1',
+    port: await listening(t, server),
+    pskCallback: () => ({ psk, identity: 'test' }),
+    checkServerIdentity: () => undefined,
+  };
+  const ask = async () =>
+    (await (await once(https.get(options), 'response'))[0].toArray()).join('');
+  await expectRace(async ({ run }) => {
+    count = 0;
+    assert.deepEqual(await twice(run, ask), ['1', '2'], 'eve was first');
+  }, /eve was first[^]*● GET \/ → 200 1/);
+});
 
 test('a socket that reads through onread', async (t) => {
   let count = 0;

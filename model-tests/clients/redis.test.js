@@ -118,6 +118,25 @@ test('a blocking pop waits for its push', () =>
     assert.deepEqual(job, ['jobs', 'mail']);
   }));
 
+test('a worker from outside of the tasks stays blocked from one schedule to the next', async (t) => {
+  const worker = new Redis(REDIS_URL);
+  t.after(() => worker.disconnect());
+  let done = 0;
+  const work = async () => {
+    while (await worker.blpop('chores', 0)) done += 1;
+  };
+  let working;
+  await expectNoRace(
+    async ({ run }) => {
+      working ??= work().catch(() => undefined);
+      done = 0;
+      await twice(run, (name) => own[name].rpush('chores', name));
+      assert.equal(done, 2);
+    },
+    { complete: false },
+  );
+});
+
 test('a message to a listener from before the search is a step', async (t) => {
   const listener = new Redis(REDIS_URL);
   t.after(() => listener.disconnect());

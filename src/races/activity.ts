@@ -1,9 +1,15 @@
 import { createHook } from 'node:async_hooks';
 import { clearTimeout, setImmediate, setTimeout } from 'node:timers';
-import { changesFiles, isAtWork, resourceKind, type ResourceKind } from './node-internals.ts';
+import {
+  changesFiles,
+  isAtWork,
+  startsWebCrypto,
+  resourceKind,
+  type ResourceKind,
+} from './node-internals.ts';
 import { unscheduledFiles, unscheduledTraffic } from './notes.ts';
-import { callers } from './places.ts';
-import { currentContext, type Context } from './task.ts';
+import { callers } from './call-sites.ts';
+import { currentContext, type TaskContext } from './task.ts';
 
 /** The real time, in milliseconds since some moment. */
 export const realTime: () => number = performance.now.bind(performance);
@@ -114,7 +120,7 @@ export class Activity {
     if (this.#work.size === 0) this.#ends.disable();
   }
 
-  #noteResource(id: number, kind: ResourceKind, resource: object, context: Context): void {
+  #noteResource(id: number, kind: ResourceKind, resource: object, context: TaskContext): void {
     this.#eventCount += 1;
     const own = typeof context === 'object' && context.task.host.isRunning ? context : undefined;
     if (own !== undefined && own.client === undefined) {
@@ -122,16 +128,19 @@ export class Activity {
       if (kind === 'file' && callers().some(({ file, name }) => changesFiles(file, name))) {
         host.note(unscheduledFiles(name));
       }
-      if (['child process', 'worker thread', 'HTTP/2', 'UDP'].includes(kind)) {
+      if (['child process', 'worker thread', 'HTTP/2', 'UDP', 'addon'].includes(kind)) {
         host.note(unscheduledTraffic(name, kind));
       }
     }
     // A process that the test starts, such as a server, may run for as long as the test.
-    const isAwaited = own !== undefined && (kind === 'child process' || kind === 'addon');
+    const isAwaited = own !== undefined && (kind === 'child process' || kind.endsWith('addon'));
     if (!isAwaited && !['file', 'lookup', 'crypto', 'zlib'].includes(kind)) return;
     const endsAt = kind === 'addon' ? realTime() + addonMs : Infinity;
     const rest = kind === 'zlib' ? 'idle' : 'done';
-    const state = () => (isAtWork(kind, resource) && realTime() < endsAt ? 'busy' : rest);
+    const isPromised =
+      kind === 'crypto' && callers().some(({ file, name }) => startsWebCrypto(file, name));
+    const state = () =>
+      (isPromised || isAtWork(kind, resource)) && realTime() < endsAt ? 'busy' : rest;
     this.#work.set(id, { name: kind, state });
     this.#ends.enable();
   }

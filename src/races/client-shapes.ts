@@ -34,16 +34,16 @@ const dataTags = new Set(
 /** Whether a value has methods that could be steps. */
 export function isClient(value: unknown): value is object {
   if (typeof value === 'function') return !isClass(value);
-  if (!isObject(value) || Array.isArray(value) || ArrayBuffer.isView(value)) return false;
+  if (!hasProperties(value) || Array.isArray(value) || ArrayBuffer.isView(value)) return false;
   if (types.isNativeError(value) || dataTags.has(Object.prototype.toString.call(value)))
     return false;
-  return methodNames(value).length > 0 || (isPlain(value) && hasNestedMethods(value));
+  return hasMethods(value) || (isPlain(value) && hasNestedMethods(value));
 }
 
 /** Such as `{ users: { find() { … } } }`. */
 function hasNestedMethods(value: object): boolean {
   return Object.values(value).some(
-    (part) => isObject(part) && isPlain(part) && methodNames(part).length > 0,
+    (part) => hasProperties(part) && isPlain(part) && hasMethods(part),
   );
 }
 
@@ -52,21 +52,21 @@ function isPlain(value: object): boolean {
   return prototype === null || Object.getPrototypeOf(prototype) === null;
 }
 
-/** The names of an object's methods, inherited ones included. */
-export function methodNames(value: object): readonly string[] {
-  const names = new Set<string>();
-  for (
-    let part: object | null = value;
-    part !== null;
-    part = Object.getPrototypeOf(part) as object | null
-  ) {
-    // The last prototype belongs to every object.
-    if (part !== value && Object.getPrototypeOf(part) === null) break;
-    for (const [name, property] of Object.entries(Object.getOwnPropertyDescriptors(part))) {
-      if (name !== 'constructor' && typeof property.value === 'function') names.add(name);
+function hasMethods(value: object): boolean {
+  return methodsOf(value).next().done !== true;
+}
+
+/** The names of an object's methods, inherited ones included. A name repeats if its method is overridden. */
+export function* methodsOf(value: object): Generator<string> {
+  let part: object | null = value;
+  // The last prototype belongs to every object.
+  while (part !== null && (part === value || Object.getPrototypeOf(part) !== null)) {
+    for (const name of Object.getOwnPropertyNames(part)) {
+      const property = Object.getOwnPropertyDescriptor(part, name);
+      if (name !== 'constructor' && typeof property?.value === 'function') yield name;
     }
+    part = Object.getPrototypeOf(part) as object | null;
   }
-  return [...names];
 }
 
 /** Whether a function is meant to be called with `new`. */
@@ -79,6 +79,6 @@ export function isClass(value: object): boolean {
 }
 
 /** Whether a value can have properties. */
-export function isObject(value: unknown): value is object {
+export function hasProperties(value: unknown): value is object {
   return (typeof value === 'object' && value !== null) || typeof value === 'function';
 }

@@ -2,15 +2,15 @@ import type { Socket } from 'node:net';
 import type { Activity } from './activity.ts';
 import { rawSocket, type RawSocket } from './node-internals.ts';
 import { uncaughtReset } from './notes.ts';
-import type { Place } from './places.ts';
+import type { CallSite } from './call-sites.ts';
 import type { Session, WireProtocol, WireRequest } from './protocols/wire-protocol.ts';
-import { currentHost, runIn, type Operation, type Task } from './task.ts';
+import { currentHost, runIn, type TaskOperation, type Task } from './task.ts';
 
 /** Who has written bytes to a socket. */
 export interface Origin {
   /** The task that the context names. */
   readonly task: Task | undefined;
-  readonly place: Place | undefined;
+  readonly place: CallSite | undefined;
 }
 
 /** A request that a driver has written, and whose reply it hasn't got. */
@@ -19,7 +19,7 @@ export interface PendingRequest {
   readonly bytes: Buffer;
   origin: Origin;
   /** Undefined if it needn't wait for its turn. */
-  readonly step: RequestStep | undefined;
+  step: RequestStep | undefined;
   /** An `uncommitted` statement has run in a transaction that the scheduler has begun around it. */
   state: 'queued' | 'sent' | 'uncommitted' | 'answered';
   reply: readonly Buffer[];
@@ -28,7 +28,7 @@ export interface PendingRequest {
 }
 
 /** A request or a notification as a step. */
-export interface RequestStep extends Operation {
+export interface RequestStep extends TaskOperation {
   /** The number of choices before it was made. */
   readonly madeAt: number;
 }
@@ -48,9 +48,9 @@ export interface Server {
 /** What a connection needs of its surroundings. */
 export interface ConnectionOwner {
   readonly activity: Activity;
-  readonly serverOf: (connection: Connection) => Server;
+  readonly findServer: () => Server;
   /** The connection has closed, or speaks another protocol from now on. */
-  readonly forget: (connection: Connection, why: 'closed' | 'upgraded') => void;
+  readonly forget: (why: 'closed' | 'upgraded') => void;
 }
 
 const noBytes = Buffer.alloc(0);
@@ -59,7 +59,7 @@ const refusalsMax = 1000;
 const refusalCounts = new WeakMap<Task, number>();
 
 /** Stands between a driver and its server. It holds the driver's requests, and lets them go first in, first out. */
-export class Connection {
+export class HeldConnection {
   readonly socket: Socket;
   readonly protocol: WireProtocol;
   readonly session: Session;
@@ -75,6 +75,7 @@ export class Connection {
   readonly #owner: ConnectionOwner;
   readonly #raw: RawSocket;
   readonly #unparsed: { readonly bytes: Buffer; readonly origin: Origin }[] = [];
+  #server: Server | undefined;
   #output: Buffer = noBytes;
   #input: Buffer = noBytes;
   #awaited: { readonly take: (message: Buffer | undefined) => void } | undefined;
@@ -84,7 +85,7 @@ export class Connection {
   #finish: (() => void) | undefined;
   readonly #onClose = () => {
     this.#awaited?.take(undefined);
-    this.#owner.forget(this, 'closed');
+    this.#owner.forget('closed');
   };
 
   constructor(socket: Socket, protocol: WireProtocol, owner: ConnectionOwner) {
@@ -101,7 +102,9 @@ export class Connection {
   }
 
   get server(): Server {
-    return this.#owner.serverOf(this);
+    // A socket tells its address only once it has connected.
+    if (this.socket.connecting) return this.#owner.findServer();
+    return (this.#server ??= this.#owner.findServer());
   }
 
   /** The request that the schedule may move on now. */
@@ -311,7 +314,7 @@ export class Connection {
     this.queue.shift();
     step?.task.noteResult(step);
     this.#hand(step?.task ?? origin.task, Buffer.concat(reply));
-    if (wire.isUpgrade === true) this.#owner.forget(this, 'upgraded');
+    if (wire.isUpgrade === true) this.#owner.forget('upgraded');
     else this.pump();
   }
 

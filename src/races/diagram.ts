@@ -1,6 +1,6 @@
 import { glyphsFor, onOneLine, padded, widthOf, wrap } from '../report/text-layout.ts';
 import { actingTask, startLabel } from './options.ts';
-import { placeText } from './places.ts';
+import { callSiteText } from './call-sites.ts';
 import { brief } from './protocols/wire-protocol.ts';
 import type { ScheduleEvent } from './schedule.ts';
 import type { Task } from './task.ts';
@@ -43,11 +43,11 @@ export function diagramOf(events: readonly ScheduleEvent[]): Diagram {
     const lane = event.kind === 'pause' ? undefined : taskOf(event).name;
     const place = event.kind === 'fire' ? event.timer.place : undefined;
     if (event.kind !== 'begin' && event.kind !== 'send') {
-      return [{ lane, text, result: '', place: placeText(place) }];
+      return [{ lane, text, result: '', place: callSiteText(place) }];
     }
     const { operation } = event;
     return [
-      { lane, text, result: brief(operation.result, 100), place: placeText(operation.place) },
+      { lane, text, result: brief(operation.result, 100), place: callSiteText(operation.place) },
     ];
   });
   return { lanes: [...new Set(tasks.map(({ name }) => name))], rows };

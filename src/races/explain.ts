@@ -2,9 +2,9 @@ import { playerHtml } from '../report/network/player-page.ts';
 import { counted } from '../report/text-layout.ts';
 import { diagramOf, diagramText } from './diagram.ts';
 import type { Failures } from './options.ts';
-import { placeText } from './places.ts';
+import { callSiteText } from './call-sites.ts';
 import { HangError, type ScheduleEvent } from './schedule.ts';
-import type { Note } from './task.ts';
+import type { SearchNote } from './task.ts';
 
 /** What {@link expectEveryInterleaving} has tried. */
 export interface InterleavingResult {
@@ -27,7 +27,7 @@ export interface SearchExtent {
   readonly endedBy: InterleavingResult['endedBy'];
   readonly preemptionsMax: number;
   readonly failures: Failures;
-  readonly notes: readonly Note[];
+  readonly notes: readonly SearchNote[];
 }
 
 /** Puts into words how far a search came. */
@@ -37,7 +37,7 @@ export function interleavingResult(extent: SearchExtent): InterleavingResult {
   const verdict = isComplete
     ? `complete, ${boundsText(extent)}`
     : `not complete, ${whyText(extent)}`;
-  const last = `Tried ${counted(schedules, 'schedule')} in ${seconds.toFixed(1)} s: ${verdict}.`;
+  const last = `Tried ${schedules} schedule${schedules === 1 ? '' : 's'} in ${seconds.toFixed(1)} s: ${verdict}.`;
   const text = [...notes.map((note) => note.text), last].join('\n');
   return { schedules, isComplete, endedBy, text };
 }
@@ -118,7 +118,7 @@ export function raceText(
 function errorText(error: unknown): string {
   if (!(error instanceof HangError)) return error instanceof Error ? error.message : String(error);
   const places = error.tasks.flatMap(({ name, place }) => {
-    const line = placeText(place);
+    const line = callSiteText(place);
     return line === '' ? [] : `${name} at ${line}`;
   });
   return places.length === 0

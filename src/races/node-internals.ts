@@ -75,7 +75,11 @@ export interface RawSocket {
   readonly restore: () => void;
 }
 
-/** @param read - Gets the input of a socket with the option `onread`, which bypasses {@link SocketHandlers.read}. */
+/**
+ * Opens a way past the hooks.
+ *
+ * @param read - Gets the input of a socket with the option `onread`, which bypasses {@link SocketHandlers.read}.
+ */
 export function rawSocket(socket: Socket, read: (bytes: Buffer) => void): RawSocket {
   type OnRead = (length: number, bytes: Buffer) => unknown;
   const key = onreadKey(socket) as symbol;
@@ -123,6 +127,7 @@ export type ResourceKind =
   | 'zlib'
   | 'child process'
   | 'addon'
+  | 'computing addon'
   | 'worker thread'
   | 'HTTP/2'
   | 'UDP'
@@ -149,7 +154,10 @@ export function resourceKind(type: string, resource: object): ResourceKind {
   let kind = knownKinds.get(type);
   if (kind === undefined) {
     const isNodes = type in (providers ?? {}) || resource instanceof asyncHooks.AsyncResource;
-    kind = kindsByType.find(([types]) => types.test(type))?.[1] ?? (isNodes ? 'other' : 'addon');
+    const addon = /crypt|argon|hash|sharp|napi_rs_async_work/i.test(type)
+      ? 'computing addon'
+      : 'addon';
+    kind = kindsByType.find(([types]) => types.test(type))?.[1] ?? (isNodes ? 'other' : addon);
     knownKinds.set(type, kind);
   }
   return kind;
@@ -165,6 +173,16 @@ export function isAtWork(kind: ResourceKind, resource: object): boolean {
 /** Whether a function of this file may be between `setTimeout` and its caller. Other timers are Node's own. */
 export function isTimerModule(file: string): boolean {
   return /^node:(?:internal\/)?(?:timers|async_hooks|abort_controller)/.test(file);
+}
+
+/** Whether a function of Node starts a job of `crypto.subtle`, which has no callback in newer versions. */
+export function startsWebCrypto(file: string, name: string): boolean {
+  return file === 'node:internal/crypto/util' && name === 'jobPromise';
+}
+
+/** Whether this file implements `AbortSignal.timeout`. */
+export function isSignalModule(file: string): boolean {
+  return file === 'node:internal/abort_controller';
 }
 
 /** Whether a function of Node changes files. */

@@ -1,18 +1,18 @@
 // What a search says about a test: the notes of its result, and the errors for a test that can't work.
-import type { Note } from './task.ts';
+import type { SearchNote } from './task.ts';
 
 /** The test is written in a way that can't work. */
 export class SetupError extends Error {}
 
 /** Said of every search in which PGlite runs a transaction. */
-export const oneConnection: Note = {
+export const oneConnection: SearchNote = {
   topic: 'PGlite',
   kind: 'remark',
   text: 'PGlite has one connection: transactions ran one after another, so races between them that PostgreSQL has were not tried.',
 };
 
 /** Said if the requests of two tasks have waited on one connection. */
-export function sharedConnection(protocol: string): Note {
+export function sharedConnection(protocol: string): SearchNote {
   return {
     topic: `shared ${protocol}`,
     kind: 'remark',
@@ -21,7 +21,7 @@ export function sharedConnection(protocol: string): Note {
 }
 
 /** Said if a driver throws when its connection breaks. */
-export function uncaughtReset(protocol: string): Note {
+export function uncaughtReset(protocol: string): SearchNote {
   return {
     topic: 'uncaught',
     kind: 'remark',
@@ -34,7 +34,7 @@ export function unknownProtocol(
   task: string | undefined,
   port: number | undefined,
   protocol = 'an unknown protocol',
-): Note {
+): SearchNote {
   const where = port === undefined ? 'a pipe' : `port ${port}`;
   const ignore =
     port === undefined ? '' : `, or pass { ignorePorts: [${port}] } if its order doesn't matter`;
@@ -47,9 +47,10 @@ export function unknownProtocol(
 }
 
 /** Said if a task works through something whose inside the scheduler can't see. */
-export function unscheduledTraffic(task: string, kind: string): Note {
+export function unscheduledTraffic(task: string, kind: string): SearchNote {
   const isRefused = kind === 'HTTP/2' || kind === 'worker thread';
-  const what = kind === 'HTTP/2' || kind === 'UDP' ? `uses ${kind}` : `starts a ${kind}`;
+  const name = kind === 'addon' ? 'a native addon' : kind;
+  const what = /process|thread/.test(kind) ? `starts a ${kind}` : `uses ${name}`;
   return {
     topic: kind,
     why: `${task} ${what}`,
@@ -59,7 +60,7 @@ export function unscheduledTraffic(task: string, kind: string): Note {
 }
 
 /** Said if a task changes files. */
-export function unscheduledFiles(task: string): Note {
+export function unscheduledFiles(task: string): SearchNote {
   return {
     topic: 'files',
     why: 'file operations were not scheduled',
@@ -69,7 +70,7 @@ export function unscheduledFiles(task: string): Note {
 }
 
 /** Said if a wrapped function calls back later, but not once with an error or a result. */
-export function unscheduledCallback(name: string): Note {
+export function unscheduledCallback(name: string): SearchNote {
   return {
     topic: 'callback',
     why: `"${name}" was not scheduled`,
@@ -79,7 +80,7 @@ export function unscheduledCallback(name: string): Note {
 }
 
 /** Said if a task keeps going on by itself while the process seems idle. */
-export function unseenWork(task: string): Note {
+export function unseenWork(task: string): SearchNote {
   return {
     topic: 'unseen',
     why: `${task} waits for something that is not a step`,
@@ -89,7 +90,7 @@ export function unseenWork(task: string): Note {
 }
 
 /** Said if the work that tasks leave behind doesn't end. */
-export function endlessLeftover(task: string): Note {
+export function endlessLeftover(task: string): SearchNote {
   return {
     topic: 'leftover',
     why: `the work that ${task} leaves behind doesn't end`,
@@ -99,7 +100,7 @@ export function endlessLeftover(task: string): Note {
 }
 
 /** Said if the server couldn't be asked about its locks. */
-export function assumedBlocked(protocol: string, label: string): Note {
+export function assumedBlocked(protocol: string, label: string): SearchNote {
   const privilege = protocol === 'MySQL' ? ' Grant the PROCESS privilege to its user.' : '';
   return {
     topic: 'blocked',
@@ -110,7 +111,7 @@ export function assumedBlocked(protocol: string, label: string): Note {
 }
 
 /** Said if a statement stores the server's time after the tasks' clock has jumped. */
-export function storesServerTime(label: string): Note {
+export function storesServerTime(label: string): SearchNote {
   return {
     topic: 'clock',
     why: "the server's clock stayed behind",
@@ -120,7 +121,7 @@ export function storesServerTime(label: string): Note {
 }
 
 /** Said if the same choices led to different steps. */
-export const notRepeatable: Note = {
+export const notRepeatable: SearchNote = {
   topic: 'repeatable',
   why: "the test doesn't repeat its steps",
   kind: 'gap',

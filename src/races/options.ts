@@ -1,5 +1,5 @@
-import type { Connection, PendingRequest } from './connection.ts';
-import type { Operation, PendingCall, Task } from './task.ts';
+import type { HeldConnection, PendingRequest } from './connection.ts';
+import type { TaskOperation, PendingCall, Task } from './task.ts';
 import type { TaskTimer } from './timers.ts';
 
 /** What may go wrong in a schedule, and how often. */
@@ -22,13 +22,17 @@ export type ScheduleAction =
     }
   | {
       readonly kind: 'send' | 'commit' | 'reply';
-      readonly operation: Operation;
-      readonly connection: Connection;
+      readonly operation: TaskOperation;
+      readonly connection: HeldConnection;
       readonly request: PendingRequest;
       readonly variant: Variant;
     }
-  | { readonly kind: 'notify'; readonly operation: Operation; readonly connection: Connection }
-  | { readonly kind: 'pause'; readonly operation: Operation; readonly ms: number }
+  | {
+      readonly kind: 'notify';
+      readonly operation: TaskOperation;
+      readonly connection: HeldConnection;
+    }
+  | { readonly kind: 'pause'; readonly operation: TaskOperation; readonly ms: number }
   | { readonly kind: 'fire'; readonly timer: TaskTimer };
 
 /** Something that can happen next. */
@@ -49,7 +53,7 @@ export interface Decision {
 export interface Situation {
   /** The tasks whose steps count, in the order of their start. */
   readonly tasks: readonly Task[];
-  readonly connections: readonly Connection[];
+  readonly connections: readonly HeldConnection[];
   /** The timers that may fire, the next one first. */
   readonly timers: readonly TaskTimer[];
   readonly now: number;
@@ -79,17 +83,20 @@ export function optionsIn(situation: Situation): readonly Option[] {
   const { tasks, last, isLastLate, isCallsOnly } = situation;
   const yields = (task: Task) => !isCallsOnly && (task.isPolling || (task === last && isLastLate));
   const rank = (task: Task) => (yields(task) ? 1 + task.steppedAt : task === last ? -1 : 0);
-  const lanes = tasks
-    .map((task) => ({ task, steps: stepsOf(task, situation.connections) }))
-    .filter(({ steps }) => steps.length > 0)
-    .sort((one, other) => rank(one.task) - rank(other.task));
+  const lanes: { readonly task: Task; readonly steps: readonly Step[] }[] = [];
+  for (const task of tasks) {
+    const steps = stepsOf(task, situation.connections);
+    if (steps.length > 0) lanes.push({ task, steps });
+  }
+  lanes.sort((one, other) => rank(one.task) - rank(other.task));
   const leader = lanes[0]?.task;
   const continues = leader !== undefined && rank(leader) < 0;
-  const steps = lanes.flatMap(({ task, steps }) => {
+  const steps: Option[] = [];
+  for (const { task, steps: own } of lanes) {
     const isFree = task === leader || (!continues && !yields(task));
     // Operations that one task makes at the same time seldom depend on each other.
-    return steps.map((action, index) => option(action, isFree && index === 0 ? 0 : 1));
-  });
+    for (const action of own) steps.push(option(action, isFree && action === own[0] ? 0 : 1));
+  }
   const isStalled = leader === undefined || yields(leader);
   const timers = timerOptions(situation, { continues, isStalled, canGoOn: leader !== undefined });
   // Timers come first if they are free while all tasks yield. Saved schedules have them after the running task's calls.
@@ -97,7 +104,8 @@ export function optionsIn(situation: Situation): readonly Option[] {
   const ownCount = continues ? (lanes[0]?.steps.length ?? 0) : 0;
   const options = steps.toSpliced(isCallsOnly ? ownCount : timersAt, 0, ...timers);
   const hasChoice = options.length > 1 || situation.timers.some((one) => isSoon(one, situation));
-  if (hasChoice) options.push(...lateOptions(steps, situation.lateCost));
+  if (hasChoice && situation.connections.length > 0)
+    options.push(...lateOptions(steps, situation.lateCost));
   options.push(...failureOptions(steps, situation));
   return options;
 }
@@ -107,7 +115,7 @@ function option(action: ScheduleAction, preemptions: number, isFailure = false):
 }
 
 /** The calls and requests of a task that can move on. */
-function stepsOf(task: Task, connections: readonly Connection[]): readonly Step[] {
+function stepsOf(task: Task, connections: readonly HeldConnection[]): readonly Step[] {
   const steps: Step[] = [];
   for (const operation of task.calls) {
     const { state, call } = operation;
@@ -115,18 +123,20 @@ function stepsOf(task: Task, connections: readonly Connection[]): readonly Step[
     if (state === 'made' && (call.isEnabled?.() ?? true)) steps.push({ kind: 'begin', operation });
   }
   if (connections.length === 0) return steps;
-  const traffic = connections.flatMap((connection): (Step & { madeAt: number })[] => {
+  const traffic: (Step & { readonly madeAt: number })[] = [];
+  for (const connection of connections) {
     const { ready: request, notifications } = connection;
     const operation = notifications[0]?.step ?? request?.step;
-    if (operation?.task !== task) return [];
+    if (operation?.task !== task) continue;
     const { madeAt } = operation;
     if (notifications.length > 0 || request === undefined) {
-      return [{ kind: 'notify', operation, connection, madeAt }];
+      traffic.push({ kind: 'notify', operation, connection, madeAt });
+      continue;
     }
     const { state } = request;
     const kind = state === 'queued' ? 'send' : state === 'uncommitted' ? 'commit' : 'reply';
-    return [{ kind, operation, connection, request, variant: 'plain', madeAt }];
-  });
+    traffic.push({ kind, operation, connection, request, variant: 'plain', madeAt });
+  }
   // Which connection of a pool a request gets, and how soon, differs from one schedule to the next.
   traffic.sort((a, b) => a.madeAt - b.madeAt || a.operation.label.localeCompare(b.operation.label));
   return [...steps, ...traffic];

@@ -1,11 +1,11 @@
-import { Activity } from './activity.ts';
+import { Activity, realTime } from './activity.ts';
 import { missingInternals } from './node-internals.ts';
 import { notAwaited, oneConnection, SetupError, unseenWork, unsupportedNode } from './notes.ts';
 import type { Decision, Failures, Option } from './options.ts';
-import { withPlaces } from './places.ts';
+import { withCallSites } from './call-sites.ts';
 import { HangError, Schedule, type ScheduleEvent } from './schedule.ts';
 import { Sockets } from './sockets.ts';
-import { runIn, setHost, type Note } from './task.ts';
+import { runIn, setHost, type SearchNote } from './task.ts';
 import { controlDate } from './timers.ts';
 import { ScheduledWorld, type World } from './world.ts';
 import { beginsTransaction, ClientWrapper } from './wrap.ts';
@@ -14,7 +14,7 @@ import { beginsTransaction, ClientWrapper } from './wrap.ts';
 export type Choose = (options: readonly Option[], choice: number) => number;
 
 /** What happened in one schedule. */
-export interface Outcome {
+export interface ScheduleOutcome {
   readonly choices: readonly Decision[];
   readonly events: readonly ScheduleEvent[];
   readonly failure: { readonly error: unknown } | undefined;
@@ -33,13 +33,11 @@ const firstWaits = { grace: { ms: 50, countMax: 4 }, hangMs: 2000 };
 const hangMs = { first: 1000, repeated: 100 };
 /** How often a schedule is repeated because the scheduler has learned something in it. */
 const repeatsMax = 20;
-/** How many schedules may go into making a failure simpler. */
-const shortenMax = 40;
 
 /** Runs a test in one schedule after another, with the hooks in place. There may be only one at a time. */
 export class ScheduleRunner {
   /** By topic. */
-  readonly notes = new Map<string, Note>();
+  readonly notes = new Map<string, SearchNote>();
   /** Whether a task has made a call or a request. */
   hasSteps = false;
   readonly #test: (world: World) => Promise<void>;
@@ -87,7 +85,7 @@ export class ScheduleRunner {
    *
    * @throws SetupError if the test can't work.
    */
-  async run(choose: Choose): Promise<Outcome> {
+  async run(choose: Choose): Promise<ScheduleOutcome> {
     for (let repeats = 0, surprises = 0; ; repeats += 1) {
       const isFirst = this.#isFirst;
       const { schedule, world, failure } = await this.#runOnce(choose, isFirst || surprises > 0);
@@ -107,14 +105,12 @@ export class ScheduleRunner {
     }
   }
 
-  /** Leaves out the interruptions that a failure doesn't need. */
-  async shortened(failed: Outcome): Promise<Outcome> {
+  /** Leaves out the interruptions that a failure doesn't need, until `endsAt` by the real clock. */
+  async shortened(failed: ScheduleOutcome, endsAt: number): Promise<ScheduleOutcome> {
     let shortest = failed;
-    let left = shortenMax;
-    for (let index = failed.choices.length - 1; index >= 0 && left > 0; index -= 1) {
+    for (let index = failed.choices.length - 1; index >= 0 && realTime() < endsAt; index -= 1) {
       const taken = takenIn(shortest);
       if ((taken[index] ?? 0) === 0) continue;
-      left -= 1;
       const other = await this.run(beginningWith(taken.with(index, 0)));
       if (other.failure !== undefined) shortest = other;
     }
@@ -122,8 +118,8 @@ export class ScheduleRunner {
   }
 
   /** Repeats a schedule to find the lines of code. */
-  withPlaces(outcome: Outcome): Promise<Outcome> {
-    return withPlaces(() => this.run(beginningWith(takenIn(outcome))));
+  withCallSites(outcome: ScheduleOutcome): Promise<ScheduleOutcome> {
+    return withCallSites(() => this.run(beginningWith(takenIn(outcome))));
   }
 
   async #runOnce(choose: Choose, isWary: boolean) {
@@ -148,7 +144,7 @@ export class ScheduleRunner {
     this.#sockets.checksPools = this.#isFirst;
     this.#clients.hasLearned = false;
     setHost(schedule);
-    let failure: Outcome['failure'];
+    let failure: ScheduleOutcome['failure'];
     try {
       const test = this.#test;
       await Promise.race([runIn(undefined, () => test(world)), schedule.failure]);
@@ -175,7 +171,7 @@ export class ScheduleRunner {
     if (this.#clients.hasOneConnection && events.some(isTransaction)) this.#keep(oneConnection);
   }
 
-  #keep(note: Note): void {
+  #keep(note: SearchNote): void {
     if (!this.notes.has(note.topic)) this.notes.set(note.topic, note);
   }
 }
@@ -186,6 +182,6 @@ export function beginningWith(choices: readonly number[]): Choose {
 }
 
 /** The index of the option that each choice took. */
-export function takenIn({ choices }: Outcome): number[] {
+export function takenIn({ choices }: ScheduleOutcome): number[] {
   return choices.map(({ taken }) => taken);
 }

@@ -5,10 +5,17 @@ import { endlessLeftover, killedTheWrongTask, serverClock } from './notes.ts';
 import { sharedConnection, storesServerTime } from './notes.ts';
 import { actingTask, optionsIn, startLabel } from './options.ts';
 import type { Decision, Failures, Option, ScheduleAction } from './options.ts';
-import type { Place } from './places.ts';
+import type { CallSite } from './call-sites.ts';
 import { settle } from './settle.ts';
 import type { Sockets } from './sockets.ts';
-import { killedMessage, runIn, Task, type Note, type PendingCall, type TaskHost } from './task.ts';
+import {
+  killedMessage,
+  runIn,
+  Task,
+  type SearchNote,
+  type PendingCall,
+  type TaskHost,
+} from './task.ts';
 import { VirtualTime, type TaskTimer } from './timers.ts';
 
 /** What the search gives to each of its schedules. */
@@ -34,7 +41,7 @@ export interface RunSettings {
   /** Whether it begins again after it was killed. */
   readonly restarts: boolean;
   /** Where the test has started it. */
-  readonly place: Place | undefined;
+  readonly place: CallSite | undefined;
   /** Whether this is its second delivery. */
   readonly isAgain?: boolean;
 }
@@ -57,6 +64,7 @@ export class HangError extends Error {
 const slownessMs = 1000;
 /** More choices than a test needs: its tasks never end. */
 const choicesMax = 10_000;
+const idleTimersMax = 2000;
 /** A task that takes this many steps in a row lets another one go first. */
 const streakMax = 500;
 /** How much of the work that tasks leave behind is scheduled. */
@@ -68,7 +76,7 @@ const serverTimeoutMs = 10_000;
 export class Schedule implements TaskHost {
   readonly choices: Decision[] = [];
   readonly events: ScheduleEvent[] = [];
-  readonly notes: Note[] = [];
+  readonly notes: SearchNote[] = [];
   readonly time = new VirtualTime();
   /** Rejects if the tasks can't go on. */
   readonly failure: Promise<never>;
@@ -92,10 +100,14 @@ export class Schedule implements TaskHost {
   #streak = 0;
   #changed: Task | undefined;
   #graceCount = 0;
+  /** How often only a timer could go on. */
+  #idleCount = 0;
   /** The time by which timers and pauses have moved the clock, and the part of it by which timers were early. */
   readonly #passed = { totalMs: 0, earlyMs: 0 };
   /** What has happened since the last task ended. */
   #leftover = { steps: 0, timers: new Array<TaskTimer>(), idleMs: 0 };
+  /** The tasks whose work hasn't ended. The test may still stop it. */
+  readonly #endless = new Set<Task>();
   #driving: Promise<void> | undefined;
   #isOver = false;
 
@@ -131,7 +143,7 @@ export class Schedule implements TaskHost {
     this.#settings.activity.wake();
   }
 
-  note(note: Note): void {
+  note(note: SearchNote): void {
     if (!this.notes.some(({ topic }) => topic === note.topic)) this.notes.push(note);
   }
 
@@ -190,7 +202,7 @@ export class Schedule implements TaskHost {
     activity.wake();
     await this.#driving;
     await runIn('scheduler', async () => {
-      const stopped = this.running;
+      const stopped = [...this.running, ...this.#endless];
       for (const task of stopped) await this.#kill(task);
       this.#stopRunning();
       // A connection that was busy can be reset only now.
@@ -203,7 +215,7 @@ export class Schedule implements TaskHost {
     activity.forgetIdleWork();
   }
 
-  #newTask(name: string, place: Place | undefined): Task {
+  #newTask(name: string, place: CallSite | undefined): Task {
     const task = new Task({ name, index: this.#tasks.length, place, host: this });
     this.#tasks.push(task);
     return task;
@@ -264,8 +276,12 @@ export class Schedule implements TaskHost {
       if (await this.#awaitChange(isHeld ? serverTimeoutMs : this.#settings.hangMs)) return true;
       throw new HangError(running);
     }
-    if (await this.#giveGrace(options)) return true;
-    if (this.choices.length === choicesMax) throw endless(running);
+    const hasGrace = this.#graceCount < this.#settings.grace.countMax;
+    if (hasGrace && (await this.#giveGrace(options))) return true;
+    if (this.choices.length === choicesMax) throw endless(running, `${choicesMax} steps`);
+    // Otherwise the upkeep of a worker would hide that it waits forever.
+    if (this.#idleCount === idleTimersMax) throw endless(running, `${idleTimersMax} timers`);
+    if (options.every(({ action }) => action.kind === 'fire')) this.#idleCount += 1;
     const chosen = this.#settings.choose(options, this.choices.length);
     const taken = chosen < options.length ? chosen : 0;
     this.choices.push({ options, taken });
@@ -277,12 +293,15 @@ export class Schedule implements TaskHost {
   async #settle(): Promise<void> {
     const { activity, sockets } = this.#settings;
     do await settle(activity, sockets);
-    while ((await this.#meetFailures()) || this.time.fireIncidental());
+    while (
+      (this.#doomed.size > 0 && (await this.#meetFailures())) ||
+      sockets.resetKilled() ||
+      (this.isRunning && this.time.fireIncidental())
+    );
   }
 
   /** Applies the kills and lost replies whose requests have taken effect. False if there is nothing to do. */
   async #meetFailures(): Promise<boolean> {
-    const { sockets } = this.#settings;
     for (const [request, { operation, connection, variant }] of this.#doomed) {
       if (request.state !== 'answered') continue;
       const { task } = operation;
@@ -292,7 +311,7 @@ export class Schedule implements TaskHost {
       else connection.break(task, connectionReset());
       return true;
     }
-    return sockets.resetKilled();
+    return false;
   }
 
   async #kill(task: Task): Promise<void> {
@@ -329,10 +348,10 @@ export class Schedule implements TaskHost {
 
   /** Whether a timer still fires when all tasks have ended. A library's long timers are for expiry and upkeep. */
   #outlivesTasks(timer: TaskTimer): boolean {
-    const { owner, node, client } = timer;
-    if (!node.hasRef || (node.repeats && this.#leftover.timers.includes(timer))) return false;
-    if (owner === 'user' && client === undefined) return true;
-    return !node.repeats && node.delayMs < slownessMs;
+    const { owner, node, client, isSignal } = timer;
+    if (isSignal || (node.repeats && this.#leftover.timers.includes(timer))) return false;
+    if (owner === 'user' && client === undefined && node.hasRef) return true;
+    return !node.repeats && node.delayMs < slownessMs && (owner !== 'driver' || node.hasRef);
   }
 
   /** Whether work that the tasks have left behind is to be scheduled. */
@@ -340,14 +359,14 @@ export class Schedule implements TaskHost {
     if (first === undefined) return false;
     const { steps, timers } = this.#leftover;
     if (steps < leftoverMax.steps && timers.length < leftoverMax.timers) return true;
-    this.note(endlessLeftover(actingTask(first.action).name));
+    const task = actingTask(first.action);
+    this.#endless.add(task);
+    this.note(endlessLeftover(task.name));
     return false;
   }
 
   /** Waits a moment for tasks that are at no step. True if one went on. */
   async #giveGrace(options: readonly Option[]): Promise<boolean> {
-    const { ms, countMax } = this.#settings.grace;
-    if (this.#graceCount >= countMax) return false;
     const ready = options.flatMap(({ action }) =>
       action.kind === 'fire' ? [] : actingTask(action),
     );
@@ -358,7 +377,7 @@ export class Schedule implements TaskHost {
       (task) => !task.isWaiting && !ready.includes(task) && !queued.includes(task),
     );
     if (away.length === 0) return false;
-    if (await this.#awaitChange(ms)) return true;
+    if (await this.#awaitChange(this.#settings.grace.ms)) return true;
     this.#graceCount += 1;
     for (const task of away) task.isWaiting = true;
     return false;
@@ -515,9 +534,9 @@ function isKillError(error: unknown): boolean {
   );
 }
 
-function endless(tasks: readonly Task[]): Error {
+function endless(tasks: readonly Task[], after: string): Error {
   const names = tasks.map(({ name }) => name).join(', ');
   return new Error(
-    `After ${choicesMax} steps, these tasks still go on: ${names}.\n  Fix: let loops end, such as the polling of a worker.`,
+    `After ${after}, these tasks still go on: ${names}.\n  Fix: let loops end, such as the polling of a worker.`,
   );
 }

@@ -1,5 +1,5 @@
 import { actingTask, type Decision, type Option, type ScheduleAction } from './options.ts';
-import type { Operation } from './task.ts';
+import type { TaskOperation } from './task.ts';
 
 /** The choices with which a schedule begins: those of an earlier one up to `at`, and there another option. */
 interface Beginning {
@@ -83,8 +83,8 @@ const delayFor = { sameRow: 1, sameTarget: 2, noConflict: 3 };
 /** Ranks the alternatives to the choices of one schedule. */
 class Delays {
   readonly #actions: readonly ScheduleAction[];
-  readonly #operations: readonly Operation[];
-  readonly #known = new Map<Operation, number>();
+  readonly #operations: readonly TaskOperation[];
+  readonly #known = new Map<TaskOperation, number>();
 
   constructor(made: readonly Decision[]) {
     this.#actions = made.map(({ options, taken }) => (options[taken] as Option).action);
@@ -108,7 +108,7 @@ class Delays {
     return operation === undefined ? delayFor.noConflict : this.#conflictOf(operation);
   }
 
-  #conflictOf(operation: Operation): number {
+  #conflictOf(operation: TaskOperation): number {
     const delay =
       this.#known.get(operation) ??
       this.#operations.reduce(
@@ -120,13 +120,13 @@ class Delays {
   }
 }
 
-function effectOf(action: ScheduleAction): Operation | undefined {
+function effectOf(action: ScheduleAction): TaskOperation | undefined {
   return action.kind === 'begin' || action.kind === 'send' ? action.operation : undefined;
 }
 
 function delayBetween(
-  { task, access: one }: Operation,
-  { task: its, access: other }: Operation,
+  { task, access: one }: TaskOperation,
+  { task: its, access: other }: TaskOperation,
 ): number {
   if (task === its || one === undefined || other === undefined) return delayFor.noConflict;
   if (one.target !== other.target || (one.isRead && other.isRead)) return delayFor.noConflict;

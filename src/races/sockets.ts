@@ -2,10 +2,10 @@ import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import { realTime, type Activity } from './activity.ts';
-import { Connection, type PendingRequest, type Server } from './connection.ts';
+import { HeldConnection, type PendingRequest, type Server } from './connection.ts';
 import { hookSockets, isShakingHands, socketSide } from './node-internals.ts';
 import { assumedBlocked, poolTransaction, unknownProtocol } from './notes.ts';
-import { callers, currentPlace } from './places.ts';
+import { callers, currentCallSite } from './call-sites.ts';
 import { httpProtocol } from './protocols/http.ts';
 import { mongodbProtocol } from './protocols/mongodb.ts';
 import { mysqlProtocol } from './protocols/mysql.ts';
@@ -28,7 +28,7 @@ interface Served {
   readonly request: IncomingMessage;
   /** The same request, as its client has written it. */
   readonly sent: PendingRequest | undefined;
-  /** What {@link Connection.inputLength} will be when all that the server has written has arrived. */
+  /** What {@link HeldConnection.inputLength} will be when all that the server has written has arrived. */
   inputLength: number;
 }
 
@@ -36,14 +36,14 @@ interface Served {
 export class Sockets {
   /** Whether to look for a transaction that is begun through a pool, which costs a stack trace. */
   checksPools = false;
+  all: readonly HeldConnection[] = [];
   readonly #activity: Activity;
   readonly #ignoredPorts: readonly number[];
-  readonly #connections = new Map<Socket, Connection>();
+  readonly #connections = new Map<Socket, HeldConnection>();
   readonly #servers = new Map<string, Server>();
-  readonly #serverNames = new WeakMap<Socket, string>();
-  readonly #served = new Map<Connection, Served>();
+  readonly #served = new Map<HeldConnection, Served>();
   /** The version of the server at which a connection was last known to be blocked. */
-  readonly #blockedAt = new WeakMap<Connection, number>();
+  readonly #blockedAt = new WeakMap<HeldConnection, number>();
   /** Sockets that are no longer looked at, with the name of what they speak. Null if they are harmless. */
   readonly #unscheduled = new WeakMap<Socket, string | null>();
   /** A socket tells its port only once it has connected. */
@@ -68,21 +68,18 @@ export class Sockets {
     unsubscribe(requestChannel, this.#onServed);
     for (const connection of this.all) connection.release();
     this.#connections.clear();
-  }
-
-  get all(): readonly Connection[] {
-    return [...this.#connections.values()];
+    this.all = [];
   }
 
   /** The connections whose request or question is on its way, unless a server of this process has stopped at a step. */
-  get away(): readonly Connection[] {
+  get away(): readonly HeldConnection[] {
     return this.all.filter((connection) => {
       return connection.socket.destroyed || (connection.isBusy && !this.#isServed(connection));
     });
   }
 
   /** Whether a server of this process has a connection's request, and is waiting for the scheduler. */
-  #isServed(connection: Connection): boolean {
+  #isServed(connection: HeldConnection): boolean {
     const { request, sent, inputLength = 0 } = this.#served.get(connection) ?? {};
     if (request?.socket.destroyed !== false || sent !== connection.queue[0]) return false;
     const hasArrived = request.complete || request.readableLength >= request.readableHighWaterMark;
@@ -94,8 +91,8 @@ export class Sockets {
    *
    * @param waitedMs - Decides only if a server can't be asked.
    */
-  async areBlocked(away: readonly Connection[], waitedMs: number): Promise<boolean> {
-    const mayWait = ({ queue: [first], socket }: Connection) =>
+  async areBlocked(away: readonly HeldConnection[], waitedMs: number): Promise<boolean> {
+    const mayWait = ({ queue: [first], socket }: HeldConnection) =>
       first?.state === 'sent' && first.wire.waitsFor !== undefined && !socket.destroyed;
     if (!away.every(mayWait)) return false;
     for (const server of new Set(away.map(({ server }) => server))) {
@@ -111,7 +108,7 @@ export class Sockets {
     return away.every(({ isBusy }) => isBusy);
   }
 
-  async #askServer(waiters: readonly Connection[]): Promise<boolean | undefined> {
+  async #askServer(waiters: readonly HeldConnection[]): Promise<boolean | undefined> {
     const ids = waiters.flatMap(({ session }) => session.id ?? []);
     const via = this.all.find(({ server, isIdle }) => isIdle && server === waiters[0]?.server);
     if (via === undefined || ids.length < waiters.length) return undefined;
@@ -119,7 +116,7 @@ export class Sockets {
     return via.borrow(async () => via.session.areBlocked?.(ids));
   }
 
-  #assumeBlocked(waiters: readonly Connection[], waitedMs: number): boolean {
+  #assumeBlocked(waiters: readonly HeldConnection[], waitedMs: number): boolean {
     const locked = waiters.find(({ queue }) => queue[0]?.wire.waitsFor === 'lock');
     // Without another connection there is no other task whose lock it could wait for.
     const isAlone = !this.all.some((other) => other.server === locked?.server && !other.isBusy);
@@ -167,7 +164,13 @@ export class Sockets {
   /** Lets everything go that waits for its turn, when the tasks are over. */
   letGo(): void {
     for (const server of this.#servers.values()) server.lagMs = 0;
-    for (const connection of this.all) connection.pump();
+    for (const connection of this.all) {
+      // A blocked request may be answered during a later schedule, which doesn't know its task.
+      for (const request of connection.queue) {
+        if (request.step?.task.state !== 'killed') request.step = undefined;
+      }
+      connection.pump();
+    }
   }
 
   #onConnect(socket: Socket, port: number | undefined): void {
@@ -202,12 +205,12 @@ export class Sockets {
     if (this.checksPools && task !== undefined && beginsThroughPool(bytes)) {
       task.host.fail(poolTransaction());
     }
-    connection.write(bytes, { task, place: currentPlace() });
+    connection.write(bytes, { task, place: currentCallSite() });
     return true;
   }
 
   /** The connection that takes these bytes. Undefined if they go to the server unseen. */
-  #connectionOf(socket: Socket, bytes: Buffer): Connection | undefined {
+  #connectionOf(socket: Socket, bytes: Buffer): HeldConnection | undefined {
     const known = this.#connections.get(socket);
     const isNew = known === undefined && !this.#unscheduled.has(socket);
     const candidates = isNew ? protocols : known === undefined ? [] : [known.protocol];
@@ -237,11 +240,11 @@ export class Sockets {
     return undefined;
   }
 
-  #open(socket: Socket, protocol: WireProtocol): Connection {
-    const connection = new Connection(socket, protocol, {
+  #open(socket: Socket, protocol: WireProtocol): HeldConnection {
+    const connection = new HeldConnection(socket, protocol, {
       activity: this.#activity,
-      serverOf: () => this.#serverOf(socket, protocol),
-      forget: (_, why) => {
+      findServer: () => this.#serverOf(socket, protocol),
+      forget: (why) => {
         if (why === 'upgraded') this.#unscheduled.set(socket, 'WebSocket or a tunnel');
         const peer = this.#served.get(connection)?.request.socket;
         if (why === 'closed' && peer !== undefined) this.#awaitClose(peer);
@@ -249,13 +252,15 @@ export class Sockets {
       },
     });
     this.#connections.set(socket, connection);
+    this.all = [...this.all, connection];
     return connection;
   }
 
-  #forget(connection: Connection): void {
+  #forget(connection: HeldConnection): void {
     // The server releases the locks of a connection that closes.
     connection.server.version += 1;
     this.#connections.delete(connection.socket);
+    this.all = [...this.#connections.values()];
     this.#served.delete(connection);
     connection.release();
     this.#activity.note();
@@ -263,8 +268,7 @@ export class Sockets {
 
   #serverOf(socket: Socket, { name }: WireProtocol): Server {
     const address = socket.remoteAddress?.replace(/^(?:::1|::ffff:127\.0\.0\.1)$/, '127.0.0.1');
-    const key = this.#serverNames.get(socket) ?? `${name} ${address} ${socket.remotePort}`;
-    if (!socket.connecting) this.#serverNames.set(socket, key);
+    const key = `${name} ${address} ${socket.remotePort}`;
     let server = this.#servers.get(key);
     if (server === undefined) {
       server = { shared: new Set(), lagMs: 0, version: 0, mayHaveNotified: false };

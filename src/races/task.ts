@@ -1,5 +1,5 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
-import type { Place } from './places.ts';
+import type { CallSite } from './call-sites.ts';
 
 /** The data that an operation uses. The search tries conflicts first, so a wrong guess only delays a finding. */
 export interface Access {
@@ -11,12 +11,12 @@ export interface Access {
 }
 
 /** A request on a socket, or a call of a wrapped client: a row of a diagram. */
-export interface Operation {
+export interface TaskOperation {
   readonly task: Task;
   /** The statement or call, with its arguments as they were. */
   readonly label: string;
   readonly access: Access | undefined;
-  readonly place: Place | undefined;
+  readonly place: CallSite | undefined;
   /** Its result as text. Empty until it is answered, and if there is nothing to show. */
   result: string;
   /** Whether it had to wait for another task, as for a lock. */
@@ -27,7 +27,7 @@ export interface Operation {
 export interface Call {
   readonly label: string;
   readonly access?: Access;
-  readonly place: Place | undefined;
+  readonly place: CallSite | undefined;
   /** Lets it take effect. It may return a promise of its result. Without it, the caller only waits for its turn. */
   readonly begin?: () => unknown;
   /** Whether it can take effect now. By default, always. */
@@ -37,7 +37,7 @@ export interface Call {
 }
 
 /** A call on its way: `made`, then `begun`, then `answered`. Then the schedule hands the result to the caller. */
-export interface PendingCall extends Operation {
+export interface PendingCall extends TaskOperation {
   readonly call: Call;
   /** Lets the caller continue with this. */
   readonly settle: (answer: Promise<unknown>) => void;
@@ -62,13 +62,13 @@ export interface TaskHost {
   /** A task has made an operation, got an answer, set a timer, or ended. */
   noteChange(task: Task): void;
   /** Names something in the result, once for each topic. */
-  note(note: Note): void;
+  note(note: SearchNote): void;
   /** Ends the schedule with an error. */
   fail(error: unknown): void;
 }
 
 /** A line of the result. */
-export interface Note {
+export interface SearchNote {
   readonly topic: string;
   readonly text: string;
   /** Continues "not complete, because". A remark has none. */
@@ -92,7 +92,7 @@ export class Task {
   /** A task that has ended may have left work behind. */
   state: 'running' | 'ended' | 'killed' = 'running';
   /** The last known line of its code. */
-  place: Place | undefined;
+  place: CallSite | undefined;
   /** Whether it only repeats itself, and so lets the others go first. */
   isPolling = false;
   /** The number of the choice that last let it go on. */
@@ -133,7 +133,7 @@ export class Task {
   }
 
   /** Counts an operation whose result the task gets. */
-  noteResult({ label, result }: Operation): void {
+  noteResult({ label, result }: TaskOperation): void {
     const exchange = `${label}\n${result}`;
     const count = (this.#exchanges.get(exchange) ?? 0) + 1;
     this.#exchanges.set(exchange, count);
@@ -168,11 +168,11 @@ export interface ClientCall {
 }
 
 /** Whose code runs: a task's, that of a client on behalf of a task, or the scheduler's. Undefined in the test itself. */
-export type Context =
+export type TaskContext =
   { readonly task: Task; readonly client?: ClientCall } | 'scheduler' | undefined;
 
 // There is one for all schedules: each that was ever used makes every later promise slower.
-const contexts = new AsyncLocalStorage<Context>();
+const contexts = new AsyncLocalStorage<TaskContext>();
 let host: TaskHost | undefined;
 
 /** Makes a schedule the one to which the hooks report. */
@@ -186,7 +186,7 @@ export function currentHost(): TaskHost | undefined {
 }
 
 /** The context of the running code. A library's own loops may have kept that of an earlier schedule, which counts as none. */
-export function currentContext(): Context {
+export function currentContext(): TaskContext {
   const context = contexts.getStore();
   return typeof context === 'object' && context.task.host !== host ? undefined : context;
 }
@@ -207,11 +207,11 @@ export function callingTask(): Task | undefined {
 }
 
 /** Runs code in a context. */
-export function runIn<Value>(context: Context, work: () => Value): Value {
+export function runIn<Value>(context: TaskContext, work: () => Value): Value {
   return contexts.run(context, work);
 }
 
 /** Continues the running code in a context. */
-export function enterContext(context: Context): void {
+export function enterContext(context: TaskContext): void {
   contexts.enterWith(context);
 }

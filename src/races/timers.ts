@@ -1,5 +1,5 @@
-import { isTimerModule, NodeTimer } from './node-internals.ts';
-import { callers, currentPlace, isLibrary, type Place } from './places.ts';
+import { isSignalModule, isTimerModule, NodeTimer } from './node-internals.ts';
+import { callers, currentCallSite, isLibrary, type CallSite } from './call-sites.ts';
 import { currentContext, runIn, type ClientCall, type Task } from './task.ts';
 
 const RealDate = Date;
@@ -11,8 +11,10 @@ export interface TaskTimer {
   /** The wrapped call inside which it was set. */
   readonly client: ClientCall | undefined;
   readonly owner: 'user' | 'library' | 'driver';
+  /** Whether it only aborts a signal. */
+  readonly isSignal: boolean;
   readonly node: NodeTimer;
-  readonly place: Place | undefined;
+  readonly place: CallSite | undefined;
   /** Infinity once it has fired. */
   dueAt: number;
 }
@@ -51,17 +53,20 @@ export class VirtualTime {
   /** Takes over a new timer of Node, if a task has set it. */
   adopt(resource: object): void {
     const context = currentContext();
-    if (typeof context !== 'object' || !context.task.host.isRunning) return;
+    if (typeof context !== 'object') return;
     const node = NodeTimer.of(resource);
-    const file = node && callers().find(({ file }) => !isTimerModule(file))?.file;
+    const files = node === undefined ? [] : callers().map(({ file }) => file);
+    const file = files.find((one) => !isTimerModule(one));
     if (node === undefined || file?.startsWith('node:') === true) return;
     const owner = ownerOf(file ?? '');
     const isUpkeep = node.repeats || node.delayMs > driverDelayMaxMs || this.#isInDriverTimer;
     if (owner === 'driver' && isUpkeep) return;
     const { task, client } = context;
     const dueAt = this.now + node.delayMs;
-    const timer = { task, client, owner, node, place: currentPlace(), dueAt };
+    const isSignal = files.some(isSignalModule);
+    const timer = { task, client, owner, isSignal, node, place: currentCallSite(), dueAt };
     this.#timers.push(timer);
+    if (!task.host.isRunning) return;
     this.#park(timer);
     task.host.noteChange(task);
   }

@@ -1,5 +1,5 @@
 import type { Schedule } from './schedule.ts';
-import { currentPlace } from './places.ts';
+import { currentCallSite } from './call-sites.ts';
 import { callingTask, runIn, type Access } from './task.ts';
 import type { ClientWrapper } from './wrap.ts';
 
@@ -81,7 +81,7 @@ export class ScheduledWorld implements World {
 
   // Properties, so that a test can take them apart: `({ run, wrap }) => …`.
   readonly run: World['run'] = async (name, task, { restart = false } = {}) => {
-    return this.#schedule.run(name, task, { restarts: restart, place: currentPlace() });
+    return this.#schedule.run(name, task, { restarts: restart, place: currentCallSite() });
   };
 
   readonly wrap: World['wrap'] = (client) => {
@@ -146,7 +146,7 @@ export class ScheduledWorld implements World {
   readonly finish: World['finish'] = async () => {
     const started = [...this.#started];
     this.#started.clear();
-    const how = { restarts: false, place: currentPlace() };
+    const how = { restarts: false, place: currentCallSite() };
     await Promise.all(started.map(([name, task]) => this.#schedule.run(name, task, how)));
   };
 
@@ -157,7 +157,7 @@ export class ScheduledWorld implements World {
     if (task === undefined) return operation();
     const begin = () => runIn({ task, client: { timerCount: 0 } }, operation);
     const access = call.access ?? { target: '', isRead: false };
-    return task.call({ ...call, access, place: currentPlace(), begin }) as Promise<Value>;
+    return task.call({ ...call, access, place: currentCallSite(), begin }) as Promise<Value>;
   }
 }
 

@@ -1,10 +1,10 @@
 import { syncBuiltinESMExports } from 'node:module';
 import { types } from 'node:util';
-import { isClass, isClient, isObject, methodNames } from './client-shapes.ts';
+import { isClass, isClient, hasProperties, methodsOf } from './client-shapes.ts';
 import { breakConnection, closeWithTask, isOpened, noteCall } from './fake-connections.ts';
 import { describeCall } from './labels.ts';
 import { poolTransaction, unscheduledCallback } from './notes.ts';
-import { currentPlace } from './places.ts';
+import { currentCallSite } from './call-sites.ts';
 import { callingTask, currentContext, currentHost, runIn } from './task.ts';
 import type { ClientCall, Task } from './task.ts';
 import { SocketClients } from './transparency.ts';
@@ -45,7 +45,7 @@ export class ClientWrapper {
   readonly #lastCallbacks = new WeakMap<object, AnyFunction>();
 
   wrap<Client>(client: Client): Client {
-    this.hasOneConnection ||= isObject(client) && 'execProtocolRaw' in client;
+    this.hasOneConnection ||= hasProperties(client) && 'execProtocolRaw' in client;
     return this.#wrapped(client) as Client;
   }
 
@@ -54,7 +54,7 @@ export class ClientWrapper {
     if (this.#intercepted.has(client) || this.#isTransparent(client)) return;
     this.hasOneConnection ||= 'execProtocolRaw' in client;
     const replaced: string[] = [];
-    for (const name of methodNames(client)) {
+    for (const name of new Set(methodsOf(client))) {
       const own = Object.getOwnPropertyDescriptor(client, name);
       if (own?.configurable === false) continue;
       const method = Reflect.get(client, name) as AnyFunction;
@@ -168,7 +168,7 @@ export class ClientWrapper {
           : task.call({
               ...describeCall('', [queryName(query)]),
               label: queryName(query),
-              place: currentPlace(),
+              place: currentCallSite(),
               begin: () => runIn({ task, client: this.#clientCall(key, query) }, begin),
             });
       return result
@@ -188,7 +188,7 @@ export class ClientWrapper {
       );
       return this.#result(undefined, run.apply(self, given));
     }
-    const client = isObject(self) ? self : undefined;
+    const client = hasProperties(self) ? self : undefined;
     if (
       client !== undefined &&
       isPool(client) &&
@@ -228,12 +228,12 @@ export class ClientWrapper {
   }
 
   #step(task: Task, { self, args, name }: MadeCall, begin: () => unknown): Promise<unknown> {
-    const client = isObject(self) ? self : undefined;
+    const client = hasProperties(self) ? self : undefined;
     const { label, access } = describeCall(name, args);
     return task.call({
       label,
       access,
-      place: currentPlace(),
+      place: currentCallSite(),
       disconnect: async () => (client && isOpened(client) ? breakConnection(client) : undefined),
       begin: async () => {
         const value = await begin();
@@ -362,7 +362,7 @@ function isLazy(promise: object): boolean {
   const { constructor } = promise;
   return (
     constructor.name !== 'Promise' &&
-    methodNames(promise).some((name) => !(name in Promise.prototype))
+    [...methodsOf(promise)].some((name) => !(name in Promise.prototype))
   );
 }
 
@@ -388,8 +388,8 @@ function declaredPace(run: AnyFunction): Pace {
 
 /** The client of a wrapper, also in a list. */
 function original(value: unknown): unknown {
-  if (Array.isArray(value) && value.some((item) => isObject(item) && originals.has(item))) {
+  if (Array.isArray(value) && value.some((item) => hasProperties(item) && originals.has(item))) {
     return value.map(original);
   }
-  return isObject(value) ? (originals.get(value) ?? value) : value;
+  return hasProperties(value) ? (originals.get(value) ?? value) : value;
 }

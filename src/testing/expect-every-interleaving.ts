@@ -2,8 +2,9 @@ import { realTime } from '../races/activity.ts';
 import { interleavingResult, raceText, type InterleavingResult } from '../races/explain.ts';
 import { noSteps, notRepeatable } from '../races/notes.ts';
 import type { Decision, Failures } from '../races/options.ts';
-import { hideOwnFrames } from '../races/places.ts';
-import { beginningWith, ScheduleRunner, takenIn, type Choose } from '../races/runner.ts';
+import { hideOwnFrames } from '../races/call-sites.ts';
+import { beginningWith, ScheduleRunner, takenIn } from '../races/runner.ts';
+import type { Choose, ScheduleOutcome } from '../races/runner.ts';
 import { HangError } from '../races/schedule.ts';
 import { BoundedSearch, decodeSchedule, encodeSchedule, randomChoice } from '../races/search.ts';
 import type { World } from '../races/world.ts';
@@ -120,7 +121,7 @@ const timeShare = 0.8;
 const timeDefaultMs = 10_000;
 /** The share of the time that goes to random schedules if the systematic ones won't finish. */
 const randomShare = 0.25;
-/** The share by which they may overrun the time, if a slow schedule has used up theirs. */
+/** The share by which the time may be overrun: by random schedules if a slow one has used up theirs, or to shorten a failure. */
 const overrunShare = 0.1;
 
 class InterleavingSearch {
@@ -128,6 +129,9 @@ class InterleavingSearch {
   readonly #failures: Failures;
   readonly #runner: ScheduleRunner;
   readonly #repeated: ReturnType<typeof decodeSchedule> | undefined;
+  #endsAt = Infinity;
+  /** A failure that is still being explained. */
+  #found: (() => InterleavingError) | undefined;
 
   constructor(test: (world: World) => Promise<void>, options: InterleavingOptions) {
     const { kills = 0, lostReplies = 0, redeliveries = 0, pauses = [] } = options;
@@ -144,8 +148,9 @@ class InterleavingSearch {
     this.#runner.close();
   }
 
-  /** How far it is, if the test's timeout ends it. */
-  get progress(): string {
+  /** How far it is, or what it has found, if the test's timeout ends it. */
+  get progress(): string | Error {
+    if (this.#found !== undefined) return this.#found();
     const tasks = this.#runner.running.join(', ');
     return tasks === ''
       ? 'The test itself waits for something.'
@@ -154,6 +159,7 @@ class InterleavingSearch {
 
   async run(begunAt: number, timeMaxMs: number): Promise<number> {
     const { preemptionsMax = 2, report = ({ text }) => console.info(text) } = this.#options;
+    this.#endsAt = begunAt + (1 + overrunShare) * timeMaxMs;
     if (this.#repeated !== undefined) {
       await this.#try(beginningWith(this.#repeated.choices));
       return 1;
@@ -216,16 +222,25 @@ class InterleavingSearch {
     const runner = this.#runner;
     const outcome = await runner.run(choose);
     if (outcome.failure === undefined) return outcome.choices;
-    const shortest = this.#repeated === undefined ? await runner.shortened(outcome) : outcome;
-    const again = await runner.withPlaces(shortest);
-    const shown = again.failure === undefined ? shortest : again;
+    this.#found = this.#errorOf(outcome, outcome.failure.error, true);
+    const isRepeated = this.#repeated !== undefined;
+    const shortest = isRepeated ? outcome : await runner.shortened(outcome, this.#endsAt);
+    const again = await runner.withCallSites(shortest);
     // The tasks of a hang know their lines only in the repetition. Other errors have better stacks without it.
     const isHang = again.failure?.error instanceof HangError;
     const error = (isHang ? again : shortest).failure?.error;
-    const schedule = this.#options.schedule ?? encodeSchedule(takenIn(shown));
-    const race = { error, events: shown.events, failures: this.#failures };
-    const text = raceText({ ...race, schedule: again.failure && schedule }, shareText);
-    hideOwnFrames(error);
-    throw new InterleavingError(text, schedule, error);
+    const repeats = again.failure !== undefined;
+    throw this.#errorOf(repeats ? again : shortest, error, repeats)();
+  }
+
+  /** Makes the error only on demand, because that saves a page. */
+  #errorOf(outcome: ScheduleOutcome, error: unknown, repeats: boolean): () => InterleavingError {
+    return () => {
+      const schedule = this.#options.schedule ?? encodeSchedule(takenIn(outcome));
+      const race = { error, events: outcome.events, failures: this.#failures };
+      const text = raceText({ ...race, schedule: repeats ? schedule : undefined }, shareText);
+      hideOwnFrames(error);
+      return new InterleavingError(text, schedule, error);
+    };
   }
 }

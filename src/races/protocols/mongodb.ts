@@ -1,6 +1,6 @@
 // Sources: MongoDB's manual, "MongoDB Wire Protocol", and bsonspec.org.
 import { killedMessage } from '../task.ts';
-import { brief, type Link, type Session } from './wire-protocol.ts';
+import { brief, type ServerLink, type Session } from './wire-protocol.ts';
 import type { WireProtocol, WireRequest } from './wire-protocol.ts';
 
 const opcodes = { query: 2004, compressed: 2012, message: 2013 };
@@ -30,11 +30,11 @@ const shownFields = ['filter', 'query', 'update', 'updates', 'deletes', 'documen
 
 class MongodbSession implements Session {
   isLendable = false;
-  readonly #link: Link;
+  readonly #link: ServerLink;
   /** What each request does to the set of open transactions once it is answered. */
   readonly #effects = new WeakMap<WireRequest, () => void>();
 
-  constructor(link: Link) {
+  constructor(link: ServerLink) {
     this.#link = link;
   }
 

@@ -1,7 +1,7 @@
 // Source: MariaDB's documentation, "Client/Server Protocol".
 import { killedMessage } from '../task.ts';
 import { changedText, describeSql, rowsText } from './sql.ts';
-import type { Link, Session, WireProtocol, WireRequest } from './wire-protocol.ts';
+import type { ServerLink, Session, WireProtocol, WireRequest } from './wire-protocol.ts';
 
 const commands = {
   quit: 0x01,
@@ -35,7 +35,7 @@ function isLogin(bytes: Buffer): boolean {
 class MysqlSession implements Session {
   id: number | undefined;
   isInTransaction = false;
-  readonly #link: Link;
+  readonly #link: ServerLink;
   #isIntroduced = false;
   /** Whether an EOF packet follows the definitions of columns. */
   #hasEof = true;
@@ -46,7 +46,7 @@ class MysqlSession implements Session {
   #result = new ResultReader(false);
   readonly #results = new WeakMap<Buffer, ResultReader>();
 
-  constructor(link: Link) {
+  constructor(link: ServerLink) {
     this.#link = link;
   }
 

@@ -1,7 +1,7 @@
 // Source: PostgreSQL's manual, "Frontend/Backend Protocol".
 import { killedMessage } from '../task.ts';
 import { changedText, describeSql, rowsText } from './sql.ts';
-import type { Link, Session, WireProtocol, WireRequest } from './wire-protocol.ts';
+import type { ServerLink, Session, WireProtocol, WireRequest } from './wire-protocol.ts';
 
 /** PostgreSQL's protocol, version 3. */
 export const postgresProtocol: WireProtocol = {
@@ -23,7 +23,7 @@ class PostgresSession implements Session {
   isLendable = false;
   isListening = false;
   isInTransaction = false;
-  readonly #link: Link;
+  readonly #link: ServerLink;
   #isIntroduced = false;
   /** The text of each prepared statement, by name. */
   readonly #statements = new Map<string, string>();
@@ -31,7 +31,7 @@ class PostgresSession implements Session {
   /** Whether a statement has run that only the next Sync commits. */
   #hasCursor = false;
 
-  constructor(link: Link) {
+  constructor(link: ServerLink) {
     this.#link = link;
   }
 

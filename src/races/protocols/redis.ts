@@ -1,6 +1,7 @@
 // Source: Redis's documentation, "Redis serialization protocol specification".
+import { createHash } from 'node:crypto';
 import { killedMessage } from '../task.ts';
-import { brief, type Link, type Session } from './wire-protocol.ts';
+import { brief, type ServerLink, type Session } from './wire-protocol.ts';
 import type { WireProtocol, WireRequest } from './wire-protocol.ts';
 
 const notification = /^[*>][34]\r\n\$[78]\r\n[ps]?message\r\n/;
@@ -15,7 +16,7 @@ export const redisProtocol: WireProtocol = {
 
 const upkeep = /^(?:hello|auth|client|info|select|ping|quit|script|command|readonly)$/;
 const reads = /^(?:[hm]?get(?:all)?|exists|p?ttl|.*range.*|.*(?:len|card|members?|score|scan))$/;
-const blocking = /^(?:b[lrz]\w*(?:pop|move)\w*|xread(?:group)?|wait)$/;
+const blocking = /^(?:b[lrz]?\w*(?:pop|move)\w*|wait)$/;
 /** The keys whose lifetimes follow the tasks' clock are the most recent ones. */
 const keysMax = 2000;
 
@@ -36,7 +37,7 @@ end`;
 class RedisSession implements Session {
   id: number | undefined;
   isListening = false;
-  readonly #link: Link;
+  readonly #link: ServerLink;
   #database = '0';
   #isIntroduced = false;
   #isWatching = false;
@@ -46,7 +47,7 @@ class RedisSession implements Session {
   /** The number of channels and patterns, which an UNSUBSCRIBE without arguments answers one by one. */
   readonly #subscriptions = new Set<string>();
 
-  constructor(link: Link) {
+  constructor(link: ServerLink) {
     this.#link = link;
   }
 
@@ -73,7 +74,7 @@ class RedisSession implements Session {
       isLast: () => (left -= 1) === 0,
       access: { target, isRead: reads.test(name) },
       isRollback: name === 'unwatch' || name.endsWith('unsubscribe'),
-      ...(blocking.test(name) && { waitsFor: 'data' }),
+      ...(mayBlock(words) && { waitsFor: 'data' }),
       ...(commands.some(readsClock) && { clock: 'compares' }),
     };
   }
@@ -192,6 +193,13 @@ function endsMulti(words: readonly string[]): boolean {
   return ['exec', 'discard'].includes(nameOf(words));
 }
 
+function mayBlock(words: readonly string[]): boolean {
+  const name = nameOf(words);
+  return (
+    blocking.test(name) || (name.startsWith('xread') && words.some((word) => /^block$/i.test(word)))
+  );
+}
+
 function isScript(words: readonly string[]): boolean {
   return /^(?:eval|fcall)/.test(nameOf(words));
 }
@@ -208,8 +216,14 @@ function readsClock(words: readonly string[]): boolean {
 }
 
 function commandText(words: readonly string[]): string {
+  const [, script = ''] = words;
+  const name = nameOf(words);
   // A driver sends a script's text at first, and its hash from then on.
-  const shown = /^eval/.test(nameOf(words)) ? ['script', ...words.slice(3)] : words;
+  const hash = () =>
+    name.includes('sha') ? script : createHash('sha1').update(script).digest('hex');
+  const shown = name.startsWith('eval')
+    ? [`script ${hash().slice(0, 6)}`, ...words.slice(3)]
+    : words;
   return brief(shown.map((word) => brief(word)).join(' '), 200);
 }
 

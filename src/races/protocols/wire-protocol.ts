@@ -9,11 +9,11 @@ export interface WireProtocol {
   readonly isUpkeep?: (bytes: Buffer) => boolean;
   /** Whether a server wrote these bytes as a notification, which reveals a connection that only listens. */
   readonly matchesNotification?: (bytes: Buffer) => boolean;
-  readonly open: (link: Link) => Session;
+  readonly open: (link: ServerLink) => Session;
 }
 
 /** How a session reaches its server. The driver sees nothing of it. */
-export interface Link {
+export interface ServerLink {
   /** Sends a request, and resolves to the messages of its reply. */
   readonly ask: (bytes: Buffer, isLast: (message: Buffer) => boolean) => Promise<readonly Buffer[]>;
   /** What the sessions of one server remember together. */

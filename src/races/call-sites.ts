@@ -1,31 +1,28 @@
 import { createHook, executionAsyncResource } from 'node:async_hooks';
-import { dirname, join, relative } from 'node:path';
+import { dirname, isAbsolute, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ownTask } from './task.ts';
 
-/** Where code ran. A driver often writes from a callback, so the user's line may be in the stack that led to it. */
-export interface Place {
-  readonly stack: Error;
-  readonly cause: Place | undefined;
-}
+/** A stack with a line of the user's code. It is formatted only if a diagram shows it. */
+export type CallSite = Error;
+
+/** There may be an ORM between the code and its database. */
+const framesMax = 50;
 
 let isRecording = false;
-const causes = new WeakMap<object, Place>();
+/** A driver often writes from a callback, so each promise and callback keeps the call site that has led to it. */
+const causes = new WeakMap<object, CallSite>();
 const hook = createHook({
   init(_id, _type, _trigger, resource: object) {
-    const task = ownTask();
-    const place = task && currentPlace();
-    if (task === undefined || place === undefined) return;
-    causes.set(resource, place);
-    task.place = place;
+    const site = ownTask() && currentCallSite();
+    if (site !== undefined) causes.set(resource, site);
   },
 });
 
-/** Records places while `work` runs. This makes every promise slow, so only the repetition of a failure does it. */
-export async function withPlaces<Value>(work: () => Promise<Value>): Promise<Value> {
+/** Records call sites while `work` runs. This makes every promise slow, so only the repetition of a failure does it. */
+export async function withCallSites<Value>(work: () => Promise<Value>): Promise<Value> {
   const { stackTraceLimit } = Error;
-  // There may be an ORM between the code and its database.
-  Error.stackTraceLimit = 50;
+  Error.stackTraceLimit = framesMax;
   isRecording = true;
   hook.enable();
   try {
@@ -37,20 +34,24 @@ export async function withPlaces<Value>(work: () => Promise<Value>): Promise<Val
   }
 }
 
-/** The place of the running code, if places are recorded. */
-export function currentPlace(): Place | undefined {
+/** The user's line that has led to the running code, if call sites are recorded. */
+export function currentCallSite(): CallSite | undefined {
   if (!isRecording) return undefined;
-  return { stack: new Error(), cause: causes.get(executionAsyncResource()) ?? ownTask()?.place };
+  const task = ownTask();
+  if (!callers().some(({ file }) => isAbsolute(file) && !isLibrary(file))) {
+    return causes.get(executionAsyncResource()) ?? task?.place;
+  }
+  const site = new Error();
+  if (task !== undefined) task.place = site;
+  return site;
 }
 
-/** The nearest line of the user's own code, as `src/buy.ts:12`. Empty if none is known. */
-export function placeText(place: Place | undefined): string {
-  for (let next = place; next !== undefined; next = next.cause) {
-    for (const frame of (next.stack.stack ?? '').split('\n')) {
-      const { path, line } = positionIn(frame) ?? {};
-      if (path === undefined || isOwn(path) || isLibrary(path)) continue;
-      return `${relative(process.cwd(), path)}:${line}`;
-    }
+/** The first line of the user's own code, as `src/buy.ts:12`. Empty if none is known. */
+export function callSiteText(site: CallSite | undefined): string {
+  for (const frame of (site?.stack ?? '').split('\n')) {
+    const { path, line } = positionIn(frame) ?? {};
+    if (path === undefined || isOwn(path) || isLibrary(path)) continue;
+    return `${relative(process.cwd(), path)}:${line}`;
   }
   return '';
 }
@@ -65,11 +66,12 @@ export interface Caller {
 export function callers(): readonly Caller[] {
   const prepareStackTrace: unknown = Reflect.get(Error, 'prepareStackTrace');
   const { stackTraceLimit } = Error;
-  Error.stackTraceLimit = 24;
+  Error.stackTraceLimit = framesMax;
   Error.prepareStackTrace = (_, sites) => sites;
   const sites = new Error().stack as unknown as readonly NodeJS.CallSite[];
   Object.assign(Error, { prepareStackTrace, stackTraceLimit });
   return sites
+    .filter((site) => !(site as { isAsync?: () => boolean }).isAsync?.())
     .map((site) => ({ file: pathOf(site.getFileName() ?? ''), name: site.getFunctionName() ?? '' }))
     .filter(({ file }) => file !== '' && !isOwn(file));
 }
