@@ -1,11 +1,9 @@
 import { setFlagsFromString } from 'node:v8';
 import { Worker } from 'node:worker_threads';
-import { check, checkSync, searchWorkers } from 'faultline';
+import { check, searchWorkers } from 'faultline';
 
 // Explores one model in its own process and reports the cost, including start-up. It is plain
 // JavaScript, so that the measurement includes the package but no loader.
-// As in src/cli/main.ts.
-setFlagsFromString('--no-allocation-site-pretenuring');
 const {
   spec,
   shape,
@@ -17,6 +15,10 @@ const {
   only,
   workers = 1,
 } = JSON.parse(process.argv[2]);
+// As in src/cli/main.ts. XState alone runs as in any program.
+let hasHighBudget = process.versions.node.startsWith('20.') && shape !== 'plain loop';
+if (hasHighBudget) setFlagsFromString('--interrupt-budget=1000000');
+setFlagsFromString('--no-allocation-site-pretenuring');
 const result = await explore();
 const { distinctStates, generatedStates, localSteps } = result;
 const { userCPUTime, systemCPUTime, maxRSS } = process.resourceUsage();
@@ -49,12 +51,19 @@ async function explore() {
     properties: Object.fromEntries(safety),
     expectationsFor: () => ({}),
   };
-  return (symbolic ? check : checkSync)(liveness ? protocol : plain, {
+  return check(liveness ? protocol : plain, {
     ...(size && { size }),
     parameters,
     symmetry,
     symbolic,
     keepGoing: true,
+    onProgress: restoreBudget,
     ...(workers > 1 && { workers: searchWorkers(Worker, workers) }),
   });
+}
+
+function restoreBudget() {
+  if (!hasHighBudget || performance.now() < 500) return;
+  hasHighBudget = false;
+  setFlagsFromString('--interrupt-budget=135168');
 }

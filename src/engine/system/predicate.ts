@@ -253,6 +253,7 @@ class AskedProperty implements Query {
         order,
         ask: (asked) => void (isCurrent && ask?.(asked)),
         onEntries: this.#noteEntries,
+        readsOnce: true,
         count: count && ((counting) => (isCurrent ? count(counting) : undefined)),
       });
     };

@@ -31,6 +31,8 @@ export interface Seen {
   readonly ask: Ask;
   /** Called with each slot from which it reads a Set or a Map with several entries. */
   readonly onEntries?: (slot: number) => void;
+  /** Whether each key of a context is looked up and reported once only. The state and the order must then stay the same. */
+  readsOnce?: boolean;
   /** May answer a call of `view.count`. */
   readonly count?: ((counting: Counting) => number | undefined) | undefined;
 }
@@ -60,12 +62,14 @@ export function viewOf(seen: Seen): View {
     count: (role: string, test) => {
       const slots = slotsOfRole(model, role);
       const passes = (slot: number, order = seen.order) => {
-        const usual = seen.order;
+        const { order: usual, readsOnce = false } = seen;
         seen.order = order;
+        seen.readsOnce = false;
         try {
           return test(processAt(slot) as never);
         } finally {
           seen.order = usual;
+          seen.readsOnce = readsOnce;
         }
       };
       const answer = seen.count?.({ side: seen.side, slots, passes });
@@ -151,7 +155,7 @@ function processView(seen: Seen, process: ProcessTable, slot: number): ProcessVi
         return Math.min(...timers.map((timer) => ticksUntil(of, timer)!));
       });
     },
-    context: contextView((key, subject) =>
+    context: contextView(seen, (key, subject) =>
       key === undefined
         ? answer('context', (of) => of.state.snapshot.context as unknown, subject)
         : answer(`context ${key}`, (of) => (of.state.snapshot.context as Context)[key], subject),
@@ -183,7 +187,7 @@ function monitorView(seen: Seen, monitor: MonitorTable, slot: number): MonitorVi
       const resultFor = (value: number) => monitor.phaseOf(value);
       return answered(seen, { key: `${slot} phase`, slot, resultFor });
     },
-    context: contextView((key, subject) =>
+    context: contextView(seen, (key, subject) =>
       key === undefined
         ? answer('context', (of) => of.context, subject)
         : answer(`context ${key}`, (of) => of.context[key], subject),
@@ -239,9 +243,15 @@ function reaches(seen: Seen, from: string, to: string): boolean {
 
 /** A context that reports each key that is read, and refuses changes. */
 function contextView(
+  seen: Seen,
   answer: (key: string | undefined, subject: QuestionSubject) => unknown,
 ): object {
-  const read = (name: string | undefined) => answer(name, { kind: 'context', name });
+  // A property that follows pointers reads the same key hundreds of times.
+  const known = new Map<string | undefined, unknown>();
+  const read = (name: string | undefined) => {
+    const ask = () => answer(name, { kind: 'context', name });
+    return seen.readsOnce === true ? getOrMake(known, name, ask) : ask();
+  };
   const all = () => read(undefined) as object;
   return new Proxy(
     {},
