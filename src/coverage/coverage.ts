@@ -24,7 +24,7 @@ import { compileStatePredicate } from '../engine/system/predicate.ts';
 import { knownMoves, type KnownMove, type System } from '../engine/system/system.ts';
 import { premisesOf, showsWitness, type Premise } from '../engine/verdict/property-kinds.ts';
 import { expandedAgain } from '../engine/explore/explored.ts';
-import type { PropertyResult } from '../engine/verdict/verdict.ts';
+import type { PropertyResult, SearchResult } from '../engine/verdict/verdict.ts';
 
 /** The parts of a spec that a check exercised. Verdicts say nothing about unexercised parts. */
 export interface SpecCoverage {
@@ -121,6 +121,14 @@ export function coverageOf(system: System, covered: Covered): SpecCoverage {
   markObservations(system, log);
   markPremises(system, covered, log);
   return { complete: covered.complete, items: sorted(log.items()) };
+}
+
+/**
+ * Whether a report leaves coverage out. It may expand all states again, for which there is no memory after `bytesMax`, and
+ * no time after the interruption of a large search.
+ */
+export function isCoverageCostly({ ending, distinctStates }: Pick<SearchResult, 'ending' | 'distinctStates'>): boolean {
+  return ending === 'bytesMax' || (ending === 'interrupted' && distinctStates > 100_000);
 }
 
 const order: readonly CoverageItem['kind'][] = [

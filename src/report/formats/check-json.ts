@@ -5,7 +5,7 @@ import type { FaultLevel, FaultLevels } from '../../check/fault-levels.ts';
 import { traceToJson, type TraceFile } from '../../traces/files/trace-file.ts';
 import type { CheckResult } from '../../check/check.ts';
 import type { PropertyResult } from '../../engine/verdict/verdict.ts';
-import type { SpecCoverage } from '../../coverage/coverage.ts';
+import { isCoverageCostly, type SpecCoverage } from '../../coverage/coverage.ts';
 import type { WalkResult } from '../../check/walk/walk.ts';
 
 /** One property in the JSON form of a check. */
@@ -126,9 +126,9 @@ function picked<Whole, Key extends keyof Whole>(
   return Object.fromEntries(keys.map((key) => [key, whole[key]])) as Pick<Whole, Key>;
 }
 
-/** It takes memory to work coverage out, and the list of all states. */
-function isTold({ ending, symmetry }: CheckResult): boolean {
-  return ending !== 'bytesMax' && symmetry === 1;
+/** Coverage needs the list of all states. */
+function isTold(result: CheckResult): boolean {
+  return !isCoverageCostly(result) && result.symmetry === 1;
 }
 
 /** The JSON form of one property. @internal */

@@ -3,7 +3,7 @@ import { notAskedIn, type Model } from '../../protocol/model.ts';
 import { isLiveness } from '../../protocol/property.ts';
 import type { FaultLevel, FaultLevels } from '../../check/fault-levels.ts';
 import type { CheckResult } from '../../check/check.ts';
-import type { CoverageItem } from '../../coverage/coverage.ts';
+import { isCoverageCostly, type CoverageItem } from '../../coverage/coverage.ts';
 import type { PropertyResult } from '../../engine/verdict/verdict.ts';
 import { caveatLines, trapLines } from './caveat-text.ts';
 import { growthLines } from './growth-text.ts';
@@ -439,7 +439,7 @@ export function neverText(
   result: CheckResult,
   { namedMax = 8, whereRest = ' (--json lists them)' }: NeverOptions = {},
 ): string | undefined {
-  if (result.ending === 'stopped' || result.ending === 'bytesMax') return undefined;
+  if (result.ending === 'stopped' || isCoverageCostly(result)) return undefined;
   const { items, complete } = result.coverage;
   const never = items.filter((item) => !item.exercised);
   // That a reachable is not reached is its verdict.
@@ -470,7 +470,7 @@ const ignoredMax = 4;
  * @returns undefined when there are none.
  */
 export function ignoredText(result: CheckResult): string | undefined {
-  if (result.ending === 'stopped' || result.ending === 'bytesMax') return undefined;
+  if (result.ending === 'stopped' || isCoverageCostly(result)) return undefined;
   const ignored = result.coverage.items.filter(({ ignoredIn = [] }) => ignoredIn.length > 0);
   if (ignored.length === 0) return undefined;
   const named = ignored
