@@ -191,7 +191,7 @@ export default defineConfig(
   { files: clockGuards, rules: clockInReach },
   // AssemblyScript has no objects without a garbage collector, and calls between its loops cost time.
   {
-    files: ['src/engine/explore/kernel/{cycles,expand,rounds,state,table,tests}.ts'],
+    files: ['src/engine/explore/kernel/{arrange,cycles,expand,rounds,state,table,tests}.ts'],
     rules: { 'max-depth': 'off', 'max-params': 'off' },
   },
   { files: codeGenerators, rules: { '@typescript-eslint/no-implied-eval': 'off' } },

@@ -6,9 +6,17 @@ import { fileURLToPath } from 'node:url';
 const folder = fileURLToPath(new URL('../src/engine/explore/kernel/', import.meta.url));
 const cache = fileURLToPath(new URL('../node_modules/.cache/faultline-kernel/', import.meta.url));
 
-const files = ['kernel', 'cycles', 'expand', 'fields', 'rounds', 'state', 'table', 'tests'].map(
-  (name) => `${name}.ts`,
-);
+const files = [
+  'kernel',
+  'arrange',
+  'cycles',
+  'expand',
+  'fields',
+  'rounds',
+  'state',
+  'table',
+  'tests',
+].map((name) => `${name}.ts`);
 
 const flags = [
   ...['kernel.ts', '--outFile', 'kernel.wasm', '-O3', '--noAssert', '--runtime', 'stub'],

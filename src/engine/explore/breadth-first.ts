@@ -233,7 +233,6 @@ export class BreadthFirst {
     const { sink, system, recent } = expander;
     const start = sink.generated;
     const enough = Math.max(1, (this.#limits.batchMin ?? batchSuccessorsMin) - known);
-    const isTable = system.isTable === true;
     const { end } = this.#levels;
     // A state outside the constraint isn't stored, so each occurrence counts.
     const storesAll = this.#checks.constraint === undefined;
@@ -242,30 +241,27 @@ export class BreadthFirst {
       const more = enough - sink.droppedCount;
       if (sink.count >= more) break;
       const { steps } = this.#checks.results;
-      const isKernelEnough = isTable && (steps !== 0 || this.#checks.open.step.length === 0);
-      if (isKernelEnough) {
-        const next = store.expandAll(sink, {
-          first: index,
-          end,
-          enough: more,
-          recent,
-          steps,
-          storesAll,
-        });
-        if (next > index) {
-          index = next;
-          continue;
-        }
-      }
-      if (this.#pauses()) yield;
+      const isKernelEnough =
+        expander.isTable && (steps !== 0 || this.#checks.open.step.length === 0);
       const { count, generated } = sink;
       const { computed } = system;
-      this.#indexInHand = index;
-      const isDeadlocked = expander.expand(index);
+      const next = isKernelEnough
+        ? expander.expandAll({ first: index, end, enough: more, recent, steps, storesAll })
+        : index;
+      let isDeadlocked = false;
+      if (next === index) {
+        if (this.#pauses()) yield;
+        this.#indexInHand = index;
+        isDeadlocked = expander.expand(index);
+      }
       if (expander.isOutgrown) {
         expander.relayout();
         sink.generated = start;
         index = this.#next;
+        continue;
+      }
+      if (next > index) {
+        index = next;
         continue;
       }
       // The tables are complete for this state now, so the kernel can go on.

@@ -1,7 +1,13 @@
 import { RecentStates } from './recent-states.ts';
 import { ComputedSteps, type SavedSearch, type StepKind } from './saved-search.ts';
 import { StateStore, type StoreShape } from './state-store.ts';
-import { Deadlocks, slotsAt, Successors, type TransitionSystem } from './transition-system.ts';
+import {
+  Deadlocks,
+  slotsAt,
+  Successors,
+  type Expansion,
+  type TransitionSystem,
+} from './transition-system.ts';
 
 /** The number of successors that a search stores and checks together. */
 export const batchSuccessorsMin = 2048;
@@ -54,6 +60,19 @@ export class Expander {
     this.store.relayout(this.system.layout);
     this.recent.clear(this.store.layout);
     this.sink.clear();
+  }
+
+  /** Whether the kernel can expand states now. */
+  get isTable(): boolean {
+    return this.system.isTable === true || this.system.isTableNow === true;
+  }
+
+  /** Lets the kernel add the successors of many states to the buffer. Returns the first one that it has left. Afterwards, see `isOutgrown`. */
+  expandAll(expansion: Expansion): number {
+    const { count } = this.sink;
+    const next = this.store.expandAll(this.sink, expansion);
+    this.system.represent?.(this.sink, count);
+    return next;
   }
 
   /** Adds the successors of a state to the buffer, and returns whether it is deadlocked. Afterwards, see `isOutgrown`. */

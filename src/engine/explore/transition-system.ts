@@ -167,6 +167,8 @@ export interface TransitionSystem {
   readonly memory: KernelMemory;
   /** Whether `expand` only reads the tables in its memory. Then the kernel can expand many states at once. */
   readonly isTable?: boolean;
+  /** Whether the kernel can write the successors for now, if `represent` is called for them afterwards. */
+  readonly isTableNow?: boolean;
   /** The number of values that a slot has had so far. Values count from 0. Only tables have it. */
   readonly valueCount?: (slot: number) => number;
   /** Replaced by a new object whenever the packing of states changes. */
@@ -196,7 +198,7 @@ export interface TransitionSystem {
   expand(words: Int32Array, offset: number, sink: Successors): void;
   /**
    * Replaces the successors from `first` on by the representatives of their symmetry classes. Called after
-   * the steps have been checked. The layout doesn't change.
+   * the steps have been checked. The layout changes only if the kernel has written them: then they are invalid.
    */
   represent?(sink: Successors, first: number): void;
   /** The numbers of the enabled actions that change nothing. `expand` doesn't write them. */

@@ -1,6 +1,15 @@
-import type { LocalState } from '../statechart/local-state.ts';
-import { isCollection, isDate, membersOf } from '../../protocol/plain-data.ts';
+import {
+  COLORS,
+  EXCHANGES,
+  GROUP_ENDS,
+  MARKS,
+  MEMBER_COUNT,
+  VALUES,
+} from '../explore/kernel/fields.ts';
+import type { KernelMemory } from '../explore/kernel/memory.ts';
+import type { StateLayout, Successors } from '../explore/transition-system.ts';
 import type { StateSlots } from '../system/state-slots.ts';
+import { Marks, mixed } from './marks.ts';
 import type { Exchange, Exchanges } from './process-exchange.ts';
 
 /**
@@ -18,10 +27,75 @@ import type { Exchange, Exchanges } from './process-exchange.ts';
 export class CanonicalOrder {
   readonly #exchanges: Exchanges;
   readonly #marks: Marks;
+  readonly #memory: KernelMemory;
+  /** What the kernel knows, and its lists of exchanges and of values. */
+  readonly #fields: Int32Array;
+  readonly #pairs: Int32Array;
+  #values: Int32Array;
+  /** How things were when the kernel was last told where the images are. */
+  #told = { slotCount: 0, changeCount: 0 };
 
   constructor(stateSlots: StateSlots, exchanges: Exchanges) {
     this.#exchanges = exchanges;
     this.#marks = new Marks(stateSlots, exchanges.groups);
+    const { memory } = stateSlots.tables;
+    const { groups } = exchanges;
+    const ends = groups.flatMap((group, at) =>
+      group.map(() => groups.slice(0, at + 1).flat().length),
+    );
+    const groupEnds = memory.allocate(ends.length);
+    groupEnds.set(ends);
+    this.#memory = memory;
+    this.#fields = memory.allocate(8);
+    this.#pairs = memory.allocate(ends.length ** 2);
+    this.#values = memory.allocate(0);
+    this.#fields[MEMBER_COUNT / 4] = ends.length;
+    this.#point(GROUP_ENDS, groupEnds);
+    this.#point(EXCHANGES, this.#pairs);
+    this.#point(COLORS, memory.allocate(ends.length));
+  }
+
+  /**
+   * Lets the kernel arrange the states in a buffer, from an item on, as far as sorting by known colors is enough.
+   *
+   * @param writes - Whether to replace them by the result.
+   * @returns The first item that needs {@link arrange}, or the end.
+   */
+  arrangeAll(sink: Successors, first: number, layout: StateLayout, writes: boolean): number {
+    const memory = this.#memory;
+    if (sink.memory !== memory || first === sink.count) return first;
+    const { slotCount } = layout;
+    if (
+      this.#told.slotCount !== slotCount ||
+      this.#told.changeCount !== this.#exchanges.changeCount
+    ) {
+      this.#tellKernel(slotCount);
+    }
+    this.#point(MARKS, this.#marks.known.directory);
+    const packing = memory.addressOf(memory.packing(layout));
+    const order = memory.addressOf(this.#fields);
+    return memory.kernel.arrangeAll(order, packing, sink.address, first, sink.count, writes);
+  }
+
+  #tellKernel(slotCount: number): void {
+    const memory = this.#memory;
+    const members = this.#exchanges.groups.flat();
+    this.#told = { slotCount, changeCount: this.#exchanges.changeCount };
+    this.#marks.known.addSlots(slotCount);
+    memory.free(this.#values);
+    this.#values = memory.allocate(3 * slotCount);
+    this.#point(VALUES, this.#values);
+    for (const [low, one] of members.entries()) {
+      for (const [high, other] of members.entries()) {
+        const images = this.#exchanges.known(one, other)?.images;
+        const isReady = images !== undefined && images.lists.length >= slotCount;
+        this.#pairs[low * members.length + high] = isReady ? memory.pointerTo(images.directory) : 0;
+      }
+    }
+  }
+
+  #point(field: number, array: Int32Array): void {
+    this.#fields[field / 4] = this.#memory.pointerTo(array);
   }
 
   /**
@@ -44,7 +118,7 @@ export class CanonicalOrder {
     let toLeast: readonly Exchange[] = [];
     for (const process of this.#choices(slots, tie)) {
       const chosen = colors.slice();
-      chosen[process] = mix(colors[process]!, 1);
+      chosen[process] = mixed(colors[process]!, 1);
       const found = slots.slice();
       const exchanges: Exchange[] = [];
       this.#refine(found, chosen, exchanges);
@@ -82,10 +156,11 @@ export class CanonicalOrder {
   #findTie(slots: Int32Array, colors: Int32Array): readonly number[] | undefined {
     for (const group of this.#exchanges.groups) {
       for (let at = 1; at < group.length; at += 1) {
-        const [one, other] = [group[at - 1]!, group[at]!];
+        const one = group[at - 1]!;
+        const other = group[at]!;
         if (colors[one] !== colors[other]) continue;
         if (this.#exchanges.between(one, other).keeps(slots)) continue;
-        return group.filter((process) => colors[process] === colors[one]);
+        return withColor(group, colors, colors[one]!);
       }
     }
     return undefined;
@@ -102,204 +177,14 @@ export class CanonicalOrder {
   }
 }
 
+function withColor(group: readonly number[], colors: Int32Array, color: number): readonly number[] {
+  return group.filter((process) => colors[process] === color);
+}
+
 function isLess(left: Int32Array, right: Int32Array): boolean {
   for (let slot = 0; slot < left.length; slot += 1) {
     const difference = left[slot]! - right[slot]!;
     if (difference !== 0) return difference < 0;
   }
   return false;
-}
-
-/** How a process occurs in data: as itself, or as another process of its group. */
-const itself = 1;
-const another = 2;
-
-/**
- * Describes how each process occurs in each slot value, by a hash that doesn't depend on the names of
- * interchangeable processes. Two processes with equal hashes may still differ.
- */
-class Marks {
-  readonly #stateSlots: StateSlots;
-  /** The group of each interchangeable process, by name. */
-  readonly #groupOf: ReadonlyMap<string, number>;
-  readonly #ids: ReadonlySet<unknown>;
-  readonly #members: readonly { readonly index: number; readonly id: string }[];
-  /** For each slot and value, the hash for each process. */
-  readonly #known: Int32Array[][] = [];
-  /** The same for the local states of each process, and for items in flight. */
-  readonly #locals: Int32Array[][] = [];
-  readonly #items: Int32Array[] = [];
-  readonly #colors: Int32Array;
-
-  constructor(stateSlots: StateSlots, groups: Exchanges['groups']) {
-    const idOf = (index: number) => stateSlots.processes[index]!.declaration.id;
-    this.#stateSlots = stateSlots;
-    this.#ids = new Set(stateSlots.processes.map((_, index) => idOf(index)));
-    this.#colors = new Int32Array(stateSlots.processes.length);
-    this.#members = groups.flat().map((index) => ({ index, id: idOf(index) }));
-    this.#groupOf = new Map(
-      groups.flatMap((group, at) => group.map((index) => [idOf(index), at] as const)),
-    );
-  }
-
-  /** The color of each process, in an array that the next call reuses. */
-  colorsOf(slots: Int32Array): Int32Array {
-    const colors = this.#colors.fill(0);
-    for (let slot = 0; slot < slots.length; slot += 1) {
-      const marks = this.#of(slot, slots[slot]!);
-      for (let at = 0; at < colors.length; at += 1) colors[at] = colors[at]! + marks[at]!;
-    }
-    return colors;
-  }
-
-  /** Adds to each color the colors of related processes, until that separates no more processes. */
-  refined(slots: Int32Array, before: Int32Array): Int32Array {
-    let colors = before;
-    for (let count = 0, next = this.#countOf(colors); next > count;) {
-      count = next;
-      colors = this.#refinedOnce(slots, colors);
-      next = this.#countOf(colors);
-    }
-    return colors;
-  }
-
-  #refinedOnce(slots: Int32Array, before: Int32Array): Int32Array {
-    const colors = before.slice();
-    for (let slot = 0; slot < slots.length; slot += 1) {
-      const marks = this.#of(slot, slots[slot]!);
-      let related = 0;
-      for (const { index } of this.#members) {
-        related = (related + mix(marks[index]!, before[index]!)) | 0;
-      }
-      for (const { index } of this.#members) {
-        colors[index] = colors[index]! + mix(marks[index]!, related);
-      }
-    }
-    return colors;
-  }
-
-  #countOf(colors: Int32Array): number {
-    return new Set(
-      this.#members.map(({ index, id }) => `${this.#groupOf.get(id)} ${colors[index]}`),
-    ).size;
-  }
-
-  #of(slot: number, value: number): Int32Array {
-    const known = (this.#known[slot] ??= []);
-    return (known[value] ??= this.#compute(slot, value));
-  }
-
-  /** Adds up the hashes of the parts, because many values share them. */
-  #compute(slot: number, value: number): Int32Array {
-    const { processes, monitors, channels, inboxes, environmentSlot } = this.#stateSlots;
-    const marks = new Int32Array(processes.length);
-    const add = (part: Int32Array) => {
-      for (let at = 0; at < marks.length; at += 1) marks[at] = marks[at]! + part[at]!;
-    };
-    if (slot < processes.length) {
-      const { local, inbox } = this.#stateSlots.pair(slot, value);
-      add(((this.#locals[slot] ??= [])[local] ??= this.#hashAll(this.#processData(slot, local))));
-      for (const item of inboxes.items(inbox)) add(this.#ofItem(item));
-      return marks;
-    }
-    const channel = channels.find((each) => each.slot === slot);
-    if (channel !== undefined) {
-      const { from, to } = channel;
-      const items = channel.channel.items(value);
-      if (value !== 0) add(this.#hashAll({ from: this.#idOf(from), to: this.#idOf(to) }));
-      let place = 0;
-      for (const item of items) {
-        place += 1;
-        add(this.#ofItem(item).map((mark) => mix(mark, place)));
-      }
-      return marks;
-    }
-    // Fault budgets are left out: processes that differ only in these are separated by trying every order.
-    if (slot === environmentSlot) return marks;
-    const index = monitors.findIndex((_, at) => this.#stateSlots.monitorSlot(at) === slot);
-    return this.#hashAll([`monitor ${index}`, dataOf(monitors[index]!.state(value))]);
-  }
-
-  #ofItem(item: number): Int32Array {
-    const { messageTable } = this.#stateSlots;
-    const dataOfItem = () => {
-      const { event, to } = messageTable.message(messageTable.messageOf(item));
-      return { event, to: this.#idOf(to), due: messageTable.ticksLeft(item) };
-    };
-    return (this.#items[item] ??= this.#hashAll(dataOfItem()));
-  }
-
-  #processData(index: number, local: number): unknown {
-    const { alive, paused, state, wake, clock, blockedSenders } =
-      this.#stateSlots.processes[index]!.local(local);
-    return {
-      id: this.#idOf(index),
-      data: dataOf(state),
-      recovered: wake?.recovered,
-      condition: [alive, paused, clock.remaining, clock.turns, clock.gained, clock.lost],
-      blocked: blockedSenders.map((sender) => this.#idOf(sender)),
-    };
-  }
-
-  #idOf(index: number): string {
-    return this.#stateSlots.processes[index]!.declaration.id;
-  }
-
-  #hashAll(data: unknown): Int32Array {
-    const marks = new Int32Array(this.#stateSlots.processes.length);
-    for (const { index, id } of this.#members) marks[index] = this.#hash(data, id);
-    return marks;
-  }
-
-  /** The hash of plain data, as one process sees it. */
-  #hash(data: unknown, self: string): number {
-    if (typeof data === 'string') {
-      const group = this.#groupOf.get(data);
-      if (group === undefined) return hashText(data);
-      return mix(data === self ? itself : another, group);
-    }
-    if (typeof data !== 'object' || data === null) return hashText(String(data));
-    let hash = 0;
-    if (Array.isArray(data)) {
-      // A list of processes can be a set, and then its order depends on their names.
-      const isSet = data.every((one) => this.#ids.has(one));
-      for (const part of data) {
-        hash = isSet ? (hash + this.#hash(part, self)) | 0 : mix(hash, this.#hash(part, self));
-      }
-      return mix(hash, data.length);
-    }
-    if (isCollection(data)) {
-      if (isDate(data)) return hashText(String(data.getTime()));
-      for (const part of membersOf(data)) hash = (hash + this.#hash(part, self)) | 0;
-      return mix(hash, 5);
-    }
-    for (const [key, part] of Object.entries(data)) {
-      hash = (hash + mix(this.#hash(key, self), this.#hash(part, self))) | 0;
-    }
-    return mix(hash, 3);
-  }
-}
-
-function dataOf({ snapshot, timers }: LocalState): unknown {
-  const { value, context } = snapshot as { readonly value: unknown; readonly context: unknown };
-  return [value, context, timers.map(({ id }) => id)];
-}
-
-const textHashes = new Map<string, number>();
-/** Texts can be data, and then their number is unbounded. */
-const textHashesMax = 100_000;
-
-function hashText(text: string): number {
-  const known = textHashes.get(text);
-  if (known !== undefined) return known;
-  let hash = text.length;
-  for (let at = 0; at < text.length; at += 1) hash = mix(hash, text.charCodeAt(at));
-  if (textHashes.size < textHashesMax) textHashes.set(text, hash);
-  return hash;
-}
-
-function mix(one: number, other: number): number {
-  let hash = Math.imul(one ^ 0x9e37_79b9, 0x85eb_ca6b) + other;
-  hash = Math.imul(hash ^ (hash >>> 15), 0x2c1b_3c6d);
-  return hash ^ (hash >>> 13);
 }

@@ -1,4 +1,5 @@
 import { FaultlineError } from '../../errors.ts';
+import { longer } from '../explore/transition-system.ts';
 import type { SlotQuestion } from '../system/decision-tree.ts';
 import type { Query } from '../system/state-slots.ts';
 import type { System } from '../system/system.ts';
@@ -48,8 +49,8 @@ export class ImageSearch {
   /** The number of slots of a state when the results were found. */
   #slotCount = 0;
   #readsNames = false;
-  /** For each slot and value, the number of its answers to all questions. */
-  #types: number[][] = [];
+  /** For each slot and value, the number of its answers to all questions plus one, or 0. */
+  #types: Int32Array<ArrayBuffer>[] = [];
   readonly #numbers = new Map<string, number>();
   /** The results for answers regardless of their order: see `#keyOf`. */
   readonly #known = new Map<string | number, boolean>();
@@ -163,12 +164,13 @@ export class ImageSearch {
    * these when it is evaluated again.
    */
   #learnQuestions(): boolean {
-    const count = this.#queries.reduce((sum, { asked }) => sum + asked.size, 0);
+    let count = 0;
+    for (const { asked } of this.#queries) count += asked.size;
     const { slotCount } = this.#system.layout;
     if (count === this.#questions.length && slotCount === this.#slotCount) return false;
     this.#slotCount = slotCount;
     this.#questions = this.#queries.flatMap(({ asked }) => [...asked]);
-    this.#types = [];
+    this.#types = Array.from({ length: slotCount }, () => new Int32Array(0));
     this.#numbers.clear();
     this.#known.clear();
     return true;
@@ -213,8 +215,12 @@ export class ImageSearch {
 
   /** The number of a value's answers. For an interchangeable process, those in the place of each of its group. */
   #typeOf(slot: number, value: number): number {
-    const types = (this.#types[slot] ??= []);
-    return (types[value] ??= this.#computeType(slot, value));
+    const types = this.#types[slot]!;
+    const known = value < types.length ? types[value]! : 0;
+    if (known !== 0) return known - 1;
+    const type = this.#computeType(slot, value);
+    (this.#types[slot] = value < types.length ? types : longer(types, value + 1))[value] = type + 1;
+    return type;
   }
 
   #computeType(slot: number, value: number): number {

@@ -5,6 +5,7 @@ import { canonical } from '../../protocol/plain-data.ts';
 import { queuesIn, renamed, type ProcessNames } from './permutation.ts';
 import type { Trigger } from '../statechart/trigger.ts';
 import { labelOf, type EventData } from '../system/action.ts';
+import { getOrMake } from '../system/merging.ts';
 import type { HeardStep } from '../system/monitor-table.ts';
 import type { DroppedAt, MessageAt } from '../system/obsolete-messages.ts';
 import type { TabledStep } from '../system/process-table.ts';
@@ -35,6 +36,8 @@ export class Interchangeability {
   readonly newQueues = new Set<string>();
   readonly #stateSlots: StateSlots;
   readonly #exchanges: readonly Exchange[];
+  /** For each exchange and process, its trigger for each of the other process's that is no message. */
+  readonly #triggers: ReadonlyMap<Exchange, readonly Map<Trigger, Trigger>[]>;
   /** The steps that were stored and not compared yet. */
   readonly #taken: ProcessStep[] = [];
   readonly #heard: MonitorStep[] = [];
@@ -47,6 +50,7 @@ export class Interchangeability {
     this.#stateSlots = stateSlots;
     this.#exchanges = exchanges.ofNeighbors;
     const { model, processes, monitors } = stateSlots;
+    this.#triggers = new Map(this.#exchanges.map((one) => [one, processes.map(() => new Map())]));
     for (const kind of allFaultKinds) {
       const budget = budgetOf(model, kind);
       if (budget === undefined || limitOf(budget) === 0) continue;
@@ -144,7 +148,9 @@ export class Interchangeability {
     const message = this.#stateSlots.messageTable.messageOn(own.trigger);
     const trigger =
       message === undefined
-        ? there.triggerLike(triggerWith(own.trigger, names))
+        ? getOrMake(this.#triggers.get(exchange)![process]!, own.trigger, () =>
+            there.triggerLike(triggerWith(own.trigger, names)),
+          )
         : this.#stateSlots.messageTable.message(exchange.message(message)).trigger;
     try {
       return { process, local, trigger, outcome: there.take(local, trigger) };
@@ -158,6 +164,7 @@ export class Interchangeability {
     if (own.outcome.step.taken !== image.outcome.step.taken) return false;
     if (exchange.local(own.process, own.outcome.next) !== image.outcome.next) return false;
     if (!this.#areAwaitedAlike(own, image, exchange)) return false;
+    if (own.outcome.step.emissions.length + image.outcome.step.emissions.length === 0) return true;
     const { names, places } = exchange.permutation;
     const expected = this.#emittedBy(own).map(({ stage, to, message, data }) => ({
       stage,

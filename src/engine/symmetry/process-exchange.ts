@@ -1,6 +1,8 @@
 import { FaultlineError } from '../../errors.ts';
+import { absent, PairMap } from '../explore/pair-map.ts';
 import { separates, type Partition } from '../../protocol/faults.ts';
 import { renamed, type ProcessPermutation } from './permutation.ts';
+import { SlotLists } from './slot-lists.ts';
 import type { ProcessDeclaration } from '../../protocol/model.ts';
 import { emptyDisk } from '../../protocol/role.ts';
 import { withData } from '../statechart/actor-step.ts';
@@ -18,11 +20,16 @@ export class Exchange {
   readonly permutation: ProcessPermutation;
   readonly #stateSlots: StateSlots;
   /** For each slot, the slot that takes its value. */
-  readonly #targets: number[] = [];
-  /** For each slot, the image of each value. */
-  readonly #values: number[][] = [];
+  #targets = new Int32Array(0);
+  /** For each slot, the image of each value plus one, or 0 if it isn't computed. */
+  readonly images: SlotLists;
+  /** Called when `images` has got lists for more slots. */
+  onMoreSlots: (() => void) | undefined;
+  /** Where `apply` builds an image. */
+  #image = new Int32Array(0);
   /** For each process, the image of each local state. */
   readonly #locals: number[][] = [];
+  readonly #inboxes = new PairMap();
   readonly #items: number[] = [];
 
   /**
@@ -34,6 +41,7 @@ export class Exchange {
     const places = ids.map((_, index) => (index === one ? other : index === other ? one : index));
     const names = new Map(ids.map((id, index) => [id, ids[places[index]!]!]));
     this.#stateSlots = stateSlots;
+    this.images = new SlotLists(stateSlots.tables.memory, 1);
     this.permutation = { places, names: Object.assign(names, { queues }) };
   }
 
@@ -47,27 +55,41 @@ export class Exchange {
 
   /** Replaces a state by its image. */
   apply(slots: Int32Array): void {
-    if (scratch.length < slots.length) scratch = new Int32Array(2 * slots.length);
-    const image = scratch;
-    for (let slot = 0; slot < slots.length; slot += 1) {
-      image[this.#target(slot)] = this.value(slot, slots[slot]!);
+    const { length } = slots;
+    const targets = this.#targetsOf(length);
+    const image = this.#image;
+    for (let slot = 0; slot < length; slot += 1) {
+      image[targets[slot]!] = this.#valueIn(slot, slots[slot]!);
     }
-    for (let slot = 0; slot < slots.length; slot += 1) slots[slot] = image[slot]!;
+    for (let slot = 0; slot < length; slot += 1) slots[slot] = image[slot]!;
   }
 
   /** Whether a state is its own image. */
   keeps(slots: Int32Array): boolean {
+    const targets = this.#targetsOf(slots.length);
     for (let slot = 0; slot < slots.length; slot += 1) {
-      if (slots[this.#target(slot)] !== this.value(slot, slots[slot]!)) return false;
+      if (slots[targets[slot]!] !== this.#valueIn(slot, slots[slot]!)) return false;
     }
     return true;
   }
 
   /** The image of a value, which belongs to the slot of the other process if its own is exchanged. */
   value(slot: number, value: number): number {
-    const known = this.#values[slot]?.[value];
-    if (known !== undefined) return known;
-    return ((this.#values[slot] ??= [])[value] = this.#imageOf(slot, value));
+    this.#targetsOf(slot + 1);
+    return this.#valueIn(slot, value);
+  }
+
+  /** Like {@link value}, for a slot that has its target. */
+  #valueIn(slot: number, value: number): number {
+    const images = this.images.lists[slot]!;
+    const known = value < images.length ? images[value]! : 0;
+    return known === 0 ? this.#addValue(slot, value) : known - 1;
+  }
+
+  #addValue(slot: number, value: number): number {
+    const image = this.#imageOf(slot, value);
+    this.images.withRoom(slot, value)[value] = image + 1;
+    return image;
   }
 
   /** The image of a local state of the process at this index. */
@@ -130,8 +152,27 @@ export class Exchange {
     return item - messageTable.itemOf(message) + messageTable.itemOf(image);
   }
 
-  #target(slot: number): number {
-    return (this.#targets[slot] ??= this.#targetOf(slot));
+  /** The targets of at least this many slots. */
+  #targetsOf(slotCount: number): Int32Array {
+    if (slotCount > this.#targets.length) this.#addSlots(slotCount);
+    return this.#targets;
+  }
+
+  #addSlots(slotCount: number): void {
+    this.#targets = Int32Array.from({ length: slotCount }, (_, slot) => this.#targetOf(slot));
+    this.#image = new Int32Array(this.#stateSlots.tables.slotCount);
+    this.images.addSlots(slotCount);
+    for (const [slot, target] of this.#targets.entries()) this.images.setTarget(slot, target);
+    this.onMoreSlots?.();
+  }
+
+  #inbox(inbox: number): number {
+    const { inboxes } = this.#stateSlots;
+    let image = this.#inboxes.get(inbox, 0);
+    if (image !== absent) return image;
+    image = inboxes.holding(inboxes.items(inbox).map((item) => this.#item(item)));
+    this.#inboxes.set(inbox, 0, image);
+    return image;
   }
 
   #targetOf(slot: number): number {
@@ -149,13 +190,12 @@ export class Exchange {
 
   #imageOf(slot: number, value: number): number {
     const stateSlots = this.#stateSlots;
-    const { processes, monitors, inboxes, tables, environmentSlot } = stateSlots;
-    const target = this.#target(slot);
+    const { processes, monitors, tables, environmentSlot } = stateSlots;
+    const target = this.#targets[slot]!;
     const itemLike = (item: number) => this.#item(item);
     if (slot < processes.length) {
       const { local, inbox } = stateSlots.pair(slot, value);
-      const items = inboxes.items(inbox).map(itemLike);
-      return stateSlots.pairValue(target, this.local(slot, local), inboxes.holding(items));
+      return stateSlots.pairValue(target, this.local(slot, local), this.#inbox(inbox));
     }
     if (slot === environmentSlot) {
       return stateSlots.environmentValue(this.#faultsImage(value));
@@ -214,18 +254,18 @@ export class Exchange {
   }
 }
 
-let scratch = new Int32Array(64);
-
 /** The groups of interchangeable processes of a system, and the exchanges within them. */
 export class Exchanges {
   /** The indices of the processes of each group, ascending. */
   readonly groups: readonly (readonly number[])[];
   readonly #stateSlots: StateSlots;
-  readonly #known: Exchange[][] = [];
+  readonly #known: readonly (Exchange | undefined)[][];
   /** For each slot, the number of values whose images are computed. */
   readonly #completeCounts: number[] = [];
   /** The number of channels whose counterparts exist. */
   #channelCount = 0;
+  /** Grows whenever an exchange gets lists of images for more slots. */
+  changeCount = 0;
 
   /**
    * The paths of lists in which the order of processes matters: see `ProcessNames`.
@@ -238,6 +278,7 @@ export class Exchanges {
     const roles = model.protocol.rolesFor(model.parameters);
     this.#stateSlots = stateSlots;
     this.queues = queues;
+    this.#known = model.processes.map(() => model.processes.map(() => undefined));
     this.groups = Object.entries(roles)
       .filter(([, { symmetric }]) => symmetric)
       .map(([name]) =>
@@ -259,13 +300,20 @@ export class Exchanges {
 
   /** The exchange of two processes of one group, given by their indices. */
   between(one: number, other: number): Exchange {
-    const [low, high] = one < other ? [one, other] : [other, one];
-    return ((this.#known[low] ??= [])[high] ??= new Exchange(
-      this.#stateSlots,
-      low,
-      high,
-      this.queues,
-    ));
+    const low = Math.min(one, other);
+    const high = Math.max(one, other);
+    return (this.#known[low]![high] ??= this.#newExchange(low, high));
+  }
+
+  #newExchange(low: number, high: number): Exchange {
+    const exchange = new Exchange(this.#stateSlots, low, high, this.queues);
+    exchange.onMoreSlots = () => (this.changeCount += 1);
+    return exchange;
+  }
+
+  /** The exchange of two processes, if it has been used. The lower index comes first. */
+  known(low: number, high: number): Exchange | undefined {
+    return this.#known[low]![high];
   }
 
   /**

@@ -1,13 +1,12 @@
 import { FaultlineError } from '../../errors.ts';
 import type { Check, StateTest } from '../explore/checks.ts';
-import { Successors, type Missing, sameSlots, slotsAt } from '../explore/transition-system.ts';
+import { expandSlots, sameSlots, Successors, type Missing } from '../explore/transition-system.ts';
 import type { CanonicalForm, FoundPath } from '../verdict/search-result.ts';
 import type { Layout } from '../system/slot-tables.ts';
 import type { System } from '../system/system.ts';
 import { CanonicalOrder } from './canonical-order.ts';
 import { ImageSearch } from './image-search.ts';
 import { Interchangeability, notInterchangeable } from './interchangeable.ts';
-import { packedState } from '../verdict/liveness.ts';
 import { Exchanges, type Exchange } from './process-exchange.ts';
 import { initialStates, slotKey, slotsNow, successorsOf } from '../verdict/trace.ts';
 
@@ -29,8 +28,8 @@ export function symmetryReduction(): (system: System) => CanonicalForm {
  */
 class Representatives implements CanonicalForm {
   /**
-   * The packing of the stored states. It is independent of the system's, which also changes for images that are never
-   * stored.
+   * The packing of the stored states. The system's can change in the middle of a check, for images that are never stored.
+   * This one follows when the system next computes something.
    */
   layout: Layout;
   readonly #system: System;
@@ -38,7 +37,7 @@ class Representatives implements CanonicalForm {
   readonly #order: CanonicalOrder;
   readonly #charts: Interchangeability;
   readonly #steps = new Successors();
-  #recent = new RecentRepresentatives(0);
+  readonly #slots: [Int32Array, Int32Array] = [new Int32Array(0), new Int32Array(0)];
   readonly #images = new WeakMap<Check, ImageSearch>();
   /** How much the system had computed when steps were last compared. */
   #verified = -1;
@@ -95,17 +94,17 @@ class Representatives implements CanonicalForm {
   /** Computes the images of all values. */
   settle(): void {
     this.#exchanges.complete();
-    this.#system.refresh();
-    this.layout = this.#system.layout;
+    this.#adoptLayout();
   }
 
   hashOf(words: Int32Array, offset: number): number {
-    return this.#hash(this.#unpack(words, offset));
+    return this.#hash(this.#read(words, offset, 0));
   }
 
   /** @throws FaultlineError `FL404` if interchangeable processes start differently. */
   initial(sink: Successors): void {
     const states = initialStates(this.#system);
+    this.#exchanges.addChannels();
     const starts = new Set(states.map(slotKey));
     for (const slots of states) {
       const areStarts = this.#exchanges.ofNeighbors.every((exchange) =>
@@ -123,47 +122,75 @@ class Representatives implements CanonicalForm {
    * @throws FaultlineError `FL404` for a step that interchangeable processes don't take in the same way.
    */
   expand(words: Int32Array, offset: number, sink: Successors): void {
+    const system = this.#system;
     const { count } = sink;
-    const slots = this.#unpack(words, offset);
-    const steps = this.#steps;
-    let layout: Layout;
-    do {
-      // Images have added values to the tables that the system reads.
-      this.#system.refresh();
-      ({ layout } = this.#system);
-      steps.clear();
-      steps.generated = 0;
-      this.#system.expand(packedState(this.#system, slots), 0, steps);
-      this.#exchanges.addChannels();
-    } while (layout !== this.#system.layout);
-    if (this.#system.computed !== this.#verified) {
+    const { computed } = system;
+    let isValid = true;
+    if (this.isTableNow) system.expand(words, offset, sink);
+    else isValid = this.#expandRepacked(words, offset, sink);
+    this.#exchanges.addChannels();
+    if (system.computed !== this.#verified) {
       this.#charts.verify();
-      this.#verified = this.#system.computed;
+      this.#verified = system.computed;
     }
+    // A state that was expanded before must leave the layout as it is.
+    isValid &&= system.computed === computed || this.isTableNow;
+    // `represent` must not be the first to find that a representative has a value without room.
+    if (isValid && this.#arrangeAll(sink, count, false)) return;
+    sink.count = count;
+    this.#adoptLayout();
+  }
+
+  /** Expands a state although the system has another layout. Returns whether all successors fit into this one. */
+  #expandRepacked(words: Int32Array, offset: number, sink: Successors): boolean {
+    const steps = this.#steps;
+    // Images have added values to the tables that the system reads.
+    this.#system.refresh();
+    expandSlots(this.#system, slotsNow(this.#system, this.#read(words, offset, 0)), steps);
+    const { layout } = this.#system;
+    if (layout.slotCount !== this.layout.slotCount) return false;
     const next = new Int32Array(layout.slotCount);
     for (let item = 0; item < steps.count; item += 1) {
       layout.unpack(steps.words, item * layout.wordCount, next);
-      const hash = steps.hashes[item]!;
-      if (!this.#fits(next) || !this.#fits(this.#representativeOf(next, hash))) {
-        this.layout = this.#system.layout;
-        sink.count = count;
-        return;
-      }
-      this.#write(sink, next, hash, steps.actions[item]!);
+      if (!this.#fits(next)) return false;
+      this.#write(sink, next, steps.hashes[item]!, steps.actions[item]!);
     }
     sink.generated += steps.generated;
+    return true;
+  }
+
+  /** Whether the stored states are packed as the tables of the system need it. */
+  get isTableNow(): boolean {
+    return this.layout === this.#system.layout;
+  }
+
+  #adoptLayout(): void {
+    this.#system.refresh();
+    this.layout = this.#system.layout;
   }
 
   /** Replaces the successors from `first` on by their representatives. */
   represent(sink: Successors, first: number): void {
+    if (!this.#arrangeAll(sink, first, true)) this.#adoptLayout();
+  }
+
+  /**
+   * Finds the representatives of the successors from `first` on. Returns whether all fit into the layout.
+   *
+   * @param writes - Whether to replace the successors by them.
+   */
+  #arrangeAll(sink: Successors, first: number, writes: boolean): boolean {
     const { layout } = this;
-    const slots = new Int32Array(this.#system.layout.slotCount);
-    for (let item = first; item < sink.count; item += 1) {
-      const offset = item * layout.wordCount;
-      layout.unpack(sink.words, offset, slots);
-      const found = this.#representativeOf(slots, sink.hashes[item]!);
-      layout.pack(found, sink.words, offset);
-      sink.hashes[item] = this.#hash(found);
+    const order = this.#order;
+    for (let item = first; ; item += 1) {
+      item = order.arrangeAll(sink, item, layout, writes);
+      if (item === sink.count) return true;
+      const slots = this.#read(sink.words, item * layout.wordCount, 0);
+      order.arrange(slots);
+      if (!this.#fits(slots)) return false;
+      if (!writes) continue;
+      layout.pack(slots, sink.words, item * layout.wordCount);
+      sink.hashes[item] = this.#hash(slots);
     }
   }
 
@@ -210,11 +237,14 @@ class Representatives implements CanonicalForm {
         ? {
             kind: check.kind,
             finds: (before, beforeOffset, after, afterOffset) =>
-              images.isFound(this.#unpack(before, beforeOffset), this.#unpack(after, afterOffset)),
+              images.isFound(
+                this.#read(before, beforeOffset, 0),
+                this.#read(after, afterOffset, 1),
+              ),
           }
         : {
             kind: check.kind,
-            finds: (words, offset) => images.isFound(this.#unpack(words, offset)),
+            finds: (words, offset) => images.isFound(this.#read(words, offset, 0)),
           };
     this.#images.set(extended, images);
     return extended;
@@ -293,19 +323,6 @@ class Representatives implements CanonicalForm {
     return exchanges.reduce((state, exchange) => exchange.of(state), slots);
   }
 
-  /** The representative of a state, in an array that the next call reuses. */
-  #representativeOf(slots: Int32Array, hash: number): Int32Array {
-    const { slotCount } = this.#system.layout;
-    if (this.#recent.slotCount !== slotCount) this.#recent = new RecentRepresentatives(slotCount);
-    const recent = this.#recent;
-    if (!recent.has(slots, hash)) {
-      recent.found.set(slots);
-      this.#order.arrange(recent.found);
-      recent.add(slots, hash);
-    }
-    return recent.found;
-  }
-
   #write(sink: Successors, slots: Int32Array, hash: number, action: number): void {
     const { wordCount } = this.layout;
     sink.reserve(1, wordCount);
@@ -325,55 +342,19 @@ class Representatives implements CanonicalForm {
   }
 
   #fits(slots: Int32Array): boolean {
+    const { maskOf } = this.layout;
+    for (let slot = 0; slot < slots.length; slot += 1)
+      if (slots[slot]! > maskOf[slot]!) return false;
+    return true;
+  }
+
+  /** The slots of a state, in an array that the next call for the same side of a step reuses. */
+  #read(words: Int32Array, offset: number, side: 0 | 1): Int32Array {
     const { layout } = this;
-    for (let slot = 0; slot < slots.length; slot += 1) {
-      const value = slots[slot]!;
-      if (slot < layout.slotCount ? !layout.fits(slot, value) : value !== 0) return false;
+    if (this.#slots[side].length !== layout.slotCount) {
+      this.#slots[side] = new Int32Array(layout.slotCount);
     }
-    return true;
-  }
-
-  #unpack(words: Int32Array, offset: number): Int32Array {
-    return slotsAt(this.layout, words, offset);
-  }
-}
-
-/** The number of representatives to cache, minus one. */
-const recentMask = 2 ** 14 - 1;
-
-/**
- * A cache of representatives, with one entry for each value of the hash's low bits. Most successors were also
- * successors of a nearby state in the queue.
- */
-class RecentRepresentatives {
-  readonly slotCount: number;
-  /** The representative that `has` found. */
-  readonly found: Int32Array;
-  readonly #states: Int32Array;
-  readonly #representatives: Int32Array;
-
-  constructor(slotCount: number) {
-    this.slotCount = slotCount;
-    this.found = new Int32Array(slotCount);
-    this.#states = new Int32Array(slotCount * (recentMask + 1)).fill(-1);
-    this.#representatives = new Int32Array(this.#states.length);
-  }
-
-  has(slots: Int32Array, hash: number): boolean {
-    const start = (hash & recentMask) * this.slotCount;
-    for (let slot = 0; slot < this.slotCount; slot += 1) {
-      if (this.#states[start + slot] !== slots[slot]) return false;
-    }
-    for (let slot = 0; slot < this.slotCount; slot += 1) {
-      this.found[slot] = this.#representatives[start + slot]!;
-    }
-    return true;
-  }
-
-  /** Adds a state with the representative in `found`. */
-  add(slots: Int32Array, hash: number): void {
-    const start = (hash & recentMask) * this.slotCount;
-    this.#states.set(slots, start);
-    this.#representatives.set(this.found, start);
+    layout.unpack(words, offset, this.#slots[side]);
+    return this.#slots[side];
   }
 }

@@ -138,6 +138,28 @@ export const CLASS_SHIFT: usize = 16;
 /** The length of a reading. */
 export const READING_BYTES = 20;
 
+/* What sorts interchangeable processes, see `CanonicalOrder`. They are numbered from 0, group by group. */
+/** The number of these processes. */
+export const MEMBER_COUNT: usize = 0;
+/** Points to the end of each one's group. */
+export const GROUP_ENDS: usize = 4;
+/** Points to a list for each slot: for each value, 1 if it is known, and what it adds to the color of each process. */
+export const MARKS: usize = 8;
+/** Points to a pointer for each pair of them, or 0: to a list for each slot, with the image of each value plus one. */
+export const EXCHANGES: usize = 12;
+/** Points to room for their colors. */
+export const COLORS: usize = 16;
+/** Points to room for the slots of three states. */
+export const VALUES: usize = 20;
+
+/* The list of a slot, see `SlotLists`. It begins with a pointer. */
+/** The number of values for which it has room. */
+export const LIST_LENGTH: usize = 4;
+/** The slot that its images belong to. */
+export const LIST_TARGET: usize = 8;
+/** The length of these fields. */
+export const LIST_BYTES = 12;
+
 /** The state satisfies the constraint. */
 export const INSIDE = 1;
 /** It does, and no test finds anything. */

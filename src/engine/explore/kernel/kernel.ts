@@ -11,6 +11,7 @@
  * `docs/how-it-works/3-search-loop.md` shows the memory.
  */
 
+export { arrangeAll } from './arrange.ts';
 export { expandListed, findRecurring } from './cycles.ts';
 export { expand, expandAll, dropRecent } from './expand.ts';
 export { arrive, countNew, numberNew } from './rounds.ts';
