@@ -98,7 +98,7 @@ beforeAll(async () => {
 
 describe('the guide to the JSON output', () => {
   it.each<[heading: string, objects: () => readonly object[]]>([
-    ['## `check --json`', () => [check, ofMutation, machine, { symbolic: {} }]],
+    ['## `check --json`', () => [check, ofMutation, machine, { symbolic: {}, obsolete: {} }]],
     ['### A property of a check', () => check.properties],
     ['## `check --faults-up-to --json`', () => [levels]],
     ['### A level', () => levels.levels],

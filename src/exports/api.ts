@@ -74,6 +74,7 @@ export type { IdleMessages, IdleType, StateProfile } from '../coverage/profile.t
 export type { ValueCount } from '../coverage/value-counts.ts';
 export type { CoverageItem, CoverageKind, SpecCoverage } from '../coverage/coverage.ts';
 export type { MachineFinding, MachineFindingKind, MachineFindings } from '../machine/finding.ts';
+export type { ObsoleteUse } from '../engine/verdict/obsolete-reduction.ts';
 export type {
   ConstantValue,
   CutOff,

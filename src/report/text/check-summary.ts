@@ -7,6 +7,7 @@ import {
   failuresText,
   missedBy,
   neverText,
+  obsoleteText,
   propertyLines,
   traceLines,
   verdictWords,
@@ -170,11 +171,13 @@ function endLines(
   const warnings = [never, failuresText(result), costlyText(result.symbolic)].filter(
     (one) => one !== undefined,
   );
+  const obsolete = obsoleteText(result);
   return [
     ...largestLines(result, columns).map(palette.warn),
     ...growthLines(result, columns).map(palette.warn),
     ...warnings.flatMap((warning) => wrap(warning, columns).map(palette.warn)),
     ...caveatLines(result.properties, { columns, palette }),
+    ...(obsolete === undefined ? [] : wrap(obsolete, columns).map(palette.dim)),
     ...wrap(verdict, columns).map((line) => palette[tint](line)),
   ];
 }

@@ -307,7 +307,7 @@ export function searchText(result: CheckResult): string | undefined {
 }
 
 /** What the search did with the messages that roles declare obsolete. Undefined if none does. */
-function obsoleteText({ obsolete }: CheckResult): string | undefined {
+export function obsoleteText({ obsolete }: CheckResult): string | undefined {
   if (obsolete === undefined) return undefined;
   if (obsolete.kind === 'kept') {
     return onOneLine(`The search kept obsolete messages in flight: ${obsolete.because}.`);
