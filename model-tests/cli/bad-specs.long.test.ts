@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
@@ -86,17 +86,18 @@ export "defineProtocl".
     );
   });
 
-  it('is rejected if it is missing, a folder, or not a program', async () => {
+  it('is rejected if it is missing, an empty folder, or not a program', async () => {
     await expectRefusal(
       './nowhere.ts',
       `[FL602] There is no file "./nowhere.ts".
   Fix: check the path; it is relative to the current folder.
 `,
     );
+    mkdirSync(join(folder, 'empty'));
     await expectRefusal(
-      '.',
-      `[FL602] "." is a folder.
-  Fix: write the path of the file in it that exports the protocol.
+      './empty',
+      `[FL602] There is no machine and no protocol in "./empty".
+  Fix: name a folder with a file that calls createMachine or defineProtocol.
 `,
     );
     writeFileSync(join(folder, 'notes.txt'), '');

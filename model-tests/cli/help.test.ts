@@ -35,7 +35,7 @@ Commands
   replay <trace>   Replays a saved trace, or a link to the lab.
   graph <spec>     Writes the graph of all states and transitions.
   draw <spec>      Draws the statechart of a role, or the message flow.
-  docs <spec…>     Generates documentation: charts, verdicts, counterexamples.
+  docs <spec…>     Writes a page for each machine and protocol, and an index.
   lab [<spec>]     Opens the lab, where you control the network and the faults.
   grade <lesson>   Grades the answers that students have saved in the lab.
 

@@ -402,6 +402,8 @@ export const commands: readonly CommandDeclaration[] = [
     notes: [
       ...specNote,
       '',
+      'A folder or a glob, such as src/, gets a line for each machine and protocol.',
+      '',
       ...precedenceNote,
       '',
       'Exit code',

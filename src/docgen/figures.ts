@@ -155,8 +155,6 @@ export interface ChartFigure {
 export interface ChartFigurePart {
   /** The address of its section within the page. */
   readonly anchor: string;
-  /** The path of the state whose inside is shown; undefined for a whole chart. */
-  readonly inside: string | undefined;
   /** The name of the chart. */
   readonly chart: string;
   readonly outline: ChartOutline;
@@ -208,9 +206,7 @@ async function drawnPages(
   const pages = await chartPages({ chart: name, inside: undefined }, family, engine, overlay);
   const files = pages.map((page, index) => {
     if (index === 0) return file;
-    const words = [page.chart === name ? undefined : page.chart, page.inside];
-    const part = words.filter((word) => word !== undefined).join('.');
-    const free = freeName(fileName(`${file}.${part}`), taken);
+    const free = freeName(fileName(`${file}.${page.chart}`), taken);
     taken.add(free);
     return free;
   });
@@ -234,10 +230,9 @@ function savedFigure(
   pages: readonly DrawnPage[],
   keep: (name: string, text: string) => string,
 ): ChartFigure {
-  const [first, ...others] = pages.map(({ file, svg, chart, inside, outline }) => {
-    const what = inside === undefined ? `The statechart of ${chart}` : `The inside of ${inside}`;
-    const shown = image(what, keep(`${file}.svg`, marked(svg)));
-    return { anchor: file, inside, chart, outline, shown };
+  const [first, ...others] = pages.map(({ file, svg, chart, outline }) => {
+    const shown = image(`The statechart of ${chart}`, keep(`${file}.svg`, marked(svg)));
+    return { anchor: file, chart, outline, shown };
   });
   return { shown: first?.shown ?? '', others };
 }

@@ -55,10 +55,7 @@ function foldedTables(outline: ChartOutline, isTaken: (name: string) => boolean 
 
 /** The picture of a chart, with links to the sections about what it only names. */
 export function pictureWithLinks({ shown, others }: ChartFigure): string {
-  const links = others.map((part) => {
-    const title = part.inside === undefined ? code(part.chart) : `inside ${code(part.inside)}`;
-    return `[${title}](#${part.anchor})`;
-  });
+  const links = others.map(({ chart, anchor }) => `[${code(chart)}](#${anchor})`);
   return joined(
     shown,
     links.length === 0 ? undefined : `With pictures of their own: ${links.join(', ')}.`,
@@ -75,10 +72,9 @@ export function otherCharts({ others }: ChartFigure, level: string): Part {
     ...others.map((part) =>
       joined(
         `<a id="${part.anchor}"></a>`,
-        `${level} ${part.inside === undefined ? code(part.chart) : `Inside ${code(part.inside)}`}`,
+        `${level} ${code(part.chart)}`,
         part.shown,
-        // The table of the whole chart has what is inside its states.
-        part.inside === undefined ? chartTables(part.outline, () => undefined) : undefined,
+        chartTables(part.outline, () => undefined),
       ),
     ),
   );

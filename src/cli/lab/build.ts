@@ -283,7 +283,10 @@ export async function chartFiles(
   }
   const files = new Map<string, string>();
   for (const [name, outline] of outlines) {
-    files.set(`charts/${name}.json`, JSON.stringify(await chartLayout(outline, engine)));
+    files.set(
+      `charts/${name}.json`,
+      JSON.stringify(await chartLayout(outline, engine, undefined, 'pane')),
+    );
   }
   return files;
 }
@@ -305,7 +308,10 @@ async function briefChartFiles(
         const outline = chartOutline(chart);
         const path = `charts/${briefName(chartName(outline))}.json`;
         if (files.has(path)) continue;
-        files.set(path, JSON.stringify(await chartLayout(briefOutline(outline), engine)));
+        files.set(
+          path,
+          JSON.stringify(await chartLayout(briefOutline(outline), engine, undefined, 'pane')),
+        );
       }
     }
   }

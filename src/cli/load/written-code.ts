@@ -22,7 +22,9 @@ export function writtenCodeIn({
     const [line, column] = [before.length - 1, before.at(-1)!.length];
     const found = map.findEntry(line, column) as Partial<SourceMapping>;
     // The call that keeps the name of a function has the same place as the function.
-    const isHere = /^(?:\/\*.*\*\/ )?(?:__name\d*\()?$/.test(before.at(-1)!.slice(found.generatedColumn));
+    const isHere = /^(?:\/\*.*\*\/ )?(?:__name\d*\()?$/.test(
+      before.at(-1)!.slice(found.generatedColumn),
+    );
     if (found.generatedLine !== line || !isHere) return undefined;
     const text = payload.sourcesContent[payload.sources.indexOf(found.originalSource!)];
     const lines = text?.split(/\r?\n/).slice(found.originalLine, found.originalLine! + linesMax);

@@ -146,7 +146,9 @@ function described(first: Machine, exported: string | undefined): readonly Found
     // An id that a function computes from made-up arguments is made up, too.
     const hasId =
       machine.id !== unnamed &&
-      ((written?.id ?? written?.config) !== undefined || madeByFiles.has(machine.config) || origin === undefined);
+      ((written?.id ?? written?.config) !== undefined ||
+        madeByFiles.has(machine.config) ||
+        origin === undefined);
     const key = `${from}:${origin?.line} ${chartName(chartOutline(machine))}`;
     found.set(key, { name, file: from, line: origin?.line });
     return { key, title: hasId ? String(machine.id) : name, notes: written?.notes };

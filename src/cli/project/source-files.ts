@@ -56,7 +56,7 @@ export function nothingIn(names: readonly string[]): FaultlineError {
   return new FaultlineError(
     'FL602',
     `There is no machine and no protocol in ${names.map((name) => `"${name}"`).join(', ')}.`,
-    'name a folder with a file that calls createMachine or defineProtocol. Tests and built files are left out.',
+    'name a folder with a file that calls createMachine or defineProtocol.',
   );
 }
 

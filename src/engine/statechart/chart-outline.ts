@@ -249,7 +249,10 @@ export function relatedCharts(
     }
     for (const actor of ambiguous) children.delete(actor);
     const outline = outlineWithCode(chart);
-    found.set(name, { outline: chart.id === unnamed ? renamedOutline(outline, name) : outline, children });
+    found.set(name, {
+      outline: chart.id === unnamed ? renamedOutline(outline, name) : outline,
+      children,
+    });
   }
   return found;
 }

@@ -77,13 +77,15 @@ export interface PlacedArrow extends Pick<OutlineArrow, 'name' | 'kind' | 'sourc
  * @param engine - The `layout` of the Eclipse Layout Kernel, as the package elkjs has it.
  * @param notes - What was counted: a line of small print for an arrow, by its name, or for a state, by its
  * path.
+ * @param place - A pane of the lab is narrow, scrolls, and has no tables beside it: there, a chart runs down and keeps its details.
  *
- * Cost: 0.2-0.5 s for the first chart, some 20 ms for each one after it.
+ * Cost: two to five runs of the kernel, which takes 0.2-0.5 s for its first graph and some 20 ms for each one after it.
  */
 export async function chartLayout(
   outline: ChartOutline,
   engine: LayoutEngine,
   notes: Notes = noNotes,
+  place: 'page' | 'pane' = 'page',
 ): Promise<ChartLayout> {
   requireDrawable(outline);
   const whole = drawnOutline(outline);
@@ -95,14 +97,15 @@ export async function chartLayout(
       const graph = graphOf(drawn, notes, { direction, isThorough: false, widths: new Map() });
       return { drawn, direction, placed: await engine(graph) };
     };
-    if (isLarge || largest(rowsOf(drawn).rows) > columnsMax) return toward('down');
+    if (isLarge || place === 'pane' || largest(rowsOf(drawn).rows) > columnsMax)
+      return toward('down');
     const across = await toward('right');
     if (excessOf(across) <= 1) return across;
     const down = await toward('down');
     return excessOf(across) < excessOf(down) ? across : down;
   };
   let best = await sketch(isLarge ? short : whole);
-  if (!isLarge && canBeShorter && excessOf(best) > excessMax) {
+  if (!isLarge && place === 'page' && canBeShorter && excessOf(best) > excessMax) {
     const shortened = await sketch(short);
     if (excessOf(shortened) * excessMax <= excessOf(best)) best = shortened;
   }
