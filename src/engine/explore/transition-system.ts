@@ -290,7 +290,7 @@ export function longer(array: Int32Array<ArrayBuffer>, needed: number): Int32Arr
 export type Work<Result> = Generator<number, Result, undefined>;
 
 /** Runs a computation to its end. */
-export function finish<Result>(work: Generator<unknown, Result, undefined>): Result {
+export function finish<Result>(work: Generator<unknown, Result>): Result {
   for (;;) {
     const part = work.next();
     if (part.done === true) return part.value;

@@ -13,7 +13,7 @@ import {
   undeclaredValues,
   type DeclaredEnvironment,
 } from './environment.ts';
-import { type Named } from '../../protocol/exact-texts.ts';
+import type { Named } from '../../protocol/exact-texts.ts';
 import { frozenCopy, isSameData } from '../../protocol/plain-data.ts';
 import { noteUse } from '../../protocol/without-clock.ts';
 import {

@@ -52,24 +52,43 @@ const operators = /^(?:[-+*/%<>]|[<>]=|[=!]==?)$/;
 
 /** Whether a function has no `for`, and takes nothing from outside that it could call. */
 function isClosed(source: string): boolean {
-  if (/\[native code\]/.test(source)) return false;
+  if (source.includes('[native code]')) return false;
   const tokens = tokensOf(source).flatMap(withSubstitutions);
-  const { first, scopes } = scopesIn(tokens);
+  const first = afterName(tokens);
+  const scopes = scopesIn(tokens, first);
   return tokens.every(({ kind, text }, at) => {
-    if (escapes.test(text) || text.startsWith('/') !== (text === '/')) return false;
-    if (text === '`' || text === '\\') return false;
-    if (kind !== 'name' || at < first || keywords.has(text)) return true;
-    const [before, after] = [tokens[at - 1]?.text ?? '', tokens[at + 1]?.text ?? ''];
-    if (before === '.' || before === '?.') return text !== 'self';
-    if (text === 'self') return isOwnId(tokens, at);
-    if (after === ':' && (before === '{' || before === ',')) return true;
-    if (scopes.some(({ names, from, to }) => from <= at && at < to && names.has(text))) return true;
-    const code = tokens.slice(at, at + 24).map((token) => token.text);
-    if (safeGlobals.test(code.join(' '))) return true;
-    // A constant from outside, as in `count < limit`.
-    const isOperand = operators.test(before) || operators.test(after);
-    return isOperand && /^(?:[),;}\]:?]|&&|\|\||)$/.test(after.replace(operators, ''));
+    if (escapes.test(text) || unclear.test(text)) return false;
+    return kind !== 'name' || at < first || keywords.has(text) || isHarmless(tokens, at, scopes);
   });
+}
+
+/** A regular expression, a template that isn't simple, or an escape in a name. */
+const unclear = /^(?:\/.|[`\\]$)/;
+
+/** Whether a name is a key, is declared, or can't lead to a call that shows the order. */
+function isHarmless(tokens: readonly Token[], at: number, scopes: readonly Scope[]): boolean {
+  const { text } = tokens[at]!;
+  const [before, after] = [textAt(tokens, at - 1), textAt(tokens, at + 1)];
+  if (before === '.' || before === '?.') return text !== 'self';
+  if (text === 'self') return isOwnId(tokens, at);
+  if (after === ':' && (before === '{' || before === ',')) return true;
+  if (scopes.some(({ names, from, to }) => from <= at && at < to && names.has(text))) return true;
+  const code = tokens.slice(at, at + 24).map((token) => token.text);
+  if (safeGlobals.test(code.join(' '))) return true;
+  // A constant from outside, as in `count < limit`.
+  const isOperand = operators.test(before) || operators.test(after);
+  return isOperand && /^(?:[),;}\]:?]|&&|\|\||)$/.test(after.replace(operators, ''));
+}
+
+function textAt(tokens: readonly Token[], at: number): string {
+  return tokens[at]?.text ?? '';
+}
+
+/** The index of the parameters of a method or a `function`. 0 for an arrow function. */
+function afterName(tokens: readonly Token[]): number {
+  const open = tokens.findIndex(({ text }) => text === '(');
+  const isNamed = open > 0 && open <= Number(textAt(tokens, 0) === 'function') + 1;
+  return isNamed && textAt(tokens, closingOf(tokens, open) + 1) === '{' ? open : 0;
 }
 
 /** Whether `self` is only taken from the arguments, or asked for its id. */
@@ -98,16 +117,10 @@ interface Scope {
  * The parameters and variables of a function and of the arrow functions in it. A scope may end too early, but never too
  * late.
  *
- * @returns Also the index of the first token after the name of the function.
+ * @param first - See {@link afterName}.
  */
-function scopesIn(tokens: readonly Token[]): {
-  readonly first: number;
-  readonly scopes: readonly Scope[];
-} {
+function scopesIn(tokens: readonly Token[], first: number): readonly Scope[] {
   const scopes: Scope[] = [];
-  const open = tokens.findIndex(({ text }) => text === '(');
-  const isNamed = open <= Number(tokens[0]?.text === 'function') + 1;
-  const first = open > 0 && isNamed && tokens[closingOf(tokens, open) + 1]?.text === '{' ? open : 0;
   const declare = (from: number, last: number, to: number) =>
     scopes.push({ names: namesIn(tokens.slice(from, last + 1)), from, to });
   if (first > 0) declare(first, closingOf(tokens, first), tokens.length);
@@ -124,7 +137,7 @@ function scopesIn(tokens: readonly Token[]): {
       declare(at, last, endOfBlock(tokens, at));
     }
   }
-  return { first, scopes };
+  return scopes;
 }
 
 /** The names that a pattern declares. None if it has default values. */

@@ -176,7 +176,7 @@ class Scan {
     for (const key of keys) {
       this.#text(key);
       const part = record[key];
-      const was = old && isObject(part) ? (before as Fields)[key] : undefined;
+      const was = old && isObject(part) ? before[key] : undefined;
       if (!this.value(part, was, depth)) return false;
     }
     return true;

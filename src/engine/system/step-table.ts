@@ -149,7 +149,11 @@ export class StepTable {
     for (const steps of this.#known.values()) {
       const first = steps.state;
       const countsOn = (trigger: Trigger | undefined) =>
-        getOrMake((steps.compared ??= new Map()), trigger, (): number[] => []);
+        getOrMake(
+          (steps.compared ??= new Map<Trigger | undefined, number[]>()),
+          trigger,
+          (): number[] => [],
+        );
       const states = this.forms.like(first);
       const stateCount = () => states.length;
       if (restingText !== undefined && states.length > 1) {
