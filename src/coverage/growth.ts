@@ -2,7 +2,6 @@ import type { Ending } from '../engine/explore/breadth-first.ts';
 import { itemsIn } from '../protocol/machine.ts';
 import type { Model } from '../protocol/model.ts';
 import type { StateSlots } from '../engine/system/state-slots.ts';
-import { messageSlots } from '../engine/system/view.ts';
 import { contextsIn, fieldCode, partsIn, type FoundContext } from './found-values.ts';
 
 /** A value in the states that kept growing during a search. */
@@ -118,16 +117,16 @@ function* sizesIn(stateSlots: StateSlots): Generator<Sized> {
 
 /** No state that was found has more messages in flight. */
 function messagesMost(stateSlots: StateSlots): number {
-  const { tables } = stateSlots;
-  let sum = 0;
-  for (const { slot } of messageSlots(stateSlots)) {
-    let most = 0;
-    for (let value = 0; value < tables.valueCount(slot); value += 1) {
-      most = Math.max(most, stateSlots.itemsAt(slot, value).length);
-    }
-    sum += most;
-  }
-  return sum;
+  const { tables, processes, inboxes, channels } = stateSlots;
+  const longest = (lists: readonly (readonly number[])[]) =>
+    lists.reduce((most, { length }) => Math.max(most, length), 0);
+  const inInboxes = processes.map((_, slot) =>
+    longest(partsIn(stateSlots, slot, 'inboxes').map((inbox) => inboxes.items(inbox))),
+  );
+  const inChannels = channels.map(({ slot, channel }) =>
+    longest(Array.from({ length: tables.valueCount(slot) }, (_, value) => channel.items(value))),
+  );
+  return [...inInboxes, ...inChannels].reduce((sum, most) => sum + most, 0);
 }
 
 /** The network that the protocol declares, as code, but with equal messages counted as one. */
