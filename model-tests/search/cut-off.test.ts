@@ -27,11 +27,11 @@ function retrying(isAnswered: (attempt: number) => boolean, attemptsMax = 5): Pr
     states: {
       asking: {
         entry: [
-          assign({ attempt: ({ context }) => (context.attempt as number) + 1 }),
+          assign({ attempt: ({ context }) => context.attempt + 1 }),
           emit(({ context }) => ({
             type: 'ask',
             to: 'server',
-            attempt: context.attempt as number,
+            attempt: context.attempt,
           })),
         ],
         on: {

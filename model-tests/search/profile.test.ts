@@ -113,7 +113,7 @@ describe('The profile of a check', () => {
       "(context, message) => message.type === 'noise'",
       1,
     ],
-  ])('proposes a line that works as written: %s', async (_name, chart, type, code, states) => {
+  ])('proposes a line that works as written: %s', async (_name, ...[chart, type, code, states]) => {
     const protocol = sendingTo(chart, [type]);
     const [{ obsolete = null } = {}] = (await profileOf(protocol)).idle;
     expect(obsolete).toBe(`obsolete: ${code}`);

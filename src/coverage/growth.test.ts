@@ -21,7 +21,7 @@ function adviceFor(protocol: Protocol) {
 function changing<Data>(first: Data, next: (data: Data) => Data): Protocol {
   const chart = createMachine({
     context: { data: first },
-    on: { change: { actions: assign({ data: ({ context }) => next(context.data as Data) }) } },
+    on: { change: { actions: assign({ data: ({ context }) => next(context.data) }) } },
   });
   return defineProtocol({ id: 'a', roles: () => ({ node: role(chart, { stimuli: ['change'] }) }) });
 }

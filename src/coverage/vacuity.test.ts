@@ -59,9 +59,9 @@ describe('A property that asks for what never occurs', () => {
   it.each<[string, Property]>([
     ['an invariant', sameTerm],
     ['one that also reads what changes', always((view) => dataOf(view, 'voter1').epoch !== dataOf(view, 'voter2').epohc)],
-    ['a step invariant', stepInvariant('it stays', (_, after) => !dataOf(after, 'voter1').epohc)],
-    ['a liveness property', eventually('it comes', (view) => !dataOf(view, 'voter1').epohc)],
-    ['a goal', reachable('it can come', (view) => dataOf(view, 'voter1').epohc === 1)],
+    ['a step invariant', stepInvariant('it stays', (_: View, after: View) => !dataOf(after, 'voter1').epohc)],
+    ['a liveness property', eventually('it comes', (view: View) => !dataOf(view, 'voter1').epohc)],
+    ['a goal', reachable('it can come', (view: View) => dataOf(view, 'voter1').epohc === 1)],
   ])('is told the key and the nearest one: %s', (_name, asked) => {
     expect(said(asked)).toEqual([noKey]);
   });
@@ -103,7 +103,7 @@ describe('An invariant whose data never changes', () => {
   });
 
   it('is told several values, also if it compares steps', () => {
-    const asked = stepInvariant('the log stays', (before, after) =>
+    const asked = stepInvariant('the log stays', (before: View, after: View) =>
       ['log', 'decided'].every((key) => dataOf(before, 'voter1')[key] === dataOf(after, 'voter1')[key]),
     );
     expect(checkJson(checked(asked), { seconds: 0, spec: '' }).properties[0]?.constants).toEqual([

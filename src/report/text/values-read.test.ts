@@ -44,32 +44,38 @@ describe('The end of a counterexample', () => {
   it.each<[string, Property, string | undefined]>([
     [
       'only the keys that were read',
-      invariant('it is so', (view) => dataOf(view).balance >= 0),
+      invariant('it is so', (view: View) => dataOf(view).balance >= 0),
       'bank balance=-2',
     ],
     [
       'several keys, and a set',
-      invariant('it is so', (view) => dataOf(view).balance >= 0 || dataOf(view).holds.size === 0),
+      invariant(
+        'it is so',
+        (view: View) => dataOf(view).balance >= 0 || dataOf(view).holds.size === 0,
+      ),
       'bank balance=-2, holds={"Set":["card"]}',
     ],
     [
       'both values of a step',
-      stepInvariant('it is so', (before, after) => dataOf(before).balance <= dataOf(after).balance),
+      stepInvariant(
+        'it is so',
+        (before: View, after: View) => dataOf(before).balance <= dataOf(after).balance,
+      ),
       'bank balance=5 → -2',
     ],
     [
       'messages with their fields',
-      invariant('it is so', (view) => view.inFlight('paid' as never).length === 0),
+      invariant('it is so', (view: View) => view.inFlight('paid' as never).length === 0),
       'paid in flight: paid(amount=7) bank → shop',
     ],
     [
       'the values that stay forever',
-      eventuallyAlways('it is so', (view) => dataOf(view).balance > 0),
+      eventuallyAlways('it is so', (view: View) => dataOf(view).balance > 0),
       'bank balance=-2',
     ],
     [
       'nothing but the chart, for states',
-      invariant('it is so', (view) => view.process('bank').matches('open')),
+      invariant('it is so', (view: View) => view.process('bank').matches('open')),
       undefined,
     ],
   ])('shows %s', (_name, asked, line) => {
