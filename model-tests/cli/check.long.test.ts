@@ -47,8 +47,8 @@ describe.concurrent('a limit that is reached', () => {
     ]);
     expect({ code, stderr }).toEqual({ code: 3, stderr: '' });
     expect(stdout).toContain('  … oneBall    unknown\n');
-    expect(lastLines(stdout)).toBe(
-      'Unknown. The limit on the number of states was reached at depth 5: 4 of the 5 states found were explored; the successors of the other 1 are unknown.',
+    expect(lastLines(stdout)).toContain(
+      'Unknown. The limit on the number of states was reached at depth 5: 4 of the 5 states found were explored; the successors of the other 1 are unknown. Most values: ',
     );
   });
 

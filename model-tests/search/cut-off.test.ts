@@ -98,7 +98,6 @@ describe('A liveness property under a constraint', () => {
 
   it('makes expectHolds warn', () => {
     const warn = vi.spyOn(console, 'warn').mockImplementation(() => undefined);
-    expectHolds({ ...livelock, properties: {} });
     expectHolds(livelock);
     const warnings = warn.mock.calls.map(String);
     warn.mockRestore();

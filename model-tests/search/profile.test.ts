@@ -96,24 +96,27 @@ describe('The profile of a check', () => {
       'a ballot',
       acceptor,
       'prepare',
-      "(context, message) => message.type === 'prepare' && message.ballot < context.promised",
-      8,
+      [
+        "(context, message) => message.type === 'prepare' && message.ballot < context.promised",
+        8,
+      ] as const,
     ],
     [
       'a nested state',
       collector,
       'vote',
-      "(context, message, state) => message.type === 'vote' && state.matches({ 'open': 'won' })",
-      2,
+      [
+        "(context, message, state) => message.type === 'vote' && state.matches({ 'open': 'won' })",
+        2,
+      ] as const,
     ],
     [
       'a message without a transition',
       collector,
       'noise',
-      "(context, message) => message.type === 'noise'",
-      1,
+      ["(context, message) => message.type === 'noise'", 1] as const,
     ],
-  ])('proposes a line that works as written: %s', async (_name, ...[chart, type, code, states]) => {
+  ])('proposes a line that works as written: %s', async (_name, chart, type, [code, states]) => {
     const protocol = sendingTo(chart, [type]);
     const [{ obsolete = null } = {}] = (await profileOf(protocol)).idle;
     expect(obsolete).toBe(`obsolete: ${code}`);
