@@ -4,6 +4,7 @@ import { integer } from '../protocol/parameters.ts';
 import { defineProtocol } from '../protocol/protocol.ts';
 import { role } from '../protocol/role.ts';
 import { documentation } from './document-protocol.ts';
+import { introductionPage } from './introduction.ts';
 import { inOrder, study } from './study.ts';
 
 const lamp = createMachine({
@@ -42,4 +43,18 @@ it('explains first, names the sizes in which a promise is broken, and reports on
   expect(page).not.toContain('The switch.');
   expect(report).toContain('## What is modeled\n\nThe switch.\n\n## What was checked');
   expect(report).toContain('](chart-lamp.svg)');
+});
+
+it.each([
+  [{ statesMax: 3 }, '- at most one lamp is on (except in `two`)'],
+  [{ statesMax: 1 }, 'It does not promise:\n\n- at most one lamp is on (not decided in `one`)'],
+  [
+    { statesMax: 9, selection: { sizes: ['one'] } },
+    'this page covers only `one`.\n\n- at most one',
+  ],
+])('promises nothing about a size that it has not decided: %j', async (limits, text) => {
+  const found = await study(protocol, { spec: 'lamps', mutationStatesMax: 1, ...limits });
+  const selection = 'selection' in limits ? limits.selection : undefined;
+  const parts = { study: inOrder(protocol, found, selection), prose: '', report: '' };
+  expect(introductionPage(protocol, parts)).toContain(text);
 });

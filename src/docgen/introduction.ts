@@ -64,7 +64,8 @@ const standings = {
 } as const satisfies Record<Standing, { readonly title: Part; readonly sizes: string }>;
 
 /** What holds, with the sizes that are exceptions, and what holds in no size. Only the verdict `holds` makes a promise. */
-function promisesSection({ properties }: Protocol, { study: { sizes } }: IntroductionParts): Part {
+function promisesSection({ properties }: Protocol, { study }: IntroductionParts): Part {
+  const { sizes, leftOut } = study;
   const ranked = Object.keys(standings) as Standing[];
   const lines = Object.entries(properties).flatMap(([name, { kind, says }]) => {
     const sizesWith = (standing: Standing) =>
@@ -83,7 +84,10 @@ function promisesSection({ properties }: Protocol, { study: { sizes } }: Introdu
     const own = lines.flatMap(({ best, line }) => (best === standing ? line : []));
     return own.length === 0 ? undefined : joined(standings[standing].title, own.join('\n'));
   });
-  return lines.length === 0 ? undefined : joined('## What it promises', ...lists);
+  const checked = codes(sizes.map(({ size }) => size ?? 'defaults'));
+  const scope =
+    leftOut.sizes.length === 0 ? undefined : `Of its sizes, this page covers only ${checked}.`;
+  return lines.length === 0 ? undefined : joined('## What it promises', scope, ...lists);
 }
 
 /** The first mutations that were caught, each with a link to its counterexample. */
