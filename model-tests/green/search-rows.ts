@@ -1,3 +1,4 @@
+import { dirname } from 'node:path';
 import { expect } from 'vitest';
 import { pingPong } from '../../specs/ping-pong/spec.ts';
 import { exitCodeOf } from '../../src/cli/options/options.ts';
@@ -71,6 +72,8 @@ export const searchRows: Rows = {
       });
       return code;
     },
+    'a folder has a protocol without properties': () =>
+      says(`check ${dirname(lampSpec('bare'))}`, 'no properties to check, 2 states', '1 checked.'),
     'a single machine has more states than the limit': async () => {
       const line = `check ${machine('counter', counter)} --states-max 20`;
       expect(await jsonOf(line)).toMatchObject({ verdict: 'holds in bounds', ending: 'statesMax' });

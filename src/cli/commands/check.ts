@@ -122,12 +122,17 @@ export const checkCommand: CommandRun = async (typed) => {
     }
     if (hint !== undefined) writeLine(forPeople(output), hint);
   }
-  const saves =
-    checkpoint !== undefined ? 'checkpoint' : cluster !== undefined ? 'cluster' : 'none';
+  const saves = savedBy(checkpoint, cluster);
   if (output.format !== 'json' || saves === 'cluster')
     sayHowToContinue(result, saves, forPeople(output));
   return exitCodeOf(result);
 };
+
+/** What keeps the progress of a check. */
+function savedBy(checkpoint: unknown, cluster: unknown): 'checkpoint' | 'cluster' | 'none' {
+  if (checkpoint !== undefined) return 'checkpoint';
+  return cluster === undefined ? 'none' : 'cluster';
+}
 
 /** Tells how a check that has ended early goes on. */
 function sayHowToContinue(

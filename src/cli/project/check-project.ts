@@ -146,6 +146,7 @@ function resultText({
       (isWhole || distinctStates === 0 ? '' : ' (there are more states)')
     );
   }
+  if (properties.length === 0) return `no properties to check, ${counted(distinctStates, 'state')}`;
   const broken = properties.filter(
     (one) => one.verdict === 'violated' && one.expected !== 'violated',
   );
