@@ -1,4 +1,4 @@
-import { FaultlineError, propertiesFor, strong, weak, type Protocol } from '#faultline';
+import { FaultlineError, propertiesFor, strong, weak } from '#faultline';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { obsoleteInHindsight, withObsolete } from '../support/hindsight.ts';
@@ -31,7 +31,7 @@ const protocols = fc.tuple(protocolSketch, fairness).map(([sketch, fair]) => {
     eventually: eventually('random', reachable!.holds, options),
     eventuallyAlways: eventuallyAlways('random', invariant!.holds, options),
   };
-  return { ...protocol, properties: { ...protocol.properties, ...liveness } } as Protocol;
+  return { ...protocol, properties: { ...protocol.properties, ...liveness } };
 });
 
 /** Lets most messages become obsolete: charts move on, they send from the start, and few properties read messages. */
@@ -58,12 +58,10 @@ function droppable({ failures, roles, ...sketch }: ProtocolSketch): ProtocolSket
       count: 1,
       lamp: false,
       opening: [...role.opening, { kind: 'send', type: 'a', to: 1 - at, carries: false }],
-      rules: role.rules
-        .slice(0, 5)
-        .map((rule) => ({
-          ...rule,
-          to: rule.to === undefined ? undefined : Math.max(rule.to, rule.in),
-        })),
+      rules: role.rules.slice(0, 5).map((rule) => ({
+        ...rule,
+        to: rule.to === undefined ? undefined : Math.max(rule.to, rule.in),
+      })),
     })),
     messagesMax: undefined,
     invariant: blind(sketch.invariant),

@@ -72,6 +72,8 @@ describe('A check that continues from checkpoints', () => {
     { protocol: twoPhaseCommit, options: { size: 'tiny' }, part: 3_000 },
     { protocol: twoPhaseCommit, options: { mutation: 'majority-commit' }, part: 500 },
     { protocol: raft, options: { size: 'tiny', keepGoing: true }, part: 1_000 },
+    // It drops obsolete messages.
+    { protocol: raft, options: { size: 'five', depthMax: 6 }, part: 200 },
     { protocol: raft, options: { size: 'tiny', depthMax: 9 }, part: 300 },
   ])('finds the same: $protocol.id, $options', ({ protocol, options, part }) => {
     expect(established(checkInParts(protocol, options, part))).toEqual(

@@ -5,7 +5,7 @@ import {
   modelOf,
   role,
   send,
-  SpecError,
+  type SpecError,
   strong,
   weak,
 } from '#faultline';
@@ -14,6 +14,7 @@ import { describe, expect, it } from 'vitest';
 import { assign, setup } from 'xstate';
 import { paxos } from '../../specs/paxos/spec.ts';
 import { raft } from '../../specs/raft/spec.ts';
+import { eagerWorkers } from '../support/eager-workers.ts';
 import { withObsolete } from '../support/hindsight.ts';
 import { expectSameFindings, searched } from '../support/same-findings.ts';
 
@@ -40,12 +41,12 @@ const writer = setup({
 
 const store = setup({
   types: {
-    input: {} as { recovered?: Partial<Store> },
+    input: {} as { first: number; recovered?: Partial<Store> },
     context: {} as Store,
     events: {} as Received<Write>,
   },
 }).createMachine({
-  context: ({ input }) => ({ version: input.recovered?.version ?? 0 }),
+  context: ({ input }) => ({ version: input.recovered?.version ?? input.first }),
   on: {
     write: {
       guard: ({ context, event }) => event.version > context.version,
@@ -57,7 +58,7 @@ const store = setup({
 const roles = (stimuli: readonly ('next' | 'repeat')[] = ['next']) => ({
   writer: role(writer, { stimuli }),
   store: role(store, {
-    input: {},
+    input: { first: 0 },
     durable: ['version'],
     obsolete: (context, message) => message.version <= context.version,
   }),
@@ -109,6 +110,18 @@ describe('A check that drops obsolete messages', () => {
       undefined,
       { kind: 'dropped', messages: 2 },
     ]);
+  });
+
+  it('has the same counts with several threads', () => {
+    const options = { parameters: { acceptors: 5, proposers: 1, ballots: 1 } };
+    const [one, several] = [undefined, eagerWorkers(2)].map((workers) => {
+      const { distinctStates, generatedStates, obsolete } = checkSync(paxos, {
+        ...options,
+        workers,
+      });
+      return [distinctStates, generatedStates, obsolete];
+    });
+    expect(several).toEqual(one);
   });
 
   it('leaves them in flight in traces', () => {

@@ -370,7 +370,7 @@ export class BreadthFirst {
    * @param end - The state after those that were expanded.
    * @returns The same, or the state in which the search has ended.
    */
-  *#insertAll(end: number): Generator<undefined, number> {
+  *#insertAll(end: number): Generator<undefined, number, undefined> {
     const { store } = this;
     const { sink } = this.#expander;
     let last = end;
@@ -424,7 +424,7 @@ export class BreadthFirst {
   }
 
   /** Checks the states that were added since the last call. */
-  *#checkNew(): Generator<undefined, void> {
+  *#checkNew(): Generator<undefined, void, undefined> {
     const { store } = this;
     for (let index = this.#checked; ; index += 1) {
       if (this.#checks.open.state.length === 0 || this.ending === 'stopped') break;
