@@ -50,7 +50,8 @@ test('pg', async () => {
 });
 
 test('postgres.js', async (t) => {
-  const sql = postgres(DATABASE_URL);
+  // The server declines TLS, so the same socket goes on without it.
+  const sql = postgres(DATABASE_URL, { ssl: 'prefer' });
   t.after(() => sql.end());
   await expectLockNeeded((locks) =>
     sql.begin(async (tx) => {

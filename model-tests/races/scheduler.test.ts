@@ -108,7 +108,7 @@ describe('Tasks that wait', () => {
     passes(async (world) => {
       const { state, increment } = counter(world);
       await twice(world, async (name) => {
-        while (name === 'ada' && state.count === 0) await setImmediate();
+        if (name === 'ada') while (state.count === 0) await setImmediate();
         await increment();
       });
       expect(state.count).toBe(2);

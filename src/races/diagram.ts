@@ -3,7 +3,7 @@ import { actingTask, startLabel } from './options.ts';
 import { callSiteText } from './call-sites.ts';
 import { brief } from './protocols/wire-protocol.ts';
 import type { ScheduleEvent } from './schedule.ts';
-import type { Task } from './task.ts';
+import type { Task, TaskOperation } from './task.ts';
 
 /** The width that a diagram should have, without its lines of code. */
 const columns = 96;
@@ -97,21 +97,27 @@ function taskOf(event: ScheduleEvent): Task {
   return 'task' in event ? event.task : actingTask(event);
 }
 
+function remarksOn(event: Extract<ScheduleEvent, { operation: unknown }>): string {
+  const waitsFor = event.kind === 'send' ? event.request.wire.waitsFor : 'lock';
+  const waits = waitsFor === 'lock' ? 'waits for a lock: ' : 'waits: ';
+  const isOpen = event.kind === 'send' && event.variant === 'lateCommit';
+  return `${event.operation.wasBlocked ? waits : ''}${isOpen ? 'not yet committed: ' : ''}`;
+}
+
+function operationOf(event: ScheduleEvent | undefined): TaskOperation | undefined {
+  return event !== undefined && 'operation' in event ? event.operation : undefined;
+}
+
 /** Undefined if the event needs no row. */
 function textOf(event: ScheduleEvent, before: ScheduleEvent | undefined): string | undefined {
   const { event: dot, bad, restart, headLeft, everywhere } = glyphs;
-  const operation = 'operation' in event ? event.operation : undefined;
+  const operation = operationOf(event);
   const label = onOneLine(operation?.label ?? '');
-  const isRightAfter =
-    before !== undefined && 'operation' in before && before.operation === operation;
+  const isRightAfter = operationOf(before) === operation;
   switch (event.kind) {
     case 'begin':
-    case 'send': {
-      const waitsFor = event.kind === 'send' ? event.request.wire.waitsFor : 'lock';
-      const waits = waitsFor === 'lock' ? 'waits for a lock: ' : 'waits: ';
-      const isOpen = event.kind === 'send' && event.variant === 'lateCommit';
-      return `${dot} ${event.operation.wasBlocked ? waits : ''}${isOpen ? 'not yet committed: ' : ''}${label}`;
-    }
+    case 'send':
+      return `${dot} ${remarksOn(event)}${label}`;
     case 'return':
     case 'reply':
       return label === startLabel || isRightAfter ? undefined : `${headLeft} result of ${label}`;

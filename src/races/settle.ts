@@ -1,4 +1,5 @@
 import { realTime, type Activity } from './activity.ts';
+import type { HeldConnection } from './connection.ts';
 import type { Sockets } from './sockets.ts';
 
 /** How long real work or a request may take. Databases need a second to find a deadlock. */
@@ -32,13 +33,15 @@ export async function settle(activity: Activity, sockets: Sockets): Promise<void
       // An answer may have come while the server was asked.
       if (mayBeBlocked && sockets.away.length < away.length) continue;
     }
-    if (waitedMs > answerMaxMs) {
-      const name = work ?? `"${away[0]?.queue[0]?.wire.label ?? 'a request'}"`;
-      throw new Error(`After ${answerMaxMs / 1000} seconds, the tasks still wait for ${name}.`);
-    }
+    if (waitedMs > answerMaxMs) throw noAnswer(work, away);
     hasWaited = !(await activity.wait(work === undefined ? waitMs : pollMs));
     if (hasWaited && work === undefined) waitMs = Math.min(askAfterMs.max, 2 * waitMs);
   }
   // Other steps may come before the reply to a request that is still on its way.
   for (const { isBusy, queue } of sockets.all) if (isBusy && queue[0]) queue[0].isLate = true;
+}
+
+function noAnswer(work: string | undefined, away: readonly HeldConnection[]): Error {
+  const name = work ?? `"${away[0]?.queue[0]?.wire.label ?? 'a request'}"`;
+  return new Error(`After ${answerMaxMs / 1000} seconds, the tasks still wait for ${name}.`);
 }

@@ -215,29 +215,33 @@ export class Sockets {
     const isNew = known === undefined && !this.#unscheduled.has(socket);
     const candidates = isNew ? protocols : known === undefined ? [] : [known.protocol];
     const upkept = candidates.find(({ isUpkeep }) => isUpkeep?.(bytes));
-    if (upkept !== undefined && (isNew || upkept === mongodbProtocol)) {
-      // A monitor's replies never end. After a request for TLS, another socket takes over.
+    if (upkept === mongodbProtocol) {
+      // A monitor's replies never end.
       if (known !== undefined) this.#forget(known);
-      if (upkept === mongodbProtocol) this.#silent.delete(socket);
+      this.#silent.delete(socket);
       this.#unscheduled.set(socket, null);
       return undefined;
     }
-    if (known !== undefined) return known;
+    // After a request for TLS, another socket takes over, or this one goes on if the server declines.
+    if (known !== undefined || upkept !== undefined) return known;
     for (const other of this.#silent) {
       const isSame = other.localPort === socket.localPort && other.localPort !== undefined;
       if (other === socket || isSame) this.#silent.delete(other);
     }
     const protocol = candidates.find(({ matches }) => matches(bytes));
     if (protocol !== undefined) return this.#open(socket, protocol);
+    this.#noteUnscheduled(socket);
+    return undefined;
+  }
+
+  #noteUnscheduled(socket: Socket): void {
     const speaks = this.#unscheduled.get(socket);
     const host = currentHost();
-    if (speaks !== null && host?.isRunning === true && !host.isCallsOnly) {
-      const context = currentContext();
-      // A wrapped call is a step, whatever it speaks.
-      if (typeof context === 'object' && context.client !== undefined) return undefined;
-      host.note(unknownProtocol(ownTask()?.name, this.#portOf(socket), speaks));
-    }
-    return undefined;
+    if (speaks === null || host?.isRunning !== true || host.isCallsOnly) return;
+    const context = currentContext();
+    // A wrapped call is a step, whatever it speaks.
+    if (typeof context === 'object' && context.client !== undefined) return;
+    host.note(unknownProtocol(ownTask()?.name, this.#portOf(socket), speaks));
   }
 
   #open(socket: Socket, protocol: WireProtocol): HeldConnection {

@@ -184,7 +184,7 @@ export class ClientWrapper {
     const key = paceKey(run, args);
     if (task === undefined || this.#socketFunctions.has(key)) {
       const given = args.map(
-        (arg) => (removes.test(name) && this.#knownCallback(arg)) || original(arg),
+        (arg) => (removes.test(name) ? this.#knownCallback(arg) : undefined) ?? original(arg),
       );
       return this.#result(undefined, run.apply(self, given));
     }
@@ -279,12 +279,12 @@ export class ClientWrapper {
     const isWatched =
       typeof callback === 'function' && !originals.has(callback) && !isClass(callback);
     if (!isWatched || listens.test(name) || task.host.isCallsOnly) return begin(args);
-    let returned: { readonly value: unknown } | undefined;
+    const returned = { isDone: false, value: undefined as unknown };
     const inTask = this.#argument(task, callback) as AnyFunction;
     const watched: AnyFunction = (...results) => {
       const context = currentContext();
       const isOwnAnswer = typeof context === 'object' && context.client === call;
-      if (isOwnAnswer && returned !== undefined && !types.isPromise(returned.value)) {
+      if (isOwnAnswer && returned.isDone && !types.isPromise(returned.value)) {
         const isUsual =
           results[0] === undefined || results[0] === null || types.isNativeError(results[0]);
         if (isUsual && returned.value === undefined) this.#learn(paceKey(run, args), 'callback');
@@ -296,7 +296,8 @@ export class ClientWrapper {
     // It must run in the client's context, to tell an answer from an event that another call causes.
     const bare = () => undefined;
     originals.set(bare, watched);
-    returned = { value: begin(args.with(-1, bare)) };
+    returned.value = begin(args.with(-1, bare));
+    returned.isDone = true;
     return returned.value;
   }
 

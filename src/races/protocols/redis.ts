@@ -82,7 +82,7 @@ class RedisSession implements Session {
   #noteCommand(words: readonly string[]): void {
     const name = nameOf(words);
     if (name === 'select') this.#database = words[1] ?? '0';
-    if (/watch$/.test(name) || endsMulti(words)) this.#isWatching = name === 'watch';
+    if (name.endsWith('watch') || endsMulti(words)) this.#isWatching = name === 'watch';
     const known = this.#link.shared();
     for (const key of keysOf(words)) {
       // A script may add to the name of a key.
