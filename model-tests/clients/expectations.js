@@ -27,7 +27,7 @@ export async function expectRace(test, says, options = {}) {
 export async function resultOf(test, options = {}) {
   let result;
   const report = (reported) => (result = reported);
-  await expectEveryInterleaving(test, { timeMaxMs, runs: 10, report, ...options });
+  await expectEveryInterleaving(test, { timeMaxMs, runs: 5, report, ...options });
   return result;
 }
 

@@ -389,6 +389,7 @@ export class Schedule implements TaskHost {
     const begunAt = realTime();
     const traffic = () => sockets.all.filter((one) => one.ready ?? one.notifications[0]).length;
     const trafficBefore = traffic();
+    const eventCount = this.events.length;
     const callers = this.#tasks.filter(({ calls }) => calls.some(({ state }) => state === 'begun'));
     this.#changed = undefined;
     for (let leftMs = ms; leftMs > 0 && !this.#isOver; leftMs = begunAt + ms - realTime()) {
@@ -398,7 +399,8 @@ export class Schedule implements TaskHost {
       if (task !== undefined) {
         this.surprise = { task, afterMs: realTime() - begunAt, isInCall: callers.includes(task) };
       }
-      if (task !== undefined || traffic() !== trafficBefore) return true;
+      const hasTraffic = traffic() !== trafficBefore || this.events.length > eventCount;
+      if (task !== undefined || hasTraffic) return true;
     }
     return this.#isOver;
   }

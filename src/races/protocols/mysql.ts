@@ -145,9 +145,14 @@ class MysqlSession implements Session {
       .filter((text) => text.includes('\nLOCK WAIT'))
       .map((text) => Number(/ thread id (\d+)/.exec(text)?.[1]));
     if (ids.every((id) => waiting.includes(id))) return true;
-    await this.#ask('show processlist');
-    for (const [id, , , , , , state = ''] of this.#result.rows) {
-      if (/^(?:User lock|Waiting for .* lock)$/.test(state)) waiting.push(Number(id));
+    await this.#ask('show full processlist');
+    for (const [id, , , , , , state = '', statement = ''] of this.#result.rows) {
+      if (!/^(?:User lock|Waiting for .* lock)$/.test(state)) continue;
+      // A thread that has been granted its lock shows this state until it wakes up.
+      const name = /get_lock\(\s*('[^'\\]*')/i.exec(statement)?.[1];
+      if (name !== undefined) await this.#ask(`select is_used_lock(${name})`);
+      const isGranted = name !== undefined && [id, 'null'].includes(this.#result.rows[0]?.[0]);
+      if (!isGranted) waiting.push(Number(id));
     }
     return ids.every((id) => waiting.includes(id));
   }
