@@ -388,7 +388,7 @@ export class BreadthFirst {
         store.addNew(sink, item);
       }
       item += 1;
-      if (this.#pauses()) yield;
+      if (item < sink.count && this.#pauses()) yield;
     }
     return this.ending === undefined ? end : last;
   }
@@ -433,7 +433,7 @@ export class BreadthFirst {
       if (index >= store.count) break;
       this.#indexInHand = index;
       this.#checkState(store.segmentOf(index), store.offsetOf(index), true);
-      if (this.#pauses()) yield;
+      if (index + 1 < store.count && this.#pauses()) yield;
     }
     this.#checked = store.count;
   }
