@@ -4,7 +4,12 @@
  * @module faultline/testing
  */
 
+// Check a protocol or a machine.
 export { expectCaught, expectHolds } from './expect-holds.ts';
+export { expectNever, type NeverOptions } from './expect-never.ts';
+export { expectNoViolation, ViolationError, type RunsOptions } from './expect-no-violation.ts';
+
+// Test an implementation against its protocol.
 export {
   expectConforms,
   processPaths,
@@ -15,8 +20,12 @@ export {
   type ProcessPaths,
   type TestedProcess,
 } from './expect-conforms.ts';
-export { expectNever, type NeverOptions } from './expect-never.ts';
-export { expectNoViolation, ViolationError, type RunsOptions } from './expect-no-violation.ts';
+export { liveActor, type Implementation } from './expect-conforms.ts';
+export type { ServiceAnswer } from './handlers.ts';
+export type { Cause, ExpectedStep as ProcessStep } from './local-steps.ts';
+export type { PathTest, StepTests, TestModelClass } from './test-model.ts';
+
+// Find races in your own code.
 export {
   expectEveryInterleaving,
   InterleavingError,
@@ -24,7 +33,3 @@ export {
 } from './expect-every-interleaving.ts';
 export type { InterleavingResult } from '../races/explain.ts';
 export type { Queue, RunTaskOptions, Store, World } from '../races/world.ts';
-export { liveActor, type Implementation } from './expect-conforms.ts';
-export type { ServiceAnswer } from './handlers.ts';
-export type { Cause, ExpectedStep as ProcessStep } from './local-steps.ts';
-export type { PathTest, StepTests, TestModelClass } from './test-model.ts';
