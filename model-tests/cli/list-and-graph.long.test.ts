@@ -28,7 +28,7 @@ describe.concurrent('faultline list', () => {
     expect(code).toBe(0);
     expect(stdout).toContain(`
 Parameters
-  --resource-managers 1..12 (3)  how many resource managers
+  --resource-managers 1..13 (3)  how many resource managers
 
 Sizes
 `);

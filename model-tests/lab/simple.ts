@@ -100,6 +100,13 @@ export function testSimple(): void {
       expect(await other.locator('.notices').count()).toBe(0);
     });
 
+    it('answers with decision diagrams if many similar processes have too many states', async () => {
+      const page = await openedAnew('#two-phase-commit-abstract/large');
+      await page.locator('#can-fail').click();
+      const answer = page.locator('.notices', { hasText: 'No violation in all 10,340,352 states' });
+      await answer.waitFor({ timeout: 200_000 });
+    }, 240_000);
+
     it('plays the shortest way to a violation, and says where it has looked', async () => {
       const page = await openedAnew('#two-phase-commit/tiny?m=send-before-log');
       await page.locator('#can-fail').click();

@@ -149,7 +149,7 @@ describe('The symbolic search', { timeout: 120_000 }, () => {
       id: 'orders',
       roles: () => ({ reader: role(chart, { stimuli: ['a', 'b', 'end'] } as never) }),
       properties: ({ invariant }) => ({
-        even: invariant('it is even', (view) => !view.process('reader').matches('odd' as never)),
+        even: invariant('it is even', (view) => !view.process('reader').matches('odd')),
       }),
     });
     const result = await withDiagrams(protocol);

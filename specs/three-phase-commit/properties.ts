@@ -28,8 +28,7 @@ const fair = [weak('deliver'), weak('timeout'), weak('stimulus')];
 export const properties = {
   agreement: invariant(
     'no two processes decide differently',
-    (view) =>
-      !(someDecided(transactionIn(view), 'commit') && someDecided(transactionIn(view), 'abort')),
+    (view) => !(isAnyIn(view, 'committed') && isAnyIn(view, 'aborted')),
     { source: 'BT AC1; BHG AC1' },
   ),
 
@@ -161,7 +160,10 @@ function decisionIn(phase: Phase): Decision {
 }
 
 function isAnyIn(view: View, phase: Phase): boolean {
-  return allProcesses(view).some(({ context }) => context.phase === phase);
+  return (
+    view.process('coordinator').context.phase === phase ||
+    view.count('participant', ({ context }) => context.phase === phase) > 0
+  );
 }
 
 function isUpIn(view: View, phase: Phase): boolean {

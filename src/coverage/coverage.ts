@@ -95,7 +95,7 @@ export function specCoverage(
   search: BreadthFirst,
   { complete, results, onState }: CheckedFor,
 ): SpecCoverage {
-  return coverageOf(system, {
+  return coverageOfSearch(system, {
     complete,
     results,
     markMoves: (log) => markMoves(system, search, log),
@@ -113,7 +113,7 @@ interface Covered extends Omit<CheckedFor, 'onState'> {
 }
 
 /** Like {@link specCoverage}, for any kind of search. */
-export function coverageOf(system: System, covered: Covered): SpecCoverage {
+export function coverageOfSearch(system: System, covered: Covered): SpecCoverage {
   const log = new CoverageLog();
   markNames(system, log);
   markStarts(system, log);

@@ -7,7 +7,7 @@ import { getOrMake } from '../engine/system/merging.ts';
 import { examinerOf } from '../engine/system/predicate.ts';
 import type { PropertyResult } from '../engine/verdict/verdict.ts';
 import {
-  coverageOf,
+  coverageOfSearch,
   marksIn,
   type CoverageLog,
   type CoverageMark,
@@ -18,7 +18,7 @@ import {
 export function symbolicCoverage(space: StateSpace, results: readonly PropertyResult[]): SpecCoverage {
   const { universe, reached } = space;
   const { system } = universe.encoding;
-  return coverageOf(system, {
+  return coverageOfSearch(system, {
     complete: space.outside === none,
     results,
     markMoves: (log) => markMoves(space, log),

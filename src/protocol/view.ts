@@ -92,13 +92,11 @@ export interface View<
   /** The processes of a role, in order. */
   all<Name extends keyof Roles & string>(role: Name): readonly ProcessView<ChartOf<Roles, Name>>[];
   /**
-   * The number of processes of a role that pass a test. The test must only read, and change nothing.
+   * The number of processes of a role that pass a test, as in `view.count('server', (server) => server.alive)`. The test must
+   * only read, and change nothing.
    *
    * In a symbolic search, this is much faster than filtering `all(role)`: the property runs once for each count, and not for
    * each combination of processes.
-   *
-   * @example
-   * view.count('server', (server) => server.matches('leader')) <= 1
    */
   count<Name extends keyof Roles & string>(
     role: Name,

@@ -358,8 +358,15 @@ export class Diagrams {
   valuesAt(node: number, index: number): number {
     let values = this.cached(valuesKey, node, index);
     if (values >= 0) return values;
-    values = index === 0 ? this.mapped(node, () => unit) : none;
-    for (let at = this.start(node); index > 0 && at < this.end(node); at += 2) {
+    if (index === 0)
+      return this.store(
+        valuesKey,
+        node,
+        index,
+        this.mapped(node, () => unit),
+      );
+    values = none;
+    for (let at = this.start(node); at < this.end(node); at += 2) {
       values = this.union(values, this.valuesAt(this.edges[at + 1]!, index - 1));
     }
     return this.store(valuesKey, node, index, values);

@@ -321,8 +321,12 @@ export class Encoding {
   }
 
   #composed(first: VariableOperator, second: VariableOperator): VariableOperator {
-    const known = getOrMake(this.#compositions, first, () => new Map());
-    return getOrMake<VariableOperator, VariableOperator>(known, second, () => {
+    const known = getOrMake(
+      this.#compositions,
+      first,
+      () => new Map<VariableOperator, VariableOperator>(),
+    );
+    return getOrMake(known, second, () => {
       return new VariableOperator(first.variable, (value) => {
         const between = first.apply(value);
         return between < 0 ? -1 : second.apply(between);

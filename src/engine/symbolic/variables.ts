@@ -54,12 +54,12 @@ function likelyPairs({ model, messageTable }: StateSlots): readonly (readonly [n
 
 /**
  * Diagrams stay small if variables that depend on each other are close. So a channel lies next to the end that belongs
- * to the larger role, such as a participant, in both directions. The hubs that these processes talk to lie at one end.
+ * to the larger group, such as a participant, in both directions. The hubs that these processes talk to lie at one end.
  */
 function ordered(slots: StateSlots, channels: readonly Unordered[]): readonly Unordered[] {
   const { processes, monitors, protocol } = slots.model;
   const ofSlot = (kind: Variable['kind'], slot: number) => ({ kind, slot, from: -1, to: -1 });
-  const sizes = processes.map(({ role }) => processes.filter((one) => one.role === role).length);
+  const sizes = groupSizes(slots);
   const homeOf = ({ from, to }: Unordered) => (sizes[to]! > sizes[from]! ? to : from);
   // Measured: Paxos makes 13 times fewer nodes with its monitors and hubs on top, two-phase commit 4 times more.
   const areHubsOnTop = monitors.length > 0 && protocol.constraint === undefined;
@@ -79,4 +79,23 @@ function ordered(slots: StateSlots, channels: readonly Unordered[]): readonly Un
     ...(slots.environmentSlot < 0 ? [] : [ofSlot('environment', slots.environmentSlot)]),
     ...(areHubsOnTop ? [...observers, ...hubs, ...others] : [...others, ...hubs, ...observers]),
   ];
+}
+
+/**
+ * For each process, the number of processes like it: those of its role. One that talks to far more others than its role does,
+ * such as a backup coordinator, is a group of its own.
+ */
+function groupSizes({ model: { processes }, messageTable }: StateSlots): readonly number[] {
+  const peers = processes.map(() => new Set<number>());
+  for (const { from, to } of messageTable.messages) {
+    peers[from]!.add(to);
+    peers[to]!.add(from);
+  }
+  return processes.map(({ role }, index) => {
+    const counts = peers.flatMap(({ size }, other) =>
+      processes[other]!.role === role ? size : [],
+    );
+    const median = counts.sort((one, other) => one - other)[counts.length >> 1]!;
+    return peers[index]!.size > 2 * Math.max(1, median) ? 1 : counts.length;
+  });
 }

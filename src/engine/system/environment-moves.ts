@@ -1,4 +1,4 @@
-import { canFail, faultKindsOn, limitOf, type FaultKindOn } from '../../protocol/faults.ts';
+import { canFail, faultKindsOn, type FaultKindOn } from '../../protocol/faults.ts';
 import { suspicionsAtCut } from './accurate-timeouts.ts';
 import type { ActionTable } from './action-table.ts';
 import type { ClockMove } from './clock.ts';
@@ -121,7 +121,9 @@ function tickEffects(
       );
       return ticked < 0 || later < 0 ? disabled : stateSlots.pairValue(index, ticked, later);
     };
-    return stateSlots.effect(`tick ${move}`, index, tick, tickParts(stateSlots));
+    const effectWith = (words: string, parts: EffectParts | undefined) =>
+      stateSlots.effect(`tick ${move} ${words}`, index, tick, parts);
+    return effectWith('whole', tickParts(stateSlots, index, effectWith));
   });
   if (model.time.delayMax === undefined) return aged;
   return [
@@ -135,13 +137,37 @@ function tickEffects(
   ];
 }
 
-/** Messages age independently of their receiver only if it is always ready for them. */
-function tickParts({ model, partitions, inboxes }: StateSlots): EffectParts | undefined {
+/** Each process that can crash or pause doubles the ticks of the symbolic search. */
+const stoppingMax = 7;
+
+/** A message that is due may wait while its receiver is down or paused, so the effect has an alternative for that. */
+function tickParts(
+  stateSlots: StateSlots,
+  index: number,
+  effectWith: (words: string, parts: EffectParts) => Effect,
+): EffectParts | undefined {
+  const { model, partitions, inboxes, processes } = stateSlots;
   if (model.time.delayMax === undefined) return onlyLocal;
-  const mayWait = limitOf(model.faults.crash) + limitOf(model.faults.pause) + partitions.length > 0;
-  return mayWait
-    ? undefined
-    : { kind: 'both', apply: (bag) => inboxes.tickLater(bag, () => false) };
+  const mayStop = model.processes.map(
+    (one) => canFail(model, 'crash', one) || canFail(model, 'pause', one),
+  );
+  if (partitions.length > 0 || mayStop.filter(Boolean).length > stoppingMax) return undefined;
+  const aging = (mayWait: boolean): EffectParts => {
+    return { kind: 'both', apply: (bag) => inboxes.tickLater(bag, () => mayWait) };
+  };
+  if (!mayStop[index]!) return aging(false);
+  const effectsIf = (isStopped: boolean) => {
+    const only = (value: number) => {
+      const { alive, paused } = processes[index]!.local(stateSlots.pair(index, value).local);
+      return (!alive || paused) === isStopped ? value : disabled;
+    };
+    const words = `stopped ${isStopped}`;
+    return [
+      stateSlots.effect(`only ${words}`, index, only, onlyLocal),
+      effectWith(words, aging(isStopped)),
+    ];
+  };
+  return { kind: 'either', alternatives: () => [effectsIf(false), effectsIf(true)] };
 }
 
 /** The effects on processes and channels when a partition begins or heals. */

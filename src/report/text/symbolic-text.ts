@@ -39,7 +39,7 @@ export function costlyText(symbolic: SymbolicResult | undefined): string | undef
   if (symbolic === undefined || symbolic.costly.length === 0) return undefined;
   const named = symbolic.costly.map(({ property, runs }) => `${property} (${grouped(runs)} runs)`);
   return onOneLine(
-    `Slow: ${named.join(', ')}. A property runs once for each combination of the values that it reads. To read fewer, use view.count, or stop early with every and some.`,
+    `Slow: ${named.join(', ')}. A property runs once for each combination of the values that it reads. To ask about all processes of a role at once, use view.count.`,
   );
 }
 

@@ -34,6 +34,14 @@ const asked = (kind: string, holds: unknown) =>
   readsOf({ kind, holds } as Property, seen(5), seen(4));
 
 describe('readsOf', () => {
+  it('lists the values that the test of view.count read', () => {
+    const holds = (view: View) => view.count('server', (one) => one.matches('leader')) === 0;
+    expect(asked('invariant', holds)?.here).toEqual([
+      { path: 'a.matches(leader)', value: false },
+      { path: 'b.matches(leader)', value: true },
+    ]);
+  });
+
   it('lists the values that an invariant read, by process', () => {
     const reads = asked('invariant', (view: Seen) => {
       const leaders = view.all('server').filter((one) => one.matches('leader'));

@@ -149,7 +149,9 @@ function watchReads<Value extends object>(
   };
   // A proxy of a frozen object must return the original values, so wrap a copy.
   return new Proxy((Array.isArray(value) ? [...(value as unknown[])] : copyOf(value)) as Value, {
-    get: (copy, key) => {
+    get: (copy, key, watched: View) => {
+      // The test has to get watched processes.
+      if (path === '' && key === 'count') return countIn(watched);
       const found: unknown = Reflect.get(Array.isArray(value) ? copy : value, key);
       if (typeof key === 'symbol' || key === 'id' || key === 'role' || key === 'length')
         return found;
@@ -166,6 +168,10 @@ function watchReads<Value extends object>(
       };
     },
   });
+}
+
+function countIn(view: View): View['count'] {
+  return (role, test) => view.all(role).filter(test).length;
 }
 
 function copyOf(value: object): object {
