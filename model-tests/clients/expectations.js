@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { expectEveryInterleaving } from '../../dist/src/testing/index.js';
+import { expectEveryInterleaving } from '../../dist/testing.js';
 
 export { expectEveryInterleaving };
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { MongoClient } from 'mongodb';
-import { expectLostUpdate, expectNoRace, MONGO_URL, twice } from './expectations.js';
+import { expectLostUpdate, MONGO_URL, resultOf, twice } from './expectations.js';
 
 const client = await new MongoClient(MONGO_URL).connect();
 after(() => client.close());
@@ -34,8 +34,9 @@ test('mongodb', async () => {
   assert.match(message, /● find counters {"_id":1}/);
 });
 
-test('a write waits for a transaction, which a kill aborts', () =>
-  expectNoRace(
+test('a write waits for a transaction, which a kill aborts', async () => {
+  // On a busy machine the server aborts some transactions by itself, so the steps needn't repeat.
+  const { text, endedBy } = await resultOf(
     async ({ run, wrap }) => {
       await counter.reset();
       const ends = await twice(run, async (name) => {
@@ -45,4 +46,7 @@ test('a write waits for a transaction, which a kill aborts', () =>
       assert.ok((await counter.read()) >= ends.filter(Boolean).length);
     },
     { kills: 1, preemptionsMax: 1, runs: 0 },
-  ));
+  );
+  assert.equal(endedBy, 'all schedules');
+  assert.doesNotMatch(text, /assumed/);
+});

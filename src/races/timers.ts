@@ -24,8 +24,8 @@ const drivers =
   /[\\/](?:pg|pg-pool|postgres|mysql2?|mariadb|ioredis|iovalkey|@redis|mongodb|undici|tarn|sequelize-pool|generic-pool|@prisma)[\\/]|[\\/]runtime[\\/](?:client|library)\.m?js$/;
 /** A driver's longer timers, for idle connections and for timeouts, stay on the real clock. Shorter ones may reconnect. */
 const driverDelayMaxMs = 1000;
-/** A driver's timer of up to this delay only defers work. */
-const deferralMaxMs = 5;
+/** A driver's timer of up to this delay only defers work, or is the random pause before a retry. */
+const deferralMaxMs = 20;
 /** A timer of up to this delay inside a wrapped call is the latency of a fake, unless the call sets more than ten. */
 const latencyMaxMs = 150;
 const latencyCountMax = 10;

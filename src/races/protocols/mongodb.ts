@@ -105,9 +105,8 @@ class MongodbSession implements Session {
     if (operations === undefined) return undefined;
     return ports.every((port) =>
       operations.some(
-        ({ client, writeConflicts, waitingForLock }) =>
-          String(client).endsWith(`:${port}`) &&
-          (waitingForLock === true || Number(writeConflicts) > 0),
+        ({ client, writeConflicts }) =>
+          String(client).endsWith(`:${port}`) && Number(writeConflicts) > 0,
       ),
     );
   }
