@@ -402,6 +402,23 @@ function explore(
   const errors = { hasLearned: false, missesValue: false };
   /** For each part of the context, the last snapshot in which it has grown. */
   const grown = new Map<string, AnyMachineSnapshot>();
+  const noteError = (error: unknown): void => {
+    if (!(error instanceof Error)) return;
+    errors.hasLearned = learnFrom(error) || errors.hasLearned;
+    errors.missesValue ||= /\bundefined\b/.test(error.message);
+  };
+  const noteSizes = (snapshot: AnyMachineSnapshot, event: EventObject, before?: Context): void => {
+    const { first, gains } = sizes;
+    for (const [part, value] of Object.entries((snapshot.context ?? {}) as Context)) {
+      if (before === undefined) first.set(part, sizeOf(value));
+      else if (value !== before[part]) {
+        if (isLonger(value, before[part])) listed.add(event.type);
+        const gain = sizeOf(value) - sizeOf(before[part]);
+        gains.set(part, Math.max(gains.get(part) ?? 0, gain));
+        if (gain > 0) grown.set(part, snapshot);
+      }
+    }
+  };
   const attempt = (event: EventObject, step: () => unknown, before?: Context): void => {
     steps += 1;
     keysRead.length = 0;
@@ -409,11 +426,7 @@ function explore(
     typesRead.length = 0;
     const { value, failure } = withoutClock(step, clocks);
     const snapshot = value as AnyMachineSnapshot | undefined;
-    const error: unknown = failure?.error ?? snapshot?.error;
-    if (error instanceof Error) {
-      errors.hasLearned = learnFrom(error) || errors.hasLearned;
-      errors.missesValue ||= /\bundefined\b/.test(error.message);
-    }
+    noteError(failure?.error ?? snapshot?.error);
     if (snapshot?.status === 'done') visits.set(stateText(snapshot.value), 1);
     if (snapshot?.status !== 'active') return;
     for (const compute of activeNodes(snapshot).flatMap(inputsFor)) {
@@ -427,16 +440,7 @@ function explore(
     const visited = visits.get(text) ?? 0;
     visits.set(text, visited + 1);
     const parts = Object.entries((snapshot.context ?? {}) as Context);
-    for (const [part, value] of parts) {
-      const { first, gains } = sizes;
-      if (before === undefined) first.set(part, sizeOf(value));
-      else if (value !== before[part]) {
-        if (isLonger(value, before[part])) listed.add(event.type);
-        const gain = sizeOf(value) - sizeOf(before[part]);
-        gains.set(part, Math.max(gains.get(part) ?? 0, gain));
-        if (gain > 0) grown.set(part, snapshot);
-      }
-    }
+    noteSizes(snapshot, event, before);
     const novel = parts.map(([part, value]) => `${text} ${part} ${shapeOf(value)}`);
     const isNovel = novel.some((one) => !known.has(one));
     novel.forEach((one) => known.add(one));

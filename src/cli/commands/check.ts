@@ -46,7 +46,7 @@ import { withMissingAnswers } from '../../check/missing-answers.ts';
 import { didYouMean } from '../../protocol/nearest.ts';
 import { processorLimit } from '../load/processor-limit.ts';
 import { bundledNames, type FoundSpec } from '../load/specs.ts';
-import { areFiles, isFolderOrGlob } from '../project/source-files.ts';
+import { isProject } from '../project/source-files.ts';
 import { textOptions, writeOut } from '../terminal.ts';
 import {
   makeFolder,
@@ -65,7 +65,7 @@ export const checkCommand: CommandRun = async (typed) => {
     const { asksToWatch, watchChecks } = await import('../watch.ts');
     if (await asksToWatch(typed)) return watchChecks(typed);
   }
-  if (isFolderOrGlob(typed.argument, bundledNames()) || areFiles(typed.arguments)) {
+  if (isProject(typed, bundledNames())) {
     return (await import('../project/check-project.ts')).checkProject(typed);
   }
   const open = await openSpec(typed);

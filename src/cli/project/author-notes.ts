@@ -38,13 +38,28 @@ class SourceFile {
         if (name !== 'VariableDefinition' && name !== 'TypeDefinition') return;
         const key = `${name === 'TypeDefinition' ? 'type ' : ''}${this.#text(node)}`;
         const value = partsOf(node.parent!).findLast((part) => part.name !== ';');
-        const isDeclared = /Declaration$/.test(node.parent!.name) && value !== undefined;
+        const isDeclared = node.parent!.name.endsWith('Declaration') && value !== undefined;
         if (isDeclared) this.#definitions.set(key, this.#definitions.has(key) ? null : value);
       },
     });
   }
 
   machineAt(call: SyntaxNode): WrittenMachine {
+    const [first] = argumentsOf(call);
+    const owner = ownerOf(call);
+    const name = owner?.getChild('VariableDefinition') ?? owner?.getChild('PropertyDefinition');
+    const [, id] = this.#members(first).find(([key]) => key === 'id') ?? [];
+    const statement = owner?.parent?.name === 'ExportDeclaration' ? owner.parent : owner;
+    return {
+      line: this.#source.slice(0, call.firstChild!.to).split('\n').length,
+      name: name && this.#text(name) !== 'src' ? this.#text(name) : undefined,
+      id: id?.name === 'String' ? unquoted(this.#text(id)) : undefined,
+      config: first?.name === 'VariableName' ? this.#text(first) : undefined,
+      notes: { about: statement && this.#comment(statement), ...this.#notesIn(call) },
+    };
+  }
+
+  #notesIn(call: SyntaxNode): AuthorNotes {
     const [config, more] = argumentsOf(call).map((one) => this.#members(one));
     const holder = call.firstChild?.name === 'MemberExpression' ? call.firstChild.firstChild : null;
     const setup = holder === null ? [] : this.#members(holder);
@@ -70,22 +85,7 @@ class SourceFile {
       );
       note(`event ${name}`, type);
     }
-    const [first] = argumentsOf(call);
-    const owner = ownerOf(call);
-    const name = owner?.getChild('VariableDefinition') ?? owner?.getChild('PropertyDefinition');
-    const [, id] = config?.find(([key]) => key === 'id') ?? [];
-    return {
-      line: this.#source.slice(0, call.firstChild!.to).split('\n').length,
-      name: name && this.#text(name) !== 'src' ? this.#text(name) : undefined,
-      id: id?.name === 'String' ? unquoted(this.#text(id)) : undefined,
-      config: first?.name === 'VariableName' ? this.#text(first) : undefined,
-      notes: {
-        about:
-          owner && this.#comment(owner.parent?.name === 'ExportDeclaration' ? owner.parent : owner),
-        comments: Object.fromEntries(comments),
-        payloads: Object.fromEntries(payloads),
-      },
-    };
+    return { comments: Object.fromEntries(comments), payloads: Object.fromEntries(payloads) };
   }
 
   /** @param prefix - The path of the state, with a dot at the end. */

@@ -3,6 +3,7 @@ import { availableParallelism } from 'node:os';
 import { extname, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { requireXStateOf } from '../load/xstate-version.ts';
+import { endAtOnce, exitCodes } from '../options/options.ts';
 import type { FileContents, FoundMachine } from './file-contents.ts';
 
 /** Finds the machines and protocols of some files. Each is loaded in a process of its own, so none can stop another. */
@@ -35,6 +36,8 @@ async function readFile(path: string): Promise<FileContents> {
 /** A file that takes longer is in an endless loop. */
 const readingMaxMs = 180_000;
 
+const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+
 /** What another process has said. */
 export interface ProcessOutput {
   /** Null if a signal has ended it. */
@@ -62,7 +65,10 @@ export function runModule(
     timeout,
   });
   const stop = () => child.kill('SIGKILL');
+  // A signal would end this process without the event, and leave the child running.
+  const interrupt = () => endAtOnce(exitCodes.interrupted);
   process.on('exit', stop);
+  for (const signal of signals) process.on(signal, interrupt);
   const output = { stdout: '', stderr: '', message: undefined as unknown };
   for (const name of ['stdout', 'stderr'] as const) {
     child[name]!.setEncoding('utf8').on('data', (text: string) => (output[name] += text));
@@ -71,6 +77,7 @@ export function runModule(
   return new Promise((done, fail) => {
     child.on('error', fail).on('close', (code) => {
       process.off('exit', stop);
+      for (const signal of signals) process.off(signal, interrupt);
       done({ ...output, code });
     });
   });

@@ -2,6 +2,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, resolve, sep } from 'node:path';
 import { FaultlineError } from '../../errors.ts';
 import { decodeText } from '../../report/decode-text.ts';
+import type { CommandInput } from '../options/options.ts';
 
 const wildcard = /[*?{]/;
 
@@ -13,9 +14,11 @@ export function isFolderOrGlob(argument: string, specNames: readonly string[]): 
   return wildcard.test(argument) && !argument.includes('#');
 }
 
-/** Whether the arguments of a command are several source files, as when a shell has expanded a glob. */
-export function areFiles(names: readonly string[]): boolean {
-  return names.length > 1 && names.every((name) => sourceFile.test(name) && existsSync(name));
+/** Whether a command names a folder, a glob, or several source files, as when a shell has expanded a glob. */
+export function isProject(given: CommandInput, specNames: readonly string[]): boolean {
+  const isFile = (name: string) => sourceFile.test(name) && existsSync(name);
+  const areFiles = given.arguments.length > 1 && given.arguments.every(isFile);
+  return areFiles || isFolderOrGlob(given.argument, specNames);
 }
 
 /** The files of a folder or a glob. */

@@ -73,7 +73,7 @@ class FlowFinder {
 
   /** Places a state and those inside it. */
   #visit(state: OutlineState, { isMain, entry, exit }: Passage): void {
-    const { places, straight, main } = this.flow;
+    const { places, main } = this.flow;
     places.set(state.path, places.size);
     const children = this.#children.get(state.path) ?? [];
     const childAround = (path: string | null | undefined) =>
@@ -85,17 +85,8 @@ class FlowFinder {
       for (const child of children) this.#visit(child, { isMain: false });
       return;
     }
-    const last = childAround(exit?.source);
-    const needsFinal = state.parent === null || exit?.kind === 'done';
-    const finals = children.filter(({ kind }) => kind === 'final').map(({ path }) => path);
-    const toEnd = this.#wayTo(first, last === undefined ? finals : [last]);
-    const way = toEnd ?? this.#wayTo(first, 'any') ?? [];
-    const isShown = isMain && toEnd !== undefined && (needsFinal || last !== undefined);
+    const way = this.#wayThrough(state, { isMain, exit }, first, childAround(exit?.source));
     const stops = [first, ...way.map(({ to }) => to)];
-    for (const { arrow } of way) straight.add(arrow.name);
-    const shown = isShown ? stops : isMain && state.parent !== null ? [first] : [];
-    for (const path of shown) main.add(path);
-    for (const { arrow } of isShown ? way : []) main.add(arrow.name);
     for (const child of this.#inOrder(children, stops)) {
       const at = stops.indexOf(child.path);
       this.#visit(child, {
@@ -104,6 +95,27 @@ class FlowFinder {
         exit: at === way.length ? exit : way[at]?.arrow,
       });
     }
+  }
+
+  /** Finds and marks the way from one child of a state to another or, without that, to a final one. */
+  #wayThrough(
+    state: OutlineState,
+    { isMain, exit }: Passage,
+    first: string,
+    last: string | undefined,
+  ): readonly Link[] {
+    const { straight, main } = this.flow;
+    const needsFinal = state.parent === null || exit?.kind === 'done';
+    const finals = this.#children.get(state.path)!.filter(({ kind }) => kind === 'final');
+    const toEnd = this.#wayTo(first, last === undefined ? finals.map(({ path }) => path) : [last]);
+    const way = toEnd ?? this.#wayTo(first, 'any') ?? [];
+    const isShown = isMain && toEnd !== undefined && (needsFinal || last !== undefined);
+    if (isShown || (isMain && state.parent !== null)) main.add(first);
+    for (const { arrow, to } of way) {
+      straight.add(arrow.name);
+      if (isShown) main.add(arrow.name).add(to);
+    }
+    return way;
   }
 
   /** The way to the farthest of some states, over the most usual kinds of arrows that lead to any. */
