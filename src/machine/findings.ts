@@ -6,6 +6,7 @@ import {
   hasGuardedWildcard,
   invokesActors,
   lacksTransitions,
+  runsReceivers,
   siblingResets,
   stateName,
   unhandledFailures,
@@ -38,10 +39,12 @@ import {
 
 /**
  * The default limit on the states of a machine: enough to try everything, few enough for a few seconds. A step
- * takes ten times as long if the machine invokes actors. A large chart gets enough to enter each of its states.
+ * takes ten times as long if the machine invokes actors, and child machines multiply the steps of a state. A large chart
+ * gets enough to enter each of its states.
  */
 export function machineStatesMax({ chart }: SingleMachine): number {
-  return Math.max(invokesActors(chart) ? 500 : 2000, 2 * nodesOf(chart).length);
+  const usual = runsReceivers(chart) ? 200 : invokesActors(chart) ? 500 : 2000;
+  return Math.max(usual, 2 * nodesOf(chart).length);
 }
 
 /** The result of the search of a machine. */

@@ -10,7 +10,13 @@ import {
 } from '../engine/statechart/chart.ts';
 import { nameOfInvoke } from '../engine/statechart/environment.ts';
 import { partsOf } from '../engine/statechart/parts.ts';
-import { actorEvents, isNamed, placesIn, stateDoneType } from '../engine/statechart/xstate.ts';
+import {
+  actorEvents,
+  isMachine,
+  isNamed,
+  placesIn,
+  stateDoneType,
+} from '../engine/statechart/xstate.ts';
 
 /** The name of a state as its author wrote it: its path from the root, `form.editing`. */
 export function stateName({ path, machine }: AnyStateNode): string {
@@ -169,6 +175,16 @@ export function defaultsOf(history: AnyStateNode): readonly AnyStateNode[] {
 /** Whether any state of a chart invokes an actor. */
 export function invokesActors(chart: AnyStateMachine): boolean {
   return nodesOf(chart).some(({ invoke }) => invoke.length > 0);
+}
+
+/** Whether a chart invokes or names a machine that handles events. */
+export function runsReceivers(chart: AnyStateMachine): boolean {
+  const invoked = nodesOf(chart).flatMap((node) =>
+    node.invoke.map((_, index) => invokedLogic(chart, node, index)),
+  );
+  return [...invoked, ...Object.values<unknown>(chart.implementations.actors)].some(
+    (logic) => isMachine(logic) && logic.events.length > 0,
+  );
 }
 
 /** The name by which an events file declares the answers of an invoked actor. */

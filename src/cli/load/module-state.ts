@@ -27,12 +27,10 @@ import {
   restoreGlobals,
   type ModuleVariables,
 } from './module-variables.ts';
+import { machineStatesMax } from '../../machine/findings.ts';
 
 /** The maximum number of states to explore after a check, to find the step that depends on a variable. */
 const statesMax = 100_000;
-
-/** The same for a single machine. */
-const machineStatesMax = 200;
 
 /** About this many steps are taken between the steps of other processes. That covers every pair in a small model. */
 const interleavedMax = 400;
@@ -42,7 +40,7 @@ const interleavedMax = 400;
  * that could share a variable, and its check should take a few seconds.
  */
 function statesToCompare({ machine }: Protocol): number {
-  return machine === undefined ? 200 : 50;
+  return machine === undefined ? 200 : Math.min(50, Math.ceil(machineStatesMax(machine) / 40));
 }
 
 /** A spec file whose charts must not depend on variables of its modules. */
@@ -227,7 +225,8 @@ function exploredSteps(
   try {
     const model = modelOf(protocol, choices);
     // The steps of a machine can be slow, and each is taken several times here.
-    const limits = { statesMax: protocol.machine ? Math.min(states, machineStatesMax) : states };
+    const most = protocol.machine === undefined ? states : 4 * statesToCompare(protocol);
+    const limits = { statesMax: Math.min(states, most) };
     const run = new CheckRun({ ...model, properties: {} }, limits);
     const heard = run.system.stateSlots.monitors.map((table, at) =>
       stepsOfMonitor(table, model.processes.length + at),
