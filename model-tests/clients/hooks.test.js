@@ -198,6 +198,12 @@ test('files and child processes are named, and the calls of an intercepted fs ar
     (await resultOf(after(() => promisify(execFile)('true')))).text,
     /ada starts a child process/,
   );
+  const write = () => fs.promises.writeFile(file, '');
+  await assert.rejects(
+    resultOf(({ run }) => run('ada', write)),
+    /no step[^]*ada changes files/,
+  );
+  await expectRace((world) => after(write)(world).then(assert.fail), /● save[^]*ada changes files/);
   const lock = () =>
     new Promise((resolve) => {
       fs.stat(file, (missing) => (missing ? fs.writeFile(file, '', () => resolve(1)) : resolve(0)));

@@ -182,6 +182,25 @@ describe('A wrapped client', () => {
     expect(text).toMatch(/not complete, because "exists" was not scheduled\.$/);
   });
 
+  it('is named if a call starts before the tasks, or if it is a Map', async () => {
+    const after =
+      (prepare: (world: World, get: () => Promise<number>) => unknown): Test =>
+      async (world) => {
+        const { db } = counter(world);
+        await prepare(world, db.get);
+        await world.run('ada', db.get);
+      };
+    await passes(after((_, get) => get()));
+    const early = await search((world) => {
+      const { db } = counter(world);
+      void db.get();
+      return world.run('ada', db.get);
+    });
+    expect(early.text).toMatch(/not complete, because "get" was not scheduled\.$/);
+    const map = await search(after(({ wrap }) => wrap(new Map())));
+    expect(map.text).toMatch(/not complete, because a wrapped Map/);
+  });
+
   it('hands a lost reply to the catch of a lazy query', () =>
     passes(
       ({ run, wrap }) => {

@@ -72,19 +72,22 @@ export interface Race {
   readonly error: unknown;
   readonly events: readonly ScheduleEvent[];
   readonly failures: Failures;
+  readonly notes: readonly SearchNote[];
   /** Undefined if the test passed when the schedule was repeated. */
   readonly schedule: readonly number[] | undefined;
 }
 
 /** The message of a failed test: its own error, what happened, and how to repeat it. */
 export function raceText(
-  { error, events, failures, schedule }: Race,
+  { error, events, failures, notes, schedule }: Race,
   shareText: (name: string, page: () => string) => string,
 ): string {
   const why = errorText(error);
   const diagram = diagramOf(events);
   const { lanes, rows } = diagram;
-  const drawn = rows.length === 0 ? why : `${why}\n\n${diagramText(diagram)}`;
+  // The diagram lacks whatever wasn't scheduled.
+  const gaps = notes.filter(({ kind }) => kind !== 'remark').map(({ text }) => text);
+  const drawn = [why, ...(rows.length === 0 ? [] : [diagramText(diagram)]), ...gaps].join('\n\n');
   if (schedule === undefined) {
     return `${drawn}\n\nThe test passed when this schedule was repeated, so something outside of the schedule matters: data or a cache from an earlier schedule, random numbers, or the real time.`;
   }

@@ -65,7 +65,7 @@ export function unscheduledFiles(task: string): SearchNote {
     topic: 'files',
     why: 'file operations were not scheduled',
     kind: 'gap',
-    text: `${task} changes files, and file operations are not steps. To schedule them, use intercept(fs) or intercept(fs.promises).`,
+    text: `${task} changes files, and file operations are not steps. To schedule them, intercept the object that the code calls: fs, fs.promises, or a copy such as graceful-fs.`,
   };
 }
 
@@ -78,6 +78,24 @@ export function unscheduledCallback(name: string): SearchNote {
     text: `"${name}" of a wrapped client reports to a callback, and is not a step. Wrap a version that returns a promise.`,
   };
 }
+
+/** Said if a call of a wrapped client is on its way when a task starts. */
+export function earlyCall(name: string): SearchNote {
+  return {
+    topic: 'early',
+    why: `"${name}" was not scheduled`,
+    kind: 'gap',
+    text: `"${name}" of a wrapped client started before the tasks and was not awaited, so it is not a step. Start it inside a task, or await it.`,
+  };
+}
+
+/** Said if `wrap` gets a Map or a Set. */
+export const wrappedData: SearchNote = {
+  topic: 'data',
+  why: 'a wrapped Map or Set has no steps',
+  kind: 'gap',
+  text: 'The methods of a wrapped Map or Set are synchronous, so they are not steps. Wrap an object with asynchronous methods instead.',
+};
 
 /** Said if a task keeps going on by itself while the process seems idle. */
 export function unseenWork(task: string): SearchNote {
@@ -129,10 +147,13 @@ export const notRepeatable: SearchNote = {
 };
 
 /** The tasks never came to a step. */
-export function noSteps(): Error {
-  return new SetupError(
-    'The tasks made no step, so every schedule was the same.\n  Fix: let them use a real server, or pass an in-memory client through wrap(client), or call intercept(client) if they import it.',
-  );
+export function noSteps(notes: readonly SearchNote[]): Error {
+  const lines = [
+    'The tasks made no step, so every schedule was the same.',
+    ...notes.map(({ text }) => text),
+    '  Fix: let them use a real server, or pass an in-memory client through wrap(client), or call intercept(client) if they import it. A call that starts before the tasks, as in a constructor, is not a step: start it inside a task.',
+  ];
+  return new SetupError(lines.join('\n'));
 }
 
 /** Tasks go on after the end of the test. */

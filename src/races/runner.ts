@@ -143,6 +143,7 @@ export class ScheduleRunner {
     this.#schedule = schedule;
     this.#sockets.checksPools = this.#isFirst;
     this.#clients.hasLearned = false;
+    this.#clients.earlyCalls.clear();
     setHost(schedule);
     let failure: ScheduleOutcome['failure'];
     try {

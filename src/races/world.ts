@@ -1,3 +1,4 @@
+import { earlyCall } from './notes.ts';
 import type { Schedule } from './schedule.ts';
 import { currentCallSite } from './call-sites.ts';
 import { callingTask, runIn, type Access } from './task.ts';
@@ -81,6 +82,7 @@ export class ScheduledWorld implements World {
 
   // Properties, so that a test can take them apart: `({ run, wrap }) => …`.
   readonly run: World['run'] = async (name, task, { restart = false } = {}) => {
+    for (const call of this.#clients.earlyCalls) this.#schedule.note(earlyCall(call.name));
     return this.#schedule.run(name, task, { restarts: restart, place: currentCallSite() });
   };
 

@@ -3,7 +3,7 @@ import { types } from 'node:util';
 import { isClass, isClient, hasProperties, methodsOf } from './client-shapes.ts';
 import { breakConnection, closeWithTask, isOpened, noteCall } from './fake-connections.ts';
 import { describeCall } from './labels.ts';
-import { poolTransaction, unscheduledCallback } from './notes.ts';
+import { poolTransaction, unscheduledCallback, wrappedData } from './notes.ts';
 import { currentCallSite } from './call-sites.ts';
 import { callingTask, currentContext, currentHost, runIn } from './task.ts';
 import type { ClientCall, Task } from './task.ts';
@@ -35,6 +35,8 @@ export class ClientWrapper {
   hasLearned = false;
   /** Whether a client is PGlite. */
   hasOneConnection = false;
+  /** The calls that the test itself has made, and that haven't answered. */
+  readonly earlyCalls = new Set<{ readonly name: string }>();
   readonly #proxies = new WeakMap<object, object>();
   readonly #intercepted = new Map<object, () => void>();
   readonly #socketClients = new SocketClients();
@@ -45,6 +47,7 @@ export class ClientWrapper {
   readonly #lastCallbacks = new WeakMap<object, AnyFunction>();
 
   wrap<Client>(client: Client): Client {
+    if (types.isMap(client) || types.isSet(client)) currentHost()?.note(wrappedData);
     this.hasOneConnection ||= hasProperties(client) && 'execProtocolRaw' in client;
     return this.#wrapped(client) as Client;
   }
@@ -186,7 +189,15 @@ export class ClientWrapper {
       const given = args.map(
         (arg) => (removes.test(name) ? this.#knownCallback(arg) : undefined) ?? original(arg),
       );
-      return this.#result(undefined, run.apply(self, given));
+      const value = run.apply(self, given);
+      const isOfTest = task === undefined && currentContext() === undefined;
+      if (!isOfTest || !types.isPromise(value) || isLazy(value))
+        return this.#result(undefined, value);
+      this.earlyCalls.add(made);
+      return this.#result(
+        undefined,
+        value.finally(() => this.earlyCalls.delete(made)),
+      );
     }
     const client = hasProperties(self) ? self : undefined;
     if (

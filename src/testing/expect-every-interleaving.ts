@@ -166,7 +166,7 @@ class InterleavingSearch {
     }
     const search = new BoundedSearch((start) => this.#try(beginningWith(start)), preemptionsMax);
     const endedBy = await this.#runSystematic(search, begunAt, timeMaxMs);
-    if (!this.#runner.hasSteps) throw noSteps();
+    if (!this.#runner.hasSteps) throw noSteps([...this.#runner.notes.values()]);
     const randomCount = await this.#runRandom(search, endedBy, begunAt + timeMaxMs, timeMaxMs);
     const result = interleavingResult({
       schedules: search.count + randomCount,
@@ -237,7 +237,8 @@ class InterleavingSearch {
   #errorOf(outcome: ScheduleOutcome, error: unknown, repeats: boolean): () => InterleavingError {
     return () => {
       const schedule = this.#options.schedule ?? encodeSchedule(takenIn(outcome));
-      const race = { error, events: outcome.events, failures: this.#failures };
+      const notes = [...this.#runner.notes.values()];
+      const race = { error, events: outcome.events, failures: this.#failures, notes };
       const text = raceText({ ...race, schedule: repeats ? schedule : undefined }, shareText);
       hideOwnFrames(error);
       return new InterleavingError(text, schedule, error);
