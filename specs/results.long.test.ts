@@ -3,12 +3,14 @@ import { it } from 'vitest';
 import { everySpec } from '../model-tests/support/every-spec.ts';
 import { expectSize } from '../model-tests/support/size.ts';
 
+/** Each would take as long as all other sizes of several protocols together. Smaller sizes test the same charts. */
+const tooLarge = ['raft five', 'replicated-store large'];
+
 it.each(
   everySpec.flatMap((protocol) =>
     Object.keys(protocol.sizes)
       .filter((size) => size !== 'tiny' && !isWithinLarge(protocol, size))
-      // It would take as long as all other sizes of Raft together. Its declaration is tested with three servers.
-      .filter((size) => `${protocol.id} ${size}` !== 'raft five')
+      .filter((size) => !tooLarge.includes(`${protocol.id} ${size}`))
       .map((size) => [protocol.id, size, protocol] as const),
   ),
 )('has the results in results.json: %s, size %s', (_, size, protocol) => {
@@ -21,6 +23,7 @@ it.each(
  */
 function isWithinLarge(protocol: Protocol, size: string): boolean {
   if (size === 'large' || protocol.sizes.large === undefined) return false;
+  if (tooLarge.includes(`${protocol.id} large`)) return false;
   const [own, large] = [size, 'large'].map((name) => modelOf(protocol, { size: name }).parameters);
   return Object.entries(own ?? {}).every(([name, value]) => {
     const other = large?.[name];

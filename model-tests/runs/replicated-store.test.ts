@@ -110,3 +110,38 @@ it('answers clients while servers crash and messages are lost, as one store woul
   const history = historyIn({ context: monitor?.snapshot.context } as never);
   expect(linearization(history, { initial: noData.keys, invoke } as never)).toHaveLength(12);
 });
+
+it('needs a few messages for each write, however many there were', async () => {
+  const parameters = { clients: 4 };
+  const network = memoryNetwork();
+  let [messages, writes] = [0, 0];
+  network.passes = () => (messages += 1) > 0;
+  const startOne = (process: string, onEvent?: RunOptions['onEvent']) =>
+    start({
+      process,
+      parameters,
+      transport: network.transport(),
+      storage: memoryStorage(),
+      // Without heartbeats and retries, the count doesn't depend on time.
+      delays: {
+        electionTimeout: process === 'server1' ? 100 : 1e6,
+        retry: 1e6,
+        heartbeat: 1e6,
+        patience: 1e6,
+      },
+      ...(onEvent && { onEvent }),
+    });
+  for (const id of ['server3', 'server2', 'server1']) await startOne(id);
+  await expect.poll(() => running.get('server1')?.state.value).toBe('leader');
+  for (const id of ['client1', 'client2', 'client3', 'client4']) {
+    const write = () => running.get(id)?.send({ type: 'call', call: { key: id, value: 'v' } });
+    await startOne(id, (event) => {
+      const isAnswer = event.kind === 'observed' && event.event.type === 'answered';
+      if (isAnswer && (writes += 1) <= 296) void write();
+    });
+    await write();
+  }
+  await expect.poll(() => writes).toBe(300);
+  // A request, its reply, and at most one exchange with each follower.
+  expect(messages / writes).toBeLessThan(6.1);
+});

@@ -33,6 +33,11 @@ export class ServerProcess {
     this.#launch = launch;
   }
 
+  /** Undefined while it doesn't run. */
+  get pid(): number | undefined {
+    return this.#child?.pid;
+  }
+
   /** Starts the server, and waits until it answers. */
   async start(): Promise<void> {
     const { command, args, env, cwd, ping } = this.#launch;

@@ -24,6 +24,8 @@ const stored = [
   '#replicated-group/-?m=anybody-leads&t=0.2.0&k=77ee50',
   '#replicated-service/-?m=no-fence&t=0.0.1.2.2.3.4.4.6&k=8861f4',
   '#replicated-service-by-lease/-?m=epoch-not-incremented&t=0.0.0.0.0.1.0.2.3.4.3.3.3.4&k=4b4556',
+  '#replicated-store/-?m=reads-without-log&t=0.0.2.0.3.6.2.7.8.4.9.6.c.f.1.f&k=4c41fb',
+  '#replicated-store/-?m=snapshot-without-clients&t=0.0.2.0.7.0.3.0.b.b.1.6.2.1.9.3.j&k=8366a7',
   '#saga/-?m=exec-not-idempotent&t=0.0.4.5&k=79662e',
   '#three-phase-commit/-?m=naive-timeouts&t=0.0.1.1.0.2.2.2.0.0.1&k=40cd3b',
   '#two-phase-commit/-?m=unilateral-abort-after-yes&t=0.0.1.1.0.1&k=61f5f9',

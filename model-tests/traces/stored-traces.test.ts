@@ -8,6 +8,7 @@ const folder = new URL('.', import.meta.url);
 describe('Traces stored by earlier versions', () => {
   it.each([
     ['redlock.json', 6],
+    ['replicated-store.json', 14],
     // In this trace, a clock drifts in a step of its own. Now it drifts during a tick.
     ['leader-lease-drift.json', 4],
   ])('can still be replayed: %s', async (name, steps) => {
@@ -18,6 +19,6 @@ describe('Traces stored by earlier versions', () => {
 
   it('are all listed here', () => {
     const stored = readdirSync(folder).filter((name) => name.endsWith('.json'));
-    expect(stored.sort()).toEqual(['leader-lease-drift.json', 'redlock.json']);
+    expect(stored.sort()).toEqual(['leader-lease-drift.json', 'redlock.json', 'replicated-store.json']);
   });
 });

@@ -19,7 +19,7 @@ export interface Command extends Call {
   readonly number: number;
 }
 
-/** What a server has after it has executed the committed part of its log. */
+/** Keys with their values, and what makes repeated calls harmless. A server has its data in several such layers. */
 export interface Data {
   readonly keys: Readonly<Record<string, Answer>>;
   /** The last call of each client, and its answer. */
@@ -29,15 +29,90 @@ export interface Data {
 /** An empty store. */
 export const noData: Data = { keys: {}, last: {} };
 
+const unwritten: Answer = { value: null, version: 0 };
+
+/** The maximum length of a key and its value together, as JSON. An entry of this size fits into a message of 1 MiB. */
+export const callLengthMax = 250_000;
+
+/** Why the store doesn't take a call; undefined if it does. */
+export function refusalOf(call: Partial<Call> | undefined): string | undefined {
+  if (typeof call?.key !== 'string') return 'the key is not a string';
+  const { length } = JSON.stringify([call.key, call.value]);
+  if (length <= callLengthMax) return undefined;
+  return `the key and its value have ${length} characters as JSON, and the limit is ${callLengthMax}`;
+}
+
 /** Executes a call on a store of one machine. */
 export function invoke(
   keys: Data['keys'],
-  { key, value }: Call,
+  call: Call,
 ): { readonly state: Data['keys']; readonly answer: Answer } {
-  const { [key]: old = { value: null, version: 0 } } = keys;
-  if (value === undefined) return { state: keys, answer: old };
-  const answer = { value, version: old.version + 1 };
-  return { state: { ...keys, [key]: answer }, answer };
+  const answer = answerTo(call, Object.hasOwn(keys, call.key) ? keys[call.key] : undefined);
+  return { state: call.value === undefined ? keys : { ...keys, [call.key]: answer }, answer };
+}
+
+function answerTo({ value }: Call, old = unwritten): Answer {
+  return value === undefined ? old : { value, version: old.version + 1 };
+}
+
+/**
+ * The data of a server after some entries of its log: what the last one has changed, on top of all before it. So a
+ * command costs the same however many keys there are.
+ */
+export interface Layers {
+  readonly top: Data;
+  readonly below: Layers | undefined;
+}
+
+/** The last call of a client, with its answer. */
+export function lastCallIn(layers: Layers, client: ProcessId): Data['last'][ProcessId] {
+  return find(layers, ({ last }) => last, client) ?? { number: 0, answer: unwritten };
+}
+
+function find<Value>(
+  layers: Layers,
+  recordOf: (data: Data) => Readonly<Record<string, Value>>,
+  name: string,
+): Value | undefined {
+  for (let layer: Layers | undefined = layers; layer !== undefined; layer = layer.below) {
+    const record = recordOf(layer.top);
+    if (Object.hasOwn(record, name)) return record[name];
+  }
+  return undefined;
+}
+
+/**
+ * Executes the entries of a log.
+ *
+ * @param archive - What was moved out of the log's snapshot, oldest first.
+ */
+export function executed(log: Log, archive: readonly Data[] = noArchive): Layers {
+  return log.reduce(executedOn, layersOf(archive));
+}
+
+const noArchive: readonly Data[] = [];
+
+// A leader needs the result of its log in every step, so both functions remember their answers.
+const archiveLayers = new WeakMap<readonly Data[], Layers>();
+const entryLayers = new WeakMap<Entry, Layers>();
+
+function layersOf(archive: readonly Data[]): Layers {
+  const layers =
+    archiveLayers.get(archive) ??
+    archive.reduce<Layers>((below, top) => ({ top, below }), { top: noData, below: undefined });
+  archiveLayers.set(archive, layers);
+  return layers;
+}
+
+/** Executes one more entry. */
+export function executedOn(below: Layers, entry: Entry): Layers {
+  const known = entryLayers.get(entry);
+  if (known?.below === below) return known;
+  const value: unknown = JSON.parse(entry.command.replace(snapshotMark, ''));
+  const top = isCommand(value) ? changeBy(value, below) : isData(value) ? value : noData;
+  const layers = { top, below };
+  entryLayers.set(entry, layers);
+  return layers;
 }
 
 /**
@@ -45,11 +120,32 @@ export function invoke(
  *
  * Source: Ongaro & Ousterhout 2014, §8.
  */
-export function execute(data: Data, command: Command): Data {
-  const { client, number } = command;
-  if (number <= (data.last[client]?.number ?? 0)) return data;
-  const { state, answer } = invoke(data.keys, command);
-  return { keys: state, last: { ...data.last, [client]: { number, answer } } };
+function changeBy(command: Command, layers: Layers): Data {
+  const { client, number, key, value } = command;
+  if (number <= lastCallIn(layers, client).number) return noData;
+  const old = find(layers, ({ keys }) => keys, key);
+  const answer = answerTo(command, old);
+  const keys = value === undefined ? {} : { [key]: answer };
+  return { keys, last: { [client]: { number, answer } } };
+}
+
+/** The snapshot of a log together with what its commands change. It lacks what is only in the archive. */
+export function recentData(log: Log, archive: readonly Data[] = noArchive): Data {
+  let layers = layersOf(archive);
+  return merged(log.map((entry) => (layers = executedOn(layers, entry)).top));
+}
+
+/** All data after the entries of a log. Cost: the size of the data. */
+export function dataAfter(log: Log, archive: readonly Data[] = noArchive): Data {
+  return merged([...archive, recentData(log, archive)]);
+}
+
+/** Several layers as one. Later ones win. */
+export function merged(layers: readonly Data[]): Data {
+  return {
+    keys: Object.fromEntries(layers.flatMap(({ keys }) => Object.entries(keys))),
+    last: Object.fromEntries(layers.flatMap(({ last }) => Object.entries(last))),
+  };
 }
 
 /** The log entry of a command. */
@@ -69,23 +165,9 @@ export function replacedBy([first]: Log): number {
   return Number(snapshotMark.exec(first?.command ?? '')?.[1] ?? 1);
 }
 
-/** The command of an entry; undefined for a snapshot. */
-export function commandIn({ command }: Entry): Command | undefined {
-  const value = valueIn(command);
-  return isCommand(value) ? value : undefined;
-}
-
-/** The result of a log. */
-export function dataAfter(log: Log): Data {
-  return log.reduce<Data>((data, { command }) => {
-    const value = valueIn(command);
-    if (isCommand(value)) return execute(data, value);
-    return isData(value) ? value : data;
-  }, noData);
-}
-
-function valueIn(command: string): unknown {
-  return JSON.parse(command.replace(snapshotMark, ''));
+/** The client whose command is in an entry; undefined for a snapshot. */
+export function clientOf({ command }: Entry): ProcessId | undefined {
+  return /^\{"client":"([^"]*)"/.exec(command)?.[1];
 }
 
 function isCommand(value: unknown): value is Command {

@@ -1,25 +1,25 @@
-import { reply, type MutationsOf, type Received, type Sent } from '#faultline';
-import { assign, setup } from 'xstate';
-import type { Server } from '../raft/state.ts';
-import { dataAfter, invoke } from './data.ts';
-import { compacted, replyFrom, requests } from './server.ts';
-import type { Reply, Request, roles } from './spec.ts';
+import { reply, type MutationsOf } from '#faultline';
+import { assign } from 'xstate';
+import { dataAfter, executed, invoke, recentData } from './data.ts';
+import { confirmations, onRequest, replyFrom, requests } from './server.ts';
+import { compacted } from './snapshots.ts';
+import type { Request, roles } from './spec.ts';
 
-const parts = setup({
-  types: { context: {} as Server, events: {} as Received<Request>, emitted: {} as Sent<Reply> },
-});
-
-const answerFromLog = parts.createAction(
-  reply(({ context: { log }, event: { from } }) => replyFrom(dataAfter(log), from)),
+const answerFromLog = onRequest.createAction(
+  reply(({ context: { log, archive }, event: { from } }) =>
+    replyFrom(executed(log, archive), from),
+  ),
 );
 
 /** Answers a read from the data of the leader. */
-const answerFromData = parts.createAction(
-  reply(({ context: { log, commitIndex }, event }) => {
-    const { answer } = invoke(dataAfter(log.slice(0, commitIndex)).keys, event);
+const answerFromData = onRequest.createAction(
+  reply(({ context: { log, commitIndex, archive }, event }) => {
+    const { answer } = invoke(dataAfter(log.slice(0, commitIndex), archive).keys, event);
     return { type: 'reply', number: event.number, ...answer };
   }),
 );
+
+const { recount, confirmed, refused } = confirmations;
 
 /** A leader with other transitions for requests. */
 const handling = (request: readonly object[]) => ({ states: { leader: { on: { request } } } });
@@ -79,11 +79,36 @@ export const mutations = {
     charts: {
       server: {
         always: {
-          actions: parts.createAction(
-            assign(({ context }) => compacted(context, (log) => ({ ...dataAfter(log), last: {} }))),
+          actions: onRequest.createAction(
+            assign(({ context }) =>
+              compacted(context, (log, archive) => ({ ...recentData(log, archive), last: {} })),
+            ),
           ),
         },
       },
     },
+  },
+  'snapshot-without-parts': {
+    says: 'a follower installs a snapshot without asking for the parts that belong to it',
+    violates: 'agreement',
+    steps: 14,
+    parameters: { candidates: 1, terms: 1, calls: 2, kept: 1, partSize: 200 },
+    charts: {
+      server: {
+        on: {
+          installSnapshot: [
+            recount,
+            { guard: 'isCurrent', actions: ['install', 'answerInstalled'] },
+          ],
+        },
+      },
+    },
+  },
+  'answers-every-confirmation': {
+    says: 'a leader answers a repeated confirmation with the next entries again',
+    violates: 'noStorm',
+    steps: 8,
+    parameters: { candidates: 1, terms: 1 },
+    charts: { server: { states: { leader: { on: { appended: [recount, confirmed, refused] } } } } },
   },
 } as const satisfies MutationsOf<typeof roles>;

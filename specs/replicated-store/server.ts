@@ -1,37 +1,66 @@
 import { alterChart, broadcast, reply, type ProcessId, type Received, type Sent } from '#faultline';
-import { assertEvent, assign, enqueueActions, raise, setup, type EventFrom } from 'xstate';
+import { assertEvent, assign, enqueueActions, raise, setup } from 'xstate';
+import type { EventFrom } from 'xstate';
 import { asCandidate, type RequestVote } from '../raft/election.ts';
 import { peersOf } from '../raft/membership.ts';
-import type { InstallSnapshot } from '../raft/options.ts';
-import { committable, nextEntryFor } from '../raft/replication.ts';
-import type { AppendEntries, Appended } from '../raft/replication.ts';
+import { nextEntryFor, type AppendEntries, type Appended } from '../raft/replication.ts';
 import { server as raftServer } from '../raft/spec.ts';
-import { termAt, type Server } from '../raft/state.ts';
-import { commandIn, dataAfter, entryOf, execute, replacedBy, snapshotOf } from './data.ts';
-import type { Command, Data } from './data.ts';
+import { startOf, termAt, type Log, type ServerInput } from '../raft/state.ts';
+import { clientOf, entryOf, executed, executedOn, lastCallIn, refusalOf } from './data.ts';
+import type { Command, Layers } from './data.ts';
+import { compacted, discardedBy, installed, lacksParts, positionOf } from './snapshots.ts';
+import { shouldCompact, withReceived } from './snapshots.ts';
+import type { RequestPart, SendPart, Snapshot, Store } from './snapshots.ts';
 import type { Reply, Request } from './spec.ts';
 
-const parts = setup({
-  types: { context: {} as Server, events: {} as Received<Request>, emitted: {} as Sent<Reply> },
-});
+/**
+ * A message with indexes of the log. Each server counts from the first entry that it has, and says how many it has
+ * discarded before.
+ */
+type Indexed = (RequestVote | AppendEntries | Snapshot | Appended) & { readonly discarded: number };
 
-interface Requested {
-  readonly context: Server;
-  readonly event: Received<Request>;
+/** Observed: a leader has answered a follower's confirmation of this entry with further entries. */
+export interface Continued {
+  readonly type: 'continued';
+  readonly follower: ProcessId;
+  readonly term: number;
+  readonly index: number;
+}
+
+/** Types for the actions that handle one kind of message. */
+const on = <Message extends { readonly type: string }>() =>
+  setup({
+    types: {
+      context: {} as Store,
+      events: {} as Received<Message>,
+      emitted: {} as Sent<Reply | Indexed | RequestPart | SendPart> | Continued,
+    },
+  });
+
+/** Types for the actions that handle a request. */
+export const onRequest = on<Request>();
+
+/** What a guard gets. */
+export interface Handled<Message extends { readonly type: string }> {
+  readonly context: Store;
+  readonly event: Received<Message>;
 }
 
 /** What a leader does with a request. */
 export const requests = {
-  isExecuted: ({ context: { log, commitIndex }, event }: Requested) =>
-    event.number <= (dataAfter(log.slice(0, commitIndex)).last[event.from]?.number ?? 0),
+  /** A client refuses such a call itself. In the log, it could keep every leader from sending. */
+  isInvalid: ({ event }: Handled<Request>) => refusalOf(event) !== undefined,
+
+  isExecuted: ({ context, event }: Handled<Request>) =>
+    event.number <= lastCallIn(committedData(context), event.from).number,
 
   /** An entry of an older term is committed only together with one of the current term, so it is added again. */
-  isInLog: ({ context: { log, currentTerm }, event }: Requested) => {
+  isInLog: ({ context: { log, currentTerm }, event }: Handled<Request>) => {
     const { command } = entryOf(currentTerm, commandOf(event));
     return log.some((entry) => entry.term === currentTerm && entry.command === command);
   },
 
-  append: parts.createAction(
+  append: onRequest.createAction(
     assign({
       log: ({ context: { log, currentTerm }, event }) => [
         ...log,
@@ -40,70 +69,59 @@ export const requests = {
     }),
   ),
 
-  repeatReply: parts.createAction(
-    reply(({ context: { log, commitIndex }, event }) =>
-      replyFrom(dataAfter(log.slice(0, commitIndex)), event.from),
-    ),
+  /** The other followers get the new entry when they confirm the earlier ones, together with all that follow until then. */
+  sendToIdle: onRequest.createAction(
+    enqueueActions(({ context, enqueue }) => {
+      for (const to of peersOf(context)) {
+        if (context.nextIndex[to] === context.log.length)
+          enqueue.emit({ to, ...nextFor(context, to) });
+      }
+    }),
+  ),
+
+  repeatReply: onRequest.createAction(
+    reply(({ context, event }) => replyFrom(committedData(context), event.from)),
   ),
 
   /** Replies to the clients whose commands are about to be committed. */
-  replyToClients: parts.createAction(
+  replyToClients: onRequest.createAction(
     enqueueActions(({ context, enqueue }) => {
-      const { log, commitIndex } = context;
-      let data = dataAfter(log.slice(0, commitIndex));
-      for (const entry of log.slice(commitIndex, committable(context))) {
-        const command = commandIn(entry);
-        if (command === undefined) continue;
-        data = execute(data, command);
-        enqueue.emit({ to: command.client, ...replyFrom(data, command.client) });
+      let data = committedData(context);
+      for (const entry of context.log.slice(context.commitIndex, majorityIndex(context))) {
+        data = executedOn(data, entry);
+        const client = clientOf(entry);
+        if (client !== undefined) enqueue.emit({ to: client, ...replyFrom(data, client) });
       }
     }),
   ),
 };
+
+function committedData({ log, commitIndex, archive }: Store): Layers {
+  return executed(log.slice(0, commitIndex), archive);
+}
 
 function commandOf({ from, number, key, value }: Received<Request>): Command {
   return { client: from, number, key, ...(value !== undefined && { value }) };
 }
 
 /** The reply to the last call of a client. */
-export function replyFrom({ last }: Data, client: ProcessId): Reply {
-  const { number, answer } = last[client] ?? { number: 0, answer: { value: null, version: 0 } };
+export function replyFrom(data: Layers, client: ProcessId): Reply {
+  const { number, answer } = lastCallIn(data, client);
   return { type: 'reply', number, ...answer };
 }
 
-/**
- * A Raft server that executes the requests of clients, and replies once they are committed. Reads are log entries, too:
- * so they are linearizable.
- *
- * Source: Ongaro & Ousterhout 2014, §8.
- */
-const answering = alterChart(raftServer, {
-  states: {
-    leader: {
-      on: {
-        clientRequest: undefined,
-        request: [
-          { guard: requests.isExecuted, actions: requests.repeatReply },
-          { guard: requests.isInLog },
-          { actions: [requests.append, 'replicate'] },
-        ],
-      },
-      always: [{ guard: 'canCommit', actions: [requests.replyToClients, 'commit', 'replicate'] }],
-    },
-  },
-});
+/** The index up to which a leader can commit. The members never change, so it is the median of what they have stored. */
+function majorityIndex({ log, matchIndex, currentTerm, commitIndex }: Store): number {
+  const stored = [log.length, ...Object.values(matchIndex)].sort((one, other) => other - one);
+  const index = stored[Math.floor(stored.length / 2)] ?? 0;
+  return index > commitIndex && termAt(log, index) === currentTerm ? index : commitIndex;
+}
 
-/**
- * A message with indexes of the log. Each server counts from the first entry that it has, and says how many it has
- * discarded before.
- */
-type Indexed = (RequestVote | AppendEntries | InstallSnapshot | Appended) & {
-  readonly discarded: number;
-};
-
-/** A server whose messages say how many entries it has discarded. */
-const indexing = answering.provide({
+/** A Raft server whose messages say how many entries it has discarded. */
+const indexing = raftServer.provide({
+  guards: { canCommit: ({ context }) => majorityIndex(context) > context.commitIndex },
   actions: {
+    commit: assign({ commitIndex: ({ context }) => majorityIndex(context) }),
     requestVotes: broadcast(
       ({ context }) => peersOf(context),
       ({ context }) => ({
@@ -131,89 +149,191 @@ const indexing = answering.provide({
         return Math.max(context.commitIndex, known);
       },
     }),
-    install: assign(({ context: { log, commitIndex }, event }) => {
+    install: assign(({ context, event }) => {
       assertEvent(event, 'installSnapshot');
-      const { lastIncludedIndex: index, lastIncludedTerm, data } = event;
-      if (index <= commitIndex) return {};
-      return startingWith(data, termAt(log, index) === lastIncludedTerm ? log.slice(index) : []);
+      return installed(context, event);
     }),
   },
 });
 
-const messages = setup({
-  types: { context: {} as Server, events: {} as Received<Indexed>, emitted: {} as Sent<Indexed> },
-});
-
 /** Continues with a message as if its sender had discarded the same entries. */
 const recount = {
-  guard: ({ context, event }: { readonly context: Server; readonly event: Indexed }) =>
-    event.discarded !== discardedBy(context),
-  actions: messages.createAction(
+  guard: ({ context, event }: Handled<Indexed>) => event.discarded !== discardedBy(context),
+  actions: on<Indexed>().createAction(
     raise(({ context, event }) => counted(event, discardedBy(context))),
   ),
 };
 
-const charts = new Map<number, typeof raftServer>();
+/** What a leader does with the reply of a follower. */
+export const confirmations = {
+  recount,
+  /** An answer to a confirmation that it has had before would keep a second exchange going, for as long as the follower is behind. */
+  repeated: {
+    guard: ({ context, event }: Handled<Appended>) => isConfirmedBefore(context, event),
+  },
+  confirmed: {
+    guard: 'hasAppended',
+    actions: [
+      'recordMatch',
+      'replicateNext',
+      on<Appended>().createAction(
+        enqueueActions(({ context, event: { from, term, index }, enqueue }) => {
+          if (context.log.length < (context.nextIndex[from] ?? 0)) return;
+          enqueue.emit({
+            type: 'continued',
+            follower: from,
+            term,
+            index: discardedBy(context) + index,
+          });
+        }),
+      ),
+    ],
+  },
+  refused: { guard: 'hasRefused', actions: ['decrementNextIndex', 'replicateNext'] },
+};
+
+/** Whether a leader has had a confirmation of these entries before, however many each side has discarded since. A former leader needs none. */
+export function isConfirmedBefore(
+  context: Store,
+  reply: Received<Appended> & { readonly discarded?: number },
+): boolean {
+  const { from, term, success, index, discarded = 0 } = reply;
+  const known = discardedBy(context) + (context.matchIndex[from] ?? Infinity);
+  return term === context.currentTerm && success && discarded + index <= known;
+}
+
+const requestPart = on<Snapshot | SendPart>().createAction(
+  reply(({ context }) => ({
+    type: 'requestPart',
+    term: context.currentTerm,
+    after: positionOf(context),
+  })),
+);
+
+/** Replies with the next part. After the last one, it sends the snapshot again. */
+const sendPart = on<RequestPart>().createAction(
+  reply(({ context, event: { from, term, after } }) => {
+    const part = context.archive?.find(({ position }) => position > after);
+    return part === undefined ? nextFor(context, from) : { type: 'part', term, after, part };
+  }),
+);
+
+const { requestVote, appendEntries } = indexing.config.on ?? {};
 
 /**
- * The server of the store. It replaces the entries it has executed by one entry with their result, and sends that to
- * followers that need them.
+ * A Raft server that executes the requests of clients, and replies once they are committed. Reads are log entries, too:
+ * so they are linearizable. It sends its snapshot to followers that need entries which it has discarded.
  *
- * Source: Ongaro & Ousterhout 2014, §7 and figure 13.
- * Differs from the model of Raft, which only marks the entries in a snapshot, because its properties refer to them.
- *
- * @param kept - How many executed entries it keeps before it replaces them. At least 1. The same number always gives the
- * same chart.
+ * Source: Ongaro & Ousterhout 2014, §7, §8 and figure 13.
+ * Differs: a follower asks for the parts of a snapshot, one after another, and only for those that it has missed.
  */
-export function serverThatKeeps(kept: number): typeof raftServer {
-  const { requestVote, appendEntries } = indexing.config.on ?? {};
-  const { appended } = indexing.config.states?.leader?.on ?? {};
-  const chart =
-    charts.get(kept) ??
-    alterChart(indexing, {
-      on: {
-        requestVote: [recount, requestVote].flat(),
-        appendEntries: [recount, appendEntries].flat(),
-        installSnapshot: [
-          recount,
-          { guard: 'isNewer', target: '.follower', actions: ['adoptTerm', 'reprocess'] },
-          { guard: 'isStale', actions: 'refuseAppend' },
-          { guard: 'isCurrent', target: '.follower', actions: ['install', 'answerInstalled'] },
-        ],
+const batching = alterChart(indexing, {
+  context: ({ input }: { readonly input: ServerInput }): Store => {
+    return { ...startOf(input), archive: input.recovered?.archive ?? [], received: null };
+  },
+  on: {
+    requestVote: [recount, requestVote].flat(),
+    appendEntries: [recount, appendEntries].flat(),
+    installSnapshot: [
+      recount,
+      { guard: 'isNewer', target: '.follower', actions: ['adoptTerm', 'reprocess'] },
+      { guard: 'isStale', actions: 'refuseAppend' },
+      {
+        guard: ({ context, event }: Handled<Snapshot>) =>
+          event.term === context.currentTerm && lacksParts(context, event),
+        target: '.follower',
+        actions: requestPart,
       },
-      states: { leader: { on: { appended: [recount, appended].flat() } } },
+      { guard: 'isCurrent', target: '.follower', actions: ['install', 'answerInstalled'] },
+    ],
+    part: {
+      guard: ({ context, event }: Handled<SendPart>) =>
+        event.term === context.currentTerm && event.after === positionOf(context),
+      target: '.follower',
+      actions: [
+        on<SendPart>().createAction(assign(({ context, event }) => withReceived(context, event))),
+        requestPart,
+      ],
+    },
+  },
+  states: {
+    leader: {
+      on: {
+        clientRequest: undefined,
+        request: [
+          { guard: requests.isInvalid },
+          { guard: requests.isExecuted, actions: requests.repeatReply },
+          { guard: requests.isInLog },
+          { actions: [requests.append, requests.sendToIdle] },
+        ],
+        appended: [recount, confirmations.repeated, confirmations.confirmed, confirmations.refused],
+        requestPart: { guard: 'isCurrent', actions: sendPart },
+      },
+      // Followers learn of a commit with the next entry or heartbeat.
+      always: [{ guard: 'canCommit', actions: [requests.replyToClients, 'commit'] }],
+    },
+  },
+});
+
+/** A server that sends to all followers after each request and commit, and answers each confirmation, as the model of Raft does. */
+const eager = alterChart(batching, {
+  context: raftServer.config.context,
+  on: { part: undefined },
+  states: {
+    leader: {
+      on: {
+        request: [
+          { guard: requests.isExecuted, actions: requests.repeatReply },
+          { guard: requests.isInLog },
+          { actions: [requests.append, 'replicate'] },
+        ],
+        appended: [recount, raftServer.config.states?.leader?.on?.appended].flat(),
+        requestPart: undefined,
+      },
+      always: [{ guard: 'canCommit', actions: [requests.replyToClients, 'commit', 'replicate'] }],
+    },
+  },
+});
+
+const charts = new Map<string, typeof raftServer>();
+
+/**
+ * The server of the store. The same arguments always give the same chart.
+ *
+ * @param kept - How many executed entries it keeps before it replaces them by a snapshot. At least 1.
+ */
+export function serverThatKeeps(
+  kept: number,
+  replicates: 'in-batches' | 'eagerly',
+): typeof raftServer {
+  const chart =
+    charts.get(`${kept} ${replicates}`) ??
+    alterChart(replicates === 'eagerly' ? eager : batching, {
       always: {
-        guard: ({ context }: { readonly context: Server }) => context.commitIndex > kept,
-        actions: parts.createAction(assign(({ context }) => compacted(context))),
+        guard: ({ context }: { readonly context: Store }) => shouldCompact(context, kept),
+        actions: onRequest.createAction(assign(({ context }) => compacted(context))),
       },
     });
-  charts.set(kept, chart);
+  charts.set(`${kept} ${replicates}`, chart);
   return chart;
 }
 
-/**
- * A server after it has replaced the entries it has executed.
- *
- * @param resultOf - The result of these entries.
- */
-export function compacted(context: Server, resultOf = dataAfter): Partial<Server> {
-  const { log, commitIndex, nextIndex, matchIndex } = context;
-  const count = discardedBy(context) + commitIndex;
-  const data = resultOf(log.slice(0, commitIndex));
-  return {
-    ...startingWith([snapshotOf(termAt(log, commitIndex), count, data)], log.slice(commitIndex)),
-    nextIndex: lowered(nextIndex, commitIndex - 1),
-    matchIndex: lowered(matchIndex, commitIndex - 1),
-  };
+/** The next message for a follower: as many entries as fit, or the snapshot. */
+function nextFor(context: Store, to: ProcessId): Indexed {
+  const { log, archive, partSize = 0 } = context;
+  const next = nextEntryFor(context, to);
+  const discarded = discardedBy(context);
+  if (next.type === 'appendEntries') {
+    return { ...next, entries: firstEntries(log.slice(next.prevLogIndex), partSize), discarded };
+  }
+  const archived = archive?.at(-1)?.position;
+  return { ...next, discarded, ...(archived !== undefined && { archived }) };
 }
 
-/** How many entries a server has discarded before the first one of its log. */
-function discardedBy({ log }: Pick<Server, 'log'>): number {
-  return replacedBy(log) - 1;
-}
-
-function nextFor(context: Server, to: ProcessId): Indexed {
-  return { ...nextEntryFor(context, to), discarded: discardedBy(context) };
+/** The first entry, and those after it while all together are no larger than a size. */
+function firstEntries(entries: Log, sizeMax: number): Log {
+  let size = 0;
+  return entries.filter(({ command }, at) => (size += command.length) <= sizeMax || at === 0);
 }
 
 /** The same message from a server that has discarded another number of entries. */
@@ -238,7 +358,7 @@ function counted<Message extends Indexed>(message: Message, discarded: number): 
 
 /** The reply to a leader. It has the index of the last entry that is stored, or of the one that is missing. */
 function appendedBy(
-  context: Server,
+  context: Store,
   event: EventFrom<typeof raftServer>,
   success: boolean,
 ): Appended & Indexed {
@@ -253,15 +373,4 @@ function appendedBy(
     // The event was counted like the log, unless it is of an old term.
     discarded: 'discarded' in event ? Number(event.discarded) : 0,
   };
-}
-
-function startingWith(snapshot: Server['log'], rest: Server['log']) {
-  return { log: [...snapshot, ...rest], snapshotIndex: 1, commitIndex: 1 };
-}
-
-function lowered(
-  indexes: Readonly<Record<ProcessId, number>>,
-  by: number,
-): Readonly<Record<ProcessId, number>> {
-  return Object.fromEntries(Object.entries(indexes).map(([id, index]) => [id, index - by]));
 }

@@ -1,21 +1,25 @@
 import {
+  choice,
   defineProtocol,
   historyIn,
   integer,
   linearizable,
+  monitor,
+  observer,
   processIds,
   role,
   send,
   withEvent,
 } from '#faultline';
-import type { ProcessId, Received, Sent, ValuesOf, ViewOf } from '#faultline';
+import type { Monitor, ProcessId, Received, Sent, ValuesOf, ViewOf } from '#faultline';
 import { assign, emit, setup } from 'xstate';
 import { serverLook } from '../raft/looks.ts';
 import { logMonitors } from '../raft/monitors.ts';
-import { dataAfter, invoke, noData, replacedBy } from './data.ts';
+import { dataAfter, invoke, noData, refusalOf } from './data.ts';
 import type { Answer, Call, Data } from './data.ts';
 import { mutations } from './mutations.ts';
-import { serverThatKeeps } from './server.ts';
+import { isConfirmedBefore, serverThatKeeps, type Continued } from './server.ts';
+import { executedCount } from './snapshots.ts';
 
 /** Client to server: execute this call. */
 export interface Request extends Call {
@@ -33,6 +37,9 @@ export interface Reply extends Answer {
 /** Observed: a user calls, and gets the answer. */
 type Called = { readonly type: 'called'; readonly call: Call };
 type Answered = { readonly type: 'answered'; readonly answer: Answer };
+
+/** Observed: the store doesn't take a call. */
+type Refused = { readonly type: 'refused'; readonly reason: string };
 
 /** What a client stores before it sends a request, so that it can repeat it after a crash. */
 export interface Stored {
@@ -52,10 +59,11 @@ const client = setup({
     input: {} as { readonly servers: readonly ProcessId[]; readonly recovered?: Stored },
     context: {} as Stored & { readonly servers: readonly ProcessId[] },
     events: {} as { readonly type: 'call'; readonly call: Call } | Received<Reply>,
-    emitted: {} as Sent<Request> | Called | Answered,
+    emitted: {} as Sent<Request> | Called | Answered | Refused,
   },
   guards: {
-    hasCall: ({ context }) => context.call !== null,
+    hasCall: ({ context }) => context.call !== null && refusalOf(context.call) === undefined,
+    isRefused: (_, { call }: { readonly call: Call }) => refusalOf(call) !== undefined,
     isExpected: ({ context }, { number }: Reply) => number === context.number,
   },
   actions: {
@@ -64,7 +72,10 @@ const client = setup({
     }),
     sendRequest: send(
       ({ context }) => context.servers[0] ?? '',
-      ({ context: { number, call } }) => ({ type: 'request', number, key: '', ...call }),
+      ({ context: { number, call } }) => {
+        const { key = '', value } = call ?? {};
+        return { type: 'request', number, key, ...(value !== undefined && { value }) };
+      },
     ),
     // The first server is the one to ask.
     chooseNext: assign({
@@ -72,6 +83,9 @@ const client = setup({
     }),
     clearCall: assign({ call: null }),
     observeCalled: emit((_, { call }: { readonly call: Call }) => ({ type: 'called', call })),
+    observeRefused: emit((_, { call }: { readonly call: Call }) => {
+      return { type: 'refused', reason: refusalOf(call) ?? '' };
+    }),
     observeAnswered: emit((_, { value, version }: Reply) => {
       return { type: 'answered', answer: { value, version } };
     }),
@@ -87,7 +101,10 @@ const client = setup({
     starting: { always: [{ guard: 'hasCall', target: 'waiting' }, { target: 'idle' }] },
     idle: {
       on: {
-        call: { target: 'waiting', actions: [withEvent('storeCall'), withEvent('observeCalled')] },
+        call: [
+          { guard: withEvent('isRefused'), actions: withEvent('observeRefused') },
+          { target: 'waiting', actions: [withEvent('storeCall'), withEvent('observeCalled')] },
+        ],
       },
     },
     waiting: {
@@ -106,12 +123,22 @@ const client = setup({
 
 const parameters = {
   servers: integer({ min: 1, max: 5, default: 3, says: 'how many servers' }),
-  clients: integer({ min: 1, max: 4, says: 'how many clients' }),
+  clients: integer({ min: 1, max: 64, says: 'how many clients' }),
   kept: integer({
     min: 1,
     max: 10_000,
     default: 100,
     says: 'how many executed log entries a server keeps',
+  }),
+  partSize: integer({
+    min: 1,
+    max: 250_000,
+    default: 128_000,
+    says: 'how many characters a part of a snapshot has, and the entries in one message',
+  }),
+  replicates: choice(['in-batches', 'eagerly'], {
+    says: 'whether a leader has one message in flight to each follower, or sends after every event',
+    legacy: 'eagerly',
   }),
   candidates: integer({ min: 1, max: 5, default: 3, says: 'how many servers start elections' }),
   terms: integer({ min: 1, max: 6, default: 2, says: 'the highest term explored' }),
@@ -120,18 +147,44 @@ const parameters = {
 };
 
 /** Servers, and clients that write and read a key. */
-export const roles = ({ servers, clients, kept }: ValuesOf<typeof parameters>) => {
+export const roles = (given: ValuesOf<typeof parameters>) => {
+  const { servers, clients, kept, partSize, replicates } = given;
   const ids = processIds('server', servers);
+  const batches = replicates === 'in-batches';
+  // With more than one call, old messages make most states. With crashes, dropping them saves nothing.
+  const dropsObsolete = batches && clients * given.calls > 1 && given.crashes === 0;
   return {
-    server: role(serverThatKeeps(kept), {
+    server: role(serverThatKeeps(kept, replicates), {
       count: servers,
+      ...(dropsObsolete && {
+        obsolete: (context, message, state) =>
+          message.type === 'vote'
+            ? message.term <= context.currentTerm && !state.matches('candidate')
+            : message.type === 'appended' && isConfirmedBefore(context, message),
+      }),
       input: ({ id }) => {
-        return { id, servers: ids, members: ids, answersStale: false, asksFirst: false };
+        return {
+          id,
+          servers: ids,
+          members: ids,
+          answersStale: false,
+          asksFirst: false,
+          ...(batches && { partSize }),
+        };
       },
-      durable: ['currentTerm', 'votedFor', 'log', 'snapshotIndex'],
+      durable: [
+        'currentTerm',
+        'votedFor',
+        'log',
+        'snapshotIndex',
+        ...(batches ? (['archive'] as const) : []),
+      ],
     }),
     client: role(client, {
       count: clients,
+      ...(dropsObsolete && {
+        obsolete: ({ number, call }, reply) => reply.number < number || call === null,
+      }),
       input: { servers: ids },
       durable: ['number', 'call'],
       stimuli: ({ id }) => [
@@ -147,6 +200,29 @@ function answersOf(view: ViewOf<typeof roles>, client: string): number {
   return operations.filter((operation) => 'answer' in operation).length;
 }
 
+/** The same text for equal data, whatever the order of its keys. */
+function textOf({ keys, last }: Data): string {
+  const calls = Object.entries(last).map(([id, { number, answer }]) => [
+    id,
+    number,
+    answer.value,
+    answer.version,
+  ]);
+  const values = Object.entries(keys).map(([key, { value, version }]) => [key, value, version]);
+  return JSON.stringify([values.sort(), calls.sort()]);
+}
+
+/** Remembers which confirmation of each follower was answered last. */
+const answeredConfirmations = observer<{ readonly answered: Readonly<Record<ProcessId, string>> }>(
+  { answered: {} },
+  {
+    continued: ({ answered }, { follower, term, index }: Continued) =>
+      answered[follower] !== `${term} ${index}` && {
+        answered: { ...answered, [follower]: `${term} ${index}` },
+      },
+  },
+);
+
 /** A key-value store on several servers, replicated by Raft, with clients. */
 export const replicatedStore = defineProtocol({
   id: 'replicated-store',
@@ -159,6 +235,7 @@ export const replicatedStore = defineProtocol({
     tiny: { candidates: 1, terms: 1 },
     small: { candidates: 1, terms: 1, clients: 2 },
     compacting: { candidates: 1, terms: 1, calls: 2, kept: 1 },
+    archiving: { candidates: 1, terms: 1, calls: 2, kept: 1, partSize: 200 },
     large: { candidates: 1, terms: 1, clients: 2, crashes: 1 },
   },
   roles,
@@ -181,9 +258,11 @@ export const replicatedStore = defineProtocol({
       'two servers that have executed the same number of commands have the same data',
       (view) => {
         const results = new Map<number, string>();
-        return view.all('server').every(({ context: { log, commitIndex } }) => {
-          const count = commitIndex === 0 ? 0 : replacedBy(log) + commitIndex - 1;
-          const data = JSON.stringify(dataAfter(log.slice(0, commitIndex)));
+        return view.all('server').every(({ context }) => {
+          const count = executedCount(context);
+          const data = textOf(
+            dataAfter(context.log.slice(0, context.commitIndex), context.archive),
+          );
           const other = results.get(count) ?? data;
           results.set(count, other);
           return data === other;
@@ -210,7 +289,7 @@ export const replicatedStore = defineProtocol({
       },
     ),
   }),
-  monitors: {
+  monitors: ({ replicates }): Readonly<Record<string, Monitor>> => ({
     linearizable: linearizable<Data['keys'], Call, Answer>(
       'every call takes effect at one moment between the call and its answer',
       { initial: noData.keys, invoke },
@@ -221,11 +300,18 @@ export const replicatedStore = defineProtocol({
       { source: 'Herlihy & Wing 1990, §2' },
     ),
     electionSafety: logMonitors.electionSafety,
-  },
+    ...(replicates === 'in-batches' && {
+      noStorm: monitor(
+        'a leader answers a confirmation at most once, so exchanges of messages never multiply',
+        answeredConfirmations,
+      ),
+    }),
+  }),
   mutations,
   // Servers look as in Raft, with the keys that they have stored. A client shows what it waits for.
   looks: {
-    server: (server) => serverLook(server, Object.keys(dataAfter(server.context.log).keys)),
+    server: (server) =>
+      serverLook(server, Object.keys(dataAfter(server.context.log, server.context.archive).keys)),
     client: ({ context: { call, number } }) => {
       if (call === null) return { color: 0, state: number === 0 ? 'idle' : 'done' };
       return { color: 0, state: `${call.value === undefined ? 'reading' : 'writing'} ${call.key}` };
