@@ -3,6 +3,8 @@ import { writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { connect as connectToNats } from '@nats-io/transport-node';
+import { natsTransport } from 'faultline/runtime';
 import { afterAll, describe, expect, it } from 'vitest';
 import { faultline, type Outcome } from '../cli/support/faultline.ts';
 import {
@@ -151,4 +153,92 @@ describe.runIf(isInstalled('nats-server'))('Processes that share a check over NA
     expect(wrong.stderr).toContain('write the user and the password');
     expect(untrusted.stderr).toContain('NODE_EXTRA_CA_CERTS');
   });
+});
+
+describe.runIf(isInstalled('nats-server'))('What a NATS server refuses', () => {
+  const account = (limits: string, user = '') =>
+    `accounts { a: { ${limits}, users: [{ user: u, password: secret${user} }] } }`;
+  const allowing = (publish: string, subscribe: string) =>
+    account(
+      'jetstream: enabled',
+      `, permissions: { publish: ${publish}, subscribe: ${subscribe} }`,
+    );
+  const needed = '["faultline.>", "$JS.API.>", "$JS.FC.>", "_INBOX.>"]';
+
+  async function checked(name: string, line: string, credentials = 'u:secret') {
+    const { server, host } = await natsServer(name.replaceAll(' ', '-'), [line]);
+    const job = ['--cluster', `nats://${credentials}@${host}`, '--job', 'j', '--shards', '1'];
+    const { code, stdout, stderr } = await faultline([
+      'check',
+      'ping-pong',
+      '--mutation',
+      'no-timeout',
+      ...job,
+    ]);
+    await server.kill();
+    expect(stdout + stderr).not.toContain('secret');
+    return { code, says: stderr.replaceAll(/\s+/g, ' ') };
+  }
+
+  it.each([
+    ['publishing', allowing('["$JS.API.>"]', '">"'), `for ${needed.slice(1, -1)}`],
+    ['subscribing', allowing('">"', '"_INBOX.>"'), 'Permissions Violation for Subscription'],
+    ['consumers', account('jetstream: { max_consumers: 1 }'), 'raise "max_consumers"'],
+    [
+      'streams without a size',
+      account('jetstream: { max_bytes_required: true }'),
+      'remove "max_bytes_required"',
+    ],
+    [
+      'subscriptions',
+      account('jetstream: enabled, limits: { max_subscriptions: 2 }'),
+      'raise "max_subscriptions"',
+    ],
+    ['a user instead of a token', 'authorization { token: other }', 'nats://<token>@<host>'],
+  ])('is named with its fix: %s', async (name, line, fix) => {
+    expect(await checked(name, line)).toEqual({ code: 2, says: expect.stringContaining(fix) });
+  });
+
+  it.each([
+    ['the permissions of the fix', allowing(needed, needed), 'u:secret'],
+    ['a token', 'authorization { token: secret }', 'secret'],
+  ])('works with %s', async (name, line, credentials) => {
+    expect((await checked(name, line, credentials)).code).not.toBe(2);
+  });
+
+  it.each([
+    ['publish', 'FL707', '{ publish: "other.>", subscribe: ">" }'],
+    ['subscribe', 'FL703', '{ publish: ">", subscribe: "other.>" }'],
+  ])('is reported by a process that may not %s', async (name, code, permissions) => {
+    const { server, host } = await natsServer(name, [
+      account('jetstream: enabled', `, permissions: ${permissions}`),
+    ]);
+    const connection = await connectToNats({ servers: host, user: 'u', pass: 'secret' });
+    const transport = natsTransport({ connection, subject: 'shop' });
+    const { message } = await new Promise<Error>((report) => {
+      void transport.start('till', () => undefined, report, {
+        protocol: 'shop',
+        report,
+        refuse: () => undefined,
+      });
+      transport.send({ from: 'till', to: 'stock', message: { type: 'sold' } });
+    });
+    await transport.stop();
+    await connection.close();
+    await server.kill();
+    expect(message).toMatch(
+      new RegExp(`${code}.*Permissions Violation.*allow .* for "shop\\.>"`, 's'),
+    );
+  });
+});
+
+it.each([
+  'nats://u:top/secret@127.0.0.1:1',
+  'nats://u:123#secret@127.0.0.1:1',
+  'nats://u:%secret@127.0.0.1:1',
+  'nats://u:secret@127.0.0.1:1,nats://u:secret@127.0.0.1:2',
+  'u:secret@127.0.0.1:1',
+])('refuses the address %s without showing its password', async (url) => {
+  const { code, stderr } = await faultline(['check', 'ping-pong', '--cluster', url, '--job', 'j']);
+  expect([code, stderr.includes('secret'), stderr.includes('%2F')]).toEqual([2, false, true]);
 });

@@ -16,6 +16,11 @@ const model = modelOf(
 );
 
 describe('chaosCounts', () => {
+  it('refuses a pause on a system that cannot suspend a process', () => {
+    expect(() => chaosCounts('crash 1, pause 1', 'win32')).toThrow(/FL601.*SIGSTOP/);
+    expect(chaosCounts('crash 1', 'win32').get('crash')).toBe(1);
+  });
+
   it('reads kinds and numbers', () => {
     expect([...chaosCounts('crash 2, partition,slow 10')]).toEqual([
       ['crash', 2],

@@ -28,9 +28,12 @@ export interface ChaosEvent {
 /**
  * Reads how many faults of each kind to cause: `crash 1, partition 2`.
  *
- * @throws FaultlineError `FL601` for anything else.
+ * @throws FaultlineError `FL601` for anything else, and for a fault that this system can't cause.
  */
-export function chaosCounts(text: string): ReadonlyMap<ChaosKind, number> {
+export function chaosCounts(
+  text: string,
+  system = process.platform,
+): ReadonlyMap<ChaosKind, number> {
   const counts = new Map<ChaosKind, number>();
   for (const part of text.split(',')) {
     const [, kind = '', count = '1'] = /^\s*([a-z]+)(?:\s+(\d{1,4}))?\s*$/.exec(part) ?? [];
@@ -39,6 +42,13 @@ export function chaosCounts(text: string): ReadonlyMap<ChaosKind, number> {
         'FL601',
         `The option "--chaos" has the value ${JSON.stringify(text)}.`,
         `give kinds of faults with their numbers, such as "crash 1, partition 2". Kinds: ${Object.keys(chaosKinds).join(', ')}.`,
+      );
+    }
+    if (kind === 'pause' && system === 'win32') {
+      throw new FaultlineError(
+        'FL601',
+        'The option "--chaos" asks for a pause, and Windows has no signal that suspends a process (SIGSTOP).',
+        'leave out "pause", or run the command in WSL. `faultline check --pauses 1` explores pauses on any system.',
       );
     }
     counts.set(kind as ChaosKind, (counts.get(kind as ChaosKind) ?? 0) + Number(count));

@@ -1,5 +1,6 @@
 import { FaultlineError } from '../errors.ts';
 import type { ProcessId } from '../protocol/role.ts';
+import { natsFix } from './nats-fixes.ts';
 import { frameIn, type TransportFrame, type Transport } from './transport.ts';
 
 /** The part of a connection of `@nats-io/transport-node` that is used. */
@@ -13,6 +14,8 @@ export interface NatsConnection {
     subject: string,
     options: { readonly callback: (error: Error | null, message: NatsMessage) => void },
   ): { unsubscribe(): void };
+  /** What happens to the connection, including the errors that the server sends. */
+  status?(): AsyncIterable<{ readonly type: string; readonly error?: Error }>;
   /** Resolves when the server has answered. */
   flush?(): Promise<void>;
   /** Replaces the connection to the server. */
@@ -47,13 +50,15 @@ const silentMsMax = 2500;
 
 /**
  * Connects processes over a NATS server. While the server is down, messages are lost, and `runProcess` repeats them if
- * the protocol needs them. A process ends with `FL703` when its connection is closed.
+ * the protocol needs them. A process ends with `FL703` when its connection is closed or its subscription is refused. What
+ * else the server refuses is a warning, `FL707`.
  */
 export function natsTransport({ connection, subject }: NatsOptions): Transport {
   let subscription: ReturnType<NatsConnection['subscribe']> | undefined;
   let asking: NodeJS.Timeout | undefined;
   let payloadBytesMax = payloadBytesDefault;
   let protocol: string | undefined;
+  let isStopped = false;
   let refuse: (frame: TransportFrame) => void = () => undefined;
   /** The client forgets the limit while it has no server. */
   const limit = () => (payloadBytesMax = connection.info?.max_payload ?? payloadBytesMax);
@@ -72,6 +77,23 @@ export function natsTransport({ connection, subject }: NatsOptions): Transport {
     },
     start: (process, receive, fail, user) => {
       ({ protocol } = user ?? {});
+      isStopped = false;
+      const refusal = (code: 'FL703' | 'FL707', error: Error) => {
+        const problem = `The NATS server refuses the process "${process}": ${error.message}.`;
+        const fix = natsFix(error, `${subject}.>`) ?? 'see the log of the server.';
+        return new FaultlineError(code, problem, fix, { cause: error });
+      };
+      void (async () => {
+        for await (const { error } of connection.status?.() ?? []) {
+          if (isStopped) return;
+          // Other users of the connection have other subjects.
+          const about = (error as { readonly subject?: string } | undefined)?.subject;
+          if (error === undefined || about?.startsWith(`${subject}.`) === false) continue;
+          // The subscription itself gets the refusal of its subject.
+          if (about !== `${subject}.${process}` || !/subscription/i.test(error.message))
+            user?.report(refusal('FL707', error));
+        }
+      })();
       const report = (from: ProcessId, other: string | undefined) => {
         const what = `The process "${process}" gets nothing from "${from}": they run different protocols`;
         const names = `${String(protocol)} and ${String(other)}`;
@@ -86,7 +108,8 @@ export function natsTransport({ connection, subject }: NatsOptions): Transport {
       };
       subscription = connection.subscribe(`${subject}.${process}`, {
         callback: (error, message) => {
-          const sent: Sent | undefined = error === null ? frameIn(message.string()) : undefined;
+          if (error !== null) return fail(refusal('FL703', error));
+          const sent: Sent | undefined = frameIn(message.string());
           if (sent?.to !== process) return;
           const { protocol: other, refused, ...frame } = sent;
           if (refused === true) report(frame.from, other);
@@ -104,7 +127,8 @@ export function natsTransport({ connection, subject }: NatsOptions): Transport {
           new FaultlineError(
             'FL703',
             `The process "${process}" has lost its connection to NATS: ${error?.message ?? 'it was closed'}.`,
-            'connect with "maxReconnectAttempts: -1" to wait for a server, however long it is down.',
+            (error ? natsFix(error, `${subject}.>`) : undefined) ??
+              'connect with "maxReconnectAttempts: -1" to wait for a server, however long it is down.',
             { cause: error },
           ),
         );
@@ -113,6 +137,7 @@ export function natsTransport({ connection, subject }: NatsOptions): Transport {
     },
     send: (frame) => send(protocol === undefined ? frame : { ...frame, protocol }),
     stop: () => {
+      isStopped = true;
       clearInterval(asking);
       subscription?.unsubscribe();
       return Promise.resolve();

@@ -11,13 +11,13 @@ import { durablePart, type ProcessId } from '../protocol/role.ts';
 import { hears, unnamed } from '../engine/statechart/chart.ts';
 import { LiveChart, type ChartState } from '../engine/reference/live-chart.ts';
 import { isOwnType, startType } from '../engine/statechart/xstate.ts';
-import { requireJson } from '../protocol/plain-data.ts';
 import { explain } from '../engine/statechart/sandbox.ts';
 import type { EventData } from '../engine/system/action.ts';
 import type { LoggedEvent } from '../traces/logs/logged-event.ts';
 import { ProcessTimers } from './process-timers.ts';
 import { ReliableDelivery, type WaitingLimit } from './reliable-delivery.ts';
 import { StepLog } from './step-log.ts';
+import { requireStorable } from './storable.ts';
 import { memoryStorage, type Storage } from './storage.ts';
 import type { TransportFrame, Transport } from './transport.ts';
 
@@ -90,7 +90,8 @@ const reportEveryMs = 60_000;
  * Each step's durable data is stored before any of its messages is sent, and a process that starts again receives it as
  * `input.recovered`. If the protocol's network doesn't lose messages, each one is delivered exactly once, in order.
  *
- * @throws FaultlineError `FL701` for an unknown process or missing storage; `FL702` for a log that can't be read.
+ * @throws FaultlineError `FL701` for an unknown process or missing storage; `FL702` for a log that can't be read or is
+ * that of another process; `FL703` if the process is running already.
  */
 export async function runProcess(options: RunOptions): Promise<RunningProcess> {
   const model = modelOf(options.protocol, options);
@@ -168,7 +169,10 @@ class Running implements RunningProcess {
     this.#machine = declaration.chart.provide({ delays: delays as never });
     if (this.#machine.id === unnamed) this.#machine.id = declaration.role;
     this.#chart = new LiveChart(this.#machine, undefined, declaration.id);
-    this.#log = new StepLog(declaration.id, options.storage ?? memoryStorage());
+    this.#log = new StepLog(
+      { protocol: model.protocol.id, process: declaration.id },
+      options.storage ?? memoryStorage(),
+    );
     const { loss, delivery } = model.network;
     this.#isReliable = loss === undefined && delivery !== 'keeps';
     const undeliveredMax = { ...defaultUndeliveredMax, ...options.undeliveredMax };
@@ -375,7 +379,7 @@ class Running implements RunningProcess {
 
   #takeEmitted(events: LoggedEvent[], frames: TransportFrame[]): void {
     for (const emitted of this.#chart.takeEmitted()) {
-      requireJson(emitted, `the event "${emitted.type}" that ${this.id} emits`);
+      requireStorable(emitted, `the event "${emitted.type}" that ${this.id} emits`);
       if (!('to' in emitted)) {
         events.push({ kind: 'observed', process: this.id, event: emitted });
         continue;

@@ -14,7 +14,7 @@ afterAll(() => rm(folder, { recursive: true }));
 
 async function opened(storage: Storage) {
   const delivery = new ReliableDelivery('office');
-  const log = new StepLog('office', storage);
+  const log = new StepLog({ protocol: 'shop', process: 'office' }, storage);
   const recovery = await log.open(delivery);
   const store = (durable: Readonly<Record<string, unknown>>) =>
     log.store({ durable, delivery, events: [], deadlines: undefined });
@@ -80,4 +80,30 @@ describe('StepLog', () => {
     ]);
     expect((await opened(storage)).recovery.durable).toEqual({ orders: [] });
   });
+});
+
+it.each([
+  ['process', { owner: { protocol: 'shop', process: 'till' }, events: [] }, '"till" of "shop"'],
+  [
+    'protocol',
+    { owner: { protocol: 'bank', process: 'office' }, events: [] },
+    '"office" of "bank"',
+  ],
+  [
+    'process, from an earlier version',
+    { events: [{ kind: 'started', process: 'till' }] },
+    '"till".',
+  ],
+])('refuses the log of another %s', async (_, record, whose) => {
+  const storage = memoryStorage();
+  await storage.append({ record: 1, ...record });
+  await expect(opened(storage)).rejects.toThrow(`was given the log of ${whose}`);
+});
+
+it('takes over a log of an earlier version that names no owner', async () => {
+  const storage = memoryStorage();
+  await storage.append({ record: 1, events: [], durable: { sold: 1 } });
+  await (await opened(storage)).store({ sold: 1 });
+  const owner = { protocol: 'shop', process: 'office' };
+  expect(await storage.read()).toMatchObject([{ durable: { sold: 1 } }, { owner }]);
 });

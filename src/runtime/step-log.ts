@@ -1,13 +1,14 @@
-import type { ProcessId } from '../protocol/role.ts';
-import { requireJson } from '../protocol/plain-data.ts';
+import { FaultlineError } from '../errors.ts';
 import type { LoggedEvent } from '../traces/logs/logged-event.ts';
 import type { ReliableDelivery } from './reliable-delivery.ts';
+import { requireStorable } from './storable.ts';
 import type { Storage } from './storage.ts';
 import {
   changesIn,
   splitRecord,
   Recovery,
   type Deadlines,
+  type Owner,
   type StoredStep,
 } from './stored-step.ts';
 
@@ -31,7 +32,7 @@ const historyBytesMax = 16 * 1024 * 1024;
 
 /** Writes what the steps of a process change, and replaces the storage before its history becomes long. */
 export class StepLog {
-  readonly #process: ProcessId;
+  readonly #owner: Owner;
   readonly #storage: Storage;
   /** The durable data in the storage. */
   #stored: Context | undefined;
@@ -46,16 +47,21 @@ export class StepLog {
   #writtenBytes = 0;
   #bytesMax = historyBytesMax;
 
-  constructor(process: ProcessId, storage: Storage) {
-    this.#process = process;
+  constructor(owner: Owner, storage: Storage) {
+    this.#owner = owner;
     this.#storage = storage;
   }
 
-  /** Reads everything, and restores the messages that wait. */
+  /**
+   * Reads everything, and restores the messages that wait.
+   *
+   * @throws FaultlineError `FL702` if the log is that of another process or protocol.
+   */
   async open(delivery: ReliableDelivery): Promise<Recovery> {
     const recovery = new Recovery();
     const take = (record: unknown) => {
       const step = record as StoredStep;
+      this.#requireOwn(step);
       recovery.take(step);
       if (step.delivery) delivery.restore(step.delivery);
     };
@@ -89,18 +95,26 @@ export class StepLog {
     const record = this.#record;
     const events = result.events.map((event): LoggedEvent =>
       event.kind === 'started'
-        ? { kind: 'started', process: this.#process, record }
+        ? { kind: 'started', process: this.#owner.process, record }
         : { ...event, record },
     );
     this.#deadlines = deadlines ?? this.#deadlines;
     if (this.#isLong) {
       const whole = delivery && { delivery: delivery.whole };
-      await this.#replace({ record, events, durable, ...whole, deadlines: this.#deadlines });
+      await this.#replace({
+        record,
+        owner: this.#owner,
+        events,
+        durable,
+        ...whole,
+        deadlines: this.#deadlines,
+      });
     } else {
       this.#count += 1;
       const data = this.#stored === undefined ? { durable } : changed && { changed };
       await this.#append({
         record,
+        ...(isFirst && { owner: this.#owner }),
         events,
         ...data,
         ...(sent && { delivery: sent }),
@@ -114,6 +128,18 @@ export class StepLog {
 
   close(): Promise<void> {
     return this.#storage.close();
+  }
+
+  /** A log of an earlier version names no protocol, and its process only in its events. It becomes this one's otherwise. */
+  #requireOwn({ owner, events: [event] }: StoredStep): void {
+    const own = this.#owner;
+    const { protocol = own.protocol, process = event?.process ?? own.process } = { ...owner };
+    if (protocol === own.protocol && process === own.process) return;
+    throw new FaultlineError(
+      'FL702',
+      `The process "${own.process}" of "${own.protocol}" was given the log of "${process}"${owner === undefined ? '' : ` of "${protocol}"`}.`,
+      `give each process a storage of its own, such as fileStorage('${own.protocol}-${own.process}.log').`,
+    );
   }
 
   get #isLong(): boolean {
@@ -139,11 +165,11 @@ export class StepLog {
 
   /** Checks a new part of the durable data. If it is refused, the whole data shows where it is. */
   #requireStorable(field: string, value: unknown, durable: Context): void {
-    const where = `the durable context of ${this.#process}`;
+    const where = `the durable context of ${this.#owner.process}`;
     try {
-      requireJson({ [field]: value }, where);
+      requireStorable({ [field]: value }, where);
     } catch (error) {
-      requireJson(durable, where);
+      requireStorable(durable, where);
       throw error;
     }
   }

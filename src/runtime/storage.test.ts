@@ -1,4 +1,5 @@
-import { appendFile, mkdtemp, readFile, rm, truncate, writeFile } from 'node:fs/promises';
+import { appendFile, lstat, mkdir, mkdtemp, readdir, readFile, rm, stat } from 'node:fs/promises';
+import { chmod, symlink, truncate, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -25,6 +26,42 @@ async function write(path: string, records: readonly unknown[]): Promise<void> {
 }
 
 describe('fileStorage', () => {
+  it('is used by one at a time, under any name and in a folder with a long path', async () => {
+    const inside = join(folder, 'long'.repeat(40));
+    await mkdir(inside);
+    await symlink('own.log', join(inside, 'link.log'));
+    const first = fileStorage(join(inside, 'own.log'));
+    await first.read();
+    await first.replace({ term: 1 });
+    const second = fileStorage(join(inside, 'link.log'));
+    await expect(second.append({ term: 2 })).rejects.toThrow(/FL703.*link\.log" is in use/);
+    await second.close();
+    await write(join(inside, 'other.log'), []);
+    await first.close();
+    expect(await recordsIn(join(inside, 'link.log'))).toEqual([{ term: 1 }]);
+    expect((await readdir(inside)).sort()).toEqual(['link.log', 'other.log', 'own.log']);
+  });
+
+  it('lets at most one of several that start together have the file', async () => {
+    const storages = [1, 2, 3].map(() => fileStorage(join(folder, 'contended')));
+    const results = await Promise.allSettled(storages.map((storage) => storage.read()));
+    await Promise.all(storages.map((storage) => storage.close()));
+    expect(results.filter(({ status }) => status === 'fulfilled').length).toBeLessThanOrEqual(1);
+  });
+
+  it('keeps the mode of the file, and writes to the target of a link that leads nowhere yet', async () => {
+    const [link, target] = [join(folder, 'dangling'), join(folder, 'on-volume')];
+    await symlink('on-volume', link);
+    await write(link, [1]);
+    await chmod(target, 0o660);
+    const storage = fileStorage(link);
+    await storage.replace(2);
+    await storage.close();
+    expect((await lstat(link)).isSymbolicLink()).toBe(true);
+    expect((await stat(target)).mode & 0o777).toBe(0o660);
+    expect(await recordsIn(target)).toEqual([2]);
+  });
+
   it('keeps records, and replaces them by one', async () => {
     const path = join(folder, 'kept');
     await write(path, [{ term: 1 }, { term: 2, text: 'ä\n' }]);

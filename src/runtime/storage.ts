@@ -1,7 +1,10 @@
-import { open, rename, rm, type FileHandle } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { fdatasync, writeFileSync } from 'node:fs';
+import { open, readlink, realpath, rename, rm, stat, type FileHandle } from 'node:fs/promises';
+import { basename, dirname, join, resolve } from 'node:path';
+import { promisify } from 'node:util';
 import { crc32 } from 'node:zlib';
 import { cannotWrite, FaultlineError } from '../errors.ts';
+import { lockFile, type Unlock } from './file-lock.ts';
 
 /** Keeps the records of one process across crashes. Implement it to store them in a database. */
 export interface Storage {
@@ -52,12 +55,17 @@ const header = Buffer.from('faultline log 2\n');
 const olderHeader = Buffer.from('faultline log 1\n');
 const readBytes = 1024 * 1024;
 const newline = 10;
+/** Node makes no string of more bytes. */
+const lineBytesMax = 512 * 1024 * 1024;
 
 /**
  * Keeps records in a file that is only appended to. Each line has a checksum, so a line that a crash has cut off is
  * recognized and removed. Files of older versions are converted when they are read.
  *
- * @param path - The file. Its folder must exist. Only one process may use it.
+ * The file is locked from its first use until `close`, or until the program ends in any way. Meanwhile, every other
+ * `fileStorage` of it fails with `FL703`.
+ *
+ * @param path - The file, or a symbolic link to it. Its folder must exist.
  */
 export function fileStorage(path: string): Storage {
   return new FileStorage(path);
@@ -66,6 +74,8 @@ export function fileStorage(path: string): Storage {
 class FileStorage implements Storage {
   readonly large: LargeStorage;
   readonly #path: string;
+  /** The file without symbolic links, while it is locked. */
+  #locked: Promise<{ readonly target: string; readonly unlock: Unlock }> | undefined;
   #file: FileHandle | undefined;
   #bytes = 0;
 
@@ -86,10 +96,11 @@ class FileStorage implements Storage {
 
   async append(record: unknown): Promise<void> {
     await this.#writing(async () => {
-      this.#file ??= await open(this.#path, 'a');
+      this.#file ??= await open(await this.#target(), 'a');
       const line = lineOf(record);
-      await this.#file.appendFile(line);
-      await this.#file.datasync();
+      // Writing only copies into the system's cache, which takes less time than handing it to another thread.
+      writeFileSync(this.#file.fd, line);
+      await syncData(this.#file.fd);
       this.#bytes += line.length;
     });
   }
@@ -99,11 +110,47 @@ class FileStorage implements Storage {
   }
 
   async close(): Promise<void> {
+    const locked = await this.#locked?.catch(() => undefined);
+    this.#locked = undefined;
+    await this.#closeFile();
+    await locked?.unlock();
+  }
+
+  async #closeFile(): Promise<void> {
     await this.#file?.close();
     this.#file = undefined;
   }
 
+  /** Locks the file if it isn't locked yet, and returns its path without symbolic links. */
+  async #target(): Promise<string> {
+    this.#locked ??= this.#lock().catch((error: unknown) => {
+      this.#locked = undefined;
+      throw error instanceof FaultlineError ? error : cannotWrite(this.#path, error);
+    });
+    return (await this.#locked).target;
+  }
+
+  async #lock() {
+    const target = await withoutLinks(resolve(this.#path));
+    const unlock = await lockFile(target);
+    if (unlock !== undefined) return { target, unlock };
+    throw new FaultlineError(
+      'FL703',
+      `The log "${this.#path}" is in use by a process that is still running.`,
+      'stop that process first, or give each process a file of its own.',
+    );
+  }
+
   async #each(take: (record: unknown) => void): Promise<void> {
+    try {
+      await this.#readAll(take);
+    } catch (error) {
+      await this.close();
+      throw error;
+    }
+  }
+
+  async #readAll(take: (record: unknown) => void): Promise<void> {
     const file = await this.#openToRead();
     const first = Buffer.alloc(header.length);
     const length = file === undefined ? 0 : (await file.read(first, 0, header.length, 0)).bytesRead;
@@ -130,8 +177,9 @@ class FileStorage implements Storage {
 
   /** Undefined if there is no file. */
   async #openToRead(): Promise<FileHandle | undefined> {
+    const target = await this.#target();
     try {
-      return await open(this.#path, 'r');
+      return await open(target, 'r');
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
       throw this.#unreadable((error as Error).message);
@@ -144,6 +192,7 @@ class FileStorage implements Storage {
     let count = 0;
     let isDamaged = false;
     for await (const line of linesOf(file, end)) {
+      if (line === undefined) throw this.#unreadable(`record ${count + 1} is longer than 512 MB`);
       // Only the last line can be cut off. A damaged line before others has another cause.
       if (isDamaged) throw this.#unreadable(`record ${count + 1} is damaged`);
       const text = line.subarray(9);
@@ -160,22 +209,28 @@ class FileStorage implements Storage {
   /** Removes a line that was cut off, and marks a file of an older version as one of this. */
   async #removeAfter(length: number): Promise<void> {
     await this.#writing(async () => {
-      const file = await open(this.#path, 'r+');
+      const file = await open(await this.#target(), 'r+');
       await file.truncate(length);
       await file.write(header, 0, header.length, 0);
       await file.sync();
       await file.close();
-      this.#file = await open(this.#path, 'a');
     });
   }
 
-  /** Replaces the file: a crash leaves either the old one or the new one. */
+  /** Replaces the file, with its mode and owner: a crash leaves either the old one or the new one. */
   async #write(records: Iterable<unknown>): Promise<void> {
     await this.#writing(async () => {
-      const beside = `${this.#path}.new`;
-      await this.close();
+      const target = await this.#target();
+      const beside = `${target}.new`;
+      await this.#closeFile();
       await rm(beside, { force: true });
-      const file = await open(beside, 'wx');
+      const old = await stat(target).catch(() => undefined);
+      const file = await open(beside, 'wx', old?.mode);
+      if (old !== undefined) {
+        // Only root may give a file away.
+        await file.chown(old.uid, old.gid).catch(() => undefined);
+        await file.chmod(old.mode);
+      }
       await file.appendFile(header);
       let bytes = header.length;
       for (const record of records) {
@@ -185,9 +240,8 @@ class FileStorage implements Storage {
       }
       await file.sync();
       await file.close();
-      await rename(beside, this.#path);
-      await syncFolder(dirname(this.#path));
-      this.#file = await open(this.#path, 'a');
+      await rename(beside, target);
+      await syncFolder(dirname(target));
       this.#bytes = bytes;
     });
   }
@@ -196,7 +250,7 @@ class FileStorage implements Storage {
     try {
       await write();
     } catch (error) {
-      throw cannotWrite(this.#path, error);
+      throw error instanceof FaultlineError ? error : cannotWrite(this.#path, error);
     }
   }
 
@@ -209,6 +263,20 @@ class FileStorage implements Storage {
   }
 }
 
+const syncData = promisify(fdatasync);
+
+/** The file that a path leads to. It need not exist yet, and neither need the target of a link. */
+async function withoutLinks(path: string): Promise<string> {
+  try {
+    return await realpath(path);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
+  }
+  const folder = await realpath(dirname(path));
+  const link = await readlink(path).catch(() => undefined);
+  return link === undefined ? join(folder, basename(path)) : withoutLinks(resolve(folder, link));
+}
+
 /** Makes a renamed file survive a power failure. Windows can't open folders and doesn't need it. */
 async function syncFolder(path: string): Promise<void> {
   if (process.platform === 'win32') return;
@@ -217,8 +285,8 @@ async function syncFolder(path: string): Promise<void> {
   await folder.close();
 }
 
-/** The lines of a file from a position on, each with its end. The last one may have none. */
-async function* linesOf(file: FileHandle, from: number): AsyncGenerator<Buffer> {
+/** The lines of a file from a position on, each with its end. The last one may have none. Undefined for one that no string can hold. */
+async function* linesOf(file: FileHandle, from: number): AsyncGenerator<Buffer | undefined> {
   let parts: Buffer[] = [];
   for (let position = from; ;) {
     const { bytesRead, buffer } = await file.read(
@@ -241,6 +309,7 @@ async function* linesOf(file: FileHandle, from: number): AsyncGenerator<Buffer> 
       start = end + 1;
     }
     if (start < bytesRead) parts.push(buffer.subarray(start, bytesRead));
+    if (parts.length * readBytes > lineBytesMax) return yield undefined;
   }
   if (parts.length > 0) yield Buffer.concat(parts);
 }

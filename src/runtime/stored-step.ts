@@ -8,6 +8,8 @@ type Context = Readonly<Record<string, unknown>>;
 export interface StoredStep {
   /** Counts the records of this process from 1. */
   readonly record: number;
+  /** Whose log it is. The first record of each start has it, except in logs of earlier versions. */
+  readonly owner?: Owner;
   /** What happened in these steps. A log may miss them, if a crash follows immediately. */
   readonly events: readonly LoggedEvent[];
   /** All durable data. */
@@ -17,6 +19,12 @@ export interface StoredStep {
   readonly delivery?: DeliveryChange;
   /** When each long timer is over, in milliseconds since 1970, if one has started or stopped. */
   readonly deadlines?: Deadlines;
+}
+
+/** A process, and the id of its protocol. */
+export interface Owner {
+  readonly protocol: string;
+  readonly process: string;
 }
 
 /** The times at which timers are over, by the id that XState gives them. */
@@ -71,11 +79,12 @@ const itemsMax = 50;
 
 /** Splits a record with all data into several, none of which is too large for a text. */
 export function* splitRecord({ record, events, ...whole }: StoredStep): Generator<StoredStep> {
-  const { durable = {}, delivery, deadlines } = whole;
+  const { owner, durable = {}, delivery, deadlines } = whole;
   const isLong = (value: unknown): value is readonly unknown[] =>
     Array.isArray(value) && value.length > itemsMax;
   yield {
     record,
+    ...(owner && { owner }),
     events: [],
     durable: Object.fromEntries(
       Object.entries(durable).map(([field, value]) => [field, isLong(value) ? [] : value]),

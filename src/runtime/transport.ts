@@ -69,25 +69,29 @@ export interface MemoryNetwork {
 
 /** Makes a network within one program. Each frame is copied, as a real network does. */
 export function memoryNetwork(): MemoryNetwork {
-  const receivers = new Map<ProcessId, (frame: TransportFrame) => void>();
+  /** If a process is started twice, the later one receives until it stops. */
+  const receivers = new Map<ProcessId, readonly ((frame: TransportFrame) => void)[]>();
   const network: MemoryNetwork = {
     passes: () => true,
     transport() {
-      let id: ProcessId | undefined;
+      let stop = (): void => undefined;
       return {
         start: (process, receive) => {
-          id = process;
-          receivers.set(process, receive);
+          receivers.set(process, [receive, ...(receivers.get(process) ?? [])]);
+          stop = () => {
+            const others = receivers.get(process)?.filter((one) => one !== receive);
+            receivers.set(process, others ?? []);
+          };
           return Promise.resolve();
         },
         send: (frame) => {
           const copy = JSON.parse(JSON.stringify(frame)) as TransportFrame;
           setImmediate(() => {
-            if (network.passes(copy)) receivers.get(copy.to)?.(copy);
+            if (network.passes(copy)) receivers.get(copy.to)?.[0]?.(copy);
           });
         },
         stop: () => {
-          if (id !== undefined) receivers.delete(id);
+          stop();
           return Promise.resolve();
         },
       };

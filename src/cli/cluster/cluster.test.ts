@@ -44,5 +44,7 @@ describe('The job of a command line', () => {
 it('prints no password', () => {
   const word = 'tls://raft:s3cret@host:4222';
   expect(withoutPassword(word)).toBe('tls://raft:<password>@host:4222');
+  expect(withoutPassword('nats://u:s3/c@ret@host')).toBe('nats://u:<password>@host');
+  expect(withoutPassword('--cluster=nats://s3cret@host')).toBe('--cluster=nats://<token>@host');
   expect(['nats://host:4222', 'a@b'].map(withoutPassword)).toEqual(['nats://host:4222', 'a@b']);
 });

@@ -30,6 +30,7 @@ export interface ClusterShare extends Cluster {
 
 /** Options of `check` that a check on several machines can't have. */
 const excluded = [
+  'lowMemory',
   'depthFirst',
   'checkpoint',
   'resume',
@@ -65,10 +66,10 @@ export function clusterOf(given: CommandInput, protocol: Protocol): ClusterShare
   if (option !== undefined) {
     refuse(option, given.options[option], 'leave it out, or leave out --cluster.');
   }
+  const { host } = urlOf(url);
   if (protocol.machine !== undefined) {
-    refuse('cluster', url, 'leave it out: the check of a machine takes seconds.');
+    refuse('cluster', host, 'leave it out: the check of a machine takes seconds.');
   }
-  urlOf(url);
   const total = `add ${flagOf(countName)} <n>, the number of workers on all machines together.`;
   const share = {
     url,

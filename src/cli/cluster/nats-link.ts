@@ -8,6 +8,7 @@ import type {
 } from '@nats-io/jetstream';
 import type { Msg, NatsConnection, RequestError } from '@nats-io/transport-node';
 import { FaultlineError } from '../../errors.ts';
+import { natsFix } from '../../runtime/nats-fixes.ts';
 import type { Frame, Note, ShardLink } from '../../check/cluster/shard-notes.ts';
 
 /** A job that several processes work on, over the streams of a NATS server. */
@@ -71,16 +72,24 @@ export async function connectCluster(
   const prefix = `faultline.${job}`;
   const stream = `faultline-${job}`;
   let connection: NatsConnection | undefined;
+  let refusal: (() => Error | undefined) | undefined;
+  const requireNoRefusal = () => {
+    const error = refusal?.();
+    if (error !== undefined) throw error;
+  };
   try {
     connection = await connect({
       servers: host,
-      ...(username !== '' && { user: decodeURIComponent(username) }),
-      ...(password !== '' && { pass: decodeURIComponent(password) }),
+      // As in the tools of NATS, a name without a password is a token.
+      ...(password === ''
+        ? username !== '' && { token: decodeURIComponent(username) }
+        : { user: decodeURIComponent(username), pass: decodeURIComponent(password) }),
       ...(protocol === 'tls:' && { tls: {} }),
       // A server can take long to start again.
       maxReconnectAttempts: -1,
       reconnectTimeWait: retryMs,
     });
+    refusal = firstRefusal(connection);
     const manager = await jetstreamManager(connection);
     await manager.streams.add({
       name: stream,
@@ -91,6 +100,7 @@ export async function connectCluster(
     const client = jetstream(connection);
     const place = { url, stream, prefix, run, shardCount };
     const shard = await claimShard(place, { connection, manager, client }, firstShard);
+    requireNoRefusal();
     if (shard === undefined) {
       await connection.close();
       return undefined;
@@ -106,11 +116,27 @@ export async function connectCluster(
     };
     const notes = await read(`${prefix}.notes`);
     const frames = await read(`${prefix}.to.${shard}`);
+    await connection.flush();
+    requireNoRefusal();
     return new NatsLink(place, shard, { connection, manager, client }, { notes, frames });
   } catch (error) {
     await connection?.close();
-    throw error instanceof FaultlineError ? error : unusable(url, error);
+    throw error instanceof FaultlineError ? error : unusable(url, refusal?.() ?? error);
   }
+}
+
+/**
+ * Watches for what the server refuses. It doesn't answer such a request, so the refusal would look like a timeout, or like
+ * a shard that has a process.
+ */
+function firstRefusal(connection: NatsConnection): () => Error | undefined {
+  let first: Error | undefined;
+  void (async () => {
+    for await (const status of connection.status()) {
+      if (status.type === 'error') first ??= status.error;
+    }
+  })();
+  return () => first;
 }
 
 async function loadClient() {
@@ -137,12 +163,28 @@ async function loadClient() {
  */
 export function urlOf(url: string): URL {
   const parsed = URL.canParse(url) ? new URL(url) : undefined;
-  if (parsed !== undefined && ['nats:', 'tls:'].includes(parsed.protocol)) return parsed;
+  const isAddress =
+    parsed !== undefined &&
+    ['nats:', 'tls:'].includes(parsed.protocol) &&
+    // With "/", "?" or "#" in a password, its start would be taken for the port.
+    ['', '/'].includes(parsed.pathname + parsed.search + parsed.hash) &&
+    canDecode(parsed.username + parsed.password);
+  if (isAddress) return parsed;
+  const hasSecret = url.includes('@');
   throw new FaultlineError(
     'FL601',
-    `"${url}" is no address of a NATS server.`,
-    'write nats://<host>:4222, or tls://<user>:<password>@<host>:4222.',
+    `"${hasSecret ? `…${url.slice(url.lastIndexOf('@'))}` : url}" is no address of a NATS server.`,
+    `write ${url.includes(',') ? 'one server: ' : ''}nats://<host>:4222, or tls://<user>:<password>@<host>:4222.${hasSecret ? ' In a password, write "/" as %2F, "?" as %3F, "#" as %23 and "%" as %25.' : ''}`,
   );
+}
+
+function canDecode(text: string): boolean {
+  try {
+    decodeURIComponent(text);
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 /** What to do about an error of the server or the network. The first pattern that fits decides. */
@@ -150,22 +192,27 @@ const fixes: readonly (readonly [cause: RegExp, fix: string])[] = [
   [/jetstream not enabled for account/i, 'add "jetstream: enabled" to the account of the job.'],
   [/jetstream is not enabled/i, 'start it with JetStream: nats-server --jetstream.'],
   [
-    /authorization|authentication/i,
-    'write the user and the password: nats://<user>:<password>@<host>.',
+    /authorization/i,
+    'write the user and the password, nats://<user>:<password>@<host>, or the token: nats://<token>@<host>.',
   ],
   [/support 'tls'/, 'write nats:// instead of tls://, or add certificates to the server.'],
   [/certificate/, 'name the certificate of your authority in the variable NODE_EXTRA_CA_CERTS.'],
-  [/resources|exceeded|no space/i, 'make room on the server, and run the same command again.'],
+  [
+    /resources|(?:bytes|messages|limit) exceeded|no space/i,
+    'make room on the server, and run the same command again.',
+  ],
   [/max_payload/, 'set "max_payload: 1MB" in its configuration, or more.'],
   [/stream not found/, 'run the same command again. The search begins anew.'],
-  [/./, 'start a server there (nats-server --jetstream), or correct the address.'],
 ];
 
 function unusable(url: string, cause: unknown): FaultlineError {
   const { host } = urlOf(url);
   const why = cause instanceof Error ? cause.message : String(cause);
   const problem = `The NATS server at ${host} can't be used: ${why}.`;
-  const fix = fixes.find(([pattern]) => pattern.test(why))?.[1] ?? fixes.at(-1)![1];
+  const fix =
+    fixes.find(([pattern]) => pattern.test(why))?.[1] ??
+    natsFix(new Error(why), 'faultline.>', '$JS.API.>', '$JS.FC.>', '_INBOX.>') ??
+    'start a server there (nats-server --jetstream), or correct the address.';
   return new FaultlineError('FL408', problem, fix, { cause });
 }
 
@@ -211,7 +258,9 @@ async function claimShard(
       if ((error as JetStreamApiError).code === wrongLastSequence) continue;
       throw error;
     }
-    const callback = (_: unknown, message: Msg) => void message.respond();
+    const callback = (error: Error | null, message: Msg) => {
+      if (error === null) message.respond();
+    };
     connection.subscribe(`${prefix}.works.${shard}`, { callback });
     await connection.flush();
     return shard;

@@ -64,7 +64,9 @@ export function writtenOption(words: readonly string[], name: string): string {
 
 /** An argument of the command line, to print it where others may read it. */
 export function withoutPassword(word: string): string {
-  return word.replace(/((?:nats|tls):\/\/[^:@/]*:)[^@/]*@/, '$1<password>@');
+  return word.replace(/((?:nats|tls):\/\/)([^:@/]*:)?[^]*@/i, (_, scheme: string, user?: string) =>
+    user === undefined ? `${scheme}<token>@` : `${scheme}${user}<password>@`,
+  );
 }
 
 /** Whether a switch is on; `undefined` if it was not given. */

@@ -1,0 +1,102 @@
+import { createHash, randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { closeSync, existsSync, openSync } from 'node:fs';
+import { readdir, rm } from 'node:fs/promises';
+import { connect, createServer, type Server } from 'node:net';
+import { basename, dirname, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+
+/** Releases a lock. */
+export type Unlock = () => Promise<void>;
+
+/** Programs that start at the same moment see each other, and all give way. They try again after different times. */
+const attemptsMax = 4;
+const pauseMsMax = 40;
+
+/**
+ * Locks a file against all programs on this machine, including this one and those in other containers.
+ *
+ * Node has no `flock`, and a file with a process id outlives its process. A listening socket doesn't: the system closes it
+ * however its program ends. So the holder listens on a socket beside the file, and others try to connect to it.
+ *
+ * @param path - Absolute, without symbolic links.
+ * @returns Undefined if the file is locked already.
+ */
+export async function lockFile(path: string): Promise<Unlock | undefined> {
+  if (process.platform === 'win32') return lockByPipe(path);
+  for (let attempt = 1; ; attempt += 1) {
+    const unlock = await lockBySocket(path);
+    if (unlock !== undefined || attempt === attemptsMax) return unlock;
+    await sleep(Math.random() * pauseMsMax);
+  }
+}
+
+/** Each program first shows its own socket, and then looks for others. So of any two, at least one sees the other. */
+async function lockBySocket(path: string): Promise<Unlock | undefined> {
+  const folder = openSync(dirname(path), 'r');
+  // The address of a socket has at most 107 bytes, and the path of the folder may be longer.
+  const shortPath = `/proc/self/fd/${folder}`;
+  const at = existsSync(shortPath) ? shortPath : dirname(path);
+  const prefix = `.lock-${shortHash(basename(path))}-`;
+  const own = prefix + randomBytes(4).toString('hex');
+  let server: Server | undefined;
+  const unlock = async () => {
+    if (server !== undefined) await closed(server);
+    closeSync(folder);
+  };
+  try {
+    server = await listening(join(at, own));
+    let isFree = true;
+    for (const name of await readdir(at)) {
+      if (!name.startsWith(prefix) || name === own) continue;
+      if (await isHeld(join(at, name))) isFree = false;
+      else await rm(join(at, name), { force: true });
+    }
+    // Another program may have removed this socket as stale, just before it began to listen.
+    if (isFree && existsSync(join(at, own))) return unlock;
+  } catch (error) {
+    await unlock();
+    throw error;
+  }
+  await unlock();
+  return undefined;
+}
+
+/** Windows allows one server for each name of a pipe. */
+async function lockByPipe(path: string): Promise<Unlock | undefined> {
+  try {
+    const server = await listening(`\\\\.\\pipe\\faultline-${shortHash(path.toLowerCase())}`);
+    return () => closed(server);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'EADDRINUSE') return undefined;
+    throw error;
+  }
+}
+
+async function listening(path: string): Promise<Server> {
+  const server = createServer((socket) => socket.destroy()).unref();
+  // Without `exclusive`, the workers of Node's cluster module would leave the socket to their primary.
+  await once(server.listen({ path, exclusive: true, writableAll: true }), 'listening');
+  return server;
+}
+
+function closed(server: Server): Promise<void> {
+  return new Promise((resolve) => server.close(() => resolve()));
+}
+
+/** Whether a program listens on a socket. The system also answers for one that is busy or suspended. */
+function isHeld(path: string): Promise<boolean> {
+  return new Promise((resolve) => {
+    const socket = connect(path, () => {
+      socket.destroy();
+      resolve(true);
+    });
+    socket.on('error', ({ code }: NodeJS.ErrnoException) => {
+      resolve(code !== 'ECONNREFUSED' && code !== 'ENOENT');
+    });
+  });
+}
+
+function shortHash(text: string): string {
+  return createHash('sha256').update(text).digest('hex').slice(0, 12);
+}
