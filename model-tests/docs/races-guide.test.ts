@@ -23,6 +23,13 @@ function diagramIn(text: string): string {
   return (diagram ?? expect.unreachable(text)).replace(/ +[\w./-]+\.ts:\d+.*$/gm, '');
 }
 
+it('The README shows the code, the test and the diagram of the guide', () => {
+  const readme = readPage('README.md');
+  expect(readme).toContain(blockOf(guide, 'tickets.ts').replace(/^.*\n/, ''));
+  expect(readme).toContain(blockOf(guide, 'tickets.test.ts').replace(/^[^]*\n\n/, ''));
+  expect(diagramIn(readme)).toBe(diagramIn(guide));
+});
+
 describe.runIf(postgres)('With a real PostgreSQL', () => {
   let pool: Pool;
   let stop = () => Promise.resolve();
