@@ -9,7 +9,7 @@ import {
 import type { KernelMemory } from '../explore/kernel/memory.ts';
 import type { StateLayout, Successors } from '../explore/transition-system.ts';
 import type { StateSlots } from '../system/state-slots.ts';
-import { Marks, mixed } from './marks.ts';
+import { Marks, combinedHash } from './marks.ts';
 import type { Exchange, Exchanges } from './process-exchange.ts';
 
 /**
@@ -118,7 +118,7 @@ export class CanonicalOrder {
     let toLeast: readonly Exchange[] = [];
     for (const process of this.#choices(slots, tie)) {
       const chosen = colors.slice();
-      chosen[process] = mixed(colors[process]!, 1);
+      chosen[process] = combinedHash(colors[process]!, 1);
       const found = slots.slice();
       const exchanges: Exchange[] = [];
       this.#refine(found, chosen, exchanges);

@@ -74,10 +74,10 @@ export class Marks {
       const marks = this.known.lists[slot]!;
       let related = 0;
       for (let at = 0; at < indices.length; at += 1) {
-        related = (related + mixed(marks[start + at]!, before[indices[at]!]!)) | 0;
+        related = (related + combinedHash(marks[start + at]!, before[indices[at]!]!)) | 0;
       }
       for (let at = 0; at < indices.length; at += 1) {
-        colors[indices[at]!]! += mixed(marks[start + at]!, related);
+        colors[indices[at]!]! += combinedHash(marks[start + at]!, related);
       }
     }
     return colors;
@@ -129,7 +129,7 @@ export class Marks {
       let place = 0;
       for (const item of items) {
         place += 1;
-        add(this.#ofItem(item).map((mark) => mixed(mark, place)));
+        add(this.#ofItem(item).map((mark) => combinedHash(mark, place)));
       }
       return;
     }
@@ -173,7 +173,7 @@ export class Marks {
     if (typeof data === 'string') {
       const group = this.#groupOf.get(data);
       if (group === undefined) return hashText(data);
-      return mixed(data === self ? itself : another, group);
+      return combinedHash(data === self ? itself : another, group);
     }
     if (typeof data !== 'object' || data === null) return hashText(String(data));
     let hash = 0;
@@ -181,19 +181,21 @@ export class Marks {
       // A list of processes can be a set, and then its order depends on their names.
       const isSet = data.every((one) => this.#ids.has(one));
       for (const part of data) {
-        hash = isSet ? (hash + this.#hash(part, self)) | 0 : mixed(hash, this.#hash(part, self));
+        hash = isSet
+          ? (hash + this.#hash(part, self)) | 0
+          : combinedHash(hash, this.#hash(part, self));
       }
-      return mixed(hash, data.length);
+      return combinedHash(hash, data.length);
     }
     if (isCollection(data)) {
       if (isDate(data)) return hashText(String(data.getTime()));
       for (const part of membersOf(data)) hash = (hash + this.#hash(part, self)) | 0;
-      return mixed(hash, 5);
+      return combinedHash(hash, 5);
     }
     for (const [key, part] of Object.entries(data)) {
-      hash = (hash + mixed(this.#hash(key, self), this.#hash(part, self))) | 0;
+      hash = (hash + combinedHash(this.#hash(key, self), this.#hash(part, self))) | 0;
     }
-    return mixed(hash, 3);
+    return combinedHash(hash, 3);
   }
 }
 
@@ -210,13 +212,13 @@ function hashText(text: string): number {
   const known = textHashes.get(text);
   if (known !== undefined) return known;
   let hash = text.length;
-  for (let at = 0; at < text.length; at += 1) hash = mixed(hash, text.charCodeAt(at));
+  for (let at = 0; at < text.length; at += 1) hash = combinedHash(hash, text.charCodeAt(at));
   if (textHashes.size < textHashesMax) textHashes.set(text, hash);
   return hash;
 }
 
 /** A hash of two integers. */
-export function mixed(one: number, other: number): number {
+export function combinedHash(one: number, other: number): number {
   let hash = Math.imul(one ^ 0x9e37_79b9, 0x85eb_ca6b) + other;
   hash = Math.imul(hash ^ (hash >>> 15), 0x2c1b_3c6d);
   return hash ^ (hash >>> 13);
