@@ -11,7 +11,7 @@ describe.concurrent('faultline check', () => {
     expect({ code, stderr }).toEqual({ code: 1, stderr: '' });
     expect(stdout).toContain(' generated, depth 3; ');
     const saved = await faultline([...words, '--checkpoint', 'unused']);
-    expect(saved.stderr).toContain("[FL403] A depth-first search can't save a checkpoint");
+    expect(saved.stderr).toContain("[FL403] A search for low memory can't save a checkpoint");
   });
 
   it('finds the smallest number of faults that violates a property', async () => {

@@ -378,7 +378,8 @@ export const commands: readonly CommandDeclaration[] = [
             says: 'use up to n threads in a large breadth-first search (default: 1); the result is the same for any number',
           },
           {
-            flags: '--depth-first',
+            flags: '--low-memory',
+            alias: 'depthFirst',
             says: 'store visited states without their parents: uses 80 % of the memory, but takes longer to show a counterexample',
           },
           { flags: '--no-shorten', says: 'no effect: counterexamples are the shortest' },

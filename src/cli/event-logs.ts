@@ -235,6 +235,7 @@ async function* linesOf(file: string, onCut: OnCut): AsyncGenerator<Line> {
       const lines = text.split('\n');
       lines[0] = rest + lines[0];
       rest = lines.pop() ?? '';
+      if (rest.length > lineLengthMax) throw tooLong(file);
       for (const line of lines) yield { text: line, isEnded: true };
     }
   } catch (error) {
@@ -243,6 +244,17 @@ async function* linesOf(file: string, onCut: OnCut): AsyncGenerator<Line> {
     onCut.file?.();
   }
   yield { text: rest, isEnded: false };
+}
+
+/** In characters. Parsing a line takes several times its size in memory. */
+const lineLengthMax = 128_000_000;
+
+function tooLong(file: string): FaultlineError {
+  return new FaultlineError(
+    'FL705',
+    `The log "${file}" has a line of more than 128 million characters.`,
+    'write each event on a line of its own, and leave out large fields that the protocol does not have.',
+  );
 }
 
 /** The first bytes of compressed files that can't be read here, and the commands that decompress them. */

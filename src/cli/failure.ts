@@ -71,6 +71,18 @@ export function loadError(
   if (error instanceof FaultlineError) return error;
   const { message, stack = '' } =
     error instanceof Error ? error : { message: `it throws ${String(error)}`, stack: '' };
+  if (
+    /needed by esbuild|installed esbuild for another|^The service (?:was stopped|is no longer running)|esbuild\S* (?:ENOENT|EACCES)/.test(
+      message,
+    )
+  ) {
+    return new FaultlineError(
+      'FL603',
+      `Faultline loads files with esbuild, whose program for ${process.platform}-${process.arch} is missing or can't be started.`,
+      'delete node_modules, and install again on this system: npm install --include=optional.',
+      { cause: error },
+    );
+  }
   const old = xstate4In(message);
   if (old !== undefined) return writtenForXState4(`The file "${path}"`, old, error);
   if (/[\\/]node_modules[\\/]xstate(?:-oldest)?[\\/]/.test(firstFrame(stack))) {

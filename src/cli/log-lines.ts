@@ -11,31 +11,46 @@ export interface LineContent {
 /**
  * Splits a line of a log into JSON objects. A process that a crash has cut off continues on the same line when it restarts.
  *
- * Cost: one pass over the line, and one more for each cut.
+ * Cost: one pass over the line, and one more for each cut, up to {@link passesMax}. What is left then counts as text.
  */
 export function splitLogLine(line: string): LineContent {
   if (parsed(line) !== undefined) return { values: [line], cut: undefined, hasText: false };
   const values: string[] = [];
   let cut: LineContent['cut'];
+  let budget = passesMax * Math.max(line.length, shortLength);
+  const endOf = (start: number) => {
+    const end = budget < 0 ? undefined : objectEnd(line, start);
+    budget -= (end ?? line.length) - start;
+    return end;
+  };
   for (let at = 0; at < line.length; at = afterSpace(line, at)) {
     if (!/^\{\s*(?:["}{]|$)/.test(line.slice(at, at + 100))) return { values, cut, hasText: true };
-    const end = objectEnd(line, at);
+    const end = endOf(at);
     if (end !== undefined && parsed(line.slice(at, end)) !== undefined) {
       values.push(line.slice(at, end));
       at = end;
       continue;
     }
-    const next = nextEvent(line, at);
+    const next = nextEvent(line, at, endOf);
+    if (budget < 0) return { values, cut, hasText: true };
     if (next === undefined) return { values, cut: 'end', hasText: false };
     [cut, at] = ['inside', next];
   }
   return { values, cut, hasText: false };
 }
 
+/** Each brace that is never closed costs a pass. Lines up to `shortLength` may have more. */
+const passesMax = 16;
+const shortLength = 1_000_000;
+
 /** The start of the first event after a position that is not a value inside another one. */
-function nextEvent(line: string, from: number): number | undefined {
+function nextEvent(
+  line: string,
+  from: number,
+  endOf: (start: number) => number | undefined,
+): number | undefined {
   for (let at = line.indexOf('{', from + 1); at > 0; at = line.indexOf('{', at + 1)) {
-    const end = objectEnd(line, at);
+    const end = endOf(at);
     if (end === undefined || (line[afterSpace(line, end)] ?? '{') !== '{') continue;
     const { kind, process } = (parsed(line.slice(at, end)) ?? {}) as Record<string, unknown>;
     if (typeof kind === 'string' && typeof process === 'string') return at;

@@ -1,10 +1,11 @@
+import { readFileSync } from 'node:fs';
 import { runChildProcess } from '../runtime/child-process.ts';
 import { fileStorage } from '../runtime/storage.ts';
 import type { MachineNotes } from '../protocol/machine.ts';
 import { modelOf, type ModelChoices } from '../protocol/model.ts';
 import { findSpec } from './load/specs.ts';
 
-/** The settings that `faultline run` passes to each process as JSON. */
+/** The settings that `faultline run` passes to each process, in a JSON file. */
 export interface ChildTask {
   readonly spec: string;
   readonly notes: MachineNotes;
@@ -26,9 +27,9 @@ const tickMsMin = 250;
 /** Longer than any run, and the longest delay of a timer in JavaScript. */
 const neverMs = 2 ** 31 - 1;
 
-const task = JSON.parse(process.argv[2] as string) as ChildTask;
 // The program that started this one may have ended already.
 if (!process.connected) process.exit();
+const task = JSON.parse(readFileSync(process.argv[2] as string, 'utf8')) as ChildTask;
 const { protocol } = await findSpec(task.spec, task.notes);
 const { processes, time } = modelOf(protocol, task.choices);
 const { awaits = {} } = processes.find(({ id }) => id === task.process) ?? {};

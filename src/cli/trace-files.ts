@@ -7,13 +7,12 @@ import {
   existsSync,
   mkdirSync,
   openSync,
-  readFileSync,
   readSync,
   statSync,
 } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { cannotWrite, FaultlineError } from '../errors.ts';
-import { decodeText } from '../report/decode-text.ts';
+import { readTextFile } from './read-text-file.ts';
 import type { Theme } from '../report/svg.ts';
 import { grouped, jsonText, shellWord, type Text } from '../report/text-layout.ts';
 import {
@@ -305,7 +304,7 @@ export async function aboutFile<Value>(
  */
 export function readText(path: string): string {
   try {
-    return decodeText(readFileSync(path));
+    return readTextFile(path);
   } catch (error) {
     const { message } = error as Error;
     throw new FaultlineError(

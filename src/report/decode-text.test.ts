@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { decodeChunks, decodeText } from './decode-text.ts';
+import { decodeChunks, decodeText, parseLenientJson } from './decode-text.ts';
 
 it.each([
   ['UTF-8', [0x7b, 0xc3, 0xa9, 0x7d]],
@@ -13,4 +13,10 @@ it.each([
   let text = '';
   for await (const part of decodeChunks(ReadableStream.from(chunks))) text += part;
   expect(text).toBe('{é}');
+});
+
+it('reads a long string beside a comment, and refuses comments that never end', () => {
+  const long = 'x'.repeat(10_000_000);
+  expect(parseLenientJson(`["${long}", /* a */ "//", ]`)).toEqual([long, '//']);
+  expect(() => parseLenientJson(`[1] ${'/* '.repeat(100_000)}`)).toThrow(SyntaxError);
 });

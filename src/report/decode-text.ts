@@ -28,12 +28,42 @@ function encodingOf([first, second]: Uint8Array): string {
  * @throws SyntaxError
  */
 export function parseLenientJson(text: string): unknown {
-  // Texts come first in both patterns, so that nothing inside them matches.
-  const plain = text
-    .replaceAll(
-      /("(?:[^"\\\n]|\\.)*")|\/\/.*|\/\*[^]*?\*\//g,
-      (_, string?: string) => string ?? ' ',
-    )
-    .replaceAll(/("(?:[^"\\\n]|\\.)*")|,(?=\s*[\]}])/g, (_, string?: string) => string ?? '');
-  return JSON.parse(plain) as unknown;
+  try {
+    return JSON.parse(text) as unknown;
+  } catch {
+    return JSON.parse(withoutExtras(text)) as unknown;
+  }
+}
+
+/** JSON without comments and trailing commas. Cost: one pass, also if a string or a comment never ends. */
+function withoutExtras(text: string): string {
+  const parts: string[] = [];
+  /** The index of the last part, if it is a comma. */
+  let comma: number | undefined;
+  for (let at = 0, end; at < text.length; at = end) {
+    end = pieceEnd(text, at);
+    const piece = text.slice(at, end);
+    if (/^(?:\s|\/\/)/.test(piece) || (piece.startsWith('/*') && piece.endsWith('*/'))) {
+      parts.push(/^\s/.test(piece) ? piece : ' ');
+      continue;
+    }
+    if (comma !== undefined && (piece === ']' || piece === '}')) parts[comma] = '';
+    comma = piece === ',' ? parts.length : undefined;
+    parts.push(piece);
+  }
+  return parts.join('');
+}
+
+const plainPiece = /\/\/.*|\/\*[^]*?(?:\*\/|$)|\s+|[\w.+-]+|[^]/y;
+
+/** The end of the string, comment, word or sign that starts at a position. A pattern for strings would overflow its stack. */
+function pieceEnd(text: string, start: number): number {
+  if (text[start] !== '"') {
+    plainPiece.lastIndex = start;
+    plainPiece.test(text);
+    return plainPiece.lastIndex;
+  }
+  let at = start + 1;
+  while (at < text.length && text[at] !== '"') at += text[at] === '\\' ? 2 : 1;
+  return at + 1;
 }

@@ -230,7 +230,10 @@ async function limitsOf(given: CommandInput): Promise<AsyncCheckOptions> {
     depthMax: countOption(given, 'depthMax'),
     bytesMax: memoryLimit(given),
     keepGoing: switchOption(given, 'keepGoing'),
-    search: switchOption(given, 'depthFirst') === true ? 'depth-first' : 'breadth-first',
+    search:
+      (switchOption(given, 'lowMemory') ?? switchOption(given, 'depthFirst')) === true
+        ? 'depth-first'
+        : 'breadth-first',
     shorten: switchOption(given, 'shorten'),
     symmetry: switchOption(given, 'symmetry'),
     symbolic: switchOption(given, 'symbolic'),

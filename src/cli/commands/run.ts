@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
-import { rmSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { modelOf } from '../../protocol/model.ts';
@@ -85,7 +85,10 @@ export const runCommand: CommandRun = async (typed) => {
           speed,
           isOnTime: plan.chaos.size === 0,
         };
-        return [JSON.stringify(task)];
+        // An argument holds only 128 KiB, and the events of a machine can be larger.
+        const file = join(data, `${process}.json`);
+        writeFileSync(file, JSON.stringify(task));
+        return [file];
       },
       onEvent: (event) => {
         screen.event(event);
@@ -101,7 +104,8 @@ export const runCommand: CommandRun = async (typed) => {
     coverage?.append(followed.visited, 'runs', found.spec);
     const { timeouts } = modelOf(found.protocol, choices).time;
     const breaksTiming = plan.chaos.size > 0 && timeouts !== 'nondeterministic';
-    const faults = chaos.length === 0 ? '' : `, with ${faultCount} of ${counted(chaos.length, 'fault')}`;
+    const faults =
+      chaos.length === 0 ? '' : `, with ${faultCount} of ${counted(chaos.length, 'fault')}`;
     const interruption = interrupted.signal.aborted
       ? `The run was interrupted after ${durationText((performance.now() - started) / 1000)} of ${durationText(plan.durationMs / 1000)}${faults}.`
       : undefined;

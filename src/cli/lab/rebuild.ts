@@ -1,3 +1,4 @@
+import { json } from 'node:stream/consumers';
 import { resolve } from 'node:path';
 import { FaultlineError } from '../../errors.ts';
 import type { MachineNotes } from '../../protocol/machine.ts';
@@ -23,7 +24,7 @@ export type RebuildResult =
 
 // Loads a new version of a user's spec, apart from the server: it may end or block the process.
 process.on('disconnect', () => endAtOnce(exitCodes.holds));
-const { spec, notes, folder } = JSON.parse(process.argv[2] as string) as RebuildTask;
+const { spec, notes, folder } = (await json(process.stdin)) as RebuildTask;
 process.send?.(await rebuilt(), () => endAtOnce(exitCodes.holds));
 
 async function rebuilt(): Promise<RebuildResult> {

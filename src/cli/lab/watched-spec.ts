@@ -122,9 +122,9 @@ const rebuildMaxMs = 60_000;
 function startRebuild(task: RebuildTask, tell: (result: RebuildResult) => void): ChildProcess {
   const extension = import.meta.url.endsWith('.ts') ? 'ts' : 'js';
   const module = fileURLToPath(new URL(`./rebuild.${extension}`, import.meta.url));
-  const child = fork(module, [JSON.stringify(task)], {
-    stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
-  });
+  const child = fork(module, { stdio: ['pipe', 'ignore', 'pipe', 'ipc'] });
+  // An argument holds only 128 KiB. If the child is replaced before it has read this, the error means nothing.
+  child.stdin?.on('error', () => undefined).end(JSON.stringify(task));
   let result: RebuildResult | undefined;
   let printed = '';
   const limit = setTimeout(() => {

@@ -1,8 +1,8 @@
-import { readFileSync } from 'node:fs';
 import { extname, resolve } from 'node:path';
 import { FaultlineError } from '../../errors.ts';
 import type { MachineEvent, MachineNotes } from '../../protocol/machine.ts';
-import { decodeText, parseLenientJson } from '../../report/decode-text.ts';
+import { parseLenientJson } from '../../report/decode-text.ts';
+import { readTextFile } from '../read-text-file.ts';
 import { textOption, type CommandInput } from './options.ts';
 
 const example = '[{ "type": "rename", "name": "Ada" }]';
@@ -44,7 +44,7 @@ async function contentsOf(path: string): Promise<unknown> {
   }
   let text: string;
   try {
-    text = decodeText(readFileSync(path));
+    text = readTextFile(path);
   } catch (error) {
     throw unreadable(path, error);
   }

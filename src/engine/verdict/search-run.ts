@@ -87,7 +87,7 @@ export class SearchRun {
       if (features.canonicalForm !== undefined) {
         throw checkpointError('search with symmetry', 'symmetry');
       }
-      if (!this.#hasParents) throw checkpointError('depth-first search', 'depth-first');
+      if (!this.#hasParents) throw checkpointError('search for low memory', 'low-memory');
     }
     this.#current = this.#firstSearch();
     this.#work = this.#decide();

@@ -38,7 +38,7 @@ describe('searchOptions', () => {
       'npx faultline check raft --size tiny --mutation vote-twice --terms=3 --drops=1 --partitions=0 --symmetry --depth-max=9',
     );
     expect(commandFor(settingsFor('x', undefined), { ...usual, search: 'depth-first' })).toBe(
-      'npx faultline check x --depth-first',
+      'npx faultline check x --low-memory',
     );
     expect(commandFor(settingsFor('x', undefined), usual, 'my specs/x.ts')).toBe(
       'npx faultline check "my specs/x.ts"',

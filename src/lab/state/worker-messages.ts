@@ -253,7 +253,7 @@ export function commandFor(
     ...(size === undefined ? [] : ['--size', size]),
     ...(mutation === undefined ? [] : ['--mutation', mutation]),
     ...[...Object.entries(parameters), ...counted].map(([name, value]) => `--${name}=${value}`),
-    ...(search === 'depth-first' ? ['--depth-first'] : []),
+    ...(search === 'depth-first' ? ['--low-memory'] : []),
     ...(symmetry ? ['--symmetry'] : []),
     ...(symbolic === true ? ['--symbolic'] : []),
     ...(depthMax === undefined ? [] : [`--depth-max=${depthMax}`]),

@@ -213,7 +213,7 @@ function SearchOptionsForm() {
     <details class="search-options" id="search-options">
       <summary>Search options</summary>
       <label class="field">
-        Search order{' '}
+        Memory{' '}
         <select
           id="check-order"
           value={search}
@@ -221,8 +221,8 @@ function SearchOptionsForm() {
             setSearchOptions({ search: value === 'depth-first' ? 'depth-first' : 'breadth-first' });
           }}
         >
-          <option value="breadth-first">breadth-first</option>
-          <option value="depth-first">depth-first</option>
+          <option value="breadth-first">normal</option>
+          <option value="depth-first">low</option>
         </select>
       </label>
       <p class="quiet">
