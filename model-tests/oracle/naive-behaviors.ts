@@ -92,9 +92,7 @@ function isDue({ processes, letters }: ReferenceState, view: SketchView): boolea
   const isAwake = (id: string) => awake.some(({ declaration }) => declaration.id === id);
   return (
     awake.some(({ ticks }) => Object.values(ticks).some((left) => left <= 0)) ||
-    letters.some(
-      ({ from, to, due }) => due <= 0 && isAwake(to) && view.reaches(from as never, to as never),
-    )
+    letters.some(({ from, to, due }) => due <= 0 && isAwake(to) && view.reaches(from, to))
   );
 }
 

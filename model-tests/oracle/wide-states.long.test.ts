@@ -1,7 +1,7 @@
 import { checkSync, defineProtocol, role, type Protocol } from '#faultline';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { assign, emit, setup } from 'xstate';
+import { assign, emit, enqueueActions, setup } from 'xstate';
 import { findingsOf } from './comparison.ts';
 import { naiveSearch } from './naive-search.ts';
 
@@ -101,5 +101,64 @@ describe('Stored results of properties', () => {
       { seed: 44, numRuns: 30 },
     );
     expect(new Set(verdicts)).toEqual(new Set(['holds', 'violated']));
+  });
+});
+
+describe('Committed entries of a chain', () => {
+  interface Replica {
+    readonly next: string | undefined;
+    readonly log: readonly string[];
+    readonly commit: number;
+  }
+  const replica = setup({
+    types: {
+      input: {} as Pick<Replica, 'next'>,
+      context: {} as Replica,
+      events: {} as { type: 'append'; value: string } | { type: 'reconfigure' },
+      emitted: {} as { type: 'append'; value: string; to: string },
+    },
+  }).createMachine({
+    context: ({ input }) => ({ ...input, log: [], commit: 0 }),
+    on: {
+      append: {
+        guard: ({ context }) => context.log.length < 4,
+        actions: enqueueActions(({ context: { log, next }, event: { value }, enqueue }) => {
+          const commit = next === undefined && log.length === 3 ? 4 : 0;
+          enqueue.assign({ log: [...log, value], commit });
+          if (next !== undefined) enqueue.emit({ type: 'append', value, to: next });
+        }),
+      },
+      reconfigure: {
+        guard: ({ context }) => context.commit > 0,
+        actions: assign({ commit: 0, log: ({ context }) => context.log.slice(0, -1) }),
+      },
+    },
+  });
+
+  it.each([3, 4, 5])('are found to be dropped by the tail, with %i replicas', (count) => {
+    const writes = ['a', 'b'].map((value) => ({ type: 'append' as const, value }));
+    const protocol = defineProtocol({
+      id: 'chain',
+      network: { order: 'fifo' },
+      roles: () => ({
+        head: role(replica, { input: { next: 'replica1' }, stimuli: writes }),
+        replica: role(replica, {
+          count,
+          input: ({ index }) => ({ next: index + 1 < count ? `replica${index + 2}` : 'tail' }),
+        }),
+        tail: role(replica, { input: { next: undefined }, stimuli: ['reconfigure'] }),
+      }),
+      properties: ({ stepInvariant }) => ({
+        kept: stepInvariant('committed entries stay', (before, after) =>
+          before.processes.every(({ context }, process) => {
+            const { log, commit } = context as Replica;
+            const now = after.processes[process]!.context as Replica;
+            return log.slice(0, commit).every((entry, at) => now.log[at] === entry);
+          }),
+        ),
+      }),
+    });
+    // Four entries pass through all processes, and then the tail drops one.
+    expect(checkSync(protocol).properties[0]?.trace?.steps).toHaveLength(4 * (count + 2) + 1);
   });
 });

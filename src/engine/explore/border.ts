@@ -31,7 +31,8 @@ export function* deadlocksAt(
 ): Generator<BorderState | undefined, void> {
   const { system, store } = expander;
   const sink = new Successors(system.memory);
-  for (let from = -1; includes !== undefined && from < expandedEnd; from += 1) {
+  for (let from = -1; from < expandedEnd; from += 1) {
+    if (includes === undefined) break;
     const { layout } = store;
     sink.clear();
     if (from < 0) system.initial(sink);

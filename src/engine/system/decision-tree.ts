@@ -231,21 +231,22 @@ export class DecisionTree implements Questions {
     let setTarget = (next: number): void => void (this.#root = next);
     let node = this.#root;
     const passed = new Set<number>();
-    const follow = (question: number, side: 0 | 1): void => {
-      const from = node;
+    /** Returns what comes after a node for these states. */
+    const follow = (from: number): number => {
+      const question = this.#nodeQuestion[from]!;
+      const side = this.#nodeSide[from]!;
       const answer = this.#answer(question, states[side]![this.#slotOf[question]!]!);
       passed.add(2 * question + side);
       if (from < nodesMax && answer < answersMax) {
         const next = this.#nodeNext[from] as number[];
         while (next.length <= answer) next.push(isUnknown);
         setTarget = (to) => void (next[answer] = to);
-        node = next[answer] as number;
-      } else {
-        setTarget = (to) => this.#edges.set(from, answer, to);
-        node = this.#edges.get(from, answer);
+        return next[answer] as number;
       }
+      setTarget = (to) => this.#edges.set(from, answer, to);
+      return this.#edges.get(from, answer);
     };
-    while (node >= 0) follow(this.#nodeQuestion[node]!, this.#nodeSide[node]!);
+    while (node >= 0) node = follow(node);
     for (const { question, side } of path) {
       if (passed.has(2 * question + side)) continue;
       node = this.#nodeQuestion.push(question) - 1;
@@ -253,7 +254,7 @@ export class DecisionTree implements Questions {
       this.#asked.add(2 * question + side);
       if (node < nodesMax) this.#nodeNext.push([]);
       setTarget(node);
-      follow(question, side);
+      follow(node);
     }
     setTarget(result);
   }
