@@ -46,12 +46,11 @@ main() {
     await search(({ run, call }) => run('ada', () => call('save', () => 1)))"
   mv xstate-aside node_modules/xstate
 
-  echo 'On the oldest and the newest supported Node of this major version'
-  case $(node -p 'process.versions.node.split(".")[0]') in
-    20) on 20.19.0 oldest; on 20 newest vitest@4 fast-check@4 ;;
-    22) on 22.13.0 oldest; on 22 newest vitest@5 fast-check@5 ;;
-    *) on 24.0.0 oldest; on 26 newest vitest@5 fast-check@5 ;;
-  esac
+  echo 'On other versions of Node'
+  on 20.19.0 oldest
+  on 22.13.0 second vitest@4 fast-check@4
+  on 24.0.0 third vitest@5 fast-check@5
+  on 26 newest vitest@5 fast-check@5
   echo 'The package works.'
 }
 

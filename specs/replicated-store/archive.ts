@@ -2,7 +2,7 @@ import { merged, type Data } from './data.ts';
 
 /**
  * Data that was moved out of a snapshot, in a piece that fits into a message. The parts of a server are its archive. New
- * ones are appended and hide older values, as in a log-structured store (Rosenblum & Ousterhout 1992). So a server
+ * ones are appended and hide older values, as in a log-structured store. So a server
  * writes only what has changed, and a follower needs only the parts that it has missed.
  */
 export interface Part extends Data {

@@ -24,7 +24,7 @@ interface Known {
  * writing its texts takes. The data is checked and frozen as by
  * {@link localState}, which also handles everything but arrays, records and simple values.
  *
- * Source: Goto, "Monocopy and Associative Algorithms in an Extended Lisp", 1974 (hash consing).
+ * The technique is known as hash consing.
  */
 export class KnownStates {
   readonly #chart: AnyStateMachine;
