@@ -1,5 +1,7 @@
+import { check } from '#faultline';
 import { Pool } from 'pg';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { pingPong } from '../../specs/ping-pong/spec.ts';
 import { postgres, startPostgres } from '../races/postgres-server.ts';
 import { codeBlocksIn } from './code-blocks.ts';
 import { readPage } from './page-files.ts';
@@ -34,6 +36,8 @@ describe.runIf(postgres)('With a real PostgreSQL', () => {
   let pool: Pool;
   let stop = () => Promise.resolve();
   beforeAll(async () => {
+    // A check wraps `setTimeout`. The pool's timers still have to be recognized as its own.
+    await check(pingPong);
     const server = await startPostgres(postgres ?? '');
     pool = new Pool(server.address);
     stop = () => pool.end().then(server.stop);

@@ -1,3 +1,4 @@
+import { createHook } from 'node:async_hooks';
 import { isSignalModule, isTimerModule, NodeTimer } from './node-internals.ts';
 import { callers, currentCallSite, isLibrary, type CallSite } from './call-sites.ts';
 import { currentContext, runIn, type ClientCall, type Task } from './task.ts';
@@ -38,6 +39,7 @@ export class VirtualTime {
   now = realNow();
   #timers: TaskTimer[] = [];
   #isInDriverTimer = false;
+  readonly #wrappers = timerWrappers();
 
   /** The timers that may fire, the next one first. */
   get pending(): readonly TaskTimer[] {
@@ -56,7 +58,7 @@ export class VirtualTime {
     if (typeof context !== 'object') return;
     const node = NodeTimer.of(resource);
     const files = node === undefined ? [] : callers().map(({ file }) => file);
-    const file = files.find((one) => !isTimerModule(one));
+    const file = files.find((one) => !isTimerModule(one) && !this.#wrappers.has(one));
     if (node === undefined || file?.startsWith('node:') === true) return;
     const owner = ownerOf(file ?? '');
     const isUpkeep = node.repeats || node.delayMs > driverDelayMaxMs || this.#isInDriverTimer;
@@ -123,6 +125,25 @@ export class VirtualTime {
       timer.dueAt = this.now + timer.node.delayMs;
     });
   }
+}
+
+const wrappersOf = new WeakMap<object, ReadonlySet<string>>();
+
+/** The files that have wrapped `setTimeout`, as a check of a protocol and monitoring tools do. A timer isn't theirs. */
+function timerWrappers(): ReadonlySet<string> {
+  const known = wrappersOf.get(setTimeout);
+  if (known !== undefined) return known;
+  const wrappers = new Set<string>();
+  const probe = createHook({
+    init: () => {
+      for (const { file } of callers()) wrappers.add(file);
+    },
+  }).enable();
+  clearTimeout(setTimeout(() => undefined));
+  probe.disable();
+  for (const { file } of callers()) wrappers.delete(file);
+  wrappersOf.set(setTimeout, wrappers);
+  return wrappers;
 }
 
 function ownerOf(file: string): TaskTimer['owner'] {
