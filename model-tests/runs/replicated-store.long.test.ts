@@ -39,9 +39,10 @@ it('is linearizable with random clients, kill -9 and partitions', async () => {
   // A history is linearizable if that of each key is (Herlihy & Wing 1990, theorem 1).
   const histories = new Map(oddKeys.map((key): [string, History<Call, Answer>] => [key, {}]));
   const short = (value: string) => `${value.slice(0, 12)} ${value.length}`;
-  let [count, isOver] = [0, false];
+  let count = 0;
+  const over = new AbortController();
   const work = async (client: StoreClient, at: number) => {
-    while (!isOver) {
+    while (!over.signal.aborted) {
       const key = pick(oddKeys);
       const value = pick([
         undefined,
@@ -70,7 +71,7 @@ it('is linearizable with random clients, kill -9 and partitions', async () => {
     await (fault === 'kill' ? cluster.startServer(victim) : cluster.ask(victim, { cutOff: [] }));
   }
   await progress();
-  isOver = true;
+  over.abort();
   await working;
   expect(cluster.ended).toEqual([]);
   const orders = [...histories.values()].map((one) =>

@@ -71,20 +71,8 @@ export function loadError(
   if (error instanceof FaultlineError) return error;
   const { message, stack = '' } =
     error instanceof Error ? error : { message: `it throws ${String(error)}`, stack: '' };
-  if (
-    /needed by esbuild|installed esbuild for another|^The service (?:was stopped|is no longer running)|esbuild\S* (?:ENOENT|EACCES)/.test(
-      message,
-    )
-  ) {
-    return new FaultlineError(
-      'FL603',
-      `Faultline loads files with esbuild, whose program for ${process.platform}-${process.arch} is missing or can't be started.`,
-      'delete node_modules, and install again on this system: npm install --include=optional.',
-      { cause: error },
-    );
-  }
-  const old = xstate4In(message);
-  if (old !== undefined) return writtenForXState4(`The file "${path}"`, old, error);
+  const known = missingEsbuild(message, error) ?? oldChart(path, message, error);
+  if (known !== undefined) return known;
   if (/[\\/]node_modules[\\/]xstate(?:-oldest)?[\\/]/.test(firstFrame(stack))) {
     return new FaultlineError(
       'FL211',
@@ -108,6 +96,25 @@ export function loadError(
           : `correct the code that runs when it is ${when}.`,
     { cause: error },
   );
+}
+
+/** What esbuild says if its program isn't installed or doesn't run. */
+const withoutProgram =
+  /needed by esbuild|installed esbuild for another|^The service (?:was stopped|is no longer running)|esbuild\S* (?:ENOENT|EACCES)/;
+
+function missingEsbuild(message: string, cause: unknown): FaultlineError | undefined {
+  if (!withoutProgram.test(message)) return undefined;
+  return new FaultlineError(
+    'FL603',
+    `Faultline loads files with esbuild, whose program for ${process.platform}-${process.arch} is missing or can't be started.`,
+    'delete node_modules, and install again on this system: npm install --include=optional.',
+    { cause },
+  );
+}
+
+function oldChart(path: string, message: string, cause: unknown): FaultlineError | undefined {
+  const old = xstate4In(message);
+  return old && writtenForXState4(`The file "${path}"`, old, cause);
 }
 
 function chartFix(message: string): string {

@@ -2,21 +2,10 @@ import { playerHtml } from '../report/network/player-page.ts';
 import { counted } from '../report/text-layout.ts';
 import { diagramOf, diagramText } from './diagram.ts';
 import type { Failures } from './options.ts';
+import type { InterleavingResult } from './public-types.ts';
 import { callSiteText } from './call-sites.ts';
 import { HangError, type ScheduleEvent } from './schedule.ts';
 import type { SearchNote } from './task.ts';
-
-/** What {@link expectEveryInterleaving} has tried. */
-export interface InterleavingResult {
-  /** The number of schedules. */
-  readonly schedules: number;
-  /** Whether these were all with up to `preemptionsMax` preemptions and the given failures, and nothing escaped them. */
-  readonly isComplete: boolean;
-  /** What ended the search. */
-  readonly endedBy: 'all schedules' | 'time' | 'schedulesMax';
-  /** A line for each thing that could have hidden a race, and a last one that says whether the search was complete. */
-  readonly text: string;
-}
 
 /** How far a search came. */
 export interface SearchExtent {

@@ -7,7 +7,8 @@ import { HangError, Schedule, type ScheduleEvent } from './schedule.ts';
 import { Sockets } from './sockets.ts';
 import { runIn, setHost, type SearchNote } from './task.ts';
 import { controlDate } from './timers.ts';
-import { ScheduledWorld, type World } from './world.ts';
+import type { World } from './public-types.ts';
+import { ScheduledWorld } from './world.ts';
 import { beginsTransaction, ClientWrapper } from './wrap.ts';
 
 /** Chooses an option by its index. */

@@ -1,71 +1,9 @@
 import { earlyCall } from './notes.ts';
+import type { Queue, Store, World } from './public-types.ts';
 import type { Schedule } from './schedule.ts';
 import { currentCallSite } from './call-sites.ts';
 import { callingTask, runIn, type Access } from './task.ts';
 import type { ClientWrapper } from './wrap.ts';
-
-/** What a test gets to run its code with: tasks that run at the same time, and steps for clients that have no socket. */
-export interface World {
-  /**
-   * Runs a task, such as a request, at the same time as the others.
-   *
-   * @param name - Names its lane in the diagram of a failure.
-   * @returns Its result. Undefined if it was killed. The last task's result waits for the work that the tasks left behind.
-   */
-  run<Value>(
-    name: string,
-    task: () => PromiseLike<Value>,
-    options?: RunTaskOptions,
-  ): Promise<Value | undefined>;
-  /**
-   * The same client, with its asynchronous calls as steps: the schedule decides when each takes effect, and when its
-   * caller continues. So do the calls of clients that it returns or passes to a callback.
-   *
-   * It is for clients in memory, such as PGlite and fakes. A client that uses a socket stays as it is: its requests are steps.
-   */
-  wrap<Client>(client: Client): Client;
-  /** The same for code that imports its client: until the search ends, the calls of this very object are steps. */
-  intercept(client: object): void;
-
-  /** Starts a task that {@link World.finish} waits for. */
-  start(name: string, task: () => Promise<unknown>): void;
-  /**
-   * An operation as a step.
-   *
-   * @param label - Names it in the diagram of a failure.
-   */
-  call<Value>(label: string, operation: () => Value): Promise<Value>;
-  /** A store that several tasks share, such as a table of a database. */
-  store<Value>(name?: string): Store<Value>;
-  /** A queue of messages. */
-  queue<Message>(name?: string): Queue<Message>;
-  /** A timer. It may fire before or after any other operation. */
-  sleep(ms: number): Promise<void>;
-  /** Resolves when every started task has ended. Rejects with the error of the first one that fails. */
-  finish(): Promise<void>;
-}
-
-/** The options of {@link World.run}. */
-export interface RunTaskOptions {
-  /** Whether the task begins again after it was killed, as a supervised process does. Default: false. */
-  readonly restart?: boolean;
-}
-
-/** Made by {@link World.store}. */
-export interface Store<Value> {
-  get(key: string): Promise<Value | undefined>;
-  set(key: string, value: Value): Promise<void>;
-  delete(key: string): Promise<boolean>;
-  /** All entries at the moment, for the assertions of a test. */
-  readonly entries: ReadonlyMap<string, Value>;
-}
-
-/** Made by {@link World.queue}. */
-export interface Queue<Message> {
-  send(message: Message): Promise<void>;
-  /** Waits for the next message. */
-  receive(): Promise<Message>;
-}
 
 /** The {@link World} of one schedule. */
 export class ScheduledWorld implements World {

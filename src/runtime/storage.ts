@@ -309,7 +309,10 @@ async function* linesOf(file: FileHandle, from: number): AsyncGenerator<Buffer |
       start = end + 1;
     }
     if (start < bytesRead) parts.push(buffer.subarray(start, bytesRead));
-    if (parts.length * readBytes > lineBytesMax) return yield undefined;
+    if (parts.length * readBytes > lineBytesMax) {
+      yield undefined;
+      return;
+    }
   }
   if (parts.length > 0) yield Buffer.concat(parts);
 }

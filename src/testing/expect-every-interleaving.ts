@@ -1,5 +1,5 @@
 import { realTime } from '../races/activity.ts';
-import { interleavingResult, raceText, type InterleavingResult } from '../races/explain.ts';
+import { interleavingResult, raceText } from '../races/explain.ts';
 import { noSteps, notRepeatable } from '../races/notes.ts';
 import type { Decision, Failures } from '../races/options.ts';
 import { hideOwnFrames } from '../races/call-sites.ts';
@@ -7,7 +7,7 @@ import { beginningWith, ScheduleRunner, takenIn } from '../races/runner.ts';
 import type { Choose, ScheduleOutcome } from '../races/runner.ts';
 import { HangError } from '../races/schedule.ts';
 import { BoundedSearch, decodeSchedule, encodeSchedule, randomChoice } from '../races/search.ts';
-import type { World } from '../races/world.ts';
+import type { InterleavingResult, World } from '../races/public-types.ts';
 import { shareText } from './share-text.ts';
 import { currentTimeoutMs, withinTimeout } from './test-timeout.ts';
 

@@ -31,5 +31,10 @@ export {
   InterleavingError,
   type InterleavingOptions,
 } from './expect-every-interleaving.ts';
-export type { InterleavingResult } from '../races/explain.ts';
-export type { Queue, RunTaskOptions, Store, World } from '../races/world.ts';
+export type {
+  InterleavingResult,
+  Queue,
+  RunTaskOptions,
+  Store,
+  World,
+} from '../races/public-types.ts';
