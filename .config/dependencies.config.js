@@ -57,8 +57,11 @@ const excluded = {
   any: [],
 };
 
+/** The parts of tests that tune a search or call the lab's code. Like tests themselves, they may import anything. */
+const testParts = '^model-tests/(green/.*-rows|symbolic/comparison)\\.ts$';
+
 const ofLayers = rows.flatMap(({ path, imports, packages }) => {
-  const from = { path: pattern(path), pathNot: tests };
+  const from = { path: pattern(path), pathNot: [tests, testParts] };
   return [
     {
       name: `${path} imports only layers above it`,

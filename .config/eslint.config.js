@@ -147,8 +147,9 @@ const clockInReach = {
   '@typescript-eslint/unbound-method': 'off',
 };
 
-/** Where code is made of text, for one layout of the state: the inner loops. Other threads receive its text. */
+/** Where code is made of text, for one layout of the state: the inner loops. Other threads receive its text. One test runs a proposed line. */
 const codeGenerators = [
+  'src/coverage/growth.test.ts',
   'src/engine/system/decision-tree.ts',
   'src/engine/system/decision-tree.test.ts',
   'src/engine/threads/round-worker.ts',

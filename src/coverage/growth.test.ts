@@ -1,4 +1,3 @@
-import { runInThisContext } from 'node:vm';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine, emit } from 'xstate';
 import { checkSync } from '../check/check.ts';
@@ -68,7 +67,7 @@ describe('The advice of a stopped search', () => {
     ['a fifo channel', asking(sender, 'fifo')],
   ])('bounds %s so that the search ends, and keeps all that was seen', (_name, protocol) => {
     const { growth, distinctStates } = checkSync(protocol, { statesMax: 12 });
-    const field = runInThisContext(`({ ${growth[0]!.bound} })`) as Pick<Protocol, 'constraint'>;
+    const field = (new Function(`return { ${growth[0]!.bound} }`) as () => Pick<Protocol, 'constraint'>)();
     const bounded = checkSync({ ...protocol, ...field }, { statesMax: 30 });
     expect(bounded.ending).toBe('complete');
     expect(bounded.distinctStates).toBeGreaterThanOrEqual(distinctStates);

@@ -315,11 +315,6 @@ export function actorEvents(id: string) {
   } as const;
 }
 
-/** What an event says of an actor that has ended. Undefined for other events. */
-export function endIn(type: string): 'done' | 'error' | undefined {
-  return /^xstate\.(done|error)\.actor\./.exec(type)?.[1] as 'done' | 'error' | undefined;
-}
-
 /** The key under which a state handles an event of XState, such as `onDone`. Undefined for other events. */
 export function handlerOf(type: string): keyof ReturnType<typeof actorEvents> | undefined {
   const what = /^xstate\.(done|error|snapshot)\./.exec(type)?.[1];
