@@ -56,7 +56,7 @@ export const mutations = {
   'repeats-as-new-call': {
     says: 'a client repeats a call under a new number',
     violates: 'linearizable',
-    steps: 12,
+    steps: 11,
     parameters: { candidates: 1, terms: 1, calls: 2 },
     charts: {
       client: { actions: { chooseNext: assign({ number: ({ context }) => context.number + 1 }) } },

@@ -12,6 +12,7 @@ import {
   writeSync,
 } from 'node:fs';
 import { join } from 'node:path';
+import { toolKey } from '../docgen/cache.ts';
 import { cannotWrite, FaultlineError } from '../errors.ts';
 import type { OutdatedSearch, SavedCounters, SavedList } from '../engine/explore/saved-search.ts';
 import type { Checkpoint, CheckSnapshot, ModelParts } from '../engine/verdict/checkpoint.ts';
@@ -105,7 +106,7 @@ class CheckpointFolder implements Checkpoint {
     const lengths = { states: states.length, parents: parents.length, steps: steps.length };
     const read = (list: SavedList, index: number, into: Int32Array) =>
       readIntegers(join(folder, lists[list].file), index, into);
-    const isOfOtherVersion = version !== versionText();
+    const isOfOtherVersion = version !== ownVersion();
     this.saved = { isOfOtherVersion, model, search: { counters, lengths, read } };
     // The continued search begins with what these files have, as version 0.
     this.#files = {
@@ -136,7 +137,7 @@ class CheckpointFolder implements Checkpoint {
       };
       const saved: Saved = {
         format: 'faultline-checkpoint-1',
-        version: versionText(),
+        version: ownVersion(),
         model,
         counters: search.counters,
         lists: files,
@@ -232,4 +233,11 @@ function readIntegers(path: string, index: number, into: Int32Array): void {
   } finally {
     closeSync(file);
   }
+}
+
+let knownVersion: string | undefined;
+
+/** Two builds can have the same number. The text of functions such as `send` is a part of every saved model. */
+function ownVersion(): string {
+  return (knownVersion ??= `${versionText().trim()} ${toolKey()}`);
 }

@@ -5,7 +5,7 @@ import { setDiagnostics } from '@codemirror/lint';
 import { Decoration, keymap } from '@codemirror/view';
 import { classHighlighter } from '@lezer/highlight';
 import { basicSetup, EditorView } from 'codemirror';
-import { codeEditor, openFile as openFileIn } from './commands/editor.ts';
+import { codeEditor, openFile } from './commands/editor.ts';
 import type { CreateEditor, EditorModule } from './state/code-editor.ts';
 
 export { EditorPane } from './views/editor-pane.tsx';
@@ -13,8 +13,8 @@ export { EditorPane } from './views/editor-pane.tsx';
 // The page loads this file when the editor is opened, because it is larger than the rest of the lab.
 
 /** Opens the user's file in the editor. */
-export const openOwnFile: EditorModule['openFile'] = async () => {
-  await openFileIn(createEditor);
+export const openOwnFile: EditorModule['openOwnFile'] = async () => {
+  await openFile(createEditor);
   codeEditor.value?.focus();
 };
 

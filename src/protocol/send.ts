@@ -44,9 +44,10 @@ export function send<
   to: Expression<Fixed<Context>, Fixed<Event>, P, ProcessId>,
   message: Expression<Fixed<Context>, Fixed<Event>, P, Fixed<Body<Emitted>>>,
 ): ActionFunction<Context, Event, AllEvents, P, never, never, never, never, Emitted> {
-  const eventOf = (args: SendArguments<Context, Event>, params: P) => {
-    return { ...(valueOf(message, args, params) as EventObject), to: valueOf(to, args, params) };
-  };
+  const eventOf = (args: SendArguments<Context, Event>, params: P) => ({
+    ...(valueOf(message, args, params) as EventObject),
+    to: valueOf(to, args, params),
+  });
   expressions.set(eventOf, to === senderOf ? [message] : [to, message]);
   return xstate.emit(eventOf) as never;
 }

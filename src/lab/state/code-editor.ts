@@ -38,7 +38,7 @@ export type CreateEditor = (text: string, label: string, events: EditorEvents) =
 /** The exports of `editor.js`, which the page loads when the editor is opened. */
 export interface EditorModule {
   /** Reads the user's file into the editor, unless it is there already, and sets the focus. */
-  readonly openFile: () => Promise<void>;
+  readonly openOwnFile: () => Promise<void>;
   readonly EditorPane: () => JSX.Element;
 }
 

@@ -19,7 +19,7 @@ async function toggleEditor(): Promise<void> {
   if (!isEditorOpen.value) return;
   try {
     editorModule.value ??= await loadEditor();
-    await editorModule.value.openFile();
+    await editorModule.value.openOwnFile();
   } catch (error) {
     isEditorOpen.value = false;
     notices.value = [problemOf(error)];
