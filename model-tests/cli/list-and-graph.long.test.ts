@@ -43,7 +43,7 @@ Sizes
     expect(listed.map(({ id }) => id)).toEqual(specs);
     expect(listed.find(({ id }) => id === 'two-phase-commit-abstract')).toMatchObject({
       title: 'Two-phase commit (TwoPhase.tla)',
-      parameters: { resourceManagers: { kind: 'integer', min: 1, max: 12, default: 3 } },
+      parameters: { resourceManagers: { kind: 'integer', min: 1, max: 13, default: 3 } },
       sizes: { tiny: { resourceManagers: 3 } },
       properties: [
         { name: 'consistent', kind: 'invariant', expected: 'holds' },

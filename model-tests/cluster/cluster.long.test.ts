@@ -1,4 +1,4 @@
-import { checkSync } from '#faultline';
+import { checkSync, type CheckResult } from '#faultline';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { depthWithin } from '../oracle/comparison.ts';
@@ -29,9 +29,19 @@ describe('Three processes', () => {
       fc.asyncProperty(protocolSketch, fc.nat(), killAfter, async (sketch, seed, kills) => {
         const protocol = protocolFromSketch(sketch);
         const options = { depthMax: depthWithin(protocol, 150), keepGoing: true };
-        const alone = comparable(checkSync(protocol, options));
+        const single = checkSync(protocol, options);
+        // Only a single process looks for deadlocks at the bounds.
+        const isBounded =
+          single.constrainedStates > 0 ||
+          single.properties.some(({ verdict }) => verdict === 'holds in bounds');
+        const shared = ({ properties, ...result }: CheckResult) =>
+          comparable({
+            ...result,
+            properties: properties.filter(({ kind }) => !isBounded || kind !== 'deadlockFree'),
+          });
+        const alone = shared(single);
         const results = await checkWithThree(protocol, options, { seed, killAfter: kills });
-        expect(results.map(comparable)).toEqual([alone, alone, alone]);
+        expect(results.map(shared)).toEqual([alone, alone, alone]);
       }),
       { seed: 7, numRuns: 100 },
     );

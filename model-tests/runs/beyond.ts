@@ -131,9 +131,9 @@ export const beyond: Readonly<Record<string, Beyond>> = {
   },
   'replicated-store': {
     parameters: { clients: 3, candidates: 3, terms: 4, calls: 3, kept: 1, crashes: 2 },
-    mutation: 'answers-before-commit',
+    mutation: 'repeats-as-new-call',
     stepsMost: 25,
-    faultWeight: 0.1,
+    faultWeight: 0.05,
   },
   'three-phase-commit': {
     parameters: { participants: 5, crashes: 3 },

@@ -10,7 +10,8 @@ const bytesMax = 256_000_000;
  * @throws Error if it can't be read, or is larger than 256 MB.
  */
 export function readTextFile(path: string): string {
-  const { size } = statSync(path);
+  // Reading reports a missing file.
+  const size = statSync(path, { throwIfNoEntry: false })?.size ?? 0;
   if (size > bytesMax)
     throw new Error(`it has ${Math.ceil(size / 1e6)} MB, and the limit is ${bytesMax / 1e6} MB`);
   return decodeText(readFileSync(path));

@@ -118,6 +118,13 @@ export async function checkInCluster(
       });
     });
     isDecided = result.ending !== 'interrupted';
+    const isBounded = ({ kind, verdict }: CheckResult['properties'][number]) =>
+      kind === 'deadlockFree' && verdict === 'holds in bounds';
+    if (isPrinted && result.properties.some(isBounded)) {
+      say(
+        'States outside the constraint or at the maximum depth were not tested for deadlocks. A check on one machine tests them.',
+      );
+    }
     return { result, isPrinted };
   } catch (error) {
     // All processes find the same error in a spec.
