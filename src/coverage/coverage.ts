@@ -23,7 +23,7 @@ import { faultOf, isTimerCalled, type Action } from '../engine/system/action.ts'
 import { compileStatePredicate } from '../engine/system/predicate.ts';
 import { knownMoves, type KnownMove, type System } from '../engine/system/system.ts';
 import { premisesOf, showsWitness, type Premise } from '../engine/verdict/property-kinds.ts';
-import { expandedAgain } from '../engine/explore/explored.ts';
+import { expandedAgain, type Explored } from '../engine/explore/explored.ts';
 import type { PropertyResult, SearchResult } from '../engine/verdict/verdict.ts';
 
 /** The parts of a spec that a check exercised. Verdicts say nothing about unexercised parts. */
@@ -147,7 +147,7 @@ function sorted(items: readonly CoverageItem[]): readonly CoverageItem[] {
  * Cost: one pass over the tables. If some parts remain open, one expansion of each state until all are found.
  */
 function markMoves(system: System, search: BreadthFirst, log: CoverageLog): void {
-  const open = markCertain(system, log);
+  const open = markCertain(system, log, search.hasProbedBorder ? expandedValues(search.explored) : undefined);
   if (open.length > 0) markTaken(search, log, open);
 }
 
@@ -196,17 +196,33 @@ interface Open {
   readonly marks: readonly CoverageMark[];
 }
 
-/** Marks the moves that were certainly taken and returns the others. */
-function markCertain(system: System, log: CoverageLog): readonly Open[] {
+/** The values that each slot has in the expanded states. */
+function expandedValues({ store, expandedCount }: Explored): readonly ReadonlySet<number>[] {
+  const slots = new Int32Array(store.layout.slotCount);
+  const values = Array.from(slots, () => new Set<number>());
+  for (let state = 0; state < expandedCount; state += 1) {
+    store.layout.unpack(store.segmentOf(state), store.offsetOf(state), slots);
+    for (let slot = 0; slot < slots.length; slot += 1) values[slot]!.add(slots[slot]!);
+  }
+  return values;
+}
+
+/**
+ * Marks the moves that were certainly taken and returns the others.
+ *
+ * @param expanded - The values of each slot whose moves count, if the tables also have others.
+ */
+function markCertain(system: System, log: CoverageLog, expanded: readonly ReadonlySet<number>[] | undefined): readonly Open[] {
   const exercises = new Exercises(system);
   const uncertain = knownMoves(system, (slot, value, id, isCertain) => {
+    if (expanded?.[slot]?.has(value) === false) return false;
     const exercise = exercises.of(slot, value, id);
     if (isCertain && !exercise.isMarked) {
       exercise.isMarked = true;
       exercise.marks.forEach((mark) => log.mark(mark));
     }
     return !exercise.isMarked;
-  });
+  }, expanded === undefined);
   for (const exercise of exercises.all) exercise.isMarked ||= isSettled(exercise, log);
   return uncertain.flatMap((move) => {
     const { marks, isMarked } = exercises.of(move.slot, move.value, move.id);

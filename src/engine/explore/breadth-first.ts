@@ -87,6 +87,8 @@ export class BreadthFirst {
   #deadlockEnd = 0;
   /** The first deadlock of each check. Another one in the same level may need fewer faults. */
   #deadlocksFound: { readonly at: number; readonly finds: StepTest }[] = [];
+  /** Whether states beyond the bounds were tested for deadlocks. The tables then have steps that the search hasn't taken. */
+  hasProbedBorder = false;
   /** The search for deadlocks at the border, once all states are found. */
   #border: Iterator<BorderState | undefined, void> | undefined;
   readonly #chosenParents = new Map<number, number>();
@@ -309,6 +311,7 @@ export class BreadthFirst {
   }
 
   #deadlocksBeyond(expandedEnd: number, end: number) {
+    this.hasProbedBorder = true;
     const includes = this.constrained > 0 ? this.#checks.constraint?.includes : undefined;
     return deadlocksAt({ includes, expandedEnd, end }, this.#expander);
   }

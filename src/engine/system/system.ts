@@ -449,6 +449,8 @@ export interface KnownMove {
 export function knownMoves(
   system: System,
   isWanted: (slot: number, value: number, id: number, isCertain: boolean) => boolean = () => true,
+  /** False if the tables were also filled by states that the search hasn't left. */
+  areAllTaken = true,
 ): readonly KnownMove[] {
   const { arena } = system.moves;
   const { tables } = system.stateSlots;
@@ -462,7 +464,7 @@ export function knownMoves(
     for (let at = run + runLength; at < cells[run]!;) {
       const id = cells[at + 1]!;
       const end = at + moveLength + 2 * effectCount(cells, at);
-      let isCertain = true;
+      let isCertain = areAllTaken;
       for (at += moveLength; at < end; at += 2)
         isCertain &&= !tables.isEverDisabled(cells[at + 1]!);
       add(slot, value, id, isCertain);
