@@ -209,7 +209,9 @@ export class CheckRun extends SearchRun {
     // The closure holds the whole search in memory, so it is released after its only call.
     let compute: (() => SpecCoverage) | undefined = () => this.#coverage(found);
     const isCutShort = !found.isExplored && found.ending !== 'stopped';
-    const hasLargest = isCutShort && model.protocol.machine === undefined;
+    // Counting values takes memory.
+    const hasLargest =
+      isCutShort && found.ending !== 'bytesMax' && model.protocol.machine === undefined;
     const result = {
       ...found,
       ...(hasLargest && { largest: largestParts(system.stateSlots) }),
