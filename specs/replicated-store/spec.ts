@@ -304,6 +304,7 @@ export const replicatedStore = defineProtocol({
       noStorm: monitor(
         'a leader answers a confirmation at most once, so exchanges of messages never multiply',
         answeredConfirmations,
+        { asked: (given) => given.replicates === 'in-batches' },
       ),
     }),
   }),
