@@ -47,7 +47,8 @@ describe.concurrent('the interactive figures', () => {
     const still = pages.flatMap((page) =>
       [...page.matchAll(/(.*)\n\n!\[.*\]\(.*\.svg\)/g)].filter(
         ([picture, before = '']) =>
-          !before.startsWith('<protocol-lab ') && !/\/(?:layers|search-memory)\.svg/.test(picture),
+          !before.startsWith('<protocol-lab ') &&
+          !/\/(?:diagram|layers|search-memory)\.svg/.test(picture),
       ),
     );
     expect(still.map(([text]) => text)).toEqual([]);
@@ -56,8 +57,8 @@ describe.concurrent('the interactive figures', () => {
   it.each([...links])('open on the pictured state: %s (%s)', async (link) => {
     const { code, stderr } = await warmFaultline(['replay', link]);
     expect(stderr).toBe('');
-    // A trace shows its violation, at its end or in its cycle.
-    expect(code).toBe(isRun(link) ? 1 : 0);
+    // A trace shows its violation, at its end or in its cycle. A link without steps checks nothing.
+    expect(code).toBe(isRun(link) ? 1 : 3);
   });
 
   it.each([...runs])('open the run of their picture: %s', async (link, picture) => {

@@ -30,9 +30,9 @@ it('The TypeScript in the README and the guides has no type errors', () => {
     'cron.ts',
     'crossing.ts',
     'fenced.ts',
+    'fewer-states.ts',
     'jugs.ts',
     'lease.ts',
-    'lock.test.ts',
     'lock.ts',
     'login.ts',
     'lost-ping.test.ts',
@@ -40,6 +40,7 @@ it('The TypeScript in the README and the guides has no type errors', () => {
     'pages.ts',
     'payment.test.ts',
     'registry.test.ts',
+    'replica.ts',
     'resource-manager.test.ts',
     'store.ts',
     'tickets.test.ts',
@@ -47,6 +48,7 @@ it('The TypeScript in the README and the guides has no type errors', () => {
     'two-phase-commit.runs.test.ts',
     'two-phase-commit.test.ts',
     'upload.ts',
+    'views.ts',
   ]);
   expect(typeProblems(files)).toEqual([]);
 });

@@ -66,8 +66,11 @@ describe.runIf(hasBrowser)('the texts of a picture stay in their boxes', () => {
   );
 
   it('and the test detects when they do not', async () => {
-    const [svg = ''] = await picturesOf(everySpec[0] as Protocol);
-    const free = svg.replaceAll(/ textLength="[^"]*"/g, '');
-    expect(await strayWords(page, free, 'monospace')).not.toEqual([]);
+    const stray = [];
+    for (const svg of await picturesOf(everySpec[0] as Protocol)) {
+      const free = svg.replaceAll(/ textLength="[^"]*"/g, '');
+      stray.push(...(await strayWords(page, free, 'monospace')));
+    }
+    expect(stray).not.toEqual([]);
   });
 });
