@@ -29,6 +29,7 @@ it('The TypeScript in the README and the guides has no type errors', () => {
     'coupon.ts',
     'cron.ts',
     'crossing.ts',
+    'db.ts',
     'fenced.ts',
     'fewer-states.ts',
     'jugs.ts',
