@@ -56,9 +56,7 @@ export class LogTally {
     const idle = processes.map(({ id }) => id).filter((id) => !this.#active.has(id));
     const lines = [
       `✓ ${explained}`,
-      ...(keptCount === 0
-        ? []
-        : [`✓ No state violates ${counted(keptCount, 'safety property')}.`]),
+      ...(keptCount === 0 ? [] : [`✓ No state violates ${counted(keptCount, 'safety property')}.`]),
       ...(names.length === skipped.length ? ['The protocol has no invariant to check.'] : []),
       ...listed('Violated, as the spec expects', [...this.#expected]),
       ...listed('No step was seen of', idle),

@@ -1,15 +1,6 @@
 import { createMarkdownRenderer } from 'vitepress';
 import { describe, expect, it } from 'vitest';
-import {
-  code,
-  codeBlock,
-  folded,
-  image,
-  joined,
-  plain,
-  proseOf,
-  table,
-} from './markdown.ts';
+import { code, codeBlock, folded, image, joined, plain, proseOf, table } from './markdown.ts';
 
 /** Names that mean something in Markdown, VitePress, Vue or HTML. */
 const names = [

@@ -107,11 +107,14 @@ class ProtocolRun {
   }
 
   #after(ms: number, act: () => void): NodeJS.Timeout {
-    const timer = setTimeout(() => {
-      this.#timers.delete(timer);
-      if (ms > timeoutMsMax) this.#after(ms - timeoutMsMax, act);
-      else act();
-    }, Math.min(ms, timeoutMsMax));
+    const timer = setTimeout(
+      () => {
+        this.#timers.delete(timer);
+        if (ms > timeoutMsMax) this.#after(ms - timeoutMsMax, act);
+        else act();
+      },
+      Math.min(ms, timeoutMsMax),
+    );
     this.#timers.add(timer);
     return timer;
   }

@@ -145,7 +145,13 @@ export async function expectConforms<Chart extends AnyChart = never>(
       await subject.crash();
       if (coverage !== undefined) visit(coverage.visited);
       const { id, role, steps } = process;
-      tested.push({ process: id, role, steps, paths: paths.length, ...(complete === false && { complete }) });
+      tested.push({
+        process: id,
+        role,
+        steps,
+        paths: paths.length,
+        ...(complete === false && { complete }),
+      });
     }
     coverage?.save();
     return tested;
@@ -194,7 +200,9 @@ async function plannedProcesses(
   const graphs = localSteps(protocol, choices).filter((one) => one.role === (role ?? one.role));
   const isCut = graphs.some(({ isComplete }) => !isComplete);
   if (graphs.every(isIdle)) {
-    const fix = isCut ? 'raise "statesMax"' : 'give a role "stimuli", or choose a size in which it acts';
+    const fix = isCut
+      ? 'raise "statesMax"'
+      : 'give a role "stimuli", or choose a size in which it acts';
     throw new Error(
       `There is nothing to test: no ${role ?? 'process'} of "${protocol.id}" does more than to start.\n  Fix: ${fix}.`,
     );

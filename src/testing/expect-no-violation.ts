@@ -305,10 +305,13 @@ export class ChosenRuns {
     if (finding !== undefined) this.#visited?.addPath(this.#walked.system, finding);
     this.#runs += 1;
     this.steps += walk.progress().steps;
-    for (const [check, name] of names.entries()) if (walk.judgedFor(check) > 0) this.judged.add(name);
+    for (const [check, name] of names.entries())
+      if (walk.judgedFor(check) > 0) this.judged.add(name);
     const foundIn = (one: WalkFinding | undefined) =>
       one && { property: names[one.check]!, finding: one, run: this.#runs };
-    this.sideEffect ??= foundIn(walk.findings.find(({ check }) => this.#isUnexpected(names[check]!)));
+    this.sideEffect ??= foundIn(
+      walk.findings.find(({ check }) => this.#isUnexpected(names[check]!)),
+    );
     return foundIn(finding);
   }
 

@@ -132,10 +132,7 @@ function stateOf({ states }: ChartOutline, given: CommandInput): string | undefi
   return names.includes(path) ? path : refuse('inside', path, `use one of ${names.join(', ')}.`);
 }
 
-function coverageFor(
-  role: string,
-  { explore, given }: Drawing,
-): ChartOverlay | undefined {
+function coverageFor(role: string, { explore, given }: Drawing): ChartOverlay | undefined {
   if (switchOption(given, 'coverage') !== true) return undefined;
   const explored = explore();
   if (explored.model.processes.some((process) => process.role === role)) {

@@ -101,7 +101,10 @@ interface Grades {
   readonly notRead: readonly string[];
 }
 
-function gradedFiles({ protocol, lesson }: FoundLesson, files: readonly string[]): Omit<Grades, 'notRead'> {
+function gradedFiles(
+  { protocol, lesson }: FoundLesson,
+  files: readonly string[],
+): Omit<Grades, 'notRead'> {
   const grade = lessonGrader(protocol, lesson);
   const students: GradedStudent[] = [];
   const rejected: RejectedFile[] = [];
@@ -173,11 +176,7 @@ const signs: Readonly<Record<StageResult, readonly [string, string, string]>> = 
   invalid: ['!', '!', 'invalid steps'],
 };
 
-function gradesText(
-  title: string,
-  grades: Grades,
-  options: TextOptions,
-): string {
+function gradesText(title: string, grades: Grades, options: TextOptions): string {
   const { students, stages: asked } = grades;
   const { strong, dim } = options.palette;
   const signOf = (result: StageResult) => signs[result][options.unicode ? 0 : 1];

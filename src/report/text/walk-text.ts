@@ -85,7 +85,9 @@ function gapTexts({ verdict, properties, model, faultSteps }: WalkResult): reado
   const mayFail = allFaultKinds.some((kind) => (budgetOf(model, kind)?.max ?? 0) !== 0);
   return [
     ...(properties.length === 0 ? ['Nothing was checked: there are no properties.'] : []),
-    ...(mayFail && faultSteps === 0 ? ['No walk had a fault, although the model allows some.'] : []),
+    ...(mayFail && faultSteps === 0
+      ? ['No walk had a fault, although the model allows some.']
+      : []),
     ...listed('Not reached', (one) => one.kind === 'reachable' && one.verdict === 'unknown'),
     ...listed('Not judged on any walk', (one) => one.behaviors === 0 && one.verdict === 'unknown'),
     ...listed('A violation was expected, but not found', (one) => {

@@ -17,7 +17,12 @@ import {
   type KnownProcess,
 } from './itf-agreement.ts';
 import { upToViolation } from './passed-violation.ts';
-import { aboutProperty, networkVariables, type ItfTrace, type TraceProperty } from './trace-file.ts';
+import {
+  aboutProperty,
+  networkVariables,
+  type ItfTrace,
+  type TraceProperty,
+} from './trace-file.ts';
 
 /** The options for replaying a trace of another tool. */
 export interface ReplayItfOptions extends ModelChoices {
