@@ -32,7 +32,7 @@ const unbroken: Readonly<Record<string, readonly string[]>> = {
   'redis-lock': ['endsFree'],
   redlock: ['exclusionInTime', 'endsFree'],
   'replicated-service-by-lease': ['refinesLeadership', 'singleLeader', 'stateMachineSafety'],
-  'replicated-store': ['agreement', 'electionSafety'],
+  'replicated-store': ['electionSafety'],
   saga: ['finishesForward'],
   'three-phase-commit': ['stability', 'abortValidity', 'commits'],
   'zookeeper-configuration': ['neverGoesBack', 'catchesUp'],
