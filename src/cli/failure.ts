@@ -82,20 +82,26 @@ export function loadError(
     );
   }
   const syntax = syntaxPlace(message, stack);
-  const missing = /Could not resolve "([^"]+)"/.exec(message)?.[1];
-  const undefinedName = /^(\w+) is not defined$/.exec(message)?.[1];
   return new FaultlineError(
     'FL603',
     `The spec file "${path}" could not be ${when}${syntax?.place ?? placeIn(stack)}: ${syntax?.says ?? oneLine(message)}`,
-    missing !== undefined && !/^[./]/.test(missing)
-      ? `install the package, or move the machine to a file that doesn't import it.`
-      : undefinedName !== undefined && when === 'loaded'
-        ? `define it before: node --import ./globals.js, with globalThis.${undefinedName} = … in that file; or move the machine to a file that doesn't use it.`
-        : syntax !== undefined || error instanceof SyntaxError || message.includes('Cannot find')
-          ? 'correct the file; `npx tsc --noEmit` or an editor finds such mistakes.'
-          : `correct the code that runs when it is ${when}.`,
+    loadFix(message, syntax !== undefined || error instanceof SyntaxError, when),
     { cause: error },
   );
+}
+
+function loadFix(message: string, isSyntax: boolean, when: 'loaded' | 'set up'): string {
+  const missing = /Could not resolve "([^"]+)"/.exec(message)?.[1];
+  if (missing !== undefined && !/^[./]/.test(missing)) {
+    return `install the package, or move the machine to a file that doesn't import it.`;
+  }
+  const undefinedName = /^(\w+) is not defined$/.exec(message)?.[1];
+  if (undefinedName !== undefined && when === 'loaded') {
+    return `define it before: node --import ./globals.js, with globalThis.${undefinedName} = … in that file; or move the machine to a file that doesn't use it.`;
+  }
+  return isSyntax || message.includes('Cannot find')
+    ? 'correct the file; `npx tsc --noEmit` or an editor finds such mistakes.'
+    : `correct the code that runs when it is ${when}.`;
 }
 
 /** What esbuild says if its program isn't installed or doesn't run. */
