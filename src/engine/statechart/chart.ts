@@ -394,8 +394,8 @@ let isEveryWriteChecked = false;
  * Checks every step for silent writes from now on, instead of a sample. For programs that have
  * loaded code outside strict mode, where writing to frozen data is not an error.
  */
-export function noticeAllWrites(): void {
-  isEveryWriteChecked = true;
+export function noticeAllWrites(isOn = true): void {
+  isEveryWriteChecked = isOn;
 }
 
 /** Whether every step is checked for silent writes. See {@link noticeAllWrites}. */

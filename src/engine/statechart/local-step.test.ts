@@ -9,6 +9,7 @@ import {
   setup,
   type AnyStateMachine,
 } from 'xstate';
+import { noticeAllWrites, noticesAllWrites } from './chart.ts';
 import type { Sent } from '../../protocol/role.ts';
 import { stepperOf, type LocalStep } from './local-step.ts';
 import { send } from '../../protocol/send.ts';
@@ -234,7 +235,11 @@ describe('the check that steps are deterministic', () => {
     }
   });
 
-  it('checks the first steps, then a sample', () => {
+  it('checks the first steps, then a sample', ({ onTestFinished }) => {
+    // Test files share modules, and loading a CommonJS file turns this on.
+    const wasOn = noticesAllWrites();
+    noticeAllWrites(false);
+    onTestFinished(() => noticeAllWrites(wasOn));
     let isCounting = false;
     const stepper = stepperOf(
       counting(() => isCounting),
