@@ -8,7 +8,7 @@ import { agreedIn, harshTuning, withDiagrams } from './comparison.ts';
 const statesMax = 600;
 
 /**
- * Checks random protocols with both searches. The symbolic one runs with a harsh tuning, except for every fourth protocol.
+ * Checks random protocols with both searches. Three in four symbolic searches use settings that stress the engine.
  *
  * @returns The findings of both for each protocol that is small enough.
  */
