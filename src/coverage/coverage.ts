@@ -433,6 +433,8 @@ interface Entry {
 /** The parts of a spec, with those that have been exercised. */
 export class CoverageLog {
   readonly #entries = new Map<string, Entry>();
+  /** The keys of the parts that were exercised without being declared. */
+  readonly #discovered = new Set<string>();
 
   /** Adds a part that can be exercised. */
   declare(item: Omit<CoverageItem, 'exercised' | 'states'>): void {
@@ -443,8 +445,10 @@ export class CoverageLog {
 
   /** Marks a part as exercised. */
   mark(mark: CoverageMark): void {
+    const key = partKey(mark);
+    if (!this.#entries.has(key)) this.#discovered.add(key);
     this.declare({ kind: mark.kind, role: mark.role, name: mark.name });
-    const entry = this.#entries.get(partKey(mark)) as Entry;
+    const entry = this.#entries.get(key) as Entry;
     entry.exercised = true;
     const { state, isHandled = false } = mark;
     if (state !== undefined) {
@@ -472,9 +476,14 @@ export class CoverageLog {
     );
   }
 
-  /** All parts, in the order in which they were declared. */
+  /**
+   * All parts: those that were declared, in that order, and then the others by name. The order in which steps are
+   * found differs after a checkpoint.
+   */
   items(): readonly CoverageItem[] {
-    return [...this.#entries.values()].map(({ item, exercised, states }) => ({
+    const declared = [...this.#entries.keys()].filter((key) => !this.#discovered.has(key));
+    const entries = [...declared, ...[...this.#discovered].sort()].map((key) => this.#entries.get(key)!);
+    return entries.map(({ item, exercised, states }) => ({
       ...item,
       exercised,
       ...(item.kind === 'message' && {
