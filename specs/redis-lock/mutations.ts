@@ -1,10 +1,13 @@
 import { withEvent, type MutationsOf } from '#faultline';
-import { fromPromise } from 'xstate';
+import { emit, fromPromise } from 'xstate';
 import { replicate } from './options.ts';
 import type { roles } from './spec.ts';
 
 /** All messages arrive instantly, so only the bug can be the cause. */
 const instant = { timeouts: 'timed', tick: 10, delayMax: 0 } as const;
+
+/** Deletes the key, whatever its value is. */
+const sendDel = emit({ type: 'del', to: 'server' });
 
 /** A server whose clock can be set forward at any moment, so that its key expires at once. */
 export const clockJumps = {
@@ -32,6 +35,17 @@ export const mutations = {
     steps: 5,
     parameters: { timed: false },
     charts: { server: { guards: { ownsKey: () => true } } },
+  },
+  'plain-del': {
+    says: 'a holder releases the lock with a plain DEL, although its key has expired during a pause',
+    violates: 'ownerOnlyRelease',
+    steps: 14,
+    parameters: { pauses: 1 },
+    time: instant,
+    charts: {
+      server: { states: { present: { on: { del: { target: 'absent', actions: 'deleteKey' } } } } },
+      client: { states: { 'trying.holding.resting': { on: { release: { actions: sendDel } } } } },
+    },
   },
   'no-expiry': {
     says: 'the key has no time to live (SETNX), so it stays until a client deletes it',

@@ -135,7 +135,10 @@ function isNewest(view: View, { fence }: { readonly fence: number }): boolean {
 /** The number of releases in flight, or of those with this token. */
 function releases(view: View, token?: Token): number {
   const all = view.inFlight('compareAndDelete');
-  if (token === undefined) return all.length;
+  // A plain DEL, which only a mutation sends, has no token. Only its sender tells whose it is.
+  const plain = view.messages.filter(({ type }: { readonly type: string }) => type === 'del');
+  if (token === undefined) return all.length + plain.length;
   const { client, attempt } = token;
-  return all.filter((one) => one.token.client === client && one.token.attempt === attempt).length;
+  const own = all.filter((one) => one.token.client === client && one.token.attempt === attempt);
+  return own.length + plain.filter(({ from }) => from === client).length;
 }

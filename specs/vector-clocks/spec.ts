@@ -1,4 +1,4 @@
-import { defineProtocol, integer, processIds, role, send, withEvent } from '#faultline';
+import { boolean, defineProtocol, integer, processIds, role, send, withEvent } from '#faultline';
 import type { ProcessId, Received, Sent, ValuesOf, ViewOf } from '#faultline';
 import { assign, setup } from 'xstate';
 import { mutations } from './mutations.ts';
@@ -116,10 +116,11 @@ const parameters = {
   processes: integer({ min: 2, max: 4, says: 'how many processes' }),
   rounds: integer({ min: 1, max: 4, default: 2, says: 'how often each process acts or sends' }),
   crashes: integer({ min: 0, max: 2, says: 'how many crashes in total' }),
+  addressed: boolean({ says: 'whether the label of a send names its receiver, as lessons need' }),
 };
 
 /** The processes, which are all alike. */
-export const roles = ({ processes, rounds }: ValuesOf<typeof parameters>) => {
+export const roles = ({ processes, rounds, addressed }: ValuesOf<typeof parameters>) => {
   const ids = processIds('process', processes);
   return {
     process: role(process, {
@@ -129,7 +130,9 @@ export const roles = ({ processes, rounds }: ValuesOf<typeof parameters>) => {
       symmetric: true,
       stimuli: ({ id }) => [
         'act',
-        ...ids.filter((to) => to !== id).map((to) => ({ type: 'send' as const, to })),
+        ...ids
+          .filter((to) => to !== id)
+          .map((to) => ({ type: 'send' as const, to, ...(addressed && { receiver: to }) })),
       ],
     }),
   };

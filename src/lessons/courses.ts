@@ -1,40 +1,126 @@
-/** Several lessons about one question. The first shows a protocol at work, and the second breaks it. */
+/** Several lessons about one question. The first shows a protocol at work, and a later one breaks it. */
 export interface Course {
+  /** The name of its page for teachers in `docs/learn`. */
+  readonly id: string;
   readonly title: string;
+  /** Its subject, in a few words. */
+  readonly topic: string;
   readonly about: string;
-  /** The ids of the lessons, in order. */
-  readonly lessons: readonly string[];
-  /** The id of the story that the front page of the lab shows as a moving picture. */
+  /** In order. A lesson is in at most one course. */
+  readonly steps: readonly CourseStep[];
+  /** The id of the story that stands for the course as a moving picture. */
   readonly picture: string;
 }
 
-/** The courses, each for a class of 90 minutes. `docs/learn` has a plan for each. */
+/** A lesson as a part of a course. */
+export interface CourseStep {
+  /** The id of its protocol. */
+  readonly protocol: string;
+  /** The id of the lesson. */
+  readonly lesson: string;
+  /** The title of the lesson, for pages that don't load it. */
+  readonly title: string;
+}
+
+/** Where a lesson stands in its course. */
+export interface PlaceInCourse {
+  readonly course: Course;
+  /** The number of its step, from 1. */
+  readonly number: number;
+  /** The next step, or the first one of the next course. Undefined at the end of the last course. */
+  readonly next: (CourseStep & { readonly course: Course }) | undefined;
+}
+
+/** The courses, each for a class of 90 minutes. */
 export const courses: readonly Course[] = [
   {
+    id: 'who-leads',
     title: 'Who leads?',
+    topic: 'Raft: elections and logs',
     about: 'Servers elect a leader and keep one log. Then there are two leaders.',
-    lessons: [
-      'a-command-survives',
-      'two-leaders',
-      'a-leader-is-cut-off',
-      'two-candidates',
-      'committed-or-not',
+    steps: [
+      step('raft', 'a-command-survives', 'A command survives its leader'),
+      step('raft', 'two-leaders', 'Two leaders in twenty seconds'),
+      step('raft', 'a-leader-is-cut-off', 'A leader is cut off'),
+      step('raft', 'two-candidates', 'Two candidates, no leader'),
+      step('raft', 'committed-or-not', 'Committed or just stored?'),
     ],
     picture: 'two-leaders',
   },
   {
+    id: 'who-holds-the-lock',
     title: 'Who holds the lock?',
+    topic: 'Leases and fencing tokens',
     about: 'Two clients take turns with a file. Then both believe that it is theirs.',
-    lessons: ['one-at-a-time', 'a-lock-for-two', 'a-lock-that-breaks', 'redlock-and-fencing'],
+    steps: [
+      step('redis-lock', 'one-at-a-time', 'One at a time'),
+      step('redis-lock', 'the-wrong-lock', 'Releasing the wrong lock'),
+      step('redis-lock', 'a-lock-for-two', 'One lock, two holders'),
+      step('redis-lock', 'a-lock-that-breaks', 'A lock that breaks'),
+      step('redlock', 'redlock-and-fencing', 'Redlock versus fencing'),
+      step('etcd-lock', 'two-holders-one-writer', 'Two holders, one writer'),
+    ],
     picture: 'a-lock-for-two',
   },
   {
+    id: 'all-or-nothing',
     title: 'All or nothing?',
+    topic: 'Commits and sagas',
     about: 'Everyone commits, or no one does. Then one crash blocks all the others.',
-    lessons: ['both-or-none', 'one-crash-blocks-all', 'two-phase-commit-blocks', 'never-blocked'],
+    steps: [
+      step('two-phase-commit', 'both-or-none', 'Both or none'),
+      step('two-phase-commit', 'one-crash-blocks-all', 'One crash blocks everyone'),
+      step('two-phase-commit', 'two-phase-commit-blocks', 'Two-phase commit blocks'),
+      step('three-phase-commit', 'never-blocked', 'Never blocked, but sometimes wrong'),
+      step('saga', 'undo-the-first-step', 'Undo the first step'),
+      step(
+        'database-transaction',
+        'unblocked-by-a-new-leader',
+        'The next leader knows the decision',
+      ),
+    ],
     picture: 'one-crash-blocks-all',
   },
+  {
+    id: 'what-happened-first',
+    title: 'What happened first?',
+    topic: 'Lamport and vector clocks',
+    about:
+      'Three processes have no clock in common. Counting tells them what could have caused what.',
+    steps: [
+      step('vector-clocks', 'a-clock-at-every-event', 'Vector clocks'),
+      step('vector-clocks', 'one-number', 'Lamport clocks'),
+      step('vector-clocks', 'who-has-seen-what', 'Newer, or just different?'),
+      step('causal-broadcast', 'the-reply-comes-first', 'The reply comes first'),
+      step('lamport-clocks', 'take-a-number', 'Order without a clock'),
+    ],
+    picture: 'a-clock-at-every-event',
+  },
 ];
+
+/** Where the lesson with this id stands in its course, and what follows it. Undefined if it is in no course. */
+export function placeInCourse(lessonId: string): PlaceInCourse | undefined {
+  const all = courses.flatMap((course) => course.steps.map((one) => ({ ...one, course })));
+  const index = all.findIndex(({ lesson }) => lesson === lessonId);
+  const course = all[index]?.course;
+  if (course === undefined) return undefined;
+  const number = course.steps.findIndex(({ lesson }) => lesson === lessonId) + 1;
+  return { course, number, next: all[index + 1] };
+}
+
+/** The address of a step in the lab, from `#` on. */
+export function linkOfStep({ protocol, lesson }: CourseStep): string {
+  return `#${protocol}?n=${lesson}`;
+}
+
+/** The path of a course's page for teachers, from the root of the site. */
+export function teachersPage({ id }: Course): string {
+  return `learn/${id}.html`;
+}
+
+function step(protocol: string, lesson: string, title: string): CourseStep {
+  return { protocol, lesson, title };
+}
 
 /** The protocols to start with, by the question that each answers. Lists of protocols show the others under "More". */
 export const questions: readonly {
@@ -46,11 +132,15 @@ export const questions: readonly {
   { question: 'Who leads?', protocols: ['raft', 'leader-lease'] },
   {
     question: 'Who holds the lock?',
-    protocols: ['redis-lock', 'redlock', 'zookeeper-lock', 'lamport-clocks'],
+    protocols: ['redis-lock', 'redlock', 'zookeeper-lock'],
   },
   {
     question: 'All or nothing?',
     protocols: ['two-phase-commit', 'three-phase-commit', 'saga'],
+  },
+  {
+    question: 'What happened first?',
+    protocols: ['vector-clocks', 'lamport-clocks', 'causal-broadcast'],
   },
   { question: 'Which value is chosen?', protocols: ['paxos', 'multi-paxos'] },
 ];

@@ -57,6 +57,10 @@ interface AnyStage {
    * solved without them, such as those that are too slow: `appendEntries* server1 → *`. None by default.
    */
   readonly keeps?: readonly string[];
+  /** In a lesson with a `diagram`, the step whose past and future are shaded until the learner picks another, from 1. */
+  readonly picks?: number;
+  /** Whether `because` tells of harm or of a protocol that is stuck, so that the end must not look like a success. */
+  readonly endsBadly?: boolean;
   readonly claims?: readonly Claim[];
   /** The panes of the lab that are shown from this stage on, in addition to earlier ones. Those of `foresee` don't stay. */
   readonly panes?: readonly LessonPaneName[];
@@ -200,10 +204,23 @@ export interface Lesson<SeenView = View> {
   readonly stages: readonly Stage<SeenView>[];
   /** The names and icons of processes in the picture, by their ids: `{ process1: { name: 'phone 1', icon: 'phone' } }`. */
   readonly looks?: Readonly<Record<string, LessonLook<SeenView>>>;
+  /**
+   * Makes a space-time diagram the main picture of the lesson. It returns what to write at an event, from the state after
+   * the event and the id of its process.
+   */
+  readonly diagram?: (view: SeenView, process: string) => EventLook;
   /** Replacements in the sentences about steps: `{ 'has an internal event': 'changes its list' }`. */
   readonly words?: Readonly<Record<string, string>>;
   /** The lesson to continue with, as a link from `#` on. */
   readonly next?: { readonly title: string; readonly link: string };
+}
+
+/** What the space-time diagram of a lesson writes at an event. */
+export interface EventLook {
+  /** A vector clock, in the order of the processes, or a Lamport clock as a single number. */
+  readonly clock: readonly number[];
+  /** A word or two, such as `prints`. */
+  readonly note?: string | undefined;
 }
 
 /** How a process looks in a lesson, where its protocol leaves that open. */

@@ -133,7 +133,7 @@ async function writeLab(top: string, folder: string) {
   const protocols = found.map(({ protocol }) => protocol);
   const page = readFileSync(join(source, 'index.html'), 'utf8');
   const stories = new Map<string, Story>();
-  for (const id of courses.flatMap((course) => course.lessons)) {
+  for (const { lesson: id } of courses.flatMap((course) => course.steps)) {
     const story = await storyOf(id);
     if (story !== undefined) stories.set(id, story);
   }

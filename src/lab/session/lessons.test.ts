@@ -52,7 +52,7 @@ describe('lessonsAfter', () => {
     lessonsAfter({ ...lesson, ...one }, spec, { listed, done }).map(({ title }) => title);
 
   it('continues a story with the next lesson of its course, or with one about its protocol', () => {
-    expect(titlesAfter({ id: 'one-at-a-time' }, 'redis-lock')).toEqual(['One lock, two holders']);
+    expect(titlesAfter({ id: 'the-wrong-lock' }, 'redis-lock')).toEqual(['One lock, two holders']);
     expect(titlesAfter({ id: 'a-value-survives' }, 'paxos')).toEqual(['Quorums intersect']);
     expect(titlesAfter({ id: 'nothing-missed' }, 'etcd-watch')).toEqual([]);
   });

@@ -1,6 +1,6 @@
 import type { Protocol } from '../../protocol/protocol.ts';
 import { modelFor, settingsFor, type Settings } from '../../traces/files/link.ts';
-import { courses } from '../../lessons/courses.ts';
+import { placeInCourse } from '../../lessons/courses.ts';
 import { stageStart, stepsOfStage } from '../../lessons/follow-lesson.ts';
 import type { DoStage, Lesson, Stage } from '../../lessons/lesson.ts';
 import type { Model } from '../../protocol/model.ts';
@@ -50,8 +50,8 @@ export function lessonsAfter(
     const found = listed.find(isWanted);
     return found && { title: found.title, link: `#${found.spec}?n=${found.id}.0` };
   };
-  const course = courses.find(({ lessons }) => lessons.includes(id))?.lessons ?? [];
-  const idInCourse = course[course.indexOf(id) + 1];
+  const place = placeInCourse(id);
+  const idInCourse = place?.course.steps[place.number]?.lesson;
   const isKnown = done.some((one) => next?.link.includes(`?n=${one}.`) === true);
   const related = linkWhere((one) => one.id === idInCourse) ?? (isKnown ? undefined : next);
   const links =

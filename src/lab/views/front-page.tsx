@@ -168,10 +168,15 @@ function storyLink(id: string): string {
 
 /** The three courses, each with a moving picture. */
 function Courses({ lessons, pictures }: BeginningProps & Pick<AppProps, 'pictures'>) {
-  if (!courses.some((course) => lessons.some(({ id }) => course.lessons.includes(id)))) return null;
+  if (
+    !courses.some((course) =>
+      lessons.some(({ id }) => course.steps.some(({ lesson }) => lesson === id)),
+    )
+  )
+    return null;
   return (
     <ul class="courses">
-      {courses.map(({ title, about, picture, lessons: ids }, index) => (
+      {courses.map(({ title, about, picture, steps }, index) => (
         <li key={title}>
           <h2>{title}</h2>
           <p>{about}</p>
@@ -184,7 +189,7 @@ function Courses({ lessons, pictures }: BeginningProps & Pick<AppProps, 'picture
             dangerouslySetInnerHTML={{ __html: pictures[index] ?? '' }}
           />
           <ol>
-            {ids.map((id) => {
+            {steps.map(({ lesson: id }) => {
               const lesson = lessons.find((one) => one.id === id);
               return (
                 lesson && (

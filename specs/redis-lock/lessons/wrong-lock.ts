@@ -1,0 +1,75 @@
+import { lesson } from '#faultline';
+import type { roles } from '../spec.ts';
+
+const acquires = (client: string) => [
+  `stimulus acquire at ${client}`,
+  `deliver set* ${client} → server`,
+  `deliver ok* server → ${client}`,
+];
+const expires = ['pause client1', 'tick', 'tick', 'tick', 'timeout ttl at server'];
+const releases = ['resume client1', 'stimulus release at client1'];
+
+/** A slow client deletes the key of the next holder, unless the server compares before it deletes. */
+export const wrongLock = lesson<typeof roles>({
+  id: 'the-wrong-lock',
+  title: 'Releasing the wrong lock',
+  about: 'A slow client gives back a lock that is no longer its own, and lets a third client in.',
+  size: 'large',
+  panes: ['network'],
+  stages: [
+    {
+      kind: 'tell',
+      mutate: 'plain-del',
+      say: 'The lock is a key on Redis. To give it back, a client simply deletes the key. What could go wrong?',
+      parts: [
+        { say: 'client1 sets the key and holds the lock.', steps: acquires('client1') },
+        {
+          say: 'client1 freezes. After 30 ms its key expires, so that a dead client cannot keep the lock.',
+          steps: expires,
+        },
+        { say: 'client2 sets the key. The lock is now its own.', steps: acquires('client2') },
+        {
+          say: "client1 wakes up, finishes, and deletes the key. But that was client2's key!",
+          steps: [...releases, 'deliver del client1 → server'],
+        },
+        { say: 'client3 finds no key, and walks right in.', steps: acquires('client3') },
+      ],
+      goal: ({ view }) =>
+        view.process('client2').hasTag('holding') && view.process('client3').hasTag('holding'),
+      endsBadly: true,
+      because:
+        'client2 and client3 both hold the lock, and neither was slow. client1 released a lock that was no longer its own.',
+    },
+    {
+      kind: 'tell',
+      mutate: null,
+      start: [...acquires('client1'), ...expires, ...acquires('client2')],
+      say: 'Go back to the moment before client1 wakes up. This time, each client has stored a value of its own in the key.',
+      parts: [
+        {
+          say: 'client1 wakes up and asks Redis: delete the key, but only if it still has my value.',
+          steps: releases,
+        },
+        {
+          say: "Redis compares. The value is client2's, so the key stays.",
+          steps: ['deliver compareAndDelete* client1 → server'],
+        },
+        {
+          say: 'client3 asks for the lock, and is turned away.',
+          steps: [
+            'stimulus acquire at client3',
+            'deliver set* client3 → server',
+            'deliver nil* server → client3',
+          ],
+        },
+      ],
+      goal: ({ view }) =>
+        view.process('server').context.key?.client === 'client2' &&
+        view.process('client3').context.token.attempt === 1 &&
+        view.process('client3').matches('idle'),
+      because:
+        'With compare-and-delete, a client can only release its own lock. Redis must do both in one step: between a GET and a DEL, the key could change hands.',
+      claims: [{ property: 'ownerOnlyRelease', verdict: 'holds', size: 'small' }],
+    },
+  ],
+});

@@ -1,0 +1,73 @@
+import { lesson } from '#faultline';
+import type { roles } from '../spec.ts';
+import { events, namesAbc, numbersOf } from '../three-processes.ts';
+
+const { a1, a2, a3, a4, b1, b2, b3, b4, c1, c2, c3, c4 } = events;
+
+/** The run of the lesson on vector clocks, with Lamport clocks: what a single number tells, and what it doesn't. */
+export const oneNumber = lesson<typeof roles>({
+  id: 'one-number',
+  title: 'Lamport clocks',
+  about:
+    'A single number puts every cause before its effect. But it cannot tell what is concurrent.',
+  outcome: "say what a smaller Lamport clock proves, and what it doesn't",
+  size: 'small',
+  parameters: { rounds: 4, crashes: 0, addressed: true },
+  panes: ['network'],
+  looks: namesAbc,
+  // With this mutation, all numbers of a clock are equal.
+  diagram: (view, id) => ({ clock: numbersOf(view, id).slice(0, 1) }),
+  stages: [
+    {
+      kind: 'tell',
+      mutate: 'lamport-clock',
+      say: 'A vector clock needs a number for every process. Would one number do? Here is the same run again.',
+      parts: [
+        {
+          say: 'Each process adds one at each of its events. A and B both count 1.',
+          steps: [a1, b1],
+        },
+        { say: 'A sends B a message, with its number: 2.', steps: [a2] },
+        { say: 'B keeps the greater of its own 1 and that 2, then adds one: 3.', steps: [b2] },
+        { say: 'B sends C a 4, so C jumps from 2 to 5.', steps: [c1, a3, b3, c2, c3] },
+        { say: 'C sends A a 6, so A jumps from 3 to 7.', steps: [c4, b4, a4] },
+      ],
+      goal: ({ view }) => numbersOf(view, 'process1')[0] === 7,
+      because:
+        'This is a Lamport clock. The numbers grow along every line and arrow, so a cause always has a smaller number than its effect.',
+    },
+    {
+      kind: 'ask',
+      aim: 'judge',
+      say: 'One event has the number 2, and another has 3. What do the numbers alone tell you?',
+      picks: 4,
+      choices: [
+        'The 2 happened before the 3',
+        'The 3 did not happen before the 2',
+        'The two are concurrent',
+      ],
+      answer: 1,
+      because:
+        "A's 2 is in the past of B's 3, but C's 2 is concurrent with it. A Lamport clock can rule a cause out. Only a vector clock can tell the other two cases apart.",
+      claims: [
+        { property: 'strongClockCondition', verdict: 'violated', mutation: 'lamport-clock' },
+        { property: 'clockCondition', verdict: 'holds', mutation: 'lamport-clock' },
+      ],
+    },
+    {
+      kind: 'do',
+      panes: ['actions'],
+      say: 'Fool the numbers. Give C a greater number than A has, although C has heard nothing. A needs at least one event.',
+      afresh: true,
+      goal: ({ view }) => {
+        const [a = 0, c = 0] = ['process1', 'process3'].map((id) => numbersOf(view, id)[0]);
+        const { log } = view.process('process3').context;
+        return a > 0 && c > a && log.every(({ sentBy }) => sentBy === null);
+      },
+      hints: ['No message is needed.', 'Let one event happen at A, and two at C.'],
+      solution: [a1, c1, c2],
+      because:
+        "C's number is greater only because C was busier. Use Lamport clocks to agree on one order, and vector clocks to find conflicts.",
+    },
+  ],
+});
