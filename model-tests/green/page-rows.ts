@@ -61,7 +61,7 @@ export const pageRows: Rows = {
       await says(docs('violated', staysDark), 'Violated: defaults.');
       await says(docs('bounded', `${staysUp}, constraint: isOff`));
       expect(pageOf('bounded')).toContain(
-        '## What it promises\n\nIt does not promise these beyond',
+        '## What it promises\n\nThese hold within the bounds of the model. Nothing is promised beyond',
       );
       const code = await says(`${docs('cut', twoRules)} --states-max 1`, 'Not decided: defaults.');
       expect(pageOf('cut')).toContain(

@@ -119,7 +119,7 @@ export async function chartFigure(
 ): Promise<ChartFigure> {
   return savedFigure(
     await drawnPages(name, chart, {
-      file: `chart-${name}`,
+      file: fileName(`plain-chart-${name}`),
       taken: new Set(),
       engine: await loadEngine(),
     }),

@@ -30,14 +30,14 @@ const protocol = defineProtocol({
   expectations: ({ lamps }) => ({ dark: 'violated', ...(lamps > 1 && { single: 'violated' }) }),
 });
 
-it('explains first, names the sizes in which a promise is broken, and reports on another page', async () => {
+it('explains first, promises nothing that a size breaks, and reports on another page', async () => {
   const limits = { spec: 'lamps', statesMax: 100, mutationStatesMax: 100 };
   const found = await study(protocol, limits);
   const prose = 'Lamps shine.\n\n## What is modeled\n\nThe switch.';
   const files = await documentation({ protocol, study: inOrder(protocol, found), prose });
   const [page = '', report = ''] = ['lamps.md', 'lamps/report.md'].map((path) => files.get(path));
   expect(page).toContain(
-    'Lamps shine.\n\n## What it promises\n\n- at most one lamp is on (except in `two`)\n\nIt does not promise:\n\n- every lamp is off\n',
+    'Lamps shine.\n\n## What it promises\n\nIt does not promise:\n\n- at most one lamp is on\n- every lamp is off\n',
   );
   expect(page).toContain('(lamps/report.md)');
   expect(page).not.toContain('The switch.');
@@ -45,16 +45,13 @@ it('explains first, names the sizes in which a promise is broken, and reports on
   expect(report).toContain('](chart-lamp.svg)');
 });
 
-it.each([
-  [{ statesMax: 3 }, '- at most one lamp is on (except in `two`)'],
-  [{ statesMax: 1 }, 'It does not promise:\n\n- at most one lamp is on (not decided in `one`)'],
-  [
-    { statesMax: 9, selection: { sizes: ['one'] } },
-    'this page covers only `one`.\n\n- at most one',
-  ],
-])('promises nothing about a size that it has not decided: %j', async (limits, text) => {
-  const found = await study(protocol, { spec: 'lamps', mutationStatesMax: 1, ...limits });
-  const selection = 'selection' in limits ? limits.selection : undefined;
-  const parts = { study: inOrder(protocol, found, selection), prose: '', report: '' };
-  expect(introductionPage(protocol, parts)).toContain(text);
-});
+it.each([{ statesMax: 3 }, { statesMax: 1 }, { statesMax: 9, selection: { sizes: ['one'] } }])(
+  'promises nothing that the spec expects to fail, even unchecked: %j',
+  async (limits) => {
+    const found = await study(protocol, { spec: 'lamps', mutationStatesMax: 1, ...limits });
+    const parts = { study: inOrder(protocol, found, limits.selection), prose: '', report: '' };
+    const page = introductionPage(protocol, parts);
+    expect(page).toContain('It does not promise:\n\n- at most one lamp is on');
+    expect(page.includes('this page covers only `one`')).toBe('selection' in limits);
+  },
+);

@@ -51,7 +51,7 @@ export function pagesAbout(protocol: Protocol, parts: PageParts): ReadonlyMap<st
   const folder = encodeURIComponent(id);
   const report = `${folder}/report.md`;
   return new Map([
-    [path, introductionPage(protocol, { study, prose: explains, report })],
+    [path, introductionPage(protocol, { study, prose: explains, report, figures })],
     // The pictures are beside the report.
     [
       `${id}/report.md`,

@@ -85,13 +85,12 @@ async function figureOf(command: string, file: string, sources: FigureSources): 
   return traceFigure(trace, property, { file, keep });
 }
 
-/** The chart of a role or a monitor, with the counts of the checked sizes if one of them has it. */
-async function chartOf(name: string, { protocol, study, figures, keep }: FigureSources) {
+/** The chart of a role or a monitor. The counts of the checks are left to the report. */
+async function chartOf(name: string, { protocol, study, keep }: FigureSources) {
   const charted = [...rolesOf(study), ...monitorsOf(study)].find((one) => one.name === name);
-  if (charted !== undefined) return figures.chart(charted).shown;
   const { processes } = modelOf(protocol);
-  const process = processes.find(({ role }) => role === name);
-  if (process !== undefined) return (await chartFigure(name, process.chart, keep)).shown;
+  const chart = (charted?.part ?? processes.find(({ role }) => role === name))?.chart;
+  if (chart !== undefined) return (await chartFigure(name, chart, keep)).shown;
   const roles = [...new Set(processes.map(({ role }) => role))];
   throw undrawable(`There is no chart "${name}".`, `name one of ${roles.join(', ')}.`);
 }
