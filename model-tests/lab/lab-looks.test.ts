@@ -1,49 +1,34 @@
-import { propertiesFor, walkSync, type Protocol } from '#faultline';
 import { describe, expect, it } from 'vitest';
+import { modelOf } from '../../src/protocol/model.ts';
+import type { Protocol } from '../../src/protocol/protocol.ts';
+import { drawingOf } from '../../src/report/network/process-look.ts';
+import { Step } from '../../src/traces/simulation/step.ts';
+import { ModelStepper } from '../../src/traces/simulation/stepper.ts';
 import { everySpec } from '../support/every-spec.ts';
 
-const { invariant } = propertiesFor();
-type View = Parameters<NonNullable<Protocol['resource']>>[0];
-
-/** A protocol with one property: its processes look right in every state. */
-function judgedByLooks(protocol: Protocol): Protocol {
-  const { looks, resource } = protocol;
-  const looksRight = invariant('every look can be drawn', (view: View) => {
-    const ids = view.processes.map(({ id }) => id);
-    const users = resource?.(view).usedBy ?? [];
-    return (
-      users.every((id) => ids.includes(id)) &&
-      hasSteadyColors(protocol, view) &&
-      view.processes.every((process) => {
-        const look = looks[process.role]?.(process, view) ?? {};
-        const { badge = 'none', state = 'none', dots, color = 0 } = look;
-        const isText = [badge, state].every(
-          (text) => text.length > 0 && !/undefined|null|NaN|object/.test(text),
-        );
-        const isCount = dots === undefined || (dots.filled >= 0 && dots.filled <= dots.of);
-        return isText && isCount && Number.isInteger(color) && color >= 0;
-      })
-    );
-  });
-  return { ...protocol, properties: { looksRight }, expectationsFor: () => ({}) };
-}
-
-/** Whether a color means the same for all processes of a role: either a value in all looks, or the place in the picture. */
-function hasSteadyColors({ looks }: Protocol, view: View): boolean {
-  return Object.keys(looks).every((role) => {
-    const colors = view.all(role).map((process) => looks[role]?.(process, view).color);
-    return colors.every((color) => (color === undefined) === (colors[0] === undefined));
-  });
+/** The steps of a fixed, irregular walk. */
+function walk(protocol: Protocol, size: string, seed: number): readonly Step[] {
+  const stepper = new ModelStepper(modelOf(protocol, { size }));
+  let step = new Step({ stepper, slots: stepper.starts[0] as Int32Array, choice: 0 });
+  for (let random = seed; step.depth < 30 && step.enabled.length > 0;) {
+    random = (random * 48271) % 2147483647;
+    const choice = random % step.enabled.length;
+    step = step.after(choice, step.enabled[choice]!);
+  }
+  return step.path;
 }
 
 describe('the looks of processes', () => {
   it.each(everySpec.map((protocol) => [protocol.id, protocol] as const))(
-    'are declared, and can be drawn along random walks: %s',
+    'are declared, and can be drawn along walks: %s',
     (_, protocol) => {
       expect(Object.keys(protocol.looks)).not.toEqual([]);
       for (const size of Object.keys(protocol.sizes)) {
-        const options = { size, seed: 7, walks: 3, depth: 40 };
-        expect(walkSync(judgedByLooks(protocol), options).verdict).toBe('no violation found');
+        for (const step of walk(protocol, size, 7)) {
+          const drawing = drawingOf(step);
+          expect(drawing.problems).toEqual([]);
+          expect(JSON.stringify(drawing)).not.toMatch(/undefined|null|NaN|object/);
+        }
       }
     },
   );

@@ -34,15 +34,18 @@ export {
   type Fairness,
 } from '../protocol/property.ts';
 export {
-  withTag,
+  type LookCell,
+  type LookCells,
+  type LookValue,
   type LooksOf,
+  type RunSoFar,
   type SentencesOf,
   type ProcessLook,
   type Scene,
   type SceneCell,
   type SharedResource,
-  type ViewOf,
-} from '../protocol/view.ts';
+} from '../protocol/looks.ts';
+export { withTag, type ViewOf } from '../protocol/view.ts';
 
 // Write its charts and monitors.
 export { alterChart, type ChartChange } from '../protocol/chart-change.ts';

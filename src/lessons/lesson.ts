@@ -1,5 +1,6 @@
 import type { ParametersIn, RoleRecord, RolesFunction, RolesIn } from '../protocol/role.ts';
-import type { ProcessLook, View } from '../protocol/view.ts';
+import type { ProcessLook } from '../protocol/looks.ts';
+import type { View } from '../protocol/view.ts';
 
 /** The learner's progress, as a goal sees it. */
 export interface Moment<SeenView = View> {

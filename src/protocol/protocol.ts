@@ -24,13 +24,12 @@ import { validateDeclaration } from './validation.ts';
 import type {
   LooksOf,
   ProcessLook,
-  ProcessView,
+  RunSoFar,
   Scene,
   SentencesOf,
   SharedResource,
-  SituationSteps,
-  View,
-} from './view.ts';
+} from './looks.ts';
+import type { ProcessView, SituationSteps, View } from './view.ts';
 
 /** A value, or a function that returns it for the parameters of a check. */
 export type ByParameters<Parameters, Value> = Value | ((parameters: Parameters) => Value);
@@ -155,10 +154,13 @@ export interface ProtocolDeclaration<
   readonly aliases?: Readonly<Record<string, (view: View<Roles, ValuesOf<Parameters>>) => unknown>>;
   /** A table that sums up a state. The lab shows it. */
   readonly scene?: (view: View<Roles, ValuesOf<Parameters>>) => Scene;
-  /** How the processes of each role look in the lab: their badge, color, icon, dots, log and client. */
+  /** How the processes of each role look in pictures: their shape, fill, badge, bar, cells and value. */
   readonly looks?: LooksOf<Roles, ValuesOf<Parameters>>;
   /** Something that the processes share, such as the file that a lock protects. The lab draws it between them. */
-  readonly resource?: (view: View<Roles, ValuesOf<Parameters>>) => SharedResource;
+  readonly resource?: (
+    view: View<Roles, ValuesOf<Parameters>>,
+    run: RunSoFar<View<Roles, ValuesOf<Parameters>>>,
+  ) => SharedResource;
   /** How steps read in traces, in the lab and on pages, where the names of events don't say it. */
   readonly sentences?: SentencesOf<Roles>;
   /** Steps that are worth seeing, by title. The lab takes them at a click. They can depend on the current state. */
@@ -215,8 +217,10 @@ export interface Protocol {
   readonly mutations: Readonly<Record<string, Mutation>>;
   readonly aliases: Readonly<Record<string, (view: View) => unknown>>;
   readonly scene: ((view: View) => Scene) | undefined;
-  readonly looks: Readonly<Record<string, (process: ProcessView, view: View) => ProcessLook>>;
-  readonly resource: ((view: View) => SharedResource) | undefined;
+  readonly looks: Readonly<
+    Record<string, (process: ProcessView, view: View, run: RunSoFar) => ProcessLook>
+  >;
+  readonly resource: ((view: View, run: RunSoFar) => SharedResource) | undefined;
   readonly sentences: Readonly<Record<string, Readonly<Record<string, StepSentence>>>>;
   readonly situations: Readonly<Record<string, SituationSteps | ((view: View) => SituationSteps)>>;
   /** The machine that the protocol consists of, if it was made by `protocolOfMachine`. */

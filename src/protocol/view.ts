@@ -1,4 +1,4 @@
-import type { AnyStateMachine, EventFromLogic } from 'xstate';
+import type { AnyStateMachine } from 'xstate';
 import type { ParameterValues } from './parameters.ts';
 import type {
   ChartOf,
@@ -145,133 +145,11 @@ export type ViewOf<Roles extends RoleRecord | RolesFunction> = View<
   ParametersIn<Roles>
 >;
 
-/** One field of a scene. */
-export interface SceneCell {
-  readonly text: string;
-  /** Whether the value is final or can still change. Leave it out if the question doesn't apply. */
-  readonly is?: 'settled' | 'open';
-}
-
-/**
- * A table that sums up a state of the protocol, such as the logs of its servers or the ballots of its
- * acceptors.
- */
-export interface Scene {
-  readonly title: string;
-  /** What `settled` and `open` mean here, such as `committed` and `not committed`. */
-  readonly words: { readonly settled: string; readonly open: string };
-  /** The column headings, without the one for the row names. */
-  readonly columns: readonly string[];
-  readonly rows: readonly { readonly name: string; readonly cells: readonly SceneCell[] }[];
-}
-
-/** The pictures that can stand for the special position of a process. */
-export type LookIcon = 'crown' | 'padlock' | 'check' | 'cross' | 'phone' | 'ticket';
-
-/** How a process looks in the picture of the network. Leave out what doesn't apply. */
-export interface ProcessLook {
-  /** Its name in the picture: `phone 1`. By default, its id. */
-  readonly name?: string;
-  /**
-   * What the process is doing, in words that fit after "client1 is": `holding the lock`. By default, the state of its
-   * chart. A crashed process is always `down`.
-   */
-  readonly state?: string;
-  /** A short text, such as `term 2`. */
-  readonly badge?: string;
-  /**
-   * Processes with the same number, from 1 on, have the same color. By default, each has its own. A message has the color
-   * of its `term`, `ballot`, `epoch` or `fence`.
-   */
-  readonly color?: number;
-  /** Sets the process apart from all others: a crown for a leader, a padlock for the holder of a lock. */
-  readonly icon?: LookIcon;
-  /** Something that the process collects, such as votes, as filled dots among empty ones. */
-  readonly dots?: { readonly filled: number; readonly of: number; readonly says: string };
-  /** Its log, as a row of cells below it. An entry has the color of its number, and is filled once it is committed. */
-  readonly log?: readonly {
-    readonly text: string;
-    readonly color: number;
-    readonly isCommitted: boolean;
-  }[];
-  /**
-   * A client that is no process: the types of the stimuli that it sends, and the last reply to it. The lab draws the
-   * client, and a reply travels to it whenever its text changes.
-   */
-  readonly client?: { readonly requests: readonly string[]; readonly reply?: string | undefined };
-}
-
-/** Something outside the processes that they share, such as the file that a lock protects. */
-export interface SharedResource {
-  /** Its name, or the id of the process that stores it. */
-  readonly name: string;
-  /** The processes that use it now. */
-  readonly usedBy: readonly ProcessId[];
-}
-
-/**
- * How the processes of these roles look in the lab, by role.
- *
- * @example
- * const looks: LooksOf<typeof roles> = {
- *   participant: ({ context, hasTag }) => ({
- *     badge: context.decision ?? 'undecided',
- *     ...(hasTag('uncertain') && { icon: 'padlock' }),
- *   }),
- * };
- */
-export type LooksOf<
-  Roles extends RoleRecord | RolesFunction,
-  Parameters extends ParameterValues = ParametersIn<Roles>,
-> = {
-  readonly [Name in keyof RolesIn<Roles>]?: (
-    process: ProcessView<ChartOf<RolesIn<Roles>, Name>>,
-    view: View<RolesIn<Roles>, Parameters>,
-  ) => ProcessLook;
-};
-
 /**
  * The labels of several steps, in which `*` stands for any text: `drop ping*`. Of several labels in a list, any may
  * match.
  */
 export type SituationSteps = readonly (string | readonly string[])[];
-
-/** The delays that a chart names, which name its timers. */
-type TimerOf<Chart extends AnyStateMachine> = keyof NonNullable<
-  Parameters<Chart['provide']>[0]['delays']
-> &
-  string;
-
-/**
- * How the steps of these roles read, by role and by the name of a message, an event or a timer. `session *` names all
- * timers whose names start like this, such as `session 1`.
- *
- * @example
- * const sentences: SentencesOf<typeof roles> = {
- *   coordinator: {
- *     begin: ({ process }) => `${process} is asked to commit`,
- *     voteTimeout: ({ process }) => `${process} doesn't get all votes in time`,
- *   },
- * };
- */
-export type SentencesOf<Roles extends RoleRecord | RolesFunction> = {
-  readonly [Name in keyof RolesIn<Roles>]?: {
-    readonly [
-      Type in
-        | EventFromLogic<ChartOf<RolesIn<Roles>, Name>>['type']
-        | TimerOf<ChartOf<RolesIn<Roles>, Name>>
-    ]?: (step: {
-      readonly process: ProcessId;
-      /** A message also has `from`. */
-      readonly event: EventFromLogic<ChartOf<RolesIn<Roles>, Name>> & { readonly type: Type };
-    }) => string;
-  } & {
-    readonly [timers: `${string}*`]: (step: {
-      readonly process: ProcessId;
-      readonly event: { readonly type: string };
-    }) => string;
-  };
-};
 
 /**
  * The processes of a role that are in a state with a tag, such as all lock holders.

@@ -93,8 +93,8 @@ export function textsOf(model: Model, action: Action): Pick<TraceStep, 'label' |
   return says === undefined ? { label } : { label, says };
 }
 
-function saysOf({ protocol, processes }: Model, action: Action): string | undefined {
-  const event = eventOf(action);
+export function saysOf({ protocol, processes }: Model, action: Action): string | undefined {
+  const event = handledEvent(action);
   if (event === undefined || !('process' in action)) return undefined;
   const { process } = action;
   const role = processes.find(({ id }) => id === process)?.role ?? '';
@@ -118,7 +118,7 @@ function onlyText(value: unknown): string | undefined {
 }
 
 /** The message, the event or the name of the timer that starts a step of a process. */
-function eventOf(action: Action): EventData | undefined {
+export function handledEvent(action: Action): EventData | undefined {
   switch (action.kind) {
     case 'deliver':
       return { ...action.message, from: action.from };

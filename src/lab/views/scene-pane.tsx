@@ -1,4 +1,4 @@
-import type { Scene, SceneCell } from '../../protocol/view.ts';
+import type { Scene, SceneCell } from '../../protocol/looks.ts';
 import { offendingIn } from '../session/violations.ts';
 import { lessonPlace, offendersAt, type OpenModel, type OpenProtocol } from '../state/lab.ts';
 import { problemOf } from '../state/page.ts';

@@ -1,6 +1,6 @@
 import type { Partition } from '../../protocol/faults.ts';
 import type { Envelope } from '../../protocol/role.ts';
-import type { ProcessLook } from '../../protocol/view.ts';
+import type { ProcessLook } from '../../protocol/looks.ts';
 import { stateText } from '../../engine/statechart/chart.ts';
 import type { StateLooks } from '../../traces/simulation/step.ts';
 import { eventText, type EventData } from '../../engine/system/action.ts';

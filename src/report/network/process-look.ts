@@ -1,223 +1,402 @@
-import type { LookIcon, ProcessLook } from '../../protocol/view.ts';
-import { baseline, fitted, overlaps, textWidth, type Box, type Point } from '../geometry.ts';
-import type { StateLooks } from '../../traces/simulation/step.ts';
-import { element, numberText, textElement, type StyleRules, type SvgElement } from '../svg.ts';
+import { stateText } from '../../engine/statechart/chart.ts';
+import { eventText, isTimerCalled } from '../../engine/system/action.ts';
+import type { ProcessRecord } from '../../engine/system/view.ts';
+import { saysOf } from '../../engine/verdict/trace.ts';
+import {
+  lookFills,
+  type LookBar,
+  type LookCells,
+  type LookColor,
+  type LookIcon,
+  type LookShape,
+  type LookValue,
+  type ProcessLook,
+} from '../../protocol/looks.ts';
+import type { Envelope } from '../../protocol/role.ts';
+import { validLook } from '../../protocol/valid-look.ts';
+import type { StateLooks, Step } from '../../traces/simulation/step.ts';
 import { onOneLine } from '../text-layout.ts';
 
-/** The icons as outlines in a square of 24 units. */
-const outlines: Readonly<Record<LookIcon, string>> = {
-  crown: 'M4 18L1.5 6.5L7.5 10.5L12 3L16.5 10.5L22.5 6.5L20 18zM4 19.5h16v2.5h-16z',
-  padlock:
-    'M7 10V7.5a5 5 0 0 1 10 0V10h2v11.5h-14V10zM9.5 10h5V7.5a2.5 2.5 0 0 0 -5 0zM11 14v4h2v-4z',
-  check: 'M9.3 19.5L2.5 12.7L5.2 10L9.3 14.1L18.8 4.6L21.5 7.3z',
-  phone:
-    'M7 1.5h10a2 2 0 0 1 2 2v17a2 2 0 0 1 -2 2h-10a2 2 0 0 1 -2 -2v-17a2 2 0 0 1 2 -2zM7.5 4.5v12.5h9v-12.5zM11 18.5v2h2v-2z',
-  ticket: 'M2 6h20v4a2 2 0 0 0 0 4v4h-20v-4a2 2 0 0 0 0 -4zM8 8v8h1.5v-8z',
-  cross: 'M5.5 3L12 9.5L18.5 3L21 5.5L14.5 12L21 18.5L18.5 21L12 14.5L5.5 21L3 18.5L9.5 12L3 5.5z',
-};
+export * from './box-look.ts';
 
-const badgeFace = { size: 13, bold: true };
-const badgeHeight = 19;
-const dot = { radius: 5.5, gap: 14, drop: 11 };
-const cell = { height: 17, drop: 3, gap: 2, padding: 4, face: { size: 12, bold: true } };
-const sheet = { width: 52, height: 58, name: { size: 14, bold: true } };
+/** What to draw of a state, as plain data without positions. Every text is on one line, and empty if there is none. */
+export interface Drawing {
+  /** The processes in their order, and then the shared resource if no process stores it. */
+  readonly things: readonly DrawnThing[];
+  readonly links: readonly DrawnLink[];
+  readonly loops: readonly DrawnLoop[];
+  /** What is wrong with the declared looks, in sentences for their author. */
+  readonly problems: readonly string[];
+}
 
-/** Icons that say what a process is. The others say what sets it apart, and fill its box. */
-const things: readonly (LookIcon | undefined)[] = ['phone', 'ticket'];
+/** From 1 to 6, or 0 for neutral. */
+export type Hue = number;
+
+/** A process, or a resource that processes share. */
+export interface DrawnThing {
+  readonly id: string;
+  /** Undefined for a resource that is no process. */
+  readonly role: string | undefined;
+  readonly name: string;
+  readonly state: string;
+  readonly isUp: boolean;
+  readonly isFrozen: boolean;
+  readonly hue: Hue;
+  readonly shape: LookShape;
+  /** Whether the shape is solid. It then has an icon. */
+  readonly isFilled: boolean;
+  readonly icon: LookIcon | undefined;
+  readonly badge: { readonly text: string; readonly hue: Hue } | undefined;
+  readonly bar: DrawnBar | undefined;
+  readonly cells: readonly DrawnCells[];
+  readonly values: readonly DrawnValue[];
+  /** Why the message that this step delivers bounces off: `1 < 2`. */
+  readonly refusal: string;
+  readonly harm: string;
+  readonly client: ProcessLook['client'];
+}
+
+/** A bar, or a ring around the shape. */
+export interface DrawnBar {
+  readonly label: string;
+  /** The part that is left, from 0 to 1. A timer that can fire at any moment has 1. */
+  readonly left: number;
+  /** `20 of 30 ms` or `ran out`; empty for a timer that can fire at any moment. */
+  readonly text: string;
+  readonly hue: Hue;
+  readonly isRing: boolean;
+  /** The running timer that it shows, if any. */
+  readonly timer: string | undefined;
+}
+
+/** A row of cells. */
+export interface DrawnCells {
+  readonly kind: LookCells['kind'];
+  /** For votes, with their count: `3 of 5 votes`. */
+  readonly label: string;
+  readonly items: readonly {
+    readonly text: string;
+    readonly note: string;
+    readonly hue: Hue;
+    readonly isSettled: boolean;
+    /** The id of the thing to which a line leads. */
+    readonly owner: string | undefined;
+    /** The index of the cell to which an arrow leads. */
+    readonly watches: number | undefined;
+  }[];
+}
+
+/** A line of data. */
+export interface DrawnValue {
+  readonly text: string;
+  /** The name of the writer, `lost`, or other small print. */
+  readonly note: string;
+  readonly hue: Hue;
+  readonly icon: LookIcon | undefined;
+  readonly isLost: boolean;
+}
+
+/** A line between two things, by their ids. */
+export interface DrawnLink {
+  readonly from: string;
+  readonly to: string;
+  readonly label: string;
+  readonly hue: Hue;
+  readonly isDotted: boolean;
+  readonly isArrow: boolean;
+}
+
+/** A loop around things, by their ids. */
+export interface DrawnLoop {
+  readonly around: readonly string[];
+  readonly label: string;
+  readonly hue: Hue;
+  readonly isDotted: boolean;
+}
+
+/** The valid looks of all processes after a step. */
+interface Cast {
+  readonly step: Step;
+  readonly looks: ReadonlyMap<string, ProcessLook>;
+}
+
+/**
+ * What to draw after a step.
+ *
+ * @param declared - By default, the looks of the protocol. A lesson adds its own.
+ */
+export function drawingOf(step: Step, declared: StateLooks = step.looks): Drawing {
+  const { processes } = step.state;
+  const ids = processes.map(({ id }) => id);
+  const problems = [...(declared.problems ?? [])];
+  const checked = (where: string, one: unknown) => {
+    const { look, errors } = validLook(where, one, ids);
+    problems.push(...errors.map(({ message }) => message));
+    return withPrimitives(look);
+  };
+  const looks = new Map(
+    ids.map((id) => [id, checked(`The look of ${id}`, declared.processes[id] ?? {})]),
+  );
+  const cast = { step, looks };
+  const { name = '', usedBy = [], ...rest } = declared.resource ?? {};
+  const shared = checked('The resource', rest);
+  const stored = looks.get(name);
+  if (stored !== undefined) looks.set(name, { ...shared, ...stored });
+  const things = processes.map((process) => thingOf(cast, process));
+  if (name !== '' && stored === undefined) {
+    looks.set(name, { shape: 'sheet', state: '', ...shared });
+    const record = { id: name, role: '', alive: true, state: '', context: {}, timers: [] };
+    things.push({ ...thingOf(cast, record), role: undefined });
+  }
+  const links = ids.flatMap((from) => {
+    const own = looks.get(from)?.links ?? [];
+    const isUser = usedBy.includes(from) && !own.some(({ to }) => to === name);
+    return [...own, ...(isUser ? [{ to: name }] : [])].map((link) => ({
+      from,
+      to: link.to,
+      label: onOneLine(link.label ?? ''),
+      hue: hueOf(cast, link.color, from),
+      isDotted: link.isDotted === true,
+      isArrow: link.isArrow === true,
+    }));
+  });
+  const loops = ids.flatMap((id) =>
+    (looks.get(id)?.loops ?? [])
+      .filter(({ around }) => around.length > 0)
+      .map(({ around, label, color, isDotted = false }) => ({
+        around,
+        label: onOneLine(label),
+        hue: hueOf(cast, color, id),
+        isDotted,
+      })),
+  );
+  return { things, links, loops, problems };
+}
+
+/** Translates the short forms `icon`, `dots` and `log` into `fill` and `cells`. */
+function withPrimitives({ dots, log, ...look }: ProcessLook): ProcessLook {
+  const cells = [look.cells ?? []].flat();
+  if (log !== undefined) {
+    const items = log.map(({ text, color, isCommitted }) => ({
+      text,
+      color,
+      isSettled: isCommitted,
+    }));
+    cells.push({ kind: 'log', items });
+  }
+  if (dots !== undefined) {
+    const items = Array.from({ length: dots.of }, (_, at) => ({ isSettled: at < dots.filled }));
+    cells.push({ kind: 'votes', label: dots.says, items });
+  }
+  return { ...look, cells, fill: fillOf(look) };
+}
+
+/** The icon that sets a process apart from all others, if it has one. */
+export function fillOf({ fill, icon }: ProcessLook): ProcessLook['fill'] {
+  return fill ?? lookFills.find((one) => one === icon);
+}
 
 /** Whether a look sets a process apart from all others. */
-export function isSetApart({ icon }: ProcessLook): boolean {
-  return icon !== undefined && !things.includes(icon);
+export function isSetApart(look: ProcessLook): boolean {
+  return fillOf(look) !== undefined;
+}
+
+function thingOf(cast: Cast, process: ProcessRecord): DrawnThing {
+  const { id, role, alive } = process;
+  const look = cast.looks.get(id) ?? {};
+  const { name = id, shape = 'tile', fill, badge, refusal = '', harm = '' } = look;
+  const { text = '', color } = typeof badge === 'object' ? badge : { text: badge };
+  const { last } = cast.step.run;
+  return {
+    id,
+    role,
+    name: onOneLine(name),
+    state: onOneLine((alive ? look.state : undefined) ?? stateText(process.state)),
+    isUp: alive,
+    isFrozen: process.paused === true,
+    hue: hueOf(cast, undefined, id),
+    shape,
+    isFilled: fill !== undefined,
+    icon: fill ?? look.icon,
+    badge: text === '' ? undefined : { text: onOneLine(text), hue: hueOf(cast, color, id) },
+    bar: look.bar && barOf(cast, process, look.bar),
+    cells: [look.cells ?? []].flat().map((row) => cellsOf(cast, id, row)),
+    values: [look.value ?? []].flat().map((value) => valueOf(cast, value)),
+    refusal: cast.step.isDelivery && last?.process === id ? onOneLine(refusal) : '',
+    harm: onOneLine(harm),
+    client: look.client,
+  };
+}
+
+const hues = 6;
+
+/** @param owner - The process whose hue is the default. */
+function hueOf(cast: Cast, color: LookColor | undefined, owner = ''): Hue {
+  const own = color ?? cast.looks.get(owner)?.color ?? 0;
+  if (typeof own === 'number') return numberHue(own);
+  const declared = cast.looks.get(own)?.color;
+  if (typeof declared === 'number') return numberHue(declared);
+  const { processes } = cast.step.state;
+  const role = processes.find(({ id }) => id === own)?.role;
+  const peers = processes.filter((process) => process.role === role);
+  return numberHue(peers.findIndex(({ id }) => id === own) + 1);
+}
+
+function numberHue(number: number): Hue {
+  return number < 1 ? 0 : ((Math.floor(number) - 1) % hues) + 1;
+}
+
+function barOf(
+  cast: Cast,
+  { id, timers, ticks }: ProcessRecord,
+  bar: LookBar,
+): DrawnBar | undefined {
+  const drawn = {
+    label: onOneLine(bar.label),
+    hue: hueOf(cast, bar.color, id),
+    isRing: bar.isRing === true,
+  };
+  if (!('timer' in bar)) return { ...drawn, ...amountOf(bar), timer: undefined };
+  const timer = timers.find((name) => isTimerCalled(name, bar.timer));
+  if (timer === undefined) return undefined;
+  const left = ticks?.[timer];
+  if (left === undefined) return { ...drawn, left: 1, text: '', timer };
+  const { tick = 1 } = cast.step.model.time;
+  const of = ticksAtStart(cast.step, id, timer);
+  return { ...drawn, ...amountOf({ left: left * tick, of: of * tick, unit: 'ms' }), timer };
+}
+
+function amountOf({ left, of, unit }: { left: number; of: number; unit: string }) {
+  return left === 0
+    ? { left: 0, text: 'ran out' }
+    : { left: Math.min(1, left / of), text: onOneLine(`${left} of ${of} ${unit}`).trim() };
+}
+
+/** The ticks that a running timer had when it was last started. */
+function ticksAtStart(last: Step, process: string, timer: string): number {
+  let most = 0;
+  for (let step: Step | undefined = last; step !== undefined; step = step.before) {
+    const ticks = step.state.processes.find(({ id }) => id === process)?.ticks?.[timer];
+    if (ticks === undefined || ticks < most) break;
+    most = ticks;
+  }
+  return most;
+}
+
+function cellsOf(cast: Cast, id: string, { kind, label = kind, items }: LookCells): DrawnCells {
+  const settled = items.filter(({ isSettled }) => isSettled).length;
+  return {
+    kind,
+    label: onOneLine(kind === 'votes' ? `${settled} of ${items.length} ${label}` : label),
+    items: items.map(({ text = '', note = '', color, isSettled = false, owner, watches }) => ({
+      text: onOneLine(text),
+      note: onOneLine(note),
+      hue: hueOf(cast, color ?? owner, id),
+      isSettled,
+      owner,
+      watches: watches !== undefined && watches < items.length ? watches : undefined,
+    })),
+  };
+}
+
+function valueOf(cast: Cast, value: string | LookValue): DrawnValue {
+  const line: LookValue = typeof value === 'string' ? { text: value } : value;
+  const { text, by, color, icon, isLost = false } = line;
+  const writer = by === undefined ? '' : (cast.looks.get(by)?.name ?? by);
+  return {
+    text: onOneLine(text),
+    note: onOneLine(line.note ?? (isLost ? 'lost' : writer)),
+    hue: hueOf(cast, color ?? by),
+    icon,
+    isLost,
+  };
+}
+
+/** How to draw a message. */
+export interface DrawnMessage {
+  /** Its term, ballot, epoch or fencing token, if it has one. */
+  readonly number: number | undefined;
+  readonly hue: Hue;
+  /** A reply is hollow. */
+  readonly isReply: boolean;
+  /** What it says: `server3 confirms entry 1`, or else its type and fields. */
+  readonly label: string;
 }
 
 /** The fields of messages that say to which processes they belong, as in "the leader of term 2". */
 const numberFields = ['term', 'ballot', 'epoch', 'fence'];
 
-/** The number of the color of a message, from 1 to 8. Undefined if colors of this protocol don't stand for numbers. */
-export function messageColor(
-  message: Readonly<Record<string, unknown>>,
-  looks: StateLooks | undefined,
-): number | undefined {
-  const isNumbered = Object.values(looks?.processes ?? {}).some(({ color = 0 }) => color > 0);
-  const number = numberFields.map((field) => message[field]).find((one) => typeof one === 'number');
-  return isNumbered && typeof number === 'number' ? colorOf({ color: number }, 0) : undefined;
+/**
+ * How to draw a message that is in flight after a step.
+ *
+ * Cost: one pass over the run, at most.
+ */
+export function drawnMessage(
+  step: Step,
+  envelope: Envelope,
+  declared: StateLooks = step.looks,
+): DrawnMessage {
+  const { from, to, ...message } = envelope;
+  const fields: Readonly<Record<string, unknown>> = message;
+  const number = numberFields
+    .map((field) => fields[field])
+    .find((one): one is number => typeof one === 'number' && one > 0);
+  const cast = { step, looks: new Map(Object.entries(declared.processes)) };
+  const isNumbered = [...cast.looks.values()].some(({ color }) => Number(color) > 0);
+  // Between a client and a store, the hue is the client's in both directions.
+  const owner = [from, to].find((id) => cast.looks.get(id)?.color === id);
+  const ownHue = hueOf(cast, undefined, owner ?? from) || hueOf(cast, undefined, to);
+  const says = saysOf(step.model, { kind: 'deliver', process: to, from, message });
+  return {
+    number,
+    hue: isNumbered && number !== undefined ? numberHue(number) : ownHue,
+    isReply: isReply(step, envelope),
+    label: onOneLine(says === undefined ? eventText(message) : withNames(says, declared)),
+  };
 }
 
-/** The number of the color of a process, from 1 to 8. */
-export function colorOf(look: ProcessLook | undefined, place: number): number {
-  return look?.color === undefined ? (place % 8) + 1 : ((look.color + 7) % 8) + 1;
-}
-
-/** The colors of processes, which override those of their places. */
-export const lookRules: StyleRules = {
-  '.badge rect': 'stroke: var(--surface); stroke-width: 1.5',
-  '.badge text, .solid text, .solid .icon': 'fill: var(--surface)',
-  '.icon': 'fill-rule: evenodd',
-  '.solid .box': 'stroke-width: 4',
-  '.dot': 'stroke-width: 2',
-  '.dot.empty': 'fill: var(--surface)',
-  '.process .entry rect':
-    'fill: var(--surface); stroke: var(--entry); stroke-width: 1.5; stroke-dasharray: 3 2',
-  '.process .entry text': 'fill: var(--ink)',
-  '.process .committed rect': 'fill: var(--entry); stroke-dasharray: none',
-  '.process .committed text': 'fill: var(--surface)',
-  '.resource path': 'fill: var(--surface); stroke: var(--ink); stroke-width: 2',
-  '.resource line': 'stroke-width: 5; stroke-linecap: round',
-  ...Object.fromEntries(
-    [1, 2, 3, 4, 5, 6, 7, 8].flatMap((color) => [
-      [
-        `.color-${color} .badge rect, .color-${color}.solid .box, .color-${color} .dot.full`,
-        `fill: var(--process-${color})`,
-      ],
-      [
-        `.envelope.color-${color} rect, .envelope.color-${color} path:not(.around)`,
-        `stroke: var(--process-${color})`,
-      ],
-      [`.traveler.color-${color} rect`, `fill: var(--process-${color})`],
-      [
-        `.color-${color} .dot, .color-${color} .box, .resource .color-${color}`,
-        `stroke: var(--process-${color})`,
-      ],
-    ]),
-  ),
-};
-
-/** What a look adds to the box of a process: its badge, its icon, its dots and its log. */
-export function lookElements(
-  { badge, icon, dots, log = [] }: ProcessLook,
-  { x, y, width, height }: Box,
-  timers: number,
-): readonly SvgElement[] {
-  const dotsWidth = (dots?.of ?? 0) * dot.gap;
-  // The log stays where it is, so the dots make way.
-  const dotsLeft = log.length === 0 ? x + 10 : x + width - dotsWidth;
-  return [
-    ...logElements(log, { x: x + 4, y: y + height + cell.drop }, width - 12 - dotsWidth),
-    ...(icon === undefined
-      ? []
-      : [
-          element('path', {
-            class: 'icon',
-            d: outlines[icon],
-            transform: `translate(${numberText(x + 8)} ${numberText(y + (height - 30) / 2)}) scale(1.25)`,
-          }),
-        ]),
-    // The timers have the right half of the upper edge.
-    ...(badge === undefined ? [] : [badgeElement(badge, { x, y }, width - 18 - timers * 23)]),
-    ...Array.from({ length: dots?.of ?? 0 }, (_, index) =>
-      element('circle', {
-        class: `dot ${index < (dots?.filled ?? 0) ? 'full' : 'empty'}`,
-        cx: dotsLeft + index * dot.gap,
-        cy: y + height + dot.drop,
-        r: dot.radius,
-      }),
-    ),
-  ];
-}
-
-/** The entries of a log. If they don't fit, the first ones are only counted. */
-function logElements(
-  log: NonNullable<ProcessLook['log']>,
-  { x, y }: Point,
-  room: number,
-): readonly SvgElement[] {
-  const { height, gap, padding, face } = cell;
-  const cells = log.map(({ text, color, isCommitted }) => ({
-    text: fitted(onOneLine(text), room / 2, face),
-    kind: isCommitted ? 'entry committed' : 'entry',
-    color: `var(--process-${colorOf({ color }, 0)})`,
-  }));
-  const widthOf = ({ text }: { readonly text: string }) => textWidth(text, face) + 2 * padding;
-  let shown = cells;
-  for (let left = 2; left <= cells.length; left += 1) {
-    if (shown.reduce((sum, one) => sum + widthOf(one) + gap, 0) <= room) break;
-    shown = [{ text: `+${left}`, kind: 'entry', color: 'none' }, ...cells.slice(left)];
+/** Whether a message goes back to the sender of the request that caused it. What answers a reply is a new request. */
+function isReply(last: Step, envelope: Envelope): boolean {
+  let [wanted, answers] = [envelope, 0];
+  const textOf = (one: Envelope) => `${one.from} ${one.to} ${eventText({ ...one })}`;
+  for (let step: Step | undefined = last; step?.taken !== undefined; step = step.before) {
+    const { action, changes } = step.taken;
+    const { type } = wanted;
+    const sent = changes.flatMap((one) => (one.kind === 'sent' ? one.message : []));
+    if (!sent.some((one) => one.type === type && textOf(one) === textOf(wanted))) continue;
+    // The network repeats what a process has sent earlier.
+    if (action.kind !== 'deliver' && 'message' in action) continue;
+    if (action.kind !== 'deliver' || action.from !== wanted.to) break;
+    wanted = { ...action.message, from: action.from, to: action.process };
+    answers += 1;
   }
-  let end = x;
-  return shown.map((one) => {
-    const [left, width] = [end, widthOf(one)];
-    end += width + gap;
-    return element('g', { class: one.kind, style: `--entry: ${one.color}` }, [
-      element('rect', { x: left, y, width, height, rx: 3 }),
-      textElement(one.text, { x: left + padding, y: y + baseline(height, face), ...face }),
-    ]);
-  });
+  return answers % 2 === 1;
 }
 
-function badgeElement(badge: string, { x, y }: Point, room: number): SvgElement {
-  const text = fitted(onOneLine(badge), room, badgeFace);
-  const width = textWidth(text, badgeFace) + 12;
-  const top = y - badgeHeight + 6;
-  return element('g', { class: 'badge' }, [
-    element('rect', { x: x + 4, y: top, width, height: badgeHeight, rx: badgeHeight / 2 }),
-    textElement(text, { x: x + 10, y: top + baseline(badgeHeight, badgeFace), ...badgeFace }),
-  ]);
-}
-
-/** The look in words, for a description of the picture. */
-export function lookSays({ badge, dots, log = [] }: ProcessLook): string {
-  const entries = log.map(({ text, isCommitted }) => (isCommitted ? `${text} (committed)` : text));
-  const said = [
-    badge,
-    dots && `${dots.filled} of ${dots.of} ${dots.says}`,
-    entries.length === 0 ? undefined : `has ${entries.join(' ')}`,
-  ];
-  return said.flatMap((one) => (one === undefined ? [] : `, ${onOneLine(one)}`)).join('');
-}
-
-/** The first corner of a picture that has room for a client and a reply of two lines; undefined if none has. */
-export function clientCorner(
-  picture: Pick<Box, 'width' | 'height'>,
-  taken: readonly Box[],
-): Box | undefined {
-  const [width, height, margin] = [104, 92, 4];
-  const corners = [margin, picture.height - height - margin].flatMap((y) =>
-    [margin, picture.width - width - margin].map((x) => ({ x, y, width, height })),
+/** A sentence with the names of the picture instead of the ids of processes. */
+export function withNames(sentence: string, { processes }: StateLooks): string {
+  return sentence.replace(/[\p{L}\p{N}_]+/gu, (word) =>
+    Object.hasOwn(processes, word) ? (processes[word]?.name ?? word) : word,
   );
-  return corners.find((corner) => !taken.some((box) => overlaps(corner, box)));
 }
 
-/** A shared resource with its position. */
-export interface PlacedResource extends Box {
-  readonly name: string;
-  /** Whether a process stores it. Then only the lines to it are drawn. */
-  readonly isStored: boolean;
-  /** The users, with the color and the center of each. */
-  readonly usedBy: readonly { readonly id: string; readonly color: number; readonly at: Point }[];
-}
-
-/** Places a shared resource around a point. */
-export function placedResource(
-  resource: Pick<PlacedResource, 'name' | 'usedBy' | 'isStored'>,
-  center: Point,
-): PlacedResource {
-  const { width, height } = sheet;
-  return { ...resource, x: center.x - width / 2, y: center.y - height / 2, width, height };
-}
-
-/** Draws a shared resource as a sheet of paper, with a line to each user. */
-export function resourceElement(resource: PlacedResource): SvgElement {
-  const { name, usedBy, isStored, x, y, width, height } = resource;
-  const middle = { x: x + width / 2, y: y + height / 2 };
-  const text = fitted(onOneLine(name), width - 6, sheet.name);
-  return element('g', { class: 'resource' }, [
-    element('title', {}, [resourceSays(resource)]),
-    ...usedBy.map(({ color, at }) =>
-      element('line', { class: `color-${color}`, x1: at.x, y1: at.y, x2: middle.x, y2: middle.y }),
-    ),
-    ...(isStored
-      ? []
-      : [
-          element('path', {
-            d: `M${numberText(x)} ${numberText(y)}h${width - 12}l12 12v${height - 12}h${-width}zM${numberText(x + width - 12)} ${numberText(y)}v12h12`,
-          }),
-          textElement(text, { x: middle.x, y: middle.y + 8, anchor: 'middle', ...sheet.name }),
-        ]),
-  ]);
-}
-
-/** A resource and its users, in words. */
-export function resourceSays({ name, usedBy }: PlacedResource): string {
-  const users = usedBy.map(({ id }) => id);
-  return `The ${name} is ${users.length === 0 ? 'not in use' : `used by ${users.join(' and ')}`}`;
+/** A thing in words, for a description of the picture: `server1 is leader, term 2, log: a (settled) b`. */
+export function thingSays(thing: DrawnThing): string {
+  const { name, state, isFrozen, badge, bar, cells, values, refusal, harm } = thing;
+  const rows = cells.map(({ kind, label, items }) => {
+    const texts = items.map(({ text, isSettled }) => (isSettled ? `${text} (settled)` : text));
+    if (kind === 'votes') return label;
+    return items.length === 0 ? '' : `${label}: ${texts.join(' ')}`;
+  });
+  const said = [
+    state === '' ? name : `${name} is ${state}`,
+    isFrozen ? 'frozen' : '',
+    badge?.text ?? '',
+    bar === undefined ? '' : `${bar.label}: ${bar.text || 'running'}`,
+    ...rows,
+    ...values.map(({ text, note }) => (note === '' ? text : `${text} (${note})`)),
+    refusal === '' ? '' : `refused: ${refusal}`,
+    harm,
+  ];
+  return said.filter((one) => one !== '').join(', ');
 }

@@ -1,9 +1,10 @@
 import { FaultlineError } from '../../errors.ts';
 import type { Partition } from '../../protocol/faults.ts';
 import type { Model } from '../../protocol/model.ts';
-import type { Protocol } from '../../protocol/protocol.ts';
 import type { Envelope } from '../../protocol/role.ts';
-import type { ProcessLook, SharedResource, View } from '../../protocol/view.ts';
+import type { PastStep, ProcessLook, RunSoFar, SharedResource } from '../../protocol/looks.ts';
+import type { View } from '../../protocol/view.ts';
+import type { Action } from '../../engine/system/action.ts';
 import type { StateRecord } from '../../engine/system/view.ts';
 import {
   ModelStepper,
@@ -13,6 +14,7 @@ import {
   type PartTaken,
 } from './stepper.ts';
 import {
+  handledEvent,
   stepWith,
   type Trace,
   type TraceCycle,
@@ -82,6 +84,7 @@ export class Step {
   #judged: readonly Judgement[] | undefined;
   #problem: unknown;
   #looks: StateLooks | undefined;
+  #past: PastStep | undefined;
   #derived: Readonly<Record<string, unknown>> | undefined;
   #causes: ReadCauses | undefined;
   #charts: readonly ChartNow[] | undefined;
@@ -205,7 +208,20 @@ export class Step {
 
   /** How the processes look after the step, as the spec declares it. */
   get looks(): StateLooks {
-    return (this.#looks ??= looksOf(this.model.protocol, this.view));
+    return (this.#looks ??= looksOf(this));
+  }
+
+  /** The run up to this step, as looks see it. */
+  get run(): RunSoFar {
+    const pastOf = (step: Step) => (step.isTaken() ? (step.#past ??= pastStepOf(step)) : undefined);
+    const stepsOfRun = () => this.path.flatMap((step) => pastOf(step) ?? []);
+    let steps: readonly PastStep[] | undefined;
+    return {
+      last: pastOf(this),
+      get steps() {
+        return (steps ??= stepsOfRun());
+      },
+    };
   }
 
   /** The derived values that the spec defines, by name. An error becomes its message. */
@@ -387,23 +403,50 @@ function* backwards(last: Step): Iterable<Step> {
 export interface StateLooks {
   readonly processes: Readonly<Record<string, ProcessLook>>;
   readonly resource: SharedResource | undefined;
+  /** The errors that looks threw. */
+  readonly problems?: readonly string[];
 }
 
-/** Evaluates the looks that a protocol declares. */
-export function looksOf({ looks, resource }: Protocol, view: View): StateLooks {
-  const lookOf = (process: View['processes'][number]): ProcessLook => {
+/** Evaluates the looks that a protocol declares. An error in a look must not hide the picture, so it becomes a problem. */
+function looksOf(step: Step): StateLooks {
+  const { view, run } = step;
+  const { looks, resource } = step.model.protocol;
+  const problems: string[] = [];
+  const tried = <Look>(where: string, lookOf: () => Look): Look | undefined => {
     try {
-      return looks[process.role]?.(process, view) ?? {};
+      return lookOf();
     } catch (error) {
-      // An error in a look must not hide the picture.
-      return { badge: String(error) };
+      problems.push(`${where} threw ${String(error)}`);
+      return undefined;
     }
   };
+  const processes = view.processes.map((process) => {
+    const look = tried(`The look of ${process.id}`, () =>
+      looks[process.role]?.(process, view, run),
+    );
+    return [process.id, look ?? {}] as const;
+  });
   return {
-    processes: Object.fromEntries(
-      view.processes.map((process) => [process.id, lookOf(process)] as const),
-    ),
-    resource: resource?.(view),
+    processes: Object.fromEntries(processes),
+    resource: tried('The resource', () => resource?.(view, run)),
+    problems,
+  };
+}
+
+function pastStepOf(step: TakenStep): PastStep {
+  const { action } = step.taken;
+  // A set delivers a duplicate at once.
+  const handled = step.isDelivery ? ({ ...begunIn(action), kind: 'deliver' } as Action) : action;
+  const event = handledEvent(handled);
+  return {
+    process: event !== undefined && 'process' in action ? action.process : undefined,
+    event,
+    get before() {
+      return step.before.view;
+    },
+    get after() {
+      return step.view;
+    },
   };
 }
 

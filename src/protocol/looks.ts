@@ -1,0 +1,265 @@
+import type { AnyStateMachine, EventFromLogic } from 'xstate';
+import type { ParameterValues } from './parameters.ts';
+import type {
+  ChartOf,
+  ParametersIn,
+  ProcessId,
+  RoleRecord,
+  RolesFunction,
+  RolesIn,
+} from './role.ts';
+import type { ProcessView, View } from './view.ts';
+
+/**
+ * How the processes of these roles look in pictures, by role.
+ *
+ * @example
+ * const looks: LooksOf<typeof roles> = {
+ *   server: (server) => ({
+ *     shape: 'disc',
+ *     color: server.context.term,
+ *     badge: `term ${server.context.term}`,
+ *     fill: server.matches('leader') ? 'crown' : undefined,
+ *   }),
+ * };
+ */
+export type LooksOf<
+  Roles extends RoleRecord | RolesFunction,
+  Parameters extends ParameterValues = ParametersIn<Roles>,
+> = {
+  readonly [Name in keyof RolesIn<Roles>]?: (
+    process: ProcessView<ChartOf<RolesIn<Roles>, Name>>,
+    view: View<RolesIn<Roles>, Parameters>,
+    run: RunSoFar<View<RolesIn<Roles>, Parameters>>,
+  ) => ProcessLook;
+};
+
+/** How a process looks in pictures. Leave out what doesn't apply. Without any field, it is a neutral tile. */
+export interface ProcessLook {
+  /** Its name in pictures and captions: `bank A`. By default, its id. */
+  readonly name?: string | undefined;
+  /**
+   * What the process is doing, in words that fit after "client1 is": `holding the lock`. By default, the state of its
+   * chart. An empty text shows nothing. A crashed process is always `down`.
+   */
+  readonly state?: string | undefined;
+  /** Its hue. If looks use numbers, a message has the hue of its `term`, `ballot`, `epoch` or `fence`. */
+  readonly color?: LookColor | undefined;
+  /** Its kind: a `disc` for a server, a `tile` for a client, a `drum` for a store, a `sheet` for a file. */
+  readonly shape?: LookShape | undefined;
+  /** What kind of thing it is, where the shape doesn't say enough. The icons of `fill` also fill the shape. */
+  readonly icon?: LookIcon | undefined;
+  /** Its one important state. The shape is solid and has this icon: a crown for a leader, a padlock for a lock holder. */
+  readonly fill?: LookFill | undefined;
+  /** What its hue stands for, in a pill beside the shape: `term 2`. */
+  readonly badge?: string | { readonly text: string; readonly color: LookColor } | undefined;
+  /** What runs down, such as a lease. */
+  readonly bar?: LookBar | undefined;
+  /** A log, a queue or votes; or several of these. */
+  readonly cells?: LookCells | readonly LookCells[] | undefined;
+  /** Its data: one line or several. */
+  readonly value?: string | LookValue | readonly (string | LookValue)[] | undefined;
+  /** Lines to other processes. */
+  readonly links?: readonly LookLink[] | undefined;
+  /** Loops around groups of processes, such as the quorum of a ballot. */
+  readonly loops?: readonly LookLoop[] | undefined;
+  /** Why it refuses the message that it has just received: `1 < 2`. The message bounces off. */
+  readonly refusal?: string | undefined;
+  /** The damage that has been done here: `client2's change is lost`. */
+  readonly harm?: string | undefined;
+  /**
+   * A client that is no process: the types of the stimuli that it sends, and the last reply to it. The lab draws the
+   * client, and a reply travels to it whenever its text changes.
+   */
+  readonly client?: { readonly requests: readonly string[]; readonly reply?: string | undefined };
+  /** Short for `cells` of the kind `votes`. */
+  readonly dots?: { readonly filled: number; readonly of: number; readonly says: string };
+  /** Short for `cells` of the kind `log`. */
+  readonly log?: readonly {
+    readonly text: string;
+    readonly color: number;
+    readonly isCommitted: boolean;
+  }[];
+}
+
+/**
+ * A hue. A number from 1 on stands for a term or a ballot, and 0 is neutral. The id of a process stands for its hue:
+ * the number that it declares, or else its place in its role, so that `client1` has the same hue in every protocol.
+ */
+export type LookColor = number | ProcessId;
+
+/** The shapes of processes. */
+export const lookShapes = ['disc', 'tile', 'drum', 'sheet'] as const;
+
+/** One of {@link lookShapes}. */
+export type LookShape = (typeof lookShapes)[number];
+
+/** The icons that say what sets a process apart. */
+export const lookFills = ['crown', 'padlock', 'check', 'cross'] as const;
+
+/** One of {@link lookFills}. */
+export type LookFill = (typeof lookFills)[number];
+
+/** All icons: those of fills, and those that say what a process is. */
+export const lookIcons = [...lookFills, 'phone', 'ticket', 'printer'] as const;
+
+/** One of {@link lookIcons}. */
+export type LookIcon = (typeof lookIcons)[number];
+
+/** Something that runs down: a timer, or an amount in the context. */
+export type LookBar = {
+  /** What it is: `lease`. */
+  readonly label: string;
+  /** By default, the hue of the process. */
+  readonly color?: LookColor | undefined;
+  /** Bends the bar into a ring around the process. This suits a timeout. */
+  readonly isRing?: boolean | undefined;
+} & (
+  | {
+      /** The name of a timer of this process. The bar is only drawn while the timer runs. */
+      readonly timer: string;
+    }
+  | { readonly left: number; readonly of: number; readonly unit: string }
+);
+
+/** A row of cells. */
+export interface LookCells {
+  /** The `log`s of peers are aligned. The cells of a `queue` have owners. `votes` are small, and are counted. */
+  readonly kind: 'log' | 'queue' | 'votes';
+  /** What the cells are, in the plural for votes: `keys` reads "2 of 3 keys". By default, the kind. */
+  readonly label?: string | undefined;
+  readonly items: readonly LookCell[];
+}
+
+/** An entry of a log, a place in a queue, or a vote. */
+export interface LookCell {
+  readonly text?: string | undefined;
+  /** Small print after the text, such as the term of an entry. */
+  readonly note?: string | undefined;
+  /** By default, the hue of its owner, or else of the process. */
+  readonly color?: LookColor | undefined;
+  /** Solid if true, else dashed. */
+  readonly isSettled?: boolean | undefined;
+  /** A line joins the cell to this process. It is dotted until the cell is settled. */
+  readonly owner?: ProcessId | undefined;
+  /** An arrow leads to the cell with this index in the same row. */
+  readonly watches?: number | undefined;
+}
+
+/** A line of data. */
+export interface LookValue {
+  readonly text: string;
+  /** The process that wrote it. The line has its hue and its name. */
+  readonly by?: ProcessId | undefined;
+  /** Small print at the end of the line, instead of the writer's name: `rev 3`. */
+  readonly note?: string | undefined;
+  /** By default, the hue of the writer, or else neutral. */
+  readonly color?: LookColor | undefined;
+  readonly icon?: LookIcon | undefined;
+  /** Strikes the line out. */
+  readonly isLost?: boolean | undefined;
+}
+
+/** A line from a process to another. */
+export interface LookLink {
+  readonly to: ProcessId;
+  readonly label?: string | undefined;
+  /** By default, the hue of the process. */
+  readonly color?: LookColor | undefined;
+  /** For what is pending or has expired. */
+  readonly isDotted?: boolean | undefined;
+  readonly isArrow?: boolean | undefined;
+}
+
+/** A loop around some processes. */
+export interface LookLoop {
+  readonly around: readonly ProcessId[];
+  readonly label: string;
+  /** By default, the hue of the process. */
+  readonly color?: LookColor | undefined;
+  /** For a group that is not yet a quorum. */
+  readonly isDotted?: boolean | undefined;
+}
+
+/** The run that has led to a state. A look reads from it what the state has forgotten, such as an overwritten value. */
+export interface RunSoFar<SeenView = View> {
+  /** The last step; undefined in an initial state. */
+  readonly last: PastStep<SeenView> | undefined;
+  /** All steps, in order. */
+  readonly steps: readonly PastStep<SeenView>[];
+}
+
+/** A step of a run, as a look sees it. */
+export interface PastStep<SeenView = View> {
+  /** The process that handles `event`; undefined for faults and ticks. */
+  readonly process: ProcessId | undefined;
+  /** The message (with `from`), the stimulus, or the name of the timer as `type`. */
+  readonly event: { readonly type: string; readonly [field: string]: unknown } | undefined;
+  readonly before: SeenView;
+  readonly after: SeenView;
+}
+
+/** Something outside the processes that they share, such as the file that a lock protects. By default, it is a sheet. */
+export interface SharedResource extends Pick<ProcessLook, 'shape' | 'icon' | 'value' | 'harm'> {
+  /** Its name, or the id of the process that stores it. */
+  readonly name: string;
+  /** The processes that use it now. */
+  readonly usedBy: readonly ProcessId[];
+}
+
+/** One field of a scene. */
+export interface SceneCell {
+  readonly text: string;
+  /** Whether the value is final or can still change. Leave it out if the question doesn't apply. */
+  readonly is?: 'settled' | 'open';
+}
+
+/**
+ * A table that sums up a state of the protocol, such as the logs of its servers or the ballots of its
+ * acceptors.
+ */
+export interface Scene {
+  readonly title: string;
+  /** What `settled` and `open` mean here, such as `committed` and `not committed`. */
+  readonly words: { readonly settled: string; readonly open: string };
+  /** The column headings, without the one for the row names. */
+  readonly columns: readonly string[];
+  readonly rows: readonly { readonly name: string; readonly cells: readonly SceneCell[] }[];
+}
+
+/** The delays that a chart names, which name its timers. */
+type TimerOf<Chart extends AnyStateMachine> = keyof NonNullable<
+  Parameters<Chart['provide']>[0]['delays']
+> &
+  string;
+
+/**
+ * How the steps of these roles read, by role and by the name of a message, an event or a timer. `session *` names all
+ * timers whose names start like this, such as `session 1`.
+ *
+ * @example
+ * const sentences: SentencesOf<typeof roles> = {
+ *   coordinator: {
+ *     begin: ({ process }) => `${process} is asked to commit`,
+ *     voteTimeout: ({ process }) => `${process} doesn't get all votes in time`,
+ *   },
+ * };
+ */
+export type SentencesOf<Roles extends RoleRecord | RolesFunction> = {
+  readonly [Name in keyof RolesIn<Roles>]?: {
+    readonly [
+      Type in
+        | EventFromLogic<ChartOf<RolesIn<Roles>, Name>>['type']
+        | TimerOf<ChartOf<RolesIn<Roles>, Name>>
+    ]?: (step: {
+      readonly process: ProcessId;
+      /** A message also has `from`. */
+      readonly event: EventFromLogic<ChartOf<RolesIn<Roles>, Name>> & { readonly type: Type };
+    }) => string;
+  } & {
+    readonly [timers: `${string}*`]: (step: {
+      readonly process: ProcessId;
+      readonly event: { readonly type: string };
+    }) => string;
+  };
+};

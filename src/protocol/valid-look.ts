@@ -1,0 +1,133 @@
+import { FaultlineError, requireKeys, requireKind } from '../errors.ts';
+import { lookFills, lookIcons, lookShapes, type ProcessLook } from './looks.ts';
+import type { ProcessId } from './role.ts';
+
+/**
+ * The fields of a look that can be drawn, and an `FL108` error for each of the others. Looks are computed from states,
+ * often in files without types, so this is only known when a picture is drawn.
+ *
+ * @param where - Whose look it is, as the subject of a sentence.
+ * @param ids - The processes that the look may name.
+ */
+export function validLook(
+  where: string,
+  declared: unknown,
+  ids: readonly ProcessId[],
+): { readonly look: ProcessLook; readonly errors: readonly FaultlineError[] } {
+  const errors: FaultlineError[] = [];
+  const passes = (check: Check, value: unknown) => {
+    try {
+      check(value, { where, path: '', ids });
+      return true;
+    } catch (error) {
+      if (!(error instanceof FaultlineError)) throw error;
+      errors.push(error);
+      return false;
+    }
+  };
+  if (!passes(kind("a record, such as { shape: 'disc' }", isRecord), declared)) {
+    return { look: {}, errors };
+  }
+  const fields = Object.entries(declared as object).filter(
+    ([key, value]) => value !== undefined && value !== null && passes(wholeLook, { [key]: value }),
+  );
+  return { look: Object.fromEntries(fields), errors };
+}
+
+interface Place {
+  readonly where: string;
+  /** Such as `cells.items[0].owner`. */
+  readonly path: string;
+  readonly ids: readonly ProcessId[];
+}
+
+/** Throws `FL108` unless the value is right. */
+type Check = (value: unknown, place: Place) => void;
+
+function subjectOf({ where, path }: Place): string {
+  return path === '' ? where : `${where} has a "${path}" that`;
+}
+
+function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
+function kind(example: string, isRight: (value: unknown) => boolean): Check {
+  return (value, place) => requireKind(subjectOf(place), value, example, isRight(value));
+}
+
+function oneOf(names: readonly string[]): Check {
+  const example = `one of ${names.map((name) => `'${name}'`).join(', ')}`;
+  return kind(example, (value) => names.includes(value as string));
+}
+
+function listOf(check: Check): Check {
+  return (value, place) => {
+    kind('a list', Array.isArray)(value, place);
+    for (const [index, item] of (value as readonly unknown[]).entries()) {
+      check(item, { ...place, path: `${place.path}[${index}]` });
+    }
+  };
+}
+
+function recordOf(required: Record<string, Check>, optional: Record<string, Check> = {}): Check {
+  const all = { ...required, ...optional };
+  return (value, place) => {
+    kind(`a record with ${Object.keys(all).join(', ')}`, isRecord)(value, place);
+    const record = value as Readonly<Record<string, unknown>>;
+    requireKeys(subjectOf(place), record, all);
+    for (const [key, check] of Object.entries(all)) {
+      if (record[key] === undefined && !Object.hasOwn(required, key)) continue;
+      check(record[key], { ...place, path: place.path === '' ? key : `${place.path}.${key}` });
+    }
+  };
+}
+
+function either(isFirst: (value: unknown) => boolean, first: Check, second: Check): Check {
+  return (value, place) => (isFirst(value) ? first : second)(value, place);
+}
+
+const oneOrMore = (check: Check) => either(Array.isArray, listOf(check), check);
+const text = kind('a text', (value) => typeof value === 'string');
+const flag = kind('true or false', (value) => typeof value === 'boolean');
+const amount = kind('a number, 0 or more', (value) => Number.isFinite(value) && Number(value) >= 0);
+const count = kind(
+  'a whole number, 0 or more',
+  (value) => Number.isInteger(value) && Number(value) >= 0,
+);
+const id: Check = (value, place) => oneOf(place.ids)(value, place);
+const color: Check = (value, place) =>
+  kind(
+    `a whole number, 0 or more, or the id of a process, such as '${place.ids[0]}'`,
+    () => place.ids.includes(value as string) || (Number.isInteger(value) && Number(value) >= 0),
+  )(value, place);
+const icon = oneOf(lookIcons);
+const cell = recordOf({}, { text, note: text, color, isSettled: flag, owner: id, watches: count });
+
+const wholeLook = recordOf({}, {
+  name: text,
+  state: text,
+  color,
+  shape: oneOf(lookShapes),
+  icon,
+  fill: oneOf(lookFills),
+  badge: either(isRecord, recordOf({ text, color }), text),
+  bar: either(
+    (value) => isRecord(value) && 'timer' in value,
+    recordOf({ label: text, timer: text }, { color, isRing: flag }),
+    recordOf({ label: text, left: amount, of: amount, unit: text }, { color, isRing: flag }),
+  ),
+  cells: oneOrMore(
+    recordOf({ kind: oneOf(['log', 'queue', 'votes']), items: listOf(cell) }, { label: text }),
+  ),
+  value: oneOrMore(
+    either(isRecord, recordOf({ text }, { by: id, note: text, color, icon, isLost: flag }), text),
+  ),
+  links: listOf(recordOf({ to: id }, { label: text, color, isDotted: flag, isArrow: flag })),
+  loops: listOf(recordOf({ around: listOf(id), label: text }, { color, isDotted: flag })),
+  refusal: text,
+  harm: text,
+  client: recordOf({ requests: listOf(text) }, { reply: text }),
+  dots: recordOf({ filled: count, of: count, says: text }),
+  log: listOf(recordOf({ text, color: count }, { isCommitted: flag })),
+} satisfies Record<keyof ProcessLook, Check>);
