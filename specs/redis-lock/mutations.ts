@@ -39,7 +39,7 @@ export const mutations = {
   'plain-del': {
     says: 'a holder releases the lock with a plain DEL, although its key has expired during a pause',
     violates: 'ownerOnlyRelease',
-    steps: 14,
+    steps: 13,
     parameters: { pauses: 1 },
     time: instant,
     charts: {

@@ -1,0 +1,113 @@
+import { looksInLesson } from '../../lessons/lesson-looks.ts';
+import type { EventLook, Lesson } from '../../lessons/lesson.ts';
+import type { Step } from '../../traces/simulation/step.ts';
+import { causality } from '../causality.ts';
+
+/** A run as events on one lane for each process, with the clocks that a lesson writes at them. */
+export interface ClockRun {
+  /** The names of the processes. */
+  readonly lanes: readonly string[];
+  readonly events: readonly ClockEvent[];
+  readonly messages: readonly ClockMessage[];
+  /** The step that the other events are compared with. */
+  readonly picked: ClockEvent | undefined;
+}
+
+/** How an event relates to the picked one. */
+export type Relation = 'past' | 'concurrent' | 'future' | 'picked';
+
+/** A step of one process. */
+export interface ClockEvent extends EventLook {
+  /** The number of its step, from 1. */
+  readonly step: number;
+  /** The index of its lane. */
+  readonly lane: number;
+  /** Undefined if no event is picked. */
+  readonly relation: Relation | undefined;
+}
+
+/** A message that has arrived or is in flight. */
+export interface ClockMessage {
+  readonly from: ClockEvent;
+  /** The index of the receiver's lane. */
+  readonly lane: number;
+  /** Undefined while it is in flight. */
+  readonly to: ClockEvent | undefined;
+}
+
+/**
+ * Lists the events up to a step. Their relations come from the messages of the run, never from the clocks, so they are
+ * right even if the clocks are not.
+ *
+ * @param picked - The number of a step. It is ignored unless it is an event.
+ */
+export function clockRun(
+  end: Step,
+  lesson: Pick<Lesson, 'looks' | 'diagram'>,
+  picked: number | undefined,
+): ClockRun {
+  const ids = end.state.processes.map(({ id }) => id);
+  const steps = end.path.flatMap((step) => {
+    const action = step.taken?.action;
+    const isEvent =
+      action?.kind === 'stimulus' || action?.kind === 'deliver' || action?.kind === 'timeout';
+    return isEvent ? [{ step, process: action.process }] : [];
+  });
+  const relationOf = steps.some(({ step }) => step.depth === picked)
+    ? relationsTo(end, picked as number)
+    : () => undefined;
+  const events = steps.map(({ step, process }) => ({
+    ...(lesson.diagram?.(step.view, process) ?? { clock: [] }),
+    step: step.depth,
+    lane: ids.indexOf(process),
+    relation: relationOf(step.depth),
+  }));
+  const messages = [
+    ...steps.map(({ step }, index) => ({ message: step.traffic.received, to: events[index] })),
+    ...end.traffic.inFlight.map((message) => ({ message, to: undefined })),
+  ].flatMap(({ message, to }) => {
+    const from = events.find(({ step }) => step === message?.sentIn);
+    return from && message ? [{ from, lane: ids.indexOf(message.envelope.to), to }] : [];
+  });
+  const { processes } = looksInLesson(lesson, end);
+  return {
+    lanes: ids.map((id) => processes[id]?.name ?? id),
+    events,
+    messages,
+    picked: events.find(({ relation }) => relation === 'picked'),
+  };
+}
+
+function relationsTo(end: Step, picked: number): (step: number) => Relation {
+  const { past = [], future = [] } = causality(end.traceWith(undefined))[picked - 1] ?? {};
+  return (step) => {
+    if (step === picked) return 'picked';
+    if (past.includes(step)) return 'past';
+    return future.includes(step) ? 'future' : 'concurrent';
+  };
+}
+
+/** A clock as the diagram writes it: `[2,2,0]`, or `3` for a Lamport clock. */
+export function clockLabel(clock: readonly number[]): string {
+  return clock.length > 1 ? `[${clock.join()}]` : clock.join();
+}
+
+/** The best example of a relation: the event nearest to the picked one, on another lane if there is one. */
+export function exampleOf({ events, picked }: ClockRun, wanted: Relation): ClockEvent | undefined {
+  const distance = ({ lane, step }: ClockEvent) =>
+    Math.abs(step - (picked?.step ?? 0)) +
+    (lane === picked?.lane ? Number.MAX_SAFE_INTEGER / 2 : 0);
+  return events
+    .filter(({ relation }) => relation === wanted)
+    .sort((one, other) => distance(one) - distance(other))[0];
+}
+
+/** What the numbers of a clock say in comparison with those of the picked one. */
+export function comparisonText(clock: readonly number[], picked: readonly number[]): string {
+  const isSmaller = clock.some((number, index) => number < (picked[index] ?? 0));
+  const isGreater = clock.some((number, index) => number > (picked[index] ?? 0));
+  if (isSmaller && isGreater) return 'One number is greater, another is smaller.';
+  if (!isSmaller && !isGreater) return 'The clocks are equal.';
+  if (clock.length === 1) return `Its number is ${isSmaller ? 'smaller' : 'greater'}.`;
+  return `No number is ${isSmaller ? 'greater' : 'smaller'}.`;
+}
