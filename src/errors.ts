@@ -56,6 +56,7 @@ export const errorCodes = {
   FL407: "The processes of a distributed search can't work together.",
   FL408: "The server of a distributed search can't be used, or every shard has a process.",
   FL409: 'A message that a role declares obsolete has an effect, or a property reads it.',
+  FL410: 'A spec has no property that could catch a mutant, or no mutant of that name.',
   FL501: "A file of traces or coverage isn't valid JSON or doesn't have the expected shape.",
   FL502: 'A file of traces or coverage has an unsupported format version.',
   FL503: "A trace doesn't match the protocol it names: it was edited, or the protocol has changed.",

@@ -22,6 +22,7 @@ export const layers: readonly Layer[] = [
   { name: 'lessons/', job: 'what a lesson is, and how it is graded', packages: 'zod' },
   { name: 'machine/', job: 'checks a single XState machine', packages: 'xstate' },
   { name: 'check/', job: 'check(), random walks, clusters', packages: 'none' },
+  { name: 'mutate/', job: 'changes charts to test the properties', packages: 'xstate' },
   { name: 'report/', job: 'results as text, pictures and file formats', packages: 'none' },
   { name: 'exports/', job: 'the names that the package exports', packages: 'none' },
   { name: 'index.ts', job: 'the main entry point', packages: 'none' },

@@ -267,6 +267,64 @@ const gradeCommand: CommandDeclaration = {
   load: async () => (await import('./commands/grade.ts')).gradeCommand,
 };
 
+/** The command that tests the properties. */
+const mutateDeclaration: CommandDeclaration = {
+  name: 'mutate',
+  argument: '<spec>',
+  takesParameters: true,
+  says: 'Plants bugs in the charts, and shows which no property catches.',
+  sections: [
+    {
+      title: 'Model',
+      options: modelSection.options.filter(({ flags }) => /^--(size|<parameter>)/.test(flags)),
+    },
+    {
+      title: 'Mutants',
+      options: [
+        {
+          flags: '--mutant <names>',
+          says: 'check only these mutants, and print each as an entry for `mutations`',
+        },
+        {
+          flags: '--retry-seconds <n>',
+          says: 'how long to try survivors at the next sizes (default: 10)',
+        },
+        {
+          flags: '--states-max <n>',
+          says: 'stop each search after n states (default for a mutant: 10 times as many as the original has, at least 10000)',
+        },
+        memoryOption,
+      ],
+    },
+    ...modelSections.slice(1),
+    {
+      title: 'Output',
+      options: [
+        { flags: '--verbose', says: 'print the name of every mutant, and all runs that differ' },
+        json,
+        ...layout,
+        help,
+      ],
+    },
+  ],
+  notes: [
+    'A mutant differs from the spec in one place: a guard is always true or always',
+    'false, an action or a transition is left out, a timer never fires, or a durable',
+    'key is forgotten. Without a size or parameters, it starts at the first size.',
+    '',
+    'Exit code',
+    '  0    no mutant that changes the behavior survives, unless the spec allows it',
+    '  1    such a mutant survives, or the spec itself violates a property',
+    '  2    error in the command line or the spec',
+    '  3    unknown: the search of the spec or of a mutant was cut off',
+    '  130  Ctrl-C, SIGTERM or SIGHUP: prints the results so far; a second one',
+    '       exits immediately',
+    '  141  the reader closed the output pipe',
+  ],
+  examples: ['npx faultline mutate lamport-clocks --retry-seconds 0'],
+  load: async () => (await import('./commands/mutate.ts')).mutateCommand,
+};
+
 /** Every command, in the order of the help. */
 export const commands: readonly CommandDeclaration[] = [
   {
@@ -483,6 +541,7 @@ export const commands: readonly CommandDeclaration[] = [
     examples: ['npx faultline walk two-phase-commit --participants 9 --walks 100'],
     load: async () => (await import('./commands/walk.ts')).walkCommand,
   },
+  mutateDeclaration,
   {
     name: 'run',
     argument: '<spec>',

@@ -7,6 +7,7 @@
 // Declare a protocol.
 export {
   defineProtocol,
+  type AllowedSurvivors,
   type MutationsOf,
   type Protocol,
   monitor,
@@ -100,6 +101,15 @@ export {
   type WalkOptions,
   type WalkResult,
 } from '../check/walk/walk.ts';
+export {
+  mutate,
+  type MutantResult,
+  type MutateOptions,
+  type MutateProgress,
+  type MutateResult,
+} from '../mutate/mutate.ts';
+export type { MutantOutcome } from '../mutate/original.ts';
+export { mutationEntry } from '../mutate/mutation-entry.ts';
 export { Simulation } from '../traces/simulation/simulation.ts';
 export type { Choice, Judgement } from '../traces/simulation/stepper.ts';
 export {
@@ -149,6 +159,8 @@ export {
   type LevelsJson,
   type WalkJson,
 } from '../report/formats/check-json.ts';
+export { mutateJson, type MutateJson } from '../report/formats/mutate-json.ts';
+export { mutateText, type MutateTextOptions } from '../report/text/mutate-text.ts';
 export { walkText, type WalkTextOptions } from '../report/text/walk-text.ts';
 export { traceText, type TraceTextOptions } from '../report/text/trace-text.ts';
 export { plainPalette, type Palette, type TextOptions } from '../report/text-layout.ts';

@@ -4,7 +4,8 @@ import { isRecord } from './records.ts';
 
 /**
  * A change to a chart's configuration, merged into it key by key. `undefined` removes a key. In `states`, a path such as
- * `'trying.asking'` leads to a state inside another one.
+ * `'trying.asking'` leads to a state inside another one. Items of a list are changed by their index:
+ * `actions: { 1: undefined }` removes the second action.
  */
 export interface ChartPatch {
   readonly [key: string]: unknown;
@@ -22,12 +23,13 @@ export type ChartChange<Chart extends AnyStateMachine = AnyStateMachine> = Omit<
     readonly [Name in keyof Actions<Chart>]?: Actions<Chart>[Name] | MadeBeforehand;
   };
   readonly context?: (args: { readonly input: InputFrom<Chart> }) => ContextFrom<Chart>;
-  readonly initial?: string;
+  readonly initial?: string | ChartPatch;
   readonly entry?: unknown;
   readonly exit?: unknown;
   readonly on?: ChartPatch;
   readonly always?: unknown;
   readonly after?: ChartPatch;
+  readonly invoke?: unknown;
   readonly states?: ChartPatch;
 };
 
@@ -51,6 +53,7 @@ const changeKeys: Keys<ChartChange> = {
   on: true,
   always: true,
   after: true,
+  invoke: true,
   states: true,
 };
 
@@ -89,6 +92,7 @@ export function alterChart<Chart extends AnyStateMachine>(chart: Chart, patch: C
   try {
     return new Machine(merge(chart.config, patch), chart.implementations);
   } catch (error) {
+    if (error instanceof FaultlineError) throw error;
     const message = error instanceof Error ? error.message : String(error);
     throw new FaultlineError(
       'FL211',
@@ -100,6 +104,7 @@ export function alterChart<Chart extends AnyStateMachine>(chart: Chart, patch: C
 }
 
 function merge(base: unknown, patch: unknown, areStates = false): unknown {
+  if (Array.isArray(base) && isByIndex(patch)) return mergeItems(base, patch);
   if (!isRecord(base) || !isRecord(patch)) return patch;
   const merged: Record<string, unknown> = { ...base };
   for (const [key, value] of Object.entries(patch)) {
@@ -111,4 +116,24 @@ function merge(base: unknown, patch: unknown, areStates = false): unknown {
     else merged[key] = merge(merged[key], value, key === 'states');
   }
   return merged;
+}
+
+function isByIndex(patch: unknown): patch is ChartPatch {
+  const keys = isRecord(patch) ? Object.keys(patch) : [];
+  return keys.length > 0 && keys.every((key) => /^\d+$/.test(key));
+}
+
+function mergeItems(items: readonly unknown[], patch: ChartPatch): readonly unknown[] {
+  const missing = Object.keys(patch).find((index) => !Object.hasOwn(items, index));
+  if (missing !== undefined) {
+    throw new FaultlineError(
+      'FL211',
+      `A change of a chart names the item ${missing} of a list of ${items.length}.`,
+      'count the items from 0, or give the whole list.',
+    );
+  }
+  return items.flatMap((item, index) => {
+    if (!Object.hasOwn(patch, index)) return [item];
+    return patch[index] === undefined ? [] : [merge(item, patch[index])];
+  });
 }

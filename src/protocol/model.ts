@@ -146,7 +146,7 @@ export function modelOf(protocol: Protocol, choices: ModelChoices = {}): Model {
   validateCounts(roles);
   validateExpectations(protocol.expectationsFor(parameters), protocol.properties);
   if (choices.mutation !== undefined) {
-    validateMutation(choices.mutation, mutation?.charts ?? {}, roles);
+    validateMutation(choices.mutation, { ...mutation?.charts, ...mutation?.durable }, roles);
   }
   const processes = Object.entries(roles).flatMap(([name, role]) =>
     processesOf(name, role, mutation).map((process) =>
@@ -302,7 +302,7 @@ function processesOf(name: string, role: Role, mutation: Mutation<RoleRecord> | 
       inputs: inputsOf(role, name, info),
       stimuli: role.stimuliOf(info),
       ...(role.actors && { actors: role.actors }),
-      durable: role.durable,
+      durable: mutation?.durable?.[name] ?? role.durable,
       awaits: role.awaits,
       ...(role.obsolete && { obsolete: role.obsolete }),
     };

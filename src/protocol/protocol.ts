@@ -53,6 +53,8 @@ export interface Mutation<
   readonly parameters?: Partial<Parameters>;
   /** How the charts of the roles differ from the correct ones. */
   readonly charts?: Charts;
+  /** Replaces the durable keys of these roles. */
+  readonly durable?: { readonly [Name in keyof Roles]?: readonly string[] };
   /** Replaces the protocol's network. */
   readonly network?: Network;
   /** Replaces the protocol's faults. */
@@ -182,6 +184,16 @@ export interface ProtocolDeclaration<
       >
     >
   >;
+  /** The mutants that may survive `mutate` although they change the behavior, with the reasons. */
+  readonly survivors?: readonly AllowedSurvivors[];
+}
+
+/** Mutants that no property has to catch. */
+export interface AllowedSurvivors {
+  /** Why the protocol allows their behavior, as a sentence. */
+  readonly because: string;
+  /** Their names, as `faultline mutate` prints them. */
+  readonly mutants: readonly string[];
 }
 
 /** The names of the properties that monitors define. */
@@ -215,6 +227,7 @@ export interface Protocol {
     parameters: ParameterValues,
   ) => Readonly<Partial<Record<string, 'violated'>>>;
   readonly mutations: Readonly<Record<string, Mutation>>;
+  readonly survivors?: readonly AllowedSurvivors[] | undefined;
   readonly aliases: Readonly<Record<string, (view: View) => unknown>>;
   readonly scene: ((view: View) => Scene) | undefined;
   readonly looks: Readonly<
@@ -244,6 +257,7 @@ const declarationKeys: Keys<ProtocolDeclaration<never, never, never>> = {
   monitors: true,
   expectations: true,
   mutations: true,
+  survivors: true,
   aliases: true,
   scene: true,
   looks: true,
@@ -257,6 +271,7 @@ const mutationKeys: Keys<Mutation> = {
   steps: true,
   parameters: true,
   charts: true,
+  durable: true,
   network: true,
   faults: true,
   time: true,
@@ -328,6 +343,7 @@ export function defineProtocol<
     expectationsFor: (parameters: ValuesOf<Parameters>) =>
       ownRecord(valueFor(declaration.expectations, parameters)),
     mutations: ownRecord(mapped(declaration.mutations ?? {}, withFunctions)),
+    survivors: declaration.survivors,
     aliases: ownRecord(declaration.aliases),
     scene: declaration.scene,
     looks: ownRecord(declaration.looks),

@@ -290,7 +290,7 @@ interface BuiltIn {
 }
 
 /** Describes an effect briefly: by its name, or by its code if it is inline. */
-function effectText(effect: unknown, read: ReadCode): string {
+export function effectText(effect: unknown, read: ReadCode): string {
   if (typeof effect !== 'function') return namedText(effect);
   const { type, event, assignment, sendId, collect, label } = effect as unknown as BuiltIn;
   switch (type) {

@@ -28,6 +28,7 @@ import { MonitorTable } from './monitor-table.ts';
 import { ObsoleteMessages } from './obsolete-messages.ts';
 import { ProcessTable } from './process-table.ts';
 import { PropertyValues } from './property-values.ts';
+import { sharedStepper } from './shared-steps.ts';
 import {
   disabled,
   Interner,
@@ -153,6 +154,8 @@ export class StateSlots {
     this.merging = merging;
     const steppers = new Map<unknown, Stepper>();
     this.processes = model.processes.map((declaration) => {
+      const shared = sharedStepper(declaration);
+      if (shared !== undefined) return new ProcessTable(declaration, shared, model, merging);
       const { chart, id, role } = declaration;
       const stepper = steppers.get(chart) ?? stepperOf(chart, { ...recheck, name: role });
       steppers.set(chart, stepper);

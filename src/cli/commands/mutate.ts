@@ -1,0 +1,95 @@
+import { mutate, unexpectedIn, type MutateProgress, type MutateResult } from '../../mutate/mutate.ts';
+import { mutateJson } from '../../report/formats/mutate-json.ts';
+import { counted, jsonText, shellWord, wrap } from '../../report/text-layout.ts';
+import { mutateText } from '../../report/text/mutate-text.ts';
+import { modelChoices, openSpec } from '../options/model-options.ts';
+import {
+  countOption,
+  exitCodes,
+  flagFor,
+  heapTest,
+  memoryLimit,
+  namesOption,
+  switchOption,
+  type CommandInput,
+  type CommandRun,
+  type ExitCode,
+} from '../options/options.ts';
+import { progressLine, withProgress } from '../progress.ts';
+import { textOptions } from '../terminal.ts';
+import { printText } from '../trace-files.ts';
+
+const retrySecondsDefault = 10;
+
+/** `faultline mutate`. */
+export const mutateCommand: CommandRun = async (typed) => {
+  const open = await openSpec(typed);
+  const { found, given } = open;
+  const isJson = switchOption(given, 'json') === true;
+  const isVerbose = switchOption(given, 'verbose');
+  const layout = textOptions(given);
+  const retrySeconds = countOption(given, 'retrySeconds', 0) ?? retrySecondsDefault;
+  const { mutation: _, ...choices } = await modelChoices(open);
+  const options = {
+    ...choices,
+    mutants: namesOption(given, 'mutant'),
+    statesMax: countOption(given, 'statesMax'),
+    bytesMax: memoryLimit(given),
+    isShortOfMemory: heapTest(),
+    isOutOfTime: retrySeconds === 0 ? undefined : timeLimit(retrySeconds),
+  };
+  const started = performance.now();
+  const result = await withProgress(progressLine(process.stderr, progressText), (visible) =>
+    mutate(found.protocol, { ...options, ...visible }),
+  );
+  const seconds = Math.round(performance.now() - started) / 1000;
+  if (isJson) await printText(jsonText(mutateJson(result, { spec: found.spec, seconds })));
+  else {
+    const hasEntries = options.mutants !== undefined;
+    const text = mutateText(result, { ...layout, isVerbose, hasEntries });
+    const hint = hasEntries ? [] : hintLines(result, given, layout.columns);
+    await printText(`${[text, ...hint.map(layout.palette.dim)].join('\n')}\n`);
+  }
+  return exitCodeFor(result);
+};
+
+/** Tells whether this many seconds have passed since it was first asked. */
+function timeLimit(seconds: number): () => boolean {
+  let end: number | undefined;
+  return () => performance.now() >= (end ??= performance.now() + 1000 * seconds);
+}
+
+function firstUnnoticed({ mutants }: MutateResult) {
+  return mutants.find(({ outcome, allowed }) => outcome.kind === 'unnoticed' && !allowed);
+}
+
+/** What to do about a survivor. */
+function hintLines(result: MutateResult, given: CommandInput, columns: number): readonly string[] {
+  const survivor = firstUnnoticed(result);
+  if (survivor === undefined) return [];
+  const flag = flagFor('mutant', result.model.protocol.parameters);
+  const words = [...given.words, flag, survivor.name].map(shellWord);
+  const advice =
+    'Add a property that such a run violates, or give the reason to allow it in "survivors". To check one mutant, and print it as an entry for "mutations":';
+  return ['', ...wrap(advice, columns), `  npx faultline ${words.join(' ')}`];
+}
+
+function exitCodeFor(result: MutateResult): ExitCode {
+  if (result.ending === 'interrupted') return exitCodes.interrupted;
+  if (firstUnnoticed(result) || unexpectedIn(result).length > 0) return exitCodes.violated;
+  const isOpen =
+    result.original?.ending !== 'complete' ||
+    result.mutants.some(({ outcome }) => outcome.kind === 'cut off');
+  return isOpen ? exitCodes.unknown : exitCodes.holds;
+}
+
+/** The progress line, without colors. */
+function progressText({ task, size, done, total, caught, states }: MutateProgress): string {
+  const doing = {
+    original: 'the protocol itself',
+    mutants: `mutant ${done + 1} of ${total}`,
+    properties: `properties without a catch: mutant ${done + 1} of ${total}`,
+  }[task];
+  const parts = [doing, counted(states, 'state'), `${caught} caught`];
+  return [...(size === undefined ? [] : [size]), ...parts].join('  ');
+}

@@ -1,0 +1,111 @@
+import type { ProcessDeclaration } from '../../protocol/model.ts';
+import { ignoresEntryOrder } from '../statechart/entry-order.ts';
+import type { LocalState } from '../statechart/local-state.ts';
+import {
+  stepperOf,
+  stillStep,
+  type LocalStep,
+  type Stepper,
+  type TakeStep,
+} from '../statechart/local-step.ts';
+import type { ChartPart } from '../statechart/parts.ts';
+import type { Trigger } from '../statechart/trigger.ts';
+import { getOrMake } from './merging.ts';
+
+const steppers = new WeakMap<ProcessDeclaration, Stepper>();
+
+/** The stepper that all systems with this process use, if its steps are shared. */
+export function sharedStepper(process: ProcessDeclaration): Stepper | undefined {
+  return steppers.get(process);
+}
+
+/** The maximum number of steps to keep for a process. A model with a bug can lead it through ever new states. */
+const stepsMax = 200_000;
+
+/**
+ * Keeps the local steps of processes from one search to the next. Until {@link release}, every model that contains the
+ * same declaration of a process, by identity, reuses its steps.
+ *
+ * A step is found by the form of its state, which is all that a chart can observe, so reuse changes no result.
+ */
+export class SharedSteps {
+  /** The number of steps that XState didn't have to compute again. */
+  reused = 0;
+  readonly #processes: readonly ProcessDeclaration[];
+  /** The lists of parts that steps have passed, by role. Equal lists are the same object. */
+  readonly #passed = new Map<string, Set<readonly ChartPart[]>>();
+
+  /** @throws FaultlineError of `stepperOf`. */
+  constructor(processes: readonly ProcessDeclaration[]) {
+    this.#processes = processes;
+    const ofCharts = new Map<unknown, Stepper>();
+    for (const process of processes) {
+      const { chart, id, role } = process;
+      const stepper = getOrMake(ofCharts, chart, () => stepperOf(chart, { name: role }));
+      steppers.set(process, this.#caching(process, stepper.as(id, process)));
+    }
+  }
+
+  /** The states and transitions of a role that any step so far has passed, by name. */
+  partsPassed(role: string): ReadonlySet<string> {
+    return new Set([...(this.#passed.get(role) ?? [])].flat().map(({ name }) => name));
+  }
+
+  /** Frees the steps. */
+  release(): void {
+    for (const process of this.#processes) steppers.delete(process);
+  }
+
+  #caching(process: ProcessDeclaration, stepper: Stepper): Stepper {
+    const passed = getOrMake(this.#passed, process.role, () => new Set<readonly ChartPart[]>());
+    const known = new Map<string, Map<unknown, KnownStep>>();
+    let count = 0;
+    let ignoresOrder = ignoresEntryOrder(process.chart);
+    const cached =
+      (take: TakeStep): TakeStep =>
+      (from, trigger) => {
+        // Forms have left out something that the chart has turned out to read.
+        if (ignoresOrder !== ignoresEntryOrder(process.chart)) {
+          ignoresOrder = !ignoresOrder;
+          known.clear();
+        }
+        const key = keyOf(process, trigger);
+        const found = from && known.get(from.form)?.get(key);
+        if (found !== undefined) {
+          this.reused += 1;
+          return stepFrom(from!, found);
+        }
+        const step = take(from, trigger);
+        passed.add(step.visited);
+        if (from !== undefined && key !== undefined && count < stepsMax) {
+          getOrMake(known, from.form, () => new Map<unknown, KnownStep>()).set(key, { from, step });
+          count += 1;
+        }
+        return step;
+      };
+    return { ...stepper, step: cached(stepper.step), once: cached(stepper.once) };
+  }
+}
+
+interface KnownStep {
+  readonly from: LocalState;
+  readonly step: LocalStep;
+}
+
+/** The same step from another state of the same form. Tables recognize a step that changes nothing by its objects. */
+function stepFrom(state: LocalState, { from, step }: KnownStep): LocalStep {
+  if (step.next !== from) return step;
+  return step === stillStep(from) ? stillStep(state) : { ...step, next: state };
+}
+
+const messageTexts = new WeakMap<Trigger, string>();
+
+/** What identifies a trigger in all searches. Undefined for those whose steps aren't kept. */
+function keyOf({ stimuli }: ProcessDeclaration, trigger: Trigger): unknown {
+  if (trigger.kind === 'timer') return `timer ${trigger.id}`;
+  if (trigger.kind !== 'event') return undefined;
+  if (stimuli.includes(trigger.event)) return trigger.event;
+  const text = messageTexts.get(trigger) ?? JSON.stringify(trigger.event);
+  messageTexts.set(trigger, text);
+  return text;
+}

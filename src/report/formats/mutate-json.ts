@@ -1,0 +1,124 @@
+import type { PropertyResult, SearchResult } from '../../engine/verdict/verdict.ts';
+import type { Trace } from '../../engine/verdict/trace.ts';
+import { isSurvivor, type MutantResult, type MutateResult } from '../../mutate/mutate.ts';
+import { mutationEntry, mutationName } from '../../mutate/mutation-entry.ts';
+import { traceToJson, type TraceFile } from '../../traces/files/trace-file.ts';
+import { modelJson, type AboutCheck, type ModelJson } from './check-json.ts';
+
+/** The result of `mutate`, as one JSON object. */
+export interface MutateJson
+  extends ModelJson, AboutCheck, Pick<MutateResult, 'ending' | 'properties' | 'stepsReused'> {
+  readonly schemaVersion: 1;
+  /** The check of the protocol itself. Null if it was interrupted. */
+  readonly original: OriginalJson | null;
+  readonly counts: MutantCounts;
+  readonly mutants: readonly MutantJson[];
+  readonly retries: readonly {
+    readonly size: string;
+    readonly waiting: number;
+    readonly tried: number;
+    readonly why: string | null;
+  }[];
+}
+
+interface OriginalJson extends Pick<SearchResult, 'verdict' | 'ending' | 'distinctStates'> {
+  readonly properties: readonly Pick<PropertyResult, 'name' | 'verdict' | 'expected'>[];
+}
+
+interface MutantJson extends Pick<
+  MutantResult,
+  'name' | 'role' | 'kind' | 'says' | 'states' | 'survived'
+> {
+  readonly outcome: MutantResult['outcome']['kind'];
+  /** The size that showed the outcome. */
+  readonly size: string | null;
+  /** The property that catches it, and the length of the counterexample. */
+  readonly property: string | null;
+  readonly steps: number | null;
+  /** Why it was cut off, or its error. */
+  readonly why: string | null;
+  readonly allowed: string | null;
+  /** A shortest run that differs. The mutant's trace can be replayed once the entry is in the spec. */
+  readonly difference: { readonly original: TraceFile; readonly mutant: TraceFile } | null;
+  /** The entry for `mutations`, as TypeScript. */
+  readonly entry: string;
+}
+
+/** The number of mutants, and of those with each outcome. The other numbers add up to the first. */
+export type MutantCounts = Readonly<
+  Record<'mutants' | 'caught' | 'survive' | 'cutOff' | 'throw' | 'refused' | 'unchecked', number>
+>;
+
+/** Counts the mutants by their outcome. */
+export function mutantCounts({ mutants }: Pick<MutateResult, 'mutants'>): MutantCounts {
+  const count = (kind: MutantJson['outcome']) =>
+    mutants.filter(({ outcome }) => outcome.kind === kind).length;
+  return {
+    mutants: mutants.length,
+    caught: count('caught'),
+    survive: mutants.filter(isSurvivor).length,
+    cutOff: count('cut off'),
+    throw: count('throws'),
+    refused: count('refused'),
+    unchecked: count('unchecked'),
+  };
+}
+
+/** The JSON form of the result of `mutate`: a plain object, ready for `JSON.stringify`. */
+export function mutateJson(result: MutateResult, { spec, seconds }: AboutCheck): MutateJson {
+  const { model, original, mutants, properties, retries, stepsReused, ending } = result;
+  return {
+    schemaVersion: 1,
+    spec,
+    ...modelJson(model),
+    seconds,
+    ending,
+    original: original === undefined ? null : originalJson(original),
+    counts: mutantCounts(result),
+    mutants: mutants.map((mutant) => mutantJson(mutant, spec)),
+    properties,
+    retries: retries.map((retry) => ({ ...retry, why: retry.why ?? null })),
+    stepsReused,
+  };
+}
+
+function originalJson({ verdict, ending, distinctStates, properties }: SearchResult): OriginalJson {
+  return {
+    verdict,
+    ending,
+    distinctStates,
+    properties: properties.map((one) => ({
+      name: one.name,
+      verdict: one.verdict,
+      expected: one.expected,
+    })),
+  };
+}
+
+function mutantJson(mutant: MutantResult, spec: string): MutantJson {
+  const { name, role, kind, says, outcome, model, states, survived, allowed = null } = mutant;
+  const caught = outcome.kind === 'caught' ? outcome : undefined;
+  const fileOf = (trace: Trace, mutation?: string) =>
+    traceToJson({ ...trace, model: { ...trace.model, mutation } }, { spec });
+  const difference = 'difference' in outcome && {
+    original: fileOf(outcome.difference.original),
+    mutant: fileOf(outcome.difference.mutant, mutationName(mutant)),
+  };
+  const error = 'error' in outcome ? `[${outcome.error.code}] ${outcome.error.problem}` : null;
+  return {
+    name,
+    role,
+    kind,
+    says,
+    outcome: outcome.kind,
+    size: model.size ?? null,
+    states,
+    property: caught?.property ?? null,
+    steps: caught?.trace?.steps.length ?? null,
+    why: 'why' in outcome ? outcome.why : error,
+    survived,
+    allowed,
+    difference: difference === false ? null : difference,
+    entry: mutationEntry(mutant),
+  };
+}

@@ -1,0 +1,239 @@
+import { changesBetween, SpecError, type Change, type Trace } from '../../engine/verdict/trace.ts';
+import type { PropertyResult } from '../../engine/verdict/verdict.ts';
+import type { Difference } from '../../mutate/difference.ts';
+import type { MutantResult, MutateResult, Retry } from '../../mutate/mutate.ts';
+import { mutationEntry } from '../../mutate/mutation-entry.ts';
+import { isSameData } from '../../protocol/plain-data.ts';
+import { mutantCounts, type MutantCounts } from '../formats/mutate-json.ts';
+import { changeTexts, effectTexts, stepList } from '../step-text.ts';
+import {
+  counted,
+  glyphsFor,
+  grouped,
+  hang,
+  onOneLine,
+  sectionsText,
+  widthOf,
+  wrap,
+  type TextOptions,
+} from '../text-layout.ts';
+import { effectiveParametersText } from './model-text.ts';
+import { traceText } from './trace-text.ts';
+
+/** How to print the result of `mutate`. */
+export interface MutateTextOptions extends TextOptions {
+  /** Prints the name of every mutant, and the runs of survivors that the protocol allows. */
+  readonly isVerbose?: boolean | undefined;
+  /** Prints each mutant with its trace and its entry for `mutations`. For a few chosen mutants. */
+  readonly hasEntries?: boolean | undefined;
+}
+
+/** Prints the result of `mutate`, with the survivors that need attention last. The text does not end with a line break. */
+export function mutateText(result: MutateResult, options: MutateTextOptions): string {
+  const { columns, palette, hasEntries = false } = options;
+  const headline = wrap(onOneLine(headlineOf(result)), columns).map(palette.strong);
+  const notes = [
+    ...originalTexts(result),
+    ...(hasEntries ? [] : idleTexts(result)),
+    ...retryTexts(result.retries),
+  ].flatMap((text) => wrap(onOneLine(text), columns));
+  const of = (...kinds: readonly MutantResult['outcome']['kind'][]) =>
+    result.mutants.filter(({ outcome }) => kinds.includes(outcome.kind));
+  const linesOf = (mutant: MutantResult) => mutantLines(mutant, result, options);
+  const section = (title: string, mutants: readonly MutantResult[]) =>
+    mutants.length === 0
+      ? []
+      : [...wrap(onOneLine(title), columns).map(palette.strong), ...mutants.flatMap(linesOf)];
+  const unnoticed = of('unnoticed');
+  const reasons = new Set(unnoticed.flatMap(({ allowed }) => allowed ?? []));
+  const open = unnoticed.filter(({ allowed }) => allowed === undefined);
+  return sectionsText([
+    [...headline, ...of('caught').flatMap(linesOf)],
+    section('These end in an error, so no property was tested:', of('throws', 'refused')),
+    section('These were cut off, so they are neither caught nor survivors:', of('cut off')),
+    section('These survive because their part is never exercised:', of('unexercised')),
+    section('These survive because they change no reachable state:', of('unchanged')),
+    ...[...reasons].map((reason) =>
+      section(
+        `The spec allows these to survive: ${reason}`,
+        unnoticed.filter(({ allowed }) => allowed === reason),
+      ),
+    ),
+    section('These survive, and change behavior that no property notices:', open.slice(0, 1)),
+    ...open.slice(1).map(linesOf),
+    notes,
+    // A long list pushes the first line off the screen.
+    result.mutants.length > 20 && result.original?.ending === 'complete' ? headline : [],
+  ]);
+}
+
+function headlineOf(result: MutateResult): string {
+  const { model, ending } = result;
+  const hasOwnValues = Object.entries(model.protocol.sizes[model.size ?? ''] ?? {}).some(
+    ([name, value]) => model.parameters[name] !== value,
+  );
+  const size = model.size === undefined || hasOwnValues ? effectiveParametersText(model) : model.size;
+  const title = size === '' ? model.protocol.title : `${model.protocol.title} (${size})`;
+  const end = ending === 'interrupted' ? '; interrupted' : '';
+  return `${title}: ${mutantCountsText(mutantCounts(result))}${end}`;
+}
+
+/** The counts of mutants in words: `61 mutants, 54 caught, 7 survive`. */
+export function mutantCountsText(counts: MutantCounts): string {
+  const some = (count: number, one: string, many = one) =>
+    count === 0 ? [] : [counted(count, one, many)];
+  return [
+    counted(counts.mutants, 'mutant'),
+    `${grouped(counts.caught)} caught`,
+    counted(counts.survive, 'survives', 'survive'),
+    ...some(counts.cutOff, 'cut off'),
+    ...some(counts.throw, 'throws', 'throw'),
+    ...some(counts.refused, 'refused'),
+    ...some(counts.unchecked, 'not checked'),
+  ].join(', ');
+}
+
+function mutantLines(mutant: MutantResult, result: MutateResult, options: MutateTextOptions) {
+  const { columns, palette, hasEntries = false, isVerbose = hasEntries } = options;
+  const { name, role, says, outcome, allowed } = mutant;
+  const what = onOneLine(`${role}: ${says}`);
+  const note = onOneLine(noteOn(mutant, result));
+  const paint = outcome.kind === 'caught' ? palette.good : palette.warn;
+  const isShort = note !== '' && widthOf(`  ${what}   ${note}`) <= columns;
+  const isOpen = outcome.kind === 'unnoticed' && allowed === undefined;
+  const isFull = isVerbose || hasEntries || isOpen;
+  const inside = { ...options, columns: columns - 4 };
+  const details = [
+    ...(isShort || note === '' ? [] : wrap(note, inside.columns).map(paint)),
+    // A name is never broken, so that it can be copied.
+    ...(isFull ? [palette.dim(onOneLine(name))] : []),
+    ...(isFull && 'difference' in outcome ? differenceLines(outcome.difference, inside) : []),
+    ...(hasEntries ? traceLines(mutant, inside) : []),
+  ];
+  return [
+    ...(isShort ? [`  ${what}   ${paint(note)}`] : hang('  ', what, columns)),
+    ...details.map((line) => (line === '' ? '' : `    ${line}`)),
+    ...(hasEntries ? ['', ...mutationEntry(mutant).split('\n')] : []),
+  ];
+}
+
+/** What there is to say about a mutant, apart from the title of its section. */
+function noteOn({ outcome, model, survived }: MutantResult, result: MutateResult): string {
+  const at = model === result.model ? '' : ` at size ${model.size}`;
+  switch (outcome.kind) {
+    case 'caught': {
+      const steps = outcome.trace && ` in ${counted(outcome.trace.steps.length, 'step')}`;
+      return `caught${at} by ${outcome.property}${steps ?? ', which becomes unreachable'}`;
+    }
+    case 'throws':
+    case 'refused': {
+      const { code, problem } = outcome.error;
+      return `${outcome.kind}${at}: [${code}] ${problem}`;
+    }
+    case 'cut off':
+      return outcome.why;
+    default: {
+      const from = outcome.kind === 'unnoticed' && at !== '' ? [`differs${at}`] : [];
+      const others = survived.filter((size) => from.length === 0 || size !== model.size);
+      return [...from, ...(others.length > 0 ? [`also at ${others.join(', ')}`] : [])].join('; ');
+    }
+  }
+}
+
+/** The counterexample of a mutant, or the path to its error. */
+function traceLines({ outcome }: MutantResult, options: TextOptions): readonly string[] {
+  if ('error' in outcome && outcome.error instanceof SpecError) {
+    return stepList(outcome.error.trace, options);
+  }
+  if (outcome.kind !== 'caught' || outcome.trace === undefined) return [];
+  const { kind, says } = outcome.trace.model.properties[outcome.property]!;
+  const property = { name: outcome.property, kind, says };
+  return traceText(outcome.trace, { ...options, property, isBrief: true }).split('\n');
+}
+
+/** The run that differs, and what the other of the two does in its last step. */
+function differenceLines({ original, mutant }: Difference, options: TextOptions) {
+  const glyphs = glyphsFor(options.unicode);
+  const say = (text: string) => wrap(onOneLine(text), options.columns).map(options.palette.warn);
+  const [before, after] = [original, mutant].map((trace) => trace.steps.at(-1));
+  if (after !== undefined && before?.label === after.label) {
+    const effects = [...effectTexts(before, glyphs), ...monitorsOf(original, mutant)];
+    const instead = effects.length === 0 ? ' changes nothing else' : `: ${effects.join('; ')}`;
+    return [...stepList(mutant, options), ...say(`In the original, the last step${instead}.`)];
+  }
+  if (original.steps.length > mutant.steps.length) {
+    return [...stepList(original, options), ...say("The mutant can't take the last step.")];
+  }
+  if (after !== undefined) {
+    return [...stepList(mutant, options), ...say("The original can't take the last step.")];
+  }
+  const changes = changesBetween(original.start, mutant.start);
+  const unsent = changes.flatMap((change): Change[] =>
+    change.kind === 'gone' ? [{ ...change, kind: 'sent' }] : [],
+  );
+  const texts = [
+    ...changeTexts(changes, glyphs),
+    ...changeTexts(unsent, glyphs).map((text) => `only the original ${text}`),
+  ];
+  return say(`It differs from the start${texts.length > 0 ? `: ${texts.join('; ')}` : ''}.`);
+}
+
+/** Names the monitors whose data differs at the end of two traces. Steps don't show that data. */
+function monitorsOf(original: Trace, mutant: Trace): readonly string[] {
+  const [own = [], other = []] = [original, mutant].map(({ steps }) => steps.at(-1)?.state.monitors);
+  return own
+    .filter(({ context }, at) => !isSameData(context, other[at]?.context))
+    .map(({ id }) => `the monitor ${id} gets other data`);
+}
+
+/** What the check of the protocol itself means for the mutants. */
+function originalTexts({ original }: MutateResult): readonly string[] {
+  if (original === undefined) return ['The check of the protocol itself had not ended.'];
+  if (original.ending !== 'complete') {
+    const states = counted(original.distinctStates, 'state');
+    return [
+      `The search of the protocol itself was cut off at ${states}, so no mutant was checked. Choose a smaller size, or a higher limit.`,
+    ];
+  }
+  const leftOut = (why: string, isMeant: (property: PropertyResult) => boolean) => {
+    const names = original.properties.filter(isMeant).map(({ name }) => name);
+    return names.length === 0 ? [] : [`Left out because ${why}: ${names.join(', ')}.`];
+  };
+  const isBounded = original.constrainedStates > 0;
+  return [
+    ...leftOut(
+      'the protocol itself violates them, which it should not',
+      ({ verdict, expected }) => expected === 'holds' && verdict === 'violated',
+    ),
+    ...leftOut('they are expected to be violated', ({ expected }) => expected === 'violated'),
+    ...leftOut(
+      'they are undecided in the protocol itself',
+      ({ verdict, expected }) => expected === 'holds' && verdict === 'unknown',
+    ),
+    ...(isBounded ? ['All searches stay within the constraint.'] : []),
+  ];
+}
+
+function idleTexts({ properties, mutants }: MutateResult): readonly string[] {
+  const idle = properties.filter(({ caught }) => caught === 0);
+  if (idle.length === 0 || mutants.every(({ outcome }) => outcome.kind === 'unchecked')) return [];
+  const names = idle.map(({ name, undecided }) =>
+    undecided === 0 ? name : `${name} (undecided for ${counted(undecided, 'mutant')})`,
+  );
+  return [`Properties that caught nothing: ${names.join(', ')}.`];
+}
+
+/** One sentence for each size, but one for all that weren't tried for the same reason. */
+function retryTexts(retries: readonly Retry[]): readonly string[] {
+  const skipped = new Map<Retry['why'], string[]>();
+  const texts = retries.flatMap(({ size, waiting, tried, why }) => {
+    if (why === undefined) return `Tried ${counted(tried, 'mutant')} again at size ${size}.`;
+    if (tried > 0) return `Tried ${tried} of ${waiting} mutants again at size ${size}: ${why}.`;
+    skipped.set(why, [...(skipped.get(why) ?? []), size]);
+    return [];
+  });
+  const others = [...skipped].map(([why = '', sizes]) => {
+    return `Not tried at ${sizes.join(', ')}: ${why.replace(/\.$/, '')}.`;
+  });
+  return [...texts, ...others];
+}
