@@ -141,7 +141,9 @@ export function isSurvivor({ outcome: { kind } }: Pick<MutantResult, 'outcome'>)
 /** The properties that the original violates, although it shouldn't. */
 export function unexpectedIn({ original }: MutateResult): readonly PropertyResult[] {
   const properties = original?.properties ?? [];
-  return properties.filter(({ verdict, expected }) => verdict === 'violated' && expected === 'holds');
+  return properties.filter(
+    ({ verdict, expected }) => verdict === 'violated' && expected === 'holds',
+  );
 }
 
 /** What is known about a mutant so far. */
@@ -404,5 +406,7 @@ function reasonsIn({ survivors = [] }: Protocol): ReadonlyMap<string, string> {
   const example = "survivors: [{ because: '…', mutants: ['…'] }]";
   const isRight = survivors instanceof Array && survivors.every(isGroup);
   requireKind('"survivors"', survivors, example, isRight);
-  return new Map(survivors.flatMap(({ because, mutants }) => mutants.map((name) => [name, because])));
+  return new Map(
+    survivors.flatMap(({ because, mutants }) => mutants.map((name) => [name, because])),
+  );
 }

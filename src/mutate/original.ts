@@ -200,7 +200,10 @@ function decided({ properties, ending, distinctStates }: SearchResult): MutantOu
   if (first !== undefined) return { kind: 'caught', property: first.name, trace: first.trace };
   if (ending !== 'complete') {
     const limit = ending === 'bytesMax' ? 'memory' : 'states';
-    return { kind: 'cut off', why: `the limit on ${limit} was reached at ${distinctStates} states` };
+    return {
+      kind: 'cut off',
+      why: `the limit on ${limit} was reached at ${distinctStates} states`,
+    };
   }
   const open = properties.find(({ verdict }) => verdict === 'unknown');
   if (open === undefined) return undefined;

@@ -1,4 +1,9 @@
-import { mutate, unexpectedIn, type MutateProgress, type MutateResult } from '../../mutate/mutate.ts';
+import {
+  mutate,
+  unexpectedIn,
+  type MutateProgress,
+  type MutateResult,
+} from '../../mutate/mutate.ts';
 import { mutateJson } from '../../report/formats/mutate-json.ts';
 import { counted, jsonText, shellWord, wrap } from '../../report/text-layout.ts';
 import { mutateText } from '../../report/text/mutate-text.ts';

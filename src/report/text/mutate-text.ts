@@ -6,6 +6,7 @@ import { mutationEntry } from '../../mutate/mutation-entry.ts';
 import { isSameData } from '../../protocol/plain-data.ts';
 import { mutantCounts, type MutantCounts } from '../formats/mutate-json.ts';
 import { changeTexts, effectTexts, stepList } from '../step-text.ts';
+import { stepName } from '../step-words.ts';
 import {
   counted,
   glyphsFor,
@@ -15,6 +16,7 @@ import {
   sectionsText,
   widthOf,
   wrap,
+  type Glyphs,
   type TextOptions,
 } from '../text-layout.ts';
 import { effectiveParametersText } from './model-text.ts';
@@ -72,7 +74,8 @@ function headlineOf(result: MutateResult): string {
   const hasOwnValues = Object.entries(model.protocol.sizes[model.size ?? ''] ?? {}).some(
     ([name, value]) => model.parameters[name] !== value,
   );
-  const size = model.size === undefined || hasOwnValues ? effectiveParametersText(model) : model.size;
+  const size =
+    model.size === undefined || hasOwnValues ? effectiveParametersText(model) : model.size;
   const title = size === '' ? model.protocol.title : `${model.protocol.title} (${size})`;
   const end = ending === 'interrupted' ? '; interrupted' : '';
   return `${title}: ${mutantCountsText(mutantCounts(result))}${end}`;
@@ -151,22 +154,38 @@ function traceLines({ outcome }: MutantResult, options: TextOptions): readonly s
   return traceText(outcome.trace, { ...options, property, isBrief: true }).split('\n');
 }
 
-/** The run that differs, and what the other of the two does in its last step. */
-function differenceLines({ original, mutant }: Difference, options: TextOptions) {
+/** The run that differs, and what each of the two does in its last step. */
+function differenceLines({ original, mutant }: Difference, options: MutateTextOptions) {
+  const { columns, palette, hasEntries = false, isVerbose = hasEntries } = options;
   const glyphs = glyphsFor(options.unicode);
-  const say = (text: string) => wrap(onOneLine(text), options.columns).map(options.palette.warn);
-  const [before, after] = [original, mutant].map((trace) => trace.steps.at(-1));
-  if (after !== undefined && before?.label === after.label) {
-    const effects = [...effectTexts(before, glyphs), ...monitorsOf(original, mutant)];
-    const instead = effects.length === 0 ? ' changes nothing else' : `: ${effects.join('; ')}`;
-    return [...stepList(mutant, options), ...say(`In the original, the last step${instead}.`)];
+  const run = original.steps.length > mutant.steps.length ? original : mutant;
+  const last = run.steps.at(-1);
+  if (last === undefined) {
+    return wrap(onOneLine(startText(original, mutant, glyphs)), columns).map(palette.warn);
   }
-  if (original.steps.length > mutant.steps.length) {
-    return [...stepList(original, options), ...say("The mutant can't take the last step.")];
-  }
-  if (after !== undefined) {
-    return [...stepList(mutant, options), ...say("The original can't take the last step.")];
-  }
+  const lastStep = (who: string, { steps }: Trace, more: readonly string[] = []) => {
+    const step = steps[run.steps.length - 1];
+    const effects = step && [...effectTexts(step, glyphs), ...more];
+    const text = effects?.join('; ') ?? "can't take this step";
+    return hang(`${who}: `.padStart(10), onOneLine(text === '' ? 'no effect' : text), columns);
+  };
+  return [
+    ...(isVerbose ? stepList(run, options) : briefSteps(run, options)),
+    ...lastStep('original', original),
+    ...lastStep('mutant', mutant, monitorsOf(original, mutant)).map(palette.warn),
+  ];
+}
+
+/** The steps of a run without their effects. */
+function briefSteps({ steps }: Trace, { columns, unicode }: TextOptions): readonly string[] {
+  return steps.flatMap((step, index) => {
+    const number = String(index + 1).padStart(String(steps.length).length + 1);
+    return hang(`${number} `, stepName(step, glyphsFor(unicode)), columns);
+  });
+}
+
+/** How the initial states differ. */
+function startText(original: Trace, mutant: Trace, glyphs: Glyphs): string {
   const changes = changesBetween(original.start, mutant.start);
   const unsent = changes.flatMap((change): Change[] =>
     change.kind === 'gone' ? [{ ...change, kind: 'sent' }] : [],
@@ -175,12 +194,15 @@ function differenceLines({ original, mutant }: Difference, options: TextOptions)
     ...changeTexts(changes, glyphs),
     ...changeTexts(unsent, glyphs).map((text) => `only the original ${text}`),
   ];
-  return say(`It differs from the start${texts.length > 0 ? `: ${texts.join('; ')}` : ''}.`);
+  return `Its initial state differs${texts.length > 0 ? `: ${texts.join('; ')}` : ''}.`;
 }
 
 /** Names the monitors whose data differs at the end of two traces. Steps don't show that data. */
 function monitorsOf(original: Trace, mutant: Trace): readonly string[] {
-  const [own = [], other = []] = [original, mutant].map(({ steps }) => steps.at(-1)?.state.monitors);
+  if (original.steps.length !== mutant.steps.length) return [];
+  const [own = [], other = []] = [original, mutant].map(
+    ({ steps }) => steps.at(-1)?.state.monitors,
+  );
   return own
     .filter(({ context }, at) => !isSameData(context, other[at]?.context))
     .map(({ id }) => `the monitor ${id} gets other data`);
