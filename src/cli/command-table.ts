@@ -291,7 +291,7 @@ const mutateDeclaration: CommandDeclaration = {
         },
         {
           flags: '--states-max <n>',
-          says: 'stop each search after n states (default for a mutant: 10 times as many as the original has, at least 10000)',
+          says: 'stop each search after n states (default for a mutant: 5 times as many as the original has, at least 10000)',
         },
         memoryOption,
       ],

@@ -49,7 +49,7 @@ export interface Judged {
 }
 
 /** A mutant can have infinitely many states. By default, its search ends at this multiple of the original's states. */
-const growthMax = 10;
+const growthMax = 5;
 const statesMaxLeast = 10_000;
 const statesPerSlice = 1000;
 
