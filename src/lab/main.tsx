@@ -1,6 +1,6 @@
 import { options, render } from 'preact';
 import { inReadingOrder } from '../report/text-layout.ts';
-import { applyTheme, pageState, problemOf, specs } from './state/page.ts';
+import { applyTheme, catalogLink, pageState, pageWithout, problemOf, specs } from './state/page.ts';
 import { loadSpecs } from './state/spec-files.ts';
 import { App } from './views/front-page.tsx';
 
@@ -13,10 +13,8 @@ options.vnode = (node) => {
 applyTheme();
 addEventListener('popstate', () => void showAddress());
 const place = document.getElementById('lab') as HTMLElement;
-// The front page keeps the pictures of index.html.
-const pictures = [...place.querySelectorAll('svg')].map(({ outerHTML }) => outerHTML);
 place.replaceChildren();
-render(<App openFile={openFile} pictures={pictures} />, place);
+render(<App openFile={openFile} />, place);
 void showAddress();
 
 /** Shows the page that the address stands for, and loads the rest of the lab if needed. */
@@ -28,8 +26,9 @@ async function showAddress(): Promise<void> {
       // The lab was started for this protocol. A link to `#` still leads to the front page.
       history.replaceState(null, '', `#${own.name}`);
     }
-    if (location.hash.length < 2 && pageState.value.kind === 'loading') {
-      pageState.value = { kind: 'front' };
+    const isList = location.hash.length < 2 || location.hash === catalogLink;
+    if (isList && pageState.value.kind === 'loading') {
+      pageState.value = pageWithout(location.hash);
       return;
     }
     const { openAddress } = await import('./lab.ts');

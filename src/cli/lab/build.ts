@@ -19,6 +19,7 @@ import { briefName, briefOutline } from '../../report/chart/brief.ts';
 import type { LayoutEngine, LayoutNode } from '../../report/chart/graph.ts';
 import { chartLayout, chartName } from '../../report/chart/layout.ts';
 import { themes } from '../../report/svg.ts';
+import { buttonsCss, faviconSvg, headerCss, tokensCss } from '../../report/theme.ts';
 import { replaceFile } from '../../report/write-files.ts';
 import { chartOutline, type ChartOutline } from '../../engine/statechart/chart-outline.ts';
 import { courses } from '../../lessons/courses.ts';
@@ -28,7 +29,7 @@ import { layoutEngine } from '../layout-engine.ts';
 import { lessonsOf } from '../lessons.ts';
 import { bundledSpecs, type FoundSpec } from '../load/specs.ts';
 import { chartTexts, fileText, type ChartText } from './chart-source.ts';
-import { movingPicture, storyOf, storyPage, type Story } from './stories.ts';
+import { storyOf, storyPage, type Story } from './stories.ts';
 
 type Counted = Readonly<Record<string, { readonly distinct: number; readonly depth: number }>>;
 
@@ -126,7 +127,8 @@ async function writeLab(top: string, folder: string) {
     metafile: true,
     plugins: [specModules(top, forSpecs)],
   });
-  writeFileSync(join(folder, 'colours.css'), coloursCss());
+  writeFileSync(join(folder, 'theme.css'), coloursCss() + tokensCss + buttonsCss + headerCss);
+  writeFileSync(join(folder, 'favicon.svg'), faviconSvg);
   const listed = await listedSpecs(top);
   writeFileSync(join(folder, 'specs.json'), `${JSON.stringify(listed, undefined, 1)}\n`);
   const found = await bundledSpecs();
@@ -137,14 +139,7 @@ async function writeLab(top: string, folder: string) {
     const story = await storyOf(id);
     if (story !== undefined) stories.set(id, story);
   }
-  const pictures = courses.flatMap(({ picture }) => {
-    const story = stories.get(picture);
-    return story === undefined ? [] : movingPicture(story);
-  });
-  writeFileSync(
-    join(folder, 'index.html'),
-    page.replace('<!-- picture -->', () => pictures.join('')),
-  );
+  writeFileSync(join(folder, 'index.html'), page);
   const layoutCache = join(top, '.faultline/layouts');
   const charts = await chartFiles(protocols, layoutCache);
   const brief = await briefChartFiles(found, layoutCache);

@@ -2,17 +2,19 @@ import { suitsSymbolic } from '../../report/text/symbolic-text.ts';
 import { modelFor, type Settings } from '../../traces/files/link.ts';
 import {
   canBeViolated,
-  canGoWrongText,
   faultBudgetText,
   fewerFailures,
   furtherFailures,
+  headlineOf,
   isProven,
   worstFound,
+  type Headline,
   type Searched,
+  type Violation,
 } from '../state/what-goes-wrong.ts';
-import { checking, discardCheck, lessonPlace, open, type OpenProtocol } from '../state/lab.ts';
+import { checking, discardCheck, lessonPlace, open, verdict, type OpenProtocol } from '../state/lab.ts';
 import { reveal } from '../state/layout.ts';
-import { announcement, notices, tellAndOffer } from '../state/page.ts';
+import { announcement, notices, type Offer } from '../state/page.ts';
 import { addressOf } from '../state/spec-files.ts';
 import {
   searchOptions,
@@ -23,7 +25,7 @@ import {
   type LabSearchOptions,
 } from '../state/worker-messages.ts';
 import { startCheck } from './check.ts';
-import { loadFound } from './counterexample.ts';
+import { loadFound, loadTypical } from './counterexample.ts';
 import { stopPlaying } from './player.ts';
 import { changeModel } from './steps.ts';
 
@@ -41,7 +43,11 @@ export function startChecking(changes: Partial<LabSearchOptions> = {}): void {
     if (ended.kind !== 'done') return;
     const { checked } = ended;
     announcement.value = `Check finished: ${verdictText(checked)}.`;
-    const worst = worstFound([{ model: shown.model, checked }]);
+    const whole = { model: shown.model, checked };
+    const worst = worstFound([whole]);
+    const found = headlineOf(whole, []);
+    // One more failure may be enough, and this check hasn't tried any.
+    verdict.value = found.word === 'No' ? { ...found, word: 'Not known yet', claim: '' } : found;
     // The reader may have taken steps in the meantime, and a lesson has its own.
     const isFree = open.value?.session === shown.session && lessonPlace.value === undefined;
     if (worst?.isKnown === false && isFree) loadFound(worst.property);
@@ -69,13 +75,14 @@ async function lookForViolation(
   const ended = await search(shown, settings, options, { failures: faultBudgetText(model) });
   if (ended.kind !== 'done') {
     checking.value = ended;
+    verdict.value = undefined;
     notices.value = [ended.problem];
     return;
   }
   const whole = { model, checked: ended.checked };
   // A lesson decides which failures its tasks allow.
   const isFree = lessonPlace.value === undefined && canBeViolated(model);
-  if (isFree && isProven(whole) && worstFound([whole]) === undefined) {
+  if (isFree && isProven(whole) && !isHarm(worstFound([whole]))) {
     await lookFurther(shown, ended);
     return;
   }
@@ -83,17 +90,28 @@ async function lookForViolation(
     ended.checked.ending !== 'complete' && worstFound(searches)?.isKnown !== false;
   const smaller = known.length === 0 && isOpen([whole]) ? await searchSmaller(shown) : known;
   const isLarge = known.length === 0 && isOpen([whole, ...smaller]) && suitsSymbolic(model);
-  if (isLarge && (await answerSymbolically(shown, canGoWrongText(whole, smaller)))) return;
+  if (isLarge && (await answerSymbolically(shown, headlineOf(whole, smaller)))) return;
   // The checker shows only results about the model that is open.
   checking.value = ended;
-  const worst = worstFound([whole, ...smaller]);
-  if (worst !== undefined) loadFound(worst.property);
-  const answer = canGoWrongText(whole, smaller);
-  announcement.value = answer.join(' ');
-  if (isOpen([whole, ...smaller]) && ended.checked.ending === 'statesMax') {
-    const take = () => void lookForViolation(shown, { ...options, statesMax: undefined }, smaller);
-    tellAndOffer(answer, { word: 'Check all states', take });
-  } else notices.value = answer;
+  const take = () => void lookForViolation(shown, { ...options, statesMax: undefined }, smaller);
+  const hasMore = isOpen([whole, ...smaller]) && ended.checked.ending === 'statesMax';
+  answer(whole, smaller, hasMore ? { word: 'Check all states', take } : undefined);
+}
+
+/** Shows the answer, and plays the run that goes wrong. */
+function answer(whole: Searched, others: readonly Searched[], offer?: Offer): void {
+  const worst = worstFound([whole, ...others]);
+  if (worst !== undefined && (isHarm(worst) || !loadTypical(worst.property.name))) {
+    loadFound(worst.property);
+  }
+  const headline = headlineOf(whole, others);
+  verdict.value = { ...headline, ...(offer && { offer }) };
+  announcement.value = `${headline.word}. ${headline.claim} ${headline.line}`;
+}
+
+/** Whether there is a violation that a finite run shows. */
+function isHarm(found: Violation | undefined): boolean {
+  return found !== undefined && found.property.trace?.cycleStart === undefined;
 }
 
 /**
@@ -101,7 +119,7 @@ async function lookForViolation(
  *
  * @param soFar - The answer until then, which stays on the screen.
  */
-async function answerSymbolically(shown: OpenProtocol, soFar: readonly string[]): Promise<boolean> {
+async function answerSymbolically(shown: OpenProtocol, soFar: Headline): Promise<boolean> {
   const { model, settings } = shown;
   const ended = await search(shown, settings, symbolicSearch, {
     failures: faultBudgetText(model),
@@ -111,34 +129,31 @@ async function answerSymbolically(shown: OpenProtocol, soFar: readonly string[])
     return false;
   checking.value = ended;
   if (ended.kind === 'failed') {
+    verdict.value = soFar;
     notices.value = [ended.problem];
     return true;
   }
-  const whole = { model, checked: ended.checked };
-  const worst = worstFound([whole]);
-  if (worst !== undefined) loadFound(worst.property);
-  notices.value = canGoWrongText(whole, []);
-  announcement.value = notices.value.join(' ');
+  answer({ model, checked: ended.checked }, []);
   return true;
 }
 
-/** Tries further failures on a model that holds, and opens the model in which one leads to a violation. */
+/** Tries further failures on a model that is safe, and opens the model in which one leads to a violation. */
 async function lookFurther(shown: OpenProtocol, proven: Done): Promise<void> {
+  const whole = { model: shown.model, checked: proven.checked };
   const searches: SearchedWith[] = [];
   for (const budgets of furtherFailures(shown.model)) {
     searches.push(...(await searchWith(shown, budgets)));
-    const trace = worstFound(searches)?.property.trace;
     // After an infinite counterexample, the next failure may still have a finite one.
-    if (trace !== undefined && trace.cycleStart === undefined) break;
+    if (searches.some((one) => isHarm(worstFound([one])))) break;
   }
-  const worst = worstFound(searches);
-  const broken = searches.find(({ model }) => model === worst?.model);
+  // Harm comes before starvation, and starvation in the open model before that in another.
+  const harmful = searches.filter((one) => isHarm(worstFound([one])));
+  const others = harmful.length > 0 || worstFound([whole]) !== undefined ? harmful : searches;
+  const worst = worstFound([whole, ...others]);
+  const broken = others.find(({ model }) => model === worst?.model);
   if (broken !== undefined) changeModel(broken.settings, false);
   checking.value = broken?.ended ?? proven;
-  if (worst !== undefined) loadFound(worst.property);
-  const answer = canGoWrongText({ model: shown.model, checked: proven.checked }, searches);
-  announcement.value = answer.join(' ');
-  notices.value = answer;
+  answer(whole, others);
 }
 
 /** Checks the model with fewer and fewer failures, until one has a result. */
@@ -183,7 +198,7 @@ function possibleModel({ model }: OpenProtocol, settings: Settings) {
 /**
  * Replaces the last check by a new one, and shows its progress.
  *
- * @param told - Given if notices should tell the progress, too.
+ * @param told - Given if the headline should tell the progress, too.
  * @returns How it has ended. It never settles if the check is discarded.
  */
 function search(
@@ -204,26 +219,31 @@ function search(
   });
 }
 
-/** What notices say besides the progress. */
+/** What the headline says besides the progress. */
 interface ToldProgress {
   /** The failures in words. */
   readonly failures: string;
-  /** The paragraphs above it. */
-  readonly soFar?: readonly string[];
+  /** The answer until now. */
+  readonly soFar?: Headline;
 }
 
-function tellProgress(news: Checking, { failures, soFar = [] }: ToldProgress): void {
+function tellProgress(news: Checking, { failures, soFar }: ToldProgress): void {
   if (news.kind !== 'running' && news.kind !== 'stopped') return;
   const { distinct, liveness } = news.counters;
   const states = `${distinct.toLocaleString('en')} states`;
-  if (news.kind === 'stopped') {
-    const notice = `Stopped without an answer, after ${states} ${failures}.`;
-    tellAndOffer([...soFar, notice], { word: 'Continue', take: news.resume });
-  } else {
-    const cycles = liveness === undefined ? '' : ', and now their cycles';
-    tellAndOffer([...soFar, `Checking ${failures}: ${states}${cycles}…`], {
-      word: 'Stop',
-      take: news.stop,
-    });
-  }
+  const cycles = liveness === undefined ? '' : ', and now their cycles';
+  verdict.value = {
+    word: soFar?.word ?? 'Not known yet',
+    claim: soFar?.claim ?? '',
+    details: soFar === undefined ? [] : [soFar.line, ...soFar.details],
+    ...(news.kind === 'stopped'
+      ? {
+          line: `Stopped without an answer, after ${states} ${failures}.`,
+          offer: { word: 'Continue', take: news.resume },
+        }
+      : {
+          line: `Checking ${failures}: ${states}${cycles}…`,
+          offer: { word: 'Stop', take: news.stop },
+        }),
+  };
 }

@@ -6,6 +6,7 @@ import {
   obligationsOf,
   livenessStatus,
   starvedActions,
+  typicalStarvation,
   type LivenessStatus,
   type NeverTaken,
 } from '../session/violations.ts';
@@ -60,7 +61,7 @@ export function chooseProperty(property: string): void {
   if (end !== undefined) asked.value = { property, end };
 }
 
-/** Plays a counterexample or witness from a check, and scrolls to the picture and the explanation. */
+/** Plays a counterexample or witness from a check. */
 export function loadFound({ name, kind, trace, fairBecause }: CheckedProperty): void {
   const shown = open.value;
   if (shown === undefined || trace === undefined) return;
@@ -69,11 +70,17 @@ export function loadFound({ name, kind, trace, fairBecause }: CheckedProperty): 
   const what = kind === 'reachable' ? 'Witness of' : 'Counterexample to';
   playSteps(0, trace.steps.length);
   announcement.value = `${what} ${name}: ${trace.steps.length} steps.`;
-  requestAnimationFrame(() => {
-    for (const pane of [trace.cycleStart === undefined ? 'found' : 'for-ever', 'network']) {
-      document.getElementById(pane)?.scrollIntoView({ block: 'nearest' });
-    }
-  });
+}
+
+/** Plays an infinite counterexample that begins with a situation of the spec. Returns whether there is one. */
+export function loadTypical(property: string): boolean {
+  const session = open.value?.session;
+  const typical = session && typicalStarvation(select(session, 0), property);
+  if (typical === undefined) return false;
+  show(typical, 'place');
+  chooseProperty(property);
+  playSteps(0, tipOf(typical).depth);
+  return true;
 }
 
 /**

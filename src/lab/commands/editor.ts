@@ -11,7 +11,8 @@ import { begin, selectedNode } from '../../traces/simulation/run.ts';
 import { follow } from '../../traces/simulation/script.ts';
 import { showPlay } from './open.ts';
 import { playSteps } from './player.ts';
-import { inOtherModel, loadSteps } from './steps.ts';
+import { loadSteps } from './steps.ts';
+import { inOtherModel } from '../session/play.ts';
 import { checkDraft, type DraftLimits, type DraftResult } from './draft.ts';
 
 /** The text of the file when it was last read or saved; undefined if the file doesn't exist. */

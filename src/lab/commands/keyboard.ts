@@ -1,6 +1,6 @@
 import { computed, signal } from '@preact/signals';
 import { branchOf, selectedNode } from '../../traces/simulation/run.ts';
-import { open } from '../state/lab.ts';
+import { lessonPlace, open } from '../state/lab.ts';
 import {
   drawStateGraph,
   inSameView,
@@ -18,12 +18,14 @@ import {
   listedChoices,
   nextLessons,
   nextStage,
+  playStory,
   returnToStory,
   storyNow,
   toldStage,
 } from './lesson.ts';
 import { writeAddress } from './open.ts';
-import { play } from './player.ts';
+import { passTime } from './pass-time.ts';
+import { play, playing } from './player.ts';
 import { goTo, takeAction } from './steps.ts';
 
 /** Whether the list of keyboard shortcuts is open. */
@@ -105,11 +107,12 @@ function doKey(event: KeyboardEvent): boolean {
       return done(() => {
         if (isPresented.value) present(false);
         helpIsOpen.value = false;
+        document.querySelector('.menu[open]')?.removeAttribute('open');
         maximizedPane.value = '';
       });
     case ' ':
       if (isControl(event.target)) return false;
-      return done(isPresented.value && storyNow.value !== undefined ? advance : play);
+      return done(isPresented.value && storyNow.value !== undefined ? advance : playOrStop);
     default:
       return hasLetterShortcuts.value && doLetter(event);
   }
@@ -127,6 +130,17 @@ export const isAtLastStep = computed(() => {
   const session = open.value?.session;
   return session !== undefined && selectedNode(session).depth === branchOf(session).length - 1;
 });
+
+/** Tells the story or plays the steps. At the end of a free run in which nothing has gone wrong, time passes. */
+export function playOrStop(): void {
+  const session = open.value?.session;
+  if (session === undefined) return;
+  const isOver = selectedNode(session).violated.length > 0 || session.cycles.has(session.tip);
+  const isFree = lessonPlace.value === undefined && playing.value === 'no';
+  if (storyNow.value !== undefined) playStory();
+  else if (isFree && isAtLastStep.value && !isOver) passTime();
+  else play();
+}
 
 /** Goes on in the presenter view: to the next sentence of a story, what follows it, the next step, or the next lesson. */
 export function advance(): void {

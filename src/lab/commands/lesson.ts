@@ -31,7 +31,8 @@ import { hidden, isFigure, isGuided, isSimple, showOnly } from '../state/layout.
 import { doneLessons, notices, rememberLessons, specs } from '../state/page.ts';
 import { show, showPlay, writeAddress } from './open.ts';
 import { playing, playSteps, stopPlaying } from './player.ts';
-import { goTo, inOtherModel, shownOrder } from './steps.ts';
+import { goTo, shownOrder } from './steps.ts';
+import { inOtherModel } from '../session/play.ts';
 import { unusedMessages } from '../../report/network/network-step.ts';
 import { isFault } from '../../engine/system/action.ts';
 import { begin, branchOf, select, selectedNode } from '../../traces/simulation/run.ts';

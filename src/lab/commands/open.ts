@@ -14,6 +14,7 @@ import {
   announcement,
   notices,
   pageState,
+  pageWithout,
   problemOf,
   specs,
 } from '../state/page.ts';
@@ -32,7 +33,8 @@ export async function openAddress(hash: string): Promise<void> {
     open.value = undefined;
     notices.value =
       link === undefined ? [] : [`There is no protocol "${link.settings.spec}" here.`];
-    pageState.value = { kind: 'front' };
+    pageState.value = pageWithout(hash);
+    scrollTo(0, 0);
     return;
   }
   try {
@@ -49,11 +51,7 @@ export async function openAddress(hash: string): Promise<void> {
     const before = [open.value?.entry, lessonPlace.value?.lesson.id];
     const isOtherPage = before[0] !== entry || before[1] !== lesson?.id;
     // The browser keeps the position in the page before, and restores it when that one is loaded again.
-    if (isOtherPage && pageState.value.kind !== 'loading') {
-      scrollTo(0, 0);
-      // In a lesson, only this part scrolls.
-      document.querySelector('.columns')?.scrollTo(0, 0);
-    }
+    if (isOtherPage && pageState.value.kind !== 'loading') scrollTo(0, 0);
     discardCheck();
     open.value = { ...stagePlay, entry, loaded };
     lessonPlace.value = place;

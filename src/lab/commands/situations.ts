@@ -5,10 +5,9 @@ import { open, type OpenProtocol } from '../state/lab.ts';
 import { notices, problemOf, tellUndoable } from '../state/page.ts';
 import { show, showPlay } from './open.ts';
 import { playSteps } from './player.ts';
-import { inOtherModel } from './steps.ts';
 import { selectedNode } from '../../traces/simulation/run.ts';
 import { follow } from '../../traces/simulation/script.ts';
-import type { Play } from '../session/play.ts';
+import { inOtherModel, type Play } from '../session/play.ts';
 
 /**
  * Plays a prepared situation from the selected state. If one of its steps is not possible, nothing changes and the

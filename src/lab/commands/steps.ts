@@ -1,17 +1,8 @@
 import { signal } from '@preact/signals';
-import { faultKinds } from '../../protocol/faults.ts';
-import { counted } from '../../report/text-layout.ts';
 import { actionStyles } from '../../report/step-words.ts';
-import {
-  linkedBudgets,
-  modelFor,
-  settingsOf,
-  type BudgetName,
-  type Settings,
-} from '../../traces/files/link.ts';
+import { settingsOf, type BudgetName, type Settings } from '../../traces/files/link.ts';
 import type { TraceFile } from '../../traces/files/trace-file.ts';
-import { ModelStepper, type Enabled } from '../../traces/simulation/stepper.ts';
-import { faultBudgets } from '../session/faults.ts';
+import type { Enabled } from '../../traces/simulation/stepper.ts';
 import { swapped } from '../session/swap.ts';
 import { open, type OpenModel, type OpenProtocol } from '../state/lab.ts';
 import { announcement, notices, problemOf, tellUndoable } from '../state/page.ts';
@@ -19,7 +10,6 @@ import { show, showPlay } from './open.ts';
 import { playing, stopPlaying } from './player.ts';
 import {
   begin,
-  branchOf,
   enabledHere,
   stepsTo,
   restored,
@@ -33,7 +23,7 @@ import {
   type Run,
 } from '../../traces/simulation/run.ts';
 import { follow } from '../../traces/simulation/script.ts';
-import { playOf, type Play } from '../session/play.ts';
+import { inOtherModel, withFailure } from '../session/play.ts';
 
 /** Takes the enabled action with this index. */
 export function takeAction(choice: number): void {
@@ -55,7 +45,7 @@ export function takeAction(choice: number): void {
 }
 
 /**
- * Takes a failure. If the model doesn't allow it, the model is changed first, and the reader is told.
+ * Takes a failure. If the model doesn't allow it, the model is changed first.
  *
  * @param isWanted - Whether an action is this failure.
  * @param wall - For a partition, the processes on one side.
@@ -72,26 +62,13 @@ export function allowAndTake(
     takeAction(before);
     return;
   }
-  const { budgets, walls = [] } = shown.settings;
-  const max = faultBudgets(shown.model).find((one) => one.name === name)?.max ?? 0;
-  const more = typeof max === 'number' ? max + 1 : 1;
-  const allowed = { budgets: { ...budgets, [name]: more } };
-  const ways = [allowed, ...(wall === undefined ? [] : [{ ...allowed, walls: [...walls, wall] }])];
   try {
-    for (const changes of ways) {
-      const { play } = inOtherModel(shown, changes);
-      const choice = selectedNode(play.session).enabled.findIndex(isWanted);
-      if (choice < 0) continue;
-      showPlay(play);
-      takeAction(choice);
-      const kind = linkedBudgets.find((one) => one.name === name)?.kind ?? 'drop';
-      const [one, many] = faultKinds[kind].noun;
-      notices.value = [
-        `The model did not allow this failure. Now it allows up to ${counted(more, one, many)}.`,
-      ];
-      return;
+    const allowed = withFailure(shown, name, { isWanted, wall });
+    if (allowed === undefined) notices.value = ['This is not possible now.'];
+    else {
+      showPlay(allowed.play);
+      takeAction(allowed.choice);
     }
-    notices.value = ['This is not possible now.'];
   } catch (error) {
     notices.value = [problemOf(error)];
   }
@@ -150,29 +127,6 @@ export function changeModel(changes: Partial<Settings>, keepSteps = true): void 
   } catch (error) {
     notices.value = [problemOf(error)];
   }
-}
-
-/**
- * Prepares another model of the protocol without showing it.
- *
- * @returns The model, and a notice if some steps are not possible in it.
- * @throws FaultlineError `FL1xx` for an invalid choice.
- */
-export function inOtherModel(
-  { settings: own, loaded, session: before }: OpenProtocol,
-  changes: Partial<Settings>,
-  keepSteps = true,
-): { readonly play: Play; readonly left: readonly string[] } {
-  const settings = { ...own, ...changes };
-  const stepper = new ModelStepper(modelFor(loaded.protocol, settings));
-  const branch = branchOf(before);
-  const labels = keepSteps ? branch.flatMap(({ taken }) => taken?.label ?? []) : [];
-  const { session, steps } = follow(begin(stepper, branch[0]?.choice), { steps: labels });
-  const isWhole = steps === labels.length;
-  const left = `Only ${steps} of the ${labels.length} steps are possible in this model.`;
-  // Keep the selected step.
-  const play = playOf(settings, selectStep(session, selectedNode(before).depth));
-  return { play, left: isWhole ? [] : [left] };
 }
 
 /** Shows a trace from the worker, such as the one to an error in the spec. */

@@ -57,10 +57,10 @@ describe('lessonsAfter', () => {
     expect(titlesAfter({ id: 'nothing-missed' }, 'etcd-watch')).toEqual([]);
   });
 
-  it('continues a numbered lesson with the next number, and never first with an earlier one', () => {
+  it('continues a numbered lesson within its course first, else with the next number', () => {
     const lock = { id: 'a-lock-that-breaks', number: 3 };
-    expect(titlesAfter(lock, 'redis-lock')).toEqual(['Blocked', 'Redlock']);
-    const commit = { id: 'never-blocked', number: 13, next };
+    expect(titlesAfter(lock, 'redis-lock')).toEqual(['Redlock', 'Blocked']);
+    const commit = { id: 'in-no-course', number: 13, next };
     expect(titlesAfter(commit, 'three-phase-commit')).toEqual(['Redlock', 'Quorums intersect']);
     expect(titlesAfter(commit, 'three-phase-commit', 'quorums-intersect')).toEqual(['Redlock']);
   });

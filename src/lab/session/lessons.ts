@@ -34,8 +34,8 @@ interface ListedLesson extends Pick<Lesson, 'id' | 'title' | 'number'> {
 export type LessonLink = NonNullable<Lesson['next']>;
 
 /**
- * The lessons to continue with, the best one first. After a numbered lesson, it is the next number. After a story or a task,
- * it is the next one of its course, or the first lesson about the same protocol.
+ * The lessons to continue with, the best one first: the next step of the course. Outside a course, it is the next number or,
+ * after a story or a task, the lesson that it names or the first one about the same protocol.
  *
  * @param spec - The name of the protocol of the lesson.
  * @param listed - All lessons, in the order of their numbers.
@@ -50,14 +50,13 @@ export function lessonsAfter(
     const found = listed.find(isWanted);
     return found && { title: found.title, link: `#${found.spec}?n=${found.id}.0` };
   };
-  const place = placeInCourse(id);
-  const idInCourse = place?.course.steps[place.number]?.lesson;
+  const inCourse = linkWhere((one) => one.id === placeInCourse(id)?.next?.lesson);
   const isKnown = done.some((one) => next?.link.includes(`?n=${one}.`) === true);
-  const related = linkWhere((one) => one.id === idInCourse) ?? (isKnown ? undefined : next);
-  const links =
-    number === undefined
-      ? [related ?? linkWhere((one) => one.spec === spec && one.number !== undefined)]
-      : [linkWhere((one) => one.number === number + 1), related];
+  const related = isKnown ? undefined : next;
+  const byNumber = number === undefined ? undefined : linkWhere((one) => one.number === number + 1);
+  const sibling = () => linkWhere((one) => one.spec === spec && one.number !== undefined);
+  const others = number === undefined ? [related ?? sibling()] : [byNumber, related];
+  const links = inCourse === undefined ? others : [inCourse, byNumber];
   return links.flatMap((one, index) =>
     one === undefined || (index > 0 && one.link === links[0]?.link) ? [] : one,
   );

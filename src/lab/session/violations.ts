@@ -1,6 +1,7 @@
 import type { Property } from '../../protocol/property.ts';
 import type { ReadCauses } from '../../traces/simulation/property-reads.ts';
-import { branchOf, isSameState, type Run } from '../../traces/simulation/run.ts';
+import { branchOf, isSameState, selectedNode, take, withCycle, type Run } from '../../traces/simulation/run.ts';
+import { follow } from '../../traces/simulation/script.ts';
 import type { Step } from '../../traces/simulation/step.ts';
 import { isFault } from '../../engine/system/action.ts';
 import type { LassoJudgement } from '../../engine/verdict/liveness.ts';
@@ -116,6 +117,38 @@ export function judgedOnCycle(
   const path = way.map(({ slots }) => slots);
   const actions = way.flatMap(({ taken }) => taken?.action ?? []);
   return way[0]?.stepper.judgeForEver(name, { path, actions, cycleStart });
+}
+
+/** The number of steps after a situation in which {@link typicalStarvation} looks for a cycle. */
+const typicalStepsMax = 40;
+
+/**
+ * A run that violates a liveness property and begins with one of the spec's situations, which say more than the shortest
+ * run. After the situation, nothing fails and nothing is repaired, and the other actions take turns.
+ *
+ * @param start - A run whose initial state is selected.
+ */
+export function typicalStarvation(start: Run, name: string): Run | undefined {
+  const { model, view } = selectedNode(start);
+  for (const situation of Object.values(model.protocol.situations)) {
+    const steps = typeof situation === 'function' ? situation(view) : situation;
+    const followed = follow(start, { steps });
+    let { session } = followed;
+    for (let count = 0; followed.steps === steps.length && count < typicalStepsMax; count += 1) {
+      const { path, enabled } = selectedNode(session);
+      const status = livenessStatus(path, name);
+      if (status.kind === 'never') {
+        return withCycle(session, { start: status.start, fairBecause: status.because });
+      }
+      const lastTurn = ({ label }: Enabled) => path.findLastIndex((s) => s.taken?.label === label);
+      const [next] = enabled
+        .filter(({ action: { kind } }) => ['deliver', 'timeout', 'tick'].includes(kind))
+        .sort((one, other) => lastTurn(one) - lastTurn(other));
+      if (next === undefined || status.kind === 'met') break;
+      session = take(session, enabled.indexOf(next), next);
+    }
+  }
+  return undefined;
 }
 
 /** An action that a cycle enables but never takes. */

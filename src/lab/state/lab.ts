@@ -3,7 +3,8 @@ import type { Lesson } from '../../lessons/lesson.ts';
 import { memoizeLast } from '../../traces/simulation/memoize-last.ts';
 import { taskWith, violationsOfStage } from '../session/lessons.ts';
 import { violationCauses } from '../session/violations.ts';
-import { problemOf } from './page.ts';
+import { problemOf, type Offer } from './page.ts';
+import type { Headline } from './what-goes-wrong.ts';
 import type { LoadedSpec, SpecEntry } from './spec-files.ts';
 import type { Checking } from './worker-messages.ts';
 import { selectedNode } from '../../traces/simulation/run.ts';
@@ -32,6 +33,9 @@ export const open = signal<OpenProtocol | undefined>(undefined);
 /** The status of the check of the open model. */
 export const checking = signal<Checking>({ kind: 'none' });
 
+/** The answer to "Can it go wrong?" for the open model, or its progress; undefined before the question is asked. */
+export const verdict = signal<(Headline & { readonly offer?: Offer }) | undefined>(undefined);
+
 let endCheck = () => {};
 
 /**
@@ -42,6 +46,7 @@ let endCheck = () => {};
 export function discardCheck(start?: () => () => void): void {
   endCheck();
   checking.value = { kind: 'none' };
+  verdict.value = undefined;
   endCheck = start?.() ?? (() => {});
 }
 /** The lesson that the reader has started. */

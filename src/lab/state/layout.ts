@@ -10,13 +10,11 @@ export const maximizedPane = signal('');
 export interface PanePlace {
   /** By this name, readers show and hide it. One without a name belongs to another pane. */
   readonly name?: string;
-  /** The place beside the picture in which the simple view has it. */
-  readonly place?: PlaceName;
-  /** Its tab, on screens that are too narrow for three columns. */
+  /** Its tab beside the picture; undefined for one that is always in view. */
   readonly tab?: TabName;
 }
 
-/** All panes by id, in the order of a small screen. The table in `views/panes.tsx` fills it. */
+/** All panes by id, in their order. The table in `views/panes.tsx` fills it. */
 export const paneTable = new Map<string, PanePlace>();
 
 const namedPanes = () => [...paneTable].flatMap(([id, { name }]) => (name === undefined ? [] : id));
@@ -66,59 +64,41 @@ export function showOnly(ids: readonly string[] = []): void {
   const all = namedPanes();
   const isAll = !all.some((id) => ids.includes(id));
   hidden.value = new Set(isAll ? [] : all.filter((id) => !ids.includes(id)));
+  // A lesson names the pane that it has just added last.
+  chosenTab.value = ids.flatMap((id) => paneTable.get(id)?.tab ?? []).at(-1);
 }
 
-/** Where the lab shows everything besides the picture, the next steps and the timeline. */
-export const places = ['State', 'Checker', 'Lesson'] as const;
+/** Whether the reader wants all panes at once, instead of tabs. */
+export const hasAllPanes = signal(storedValue('panes') === 'all');
 
-/** The name of such a place. */
-export type PlaceName = (typeof places)[number];
-
-/** The place that is open beside the picture; undefined if none is. */
-export const openPlace = signal<PlaceName | undefined>(undefined);
-
-const hasAllPanes = signal(storedValue('panes') === 'all');
-
-/** Whether to show all panes at once, or only the picture with one place. The browser remembers it. */
+/** Chooses between all panes at once and tabs. The browser remembers it. */
 export function showAllAtOnce(isWanted: boolean): void {
   hasAllPanes.value = isWanted;
   storeValue('panes', isWanted ? 'all' : '');
 }
 
-/** Whether the page shows the picture, the next steps and the timeline. A lesson and a link can choose other panes. */
+/** Whether the page is being printed. Printing renders everything, not only what is in view. */
+export const isPrinted = matching('print');
+
+/** Whether the window is as narrow as a phone. */
+export const isNarrow = matching('(max-width: 640px)');
+
+/** Whether the panes of all tabs are on the page. */
+export const isUnfolded = computed(() => (hasAllPanes.value && !isGuided.value) || isPrinted.value);
+
+/** Whether the page is as a new reader sees it. A lesson and a link can choose other panes. */
 export const isSimple = computed(
-  () =>
-    !hasAllPanes.value &&
-    !isPrinted.value &&
-    lessonPlace.value === undefined &&
-    hidden.value.size === 0,
+  () => !isUnfolded.value && lessonPlace.value === undefined && hidden.value.size === 0,
 );
 
-/** The tabs on screens that are too narrow for three columns. */
-const tabs = [
-  ...(['Protocol', 'Messages', 'Charts', 'Space-time', 'Graph'] as const),
-  ...(['Properties', 'Processes'] as const),
-] as const;
+/** The tabs beside the picture. The protocol gives `Scene` its name. */
+export const tabs = ['Diagram', 'Scene', 'State', 'Charts', 'Checker', 'Steps', 'About'] as const;
 
 /** The name of a tab. */
 export type TabName = (typeof tabs)[number];
 
-/** The tabs with at least one visible pane. */
-export const tabNames = computed(() => {
-  const shown = [...paneTable].filter(([id]) => {
-    // The lesson that the reader takes is next to the tabs.
-    return !hidden.value.has(id) && !(id === 'lesson' && lessonPlace.value !== undefined);
-  });
-  return tabs.filter((name) => shown.some(([, { tab }]) => tab === name));
-});
-
-/** The tab that the reader selected last. */
-export const chosenTab = signal<TabName>('Messages');
-
-/** The visible tab. */
-export const tabNow = computed<TabName>(() =>
-  tabNames.value.includes(chosenTab.value) ? chosenTab.value : (tabNames.value[0] ?? 'Protocol'),
-);
+/** The tab that the reader selected last; undefined if there is none. */
+export const chosenTab = signal<TabName | undefined>(undefined);
 
 /**
  * Makes a hidden pane visible, and switches to its tab.
@@ -128,34 +108,11 @@ export const tabNow = computed<TabName>(() =>
 export function reveal(id: string): boolean {
   const isHidden = hidden.value.has(id);
   if (isHidden) showPane(id, true);
-  if (isSimple.value) {
-    const own = paneTable.get(id)?.place;
-    if (own === undefined || own === openPlace.value) return isHidden;
-    openPlace.value = own;
-    return true;
-  }
-  if (paneLayout.value !== 'tabs' || document.getElementById(id) !== null) return isHidden;
   const own = paneTable.get(id)?.tab;
-  if (own === undefined || own === tabNow.value) return isHidden;
+  if (own === undefined || own === chosenTab.value) return isHidden;
   chosenTab.value = own;
-  return true;
+  return isHidden || document.getElementById(id) === null;
 }
-
-/** Whether the page is being printed. Printing renders everything, not only what is in view. */
-export const isPrinted = matching('print');
-
-const isNarrow = matching('(max-width: 599.9px)');
-const isMiddling = matching('(max-width: 1099.9px)');
-
-/** The arrangement of the panes: three `columns`, some panes in `tabs`, or one `list`. */
-export type PaneLayout = 'columns' | 'tabs' | 'list';
-
-/** The arrangement for the width of the window. Printing always uses columns. */
-export const paneLayout = computed<PaneLayout>(() => {
-  if (isPrinted.value) return 'columns';
-  if (isNarrow.value) return 'list';
-  return isMiddling.value ? 'tabs' : 'columns';
-});
 
 function matching(query: string): ReadonlySignal<boolean> {
   const list = matchMedia(query);

@@ -5,8 +5,21 @@ import type { SpecEntry } from './spec-files.ts';
 
 /** The page to show. */
 export type PageState =
-  | { readonly kind: 'loading' | 'front' | 'lab' }
+  | { readonly kind: 'loading' | 'front' | 'catalog' | 'lab' }
   | { readonly kind: 'failed'; readonly problem: string };
+
+/** The address of the list of all lessons and protocols. No protocol can have this name. */
+export const catalogLink = '#?catalog';
+
+/** The page for an address that names no protocol. */
+export function pageWithout(hash: string): PageState {
+  return { kind: hash === catalogLink ? 'catalog' : 'front' };
+}
+
+/** The path from the lab to the site that it is a part of; undefined if it stands alone. */
+export function sitePath(): string | undefined {
+  return document.querySelector<HTMLMetaElement>('meta[name=faultline-docs]')?.content;
+}
 
 /** The page to show. */
 export const pageState = signal<PageState>({ kind: 'loading' });
@@ -19,7 +32,7 @@ export const address = signal('');
 /** Notices to the reader, as sentences. */
 export const notices = signal<readonly string[]>([]);
 
-/** A button in a notice. */
+/** A button in a notice or in the headline. */
 export interface Offer {
   readonly word: string;
   readonly take: () => void;
@@ -27,16 +40,11 @@ export interface Offer {
 
 const offers = new WeakMap<readonly string[], Offer>();
 
-/** Shows a notice with a button. */
-export function tellAndOffer(notice: string | readonly string[], offer: Offer): void {
-  const told = [notice].flat();
-  offers.set(told, offer);
-  notices.value = told;
-}
-
 /** Shows a notice with an undo button. */
 export function tellUndoable(notice: string, undo: () => void): void {
-  tellAndOffer(notice, { word: 'Undo', take: undo });
+  const told = [notice];
+  offers.set(told, { word: 'Undo', take: undo });
+  notices.value = told;
 }
 
 /** The button of a notice; undefined if it has none. */
@@ -102,27 +110,36 @@ function keptLessons(): readonly string[] {
   return (storedValue('done') ?? '').split(' ').filter((id) => id !== '');
 }
 
-/** The color scheme: that of the system, or a fixed one. */
-export type ThemeChoice = 'auto' | 'light' | 'dark';
+/** The site keeps the color scheme under this key, too. */
+const themeKey = 'vitepress-theme-appearance';
 
-/** The chosen color scheme. */
-export const theme = signal<ThemeChoice>('auto');
+/** Applies the stored color scheme. Without one, the page follows the system. */
+export function applyTheme(): void {
+  try {
+    const stored = localStorage.getItem(themeKey) ?? storedValue('theme');
+    if (stored === 'light' || stored === 'dark') document.documentElement.dataset.theme = stored;
+  } catch {
+    isStorageBlocked.value = true;
+  }
+}
 
-/** Applies a color scheme, by default the stored one. */
-export function applyTheme(chosen = themeIn(storedValue('theme'))): void {
-  theme.value = chosen;
-  storeValue('theme', chosen);
-  if (chosen === 'auto') delete document.documentElement.dataset.theme;
-  else document.documentElement.dataset.theme = chosen;
+/** Switches between light and dark. */
+export function switchTheme(): void {
+  const other = shownTheme() === 'dark' ? 'light' : 'dark';
+  document.documentElement.dataset.theme = other;
+  try {
+    localStorage.setItem(themeKey, other === systemTheme() ? 'auto' : other);
+  } catch {
+    isStorageBlocked.value = true;
+  }
 }
 
 /** The color scheme in use. */
 export function shownTheme(): 'light' | 'dark' {
-  if (theme.value !== 'auto') return theme.value;
-  return matchMedia('(prefers-color-scheme: dark)').matches ? 'dark' : 'light';
+  const { theme } = document.documentElement.dataset;
+  return theme === 'light' || theme === 'dark' ? theme : systemTheme();
 }
 
-/** Parses a color scheme; `auto` for unknown text. */
-export function themeIn(text: string | undefined): ThemeChoice {
-  return text === 'light' || text === 'dark' ? text : 'auto';
+function systemTheme(): 'light' | 'dark' {
+  return matchMedia('(prefers-color-scheme: dark)').matches ? 'dark' : 'light';
 }

@@ -10,6 +10,7 @@ import {
   canGoWrongText,
   fewerFailures,
   furtherFailures,
+  headlineOf,
   worstFound,
   type Searched,
 } from './what-goes-wrong.ts';
@@ -90,10 +91,10 @@ describe('worstFound', () => {
 describe('answerText', () => {
   it('names the size and the failures of a complete search', () => {
     expect(answer(searched({ crash: 1 }), [])).toBe(
-      'It can’t go wrong for servers=2, with up to 1 crash. No violation in all 1,200 states from the initial state.',
+      'It can’t go wrong for 2 servers, with up to 1 crash. No violation in all 1,200 states from the initial state.',
     );
     expect(answer(searched({}, { verdict: 'holds in bounds' }), [])).toMatch(
-      /^It can’t go wrong for servers=2, without failures within the bounds of the model\./,
+      /^It can’t go wrong for 2 servers, without failures within the bounds of the model\./,
     );
   });
 
@@ -107,7 +108,7 @@ describe('answerText', () => {
 
   it('keeps apart what is checked and what is not', () => {
     expect(answer(searched({ crash: 2 }, cutOff), [searched({ crash: 1 })])).toBe(
-      'No violation so far, but the search has reached only the first 1,200 states from the initial state, for servers=2, with up to 2 crashes. It can’t go wrong with up to 1 crash.',
+      'No violation so far, but the search has reached only the first 1,200 states from the initial state, for 2 servers, with up to 2 crashes. It can’t go wrong with up to 1 crash.',
     );
   });
 
@@ -135,7 +136,31 @@ describe('answerText', () => {
   it('names the failures with which a counterexample was found', () => {
     const smaller = searched({ loss: 1 }, { properties: [violated('fine', 'holds')] });
     expect(answer(searched({ loss: 3 }, cutOff), [smaller])).toBe(
-      'It can go wrong: “fine” is violated. These 2 steps are a shortest way there, from the initial state, for servers=2, with up to 1 dropped message.',
+      '“fine” is violated. The shortest run has 2 steps, from the initial state, for 2 servers, with up to 1 dropped message.',
     );
+  });
+});
+
+describe('headlineOf', () => {
+  it('says No only after a complete search, and names its bounds', () => {
+    expect(headlineOf(searched({ crash: 1 }), [])).toMatchObject({
+      word: 'No',
+      line: 'No violation in all 1,200 states for 2 servers, with up to 1 crash.',
+    });
+    for (const checked of [cutOff, { verdict: 'unknown' }] as const) {
+      const { word } = headlineOf(searched({ crash: 2 }, checked), [searched({ crash: 1 })]);
+      expect(word).toBe('Not known yet');
+    }
+  });
+
+  it('says Yes to a known weakness, and never that the same model is safe', () => {
+    const weak = searched({ crash: 1 }, { properties: [violated('it ends', 'violated', 1)] });
+    expect(headlineOf(weak, [])).toMatchObject({
+      word: 'Yes',
+      claim: 'Broken: it ends.',
+      line: 'It happens for 2 servers, with up to 1 crash.',
+    });
+    const paused = searched({ pause: 1 }, { properties: [violated('fine', 'violated')] });
+    expect(headlineOf(weak, [paused]).line).toBe('It takes only one pause.');
   });
 });

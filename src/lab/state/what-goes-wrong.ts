@@ -81,6 +81,57 @@ export function canBeViolated({ properties }: Model): boolean {
   return Object.values(properties).some(({ kind }) => !showsWitness(kind));
 }
 
+/** The answer to "Can it go wrong?", as the top of the page shows it. */
+export interface Headline {
+  readonly word: 'Yes' | 'No' | 'Not known yet';
+  /** The property that holds or is broken, as a sentence; empty if it is not known. */
+  readonly claim: string;
+  /** What the answer rests on, in a line. */
+  readonly line: string;
+  /** Everything that was checked, in paragraphs. */
+  readonly details: readonly string[];
+}
+
+/** Answers whether a protocol can go wrong. The parameters are those of {@link canGoWrongText}. */
+export function headlineOf(whole: Searched, others: readonly Searched[]): Headline {
+  const details = canGoWrongText(whole, others);
+  const { model } = whole;
+  const worst = worstFound([whole, ...others]);
+  if (worst !== undefined) {
+    const line =
+      isProven(whole) && worst.model !== model
+        ? (details[0] ?? '')
+        : `It happens ${sizeOf(worst.model)}${faultBudgetText(worst.model)}.`;
+    return { word: 'Yes', claim: brokenText(worst.property.says), line, details };
+  }
+  if (!canBeViolated(model) || !isProven(whole)) {
+    return { word: 'Not known yet', claim: '', line: details[0] ?? '', details: details.slice(1) };
+  }
+  const line = `No violation in all ${statesText(whole)} ${sizeOf(model)}${faultBudgetText(model)}${boundsText(whole)}.`;
+  return { word: 'No', claim: mainClaim(whole), line, details };
+}
+
+/** The headline of a model that no search has looked at. */
+export function uncheckedHeadline(model: Model): Headline {
+  const line = `Not checked ${sizeOf(model)}${faultBudgetText(model)}.`;
+  return { word: 'Not known yet', claim: '', line, details: [] };
+}
+
+/** A violated property as a sentence. */
+export function brokenText(says: string): string {
+  return `Broken: ${says}.`;
+}
+
+/** The property that the first mutation breaks is the one that the protocol is about. Else it is the first one. */
+function mainClaim({ model, checked }: Searched): string {
+  const kept = checked.properties.filter(
+    ({ kind, verdict }) => !showsWitness(kind) && verdict === 'holds',
+  );
+  const aimed = Object.values(model.protocol.mutations)[0]?.violates;
+  const says = (kept.find(({ name }) => name === aimed) ?? kept[0])?.says;
+  return says === undefined ? '' : `${says.charAt(0).toUpperCase()}${says.slice(1)}.`;
+}
+
 /**
  * Answers whether a protocol can go wrong, and says where the searches have looked.
  *
@@ -96,9 +147,11 @@ export function canGoWrongText(whole: Searched, others: readonly Searched[]): re
   const { ending } = whole.checked;
   if (worst !== undefined) {
     const found = foundText(worst);
-    if (isProven(whole)) {
+    if (isProven(whole) && worst.model !== whole.model) {
       const [before, after] = [faultBudgetText(whole.model), oneFailureText(worst.model)];
-      return [`Not ${before}${boundsText(whole)}. But ${after} is enough.`, found];
+      return worstFound([whole]) === undefined
+        ? [`Not ${before}${boundsText(whole)}. But ${after} is enough.`, found]
+        : [`It takes only ${after}.`, found];
     }
     return worst.isKnown && ending !== 'complete'
       ? [
@@ -134,9 +187,12 @@ function isSafe({ model, checked: { symbolic, verdict, ending, properties } }: S
 
 function foundText({ property, model, isKnown }: Violation): string {
   const { steps = [], cycleStart } = property.trace ?? {};
-  const known = isKnown ? ', as is known of this protocol' : '';
-  const way = cycleStart === undefined ? 'a shortest way there' : 'a short way there';
-  return `It can go wrong${known}: “${property.says}” is violated. ${steps.length === 1 ? 'This step is' : `These ${steps.length} steps are`} ${way}, ${whereText(model)}.`;
+  const known = isKnown ? ' This is a known weakness of the protocol.' : '';
+  const run =
+    cycleStart === undefined
+      ? `The shortest run has ${counted(steps.length, 'step')}`
+      : 'The run never ends';
+  return `“${property.says}” is violated.${known} ${run}, ${whereText(model)}.`;
 }
 
 /** The answer for a model that holds, if no further failure has led to a violation. */
@@ -180,13 +236,19 @@ function oneFailureText(model: Model): string {
   return `one ${furtherKinds.find((kind) => budgetOf(model, kind)?.max === 1) ?? 'failure'}`;
 }
 
-/** The numbers that bound a model, such as `for servers=3, terms=2, `. Those of failures are left out. */
+/** The numbers that bound a model, such as `for 3 servers, 2 terms, `. Those of failures are left out. */
 function sizeOf({ parameters }: Model): string {
   const counters: readonly string[] = allFaultKinds.map((kind) => faultKinds[kind].counter);
   const numbers = Object.entries(parameters).flatMap(([name, value]) =>
-    typeof value === 'number' && value > 0 && !counters.includes(name) ? `${name}=${value}` : [],
+    typeof value === 'number' && value > 0 && !counters.includes(name) ? amountText(name, value) : [],
   );
   return numbers.length === 0 ? '' : `for ${numbers.join(', ')}, `;
+}
+
+/** A parameter with its value: `3 servers`, `1 entry`, `margin 2`. */
+export function amountText(name: string, value: number | string | boolean): string {
+  if (typeof value !== 'number' || !/^[a-z]+[^su]s$/.test(name)) return `${name} ${value}`;
+  return counted(value, name.replace(/ies$/, 'y').replace(/(?<=sh|ch)es$|s$/, ''), name);
 }
 
 /** The failures of a model, such as `with up to 1 crash and up to 2 partitions`. */

@@ -169,7 +169,7 @@ function HintLine({ shown }: { readonly shown: OpenProtocol }) {
         onClick={now.kind === 'running' ? now.stop : askForHint}
         aria-pressed={now.kind === 'running'}
       >
-        {now.kind === 'running' ? '‖ Stop searching' : '★ Find the nearest violation'}
+        {now.kind === 'running' ? 'Stop searching' : 'Find the nearest violation'}
       </button>{' '}
       <span class="quiet" id="hint">
         {now.kind === 'running' && isOfThis && 'Searching from this state.'}

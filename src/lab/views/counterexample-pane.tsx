@@ -69,7 +69,7 @@ function Shortening({ found }: { readonly found: DecidingStep }) {
         }
       }}
     >
-      {stop === undefined ? 'Remove unnecessary steps' : '‖ Stop'}
+      {stop === undefined ? 'Remove unnecessary steps' : 'Stop'}
     </button>
   );
 }
@@ -227,16 +227,17 @@ export function CyclePane({ shown }: { readonly shown: OpenProtocol }) {
   const asked = violated.find((name) => name === chosenProperty(shown.session));
   // Before a question is answered, nothing here tells the answer.
   const isHidden = isToJudge.value;
+  const saysOf = (name: string) => shown.model.properties[name]?.says ?? name;
   const avoided = isHidden ? undefined : (asked ?? violated[0]);
   return (
     <Pane id="for-ever" title={asked === undefined ? 'An infinite run' : `Violated: ${asked}`}>
       <p>
         {repeatedText(start, end)}{' '}
-        {unmet.length > 0 && !isHidden && `Never met: ${unmet.join(', ')}.`}
+        {!isHidden && unmet.map((name) => `Never met: “${saysOf(name)}”. `)}
       </p>
       {spared.length > 0 && !isHidden && (
         <p>
-          This is not a counterexample to {spared.join(', ')}: it violates the fairness assumptions.
+          The run is too unfair to be a counterexample to <code>{spared.join(', ')}</code>.
         </p>
       )}
       {neverTaken.length === 0 ? (

@@ -1,48 +1,40 @@
-import { useEffect, useRef } from 'preact/hooks';
+import { placeInCourse } from '../../lessons/courses.ts';
 import {
   numberedTitle,
   type AskStage,
   type DoStage,
   type ForeseeStage,
+  type Lesson,
   type SetsStage,
-  type TellStage,
 } from '../../lessons/lesson.ts';
+import { briefOutline } from '../../report/chart/brief.ts';
+import { selectedNode } from '../../traces/simulation/run.ts';
 import {
   answerStage,
   stageAnswer,
   beginStage,
   answerQuestion,
-  continueStory,
-  goBackInStory,
   isReached,
-  leaveLesson,
   nextLessons,
   predict,
   recordSets,
-  showAllPanes,
   showSolution,
-  storyNow,
 } from '../commands/lesson.ts';
-import { briefOutline } from '../../report/chart/brief.ts';
 import { isTask } from '../session/lessons.ts';
-import type { Lesson } from '../../lessons/lesson.ts';
-import { currentPlace, lessonPlace, open, type LessonPlace, type OpenModel } from '../state/lab.ts';
 import { lessonWork } from '../state/homework.ts';
-import { hidden, inSameView, isGuided } from '../state/layout.ts';
+import { currentPlace, lessonPlace, open, type LessonPlace, type OpenModel } from '../state/lab.ts';
+import { inSameView } from '../state/layout.ts';
 import { doneLessons } from '../state/page.ts';
-import { AnswerFeedback, GlossaryText, NextStageButton, Hints, StageText } from './lesson-text.tsx';
-import { lessonHeading, PrintButtons } from './lesson-sheet.tsx';
-import { Pane, GoalReached } from './pane.tsx';
+import { CourseSteps } from './courses.tsx';
+import { Icon } from './header.tsx';
+import { AnswerFeedback, Hints, NextStageButton, StageOutcome, StageText } from './lesson-text.tsx';
+import { Pane } from './pane.tsx';
 import { SaveAnswers } from './save-answers.tsx';
 import { arrangeSets, setsAt, setsText } from './sets-picture.tsx';
-import { selectedNode } from '../../traces/simulation/run.ts';
 
-/** The current lesson or, without one, the list of lessons about this protocol. */
-export function LessonPane({ shown }: { readonly shown: OpenModel }) {
-  const place = lessonPlace.value;
-  if (place !== undefined) return <Taken place={place} />;
+/** The lessons about this protocol. */
+export function LessonList({ shown }: { readonly shown: OpenModel }) {
   const { lessons } = shown.loaded;
-  if (lessons.length === 0) return null;
   const done = doneLessons();
   return (
     <Pane id="lesson" title="Lessons" keyName="O">
@@ -67,62 +59,21 @@ export function TaskPane() {
   if (lessonPlace.value !== undefined || place === undefined || stage?.kind !== 'do') return null;
   return (
     <Pane id="adversary" title={place.lesson.title}>
+      <StageText place={place} stage={stage} />
       <Doing place={place} stage={stage} />
+      {isReached.value && <NextStageButton place={place} />}
     </Pane>
   );
 }
 
-function Taken({ place }: { readonly place: LessonPlace }) {
-  const { lesson, stage } = place;
-  const { stages } = lesson;
-  return (
-    <Pane id="lesson" title={lessonHeading(lesson)} keyName="O">
-      {(stage === stages.length || stages.length > 1) && (
-        <p class="quiet">
-          {stage === stages.length ? 'Done' : `Stage ${stage + 1} of ${stages.length}`}
-        </p>
-      )}
-      {stage === 0 && !isTask(lesson) && (storyNow.value?.told ?? 0) === 0 && <Purpose />}
-      <AnyStage place={place} />
-      {!isGuided.value && <LessonTools />}
-    </Pane>
-  );
-}
-
-/** What is less often needed in a lesson, and therefore below the actions. */
-export function LessonTools() {
-  const place = lessonPlace.value;
-  if (place === undefined) return null;
-  const { lesson, stage } = place;
-  return (
-    <p class="buttons lesson-tools">
-      {stage > 0 && (
-        <button type="button" onClick={() => beginStage(lesson, stage - 1)}>
-          ← Previous stage
-        </button>
-      )}
-      <PrintButtons />
-      {hidden.value.size > 0 && (
-        <button type="button" onClick={showAllPanes}>
-          Show all panes
-        </button>
-      )}
-      <button type="button" onClick={leaveLesson}>
-        Exit lesson
-      </button>
-      <a href="#">All lessons</a>
-    </p>
-  );
-}
-
-/** The current stage, or the end of the lesson. */
-function AnyStage({ place }: { readonly place: LessonPlace }) {
+/** What a stage has beside the picture: its choices, hints and outcome. Or the end of the lesson. */
+export function LessonSide({ place }: { readonly place: LessonPlace }) {
   const stage = place.lesson.stages[place.stage];
   switch (stage?.kind) {
     case undefined:
       return <LessonEnd lesson={place.lesson} />;
     case 'tell':
-      return <Telling place={place} stage={stage} />;
+      return null;
     case 'do':
       return <Doing place={place} stage={stage} />;
     case 'ask':
@@ -134,24 +85,17 @@ function AnyStage({ place }: { readonly place: LessonPlace }) {
   }
 }
 
-/** The end of a lesson: what the reader can do now, and where to go on. */
-function LessonEnd({ lesson: { title, outcome } }: { readonly lesson: Lesson }) {
-  const [first, other] = nextLessons.value;
+/** The end of a lesson: the steps of its course, and another way on than the main one. */
+function LessonEnd({ lesson }: { readonly lesson: Lesson }) {
+  const course = placeInCourse(lesson.id)?.course;
+  const [, other] = nextLessons.value;
   return (
     <>
-      <p class="good">
-        ✓ {outcome === undefined ? `You have finished “${title}”.` : `You can now ${outcome}.`}
-      </p>
-      {first !== undefined && (
-        <p class="buttons">
-          <a class="strong" href={inSameView(first.link)}>
-            Next: {first.title}
-          </a>
-          {other !== undefined && (
-            <span>
-              or <a href={inSameView(other.link)}>{other.title}</a>
-            </span>
-          )}
+      <h2>{course?.title ?? 'Well done'}</h2>
+      {course !== undefined && <CourseSteps course={course} current={lesson.id} />}
+      {other !== undefined && (
+        <p>
+          You can also go on with <a href={inSameView(other.link)}>{other.title}</a>.
         </p>
       )}
       {Object.keys(lessonWork.value).length > 0 && (
@@ -164,70 +108,29 @@ function LessonEnd({ lesson: { title, outcome } }: { readonly lesson: Lesson }) 
   );
 }
 
-/** What the protocol is for, in a sentence. */
-function Purpose() {
-  const sentence = /^.*?\.(?= |$)/.exec(open.value?.model.protocol.about ?? '')?.[0];
-  return sentence === undefined ? null : <p class="purpose">{sentence}</p>;
+interface ChoiceProps {
+  readonly text: string;
+  readonly right: string;
+  /** The reader's answer; undefined before there is one. */
+  readonly given: string | undefined;
+  readonly choose: () => void;
+  readonly children: string;
 }
 
-interface TellingProps {
-  readonly place: LessonPlace;
-  readonly stage: TellStage;
-}
-
-/** A stage that tells a story, one sentence at a time. */
-function Telling({ place, stage }: TellingProps) {
-  const now = storyNow.value;
-  const story = useRef<HTMLDivElement>(null);
-  useEffect(() => {
-    // A reader who opens a link can go on with Enter.
-    if (document.activeElement !== document.body) return;
-    story.current?.querySelector<HTMLElement>('.tell')?.focus({ preventScroll: true });
-  }, []);
-  if (now === undefined) {
-    return (
-      <div class="stage">
-        <p>You have taken other steps than the story.</p>
-        <p class="buttons">
-          <button
-            type="button"
-            class="strong"
-            onClick={() => beginStage(place.lesson, place.stage)}
-          >
-            Start the story again
-          </button>
-        </p>
-      </div>
-    );
-  }
+/** A possible answer. Once there is an answer, the right one is green, and a wrong one that was chosen is red. */
+function Choice({ text, right, given, choose, children }: ChoiceProps) {
+  const tone = given === undefined ? '' : text === right ? 'right' : text === given ? 'wrong' : '';
   return (
-    <div class="stage" ref={story}>
-      <p class="told" role="status">
-        <GlossaryText text={now.said} place={place} />
-      </p>
-      {now.isOver && (
-        <GoalReached>
-          <p>
-            <GlossaryText text={stage.because} place={place} />
-          </p>
-          <NextStageButton place={place} />
-        </GoalReached>
-      )}
-      {/* With its own element at the end, the focus moves to the button of the next stage. */}
-      <p class="buttons" key={String(now.isOver)}>
-        {!now.isOver && (
-          <button type="button" class="strong tell" onClick={continueStory}>
-            Continue
-          </button>
+    <li>
+      <button type="button" class={tone} aria-pressed={given === text} onClick={choose}>
+        {children}
+        {tone !== '' && (
+          <span role="img" aria-label={tone}>
+            <Icon name={tone === 'right' ? 'check' : 'cross'} />
+          </span>
         )}
-        <button type="button" disabled={now.told === 0} onClick={goBackInStory}>
-          Back
-        </button>
-        <span class="quiet stage-count">
-          {now.told + 1} of {now.parts + 1}
-        </span>
-      </p>
-    </div>
+      </button>
+    </li>
   );
 }
 
@@ -240,22 +143,13 @@ interface AskingProps {
 function Asking({ place, stage }: AskingProps) {
   const given = stageAnswer(place);
   const right = stage.choices[stage.answer] ?? '';
-  const markOf = (text: string) => (text === right ? '✓ ' : text === given?.text ? '✗ ' : '');
   return (
     <div class="stage">
-      <StageText stage={stage} place={place} />
       <ul class="choices">
         {stage.choices.map((text) => (
-          <li key={text}>
-            <button
-              type="button"
-              aria-pressed={given?.text === text}
-              onClick={() => answerQuestion(place, text)}
-            >
-              {given === undefined ? '' : markOf(text)}
-              {text}
-            </button>
-          </li>
+          <Choice key={text} {...{ text, right }} given={given?.text} choose={() => answerQuestion(place, text)}>
+            {text}
+          </Choice>
         ))}
       </ul>
       {given === undefined ? (
@@ -280,21 +174,16 @@ interface ForeseeingProps {
 function Foreseeing({ place, stage }: ForeseeingProps) {
   const given = stageAnswer(place);
   const { process, answer: right, because } = stage;
-  const markOf = (path: string) => (path === right ? '✓ ' : path === given?.text ? '✗ ' : '');
   return (
     <div class="stage">
-      <StageText stage={stage} place={place} />
       <p class="how">
         Click a state in the chart of {process}, or choose one here. The steps are then played.
       </p>
       <ul class="choices states">
         {statesOf(process).map((path) => (
-          <li key={path}>
-            <button type="button" aria-pressed={given?.text === path} onClick={() => predict(path)}>
-              {given === undefined ? '' : markOf(path)}
-              {path.split('.').at(-1)}
-            </button>
-          </li>
+          <Choice key={path} text={path} right={right} given={given?.text} choose={() => predict(path)}>
+            {path.slice(path.lastIndexOf('.') + 1)}
+          </Choice>
         ))}
       </ul>
       {given === undefined ? (
@@ -328,15 +217,9 @@ interface DoingProps {
 function Doing({ place, stage }: DoingProps) {
   return (
     <div class="stage">
-      <StageText stage={stage} place={place} />
       <Allowed stage={stage} />
       {isReached.value ? (
-        <GoalReached>
-          <p>
-            <span class="good">✓</span> <GlossaryText text={stage.because} place={place} />
-          </p>
-          <NextStageButton place={place} />
-        </GoalReached>
+        <StageOutcome place={place} stage={stage} />
       ) : (
         <Helping place={place} stage={stage} />
       )}
@@ -391,15 +274,9 @@ function Sorting({ place, stage }: SortingProps) {
   };
   return (
     <div class="stage">
-      <StageText stage={stage} place={place} />
       <p role="status">{setsText(stage, sets)}</p>
       {stage.goal(...sets) ? (
-        <GoalReached>
-          <p>
-            <span class="good">✓</span> <GlossaryText text={stage.because} place={place} />
-          </p>
-          <NextStageButton place={place} />
-        </GoalReached>
+        <StageOutcome place={place} stage={stage} />
       ) : (
         <Hints place={place} hints={stage.hints} show={show} />
       )}

@@ -1,5 +1,6 @@
 import { signal } from '@preact/signals';
 import { useMemo } from 'preact/hooks';
+import { placeInCourse } from '../../lessons/courses.ts';
 import { stepsOfStage } from '../../lessons/follow-lesson.ts';
 import type { Lesson, Stage } from '../../lessons/lesson.ts';
 import { rightAnswer } from '../../lessons/grade-lesson.ts';
@@ -10,7 +11,8 @@ import { indicesAmong, leftoverMessages, playOfStage } from '../session/lessons.
 import { sheetPicture, slidePicture, titleSlide, type HandoutOptions } from '../session/stage.ts';
 import { alarmsAt, lessonPlace, open, type LessonPlace, type OpenProtocol } from '../state/lab.ts';
 import { isPrinted } from '../state/layout.ts';
-import { notices, problemOf, storedValue, storeValue } from '../state/page.ts';
+import { notices, problemOf, specs, storedValue, storeValue } from '../state/page.ts';
+import { addressOf, loadSpec } from '../state/spec-files.ts';
 import { taskHeading } from './lesson-text.tsx';
 import { branchOf, selectedNode } from '../../traces/simulation/run.ts';
 import { follow } from '../../traces/simulation/script.ts';
@@ -18,10 +20,14 @@ import { unusedMessages } from '../../report/network/network-step.ts';
 import { briefActionSentence } from '../../report/step-words.ts';
 import type { Step } from '../../traces/simulation/step.ts';
 
+type OpenSpec = Pick<OpenProtocol, 'entry' | 'loaded'>;
+
 /** What a lesson can be printed as. */
 type Handout = 'sheet' | 'key' | 'slides';
 
 const handout = signal<Handout>('sheet');
+/** The slides that were made last, as SVG documents. */
+const deck = signal<readonly string[]>([]);
 /** Whether the page is about to be printed. */
 const isPrepared = signal(false);
 
@@ -45,7 +51,8 @@ function setStudentAddress(url: string): void {
 
 /** Buttons that print the lesson as a sheet for students, an answer key, or slides. */
 export function PrintButtons() {
-  const printAs = (kind: Handout) => () => {
+  const printAs = async (kind: Handout) => {
+    if (kind === 'slides') deck.value = await loadDeck();
     handout.value = kind;
     isPrepared.value = true;
     // The pictures have to be on the page before the browser prints it.
@@ -55,18 +62,17 @@ export function PrintButtons() {
     }, 100);
   };
   return (
-    <details class="prints">
-      <summary>Print</summary>
-      <button type="button" onClick={printAs('sheet')}>
+    <>
+      <button type="button" onClick={() => printAs('sheet').catch(report)}>
         Sheet
-      </button>{' '}
-      <button type="button" onClick={printAs('key')}>
+      </button>
+      <button type="button" onClick={() => printAs('key').catch(report)}>
         Answer key
-      </button>{' '}
-      <button type="button" onClick={printAs('slides')}>
+      </button>
+      <button type="button" onClick={() => printAs('slides').catch(report)}>
         Slides
-      </button>{' '}
-      <button type="button" onClick={() => void saveSlides()}>
+      </button>
+      <button type="button" onClick={() => saveSlides().catch(report)}>
         Slides as pictures
       </button>
       {isPrivate && site === undefined && (
@@ -80,7 +86,7 @@ export function PrintButtons() {
           />
         </label>
       )}
-    </details>
+    </>
   );
 }
 
@@ -110,7 +116,7 @@ export function LessonSheet() {
     [lesson, entry, isDrawn],
   );
   if (lesson === undefined || shown === undefined) return null;
-  if (handout.value === 'slides') return isDrawn ? <Slides shown={shown} lesson={lesson} /> : null;
+  if (handout.value === 'slides') return isDrawn ? <Slides /> : null;
   return (
     <article class="sheet" aria-hidden="true">
       <h1>{lessonHeading(lesson)}</h1>
@@ -169,7 +175,7 @@ function Answer({ stage, path }: { readonly stage: Stage; readonly path: readonl
 }
 
 /** The state in which a task starts, or in which a story ends. Sets need no picture. */
-function pictureOfStage(shown: OpenProtocol, place: LessonPlace, stage: Stage): string | undefined {
+function pictureOfStage(shown: OpenSpec, place: LessonPlace, stage: Stage): string | undefined {
   if (stage.kind === 'sets') return undefined;
   const path = pathOf(shown, place, stage).slice(stage.kind === 'tell' ? -1 : 0);
   return imageOf(sheetPicture(path[0] as Step, handoutOptions(shown, place, path)));
@@ -181,7 +187,7 @@ function pictureOfStage(shown: OpenProtocol, place: LessonPlace, stage: Stage): 
  * @param path - The state, and the rest of the stage.
  */
 function handoutOptions(
-  { entry }: OpenProtocol,
+  { entry }: OpenSpec,
   place: LessonPlace,
   path: readonly Step[],
 ): HandoutOptions {
@@ -202,7 +208,7 @@ function handoutOptions(
 
 /** The state in which a stage starts, and the steps of its story or solution. */
 function pathOf(
-  { loaded, entry }: OpenProtocol,
+  { loaded, entry }: OpenSpec,
   place: LessonPlace,
   stage: Stage,
 ): readonly Step[] {
@@ -215,45 +221,54 @@ function imageOf(svg: string): string {
   return `data:image/svg+xml,${encodeURIComponent(svg)}`;
 }
 
-interface SlidesProps {
-  readonly shown: OpenProtocol;
-  readonly lesson: Lesson;
-}
-
-/** A page in the format 16:9 for the title, each sentence of a story, each task or question, and each answer. */
-function Slides({ shown, lesson }: SlidesProps) {
-  const slides = useMemo(() => slidesOf(shown, lesson), [lesson, shown.entry]);
+/** A page in the format 16:9 for each title, each sentence of a story, each task or question, and each answer. */
+function Slides() {
   return (
     <article class="sheet slides" aria-hidden="true">
-      {slides.map((svg, index) => (
+      {deck.value.map((svg, index) => (
         <img key={index} src={imageOf(svg)} alt="" />
       ))}
     </article>
   );
 }
 
-/** Saves the slides as PNG files in a ZIP archive. */
-async function saveSlides(): Promise<void> {
+/** The slides of the whole course that the open lesson is in, or else of the lesson alone. */
+async function loadDeck(): Promise<readonly string[]> {
   const lesson = lessonPlace.value?.lesson;
   const shown = open.value;
-  if (lesson === undefined || shown === undefined) return;
-  try {
-    const files: Record<string, Uint8Array> = {};
-    for (const [index, svg] of slidesOf(shown, lesson).entries()) {
-      const content = new Uint8Array(await (await pngOf(svg)).arrayBuffer());
-      files[`${String(index + 1).padStart(3, '0')}.png`] = content;
-    }
-    const { zipSync } = await import('../session/zip.ts');
-    // PNG files are compressed already.
-    const archive = zipSync(files, { level: 0 });
-    downloadFile(`${lesson.id}.zip`, new Blob([archive], { type: 'application/zip' }));
-  } catch (error) {
-    notices.value = [problemOf(error)];
+  if (lesson === undefined || shown === undefined) return [];
+  const course = placeInCourse(lesson.id)?.course;
+  if (course === undefined) return slidesOf(shown, lesson);
+  const slides = [titleSlide(course.title, course.about)];
+  for (const step of course.steps) {
+    const entry = specs.value.find(({ name }) => name === step.protocol);
+    const loaded = entry && (await loadSpec(addressOf(entry.module), entry.protocol));
+    const own = loaded?.lessons.find(({ id }) => id === step.lesson);
+    if (entry && loaded && own) slides.push(...slidesOf({ entry, loaded }, own));
   }
+  return slides;
+}
+
+/** Saves the slides as PNG files in a ZIP archive. */
+async function saveSlides(): Promise<void> {
+  const id = lessonPlace.value?.lesson.id ?? '';
+  const files: Record<string, Uint8Array> = {};
+  for (const [index, svg] of (await loadDeck()).entries()) {
+    const content = new Uint8Array(await (await pngOf(svg)).arrayBuffer());
+    files[`${String(index + 1).padStart(3, '0')}.png`] = content;
+  }
+  const { zipSync } = await import('../session/zip.ts');
+  // PNG files are compressed already.
+  const archive = new Blob([zipSync(files, { level: 0 })], { type: 'application/zip' });
+  downloadFile(`${placeInCourse(id)?.course.id ?? id}.zip`, archive);
+}
+
+function report(error: unknown): void {
+  notices.value = [problemOf(error)];
 }
 
 /** The slides of a lesson, as SVG documents. */
-function slidesOf(shown: OpenProtocol, lesson: Lesson): readonly string[] {
+function slidesOf(shown: OpenSpec, lesson: Lesson): readonly string[] {
   return [
     titleSlide(lessonHeading(lesson), lesson.about),
     ...lesson.stages.flatMap((stage, index) =>
@@ -262,7 +277,7 @@ function slidesOf(shown: OpenProtocol, lesson: Lesson): readonly string[] {
   ];
 }
 
-function slidesOfStage(shown: OpenProtocol, place: LessonPlace, stage: Stage): readonly string[] {
+function slidesOfStage(shown: OpenSpec, place: LessonPlace, stage: Stage): readonly string[] {
   const { lesson } = place;
   const path = pathOf(shown, place, stage);
   const count = lesson.stages.length > 1 ? ` (${place.stage + 1} of ${lesson.stages.length})` : '';

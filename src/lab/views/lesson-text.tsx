@@ -7,6 +7,7 @@ import { nextStage, recordHint, refutationIn, type LessonAnswer } from '../comma
 import { withGlossaryWords } from '../session/wording.ts';
 import { loadMeanings, meanings } from '../state/glossary.ts';
 import type { LessonPlace } from '../state/lab.ts';
+import { Icon } from './header.tsx';
 import { GoalReached } from './pane.tsx';
 
 interface SayingProps {
@@ -15,12 +16,24 @@ interface SayingProps {
 }
 
 /** The task or question of a stage. */
-export function StageText({ place, stage }: SayingProps) {
+export function StageText({ place, stage, ...rest }: SayingProps & { readonly class?: string }) {
   return (
-    <p>
-      <strong class="aim">{taskHeading(stage)}</strong>{' '}
-      <GlossaryText text={stage.say} place={place} />
+    <p {...rest}>
+      <span class="ask">{taskHeading(stage)}</span> <GlossaryText text={stage.say} place={place} />
     </p>
+  );
+}
+
+/** What a story or a solved task has shown. It is red if it is harm. */
+export function StageOutcome({ place, stage }: SayingProps) {
+  const isBad = stage.endsBadly === true;
+  return (
+    <GoalReached isWrong={isBad}>
+      <p>
+        <Icon name={isBad ? 'cross' : 'check'} />
+        <GlossaryText text={stage.because} place={place} />
+      </p>
+    </GoalReached>
   );
 }
 
@@ -156,16 +169,15 @@ interface AnsweredProps {
 /** Tells whether the answer was right, and why. */
 export function AnswerFeedback({ place, answer, right, because }: AnsweredProps) {
   const isRight = answer.text === right;
-  const verdict = answer.isShown ? `The answer is: ${right}. ` : isRight ? 'Right. ' : 'No. ';
+  const verdict = answer.isShown ? `The answer is: ${right}. ` : isRight ? 'Right. ' : 'Not quite. ';
   const refutation = refutationIn(place);
   return (
     <GoalReached isWrong={!isRight}>
       <p>
-        {verdict}
+        <strong>{verdict}</strong>
         <GlossaryText text={because} place={place} />
       </p>
       {refutation !== undefined && <p class="refutation">{refutation.says}</p>}
-      <NextStageButton place={place} />
     </GoalReached>
   );
 }
@@ -181,18 +193,18 @@ export function NextStageButton({ place }: { readonly place: LessonPlace }) {
     <button
       ref={button}
       type="button"
-      class="strong go-on"
+      class="btn main way-on go-on"
       onClick={() => {
         nextStage(place, refutationIn(place) !== undefined);
         // This button disappears, so move the focus to the title of the lesson.
         const title = document.getElementById('lesson-title');
         title?.focus({ preventScroll: true });
-        // The new stage begins with its picture, which an answer may have pushed up.
-        title?.closest('main')?.scrollTo(0, 0);
-        title?.scrollIntoView({ block: 'nearest' });
+        // The new stage begins with its sentence, which an answer may have pushed up.
+        scrollTo(0, 0);
       }}
     >
       Continue
+      <Icon name="next" />
     </button>
   );
 }

@@ -1,10 +1,12 @@
 import { useMemo } from 'preact/hooks';
 import type { Parameter } from '../../protocol/parameters.ts';
 import type { Mutation } from '../../protocol/protocol.ts';
+import { selectedNode } from '../../traces/simulation/run.ts';
 import { startChecking } from '../commands/check-model.ts';
 import { loadFound } from '../commands/counterexample.ts';
 import {
   applyMutation,
+  beginIn,
   changeModel,
   guessProperty,
   guessedProperty,
@@ -14,9 +16,12 @@ import {
   mutationChanges,
   faultBudgets,
   modelChanges,
+  sizeText,
   type FaultBudget,
 } from '../session/faults.ts';
-import { checking, lessonPlace, type OpenModel } from '../state/lab.ts';
+import { checking, lessonPlace, open, type OpenModel } from '../state/lab.ts';
+import { isNarrow, reveal } from '../state/layout.ts';
+import { amountText } from '../state/what-goes-wrong.ts';
 import { commandFor, type CheckedModel, type CheckedProperty } from '../state/worker-messages.ts';
 import { Pane } from './pane.tsx';
 
@@ -27,6 +32,8 @@ export function ModelPane({ shown }: { readonly shown: OpenModel }) {
   return (
     <Pane id="model" title="Model">
       <MutationChooser shown={shown} />
+      <SizeChooser shown={shown} />
+      <StartChooser />
       <details>
         <summary>Parameters and budgets</summary>
         {Object.entries(parameters).map(([name, parameter]) => (
@@ -43,6 +50,64 @@ export function ModelPane({ shown }: { readonly shown: OpenModel }) {
         <BudgetFields shown={shown} />
       </details>
     </Pane>
+  );
+}
+
+/** The sizes of the protocol, each with the parameters that it sets. */
+function SizeChooser({ shown: { settings, loaded, model } }: { readonly shown: OpenModel }) {
+  const sizes = Object.entries(loaded.protocol.sizes);
+  const own = useMemo(() => (settings.size === undefined ? sizeText(model) : ''), [model]);
+  if (sizes.length === 0) return null;
+  return (
+    <label class="field">
+      Size{' '}
+      <select
+        id="size"
+        value={settings.size ?? ''}
+        onChange={({ currentTarget: { value } }) => {
+          changeModel({ size: value === '' ? undefined : value, parameters: {}, budgets: {} });
+        }}
+      >
+        {settings.size === undefined && <option value="">{own}</option>}
+        {sizes
+          .filter(([size]) => size !== own)
+          .map(([size, values]) => (
+            <option key={size} value={size}>
+              {size}: {sizeDescription(loaded.protocol.parameters, values)}
+            </option>
+          ))}
+      </select>
+    </label>
+  );
+}
+
+/** Numbers are counted, and options are described in the words of the spec. */
+function sizeDescription(parameters: Readonly<Record<string, Parameter>>, values: object): string {
+  const texts = Object.entries(values).map(([name, value]: [string, number | string | boolean]) =>
+    value === true ? (parameters[name]?.says ?? name) : amountText(name, value),
+  );
+  return texts.join(', ') || 'the defaults';
+}
+
+function StartChooser() {
+  const session = open.value?.session;
+  if (session === undefined) return null;
+  const { stepper } = selectedNode(session);
+  if (stepper.starts.length < 2) return null;
+  return (
+    <label class="field">
+      Initial state{' '}
+      <select
+        value={String(session.nodes[0]?.choice ?? 0)}
+        onChange={({ currentTarget: { value } }) => beginIn(Number(value))}
+      >
+        {stepper.starts.map((_, index) => (
+          <option key={index} value={String(index)}>
+            {index + 1}
+          </option>
+        ))}
+      </select>
+    </label>
   );
 }
 
@@ -127,31 +192,36 @@ function BudgetField({ shown: { settings }, budget }: BudgetFieldProps) {
   );
 }
 
-/** The list of mutations, and the effect of the chosen one. */
+/** Removes a rule from the protocol, or puts it back. */
+export function MutationSelect({ shown: { settings, loaded } }: { readonly shown: OpenModel }) {
+  const mutations = Object.entries(loaded.protocol.mutations);
+  if (mutations.length === 0) return null;
+  return (
+    <select
+      id="mutation"
+      aria-label="Remove a rule"
+      value={settings.mutation ?? ''}
+      onChange={({ currentTarget: { value } }) => {
+        applyMutation(value === '' ? undefined : value);
+        reveal('model');
+      }}
+    >
+      <option value="">{settings.mutation === undefined ? 'Remove a rule' : 'Put it back'}</option>
+      {mutations.map(([name, { says }]) => (
+        <option key={name} value={name}>
+          {says}
+        </option>
+      ))}
+    </select>
+  );
+}
+
+/** The effect of the chosen mutation. The choice is here if the headline doesn't have it. */
 function MutationChooser({ shown }: { readonly shown: OpenModel }) {
-  const { settings, loaded } = shown;
-  const { mutations } = loaded.protocol;
-  if (Object.keys(mutations).length === 0) return null;
-  const broken = mutations[settings.mutation ?? ''];
+  const broken = shown.loaded.protocol.mutations[shown.settings.mutation ?? ''];
   return (
     <>
-      <label class="field">
-        Break a rule{' '}
-        <select
-          id="mutation"
-          value={settings.mutation ?? ''}
-          onChange={({ currentTarget: { value } }) =>
-            applyMutation(value === '' ? undefined : value)
-          }
-        >
-          <option value="">none</option>
-          {Object.entries(mutations).map(([name, { says }]) => (
-            <option key={name} value={name}>
-              {says}
-            </option>
-          ))}
-        </select>
-      </label>
+      {(isNarrow.value || lessonPlace.value !== undefined) && <MutationSelect shown={shown} />}
       {broken !== undefined && (
         <>
           <p class="broken">✗ Deliberate bug: {broken.says}.</p>

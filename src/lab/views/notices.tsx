@@ -1,5 +1,5 @@
 import { useRef } from 'preact/hooks';
-import { applyTheme, notices, offerOf, theme, themeIn } from '../state/page.ts';
+import { notices, offerOf } from '../state/page.ts';
 
 /** The current notices, with the button that they offer. Closing them restores the focus. */
 export function Notices() {
@@ -42,23 +42,5 @@ export function Notices() {
         </button>
       </span>
     </div>
-  );
-}
-
-/** The choice of the color scheme. */
-export function ThemeSwitch() {
-  return (
-    <label>
-      Colors{' '}
-      <select
-        id="theme"
-        value={theme.value}
-        onChange={({ currentTarget }) => applyTheme(themeIn(currentTarget.value))}
-      >
-        <option value="auto">system</option>
-        <option value="light">light</option>
-        <option value="dark">dark</option>
-      </select>
-    </label>
   );
 }

@@ -1,28 +1,25 @@
-import type { ComponentChildren, ComponentType, FunctionComponent } from 'preact';
+import type { ComponentType, FunctionComponent } from 'preact';
 import { useMemo, useRef } from 'preact/hooks';
-import { focusPane } from '../commands/keyboard.ts';
+import { selectedNode } from '../../traces/simulation/run.ts';
 import { hasNoActions, inWordsOfLesson, storyNow } from '../commands/lesson.ts';
 import { writeAddress } from '../commands/open.ts';
+import { playing } from '../commands/player.ts';
 import { captionOf } from '../session/stage.ts';
 import { wholeSentence } from '../session/wording.ts';
-import { lessonPlace, open, type OpenModel, type OpenProtocol } from '../state/lab.ts';
+import { lessonPlace, type OpenModel, type OpenProtocol } from '../state/lab.ts';
 import {
   chosenTab,
   hidden,
   isGuided,
-  isSimple,
-  openPlace,
-  paneLayout,
+  isUnfolded,
   paneTable,
-  places,
   showPane,
-  tabNames,
-  tabNow,
+  tabs,
   type PanePlace,
-  type PlaceName,
   type TabName,
 } from '../state/layout.ts';
 import { ActionPreview, ActionsPane } from './actions-pane.tsx';
+import { Branches } from './branches.tsx';
 import { ChartsPane } from './charts-pane.tsx';
 import { CheckPane } from './check-pane.tsx';
 import { ComparePane } from './compare-pane.tsx';
@@ -31,42 +28,27 @@ import { memoized } from './deferred-render.tsx';
 import { EditorPlace } from './editor-button.tsx';
 import { FailuresPane } from './failures-pane.tsx';
 import { GraphPane } from './graph-pane.tsx';
-import { LessonPane, LessonTools, TaskPane } from './lesson-pane.tsx';
+import { LessonList, LessonSide, TaskPane } from './lesson-pane.tsx';
 import { ModelPane } from './model-pane.tsx';
 import { NetworkPane } from './network-pane.tsx';
 import { PropertiesPane } from './properties-pane.tsx';
 import { AboutPane, ScenePane } from './scene-pane.tsx';
 import { SourcePane } from './source-pane.tsx';
 import { SpacetimePane } from './spacetime-pane.tsx';
-import { hasFewProcesses } from './stage.tsx';
 import { StatePane } from './state-pane.tsx';
-import { TimeButtons } from './time-buttons.tsx';
-import { selectedNode } from '../../traces/simulation/run.ts';
+import { StepsPane } from './steps-pane.tsx';
+import { Moves } from './your-move.tsx';
 
-type View = ComponentType<{ readonly shown: OpenProtocol }>;
-
-interface PaneEntry extends PanePlace {
-  readonly View: View;
-  readonly columns: Columns;
+interface ShownProps {
+  readonly shown: OpenProtocol;
 }
 
-/**
- * The column of a pane on a wide screen: the protocol (0), pictures (1), or actions (2). And that during a lesson: the task
- * with its actions (0), the picture (1), or whatever else the lesson shows (2).
- */
-type Columns = readonly [usual: 0 | 1 | 2, inLesson: 0 | 1 | 2];
-
-function pane(
-  View: View,
-  name: string | undefined,
-  columns: Columns,
-  where: { readonly place?: PlaceName; readonly tab?: TabName } = {},
-): PaneEntry {
-  return { View, columns, ...(name && { name }), ...where };
+interface PaneEntry extends PanePlace {
+  readonly View: ComponentType<ShownProps>;
 }
 
 /** A pane that is rendered again only when the model changes. */
-function ofModel(View: FunctionComponent<{ readonly shown: OpenModel }>): View {
+function ofModel(View: FunctionComponent<{ readonly shown: OpenModel }>): PaneEntry['View'] {
   const Memoized = memoized(View);
   return ({ shown }) => {
     const model = useMemo<OpenModel>(() => shown, [shown.model, shown.settings]);
@@ -74,176 +56,110 @@ function ofModel(View: FunctionComponent<{ readonly shown: OpenModel }>): View {
   };
 }
 
-/** The panes with the current task. They come first. */
-const tasks = {
-  editor: pane(ofModel(EditorPlace), undefined, [0, 0]),
-  adversary: pane(TaskPane, undefined, [0, 0]),
-  avoiding: pane(AttemptPane, undefined, [0, 0]),
-  found: pane(ViolationPane, undefined, [0, 0]),
-  forEver: pane(CyclePane, undefined, [0, 0]),
+/** The panes of the tabs, in their order. To add one, write its component, and name it here. */
+const panes: Readonly<Record<string, PaneEntry>> = {
+  spacetime: { View: SpacetimePane, name: 'Space-time', tab: 'Diagram' },
+  scene: { View: ScenePane, name: 'Overview', tab: 'Scene' },
+  state: { View: StatePane, name: 'Processes', tab: 'State' },
+  properties: { View: PropertiesPane, name: 'Properties', tab: 'State' },
+  charts: { View: ChartsPane, name: 'Charts', tab: 'Charts' },
+  source: { View: SourcePane, name: 'Source', tab: 'Charts' },
+  graph: { View: GraphPane, name: 'Graph', tab: 'Charts' },
+  found: { View: ViolationPane, tab: 'Checker' },
+  forEver: { View: CyclePane, tab: 'Checker' },
+  model: { View: ofModel(ModelPane), name: 'Model', tab: 'Checker' },
+  check: { View: ofModel(CheckPane), name: 'Checker', tab: 'Checker' },
+  failures: { View: FailuresPane, name: 'Failures', tab: 'Checker' },
+  steps: { View: StepsPane, tab: 'Steps' },
+  compare: { View: ComparePane, tab: 'Steps' },
+  about: { View: ofModel(AboutPane), name: 'About', tab: 'About' },
+  lesson: { View: ofModel(LessonList), name: 'Lessons', tab: 'About' },
 };
 
-/** All panes, in the order in which they follow each other. To add one, write its component, and name it here. */
-const panes = {
-  ...tasks,
-  actions: pane(ActionsPane, 'Actions', [2, 0]),
-  failures: pane(FailuresPane, 'Failures', [2, 0], { place: 'Checker' }),
-  preview: pane(ActionPreview, undefined, [2, 0]),
-  compare: pane(ComparePane, undefined, [1, 1]),
-  sentence: pane(StepSentence, undefined, [1, 1]),
-  network: pane(NetworkPane, 'Messages', [1, 1], { tab: 'Messages' }),
-  properties: pane(PropertiesPane, 'Properties', [2, 2], { place: 'State', tab: 'Properties' }),
-  scene: pane(ScenePane, 'Overview', [1, 2], { place: 'State', tab: 'Messages' }),
-  charts: pane(ChartsPane, 'Charts', [1, 2], { place: 'State', tab: 'Charts' }),
-  source: pane(SourcePane, 'Source', [1, 2], { place: 'State', tab: 'Charts' }),
-  spacetime: pane(SpacetimePane, 'Space-time', [1, 2], { place: 'State', tab: 'Space-time' }),
-  graph: pane(GraphPane, 'Graph', [1, 2], { place: 'State', tab: 'Graph' }),
-  state: pane(StatePane, 'Processes', [2, 2], { place: 'State', tab: 'Processes' }),
-  lesson: pane(ofModel(LessonPane), 'Lessons', [0, 0], { place: 'Lesson', tab: 'Protocol' }),
-  about: pane(ofModel(AboutPane), 'About', [0, 0], { place: 'Lesson', tab: 'Protocol' }),
-  model: pane(ofModel(ModelPane), 'Model', [0, 0], { place: 'Checker', tab: 'Protocol' }),
-  check: pane(ofModel(CheckPane), 'Checker', [0, 0], { place: 'Checker', tab: 'Protocol' }),
-};
-
-type PaneName = keyof typeof panes;
-
+paneTable.set('actions', { name: 'Actions' }).set('network', { name: 'Messages' });
 for (const [id, entry] of Object.entries(panes)) paneTable.set(id, entry);
+for (const id of ['branches', 'export']) paneTable.set(id, { tab: 'Steps' });
 
-function panesWhere(isWanted: (entry: PaneEntry, name: PaneName) => boolean): readonly PaneName[] {
-  return (Object.keys(panes) as PaneName[]).filter((name) => isWanted(panes[name], name));
-}
-
-/** The panes of a place. The protocol's own overview and the one after which the place is named come first. */
-function panesIn(place: PlaceName): readonly PaneName[] {
-  const isFirst = (name: PaneName) => name === 'scene' || place.toLowerCase().startsWith(name);
-  const own = panesWhere((entry) => entry.place === place);
-  return [...own.filter(isFirst), ...own.filter((name) => !isFirst(name))];
-}
-
-/** Arranges the panes for the width of the window. */
-export function Panes({ shown }: { readonly shown: OpenProtocol }) {
-  const tasksNow = Object.keys(tasks) as PaneName[];
-  // A lesson counts as a task.
-  const own = lessonPlace.value === undefined ? tasksNow : ['lesson' as const, ...tasksNow];
-  const column = (names: readonly PaneName[]) =>
-    names.map((name) => {
-      const { View } = panes[name];
-      return <View key={name} shown={shown} />;
-    });
-  if (isSimple.value) {
-    const place = openPlace.value === undefined ? [] : panesIn(openPlace.value);
-    const [pictures, next] = [
-      column(['compare', 'sentence', 'network']),
-      column(['actions', 'preview']),
-    ];
-    const aside = column([...own, ...place]);
-    return paneLayout.value === 'list' ? (
-      <main class="columns list">
-        <div class="column">
-          <div class="pinned">{pictures}</div>
-          <TimeButtons />
-          {aside}
-          {next}
-        </div>
-      </main>
-    ) : (
-      <main class="columns simple">
-        <div class="column">{aside}</div>
-        <div class="column">{pictures}</div>
-        <div class="column">
-          <TimeButtons />
-          {next}
-        </div>
-      </main>
-    );
-  }
-  switch (paneLayout.value) {
-    case 'columns': {
-      const namesIn = (index: number) =>
-        panesWhere(({ columns }) => columns[isGuided.value ? 1 : 0] === index);
-      const next = namesIn(0).filter((name) => !own.includes(name));
-      const tools = isGuided.value && <LessonTools />;
-      return isGuided.value && hasFewProcesses(shown) ? (
-        <main class="columns strip-above">
-          <div class="column">
-            {column(namesIn(1))}
-            <div class="side-by-side">
-              <div class="column">{column(['lesson'])}</div>
-              <div class="column">{column([...tasksNow, ...next])}</div>
-            </div>
-            {tools}
-          </div>
-          <div class="column">{column(namesIn(2))}</div>
-        </main>
-      ) : (
-        <main class="columns">
-          <div class="column">
-            {column([...own, ...next])}
-            {tools}
-          </div>
-          <div class="column">{column(namesIn(1))}</div>
-          <div class="column">{column(namesIn(2))}</div>
-        </main>
-      );
-    }
-    case 'tabs':
-      return (
-        <main class="columns beside-tabs">
-          <div class="column">
-            {column(['compare', 'sentence'])}
-            <TabPanel>
-              {column(panesWhere(({ tab }, name) => tab === tabNow.value && !own.includes(name)))}
-            </TabPanel>
-          </div>
-          <div class="column">
-            {column([...own, 'actions', 'failures', 'preview'])}
-            {isGuided.value && <LessonTools />}
-          </div>
-        </main>
-      );
-    case 'list': {
-      const first: readonly PaneName[] = ['compare', ...own, 'actions', 'failures', 'preview'];
-      // Two sets are sorted in the task itself.
-      const place = lessonPlace.value;
-      const isAboutSets = place?.lesson.stages[place.stage]?.kind === 'sets';
-      const picture: readonly PaneName[] = ['network', 'sentence'];
-      const others = panesWhere((_, name) => ![...first, ...picture].includes(name));
-      return (
-        <main class="columns list">
-          {/* The picture stays visible next to the task and the actions. */}
-          <div class="column">
-            {!isAboutSets && <div class="pinned">{column(picture)}</div>}
-            {column(isAboutSets ? [...first, ...picture] : first)}
-          </div>
-          {column(others)}
-          {isGuided.value && <LessonTools />}
-        </main>
-      );
-    }
-  }
-}
-
-/** The navigation between panes on narrow screens. */
-export function PaneNavigation() {
-  if (isSimple.value) return null;
-  const isNeeded = { columns: false, tabs: tabNames.value.length > 1, list: !isGuided.value };
-  if (!isNeeded[paneLayout.value]) return null;
+/** The picture with its sentence. Beside it are the tabs, and what the reader can do. */
+export function Panes({ shown }: ShownProps) {
+  const names = tabs.filter((tab) => panesOf(shown, tab).length > 0);
   return (
-    <nav class="ways" aria-label="Panes">
-      {paneLayout.value === 'tabs' ? <Tabs /> : <PaneLinks />}
-    </nav>
+    <>
+      <div class="columns">
+        <div class="scenery">
+          <NetworkPane shown={shown} />
+          <StepSentence shown={shown} />
+        </div>
+        <div class="side">
+          <EditorPlace />
+          {!isUnfolded.value && names.length > 0 && <Tabs shown={shown} names={names} />}
+          <YourMove shown={shown} />
+        </div>
+      </div>
+      {isUnfolded.value && (
+        <div class="unfolded">
+          {names.map((tab) => (
+            <div class="plate" key={tab}>
+              <TabContent shown={shown} tab={tab} />
+            </div>
+          ))}
+        </div>
+      )}
+    </>
   );
 }
 
+/** What the reader can do now: answer, cause a failure, or take a step. There is no list while time passes. */
+export function YourMove({ shown }: ShownProps) {
+  const place = lessonPlace.value;
+  if (storyNow.value !== undefined && isGuided.value) return null;
+  return (
+    <div class="plate move">
+      {place === undefined ? <Moves shown={shown} /> : <LessonSide place={place} />}
+      <AttemptPane shown={shown} />
+      {playing.value !== 'time' && <ActionsPane shown={shown} />}
+      {isGuided.value && <FailuresPane shown={shown} />}
+      {isGuided.value && <Branches shown={shown} />}
+      <TaskPane />
+      {isUnfolded.value && <ActionPreview shown={shown} />}
+    </div>
+  );
+}
+
+/** The ids of the panes that a tab has now. A lesson has only those that it asks for. */
+function panesOf(shown: OpenProtocol, tab: TabName): readonly string[] {
+  const isWanted = (id: string) =>
+    !isGuided.value || (panes[id]?.name !== undefined && id !== 'failures');
+  return Object.keys(panes).filter(
+    (id) => panes[id]?.tab === tab && hasPane(shown, id) && !hidden.value.has(id) && isWanted(id),
+  );
+}
+
+/** Whether the protocol has something to show in a pane. A lesson has its own introduction. */
+function hasPane({ model: { protocol }, loaded }: OpenProtocol, id: string): boolean {
+  const isFree = lessonPlace.value === undefined;
+  if (id === 'scene') return protocol.scene !== undefined;
+  if (id === 'about') return isFree && protocol.about !== undefined;
+  return id !== 'lesson' || (isFree && loaded.lessons.length > 0);
+}
+
+function TabContent({ shown, tab }: ShownProps & { readonly tab: TabName }) {
+  return panesOf(shown, tab).map((id) => {
+    const { View } = panes[id] as PaneEntry;
+    return <View key={id} shown={shown} />;
+  });
+}
+
 /**
- * The tabs on screens of medium width.
+ * The tabs, in a pane that scrolls on its own. The protocol's own overview is open at first.
  *
  * Source: W3C, "ARIA Authoring Practices Guide", "Tabs Pattern", with automatic activation.
  */
-function Tabs() {
+function Tabs({ shown, names }: ShownProps & { readonly names: readonly TabName[] }) {
   const list = useRef<HTMLDivElement>(null);
-  const names = tabNames.value;
-  const now = tabNow.value;
+  const now = [chosenTab.value, 'Scene' as const, ...names].find(
+    (name) => name !== undefined && names.includes(name),
+  ) as TabName;
   const onKeyDown = (event: KeyboardEvent) => {
     const at = names.indexOf(now);
     const to = {
@@ -254,131 +170,79 @@ function Tabs() {
     }[event.key];
     if (to === undefined) return;
     event.preventDefault();
-    chosenTab.value = names[to] ?? now;
+    chosenTab.value = names[to];
     list.current?.querySelectorAll('button')[to]?.focus();
   };
   return (
-    <div class="tabs" role="tablist" ref={list} onKeyDown={onKeyDown}>
-      {names.map((name) => (
-        <button
-          type="button"
-          role="tab"
-          key={name}
-          id={name === now ? 'tab-now' : undefined}
-          aria-selected={name === now}
-          aria-controls={name === now ? 'tab-panel' : undefined}
-          tabIndex={name === now ? 0 : -1}
-          onClick={() => (chosenTab.value = name)}
-        >
-          {name}
-        </button>
-      ))}
-    </div>
-  );
-}
-
-/** The content of the selected tab. */
-function TabPanel({ children }: { readonly children: ComponentChildren }) {
-  return (
-    <div class="column" id="tab-panel" role="tabpanel" aria-labelledby="tab-now">
-      {children}
-    </div>
-  );
-}
-
-/** Links to the panes on a small screen. */
-function PaneLinks() {
-  return (
-    <div class="tabs">
-      {namesNow()
-        .filter(([id]) => !hidden.value.has(id))
-        .map(([id, name]) => (
+    <div class="plate tabbed">
+      <div class="tabs" role="tablist" ref={list} onKeyDown={onKeyDown}>
+        {names.map((name) => (
           <button
             type="button"
-            key={id}
-            onClick={() => {
-              focusPane(id);
-              document.getElementById(id)?.scrollIntoView();
-            }}
+            role="tab"
+            key={name}
+            id={name === now ? 'tab-now' : undefined}
+            aria-selected={name === now}
+            aria-controls={name === now ? 'tab-panel' : undefined}
+            tabIndex={name === now ? 0 : -1}
+            onClick={() => (chosenTab.value = name)}
           >
-            {name}
+            {name === 'Scene' ? sceneTitle(shown) : name}
           </button>
         ))}
+      </div>
+      <div id="tab-panel" role="tabpanel" aria-labelledby="tab-now" tabIndex={0} key={now}>
+        <TabContent shown={shown} tab={now} />
+      </div>
     </div>
   );
 }
 
-/** Opens and closes the places beside the picture. */
-export function PlaceButtons() {
-  return (
-    <span class="buttons" role="group" aria-label="Beside the picture">
-      {places.map((name) => (
-        <button
-          key={name}
-          type="button"
-          aria-pressed={openPlace.value === name}
-          onClick={() => (openPlace.value = openPlace.value === name ? undefined : name)}
-        >
-          {name}
-        </button>
-      ))}
-    </span>
-  );
+/** The title of the protocol's overview, if it is a single word. Its pane reports an error of the spec. */
+function sceneTitle({ model, session }: OpenProtocol): string {
+  try {
+    const title = model.protocol.scene?.(selectedNode(session).view).title ?? '';
+    return /^\S{1,9}$/.test(title) ? title : 'Data';
+  } catch {
+    return 'Data';
+  }
 }
 
 /** Shows and hides panes. Links include this choice, so a teacher can prepare a view. */
-export function PaneChooser() {
+export function PaneChooser({ shown }: ShownProps) {
+  const named = [...paneTable].filter(([id, { name }]) => name !== undefined && hasPane(shown, id));
   return (
     <details class="views">
       <summary>Views</summary>
-      <ul>
-        {namesNow().map(([id, name]) => (
-          <li key={id}>
-            <label>
-              <input
-                type="checkbox"
-                checked={!hidden.value.has(id)}
-                onChange={({ currentTarget }) => {
-                  showPane(id, currentTarget.checked);
-                  writeAddress('step');
-                }}
-              />{' '}
-              {name}
-            </label>
-          </li>
-        ))}
-      </ul>
+      {named.map(([id, { name }]) => (
+        <label key={id}>
+          <input
+            type="checkbox"
+            checked={!hidden.value.has(id)}
+            onChange={({ currentTarget }) => {
+              showPane(id, currentTarget.checked);
+              writeAddress('step');
+            }}
+          />{' '}
+          {name}
+        </label>
+      ))}
     </details>
   );
 }
 
-/** The names of the panes that this protocol has. */
-function namesNow() {
-  const shown = open.value;
-  const missing = [
-    ...(shown?.model.protocol.scene === undefined ? ['scene'] : []),
-    // A lesson has its own introduction.
-    ...(shown?.model.protocol.about === undefined || lessonPlace.value !== undefined
-      ? ['about']
-      : []),
-  ];
-  return Object.entries<PaneEntry>(panes).flatMap(([id, { name }]) => {
-    return name === undefined || missing.includes(id) ? [] : [[id, name] as const];
-  });
-}
-
 /** The selected step, in words. */
-function StepSentence({ shown: { session } }: { readonly shown: OpenProtocol }) {
+function StepSentence({ shown: { session } }: ShownProps) {
   const node = selectedNode(session);
   const { depth, taken } = node;
   // A story has its own words.
   if (storyNow.value !== undefined || (isGuided.value && hidden.value.has('actions'))) return null;
-  const isBrief = isGuided.value || isSimple.value || paneLayout.value === 'list';
+  const next = lessonPlace.value === undefined ? 'Press play, or choose' : 'Choose';
   return (
     <p class="sentence">
       {taken === undefined
-        ? `This is the initial state.${hasNoActions.value ? '' : ' Choose what happens next.'}`
-        : `${depth}. ${inWordsOfLesson(isBrief ? captionOf(node) : wholeSentence(taken))}`}
+        ? `This is the initial state.${hasNoActions.value ? '' : ` ${next} what happens next.`}`
+        : `${depth}. ${inWordsOfLesson(isUnfolded.value ? wholeSentence(taken) : captionOf(node))}`}
     </p>
   );
 }

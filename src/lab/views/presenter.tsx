@@ -1,9 +1,8 @@
-import { useEffect } from 'preact/hooks';
+import { useEffect, useMemo } from 'preact/hooks';
+import { branchOf, selectedNode } from '../../traces/simulation/run.ts';
 import { advance, goBack, isAtLastStep, present } from '../commands/keyboard.ts';
 import {
   inWordsOfLesson,
-  isReached,
-  isStoryPlaying,
   nextLessons,
   playStory,
   stopStory,
@@ -11,32 +10,55 @@ import {
   toldStage,
 } from '../commands/lesson.ts';
 import { passTime } from '../commands/pass-time.ts';
-import { play, playing, playSteps } from '../commands/player.ts';
+import { playSteps } from '../commands/player.ts';
 import { panesOfLesson } from '../session/lessons.ts';
 import { captionOf } from '../session/stage.ts';
 import { lessonPlace, type OpenProtocol } from '../state/lab.ts';
 import { isFigure } from '../state/layout.ts';
 import { address } from '../state/page.ts';
-import { ActionsPane } from './actions-pane.tsx';
-import { FailuresPane } from './failures-pane.tsx';
-import { LessonPane } from './lesson-pane.tsx';
+import { LessonLead } from './lesson-lead.tsx';
 import { ActingStage } from './network-pane.tsx';
 import { Notices } from './notices.tsx';
+import { YourMove } from './panes.tsx';
 import { ScenePane } from './scene-pane.tsx';
 import { StageView, ViolationText } from './stage.tsx';
-import { GoWrongButton } from './time-buttons.tsx';
-import { SpeedChooser } from './timeline.tsx';
-import { branchOf, selectedNode } from '../../traces/simulation/run.ts';
+import { PlayButton, SpeedChooser } from './timeline.tsx';
 
 const noMotion = matchMedia('(prefers-reduced-motion: reduce)');
 
 /** Only the picture and the current step, in large type, for an audience or as a figure on another page. */
 export function Presenter({ shown }: { readonly shown: OpenProtocol }) {
+  const isLive = useMemo(
+    () => isFigure && lessonPlace.value === undefined && isAtLastStep.value,
+    [],
+  );
+  return isLive ? <LiveCluster shown={shown} /> : <Presentation shown={shown} />;
+}
+
+/** A figure without steps to play: time passes, and a click crashes a process. */
+function LiveCluster({ shown }: { readonly shown: OpenProtocol }) {
+  useEffect(() => {
+    if (!noMotion.matches) passTime();
+  }, []);
+  return (
+    <main class="lab presenter figure live" aria-label={shown.entry.title}>
+      <h1 class="unseen">{shown.entry.title}</h1>
+      <div class="presented">
+        <ActingStage shown={shown} />
+      </div>
+      <p class="invitation">Click a server to crash it.</p>
+      <PlayButton />
+    </main>
+  );
+}
+
+function Presentation({ shown }: { readonly shown: OpenProtocol }) {
   const { session, entry } = shown;
   const node = selectedNode(session);
   const { depth, taken } = node;
   const end = branchOf(session).length - 1;
   const story = storyNow.value;
+  const task = story === undefined ? lessonPlace.value : undefined;
   const isOver =
     story === undefined
       ? isAtLastStep.value && nextLessons.value.length === 0
@@ -52,7 +74,7 @@ export function Presenter({ shown }: { readonly shown: OpenProtocol }) {
   }, []);
   return (
     <main class={`lab presenter${isFigure ? ' figure' : ''}`}>
-      <h1 class="unseen">{entry.title}</h1>
+      {task === undefined && <h1 class="unseen">{entry.title}</h1>}
       <Notices />
       <div class="presented">
         {isFigure || story !== undefined ? (
@@ -64,6 +86,7 @@ export function Presenter({ shown }: { readonly shown: OpenProtocol }) {
       <Beside shown={shown} />
       <div class="caption">
         <ViolationText shown={shown} />
+        {task !== undefined && <LessonLead place={task} />}
         <p class="sentence">
           {story?.said ??
             (taken === undefined
@@ -77,21 +100,18 @@ export function Presenter({ shown }: { readonly shown: OpenProtocol }) {
   );
 }
 
-/** What a lesson shows beside the picture: its task with the possible actions, and the protocol's own overview. */
+/** What a lesson shows beside the picture: the choices or actions of its task, and the protocol's own overview. */
 function Beside({ shown }: { readonly shown: OpenProtocol }) {
   const place = lessonPlace.value;
   // A figure has room only for the picture and its sentence.
   if (place === undefined || (isFigure && storyNow.value !== undefined)) return null;
   const isTask = storyNow.value === undefined;
-  const isToDo = place.lesson.stages[place.stage]?.kind === 'do' && !isReached.value;
   const hasScene = panesOfLesson(place)?.includes('scene') === true;
   if (!isTask && !hasScene) return null;
   return (
     <div class="beside">
-      {isTask && <LessonPane shown={shown} />}
       {hasScene && <ScenePane shown={shown} />}
-      {isToDo && <ActionsPane shown={shown} />}
-      {isToDo && <FailuresPane shown={shown} />}
+      {isTask && <YourMove shown={shown} />}
     </div>
   );
 }
@@ -107,30 +127,16 @@ interface ControlsProps {
 function PresenterControls({ depth, end, isOver }: ControlsProps) {
   const story = storyNow.value;
   const isStory = story !== undefined;
-  const isPlayed = isStory ? isStoryPlaying.value : playing.value === 'branch';
   return (
     <p class="buttons">
+      <PlayButton />
       <button type="button" disabled={depth === 0} onClick={goBack}>
-        ← Back
+        Back
       </button>
-      <button
-        type="button"
-        disabled={end === 0 && !isStory}
-        aria-pressed={isPlayed}
-        onClick={isStory ? playStory : play}
-      >
-        {isPlayed ? '‖ Stop' : '▶ Play'}
-      </button>
-      {!isStory && !isFigure && (
-        <button type="button" aria-pressed={playing.value === 'time'} onClick={passTime}>
-          {playing.value === 'time' ? '‖ Stop time' : 'Run'}
-        </button>
-      )}
-      {!isStory && !isFigure && <SpeedChooser />}
-      {lessonPlace.value === undefined && !isFigure && <GoWrongButton />}
       <button type="button" disabled={isOver} onClick={advance}>
-        Next →
+        Next
       </button>
+      {!isStory && !isFigure && <SpeedChooser />}
       <span class="place">
         {isStory ? `${story.told + 1} of ${story.parts + 1}` : `step ${depth} of ${end}`}
       </span>

@@ -1,3 +1,4 @@
+import { useLayoutEffect } from 'preact/hooks';
 import { eventText, type Action } from '../../engine/system/action.ts';
 import type { InFlightPicture } from '../../report/network/network-picture.ts';
 import { enabledHere } from '../../traces/simulation/run.ts';
@@ -5,6 +6,7 @@ import { inWordsOfLesson } from '../commands/lesson.ts';
 import { allowAndTake, takeAction } from '../commands/steps.ts';
 import { faultBudgets } from '../session/faults.ts';
 import { lessonPlace, type OpenProtocol } from '../state/lab.ts';
+import { isFigure } from '../state/layout.ts';
 import { placeBeside } from './message-row.tsx';
 
 interface ProcessCardProps {
@@ -14,16 +16,19 @@ interface ProcessCardProps {
   readonly id: string;
 }
 
-/** What a reader can do to a process: send it a request, let a timer run out, stop, pause or restart it. */
+/** What a reader can do to a process: send it a request, let a timer run out, crash, freeze or restart it. */
 export function ProcessCard({ shown, picture, id }: ProcessCardProps) {
+  useLayoutEffect(() => {
+    if (isFigure) crashOrRestart(shown, id);
+  }, [id]);
   const box = picture.processes.find((process) => process.id === id);
-  if (box === undefined) return null;
+  if (box === undefined || isFigure) return null;
   const possible = enabledHere(shown).flatMap(({ action, label, says }, choice) => {
     const does = verbOf(action, id);
     return does === undefined ? [] : [{ does, says, label, choice }];
   });
   const missing = faultBudgets(shown.model).flatMap(({ name, whyNot }) => {
-    const does = name === 'crash' ? 'Stop' : name === 'pause' ? 'Pause' : undefined;
+    const does = name === 'crash' ? 'Crash' : name === 'pause' ? 'Freeze' : undefined;
     const isListed = possible.some((one) => one.does === does);
     // A lesson decides which failures its tasks allow.
     const isOver = whyNot !== undefined || isListed || lessonPlace.value !== undefined;
@@ -64,6 +69,13 @@ export function ProcessCard({ shown, picture, id }: ProcessCardProps) {
   );
 }
 
+/** A figure has no room for the card: a click crashes a process, and another restarts it. */
+function crashOrRestart(shown: OpenProtocol, id: string): void {
+  const restart = enabledHere(shown).findIndex(({ action }) => verbOf(action, id) === 'Restart');
+  if (restart >= 0) takeAction(restart);
+  else allowAndTake('crash', ({ action }) => verbOf(action, id) === 'Crash');
+}
+
 /** What an action does to a process, in a few words. Undefined if it is none of the card. */
 function verbOf(action: Action, id: string): string | undefined {
   if (!('process' in action) || action.process !== id) return undefined;
@@ -74,13 +86,13 @@ function verbOf(action: Action, id: string): string | undefined {
       return `Time out: ${action.timer}`;
     case 'crash':
       // Crashes in the middle of a step are among the failures.
-      return action.during === undefined ? 'Stop' : undefined;
+      return action.during === undefined ? 'Crash' : undefined;
     case 'restart':
       return action.amnesia ? 'Restart without its data' : 'Restart';
     case 'pause':
-      return 'Pause';
+      return 'Freeze';
     case 'resume':
-      return 'Resume';
+      return 'Wake';
     default:
       return undefined;
   }

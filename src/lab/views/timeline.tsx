@@ -1,460 +1,132 @@
-import { useLayoutEffect, useMemo, useRef } from 'preact/hooks';
-import { actionSentence, actionStyles } from '../../report/step-words.ts';
-import {
-  exportBranch,
-  exportFormats,
-  downloadFile,
-  type ExportFormat,
-} from '../commands/export.ts';
-import { isToJudge, storyNow } from '../commands/lesson.ts';
-import { openTraceFile } from '../commands/open.ts';
-import {
-  play,
-  playing,
-  seed,
-  speed,
-  speeds,
-  playRandomWalk,
-  walkStrategy,
-} from '../commands/player.ts';
+import { useMemo } from 'preact/hooks';
+import { looksInLesson } from '../../lessons/lesson-looks.ts';
+import { marksWithRoom, timelineMarks, type TimelineMark } from '../../report/marks.ts';
+import { branchOf, selectedNode, tipOf } from '../../traces/simulation/run.ts';
+import { playOrStop } from '../commands/keyboard.ts';
+import { isStoryPlaying, isToJudge } from '../commands/lesson.ts';
+import { playing, speed, speeds } from '../commands/player.ts';
 import { goTo } from '../commands/steps.ts';
-import {
-  pinned,
-  showTracks,
-  tracksAreOn,
-  tracksOf,
-  watched,
-  type Track,
-} from '../commands/tracks.ts';
-import type { WalkStrategy } from '../../traces/simulation/run.ts';
-import { alarmsAt, open, type OpenProtocol } from '../state/lab.ts';
-import { isGuided, isPrinted, isSimple, paneLayout } from '../state/layout.ts';
-import { notices, problemOf } from '../state/page.ts';
-import { Branches, BranchTree } from './branches.tsx';
-import { memoized, useVisibleParts, type VisibleParts } from './deferred-render.tsx';
-import { branchOf, selectedNode } from '../../traces/simulation/run.ts';
-import type { Step } from '../../traces/simulation/step.ts';
+import { alarmsAt, lessonPlace, type OpenProtocol } from '../state/lab.ts';
+import { Icon } from './header.tsx';
+import { FittedPicture } from './picture.tsx';
 
-/** The timeline, with the controls for playback, branches and files. */
+/** The play button, and the run as a thin strip with a few named marks. */
 export function Timeline({ shown }: { readonly shown: OpenProtocol }) {
-  // On a phone, a tall fixed bar would hide the page.
-  const isLow = paneLayout.value === 'list';
-  const drawers = <Drawers shown={shown} isLow={isLow} />;
+  const { depth } = selectedNode(shown.session);
+  const end = tipOf(shown.session).depth;
   return (
-    <>
-      <footer class="timeline" aria-labelledby="timeline-title">
-        <h2 id="timeline-title" tabIndex={-1} class="unseen">
-          Timeline
-        </h2>
-        <Controls shown={shown} isLow={isLow} />
-        {!(isLow && storyNow.value !== undefined) && <Strip shown={shown} />}
-        {!isLow && drawers}
-      </footer>
-      {isLow && (
-        <section class="below" aria-label="Branches, walks and files">
-          {drawers}
-        </section>
-      )}
-    </>
-  );
-}
-
-function Drawers({ shown, isLow }: { readonly shown: OpenProtocol; readonly isLow: boolean }) {
-  const { session } = shown;
-  const cycle = session.cycles.get(session.tip);
-  return (
-    <>
-      <BranchTree shown={shown} />
-      {cycle !== undefined && cycle.fairBecause.length > 0 && (
-        <p class="quiet">Fairness does not rule this out: {cycle.fairBecause.join('; ')}.</p>
-      )}
-      <div class="drawers">
-        {isLow && (
-          <>
-            {!isSimple.value && <SpeedChooser />}
-            <TracksButton />
-          </>
-        )}
-        <Branches shown={shown} />
-        <WalkChooser />
-        <ExportMenu shown={shown} />
+    <footer class="timeline" aria-labelledby="timeline-title">
+      <h2 id="timeline-title" tabIndex={-1} class="unseen">
+        Timeline
+      </h2>
+      <PlayButton />
+      <div class="rail" style={{ '--at': end === 0 ? 0 : depth / end }}>
+        <input
+          id="scrub"
+          type="range"
+          min={0}
+          max={end}
+          value={depth}
+          aria-label="Step"
+          aria-valuetext={`step ${depth} of ${end}`}
+          onInput={({ currentTarget: { valueAsNumber } }) => goTo({ step: valueAsNumber })}
+        />
+        <FittedPicture>{(width) => <Marks shown={shown} width={width} />}</FittedPicture>
       </div>
-    </>
-  );
-}
-
-/** The width of a step, in pixels, as in the style sheet. */
-const stepWidth = 44;
-/** The number of steps that are rendered together. */
-const stepsOfPart = 4;
-
-/** The steps and the rows below them. Dragging along the steps selects them. */
-function Strip({ shown }: { readonly shown: OpenProtocol }) {
-  const strip = useRef<HTMLDivElement>(null);
-  const { selected } = shown.session;
-  const [seen] = useVisibleParts(strip, ({ scrollLeft, clientWidth }) => {
-    const partAt = (x: number) => Math.floor(x / stepWidth / stepsOfPart);
-    return { first: partAt(scrollLeft), last: partAt(scrollLeft + clientWidth) };
-  });
-  useLayoutEffect(() => {
-    const whole = strip.current;
-    const step = whole?.querySelector<HTMLElement>('[aria-current=step]');
-    if (!whole || !step) return;
-    // Keep the focus on the selected step.
-    if (document.activeElement?.matches('.step') === true) step.focus({ preventScroll: true });
-    const [inside, place] = [whole.getBoundingClientRect(), step.getBoundingClientRect()];
-    const label = whole.querySelector('.track-label')?.getBoundingClientRect().width ?? 0;
-    const [left, right] = [inside.left + label, inside.right];
-    if (place.left < left) whole.scrollLeft -= left - place.left + 8;
-    else if (place.right > right) whole.scrollLeft += place.right - right + 8;
-  }, [selected]);
-  return (
-    <div class="strip" ref={strip}>
-      <Steps shown={shown} seen={seen} />
-      {tracksAreOn.value && <Tracks shown={shown} />}
-    </div>
-  );
-}
-
-function scrub({ pointerType, buttons, target }: PointerEvent): void {
-  if (pointerType === 'touch' || buttons !== 1 || !(target instanceof Element)) return;
-  const drawn = target.closest<HTMLElement>('.step')?.dataset.depth;
-  if (drawn !== undefined) goTo({ step: Number(drawn) });
-}
-
-interface StepsProps {
-  readonly shown: OpenProtocol;
-  readonly seen: VisibleParts;
-}
-
-/** The part that contains a step. */
-function partOf({ depth }: Step): number {
-  return Math.floor(depth / stepsOfPart);
-}
-
-/** The visible parts after scrolling to a step. */
-function seenWith(node: Step, { first, last }: VisibleParts): VisibleParts {
-  const part = partOf(node);
-  const by = Math.min(0, part - first) + Math.max(0, part - last);
-  return { first: first + by, last: last + by };
-}
-
-/** Renders the steps near the viewport and near the selected step. */
-function Steps({ shown, seen }: StepsProps) {
-  const { session } = shown;
-  const sights = [seen, seenWith(selectedNode(session), seen)];
-  const isNear = (node: Step) => {
-    const part = partOf(node);
-    return (
-      isPrinted.value || sights.some(({ first, last }) => part >= first - 1 && part <= last + 1)
-    );
-  };
-  const branch = branchOf(session);
-  const cycle = session.cycles.get(session.tip);
-  const end = branch.length - 1;
-  const first = branch.find((node) => alarmsAt(node).length > 0)?.depth;
-  return (
-    <div class="track">
-      {tracksAreOn.value && <span class="track-label">Steps</span>}
-      <ol
-        class="steps"
-        aria-label="Steps"
-        style={`grid-template-columns: repeat(${branch.length}, ${stepWidth}px)`}
-        onPointerOver={scrub}
-      >
-        {branch.filter(isNear).map((node) => (
-          <StepButton
-            key={node.id}
-            node={node}
-            isSelected={node.id === session.selected}
-            violated={alarmsAt(node).join(', ')}
-            inCycle={cycle === undefined ? 0 : Math.max(0, node.depth - cycle.start)}
-            isFirst={node.depth === first}
-          />
-        ))}
-        {cycle !== undefined && (
-          <li class="for-ever" style={`grid-column: ${end + 2}`}>
-            {cycle.start < end
-              ? `↺ ${stepsText(cycle.start + 1, end)}, repeated forever`
-              : '↺ nothing more happens'}
-          </li>
-        )}
-      </ol>
-    </div>
-  );
-}
-
-function stepsText(first: number, last: number): string {
-  return first === last ? `step ${first}` : `steps ${first} to ${last}`;
-}
-
-interface StepProps {
-  readonly node: Step;
-  readonly isSelected: boolean;
-  /** The violated properties; empty if there are none. */
-  readonly violated: string;
-  /** The position in the cycle, from 1; 0 for a step outside it. */
-  readonly inCycle: number;
-  /** Whether this is the first violation. */
-  readonly isFirst: boolean;
-}
-
-/** Only the selected step is a tab stop. */
-const StepButton = memoized(({ node, isSelected, violated, inCycle, isFirst }: StepProps) => {
-  const { taken, depth } = node;
-  const isBad = violated !== '';
-  const what = taken === undefined ? 'the initial state' : actionSentence(taken);
-  const name = `Step ${depth}: ${what}${isBad ? `; violated${isFirst ? ' for the first time' : ''}: ${violated}` : ''}${inCycle > 0 ? `; step ${inCycle} of the cycle` : ''}`;
-  return (
-    <li style={`grid-column: ${depth + 1}`}>
-      <button
-        type="button"
-        class={`step${isBad ? ' bad' : ''}${inCycle > 0 ? ' cycle' : ''}`}
-        aria-current={isSelected ? 'step' : undefined}
-        tabIndex={isSelected ? 0 : -1}
-        data-depth={depth}
-        aria-label={name}
-        title={name}
-        onClick={() => goTo({ step: depth })}
-      >
-        <span class="glyph">
-          {taken === undefined ? '◎' : actionStyles[taken.action.kind].symbol}
-        </span>
-        <span class="number">{isBad ? `${isFirst ? '⚑' : '✗'} ${depth}` : depth}</span>
-        {inCycle > 0 && <span class="turn" data-number={circled(inCycle)} />}
-      </button>
-    </li>
-  );
-});
-
-/** Unicode has circled numbers up to 20. */
-function circled(number: number): string {
-  return number <= 20 ? String.fromCodePoint(0x245f + number) : `(${number})`;
-}
-
-interface ControlsProps {
-  readonly shown: OpenProtocol;
-  /** Whether the controls must fit on one line. */
-  readonly isLow: boolean;
-}
-
-/** The controls for undo, redo and playback. */
-function Controls({ shown: { session }, isLow }: ControlsProps) {
-  const { depth } = selectedNode(session);
-  const end = branchOf(session).length - 1;
-  const isPlayed = playing.value === 'branch';
-  const word = isLow ? 'unseen' : '';
-  return (
-    <div class="controls">
-      <button type="button" disabled={depth === 0} onClick={() => goTo({ by: -1 })}>
-        ← <span class={word}>Undo</span>
-      </button>
-      <button type="button" disabled={depth >= end} onClick={() => goTo({ by: 1 })}>
-        <span class={word}>Redo</span> →
-      </button>
-      <button
-        type="button"
-        disabled={end === 0 && playing.value === 'no'}
-        aria-pressed={isPlayed}
-        onClick={play}
-      >
-        {isPlayed ? '‖' : '▶'} <span class={word}>{isPlayed ? 'Stop' : 'Play'}</span>
-      </button>
-      {!isLow && <SpeedChooser />}
-      {(isLow || !isGuided.value) && <Slider depth={depth} end={end} />}
       <span class="place">
         step {depth} of {end}
       </span>
-      {!isLow && isGuided.value && <Legend />}
-      {!isLow && (
-        <>
-          <span class="grow" />
-          <TracksButton />
-        </>
-      )}
-    </div>
+      <button
+        type="button"
+        class="btn quiet"
+        aria-label="Undo"
+        title="Undo"
+        disabled={depth === 0}
+        onClick={() => goTo({ by: -1 })}
+      >
+        <Icon name="back" />
+      </button>
+      <SpeedChooser />
+    </footer>
   );
 }
 
-/** What the symbols of the steps mean, for those who see them in a lesson for the first time. */
-function Legend() {
-  const session = open.value?.session;
-  const steps = session === undefined ? [] : branchOf(session);
-  const kinds = steps.flatMap(({ taken }) =>
-    taken === undefined ? [] : actionStyles[taken.action.kind],
-  );
-  return (
-    <span class="quiet legend">
-      {[...new Set(kinds)]
-        .map(({ symbol, heading }) => `${symbol} ${heading.toLowerCase()}`)
-        .join('  ')}
-    </span>
-  );
-}
-
-/** Shows or hides the rows below the steps. */
-function TracksButton() {
+/** The one button that starts and stops whatever can play. */
+export function PlayButton() {
+  const isPlaying = playing.value !== 'no' || isStoryPlaying.value;
   return (
     <button
       type="button"
-      class="tracks-button"
-      aria-pressed={tracksAreOn.value}
-      onClick={() => showTracks(!tracksAreOn.value)}
+      id="run"
+      class="btn main play"
+      aria-label={isPlaying ? 'Stop' : 'Play'}
+      onClick={playOrStop}
     >
-      Tracks
+      <Icon name={isPlaying ? 'pause' : 'play'} />
     </button>
   );
 }
 
-/** A slider through the steps, mainly for touch. */
-function Slider({ depth, end }: { readonly depth: number; readonly end: number }) {
-  if (end === 0) return null;
+/** The widths of an icon and of a letter of its name, in pixels. */
+const [iconWidth, letterWidth] = [22, 7.2];
+
+/** The slider's keys reach every step, so marks are no controls. A mark without room for its name keeps its icon. */
+function Marks({ shown: { session }, width }: { shown: OpenProtocol; width: number }) {
+  const place = lessonPlace.value;
+  const isSecret = isToJudge.value || place?.lesson.diagram !== undefined;
+  const tip = tipOf(session);
+  const marks = useMemo(
+    () =>
+      timelineMarks(branchOf(session), {
+        isViolated: (step) => !isSecret && alarmsAt(step).length > 0,
+        looksAt: (step) => looksInLesson(place?.lesson, step),
+      }),
+    [tip, place, isSecret],
+  );
+  const perStep = width / tip.depth;
+  const drawn = marksWithRoom(marks, () => iconWidth / perStep);
+  const halfOf = ({ text }: TimelineMark) => (text.length * letterWidth) / 2;
+  // A name stays above the strip, so one at its end reaches further to the left.
+  const shiftOf = (mark: TimelineMark) =>
+    Math.max(0, mark.step * perStep + halfOf(mark) - width - iconWidth);
+  const named = marksWithRoom(drawn, (mark) => (2 * (halfOf(mark) + shiftOf(mark)) + 8) / perStep);
+  const cycle = session.cycles.get(session.tip);
   return (
-    <input
-      id="scrub"
-      type="range"
-      min={0}
-      max={end}
-      value={depth}
-      aria-label="Step"
-      aria-valuetext={`step ${depth} of ${end}`}
-      onInput={({ currentTarget: { valueAsNumber } }) => goTo({ step: valueAsNumber })}
-    />
+    <ol class="marks" aria-label="Marks">
+      {drawn.map((mark) => (
+        <li
+          key={mark.step}
+          class={mark.isBad ? 'bad' : mark.icon}
+          style={{ left: `${(100 * mark.step) / tip.depth}%`, '--shift': `${-shiftOf(mark)}px` }}
+        >
+          <span class={named.includes(mark) ? '' : 'unseen'}>{mark.text}</span>
+          <Icon name={mark.icon} />
+        </li>
+      ))}
+      {cycle !== undefined && (
+        <li class="endless">
+          {cycle.start < tip.depth ? `from step ${cycle.start + 1}, forever` : 'nothing follows'}
+        </li>
+      )}
+    </ol>
   );
 }
 
 /** The choice of the speed. */
 export function SpeedChooser() {
   return (
-    <label>
-      <span class="unseen">Speed</span>
-      <select
-        id="speed"
-        value={String(speed.value)}
-        onChange={({ currentTarget: { value } }) => (speed.value = Number(value))}
-      >
-        {speeds.map((one) => (
-          <option key={one} value={String(one)}>
-            {one} ×
-          </option>
-        ))}
-      </select>
-    </label>
+    <select
+      id="speed"
+      class="bare"
+      aria-label="Speed"
+      value={String(speed.value)}
+      onChange={({ currentTarget: { value } }) => (speed.value = Number(value))}
+    >
+      {speeds.map((one) => (
+        <option key={one} value={String(one)}>
+          {one}×
+        </option>
+      ))}
+    </select>
   );
-}
-
-/** The controls for a random walk. */
-function WalkChooser() {
-  const isWalking = playing.value === 'walk';
-  return (
-    <details class="walk" id="walk">
-      <summary id="walk-title">Random walk</summary>
-      <p class="buttons">
-        <button type="button" class="strong" aria-pressed={isWalking} onClick={playRandomWalk}>
-          {isWalking ? '‖ Stop the walk' : '⚄ Walk'}
-        </button>
-        <label>
-          How{' '}
-          <select
-            id="walk-strategy"
-            value={walkStrategy.value}
-            onChange={({ currentTarget: { value } }) =>
-              (walkStrategy.value = value as WalkStrategy)
-            }
-          >
-            <option value="random">uniformly at random</option>
-            <option value="adversarial">adversarial: prefer failures and unvisited states</option>
-          </select>
-        </label>
-        <label>
-          Seed{' '}
-          <input
-            id="seed"
-            type="number"
-            min="0"
-            max="999999"
-            value={seed.value}
-            onInput={({ currentTarget: { value } }) => {
-              const wanted = Number(value);
-              if (Number.isInteger(wanted) && wanted >= 0) seed.value = wanted;
-            }}
-          />
-        </label>
-      </p>
-    </details>
-  );
-}
-
-/** The rows below the steps. */
-function Tracks({ shown }: { readonly shown: OpenProtocol }) {
-  const { nodes, tip, cycles } = shown.session;
-  const chosen = [pinned.value, watched.value, isToJudge.value];
-  const tracks = useMemo(() => tracksOf(shown), [nodes[tip], cycles, ...chosen]);
-  return tracks.map((track) => <OneTrack key={track.key} track={track} />);
-}
-
-const OneTrack = memoized(({ track: { key, label, bars } }: { readonly track: Track }) => {
-  return (
-    <div class="track" data-track={key}>
-      <span class="track-label" title={label}>
-        {label}
-      </span>
-      <ol class="bars" aria-label={`${label}, along the steps`}>
-        {bars.map(({ from, to, text, tone, says }) => {
-          const where = from === to ? `step ${from}` : `steps ${from} to ${to}`;
-          return (
-            <li
-              key={from}
-              class={`track-bar ${tone}`}
-              style={`grid-column: ${from + 1} / ${to + 2}`}
-              title={`${label}, ${where}: ${says}`}
-              onClick={() => goTo({ step: from })}
-            >
-              <span class="unseen">
-                {where}: {says}
-              </span>
-              <span aria-hidden="true">{text}</span>
-            </li>
-          );
-        })}
-      </ol>
-    </div>
-  );
-});
-
-const formats = Object.keys(exportFormats) as readonly ExportFormat[];
-
-/** Saves the branch in several formats, and opens trace files. */
-function ExportMenu({ shown }: { readonly shown: OpenProtocol }) {
-  return (
-    <details class="export" id="export">
-      <summary id="export-title">Export and import</summary>
-      <p class="buttons">
-        {formats.map((format) => (
-          <button type="button" key={format} onClick={() => void save(shown, format)}>
-            {exportFormats[format].title}
-          </button>
-        ))}
-        <label>
-          Open a trace file{' '}
-          <input
-            type="file"
-            accept=".json"
-            onChange={({ currentTarget }) => {
-              void currentTarget.files?.[0]?.text().then(openTraceFile);
-            }}
-          />
-        </label>
-      </p>
-    </details>
-  );
-}
-
-async function save(shown: OpenProtocol, format: ExportFormat): Promise<void> {
-  try {
-    const { extension } = exportFormats[format];
-    downloadFile(`${shown.entry.name}.${extension}`, await exportBranch(shown, format));
-  } catch (error) {
-    notices.value = [problemOf(error)];
-  }
 }

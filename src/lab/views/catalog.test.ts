@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { lessonsIn, lessonProgressText } from './front-page.tsx';
+import { lessonsIn, lessonProgressText } from './catalog.tsx';
 
 const lessons = ['one', 'two', 'three'];
 

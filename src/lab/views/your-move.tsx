@@ -1,0 +1,103 @@
+import { useMemo } from 'preact/hooks';
+import type { Action } from '../../engine/system/action.ts';
+import { actionSentence } from '../../report/step-words.ts';
+import type { IconName } from '../../report/theme.ts';
+import { selectedNode } from '../../traces/simulation/run.ts';
+import type { Step } from '../../traces/simulation/step.ts';
+import { allowAndTake, changeModel, takeAction } from '../commands/steps.ts';
+import { processCounts } from '../session/faults.ts';
+import type { OpenProtocol } from '../state/lab.ts';
+import { amountText } from '../state/what-goes-wrong.ts';
+import { Icon } from './header.tsx';
+
+const repairs: readonly Action['kind'][] = ['heal', 'resume', 'restart'];
+
+/** The four things to do to a running system. A click in the picture does them to any other process. */
+export function Moves({ shown }: { readonly shown: OpenProtocol }) {
+  const node = selectedNode(shown.session);
+  const { enabled } = node;
+  const target = mainProcess(node);
+  const requests = enabled.filter(({ action, isIdle }) => action.kind === 'stimulus' && !isIdle);
+  const request = requests.find(({ action }) => isAt(action, target)) ?? requests[0];
+  const [repair] = repairs.flatMap((kind) => enabled.filter(({ action }) => action.kind === kind));
+  const step = (one: typeof request) =>
+    one && { title: actionSentence(one), take: () => takeAction(enabled.indexOf(one)) };
+  const failure = (kind: 'crash' | 'pause', verb: string) =>
+    target === undefined
+      ? undefined
+      : {
+          title: `${verb} ${node.looks.processes[target]?.name ?? target}`,
+          take: () => allowAndTake(kind, ({ action }) => isFailureOf(action, kind, target)),
+        };
+  return (
+    <>
+      <div class="move-top">
+        <h2>Your move</h2>
+        <CountChooser shown={shown} />
+      </div>
+      <p class="moves">
+        <Move word="Request" icon="plus" does={step(request)} />
+        <Move word="Crash" icon="power" does={failure('crash', 'Crash')} />
+        <Move word="Freeze" icon="snow" does={failure('pause', 'Freeze')} />
+        <Move word="Heal" icon="heal" does={step(repair)} />
+      </p>
+    </>
+  );
+}
+
+/** Whether an action crashes or freezes a process between two of its steps. */
+function isFailureOf(action: Action, kind: 'crash' | 'pause', id: string): boolean {
+  return action.kind === kind && isAt(action, id) && !('during' in action);
+}
+
+function isAt(action: Action | undefined, id: string | undefined): boolean {
+  return action !== undefined && 'process' in action && action.process === id;
+}
+
+/** The running process whose failure matters most: a leader or the holder of a lock, else the first one. */
+function mainProcess({ state, looks }: Step): string | undefined {
+  const running = state.processes.filter(({ alive, paused }) => alive && paused !== true);
+  const isInCharge = ({ id }: { readonly id: string }) =>
+    ['crown', 'padlock'].includes(looks.processes[id]?.icon ?? '');
+  return (running.find(isInCharge) ?? running[0])?.id;
+}
+
+interface MoveProps {
+  readonly word: string;
+  readonly icon: IconName;
+  /** Undefined if it is not possible now. */
+  readonly does: { readonly title: string; readonly take: () => void } | undefined;
+}
+
+function Move({ word, icon, does }: MoveProps) {
+  return (
+    <button type="button" class="btn" disabled={!does} title={does?.title} onClick={does?.take}>
+      <Icon name={icon} />
+      {word}
+    </button>
+  );
+}
+
+/** Starts over with another number of processes. */
+function CountChooser({ shown: { model, settings } }: { readonly shown: OpenProtocol }) {
+  const choice = useMemo(() => processCounts(model), [model]);
+  if (choice === undefined) return null;
+  const { name, now, counts } = choice;
+  return (
+    <select
+      id="count"
+      class="bare"
+      aria-label={`Number of ${name}`}
+      value={String(now)}
+      onChange={({ currentTarget: { value } }) =>
+        changeModel({ parameters: { ...settings.parameters, [name]: value } }, false)
+      }
+    >
+      {[...new Set([...counts, now])].map((count) => (
+        <option key={count} value={String(count)}>
+          {amountText(name, count)}
+        </option>
+      ))}
+    </select>
+  );
+}
