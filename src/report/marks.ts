@@ -1,5 +1,6 @@
 import type { Action } from '../engine/system/action.ts';
 import type { StateLooks, Step, TakenStep } from '../traces/simulation/step.ts';
+import { drawingOf, type DrawnThing } from './network/process-look.ts';
 import type { IconName } from './theme.ts';
 
 /** A named moment of a run, for its timeline. */
@@ -27,8 +28,10 @@ interface MarkOptions {
 const marksMax = 6;
 
 /**
- * The moments of a run that are worth a name, in order: the first violation, then faults, new leaders and holders, repairs,
+ * The moments of a run that are worth a name, in order: the first violation and harm, then faults, new leaders and holders, repairs,
  * and timeouts. Of equally important ones, the latest are kept.
+ *
+ * Cost: the looks of every step.
  *
  * @param path - Consecutive steps. The first one gets no mark.
  */
@@ -37,9 +40,11 @@ export function timelineMarks(
   { isViolated = () => false, looksAt = ({ looks }) => looks }: MarkOptions = {},
 ): readonly TimelineMark[] {
   const violation = path.find(isViolated);
+  const things = new Map(path.map((step) => [step, drawingOf(step, looksAt(step)).things]));
+  const thingsAt = (step: Step) => things.get(step) ?? [];
   const marks = path.slice(1).flatMap((step) => {
     if (!step.isTaken()) return [];
-    const mark = step === violation ? violationMark : markOf(step, looksAt);
+    const mark = step === violation ? violationMark : markOf(step, thingsAt);
     return mark === undefined ? [] : { ...mark, step: step.depth };
   });
   return byImportance(marks)
@@ -85,30 +90,38 @@ const actionMarks: Partial<Record<Action['kind'], Unplaced>> = {
   timeout: { icon: 'clock', text: '$ times out', isBad: false, rank: 5 },
 };
 
-function markOf(step: TakenStep, looksAt: (step: Step) => StateLooks): Unplaced | undefined {
+function markOf(
+  step: TakenStep,
+  thingsAt: (step: Step) => readonly DrawnThing[],
+): Unplaced | undefined {
   const { action } = step.taken;
+  const [earlier, later] = [thingsAt(step.before), thingsAt(step)];
+  const harm = later.find((thing, index) => thing.harm !== '' && earlier[index]?.harm === '')?.harm;
+  if (harm !== undefined) return { ...violationMark, text: harm };
   const usual = actionMarks[action.kind];
   if (!('process' in action)) return usual;
-  const { process } = action;
-  const [before, after] = [step.before, step].map((one) => looksAt(one).processes[process]);
+  const [before, after] = [earlier, later].map((all) => all.find(({ id }) => id === action.process));
+  if (before === undefined || after === undefined) return undefined;
   const own = usual === undefined || action.kind === 'timeout' ? gain(before, after) : undefined;
   const mark = own ?? usual;
-  return mark && { ...mark, text: mark.text.replace('$', () => after?.name ?? process) };
+  return mark && { ...mark, text: mark.text.replace('$', () => after.name) };
 }
 
-type Look = StateLooks['processes'][string] | undefined;
-
 /** What a process has achieved in a step, according to its looks. */
-function gain(before: Look, after: Look): Unplaced | undefined {
-  const icon = after?.icon === before?.icon ? undefined : after?.icon;
+function gain(before: DrawnThing, after: DrawnThing): Unplaced | undefined {
+  if (after.refusal !== '') return { icon: 'check', text: '$ refuses', isBad: false, rank: 2 };
+  const icon = after.icon === before.icon ? undefined : after.icon;
   if (icon === 'crown') return { icon, text: '$ elected', isBad: false, rank: 2 };
-  if (icon === 'padlock') return { icon, text: '$ locks', isBad: false, rank: 2 };
+  if (icon === 'padlock') return { icon, text: `$ ${after.state}`, isBad: false, rank: 2 };
   if (icon === 'check' || icon === 'cross') {
-    return { icon, text: `$ ${after?.state ?? 'decides'}`, isBad: false, rank: 4 };
+    return { icon, text: `$ ${after.state}`, isBad: false, rank: 4 };
   }
-  const [known, now] = [before, after].map((look) => look?.log?.filter((one) => one.isCommitted));
-  const entry = now?.slice(known?.length).at(-1);
+  const entry = committedAt(after).slice(committedAt(before).length).at(-1);
   // Followers only learn what their leader has committed.
-  if (entry === undefined || after?.icon !== 'crown') return undefined;
+  if (entry === undefined || after.icon !== 'crown') return undefined;
   return { icon: 'check', text: `${entry.text} committed`, isBad: false, rank: 4 };
+}
+
+function committedAt({ cells }: DrawnThing) {
+  return cells.find(({ kind }) => kind === 'log')?.items.filter((one) => one.isSettled) ?? [];
 }

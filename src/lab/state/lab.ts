@@ -71,6 +71,8 @@ export function alarmsAt(
   place = lessonPlace.value,
 ): readonly string[] {
   if (place === undefined) return violated;
+  // Such a lesson is about what clocks can't tell, so it may run a mutation on purpose.
+  if (place.lesson.diagram !== undefined) return [];
   const expected = protocol.expectationsFor(parameters);
   return violationsOfStage(place, violated, (name) => expected[name] === 'violated');
 }

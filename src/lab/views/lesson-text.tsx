@@ -3,10 +3,13 @@ import type { ComponentChildren } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import { unreachable } from '../../errors.ts';
 import type { Stage } from '../../lessons/lesson.ts';
+import { looksInLesson } from '../../lessons/lesson-looks.ts';
+import { drawingOf } from '../../report/network/process-look.ts';
+import { selectedNode } from '../../traces/simulation/run.ts';
 import { nextStage, recordHint, refutationIn, type LessonAnswer } from '../commands/lesson.ts';
 import { withGlossaryWords } from '../session/wording.ts';
 import { loadMeanings, meanings } from '../state/glossary.ts';
-import type { LessonPlace } from '../state/lab.ts';
+import { lessonPlace, open, type LessonPlace } from '../state/lab.ts';
 import { Icon } from './header.tsx';
 import { GoalReached } from './pane.tsx';
 
@@ -56,7 +59,7 @@ export function GlossaryText({ place, text }: GlossedProps) {
       {withGlossaryWords(place.lesson, text).map((piece, index, pieces) => {
         const isAfterWord = pieces[index - 1]?.word !== undefined;
         if (piece.word === undefined) {
-          return isAfterWord ? piece.text.replace(punctuation, '') : piece.text;
+          return withNamesInColor(isAfterWord ? piece.text.replace(punctuation, '') : piece.text);
         }
         return (
           // The browser would break the line between a button and a period.
@@ -83,6 +86,19 @@ export function GlossaryText({ place, text }: GlossedProps) {
       )}
     </>
   );
+}
+
+/** A text in which a process has the hue of the picture, if that stands for the process and not for a term. */
+function withNamesInColor(text: string): ComponentChildren {
+  const session = open.value?.session;
+  if (session === undefined) return text;
+  const step = selectedNode(session);
+  const looks = looksInLesson(lessonPlace.value?.lesson, step);
+  const owners = drawingOf(step, looks).things.filter(({ id }) => looks.processes[id]?.color === id);
+  return text.split(/([\p{L}\p{N}]+)/u).map((word) => {
+    const hue = owners.find(({ name }) => name === word)?.hue;
+    return hue === undefined ? word : <span class={`who h${hue}`}>{word}</span>;
+  });
 }
 
 const aimWords = {

@@ -31,9 +31,11 @@ import { GraphPane } from './graph-pane.tsx';
 import { LessonList, LessonSide, TaskPane } from './lesson-pane.tsx';
 import { ModelPane } from './model-pane.tsx';
 import { NetworkPane } from './network-pane.tsx';
+import { Pane } from './pane.tsx';
 import { PropertiesPane } from './properties-pane.tsx';
 import { AboutPane, ScenePane } from './scene-pane.tsx';
 import { SourcePane } from './source-pane.tsx';
+import { ClockDiagram } from './spacetime-clocks.tsx';
 import { SpacetimePane } from './spacetime-pane.tsx';
 import { StatePane } from './state-pane.tsx';
 import { StepsPane } from './steps-pane.tsx';
@@ -87,7 +89,7 @@ export function Panes({ shown }: ShownProps) {
     <>
       <div class="columns">
         <div class="scenery">
-          <NetworkPane shown={shown} />
+          {lessonPlace.value?.lesson.diagram === undefined ? <NetworkPane shown={shown} /> : <Pane id="network" title="Events and their clocks"><ClockDiagram shown={shown} /></Pane>}
           <StepSentence shown={shown} />
         </div>
         <div class="side">

@@ -21,6 +21,7 @@ import { ActingStage } from './network-pane.tsx';
 import { Notices } from './notices.tsx';
 import { YourMove } from './panes.tsx';
 import { ScenePane } from './scene-pane.tsx';
+import { ClockDiagram } from './spacetime-clocks.tsx';
 import { StageView, ViolationText } from './stage.tsx';
 import { PlayButton, SpeedChooser } from './timeline.tsx';
 
@@ -77,11 +78,7 @@ function Presentation({ shown }: { readonly shown: OpenProtocol }) {
       {task === undefined && <h1 class="unseen">{entry.title}</h1>}
       <Notices />
       <div class="presented">
-        {isFigure || story !== undefined ? (
-          <StageView shown={shown} />
-        ) : (
-          <ActingStage shown={shown} />
-        )}
+        <Picture shown={shown} />
       </div>
       <Beside shown={shown} />
       <div class="caption">
@@ -98,6 +95,13 @@ function Presentation({ shown }: { readonly shown: OpenProtocol }) {
       <PresenterControls depth={depth} end={end} isOver={isOver} />
     </main>
   );
+}
+
+/** An audience can act in the picture, except in a story. */
+function Picture({ shown }: { readonly shown: OpenProtocol }) {
+  if (lessonPlace.value?.lesson.diagram !== undefined) return <ClockDiagram shown={shown} />;
+  const isWatched = isFigure || storyNow.value !== undefined;
+  return isWatched ? <StageView shown={shown} /> : <ActingStage shown={shown} />;
 }
 
 /** What a lesson shows beside the picture: the choices or actions of its task, and the protocol's own overview. */

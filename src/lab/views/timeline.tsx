@@ -67,17 +67,20 @@ export function PlayButton() {
   );
 }
 
+/** Only the last steps of a long run get marks, because each step would have to look at all before it. */
+const markedMax = 80;
+
 /** The widths of an icon and of a letter of its name, in pixels. */
 const [iconWidth, letterWidth] = [22, 7.2];
 
 /** The slider's keys reach every step, so marks are no controls. A mark without room for its name keeps its icon. */
 function Marks({ shown: { session }, width }: { shown: OpenProtocol; width: number }) {
   const place = lessonPlace.value;
-  const isSecret = isToJudge.value || place?.lesson.diagram !== undefined;
+  const isSecret = isToJudge.value;
   const tip = tipOf(session);
   const marks = useMemo(
     () =>
-      timelineMarks(branchOf(session), {
+      timelineMarks(branchOf(session).slice(-markedMax), {
         isViolated: (step) => !isSecret && alarmsAt(step).length > 0,
         looksAt: (step) => looksInLesson(place?.lesson, step),
       }),

@@ -1,5 +1,6 @@
 import { useMemo } from 'preact/hooks';
 import type { Action } from '../../engine/system/action.ts';
+import { fillOf } from '../../report/network/process-look.ts';
 import { actionSentence } from '../../report/step-words.ts';
 import type { IconName } from '../../report/theme.ts';
 import { selectedNode } from '../../traces/simulation/run.ts';
@@ -58,7 +59,7 @@ function isAt(action: Action | undefined, id: string | undefined): boolean {
 function mainProcess({ state, looks }: Step): string | undefined {
   const running = state.processes.filter(({ alive, paused }) => alive && paused !== true);
   const isInCharge = ({ id }: { readonly id: string }) =>
-    ['crown', 'padlock'].includes(looks.processes[id]?.icon ?? '');
+    ['crown', 'padlock'].includes(fillOf(looks.processes[id] ?? {}) ?? '');
   return (running.find(isInCharge) ?? running[0])?.id;
 }
 
