@@ -100,7 +100,9 @@ function markOf(
   if (harm !== undefined) return { ...violationMark, text: harm };
   const usual = actionMarks[action.kind];
   if (!('process' in action)) return usual;
-  const [before, after] = [earlier, later].map((all) => all.find(({ id }) => id === action.process));
+  const [before, after] = [earlier, later].map((all) =>
+    all.find(({ id }) => id === action.process),
+  );
   if (before === undefined || after === undefined) return undefined;
   const own = usual === undefined || action.kind === 'timeout' ? gain(before, after) : undefined;
   const mark = own ?? usual;

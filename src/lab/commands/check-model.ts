@@ -12,7 +12,14 @@ import {
   type Searched,
   type Violation,
 } from '../state/what-goes-wrong.ts';
-import { checking, discardCheck, lessonPlace, open, verdict, type OpenProtocol } from '../state/lab.ts';
+import {
+  checking,
+  discardCheck,
+  lessonPlace,
+  open,
+  verdict,
+  type OpenProtocol,
+} from '../state/lab.ts';
 import { reveal } from '../state/layout.ts';
 import { announcement, notices, type Offer } from '../state/page.ts';
 import { addressOf } from '../state/spec-files.ts';

@@ -1,5 +1,11 @@
 import { budgetsOf, modelFor, type BudgetName, type Settings } from '../../traces/files/link.ts';
-import { begin, branchOf, selectedNode, selectStep, type Run } from '../../traces/simulation/run.ts';
+import {
+  begin,
+  branchOf,
+  selectedNode,
+  selectStep,
+  type Run,
+} from '../../traces/simulation/run.ts';
 import { follow } from '../../traces/simulation/script.ts';
 import { ModelStepper, type Enabled } from '../../traces/simulation/stepper.ts';
 import type { Model } from '../../protocol/model.ts';

@@ -1,6 +1,13 @@
 import type { Property } from '../../protocol/property.ts';
 import type { ReadCauses } from '../../traces/simulation/property-reads.ts';
-import { branchOf, isSameState, selectedNode, take, withCycle, type Run } from '../../traces/simulation/run.ts';
+import {
+  branchOf,
+  isSameState,
+  selectedNode,
+  take,
+  withCycle,
+  type Run,
+} from '../../traces/simulation/run.ts';
 import { follow } from '../../traces/simulation/script.ts';
 import type { Step } from '../../traces/simulation/step.ts';
 import { isFault } from '../../engine/system/action.ts';

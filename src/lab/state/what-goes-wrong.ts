@@ -240,7 +240,9 @@ function oneFailureText(model: Model): string {
 function sizeOf({ parameters }: Model): string {
   const counters: readonly string[] = allFaultKinds.map((kind) => faultKinds[kind].counter);
   const numbers = Object.entries(parameters).flatMap(([name, value]) =>
-    typeof value === 'number' && value > 0 && !counters.includes(name) ? amountText(name, value) : [],
+    typeof value === 'number' && value > 0 && !counters.includes(name)
+      ? amountText(name, value)
+      : [],
   );
   return numbers.length === 0 ? '' : `for ${numbers.join(', ')}, `;
 }

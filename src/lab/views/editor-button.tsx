@@ -7,7 +7,12 @@ import { loadEditor } from '../state/spec-files.ts';
 export function EditorButton() {
   if (open.value?.entry.isWatched !== true) return null;
   return (
-    <button type="button" class="btn" aria-pressed={isEditorOpen.value} onClick={() => void toggleEditor()}>
+    <button
+      type="button"
+      class="btn"
+      aria-pressed={isEditorOpen.value}
+      onClick={() => void toggleEditor()}
+    >
       Edit
     </button>
   );

@@ -75,7 +75,9 @@ function FrontPage() {
       <div class="hero">
         <div>
           <h1>
-            Crash a server. Cut the network. See what <span class="bad">breaks</span>.
+            Crash a server. <br />
+            Cut the network. <br />
+            See what <span class="bad">breaks</span>.
           </h1>
           <p class="buttons">
             <a class="btn main big" href={link}>
@@ -83,7 +85,7 @@ function FrontPage() {
               {word}
             </a>
             <a class="btn big" href={catalogLink}>
-              All protocols and lessons
+              All protocols
             </a>
           </p>
         </div>

@@ -53,7 +53,8 @@ export function LessonLead({ place, children }: PlaceProps & { children?: Compon
 function Progress({ place: { lesson, stage } }: PlaceProps) {
   const { length } = lesson.stages;
   const story = length === 1 ? storyNow.value : undefined;
-  const [now, count] = story === undefined ? [stage + 1, length] : [story.told + 1, story.parts + 1];
+  const [now, count] =
+    story === undefined ? [stage + 1, length] : [story.told + 1, story.parts + 1];
   if (count === 1 && now === 1) return null;
   return (
     <>
@@ -75,7 +76,8 @@ interface StageProps extends PlaceProps {
 function Sentence({ place, stage }: StageProps) {
   if (stage === undefined) {
     const { title, outcome } = place.lesson;
-    const text = outcome === undefined ? `You have finished “${title}”.` : `You can now ${outcome}.`;
+    const text =
+      outcome === undefined ? `You have finished “${title}”.` : `You can now ${outcome}.`;
     return <p class={`headline ${headlineSize(text)}`}>{text}</p>;
   }
   if (stage.kind !== 'tell') {

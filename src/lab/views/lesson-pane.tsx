@@ -147,7 +147,12 @@ function Asking({ place, stage }: AskingProps) {
     <div class="stage">
       <ul class="choices">
         {stage.choices.map((text) => (
-          <Choice key={text} {...{ text, right }} given={given?.text} choose={() => answerQuestion(place, text)}>
+          <Choice
+            key={text}
+            {...{ text, right }}
+            given={given?.text}
+            choose={() => answerQuestion(place, text)}
+          >
             {text}
           </Choice>
         ))}
@@ -181,7 +186,13 @@ function Foreseeing({ place, stage }: ForeseeingProps) {
       </p>
       <ul class="choices states">
         {statesOf(process).map((path) => (
-          <Choice key={path} text={path} right={right} given={given?.text} choose={() => predict(path)}>
+          <Choice
+            key={path}
+            text={path}
+            right={right}
+            given={given?.text}
+            choose={() => predict(path)}
+          >
             {path.slice(path.lastIndexOf('.') + 1)}
           </Choice>
         ))}

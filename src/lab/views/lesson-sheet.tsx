@@ -207,11 +207,7 @@ function handoutOptions(
 }
 
 /** The state in which a stage starts, and the steps of its story or solution. */
-function pathOf(
-  { loaded, entry }: OpenSpec,
-  place: LessonPlace,
-  stage: Stage,
-): readonly Step[] {
+function pathOf({ loaded, entry }: OpenSpec, place: LessonPlace, stage: Stage): readonly Step[] {
   const start = playOfStage({ protocol: loaded.protocol, spec: entry.name, ...place }).session;
   const { session } = follow(start, { steps: stepsOfStage(stage) });
   return branchOf(session).slice(selectedNode(start).depth);

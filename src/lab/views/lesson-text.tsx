@@ -94,7 +94,9 @@ function withNamesInColor(text: string): ComponentChildren {
   if (session === undefined) return text;
   const step = selectedNode(session);
   const looks = looksInLesson(lessonPlace.value?.lesson, step);
-  const owners = drawingOf(step, looks).things.filter(({ id }) => looks.processes[id]?.color === id);
+  const owners = drawingOf(step, looks).things.filter(
+    ({ id }) => looks.processes[id]?.color === id,
+  );
   return text.split(/([\p{L}\p{N}]+)/u).map((word) => {
     const hue = owners.find(({ name }) => name === word)?.hue;
     return hue === undefined ? word : <span class={`who h${hue}`}>{word}</span>;
@@ -185,7 +187,11 @@ interface AnsweredProps {
 /** Tells whether the answer was right, and why. */
 export function AnswerFeedback({ place, answer, right, because }: AnsweredProps) {
   const isRight = answer.text === right;
-  const verdict = answer.isShown ? `The answer is: ${right}. ` : isRight ? 'Right. ' : 'Not quite. ';
+  const verdict = answer.isShown
+    ? `The answer is: ${right}. `
+    : isRight
+      ? 'Right. '
+      : 'Not quite. ';
   const refutation = refutationIn(place);
   return (
     <GoalReached isWrong={!isRight}>

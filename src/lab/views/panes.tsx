@@ -89,7 +89,13 @@ export function Panes({ shown }: ShownProps) {
     <>
       <div class="columns">
         <div class="scenery">
-          {lessonPlace.value?.lesson.diagram === undefined ? <NetworkPane shown={shown} /> : <Pane id="network" title="Events and their clocks"><ClockDiagram shown={shown} /></Pane>}
+          {lessonPlace.value?.lesson.diagram === undefined ? (
+            <NetworkPane shown={shown} />
+          ) : (
+            <Pane id="network" title="Events and their clocks">
+              <ClockDiagram shown={shown} />
+            </Pane>
+          )}
           <StepSentence shown={shown} />
         </div>
         <div class="side">
@@ -239,11 +245,10 @@ function StepSentence({ shown: { session } }: ShownProps) {
   const { depth, taken } = node;
   // A story has its own words.
   if (storyNow.value !== undefined || (isGuided.value && hidden.value.has('actions'))) return null;
-  const next = lessonPlace.value === undefined ? 'Press play, or choose' : 'Choose';
   return (
     <p class="sentence">
       {taken === undefined
-        ? `This is the initial state.${hasNoActions.value ? '' : ` ${next} what happens next.`}`
+        ? `This is the initial state.${hasNoActions.value ? '' : ' Choose what happens next.'}`
         : `${depth}. ${inWordsOfLesson(isUnfolded.value ? wholeSentence(taken) : captionOf(node))}`}
     </p>
   );

@@ -8,12 +8,7 @@ import {
 } from '../commands/export.ts';
 import { isToJudge } from '../commands/lesson.ts';
 import { openTraceFile } from '../commands/open.ts';
-import {
-  playing,
-  seed,
-  playRandomWalk,
-  walkStrategy,
-} from '../commands/player.ts';
+import { playing, seed, playRandomWalk, walkStrategy } from '../commands/player.ts';
 import { goTo } from '../commands/steps.ts';
 import {
   pinned,

@@ -89,9 +89,11 @@ function Marks({ shown: { session }, width }: { shown: OpenProtocol; width: numb
   const perStep = width / tip.depth;
   const drawn = marksWithRoom(marks, () => iconWidth / perStep);
   const halfOf = ({ text }: TimelineMark) => (text.length * letterWidth) / 2;
+  // A step lies between two states.
+  const placeOf = ({ step }: TimelineMark) => (step - 0.5) * perStep;
   // A name stays above the strip, so one at its end reaches further to the left.
   const shiftOf = (mark: TimelineMark) =>
-    Math.max(0, mark.step * perStep + halfOf(mark) - width - iconWidth);
+    Math.max(0, placeOf(mark) + halfOf(mark) - width - iconWidth);
   const named = marksWithRoom(drawn, (mark) => (2 * (halfOf(mark) + shiftOf(mark)) + 8) / perStep);
   const cycle = session.cycles.get(session.tip);
   return (
@@ -100,7 +102,7 @@ function Marks({ shown: { session }, width }: { shown: OpenProtocol; width: numb
         <li
           key={mark.step}
           class={mark.isBad ? 'bad' : mark.icon}
-          style={{ left: `${(100 * mark.step) / tip.depth}%`, '--shift': `${-shiftOf(mark)}px` }}
+          style={{ left: `${placeOf(mark)}px`, '--shift': `${-shiftOf(mark)}px` }}
         >
           <span class={named.includes(mark) ? '' : 'unseen'}>{mark.text}</span>
           <Icon name={mark.icon} />
