@@ -1,11 +1,26 @@
 import type { StateLooks, Step } from '../traces/simulation/step.ts';
 import type { Lesson } from './lesson.ts';
 
-/** How the processes look after a step, with what a lesson adds. The looks of the protocol take precedence. */
-export function looksInLesson(lesson: Pick<Lesson, 'looks'> | undefined, step: Step): StateLooks {
+/**
+ * How the processes look after a step in a lesson. The fields that the lesson gives replace those of the protocol.
+ *
+ * @param stage - The index of the stage. The `looks` of the last stage up to it that has any replace those of the lesson.
+ */
+export function looksInLesson(
+  lesson: (Pick<Lesson, 'looks'> & Partial<Pick<Lesson, 'stages'>>) | undefined,
+  step: Step,
+  stage = 0,
+): StateLooks {
+  const own = lesson?.stages?.slice(0, stage + 1).findLast(({ looks }) => looks !== undefined);
   const processes = { ...step.looks.processes };
-  for (const [id, { state, ...look }] of Object.entries(lesson?.looks ?? {})) {
-    processes[id] = { ...look, ...(state && { state: state(step.view) }), ...processes[id] };
+  for (const [id, { state, look, ...fixed }] of Object.entries((own ?? lesson)?.looks ?? {})) {
+    if (!step.state.processes.some((process) => process.id === id)) continue;
+    processes[id] = {
+      ...processes[id],
+      ...fixed,
+      ...(state && { state: state(step.view) }),
+      ...look?.(step.view),
+    };
   }
   return { ...step.looks, processes };
 }
@@ -18,9 +33,8 @@ export function inWordsOf(
   let said = text;
   for (const [usual, own] of Object.entries(lesson?.words ?? {}))
     said = said.replaceAll(usual, own);
-  for (const [id, { name = id }] of Object.entries(lesson?.looks ?? {})) {
-    const first = name.charAt(0).toUpperCase() + name.slice(1);
-    said = said.replace(new RegExp(`\\b${id}\\b`, 'gi'), (found) => (found === id ? name : first));
+  for (const [id, { name }] of Object.entries(lesson?.looks ?? {})) {
+    if (name !== undefined) said = said.replace(new RegExp(`\\b${id}\\b`, 'gi'), () => name);
   }
   return said;
 }

@@ -62,6 +62,8 @@ interface AnyStage {
   readonly picks?: number;
   /** Whether `because` tells of harm or of a protocol that is stuck, so that the end must not look like a success. */
   readonly endsBadly?: boolean;
+  /** Replaces the `looks` of the lesson from this stage on, for example to show a badge once it has been explained. */
+  readonly looks?: Readonly<Record<string, LessonLook<View>>>;
   readonly claims?: readonly Claim[];
   /** The panes of the lab that are shown from this stage on, in addition to earlier ones. Those of `foresee` don't stay. */
   readonly panes?: readonly LessonPaneName[];
@@ -203,7 +205,7 @@ export interface Lesson<SeenView = View> {
   /** The labels of the steps before the lesson starts. */
   readonly start?: readonly string[];
   readonly stages: readonly Stage<SeenView>[];
-  /** The names and icons of processes in the picture, by their ids: `{ process1: { name: 'phone 1', icon: 'phone' } }`. */
+  /** How processes look in the picture, by their ids: `{ process1: { name: 'phone 1', icon: 'phone' } }`. */
   readonly looks?: Readonly<Record<string, LessonLook<SeenView>>>;
   /**
    * Makes a space-time diagram the main picture of the lesson. It returns what to write at an event, from the state after
@@ -224,10 +226,12 @@ export interface EventLook {
   readonly note?: string | undefined;
 }
 
-/** How a process looks in a lesson, where its protocol leaves that open. */
-interface LessonLook<SeenView> extends Pick<ProcessLook, 'name' | 'icon' | 'client'> {
+/** How a process looks in a lesson. Each field replaces that of the protocol, and `undefined` hides it. */
+interface LessonLook<SeenView> extends Omit<ProcessLook, 'state'> {
   /** The line below its name, such as the items of a shopping list. */
   readonly state?: (view: SeenView) => string;
+  /** The fields that depend on the state, such as the balance of a bank. */
+  readonly look?: (view: SeenView) => ProcessLook;
 }
 
 /** Declares a lesson about the protocol with these roles: `lesson<typeof roles>({ … })`. */

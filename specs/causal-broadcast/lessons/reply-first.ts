@@ -1,5 +1,6 @@
 import { lesson } from '#faultline';
 import type { roles } from '../spec.ts';
+import { namesAbc } from '../../vector-clocks/three-processes.ts';
 
 /** A reply overtakes the message that it replies to. */
 export const replyFirst = lesson<typeof roles>({
@@ -8,33 +9,34 @@ export const replyFirst = lesson<typeof roles>({
   about: 'A reply overtakes its question. The receiver has to notice.',
   size: 'tiny',
   panes: ['network'],
+  looks: namesAbc,
   stages: [
     {
       kind: 'tell',
-      say: 'Three people chat: process1, process2 and process3. "Yes, please!" makes no sense before "Coffee?", but the network may deliver messages in any order.',
+      say: 'A, B and C are chatting. "Yes, please!" makes no sense before "Coffee?", but the network can deliver messages in any order.',
       parts: [
         {
-          say: 'process1 asks everyone a question. It is the first message of process1, so process1 counts [1, 0, 0].',
+          say: 'A asks everyone: "Coffee?" Here, clocks count only messages sent. This is A\'s first: [1,0,0].',
           steps: ['stimulus broadcast at process1'],
         },
         {
-          say: 'The question reaches process2, which shows it.',
+          say: 'The question reaches B, which shows it.',
           steps: [
             'deliver message(clock={"process1":1,"process2":0,"process3":0}) process1 → process2',
           ],
         },
         {
-          say: 'process2 replies with [1, 1, 0]: one message of process1, and one of its own.',
+          say: 'B replies "Yes, please!" with [1,1,0]: one message from A, and one of its own.',
           steps: ['stimulus broadcast at process2'],
         },
         {
-          say: 'The reply reaches process3 before the question does. process3 has [0, 0, 0], so it knows that a message of process1 is missing. It keeps the reply back, as the dot shows.',
+          say: 'The reply reaches C first. C is at [0,0,0], so it knows that a message from A is missing. It holds the reply back.',
           steps: [
             'deliver message(clock={"process1":1,"process2":1,"process3":0}) process2 → process3',
           ],
         },
         {
-          say: 'Now the question arrives, and process3 shows both messages, in the right order.',
+          say: 'Now the question arrives, and C shows both messages, in the right order.',
           steps: [
             'deliver message(clock={"process1":1,"process2":0,"process3":0}) process1 → process3',
           ],

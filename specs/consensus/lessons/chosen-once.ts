@@ -24,7 +24,7 @@ export const chosenOnce = lesson<typeof roles>({
       ],
       goal: ({ view }) => view.process('log').context.chosen.join() === 'v1,v2',
       because:
-        'This is consensus: for each slot, one value is chosen, once and for all. It sounds easy, but servers crash, and messages get lost. Paxos and Raft achieve it nevertheless.',
+        'This is consensus: for each slot, one value is chosen, once and for all. It sounds easy, but servers crash, and messages get lost. Paxos and Raft manage it anyway.',
     },
     {
       kind: 'do',

@@ -1,20 +1,33 @@
-import { lesson, withTag } from '#faultline';
+import { lesson, withTag, type ViewOf } from '#faultline';
 import type { roles } from '../spec.ts';
+import { banks } from '../../two-phase-commit/banks.ts';
+
+const shards = banks<ViewOf<typeof roles>>(['shard1', 'shard2'], (view, id) =>
+  id === undefined
+    ? view.process('coordinator1').context.decision
+    : (view.all('shard').find((one) => one.id === id)?.context.branches.coordinator1?.decision ??
+      null),
+);
 
 /** The crash that blocks two-phase commit does not block a database whose processes are groups of servers. */
 export const unblocked = lesson<typeof roles>({
   id: 'unblocked-by-a-new-leader',
   title: 'The next leader knows the decision',
-  about: 'The coordinator is lost at the worst moment. Its group knows what it has decided.',
+  about: 'The coordinator crashes at the worst moment, but its group knows what it decided.',
   size: 'tiny',
   panes: ['network'],
+  looks: {
+    coordinator1: { name: 'coordinator' },
+    shard1: { ...shards.shard1, badge: undefined },
+    shard2: { ...shards.shard2, badge: undefined },
+  },
   stages: [
     {
       kind: 'tell',
-      say: 'You move money from an account in shard1 to another one in shard2. Both must change, or neither. So a coordinator asks both, and decides. What if it crashes at the worst moment?',
+      say: 'Bank A is sending $100 to bank B once more, now as two shards of one database. What if the coordinator crashes at the worst moment?',
       parts: [
         {
-          say: 'The coordinator asks both shards. Each locks its data, and promises to change it if the coordinator says so.',
+          say: 'The coordinator asks both banks. Each locks its account and promises to commit if told to.',
           steps: [
             'stimulus begin at coordinator1',
             ...[1, 2].flatMap((place) => [
@@ -25,17 +38,17 @@ export const unblocked = lesson<typeof roles>({
           ],
         },
         {
-          say: 'The coordinator writes its decision into its log: commit. Then it crashes, before it can tell the shards.',
+          say: 'The coordinator writes its decision to its log: commit. Then it crashes before it can tell anyone.',
           steps: [
             'crash coordinator1 during timeout logging at coordinator1, nothing sent, 1 write made',
           ],
         },
         {
-          say: 'shard1 asks for the decision, but gets no reply. Both shards stay locked, and no one else can use these accounts. With a single coordinator, this could last for hours.',
+          say: 'Bank A asks for the decision but gets no reply. Both accounts stay locked. With a single coordinator, this could last for hours.',
           steps: ['timeout decisionTimeout at shard1'],
         },
         {
-          say: 'But this coordinator was the leader of a group of servers, and a majority of them has the log. The next leader finds the decision there, and tells the shards.',
+          say: 'But this coordinator led a group of servers, and a majority has its log. The next leader finds the decision there and tells the banks.',
           steps: [
             'restart coordinator1',
             'deliver commit coordinator1 → shard1',
@@ -47,7 +60,7 @@ export const unblocked = lesson<typeof roles>({
         view.all('shard').every(({ context }) => context.versions.length === 1) &&
         withTag(view, 'shard', 'uncertain').length === 0,
       because:
-        'This way to commit is called two-phase commit, and a lost coordinator blocks it. So databases such as Spanner run the coordinator and each shard on a group of servers.',
+        'This is still two-phase commit, but no single crash can block it for long. Databases such as Spanner run the coordinator and every shard on a group of servers.',
     },
   ],
 });

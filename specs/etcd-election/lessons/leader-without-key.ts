@@ -28,7 +28,7 @@ export const leaderWithoutKey = lesson<typeof roles>({
           steps: ['stimulus expire(lease=candidate1) at server'],
         },
         {
-          say: 'candidate2 creates a key, and leads. But candidate1 does not know that yet. Now there are two leaders!',
+          say: "candidate2 creates a key and leads. But candidate1 doesn't know that yet. Now there are two leaders!",
           steps: [
             ...stepsOfCall('candidate2', 1, 'stimulus campaign at candidate2'),
             ...stepsOfCall('candidate2', 2),
@@ -39,7 +39,7 @@ export const leaderWithoutKey = lesson<typeof roles>({
           steps: stepsOfCall('candidate1', 3, 'stimulus proclaim at candidate1'),
         },
         {
-          say: 'The observer wants to know whom to follow. It asks etcd for the oldest key, and finds epoch 4.',
+          say: 'The observer wants to know whom to follow. It asks etcd for the oldest key and finds epoch 4.',
           steps: stepsOfCall('observer', 1, 'stimulus observe at observer'),
         },
       ],

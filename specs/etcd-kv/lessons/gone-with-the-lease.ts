@@ -12,10 +12,10 @@ export const goneWithTheLease = lesson<typeof roles>({
   stages: [
     {
       kind: 'tell',
-      say: 'A program stores its address in etcd, so that others can find it. But if it crashes, it cannot delete the address. Who does?',
+      say: "A program stores its address in etcd, so that others can find it. But if it crashes, it can't delete the address. Who does?",
       parts: [
         {
-          say: 'One part of the program, the keeper, asks etcd for a lease. That is a time limit which the keeper has to extend again and again.',
+          say: 'One part of the program, the keeper, asks etcd for a lease. That is a time limit that the keeper has to extend again and again.',
           steps: ['deliver leaseGrant* keeper → server', 'deliver leaseGranted server → keeper'],
         },
         {
@@ -40,7 +40,7 @@ export const goneWithTheLease = lesson<typeof roles>({
         return keys.length === 0 && revision === 3;
       },
       because:
-        'A program cannot clean up after its own crash, but a lease can. Locks, elections and lists of servers in etcd all depend on leases.',
+        "A program can't clean up after its own crash, but a lease can. Locks, elections and lists of servers in etcd all depend on leases.",
     },
   ],
 });

@@ -23,7 +23,7 @@ export const nothingMissed = lesson<typeof roles>({
           steps: ['deliver watch* watcher1 → server'],
         },
         {
-          say: 'The connection of watcher1 is lost.',
+          say: 'watcher1 loses its connection.',
           steps: ['stimulus disconnect at watcher1'],
         },
         {
@@ -36,7 +36,7 @@ export const nothingMissed = lesson<typeof roles>({
           ],
         },
         {
-          say: 'watcher1 has a new connection. Its copy is of revision 1, so it requests all changes since then, and gets the one that it missed.',
+          say: 'watcher1 has a new connection. Its copy is at revision 1, so it requests all changes since then and gets the one that it missed.',
           steps: [
             'deliver watch(watch=3* watcher1 → server',
             'deliver watchResponse(watch=3* server → watcher1',
@@ -45,7 +45,7 @@ export const nothingMissed = lesson<typeof roles>({
       ],
       goal: ({ view }) => view.process('watcher1').context.last === 2,
       because:
-        'If watcher1 asked for all changes from now on, it would miss this one, and keep an old copy forever. So it has to say what it knows.',
+        'If watcher1 asked for all changes from now on, it would miss this one and keep an old copy forever. So it has to say what it knows.',
     },
   ],
 });

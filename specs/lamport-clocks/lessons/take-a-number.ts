@@ -1,5 +1,6 @@
 import { lesson } from '#faultline';
 import type { roles } from '../spec.ts';
+import { namesAbc } from '../../vector-clocks/three-processes.ts';
 
 /** Processes agree on an order without a common clock. */
 export const takeNumber = lesson<typeof roles>({
@@ -9,40 +10,53 @@ export const takeNumber = lesson<typeof roles>({
     'Two processes want to print at once, and agree on who is first without looking at a clock.',
   size: 'tiny',
   panes: ['network'],
+  looks: namesAbc,
+  words: {
+    'wants to enter the critical section': 'wants to print',
+    'leaves the critical section': 'finishes printing',
+  },
+  diagram: (view, id) => {
+    const process = view.process(id === 'process1' ? id : 'process2');
+    const waits = process.matches('requesting') ? 'waiting' : undefined;
+    return {
+      clock: [process.context.clock],
+      note: process.matches('critical') ? 'printing' : waits,
+    };
+  },
   stages: [
     {
       kind: 'tell',
-      say: 'Two processes share a printer. Their clocks differ, so who was first? Each process counts instead, and sends its count with each message.',
+      say: 'A and B share a printer, and have no clock in common. Who asked first? Lamport clocks settle it.',
       parts: [
         {
-          say: 'process1 wants to print. It counts to 1, and sends a request with this number.',
+          say: 'A wants to print. It counts to 1 and sends a request with this number.',
           steps: ['stimulus want at process1'],
         },
         {
-          say: 'process2 receives the request. It continues to count from there, at 2, and acknowledges the request.',
+          say: 'B receives the request, counts on to 2, and acknowledges it.',
           steps: ['deliver request(clock=1) process1 → process2'],
         },
         {
-          say: 'Now process2 wants to print, too. Its request has the number 3.',
+          say: 'Now B wants to print, too. Its request has the number 3.',
           steps: ['stimulus want at process2'],
         },
         {
-          say: 'process1 receives the acknowledgment. So process2 knows its request, and can only have higher numbers from now on. process1 prints.',
+          say: "A gets the acknowledgment. So B knows of A's request, and all its later numbers are higher. A prints.",
           steps: ['deliver acknowledgement(clock=2) process2 → process1'],
         },
       ],
       goal: ({ view }) => view.process('process1').matches('critical'),
       because:
-        'A process that knows of a request gets a higher number for its own. So both sort the requests in the same way, without a common clock.',
+        'A process that has seen a request gives its own a higher number. So both put the requests in the same order, without a common clock.',
     },
     {
       kind: 'do',
       panes: ['actions'],
-      say: 'Now it is the turn of process2. Let it print.',
+      say: "Now it's B's turn. Let it print.",
       goal: ({ view }) => view.process('process2').matches('critical'),
       hints: [
-        'process2 needs an acknowledgment of its request, and has to learn that process1 is done.',
-        'Deliver its request, and let process1 leave the critical section. Then deliver both messages to process2.',
+        'B needs an acknowledgment of its request and has to learn that A is done.',
+        'Deliver its request and let A finish printing. Then deliver both messages to B.',
       ],
       solution: [
         'deliver request(clock=3) process2 → process1',
@@ -51,11 +65,11 @@ export const takeNumber = lesson<typeof roles>({
         'deliver release(clock=5) process1 → process2',
       ],
       because:
-        'No process is in charge. Each knows all requests, and sees when its own is the first.',
+        'No process is in charge. Each knows all requests and sees when its own is the first.',
     },
     {
       kind: 'do',
-      say: 'What if neither knows of the request of the other? Make both requests have the number 1, and see who prints.',
+      say: 'What if both ask at once? Give both requests the number 1 and see who prints.',
       afresh: true,
       goal: ({ view }) =>
         view
@@ -75,7 +89,7 @@ export const takeNumber = lesson<typeof roles>({
         'deliver acknowledgement(clock=2) process2 → process1',
       ],
       because:
-        'If the numbers are equal, the names decide: process1 comes before process2. Any rule would do, if all processes use the same one.',
+        'If the numbers are equal, the names decide: A comes before B. Any rule would do, if all processes use the same one.',
     },
   ],
 });

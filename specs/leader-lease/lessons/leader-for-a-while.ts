@@ -25,7 +25,7 @@ export const leaderForAWhile = lesson<typeof roles>({
           ],
         },
         {
-          say: 'candidate1 crashes, and cannot tell the store. So the store still refuses candidate2.',
+          say: "candidate1 crashes and can't tell the store. So the store still refuses candidate2.",
           steps: [
             'crash candidate1',
             'stimulus stand at candidate2',
@@ -34,7 +34,7 @@ export const leaderForAWhile = lesson<typeof roles>({
           ],
         },
         {
-          say: 'After a while, the lease expires. It does not matter whether candidate1 has crashed, or is only slow: its time is over.',
+          say: "After a while, the lease expires. It doesn't matter whether candidate1 has crashed, or is only slow: its time is over.",
           steps: [
             'tick',
             'timeout retryPeriod at candidate2',
@@ -55,13 +55,13 @@ export const leaderForAWhile = lesson<typeof roles>({
       ],
       goal: ({ view }) => view.process('candidate2').matches('leader'),
       because:
-        'A lease ends by itself, so a crashed leader cannot block the others for long. A leader that is up renews its lease in time.',
+        "A lease ends by itself, so a crashed leader can't block the others for long. A leader that is up renews its lease in time.",
     },
     {
       kind: 'do',
       aim: 'break',
       panes: ['actions'],
-      say: 'Here, the reply of the store was slow, and half of the lease was over when candidate1 began to lead. This version has a bug: candidate1 counts the whole time from the reply. Make candidate2 a leader, too.',
+      say: "Here, the store's reply was slow, and half of the lease was over when candidate1 began to lead. This version has a bug: candidate1 counts the whole time from the reply. Make candidate2 a leader, too.",
       parameters: {},
       mutate: 'deadline-from-reply',
       start: [
@@ -74,10 +74,10 @@ export const leaderForAWhile = lesson<typeof roles>({
       goal: violates('singleLeader'),
       hints: [
         'The store grants the next lease when the first one has expired. Let time pass until its timer fires.',
-        'Then let candidate2 ask for the lease, and deliver its acquire and the reply.',
+        'Then let candidate2 ask for the lease and deliver its acquire and the reply.',
       ],
       because:
-        'Two leaders at once. So a leader has to count from its request: the store cannot have granted the lease earlier than that.',
+        "Two leaders at once. So a leader has to count from its request: the store can't have granted the lease earlier than that.",
       claims: [
         {
           property: 'singleLeader',

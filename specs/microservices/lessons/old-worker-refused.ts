@@ -23,11 +23,11 @@ export const oldWorkerRefused = lesson<typeof roles>({
           steps: stepsUpToRequest('worker2', 2, 'forward'),
         },
         {
-          say: 'The request of worker2 is faster. service1 books, and remembers the number 2.',
+          say: "worker2's request is faster. service1 books and remembers the number 2.",
           steps: ['deliver exec(saga=log, fence=2) worker2 → service1'],
         },
         {
-          say: 'At last, the request of worker1 arrives, with the number 1. This is lower than 2, so service1 refuses it, and worker1 stops.',
+          say: "At last, worker1's request arrives, with the number 1. This is lower than 2, so service1 refuses it, and worker1 stops.",
           steps: [
             'deliver exec(saga=log, fence=1) worker1 → service1',
             'deliver stale(fence=1) service1 → worker1',
@@ -37,7 +37,7 @@ export const oldWorkerRefused = lesson<typeof roles>({
       goal: ({ view }) =>
         view.process('worker1').matches('idle') && view.process('worker2').matches('running'),
       because:
-        'A lock alone cannot stop a worker that is late. The services can, because each lock comes with a higher number. It is called a fencing token.',
+        "A lock alone can't stop a worker that is late. The services can, because each lock comes with a higher number. It is called a fencing token.",
     },
   ],
 });

@@ -14,10 +14,10 @@ export const newLeader = lesson<typeof roles>({
   stages: [
     {
       kind: 'tell',
-      say: 'Three replicas store the same data, so that it survives a crash. They must execute the same commands in the same order. So one of them leads, and decides the order.',
+      say: 'Three replicas store the same data, so that it survives a crash. They must execute the same commands in the same order. So one of them leads and decides the order.',
       parts: [
         {
-          say: 'replica1 wants to lead, and starts ballot 1. With the promise of replica2, it has a majority.',
+          say: "replica1 wants to lead and starts ballot 1. With replica2's promise, it has a majority.",
           steps: [
             'stimulus lead at replica1',
             'deliver prepare(ballot=1) replica1 → replica2',
@@ -25,7 +25,7 @@ export const newLeader = lesson<typeof roles>({
           ],
         },
         {
-          say: 'A client sends it the command v1, and waits for a reply.',
+          say: 'A client sends it the command v1 and waits for a reply.',
           steps: ['stimulus command at replica1'],
           request: { to: 'replica1', text: 'from the client: v1' },
         },
@@ -34,11 +34,11 @@ export const newLeader = lesson<typeof roles>({
           steps: ['deliver accept(slot=1, ballot=1, value=v1) replica1 → replica3'],
         },
         {
-          say: 'replica1 crashes. But two of three replicas have stored v1, so it is chosen, and must not get lost.',
+          say: 'replica1 crashes. But two of three replicas have stored v1, so it is chosen and must not get lost.',
           steps: ['crash replica1'],
         },
         {
-          say: 'replica2 wants to lead, and does not know v1. For ballot 2, it needs the promise of replica3.',
+          say: "replica2 wants to lead and doesn't know v1. For ballot 2, it needs replica3's promise.",
           steps: ['stimulus lead at replica2', 'deliver prepare(ballot=2) replica2 → replica3'],
         },
         {
@@ -51,12 +51,12 @@ export const newLeader = lesson<typeof roles>({
       goal: ({ view }) =>
         view.inFlight('accept').some(({ from, value }) => from === 'replica2' && value === 'v1'),
       because:
-        'A new leader first asks a majority what it has stored, and finishes that. New commands come after it.',
+        'A new leader first asks a majority what it has stored and finishes that. New commands come after it.',
     },
     {
       kind: 'do',
       panes: ['actions'],
-      say: 'This time, replica1 has crashed, and its messages with v1 are slow. Make replica2 the leader before they arrive, and send it a command. What happens to v1?',
+      say: 'This time, replica1 has crashed, and its messages with v1 are slow. Make replica2 the leader before they arrive and send it a command. What happens to v1?',
       keeps: ['accept(*) replica1 → *'],
       start: [
         'stimulus lead at replica1',
@@ -71,7 +71,7 @@ export const newLeader = lesson<typeof roles>({
         'Then let a client send a command to replica2.',
       ],
       because:
-        'The new leader proposes v2 for the place of v1. This breaks no promise: only one replica had v1, so it was not chosen, and the client got no reply.',
+        "The new leader proposes v2 in v1's place. This breaks no promise: only one replica had v1, so it was not chosen, and the client got no reply.",
       solution: [
         'stimulus lead at replica2',
         'deliver prepare(ballot=2) replica2 → replica3',

@@ -92,14 +92,14 @@ export const quorums = lesson<typeof roles>({
       kind: 'do',
       aim: 'break',
       panes: ['actions'],
-      say: 'This version has a bug: a proposer needs only one promise. With the promise of acceptor1, proposer1 got v1 chosen. Now get v2 chosen, too, the value of proposer2.',
+      say: "This version has a bug: a proposer needs only one promise. With acceptor1's promise, proposer1 got v1 chosen. Now get v2 chosen, too, proposer2's value.",
       size: 'tiny',
       mutate: 'minority-promise',
       start: v1Chosen,
       goal: violates('agreement'),
       hints: [
         'An acceptor tells a proposer what it has accepted. Which one has never received v1?',
-        'Let proposer2 start a ballot, and deliver prepare and promise only for acceptor3.',
+        'Let proposer2 start a ballot and deliver prepare and promise only for acceptor3.',
         'Then let acceptor3 and acceptor2 accept v2. acceptor2 accepts it because ballot 2 is higher.',
       ],
       because:

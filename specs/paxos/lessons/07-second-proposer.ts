@@ -43,8 +43,8 @@ export const secondProposer = lesson<typeof roles>({
   number: 7,
   title: 'Ask before you propose',
   about:
-    'A value can be chosen without any process knowing it. See why a second proposer has to ask first, and respect the replies.',
-  outcome: 'explain why a Paxos proposer asks first, and proposes the value that it hears of',
+    'A value can be chosen without any process knowing it. See why a second proposer has to ask first and respect the replies.',
+  outcome: 'explain why a Paxos proposer asks first and proposes the value that it hears of',
   panes: ['network'],
   size: 'tiny',
   stages: [
@@ -57,7 +57,7 @@ export const secondProposer = lesson<typeof roles>({
       answer: 2,
       refutations: {
         0: {
-          says: 'Here, no acceptor has accepted v1 yet. proposer1 has sent its accept messages, and is in the same state as when v1 was chosen.',
+          says: 'Here, no acceptor has accepted v1 yet. proposer1 has sent its accept messages and is in the same state as when v1 was chosen.',
           steps: v1Chosen.slice(0, -2),
         },
         1: {
@@ -80,7 +80,7 @@ export const secondProposer = lesson<typeof roles>({
         'Let proposer2 start a ballot. It needs the promises of two acceptors, so deliver prepare and promise for each.',
         'Then it sends accept. Deliver this to two acceptors.',
       ],
-      because: 'Two values are chosen. A process that has already acted on v1 is wrong now.',
+      because: 'Two values are chosen. Whoever has already acted on v1 has been misled.',
       claims: [
         { property: 'agreement', verdict: 'violated', mutation: 'no-adopt', steps: 14 },
         { property: 'agreement', verdict: 'holds' },
@@ -94,14 +94,14 @@ export const secondProposer = lesson<typeof roles>({
     },
     {
       kind: 'do',
-      say: 'Now without the bug. acceptor3 has promised ballot 2 to proposer2, and knows nothing of v1. Get a second promise, from any acceptor, and see what proposer2 proposes.',
+      say: 'Now without the bug. acceptor3 has promised ballot 2 to proposer2 and knows nothing of v1. Get a second promise from any acceptor and see what proposer2 proposes.',
       mutate: null,
       start: [...v1Chosen, ...firstPromise],
       goal: ({ view }) =>
         view.process('proposer2').matches('proposing') &&
         view.process('proposer2').context.adopted?.value === 'v1',
       hints: [
-        'Deliver the prepare of proposer2 to acceptor1 or acceptor2.',
+        "Deliver proposer2's prepare to acceptor1 or acceptor2.",
         'Then deliver the promise that comes back.',
       ],
       because:
@@ -111,7 +111,7 @@ export const secondProposer = lesson<typeof roles>({
     },
     {
       kind: 'ask',
-      say: 'Now suppose that only acceptor1 has accepted v1, so v1 is not chosen. proposer2 has heard of v1 from acceptor1, and the promise of acceptor3 is on its way. May it then propose v2?',
+      say: "Now suppose that only acceptor1 has accepted v1, so v1 is not chosen. proposer2 has heard of v1 from acceptor1, and acceptor3's promise is on its way. May it then propose v2?",
       keeps: ['promise* acceptor3 → proposer2'],
       start: [...v1Chosen.slice(0, -1), ...othersAsked.slice(v1Chosen.length, -1)],
       choices: [
@@ -141,7 +141,7 @@ export const secondProposer = lesson<typeof roles>({
       goal: ({ view }) => isDuel(view),
       hints: [
         'An acceptor refuses ballot 1 once it has received the prepare of a higher ballot.',
-        'Let proposer2 start a ballot, and deliver its prepare to all three acceptors.',
+        'Let proposer2 start a ballot and deliver its prepare to all three acceptors.',
       ],
       because:
         'Now every accept of ballot 1 is refused. proposer1 can do the same to proposer2 with ballot 3, and so on, forever. So in practice, one proposer is elected leader.',

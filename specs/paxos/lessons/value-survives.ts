@@ -4,14 +4,14 @@ import type { roles } from '../spec.ts';
 /** A chosen value survives a second proposer. */
 export const valueSurvives = lesson<typeof roles>({
   id: 'a-value-survives',
-  title: 'A value that cannot be replaced',
-  about: 'proposer2 wants another value, and finds out that it is too late.',
+  title: "A value that can't be replaced",
+  about: 'proposer2 wants another value and finds out that it is too late.',
   size: 'tiny',
   panes: ['network'],
   stages: [
     {
       kind: 'tell',
-      say: 'Several processes have to agree on one value, and never change it. Three acceptors decide, and a majority is enough. proposer1 wants v1.',
+      say: 'Several processes have to agree on one value and never change it. Three acceptors decide, and a majority is enough. proposer1 wants v1.',
       parts: [
         {
           say: 'It starts a ballot, a numbered attempt. Two acceptors promise to ignore lower numbers.',
@@ -31,7 +31,7 @@ export const valueSurvives = lesson<typeof roles>({
           ],
         },
         {
-          say: 'Now proposer2 wants v2. It starts a higher ballot, and has to ask a majority, too.',
+          say: 'Now proposer2 wants v2. It starts a higher ballot and has to ask a majority, too.',
           steps: [
             'stimulus propose at proposer2',
             'deliver prepare(ballot=2) proposer2 → acceptor3',
@@ -39,7 +39,7 @@ export const valueSurvives = lesson<typeof roles>({
           ],
         },
         {
-          say: 'acceptor2 reports v1. So proposer2 gives up v2, and proposes v1.',
+          say: 'acceptor2 reports v1. So proposer2 gives up v2 and proposes v1.',
           steps: [
             'deliver prepare(ballot=2) proposer2 → acceptor2',
             'deliver promise(ballot=2, accepted={"ballot":1,"value":"v1"}) acceptor2 → proposer2',

@@ -23,10 +23,10 @@ export const youAreTheNetwork = lesson<typeof roles>({
   stages: [
     {
       kind: 'do',
-      say: 'Is ponger1 up? The pinger sends it a ping to find out. But no message moves by itself: you are the network. Let the pinger start a round, deliver the ping, and deliver the pong, its reply.',
+      say: 'Is ponger1 up? The pinger sends a ping to find out. But you are the network: start a round, then deliver the ping and its reply, the pong.',
       goal: ({ view }) => view.process('pinger').context.over >= 1,
       hints: [
-        'Click "Pinger starts a round" in the list of actions.',
+        'First, let the pinger start a round.',
         'Let the pinger start a round. Then deliver the ping, and then the pong.',
       ],
       because:
@@ -39,11 +39,11 @@ export const youAreTheNetwork = lesson<typeof roles>({
     },
     {
       kind: 'do',
-      say: 'Networks lose messages. Start the second round, and lose the ping.',
+      say: 'Networks lose messages. Start the second round and lose the ping.',
       goal: ({ view }) => view.faults.drops === 1,
       hints: [
         'You can only lose a message that is in flight, so let the pinger start a round first.',
-        'Message loss is listed under "Failures".',
+        'Click the ping, and drop it.',
       ],
       because:
         'The message is gone. Look at the pinger: it is still waiting, and nothing about it has changed.',
@@ -69,11 +69,11 @@ export const youAreTheNetwork = lesson<typeof roles>({
     },
     {
       kind: 'do',
-      say: 'Finish the second round in spite of the loss.',
+      say: 'Finish the second round despite the loss.',
       goal: ({ view }) => view.process('pinger').matches('finished'),
       hints: [
         'A lost message never arrives. The sender has to send it again.',
-        'Let the pinger hear no pong in time, and deliver the messages that follow.',
+        'Let the pinger time out and deliver the messages that follow.',
       ],
       because: 'Sending again repairs a loss. But it has a price, as the next stage shows.',
       solution: [

@@ -14,7 +14,7 @@ export const stateActionTrace = lesson<typeof roles>({
   stages: [
     {
       kind: 'do',
-      say: 'A model checker finds bugs by trying everything that can happen. It thinks in states: what each process is doing, and which messages are in flight. Find a state with a ping and a pong in flight at the same time.',
+      say: 'A model checker tries everything. It thinks in states: what each process is doing, and what is in flight. Get a ping and a pong in flight at once.',
       goal: ({ view }) => view.inFlight('ping').length > 0 && view.inFlight('pong').length > 0,
       hints: [
         'A ponger sends a pong when it receives a ping. After that you need a second ping.',
@@ -31,7 +31,7 @@ export const stateActionTrace = lesson<typeof roles>({
     {
       kind: 'foresee',
       panes: ['charts'],
-      say: 'An action leads from one state to the next. The next action delivers the pong. In which state of its chart will the pinger be?',
+      say: 'An action leads from one state to the next. The next action delivers the pong. Which state will the pinger be in?',
       process: 'pinger',
       then: ['deliver pong(round=1) ponger1 → pinger'],
       answer: 'ready',
@@ -100,7 +100,7 @@ export const stateActionTrace = lesson<typeof roles>({
       goal: ({ view }) => view.process('pinger').matches('suspecting'),
       hints: [
         'No message has to arrive.',
-        'Start a round, and let the timer fire until the pinger gives up.',
+        'Start a round and let the timer fire until the pinger gives up.',
       ],
       because:
         'The pinger suspects a crash, but ponger1 is up. A trace that leads to something wrong is called a counterexample. Short ones are easy to understand.',
@@ -138,7 +138,7 @@ export const stateActionTrace = lesson<typeof roles>({
         },
       },
       because:
-        'There are 107. Press "Check every state": the model checker visits all of them, and tells you which properties hold.',
+        'There are 107. Press "Check every state": the model checker visits all of them and tells you which properties hold.',
       claims: [{ property: 'answered', verdict: 'holds', distinct: 107 }],
     },
   ],

@@ -13,7 +13,7 @@ export const interleaving = lesson<typeof roles>({
   stages: [
     {
       kind: 'do',
-      say: 'Some bugs show up only if messages arrive in a certain order. How many orders are there? Here, the pinger sends a ping to three pongers. Start a round, and deliver the ping to ponger1 first, then the one to ponger2.',
+      say: 'Some bugs need messages to arrive in one particular order. Start a round. Deliver the ping to ponger1 first, then the one to ponger2.',
       goal: ({ steps }) =>
         steps.length === 3 && isPingTo(steps[1], 'ponger1') && isPingTo(steps[2], 'ponger2'),
       hints: ['Start a round. Then deliver the two pings in this order.'],
@@ -28,7 +28,7 @@ export const interleaving = lesson<typeof roles>({
     {
       kind: 'do',
       aim: 'swap',
-      say: 'Reach exactly the same state, but deliver the ping to ponger2 first.',
+      say: 'Reach exactly the same state but deliver the ping to ponger2 first.',
       afresh: true,
       stepsMax: 3,
       goal: ({ steps }) =>
@@ -81,7 +81,7 @@ export const interleaving = lesson<typeof roles>({
     },
     {
       kind: 'do',
-      say: "Some steps can't be swapped. Deliver the pong of ponger3 as early as possible.",
+      say: "Some steps can't be swapped. Deliver ponger3's pong as early as possible.",
       afresh: true,
       stepsMax: 3,
       goal: ({ steps }) => steps.at(-1)?.startsWith('deliver pong(round=1) ponger3') === true,

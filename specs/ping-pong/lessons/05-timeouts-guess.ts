@@ -24,9 +24,9 @@ export const timeoutsGuess = lesson<typeof roles>({
   stages: [
     {
       kind: 'do',
-      say: 'If no reply comes, has ponger1 crashed, or is it just slow? The pinger has to guess: when it hears no pong in time, it suspects a crash. First, make it guess right.',
+      say: 'No reply: has ponger1 crashed, or is it just slow? The pinger has to guess, so it suspects a crash when it times out. First, make it guess right.',
       goal: ({ view }) => view.process('pinger').matches('suspecting') && view.faults.crashes > 0,
-      hints: ['Start a round, crash ponger1, and let the pinger hear no pong in time.'],
+      hints: ['Start a round, crash ponger1, and let the pinger time out.'],
       because: 'The pinger suspects ponger1, and ponger1 is really down.',
       solution: crashed,
     },
@@ -41,7 +41,7 @@ export const timeoutsGuess = lesson<typeof roles>({
         view.process('ponger1').context.last === 1,
       hints: [
         'The reply is in flight, but slow.',
-        'Deliver the ping, leave the pong in flight, and let the pinger hear no pong in time.',
+        'Deliver the ping, leave the pong in flight, and let the pinger time out.',
       ],
       because: 'Nothing has failed. The reply just took longer than the timeout.',
       claims: [
@@ -104,7 +104,7 @@ export const timeoutsGuess = lesson<typeof roles>({
       goal: ({ view }) => view.process('pinger').hasTag('end'),
       hints: ["While ponger1 is up, the timer can't fire. Deliver the messages instead."],
       because:
-        'It is impossible: the pinger is right in all 9 states. Three-phase commit relies on such a network, and fails without it.',
+        'It is impossible: the pinger is right in all 9 states. Three-phase commit relies on such a network and fails without it.',
       claims: [
         { property: 'suspectsOnlyCrashed', verdict: 'holds', size: 'accurate', distinct: 9 },
       ],
@@ -135,7 +135,7 @@ export const timeoutsGuess = lesson<typeof roles>({
         },
       },
       because:
-        'A wrong guess may cost time, but never correctness. In Raft, a timeout only starts an election, and the votes keep it safe.',
+        'A wrong guess may cost time but never correctness. In Raft, a timeout only starts an election, and the votes keep it safe.',
     },
   ],
 });

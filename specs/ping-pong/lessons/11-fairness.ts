@@ -17,21 +17,21 @@ export const fairness = lesson<typeof roles>({
   number: 11,
   title: 'How fair is the network?',
   about:
-    'The same property is violated under weak fairness, but holds under strong fairness. Find out why.',
+    'The same property is violated under weak fairness but holds under strong fairness. Find out why.',
   outcome: 'say what weak and strong fairness assume about a network',
   panes: ['network', 'actions', 'failures'],
   size: 'patient',
   stages: [
     {
       kind: 'do',
-      say: 'This pinger never gives up. It sends its ping until it gets a reply. Can you keep it waiting forever? Lose a message, and return to a state that you have visited before.',
+      say: 'This pinger never gives up. It sends its ping until it gets a reply. Can you keep it waiting forever? Lose a message and return to a state that you have visited before.',
       goal: ({ view, steps, isAgain }) =>
         isAgain &&
         view.process('pinger').matches('waiting') &&
         steps.some((label) => label.startsWith('drop ')),
       hints: [
         'After a loss, the pinger can send its ping again. What makes it do so?',
-        'Start a round, lose the ping, and let the pinger hear no pong in time. Now a ping is in flight, as before.',
+        'Start a round, lose the ping, and let the pinger time out. Now a ping is in flight, as before.',
       ],
       because:
         'The state is the same as before, so the same steps can follow again, forever. Steps that end in a cycle are called a lasso.',
@@ -89,11 +89,11 @@ export const fairness = lesson<typeof roles>({
     {
       kind: 'do',
       aim: 'break',
-      say: "Even strong fairness can't repair every protocol. In this version, the pinger keeps waiting after a timeout, but doesn't send its ping again. Find a lasso without any message in flight.",
+      say: "Even strong fairness can't repair every protocol. In this version, the pinger keeps waiting after a timeout but doesn't send its ping again. Find a lasso without any message in flight.",
       mutate: 'asks-once',
       goal: ({ view, isAgain }) =>
         isAgain && view.messages.length === 0 && view.process('pinger').matches('waiting'),
-      hints: ['Lose the only ping. Then let the pinger hear no pong in time.'],
+      hints: ['Lose the only ping. Then let the pinger time out.'],
       because:
         'An action that is never enabled is never taken, however fair the network is. Fairness only helps a process that keeps trying.',
       claims: [{ property: 'endsStrongly', verdict: 'violated', mutation: 'asks-once', steps: 3 }],

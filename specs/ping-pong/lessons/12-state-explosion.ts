@@ -29,7 +29,7 @@ export const stateExplosion = lesson<typeof roles>({
     },
     {
       kind: 'do',
-      say: 'But not every state is worth a visit. Start the round, and deliver the ping to one ponger of your choice.',
+      say: 'But not every state is worth a visit. Start the round and deliver the ping to one ponger of your choice.',
       goal: ({ view }) =>
         view.inFlight('ping').length === 2 &&
         view.all('ponger').filter(({ context }) => context.last === 1).length === 1,
@@ -59,11 +59,11 @@ export const stateExplosion = lesson<typeof roles>({
     {
       kind: 'ask',
       aim: 'judge',
-      say: 'Suppose that the pinger waits only for the pong of ponger1, and ignores the others. Can you still merge this state with the one in which ponger2 has received the ping?',
+      say: "Suppose the pinger waits only for ponger1's pong and ignores the others. Can you still merge this state with the one in which ponger2 has received the ping?",
       choices: ['Yes', 'No'],
       answer: 1,
       because:
-        'Now the names matter: the pong that is in flight here ends the round, and that of ponger2 does not. Symmetry requires that the protocol treats all processes the same.',
+        "Now the names matter: the pong that is in flight here ends the round, and ponger2's doesn't. Symmetry requires that the protocol treats all processes the same.",
     },
     {
       kind: 'ask',

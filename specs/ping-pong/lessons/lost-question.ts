@@ -11,14 +11,14 @@ export const lostQuestion = lesson<typeof roles>({
   stages: [
     {
       kind: 'tell',
-      say: 'Is the other computer still up? To find out, the pinger sends it a ping, and waits for a pong.',
+      say: 'Is the other computer still up? To find out, the pinger sends it a ping and waits for a pong.',
       parts: [
         {
           say: 'The ping is on its way.',
           steps: ['stimulus play at pinger'],
         },
         {
-          say: 'But the network loses it, and the pinger does not notice.',
+          say: "But the network loses it, and the pinger doesn't notice.",
           steps: ['drop ping(round=1) pinger → ponger1'],
         },
         {
@@ -35,7 +35,7 @@ export const lostQuestion = lesson<typeof roles>({
       ],
       goal: ({ view }) => view.process('pinger').context.over === 1,
       because:
-        'A lost message looks the same as a slow one. The pinger can only wait, and ask again.',
+        'A lost message looks the same as a slow one. The pinger can only wait and ask again.',
     },
   ],
 });

@@ -29,13 +29,13 @@ export const election = lesson<typeof roles>({
   stages: [
     {
       kind: 'do',
-      say: 'One server has to lead: it decides what the others store. A server that hears from no leader starts an election. Elections are numbered, and each number is a term. Make server1 the leader of term 1.',
+      say: 'One server leads and decides what the others store. When a server times out, it starts an election for the next term. Make server1 the leader of term 1.',
       goal: ({ view }) => view.process('server1').matches('leader'),
       hints: [
-        'Let server1 hear from no leader: it becomes a candidate, votes for itself, and requests the votes of the others.',
+        'Let server1 time out. It becomes a candidate, votes for itself, and asks the others for their votes.',
         'It needs 2 of 3 votes. Deliver its requestVote to a server that has not voted yet, and then the vote that comes back.',
       ],
-      because: 'Two of three votes are a majority, so server1 did not have to wait for server3.',
+      because: "Two of three votes are a majority, so server1 didn't have to wait for server3.",
       solution: [
         'timeout electionTimeout at server1',
         'deliver requestVote(term=1, lastLogIndex=0, lastLogTerm=0) server1 → server2',
@@ -49,21 +49,21 @@ export const election = lesson<typeof roles>({
       goal: ({ view }) => candidatesIn(view, 1) === 2,
       hints: [
         'server2 has to start its election before it hears from server1.',
-        'Let both server1 and server2 hear from no leader.',
+        'Let both server1 and server2 time out.',
       ],
       because:
-        'Each candidate has voted for itself, so both have one vote. The vote of server3 decides.',
+        "Each candidate has voted for itself, so both have one vote. server3's vote decides.",
       solution: ['timeout electionTimeout at server1', 'timeout electionTimeout at server2'],
     },
     {
       kind: 'ask',
-      say: 'Both request the vote of server3. Can it vote for both?',
+      say: 'Both ask server3 for its vote. Can it vote for both?',
       keeps: ['requestVote* → server3'],
       choices: ['Yes', 'No: a server has one vote per term', 'Yes, if it crashes in between'],
       answer: 1,
       refutations: {
         0: {
-          says: 'Here, server3 has voted for server1, so it ignores the request of server2. "Why are other transitions not possible?" explains this.',
+          says: "Here, server3 has voted for server1, so it ignores server2's request.",
           steps: [
             'timeout electionTimeout at server1',
             'timeout electionTimeout at server2',
@@ -71,7 +71,7 @@ export const election = lesson<typeof roles>({
           ],
         },
         2: {
-          says: 'Here, server3 voted for server1, crashed and restarted. Its vote is on disk, so it still ignores the request of server2.',
+          says: "Here, server3 voted for server1, crashed and restarted. Its vote is on disk, so it still ignores server2's request.",
           size: 'small',
           steps: [
             'timeout electionTimeout at server1',
@@ -96,14 +96,14 @@ export const election = lesson<typeof roles>({
     },
     {
       kind: 'do',
-      say: 'Suppose that server3 is too slow, and receives neither request. Then no leader is elected in term 1. Make server1 the leader of term 2.',
+      say: 'Suppose server3 is too slow, and receives neither request. Then no leader is elected in term 1. Make server1 the leader of term 2.',
       keeps: ['requestVote* → server3'],
       goal: ({ view }) =>
         view.process('server1').matches('leader') &&
         view.process('server1').context.currentTerm === 2,
       hints: [
-        "A candidate that doesn't win starts a new election in the next term when it hears from no leader.",
-        'In the new term, every server has a new vote. Request the vote of server3 with term=2.',
+        "A candidate that doesn't win starts a new election in the next term when it times out.",
+        'In the new term, every server has a new vote. Ask server3 for its vote in term 2.',
       ],
       because:
         'In practice, election timeouts are random, so usually one server is first and the vote is not split again.',
@@ -120,11 +120,11 @@ export const election = lesson<typeof roles>({
       goal: ({ view }) =>
         view.all('server').filter((server) => server.matches('leader')).length === 2,
       hints: [
-        'Make server1 the leader of term 1, with the vote of server2.',
-        'Then let server2 hear from no leader, and get the vote of server3. Deliver no message of term 2 to server1.',
+        "Make server1 the leader of term 1, with server2's vote.",
+        "Then let server2 time out and get server3's vote. Deliver no message of term 2 to server1.",
       ],
       because:
-        'server1 is a stale leader: it has been replaced, and will notice it when it receives a message of term 2.',
+        'server1 is a stale leader: it has been replaced and will notice it when it receives a message of term 2.',
       solution: twoLeaders,
     },
     {
@@ -143,12 +143,12 @@ export const election = lesson<typeof roles>({
         },
       },
       because:
-        'A majority has moved on to term 2, and ignores older terms. So a stale leader can change nothing. Raft does not promise one leader at a time: it promises at most one leader per term.',
+        "A majority has moved on to term 2 and ignores older terms. So a stale leader can change nothing. Raft doesn't promise one leader at a time: it promises at most one leader per term.",
     },
     {
       kind: 'foresee',
       panes: ['charts'],
-      say: 'Finally, server1 receives the requestVote of term 2. In which state of its chart will it be?',
+      say: "Finally, server2's request for votes in term 2 reaches server1. Which state will server1 be in?",
       process: 'server1',
       then: ['deliver requestVote(term=2, lastLogIndex=0, lastLogTerm=0) server2 → server1'],
       answer: 'follower',
@@ -165,6 +165,7 @@ export const election = lesson<typeof roles>({
         'First, create two candidates in term 1.',
         'Then one server can vote for both: server3, or each candidate for the other.',
       ],
+      endsBadly: true,
       because:
         'Now both leaders can find a majority for different commands, and the servers no longer agree. So all of Raft relies on this rule: one vote per term.',
       claims: [

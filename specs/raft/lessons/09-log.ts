@@ -64,14 +64,14 @@ export const log = lesson<typeof roles>({
   stages: [
     {
       kind: 'do',
-      say: 'server1 leads. It stores the commands of clients in a list, the log, and sends them to the others. An entry is committed once its leader has got a majority to store it: then it must never be lost. Send the command v1 to server1, and get it committed.',
+      say: "An entry in the leader's log is committed once a majority stores it, in the term in which it was written. Send server1 a command and get it committed.",
       goal: ({ view }) => view.process('server1').context.commitIndex === 1,
       hints: [
-        'Choose "A client sends v1 to server1". The leader sends v1 to the others in appendEntries.',
-        'Deliver the appendEntries with v1 to server2, and then its reply.',
+        'Let a client send a command to server1. The leader logs it as entry a and sends it to the others.',
+        'Deliver the message with entry a to server2, and then the reply.',
       ],
       because:
-        'Two of three servers have v1, and every later leader needs the vote of one of them. A server votes only for candidates whose log is at least as up-to-date as its own, so they will have v1, too.',
+        'Entry a is committed: it must never be lost. Every later leader needs a vote from one of the two servers that have it, and they only vote for a log that is at least as up to date as their own.',
       solution: [
         'stimulus clientRequest(command=v1) at server1',
         'deliver appendEntries(term=1, prevLogIndex=0, prevLogTerm=0, entries=[{"term":1,"command":"v1"}], leaderCommit=0) server1 → server2',
@@ -80,12 +80,12 @@ export const log = lesson<typeof roles>({
     },
     {
       kind: 'do',
-      say: 'An entry that is not committed can be lost. Here, only server1 has v1. Make server2 the leader of term 2, and send it the command v2.',
+      say: 'An uncommitted entry can be lost. Here, only server1 has entry a. Make server2 the leader of term 2 and send it a command.',
       start: v1AtServer1,
       goal: ({ view }) => view.process('server2').context.log[0]?.term === 2,
       hints: [
-        'Let server2 hear from no leader, and get the vote of server3.',
-        'Then choose "A client sends v2 to server2".',
+        "Let server2 time out and get server3's vote.",
+        'Then let a client send a command to server2.',
       ],
       because:
         'server1 and server2 have different entries at the same place. Only one of them can survive.',
@@ -93,32 +93,32 @@ export const log = lesson<typeof roles>({
     },
     {
       kind: 'do',
-      say: 'Now let v2 overwrite v1 in the log of server1.',
+      say: "Now let entry b overwrite entry a in server1's log.",
       goal: ({ view }) => view.process('server1').context.log[0]?.term === 2,
-      hints: ['Deliver the appendEntries of term 2 with v2 to server1.'],
+      hints: ['Deliver the appendEntries of term 2 with entry b to server1.'],
       because:
-        'The client was never told that v1 is safe, so no promise is broken. It has to send v1 again.',
+        'The client was never told that entry a was safe, so no promise is broken. It has to send its command again.',
       solution: [
         'deliver appendEntries(term=2, prevLogIndex=0, prevLogTerm=0, entries=[{"term":2,"command":"v2"}], leaderCommit=0) server2 → server1',
       ],
     },
     {
       kind: 'do',
-      say: 'Is an entry always safe when a majority has stored it? This version of Raft believes so. Again, server1 has v1, and server2 has v2. But now server1 has been elected once more, for term 3. Let it store v1 on server3, too.',
+      say: 'This version trusts a majority in any term. server1 has entry a from term 1, and now leads term 3. Let it copy that entry to server3.',
       mutate: 'figure-8',
       start: [...v1AtServer1, ...v2AtServer2, ...server1Again],
       goal: ({ view }) => view.process('server1').context.commitIndex === 1,
       hints: [
         'server3 refuses the first appendEntries of term 3, because it lacks the entry before. Deliver the message, and the refusal.',
-        'Then deliver the appendEntries with v1 to server3, and its reply.',
+        'Then deliver the appendEntries with entry a to server3, and its reply.',
       ],
       because:
-        'Two of three servers have v1. So server1 considers it committed, and tells the client that it is safe.',
+        'Two of three servers have entry a. So server1 considers it committed and tells the client that it is safe.',
       solution: v1Copied,
     },
     {
       kind: 'ask',
-      say: 'server2 does not have v1. Its only entry is v2, of term 2. Can it still be elected?',
+      say: 'server2 only has entry b, from term 2. Can it still be elected?',
       choices: [
         'No: the others have an entry that it lacks',
         'Yes: its last entry has a higher term than theirs',
@@ -127,28 +127,29 @@ export const log = lesson<typeof roles>({
       answer: 1,
       refutations: {
         0: {
-          says: 'Here, server1 voted for server2 in term 4, although it has v1 itself.',
+          says: 'Here, server1 voted for server2 in term 4, although it has entry a itself.',
           steps: voted,
         },
         2: {
-          says: 'Here, server1 voted for server2 in term 4. Its log is not empty: it contains v1.',
+          says: 'Here, server1 voted for server2 in term 4. Its log is not empty: it contains entry a.',
           steps: voted,
         },
       },
       because:
-        'A server compares the terms of the last entries first. The last entry of server2 has term 2, and the last entries of the others have term 1. So the log of server2 is more up-to-date.',
+        "Voters first compare the terms of the last entries. server2's is from term 2 and the others' from term 1, so server2's log counts as more up to date.",
     },
     {
       kind: 'do',
       aim: 'break',
-      say: 'Do it: make server2 the leader of term 4, although it lacks v1.',
+      say: 'Do it: make server2 the leader of term 4, although it lacks entry a.',
       goal: violates('leaderCompleteness'),
       hints: [
         'server2 has to learn about term 3 first: deliver the requestVote of term 3 to it.',
-        'Then let it hear from no leader, deliver its requestVote of term 4 to server1, and deliver the vote.',
+        'Then let it time out, deliver its requestVote of term 4 to server1, and deliver the vote.',
       ],
+      endsBadly: true,
       because:
-        'The new leader will overwrite v1, although the client was told that it is safe. The Raft paper shows this run in its figure 8.',
+        'The new leader will overwrite entry a, although the client was told that it was safe. The Raft paper shows this run in its figure 8.',
       solution: server2Again,
     },
     {
@@ -162,7 +163,7 @@ export const log = lesson<typeof roles>({
       ],
       answer: 1,
       because:
-        'Once a majority has an entry of term 3, server2 cannot be elected anymore, because its last entry has term 2. Waiting for all servers would block after one crash, and comparing only lengths loses entries in other cases.',
+        "Once a majority has an entry of term 3, server2 can't be elected anymore, because its last entry has term 2. Waiting for all servers would block after one crash, and comparing only lengths loses entries in other cases.",
       claims: [{ property: 'leaderCompleteness', verdict: 'holds in bounds' }],
     },
   ],

@@ -23,18 +23,18 @@ export const commandSurvives = lesson<typeof roles>({
           ],
         },
         {
-          say: 'A client sends the command v1 to the leader, which writes it into its log.',
+          say: 'A client sends the leader a command. The leader adds it to its log as entry a.',
           steps: ['stimulus clientRequest* at server1'],
-          request: { to: 'server1', text: 'from a client: v1' },
+          request: { to: 'server1', text: 'from a client: a' },
         },
         {
-          say: 'The leader sends v1 to the others, its followers. server2 writes it into its log, too.',
+          say: 'The leader sends entry a to the others, its followers. server2 writes it into its log, too.',
           steps: ['deliver appendEntries*v1* server1 → server2'],
         },
         {
-          say: 'The leader hears that server2 has it. Two of three servers are a majority, so v1 is committed: it must never be lost. Now the client gets its reply.',
+          say: 'The leader hears that server2 has it. Two of three servers are a majority, so entry a is committed: it must never be lost. Now the client gets its reply.',
           steps: ['deliver appended* server2 → server1'],
-          reply: { from: 'server1', text: 'to the client: v1 is committed' },
+          reply: { from: 'server1', text: 'to the client: a is committed' },
         },
         {
           say: 'Then the leader crashes.',
@@ -49,7 +49,7 @@ export const commandSurvives = lesson<typeof roles>({
           ],
         },
         {
-          say: 'The new leader has v1. It notices that server3 lacks it, and sends it there.',
+          say: 'The new leader has entry a. It notices that server3 lacks it and sends it there.',
           steps: [
             'deliver appendEntries* server2 → server3',
             'deliver appended* server3 → server2',
@@ -59,7 +59,7 @@ export const commandSurvives = lesson<typeof roles>({
       ],
       goal: ({ view }) => view.process('server3').context.log.length === 1,
       because:
-        'server3 could not have been elected: a server votes only for candidates whose log is at least as up-to-date as its own. So each new leader has every committed command.',
+        "server3 couldn't have been elected: a server votes only for candidates whose log is at least as up to date as its own. So each new leader has every committed command.",
     },
   ],
 });

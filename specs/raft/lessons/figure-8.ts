@@ -11,7 +11,7 @@ export const figure8 = lesson({
       kind: 'do',
       aim: 'break',
       mutate: 'figure-8',
-      say: 'Here a leader commits an entry of an older term as soon as a majority stores it. Lose a committed entry, as in figure 8 of the paper.',
+      say: 'Here, a leader commits an entry of an older term as soon as a majority stores it. Lose a committed entry, as in figure 8 of the paper.',
       goal: violates('leaderCompleteness'),
       hints: [
         'server1 leads, is replaced by server2, leads again and commits. Then server2 returns with a newer last term.',

@@ -11,7 +11,7 @@ export const forgottenVote = lesson({
       kind: 'do',
       aim: 'break',
       mutate: 'vote-not-persisted',
-      say: 'Here a server forgets its vote when it restarts. Get two leaders in one term.',
+      say: 'Here, a server forgets its vote when it restarts. Get two leaders in one term.',
       goal: violates('electionSafety'),
       hints: [
         'Two servers start an election. One server votes, crashes, restarts, and is asked again.',

@@ -17,7 +17,7 @@ export const leaderCutOff = lesson<typeof roles>({
   stages: [
     {
       kind: 'tell',
-      say: 'server1 leads. A command is committed once a majority of the servers has it in its log.',
+      say: 'server1 leads. It commits a new command once a majority of the servers has logged it.',
       keeps: ['appendEntries*v1* server1 → *'],
       parts: [
         {
@@ -25,12 +25,12 @@ export const leaderCutOff = lesson<typeof roles>({
           steps: ['partition server1 | server2 server3'],
         },
         {
-          say: 'A client sends v1 to server1. Its messages are stuck, so v1 is not committed, and the client gets no reply.',
+          say: "A client sends server1 a command, entry a. The leader's messages are stuck, so it can't commit, and the client gets no reply.",
           steps: ['stimulus clientRequest* at server1'],
-          request: { to: 'server1', text: 'from a client: v1' },
+          request: { to: 'server1', text: 'from a client: a' },
         },
         {
-          say: 'The others hear from no leader. They are a majority, and elect server2.',
+          say: 'The others stop hearing from the leader. They are a majority, so they elect server2.',
           steps: [
             'timeout electionTimeout at server2',
             'deliver requestVote* server2 → server3',
@@ -38,23 +38,23 @@ export const leaderCutOff = lesson<typeof roles>({
           ],
         },
         {
-          say: 'Another client sends v2 to server2. server3 stores it, too, so v2 is committed.',
+          say: 'Another client sends server2 a command, entry b. server3 stores it, too, so it is committed.',
           steps: [
             'stimulus clientRequest* at server2',
             'deliver appendEntries*v2* server2 → server3',
             'deliver appended* server3 → server2',
           ],
-          reply: { from: 'server2', text: 'to the client: v2 is committed' },
+          reply: { from: 'server2', text: 'to the client: b is committed' },
         },
         { say: 'The network heals.', steps: ['heal*'] },
         {
-          say: 'server1 hears of the newer term. It steps down, and replaces v1 with v2.',
+          say: 'server1 hears of the newer term. It steps down and replaces entry a with entry b.',
           steps: ['deliver appendEntries*v2*leaderCommit=1) server2 → server1'],
         },
       ],
       goal: ({ view }) => view.all('server').every(({ context }) => context.log[0]?.term === 2),
       because:
-        'All logs agree again. v1 is lost, but its client was never told that it is safe: only the side with a majority can commit.',
+        'All logs agree again. Entry a is lost, but its client was never told that it was safe: only the side with a majority can commit.',
     },
   ],
 });

@@ -16,7 +16,7 @@ export const splitVote = lesson({
         view.all('server').every((one) => one.matches('candidate')),
       ),
       hints: [
-        'Let all three servers hear from no leader before any vote request is delivered. Then choose “Check every state”, and look at the property elects.',
+        'Let all three servers time out before any vote request is delivered. Then choose “Check every state” and look at the property elects.',
       ],
       because:
         'A split vote elects no leader. Raft therefore randomizes its timeouts, which makes repeated split votes unlikely but not impossible.',

@@ -5,7 +5,7 @@ import type { roles } from '../spec.ts';
 export const twoLeaders = lesson<typeof roles>({
   id: 'two-leaders',
   title: 'Two leaders in twenty seconds',
-  about: 'A leader is replaced and does not notice. See why this does no harm.',
+  about: "A leader is replaced and doesn't notice. See why this does no harm.",
   size: 'deposing',
   panes: ['network'],
   stages: [
@@ -16,7 +16,7 @@ export const twoLeaders = lesson<typeof roles>({
       keeps: ['appendEntries* server1 → *'],
       parts: [
         {
-          say: 'server1 wants to lead. It starts an election, and asks for votes. Elections are numbered, and each number is a term.',
+          say: 'server1 wants to lead. It starts an election and asks for votes. Elections are numbered, and each number is a term.',
           steps: ['timeout electionTimeout at server1'],
         },
         {
@@ -44,7 +44,7 @@ export const twoLeaders = lesson<typeof roles>({
       ],
       goal: ({ view }) => leadersIn(view).join() === 'server2',
       because:
-        'The old leader could not do any harm: it needs a majority for every decision, and a majority had already moved on to term 2. Lesson 8 lets you try it yourself.',
+        'The old leader could do no harm: it needs a majority for every decision, and a majority had already moved on to term 2.',
       claims: [{ property: 'electionSafety', verdict: 'holds in bounds' }],
     },
   ],

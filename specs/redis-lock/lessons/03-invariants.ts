@@ -1,5 +1,6 @@
 import { lesson, violates } from '#faultline';
 import type { roles } from '../spec.ts';
+import { noTokens } from '../no-tokens.ts';
 
 const token1 = 'token={"client":"client1","attempt":1}';
 const token2 = 'token={"client":"client2","attempt":1}';
@@ -31,40 +32,38 @@ export const invariants = lesson<typeof roles>({
   size: 'small',
   // With a second pause, a student who pauses the wrong client isn't stuck.
   parameters: { crashes: 0, pauses: 2 },
-  looks: { resource: { name: 'file' } },
+  looks: noTokens,
   stages: [
     {
       kind: 'do',
-      say: 'Only one client at a time may hold this lock. It is a key on a Redis server: the client that sets the key holds the lock. The key expires after 30 ms, so that a crashed client cannot keep it. Make client1 acquire the lock.',
+      say: 'The lock is a key in Redis: whoever sets it holds the lock. It expires after 30 ms, in case the holder crashes. Get client1 the lock.',
       goal: ({ view }) => view.process('client1').hasTag('holding'),
-      hints: [
-        'Let client1 ask for the lock. Deliver its set to the server, and the ok back to the client.',
-      ],
+      hints: ['Let client1 ask for the lock. Deliver its request to Redis, then the reply.'],
       because:
         'client1 now believes that it holds the lock. To be safe, it stops using it after 20 ms, well before the key expires.',
       solution: client1Holds,
     },
     {
       kind: 'ask',
-      say: '"At most one client believes that it holds the lock" should be true in every state. Such a rule is called an invariant. Is it really true in every state, even if a client is paused for a while, for example by its garbage collector?',
+      say: '"At most one client believes that it holds the lock." A rule for every state is called an invariant. Does this one hold if a client can freeze?',
       choices: [
-        'Yes: the server grants the key to only one client',
+        'Yes: Redis grants the key to only one client',
         'Yes: client1 checks its clock',
         'No',
       ],
       answer: 2,
       refutations: {
         0: {
-          says: 'Here, the key has expired, so the server grants it to the next client that asks. client1 is paused and still believes that it holds the lock.',
+          says: 'Here, the key has expired, so Redis grants it to the next client that asks. client1 is frozen and still believes that it holds the lock.',
           steps: [...client1Holds, 'pause client1', ...expired],
         },
         1: {
-          says: 'Here, the key has expired. client1 was paused all the time, so it could not check its clock.',
+          says: "Here, the key has expired. client1 was frozen the whole time, so it couldn't check its clock.",
           steps: [...client1Holds, 'pause client1', ...expired],
         },
       },
       because:
-        "A paused client can't check its clock, so it keeps believing that it holds the lock. Without pauses, the invariant is true in all 3,815 states.",
+        "A frozen client can't check its clock, so it goes on believing that it holds the lock. If no one freezes, the invariant holds in all 3,815 states.",
       claims: [
         { property: 'mutualExclusion', verdict: 'violated', steps: 11 },
         { property: 'mutualExclusion', verdict: 'holds', size: 'tiny', distinct: 3815 },
@@ -73,13 +72,14 @@ export const invariants = lesson<typeof roles>({
     {
       kind: 'do',
       aim: 'break',
-      say: 'Find a state in which both clients hold the lock. One tick of the clock is 10 ms.',
+      say: 'Freeze client1 until both clients hold the lock.',
       goal: violates('mutualExclusion'),
       hints: [
-        "Pause client1. It still believes that it holds the lock, and its timer doesn't fire.",
-        'After three ticks, the time to live (ttl) of the key is over, and the server deletes it.',
-        'Now make client2 acquire the lock.',
+        "Freeze client1. It still believes that it holds the lock, and its timer can't fire.",
+        'Let 30 ms pass: three ticks of 10 ms. Then the lease is over, and Redis deletes the key.',
+        'Now get client2 the lock.',
       ],
+      endsBadly: true,
       because:
         'The steps to this state are a counterexample. One is enough to disprove an invariant. To prove it, you have to check all states.',
       solution: bothHold,
@@ -87,16 +87,16 @@ export const invariants = lesson<typeof roles>({
     {
       kind: 'ask',
       aim: 'repair',
-      say: 'Now both clients can write to the same file. How can you protect the file, however long a pause is?',
+      say: 'Now both can write to the file. How do you protect it, however long a client freezes?',
       choices: [
         'The key should live longer',
         'The client should check its clock before each write',
-        'The file should refuse writes of earlier lock holders',
+        'The file should refuse writes from earlier holders',
       ],
       answer: 2,
       refutations: {
         0: {
-          says: 'Here, the pause lasts until the key has expired, however long that takes.',
+          says: 'Here, client1 stays frozen until the key has expired, however long that takes.',
           steps: [...client1Holds, 'pause client1', ...expired],
         },
         1: {
@@ -114,7 +114,7 @@ export const invariants = lesson<typeof roles>({
         },
       },
       because:
-        'Each holder of the lock gets a higher number than the one before, the fencing token. Clients send it with their writes, and the file refuses a lower number than it has seen.',
+        'Add a counter to the lock, so that each holder gets a higher number: its fencing token. Clients send it with every write, and the file refuses any token lower than one it has seen.',
       claims: [
         { property: 'fencingSafety', verdict: 'holds' },
         {
@@ -127,12 +127,13 @@ export const invariants = lesson<typeof roles>({
     },
     {
       kind: 'do',
-      say: 'See fencing at work. Both clients hold the lock again. Let client2 write first. Then wake up client1, and deliver its write, too.',
+      say: 'Both hold the lock again, now with tokens. Let client2 write. Then wake client1 and deliver its write, too.',
+      looks: {},
       start: [...client1Holds, ...bothHold],
       goal: ({ view }) => view.inFlight('stale').length > 0,
       hints: [
-        'Let client2 write to the file, and deliver its write.',
-        'Resume client1. It still believes that it holds the lock, so it can write, too.',
+        'Let client2 write to the file and deliver its write.',
+        'Wake client1. It still believes that it holds the lock, so it can write, too.',
       ],
       because:
         'The file has seen token 2, so it refuses token 1. Both clients believe that they hold the lock, but the file is safe.',

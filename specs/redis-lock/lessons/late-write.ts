@@ -4,20 +4,21 @@ import { lesson, violates } from '#faultline';
 export const lateWrite = lesson({
   id: 'fencing',
   title: 'A lock without fencing',
-  about: 'Let a write of the last holder overwrite that of the next.',
+  about: "Let the old holder's write overwrite the new holder's.",
   panes: ['network', 'actions', 'failures', 'model'],
   stages: [
     {
       kind: 'do',
       aim: 'break',
       mutate: 'no-fence-under-pause',
-      say: 'Here the resource accepts every write. Pause a client between its last look at the clock and its write, so that its write arrives after those of the next holder.',
+      say: "Here, the file accepts every write. Freeze a client just before it writes, so that its write lands after the next holder's.",
       goal: violates('fencingSafety'),
       hints: [
-        'Pause the holder just before it writes. Let its key expire, and let the other client write first.',
+        'Freeze the holder just before it writes. Let its key expire and let the other client write first.',
       ],
+      endsBadly: true,
       because:
-        'With fencing tokens, the resource rejects a write whose token is older than one it has seen. Under “Break a rule”, choose “none” and try again.',
+        "The new holder's change is lost. With fencing tokens, the file would refuse a write whose token is lower than one it has seen.",
       solution: [
         'stimulus acquire at client1',
         'deliver set(token={"client":"client1","attempt":1}) client1 → server',

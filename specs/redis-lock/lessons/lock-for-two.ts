@@ -5,16 +5,16 @@ import type { roles } from '../spec.ts';
 export const lockForTwo = lesson<typeof roles>({
   id: 'a-lock-for-two',
   title: 'One lock, two holders',
-  about: 'A paused client does not notice that its lock has expired. A number saves the file.',
+  about: "A frozen client doesn't notice that its lock has expired. A number saves the file.",
   size: 'small',
   panes: ['network'],
   stages: [
     {
       kind: 'tell',
-      say: 'Two clients change the same file, the resource. If both did so at once, changes would get lost. So only the holder of a lock may change it.',
+      say: "Only the holder of the lock may change the file. Redis's lock has no numbers of its own, so we add a counter that numbers the holders.",
       parts: [
         {
-          say: 'client1 asks the server, and gets the lock. With it comes a number: this is token 1.',
+          say: 'client1 gets the lock. Our counter gives it the number 1: its fencing token.',
           steps: [
             'stimulus acquire at client1',
             'deliver set(token={"client":"client1","attempt":1}) client1 → server',
@@ -22,11 +22,11 @@ export const lockForTwo = lesson<typeof roles>({
           ],
         },
         {
-          say: 'Then it is paused, for example by its garbage collector.',
+          say: 'Then client1 freezes, say for garbage collection.',
           steps: ['pause client1'],
         },
         {
-          say: 'The lock expires after a while, so that a crashed client cannot keep it.',
+          say: 'Its lease runs out. Locks must expire, or a crashed client would keep one forever.',
           steps: ['tick', 'tick', 'tick', 'timeout ttl at server'],
         },
         {
@@ -38,11 +38,11 @@ export const lockForTwo = lesson<typeof roles>({
           ],
         },
         {
-          say: 'client2 changes the file.',
+          say: 'client2 adds eggs to the file.',
           steps: ['stimulus work at client2', 'deliver write(fence=2) client2 → resource'],
         },
         {
-          say: 'client1 wakes up, and wants to change it, too. But the file has seen token 2, and refuses token 1.',
+          say: 'client1 wakes up and writes, too. But the file has seen token 2, so it refuses token 1.',
           steps: [
             'resume client1',
             'stimulus work at client1',
@@ -52,7 +52,7 @@ export const lockForTwo = lesson<typeof roles>({
       ],
       goal: ({ view }) => view.inFlight('stale').length === 1,
       because:
-        'A lock that expires can have two holders. Its number, the fencing token, protects the file all the same.',
+        'A lock that expires can have two holders. The fencing token still protects the file.',
     },
   ],
 });

@@ -1,22 +1,24 @@
 import { lesson } from '#faultline';
 import type { roles } from '../spec.ts';
+import { noTokens } from '../no-tokens.ts';
 
 /** The lock as it is meant to work. */
 export const oneAtATime = lesson<typeof roles>({
   id: 'one-at-a-time',
   title: 'One at a time',
-  about: 'Two clients share a file, and a lock on a server keeps their changes apart.',
+  about: 'Two clients share a file, and a lock in Redis keeps their changes apart.',
   size: 'small',
   // client2 has to ask twice.
   parameters: { attempts: 2 },
   panes: ['network'],
+  looks: noTokens,
   stages: [
     {
       kind: 'tell',
-      say: 'Two clients change the same file, the resource. If both read it, and both write it back, one change is lost. So they take turns.',
+      say: 'Two clients share a shopping list in a file. If both read it and both write it back, one change is lost. So they take turns.',
       parts: [
         {
-          say: 'client1 asks the server for the lock, and gets it.',
+          say: 'client1 asks Redis for the lock and gets it, for 30 ms at most. Such a time limit is called a lease.',
           steps: [
             'stimulus acquire at client1',
             'deliver set* client1 → server',
@@ -24,7 +26,7 @@ export const oneAtATime = lesson<typeof roles>({
           ],
         },
         {
-          say: 'client2 asks, too. But the lock is taken, so the server refuses.',
+          say: 'client2 asks, too. But the lock is taken, so Redis says no.',
           steps: [
             'stimulus acquire at client2',
             'deliver set* client2 → server',
@@ -32,7 +34,7 @@ export const oneAtATime = lesson<typeof roles>({
           ],
         },
         {
-          say: 'client1 changes the file, and gives the lock back.',
+          say: 'client1 adds tea to the file and gives the lock back.',
           steps: [
             'stimulus work at client1',
             'deliver write* client1 → resource',
@@ -52,7 +54,7 @@ export const oneAtATime = lesson<typeof roles>({
       ],
       goal: ({ view }) => view.process('client2').hasTag('holding'),
       because:
-        'At most one client has had the lock at any time. But nothing has gone wrong yet: nobody was slow, and nothing crashed.',
+        'Only one client held the lock at a time. But nothing has gone wrong yet: no one was slow, and nothing crashed.',
     },
   ],
 });

@@ -1,5 +1,6 @@
 import { lesson } from '#faultline';
 import type { roles } from '../spec.ts';
+import { noTokens } from '../no-tokens.ts';
 
 const acquires = (client: string) => [
   `stimulus acquire at ${client}`,
@@ -13,9 +14,10 @@ const releases = ['resume client1', 'stimulus release at client1'];
 export const wrongLock = lesson<typeof roles>({
   id: 'the-wrong-lock',
   title: 'Releasing the wrong lock',
-  about: 'A slow client gives back a lock that is no longer its own, and lets a third client in.',
+  about: 'A slow client gives back a lock that is no longer its own and lets a third client in.',
   size: 'large',
   panes: ['network'],
+  looks: noTokens,
   stages: [
     {
       kind: 'tell',
@@ -24,7 +26,7 @@ export const wrongLock = lesson<typeof roles>({
       parts: [
         { say: 'client1 sets the key and holds the lock.', steps: acquires('client1') },
         {
-          say: 'client1 freezes. After 30 ms its key expires, so that a dead client cannot keep the lock.',
+          say: "client1 freezes. After 30 ms its key expires, so that a dead client can't keep the lock.",
           steps: expires,
         },
         { say: 'client2 sets the key. The lock is now its own.', steps: acquires('client2') },
@@ -55,7 +57,7 @@ export const wrongLock = lesson<typeof roles>({
           steps: ['deliver compareAndDelete* client1 → server'],
         },
         {
-          say: 'client3 asks for the lock, and is turned away.',
+          say: 'client3 asks for the lock and is turned away.',
           steps: [
             'stimulus acquire at client3',
             'deliver set* client3 → server',

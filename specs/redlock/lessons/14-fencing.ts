@@ -13,28 +13,26 @@ export const redlockAndFencing = lesson<typeof roles>({
   number: 14,
   title: 'Redlock versus fencing',
   about:
-    'A lock on three servers is granted to two clients. See what happens to the file that it protects, and who can save it.',
+    'Two clients hold a lock that spans three servers. See what happens to the file, and who can save it.',
   outcome: 'keep a file correct even if two clients hold its lock',
   size: 'tiny',
   parameters: { pauses: 1, writes: true },
-  words: { 'to the resource': 'to the file' },
-  looks: { resource1: { name: 'file server' } },
   panes: ['network'],
   stages: [
     {
       kind: 'tell',
-      say: 'Two clients want to change the same file. If both do it at once, changes get lost, so they need a lock. Three servers lend it out, because one of them may be down.',
+      say: 'One Redis server can go down. So Redlock keeps the lock for our file on three of them.',
       parts: [
         {
-          say: 'client1 asks all three servers, and gets a key from each. A majority would be enough: client1 holds the lock.',
+          say: 'client1 asks all three servers and gets a key from each. A majority would be enough: client1 holds the lock.',
           steps: client1Asks,
         },
         {
-          say: 'But before client1 writes, it is paused, for example by its garbage collector.',
+          say: 'But before it can write, client1 freezes, say for garbage collection.',
           steps: ['pause client1'],
         },
         {
-          say: 'The lock is a lease: after a while, the keys expire. Otherwise, a crashed client would keep them forever.',
+          say: 'Its keys expire. They have to, or a crashed client would keep them forever.',
           steps: expired,
         },
         {
@@ -43,21 +41,23 @@ export const redlockAndFencing = lesson<typeof roles>({
         },
       ],
       goal: ({ view }) => withTag(view, 'client', 'holding').length === 2,
+      endsBadly: true,
       because:
-        'While client1 is paused, it cannot notice that its keys have expired. When it wakes up, it will continue where it was.',
+        "A frozen client can't notice that its keys have expired. When client1 wakes up, it will carry on where it left off.",
     },
     {
       kind: 'do',
       aim: 'break',
       panes: ['actions'],
-      say: 'client1 is about to do harm. Let client2 write to the file first, and then let client1 write over it.',
+      say: 'Let client2 write. Then wake client1 and let it write, too.',
       goal: violates('fencingSafety'),
       hints: [
-        'Let client2 write, and deliver its write to the file server.',
-        'Resume client1. It still believes that it holds the lock, so it can write, too.',
+        'Let client2 write and deliver its write to the file.',
+        'Wake client1. It still believes that it holds the lock, so it can write, too.',
       ],
+      endsBadly: true,
       because:
-        'The change of client2 is lost. More servers would not help, and neither would a shorter lease.',
+        "client2's change is lost. More servers wouldn't help, and neither would a longer lease.",
       solution: [
         'stimulus work at client2',
         'deliver write(fence=0) client2 → resource1',
@@ -73,21 +73,21 @@ export const redlockAndFencing = lesson<typeof roles>({
       choices: [
         'The servers: they should ask client1 before its keys expire',
         'client1: it should look at its clock before it writes',
-        'The file: it should refuse writes of earlier lock holders',
+        'The file: it should refuse writes from earlier holders',
       ],
       answer: 2,
       because:
-        'A client can be paused right after it has looked at its clock, and a paused client does not answer. Only the storage of the file sees all writes. So each lock holder gets a higher number, its fencing token, and the file refuses lower numbers than it has seen.',
+        "A client can freeze right after it checks its clock, and a frozen client doesn't answer. Only the file sees every write. So give each holder a higher number, its fencing token, and let the file refuse any token lower than one it has seen.",
     },
     {
       kind: 'do',
-      say: 'Now each server counts how often it has granted the lock. A client takes the highest count as its token, and sends it with its writes. Again, both clients hold the lock. Let them write in the same order as before, until a write is refused.',
+      say: 'Now each server counts its grants, and a client takes the highest count as its token. Both hold the lock again. Let client2 write, then client1.',
       parameters: { pauses: 1, writes: true, fenced: true },
       start: bothHold,
       goal: ({ view }) => view.inFlight('stale').length > 0,
       hints: [
-        'Let client2 write, and deliver its write with fence=2.',
-        'Resume client1, let it write, and deliver its write with fence=1.',
+        'Let client2 write and deliver its write with token 2.',
+        'Wake client1, let it write, and deliver its write with token 1.',
       ],
       because:
         'Two clients hold the lock, but the file is safe. The lock saves work, because usually only one client tries. The token keeps the file correct.',
@@ -102,14 +102,14 @@ export const redlockAndFencing = lesson<typeof roles>({
     {
       kind: 'ask',
       aim: 'judge',
-      say: 'Redlock itself has no tokens. Here, they come from three counters, one in each server. Does the next lock holder always get a higher token than all earlier ones?',
+      say: 'Redlock itself has no fencing tokens: we added a counter to each server. Does each new holder always get a higher token than all before it?',
       choices: [
         'Yes: it takes the highest count of a majority',
         'No: two majorities may share only one server, and its count may be too low',
       ],
       answer: 1,
       because:
-        'With three clients, the model checker finds a run in which the token does not grow. The servers would have to agree on one counter, and that takes a protocol such as Raft. etcd and ZooKeeper have one, so their revision numbers are good fencing tokens.',
+        "With three clients, the model checker finds a run in which the token doesn't grow. The servers would have to agree on one counter, and that takes a protocol such as Raft. etcd and ZooKeeper have one, so their revision numbers are good fencing tokens.",
       claims: [{ property: 'fencesGrow', verdict: 'violated', size: 'fenced' }],
     },
   ],

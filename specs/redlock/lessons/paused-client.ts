@@ -11,13 +11,13 @@ export const pausedClient = lesson({
     {
       kind: 'do',
       aim: 'break',
-      say: 'Garbage collection or a closed laptop can pause a client for minutes. Make two clients believe that they hold the lock at the same time.',
+      say: 'Garbage collection or a closed laptop can freeze a client for minutes. Make two clients believe that they hold the lock at the same time.',
       goal: violates('mutualExclusion'),
       hints: [
-        'Let client1 get a majority and pause it. Then let time pass until its keys expire, and let client2 acquire the lock.',
+        'Let client1 get a majority and freeze it. Then let time pass until its keys expire and let client2 acquire the lock.',
       ],
       because:
-        'A paused client does not notice that its lock has expired. No lock that expires can prevent this: the resource itself must reject late writes.',
+        "A frozen client doesn't notice that its lock has expired. No lock that expires can prevent this: the storage itself must refuse late writes.",
       solution: [
         'stimulus acquire at client1',
         'deliver set(token={"client":"client1","attempt":1}) client1 → node1',

@@ -11,7 +11,7 @@ export const neverForgets = lesson<typeof roles>({
   stages: [
     {
       kind: 'tell',
-      say: 'A single server can crash, and forget what it has promised. So several servers store the same log, and one of them leads. Here, the whole group is one box.',
+      say: 'A single server can crash and forget what it has promised. So several servers store the same log, and one of them leads. Here, the whole group is one box.',
       parts: [
         {
           say: 'The leader gets the entry v1. If it crashed now, v1 could be lost.',
@@ -30,13 +30,13 @@ export const neverForgets = lesson<typeof roles>({
       goal: ({ view }) =>
         view.process('group').matches('led') && view.process('group').context.log.length === 1,
       because:
-        'So the group behaves like one server that never forgets, but sometimes makes you wait. Raft achieves this with votes: a server votes only for a candidate whose log is at least as up-to-date as its own.',
+        'So the group behaves like one server that never forgets, but sometimes makes you wait. Raft achieves this with votes: a server votes only for a candidate whose log is at least as up to date as its own.',
     },
     {
       kind: 'do',
       aim: 'break',
       panes: ['actions'],
-      say: 'This version has a bug: any server can be elected. v1 is stored by a majority, and the leader has crashed. Elect a server that does not have v1.',
+      say: "This version has a bug: any server can be elected. v1 is stored by a majority, and the leader has crashed. Elect a server that doesn't have v1.",
       mutate: 'anybody-leads',
       start: [
         'stimulus elect(known=[]) at group',
@@ -47,7 +47,7 @@ export const neverForgets = lesson<typeof roles>({
       goal: violates('leaderCompleteness'),
       hints: ['In the action elect, known is the log of the new leader. Choose an empty one.'],
       because:
-        'The new leader does not know v1, and will put another entry in its place. So the group has forgotten what it promised.',
+        "The new leader doesn't know v1 and will put another entry in its place. So the group has forgotten what it promised.",
       solution: ['stimulus elect(known=[]) at group'],
     },
   ],

@@ -16,11 +16,11 @@ export const leadsWithoutLease = lesson<typeof roles>({
       say: 'Three replicas store the same data, and one of them has to lead. A lease decides which one: the right to lead for a limited time. candidate1 asks for it on behalf of replica1, and candidate2 on behalf of replica2.',
       parts: [
         {
-          say: 'candidate1 gets lease 1, and tells replica1 to lead. replica2 follows, so replica1 has a majority.',
+          say: 'candidate1 gets lease 1 and tells replica1 to lead. replica2 follows, so replica1 has a majority.',
           steps: stepsOfLease(1, 'replica2'),
         },
         {
-          say: 'The lease expires. The store and candidate1 know it, but replica1 does not. It still leads.',
+          say: "The lease expires. The store and candidate1 know it, but replica1 doesn't. It still leads.",
           steps: ['timeout ttl at store', 'timeout alarm 1 at candidate1'],
         },
         {
@@ -28,7 +28,7 @@ export const leadsWithoutLease = lesson<typeof roles>({
           steps: stepsOfLease(2, 'replica3'),
         },
         {
-          say: 'replica1 gets the change v1, and asks replica3 to store it. But replica3 has seen lease 2, and refuses.',
+          say: 'replica1 gets the change v1 and asks replica3 to store it. But replica3 has seen lease 2 and refuses.',
           steps: [
             'stimulus request(command=v1) at replica1',
             'deliver append(epoch=1, log=[{* replica1 → replica3',

@@ -24,7 +24,7 @@ export const newestLeaderWrites = lesson<typeof roles>({
           steps: stepsOfElection('replica2', 2, 'replica3'),
         },
         {
-          say: 'A client sends the change v1 to the old leader. It asks replica3 to store v1, too. But replica3 has joined epoch 2, and refuses.',
+          say: 'A client sends the change v1 to the old leader. It asks replica3 to store v1, too. But replica3 has joined epoch 2 and refuses.',
           steps: [
             'stimulus request(command=v1) at replica1',
             'deliver append(epoch=1, log=[{* replica1 → replica3',
@@ -37,13 +37,13 @@ export const newestLeaderWrites = lesson<typeof roles>({
           .map(({ id }) => id)
           .join() === 'replica2' && view.process('replica1').context.copy.log.length === 1,
       because:
-        'Two leaders cannot be avoided, but each needs a majority for every change. Any two majorities share a replica, and it obeys only the newest epoch.',
+        "Two leaders can't be avoided, but each needs a majority for every change. Any two majorities share a replica, and it obeys only the newest epoch.",
     },
     {
       kind: 'do',
       aim: 'break',
       panes: ['actions'],
-      say: 'There are two leaders again, and replica2 has got v2 stored by a majority. This version has a bug: replicas obey older epochs, too. Let replica1 write over v2.',
+      say: "There are two leaders again, and a majority has stored replica2's v2. This version has a bug: replicas obey older epochs, too. Let replica1 write over v2.",
       mutate: 'no-fence',
       start: [
         ...stepsOfElection('replica1', 1, 'replica2'),

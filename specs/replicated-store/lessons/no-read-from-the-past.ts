@@ -23,14 +23,14 @@ export const noReadFromThePast = lesson<typeof roles>({
   stages: [
     {
       kind: 'tell',
-      say: 'Three servers store the same data for two clients. One server leads, and answers the clients. server2 has just been elected as the leader of term 2, but server1 has not noticed, and still leads term 1.',
+      say: 'Three servers store the same data for two clients. One server leads and answers the clients. server2 has just been elected as the leader of term 2, but server1 has not noticed and still leads term 1.',
       parts: [
         {
-          say: 'client1 writes x. server1 does not reply in time, so client1 asks server2. A majority stores x, and server2 replies.',
+          say: "client1 writes x. server1 doesn't reply in time, so client1 asks server2. A majority stores x, and server2 replies.",
           steps: clientWrites,
         },
         {
-          say: 'client2 wants to read x, and asks the old leader. But server1 does not have x. A quick reply would take client2 back to the past!',
+          say: "client2 wants to read x and asks the old leader. But server1 doesn't have x. A quick reply would take client2 back to the past!",
           steps: [
             'stimulus call(call={"key":"x"}) at client2',
             'deliver request* client2 → server1',
@@ -41,7 +41,7 @@ export const noReadFromThePast = lesson<typeof roles>({
           steps: ['timeout patience at client2', 'deliver request* client2 → server2'],
         },
         {
-          say: 'server2 gets its majority, and replies. client2 reads what client1 has written.',
+          say: 'server2 gets its majority and replies. client2 reads what client1 has written.',
           steps: [
             'deliver appendEntries*client2* server2 → server3',
             'deliver appended*index=2* server3 → server2',
@@ -71,7 +71,7 @@ export const noReadFromThePast = lesson<typeof roles>({
       goal: violates('linearizable'),
       hints: ['client2 has sent its request to server1. Deliver it, and then the reply.'],
       because:
-        'client2 was told that there is no x, although client1 had already written it. server1 could not know this: it has to ask a majority, even for a read.',
+        "client2 was told that there is no x, although client1 had already written it. server1 couldn't know this: it has to ask a majority, even for a read.",
       solution: [
         'deliver request(number=1, key=x) client2 → server1',
         'deliver reply(number=1, value=null, version=0) server1 → client2',

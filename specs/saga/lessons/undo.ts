@@ -1,5 +1,6 @@
-import { lesson, violates } from '#faultline';
+import { lesson, violates, type ViewOf } from '#faultline';
 import type { roles } from '../spec.ts';
+import { booking, trip } from '../trip.ts';
 
 /** The flight is booked, and the request for the room is on its way. */
 const flightBooked = [
@@ -15,17 +16,35 @@ export const undoTrip = lesson<typeof roles>({
   about: 'A flight is booked, but there is no room. Undo the trip, even if messages are late.',
   size: 'tiny',
   panes: ['network'],
+  looks: {
+    orchestrator1: { name: 'orchestrator' },
+    service1: {
+      ...trip.service1,
+      look: (view) => booking('flight', 'service1', entryOf(view, 'service1')),
+    },
+    service2: {
+      ...trip.service2,
+      look: (view) => {
+        const entry = entryOf(view, 'service2');
+        const isStranded = entry === 'executed' && view.process('orchestrator1').matches('aborted');
+        return {
+          ...booking('room', 'service2', entry),
+          harm: isStranded ? 'a room, but no flight' : undefined,
+        };
+      },
+    },
+  },
   stages: [
     {
       kind: 'tell',
-      say: 'A trip needs a flight from service1 and a room from service2: both or none. But these are two companies, and no database transaction covers both.',
+      say: 'A trip needs a flight and a room: both or neither. But the airline and the hotel are two companies, and no transaction covers both.',
       parts: [
         {
           say: 'The orchestrator books the flight. For now, others can see half a trip.',
           steps: flightBooked,
         },
         {
-          say: 'But service2 has no room left.',
+          say: 'But the hotel has no room left.',
           steps: [
             'stimulus sellOut at service2',
             'deliver exec orchestrator1 → service2',
@@ -42,17 +61,17 @@ export const undoTrip = lesson<typeof roles>({
       ],
       goal: ({ view }) => view.all('orchestrator').every((one) => one.matches('aborted')),
       because:
-        'A saga does not undo a step as if it had never happened. It compensates it with a new one, and in between, others could see the flight.',
+        "A saga can't erase a step. It compensates with a new step, and in between, others could see the flight.",
     },
     {
       kind: 'ask',
-      say: 'Another trip. The flight is booked, but service2 does not reply, and the orchestrator gives up. It cancels the flight. Does it have to cancel the room, too?',
+      say: "Another trip. The flight is booked, but the hotel doesn't reply, so the orchestrator gives up and cancels the flight. Must it cancel the room, too?",
       start: flightBooked,
       choices: ['No: without a reply, there is no booking', 'Yes: the room may be booked'],
       answer: 1,
       refutations: {
         0: {
-          says: 'service2 has booked the room, and only its reply was lost. The orchestrator cannot see the difference.',
+          says: "The hotel has booked the room, and only its reply was lost. The orchestrator can't see the difference.",
           steps: [
             ...flightBooked,
             'deliver exec orchestrator1 → service2',
@@ -61,20 +80,20 @@ export const undoTrip = lesson<typeof roles>({
         },
       },
       because:
-        'Perhaps the request was lost, perhaps only the reply. The orchestrator cannot know, so it cancels the room in any case.',
+        "Maybe the request was lost, maybe only the reply. The orchestrator can't know, so it cancels the room either way.",
     },
     {
       kind: 'do',
       aim: 'break',
       panes: ['actions'],
-      say: 'So service2 may be asked to cancel a room that it has not booked yet. Here, it agrees, and forgets about it. Find out why this is a bug: undo the whole trip, and end up with a booked room.',
+      say: "So the hotel may be asked to cancel a room it hasn't booked yet. Here, it says OK and forgets. Show the bug: undo the whole trip, yet end up with a room.",
       mutate: 'no-tombstone',
       start: flightBooked,
       goal: violates('sagaAtomicity'),
       hints: [
-        'exec asks for a booking, and comp cancels it. The exec for service2 is still on its way. Leave it there for now.',
-        'Let the orchestrator give up on the step. Then deliver each comp, and each reply.',
-        'The trip is undone. Now deliver the exec.',
+        "The hotel's booking request is still on its way. Leave it there for now.",
+        'Let the orchestrator give up on the step. Then deliver each cancellation and each reply.',
+        'The trip is undone. Now deliver the booking request.',
       ],
       solution: [
         'timeout stepTimeout at orchestrator1',
@@ -84,21 +103,22 @@ export const undoTrip = lesson<typeof roles>({
         'deliver compOk service1 → orchestrator1',
         'deliver exec orchestrator1 → service2',
       ],
+      endsBadly: true,
       because:
         'The request for the room was so slow that its cancellation overtook it. The orchestrator is done, so this room stays booked.',
     },
     {
       kind: 'ask',
       aim: 'repair',
-      say: 'How can this be fixed?',
+      say: 'How would you fix it?',
       choices: [
         'The orchestrator waits longer before it gives up',
         'The orchestrator cancels the room twice',
-        'service2 remembers the cancellation, and refuses the booking when it arrives',
+        'The hotel remembers the cancellation and refuses the booking when it arrives',
       ],
       answer: 2,
       because:
-        'The request can be later than any time limit, and than any number of cancellations. Only service2 sees when it arrives. What it remembers is called a tombstone.',
+        'The request can outlast any timeout and any number of cancellations. Only the hotel sees it arrive. The note that it keeps is called a tombstone.',
       claims: [
         { property: 'sagaAtomicity', verdict: 'holds' },
         { property: 'sagaAtomicity', verdict: 'violated', mutation: 'no-tombstone' },
@@ -106,3 +126,7 @@ export const undoTrip = lesson<typeof roles>({
     },
   ],
 });
+
+function entryOf(view: ViewOf<typeof roles>, id: 'service1' | 'service2') {
+  return Object.values(view.process(id).context.ledger).at(-1);
+}

@@ -1,5 +1,6 @@
 import { lesson, violates } from '#faultline';
 import type { roles } from '../spec.ts';
+import { participantsAsBanks } from '../../two-phase-commit/banks.ts';
 
 /** Both participants have voted yes. The votes are still in flight. */
 const bothVoted = [
@@ -30,40 +31,42 @@ export const neverBlocked = lesson<typeof roles>({
   number: 13,
   title: 'Never blocked, but sometimes wrong',
   about:
-    'Three-phase commit survives the crash that blocks two-phase commit. Then a partition breaks it, and leads to Paxos.',
+    'Three-phase commit survives the crash that blocks two-phase commit. Then a partition breaks it, which leads us to Paxos.',
   outcome: 'say what three-phase commit improves, and what a partition does to it',
   size: 'tiny',
   panes: ['network'],
   next: { title: 'Quorums intersect', link: '#paxos?n=quorums-intersect.0' },
+  looks: participantsAsBanks,
   stages: [
     {
       kind: 'tell',
-      say: 'Two participants are about to commit a transaction together. In two-phase commit, one crash at the wrong moment leaves them waiting. Watch the same crash here.',
+      say: 'Bank A is sending $100 to bank B again. In two-phase commit, one crash left both waiting. Watch the same crash here.',
       parts: [
         {
-          say: 'The coordinator asks both participants whether they can commit. Both vote yes, so they are prepared.',
+          say: 'The coordinator asks both banks whether they can commit. Both vote yes, so they are prepared.',
           steps: bothVoted,
         },
         {
-          say: 'Now the coordinator crashes. No process that is up knows what it has decided.',
+          say: 'Now the coordinator crashes. Neither bank knows what it decided.',
           steps: ['crash coordinator'],
         },
       ],
       goal: ({ view }) =>
         !view.process('coordinator').alive &&
         view.all('participant').every((one) => one.matches({ following: 'waiting' })),
+      endsBadly: true,
       because:
-        'In two-phase commit, the story ends here: both participants have to wait until the coordinator is back.',
+        'In two-phase commit, the story ends here: both banks have to wait until the coordinator is back.',
       claims: [{ property: 'canBeUncertain', verdict: 'holds' }],
     },
     {
       kind: 'do',
       panes: ['actions'],
-      say: 'Three-phase commit has a way out. Let the two participants end the transaction without the coordinator.',
+      say: 'Three-phase commit has a way out. Let the two banks finish without the coordinator.',
       goal: ({ view }) => view.all('participant').every((one) => one.matches('aborted')),
       hints: [
-        'Choose "Participant1 no longer hears from its coordinator". It takes over.',
-        'participant1 asks for the state of participant2, which replies once it has given up the coordinator, too.',
+        'Let bank A give up on the coordinator. It takes over.',
+        'Bank A asks bank B for its state. Bank B replies once it has given up on the coordinator, too.',
       ],
       because:
         'No one has to wait for the coordinator. The model checker has confirmed this in all 2,587 states, even after a second crash.',
@@ -75,16 +78,16 @@ export const neverBlocked = lesson<typeof roles>({
     },
     {
       kind: 'ask',
-      say: 'Both have aborted, without asking the coordinator. How do they know that it had not committed before it crashed?',
+      say: "Both aborted without asking the coordinator. How do they know it hadn't committed before it crashed?",
       choices: [
         'A coordinator that crashes has never decided',
         'They can change their votes',
-        'It commits only after all participants know that it will',
+        'It commits only after both banks know that it will',
       ],
       answer: 2,
       refutations: {
         0: {
-          says: 'Here, the coordinator has committed, and then crashed. But before that, both participants received preCommit, so they will commit, too.',
+          says: 'Here, the coordinator has committed, and then crashed. But before that, both banks received preCommit, so they will commit, too.',
           steps: [
             ...votesCounted,
             'deliver preCommit coordinator → participant1',
@@ -100,22 +103,23 @@ export const neverBlocked = lesson<typeof roles>({
         },
       },
       because:
-        'This is the additional phase. Before it commits, the coordinator sends preCommit to all participants and waits for their replies. If no participant has received preCommit, the coordinator has not committed.',
+        "That is the extra phase. Before it commits, the coordinator sends preCommit to both banks and waits for their replies. If neither has a preCommit, it can't have committed.",
     },
     {
       kind: 'do',
       aim: 'break',
       panes: ['failures'],
-      say: 'But silence does not prove a crash. Here, no process crashes, but you can partition the network: no message reaches the other side. Make two processes decide differently.',
+      say: "But silence doesn't prove a crash. This time, split the network instead, so that no message gets across. Make two processes decide differently.",
       size: 'partitioned',
       start: votesCounted,
       goal: violates('agreement'),
       hints: [
-        'One side has to commit, and the other has to abort. So only one participant may receive preCommit.',
-        'Separate participant2 from the other two processes. Then let both sides give up waiting.',
+        'One side has to commit, and the other has to abort. So only one bank may receive preCommit.',
+        'Separate bank B from the other two processes. Then let both sides give up waiting.',
       ],
+      endsBadly: true,
       because:
-        'Each side believed that the other had crashed, and went on alone. A partition looks the same as a crash.',
+        'Each side took the other for dead and went on alone. Bank A pays, bank B is never paid, and the $100 is gone. A partition looks just like a crash.',
       claims: [{ property: 'agreement', verdict: 'violated', size: 'partitioned' }],
       solution: [
         cutOff,
@@ -128,7 +132,7 @@ export const neverBlocked = lesson<typeof roles>({
     },
     {
       kind: 'do',
-      say: 'In this version, every decision needs a majority. Partition the network again. Let the larger side commit, and let participant2 try to take over.',
+      say: 'In this version, every decision needs a majority. Partition the network again. Let the larger side commit and let bank B try to take over.',
       size: 'quorum',
       start: votesCounted,
       goal: ({ view }) =>
@@ -136,11 +140,11 @@ export const neverBlocked = lesson<typeof roles>({
         view.process('participant2').context.leaders.length === 0 &&
         !view.process('participant2').matches('aborted'),
       hints: [
-        'Separate participant2 again. The coordinator and participant1 are two of three processes, a majority.',
-        'Choose "Participant2 no longer hears from its coordinator" twice. It tries to take over, but it is alone.',
+        'Separate bank B again. The coordinator and bank A are two of three processes, a majority.',
+        'Let bank B give up on its coordinator twice. It tries to take over, but it is alone.',
       ],
       because:
-        'No process is wrong now. But this has a price: participant2 is blocked until the network is repaired. In a partitioned network, no protocol can do better.',
+        'No one decides wrongly now. The price: bank B is blocked until the network heals. No protocol can do better in a partition.',
       claims: [
         { property: 'agreement', verdict: 'holds', size: 'quorum' },
         { property: 'neverBlocks', verdict: 'violated', size: 'quorum' },
@@ -157,7 +161,7 @@ export const neverBlocked = lesson<typeof roles>({
     {
       kind: 'ask',
       aim: 'repair',
-      say: 'Suppose that the network is repaired, and then the coordinator crashes. Another process takes over with a majority. What does it have to do before it decides anything?',
+      say: 'The network heals, and then the coordinator crashes. Another process takes over with a majority. What must it do before it decides anything?',
       choices: [
         'Ask a majority what they have accepted',
         'Ask all processes',

@@ -1,4 +1,5 @@
 import { lesson, violates } from '#faultline';
+import { participantsAsBanks } from '../../two-phase-commit/banks.ts';
 
 /** Make the two sides of a partition decide differently. */
 export const splitDecision = lesson({
@@ -7,15 +8,15 @@ export const splitDecision = lesson({
   about: 'Make the two sides of a partition decide differently.',
   panes: ['network', 'actions', 'failures'],
   size: 'partitioned',
+  looks: participantsAsBanks,
   stages: [
     {
       kind: 'do',
       aim: 'break',
-      say: 'Three-phase commit never blocks, because it treats a process that does not answer as crashed. Partition the network, and make the two sides decide differently.',
+      say: "Three-phase commit never blocks, because it treats a process that doesn't answer as crashed. Partition the network and make the two sides decide differently.",
       goal: violates('agreement'),
-      hints: [
-        'Partition the network when one participant has received preCommit and the other has not.',
-      ],
+      hints: ['Partition the network when one bank has received preCommit and the other has not.'],
+      endsBadly: true,
       because: 'From either side, a partition looks like a crash, so each side decides alone.',
       solution: [
         'stimulus begin at coordinator',

@@ -22,7 +22,7 @@ export const oneCanRefuse = lesson({
       say: 'A transaction has changed data at three resource managers. Either all of them commit, so that the changes stay, or all of them abort.',
       parts: [
         {
-          say: 'Two of them are prepared: they promise to commit if the transaction manager says so, and can no longer abort on their own.',
+          say: 'Two of them are prepared: they promise to commit if the transaction manager says so and can no longer abort on their own.',
           steps: [
             'stimulus prepare at resourceManager1',
             'deliver prepared resourceManager1 → transactionManager',
@@ -35,7 +35,7 @@ export const oneCanRefuse = lesson({
           steps: ['stimulus chooseToAbort at resourceManager3'],
         },
         {
-          say: 'One promise is missing forever, so the transaction manager aborts, and the other two follow.',
+          say: 'One promise will never come, so the transaction manager aborts, and the other two follow.',
           steps: [
             'stimulus decideAbort at transactionManager',
             'deliver abort transactionManager → resourceManager1',

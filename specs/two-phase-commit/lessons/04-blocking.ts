@@ -1,5 +1,6 @@
 import { lesson, violates } from '#faultline';
 import type { roles } from '../spec.ts';
+import { participantsAsBanks } from '../banks.ts';
 
 /** participant1 has voted yes, and participant2 has received prepare. */
 const bothAsked = [
@@ -14,24 +15,25 @@ export const blocking = lesson<typeof roles>({
   id: 'two-phase-commit-blocks',
   number: 4,
   title: 'Two-phase commit blocks',
-  about: "Crash one process at the worst moment, and see why the others can't continue.",
+  about: "Crash one process at the worst moment and see why the others can't continue.",
   outcome:
     'say when two-phase commit blocks, and why a blocked participant must not decide on its own',
   panes: ['network', 'actions'],
   size: 'tiny',
   // Fewer timers, so fewer actions to choose from.
   parameters: { patient: true },
+  looks: participantsAsBanks,
   stages: [
     {
       kind: 'do',
-      say: 'Two participants have worked on the same transaction. Either both commit it, or both abort it. The coordinator asks for their votes, and decides. Make participant1 vote yes.',
+      say: 'Bank A is sending $100 to bank B. Either both commit, or both abort. The coordinator collects their votes and decides. Make bank A vote yes.',
       goal: ({ view }) => view.process('participant1').matches('prepared'),
       hints: [
         'First, ask the coordinator to commit.',
-        'Then deliver prepare to participant1. Now it can vote yes.',
+        'Then deliver prepare to bank A. Now it can vote yes.',
       ],
       because:
-        'participant1 is prepared: it has promised to commit if the coordinator decides so. It can no longer abort on its own.',
+        'Bank A is prepared: it has promised to commit if the coordinator decides so. It can no longer abort on its own.',
       solution: [
         'stimulus begin at coordinator',
         'deliver prepare coordinator → participant1',
@@ -40,12 +42,12 @@ export const blocking = lesson<typeof roles>({
     },
     {
       kind: 'ask',
-      say: 'Suppose that the coordinator crashes now. Can participant1 decide on its own?',
+      say: 'Suppose the coordinator crashes now. Can bank A decide on its own?',
       choices: ['Yes: abort', 'Yes: commit, because it voted yes', 'No: it has to wait'],
       answer: 2,
       refutations: {
         0: {
-          says: 'Here, the coordinator decided to commit, and then crashed. participant1 is in the same state as before, so it would abort here, too.',
+          says: 'Here, the coordinator decided to commit, and then crashed. Bank A is in the same state as before, so it would abort here, too.',
           steps: [
             ...bothAsked,
             'stimulus chooseYes at participant2',
@@ -55,7 +57,7 @@ export const blocking = lesson<typeof roles>({
           ],
         },
         1: {
-          says: 'Here, participant2 voted no and aborted. participant1 is in the same state as before, so it would commit here, too.',
+          says: 'Here, bank B voted no and aborted. Bank A is in the same state as before, so it would commit here, too.',
           steps: [
             ...bothAsked,
             'stimulus chooseNo at participant2',
@@ -65,22 +67,23 @@ export const blocking = lesson<typeof roles>({
         },
       },
       because:
-        "The coordinator may have decided before it crashed, and participant1 can't know what. So either choice can be wrong.",
+        "The coordinator may have decided before it crashed, and bank A can't know which way. So either choice could be wrong.",
       claims: [{ property: 'canBlock', verdict: 'holds', steps: 6 }],
     },
     {
       kind: 'do',
       panes: ['failures'],
-      say: 'Now the worst case: make both participants vote yes, and then crash the coordinator.',
+      say: 'Now the worst case: get both yes votes, then crash the coordinator.',
       goal: ({ view }) =>
         !view.process('coordinator').alive &&
         view.all('participant').every((participant) => participant.matches('prepared')),
       hints: [
-        'Make participant2 vote yes, as you did with participant1.',
-        'Crashes are listed under "Failures". Crash only the coordinator, after both votes.',
+        'Make bank B vote yes, as you did with bank A.',
+        'Once both have voted, click the coordinator and crash it.',
       ],
+      endsBadly: true,
       because:
-        'Both participants are blocked. Neither knows the decision, and the coordinator can be down for hours. Meanwhile, the data of the transaction stays locked.',
+        'Both banks are blocked. Neither knows the decision, and the coordinator may be down for hours. Until then, the $100 stays locked.',
       claims: [{ property: 'neverBlocks', verdict: 'violated' }],
       solution: [
         'deliver prepare coordinator → participant2',
@@ -91,17 +94,17 @@ export const blocking = lesson<typeof roles>({
     {
       kind: 'foresee',
       panes: ['charts'],
-      say: 'participant1 hears no decision in time. In which state of its chart will it be?',
+      say: 'Bank A times out waiting for the decision. Which state will it be in?',
       process: 'participant1',
       then: ['timeout decisionTimeout at participant1'],
       answer: 'prepared',
       because:
-        "It asks for the decision, and keeps waiting. A timeout can't tell it what was decided.",
+        "It asks for the decision and keeps waiting. A timeout can't tell it what was decided.",
     },
     {
       kind: 'do',
       aim: 'break',
-      say: "This version doesn't block: after a timeout, a prepared participant aborts. Find out why that is worse. Make two processes decide differently.",
+      say: 'This version never blocks: a prepared bank aborts when it times out. That is worse. Make two processes decide differently.',
       mutate: 'unilateral-abort-after-yes',
       // The chart of this bug has a picture only without other changes.
       parameters: {},
@@ -109,10 +112,11 @@ export const blocking = lesson<typeof roles>({
       goal: violates('agreement'),
       hints: [
         'The coordinator commits when it has received both votes.',
-        'Let participant1 hear no decision in time, before it receives the commit.',
+        'Let bank A time out before the commit reaches it.',
       ],
+      endsBadly: true,
       because:
-        'participant1 has broken its promise, so only half of the transaction takes effect. Blocking is bad, but this is worse.',
+        "Bank A broke its promise and keeps its $100, while bank B is paid $100. Blocking is bad, but books that don't add up are worse.",
       claims: [
         {
           property: 'agreement',

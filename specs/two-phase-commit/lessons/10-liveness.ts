@@ -1,5 +1,6 @@
 import { lesson } from '#faultline';
 import type { roles } from '../spec.ts';
+import { participantsAsBanks } from '../banks.ts';
 
 /** Both participants have voted yes, and the coordinator is down. */
 const waiting = [
@@ -27,11 +28,12 @@ export const liveness = lesson<typeof roles>({
   outcome: 'tell a property that one step can violate from one that only an endless run violates',
   panes: ['network', 'actions', 'failures'],
   size: 'tiny',
+  looks: participantsAsBanks,
   stages: [
     {
       kind: 'ask',
       aim: 'judge',
-      say: 'Both participants have voted yes, and the coordinator is down. Two-phase commit should have two properties: no two processes decide differently, and every process eventually decides. Which one is violated in this state?',
+      say: 'Both banks voted yes, and the coordinator is down. We want two things: no two processes decide differently, and every process eventually decides. Which is violated in this state?',
       start: waiting,
       choices: ['The first', 'The second', 'Neither'],
       answer: 2,
@@ -47,12 +49,12 @@ export const liveness = lesson<typeof roles>({
         },
       },
       because:
-        'No process has decided yet, so no two decisions differ. And every process can still decide later. What has not happened yet can still happen.',
+        'No one has decided yet, so no two decisions differ. And everyone can still decide later.',
     },
     {
       kind: 'ask',
       aim: 'judge',
-      say: 'There are two kinds of properties. Safety: something bad never happens. Liveness: something good eventually happens. Here, both participants have sent a request for the decision. Which of these is a liveness property?',
+      say: 'There are two kinds of properties. Safety: something bad never happens. Liveness: something good eventually happens. Here, both banks have sent a request for the decision. Which of these is a liveness property?',
       start: [...waiting, ...bothAsk],
       choices: [
         'No two processes decide differently',
@@ -61,7 +63,7 @@ export const liveness = lesson<typeof roles>({
       ],
       answer: 2,
       because:
-        'You can point to the step in which two decisions differ, or a decision changes. But there is no step in which a reply is missing for good: it may arrive in the next one.',
+        'You can point to the step where two decisions differ, or where one changes. But you can never point to the step where a reply is missing for good: it might arrive in the next one.',
     },
     {
       kind: 'do',
@@ -73,8 +75,8 @@ export const liveness = lesson<typeof roles>({
         !view.process('coordinator').alive &&
         view.all('participant').every((participant) => participant.matches('prepared')),
       hints: [
-        'Leave the coordinator down. What do participants do while they wait?',
-        'Let participant1 hear no decision in time, and then once more.',
+        'Leave the coordinator down. What do the banks do while they wait?',
+        'Let bank A time out, and then once more.',
       ],
       because:
         'Asking again changes nothing, so this step can be repeated forever, and no process ever decides. A step that changes nothing is called a stuttering step.',
@@ -86,7 +88,7 @@ export const liveness = lesson<typeof roles>({
     {
       kind: 'ask',
       aim: 'judge',
-      say: 'Here, both participants ask forever. Does that violate two-phase commit? It depends on what you demand. "decides" says that every process eventually decides, if crashed ones restart. "neverBlocks" says that processes that are up eventually decide, even if others stay down. Which one is violated?',
+      say: 'Here, both banks ask forever. "decides" says that everyone eventually decides, if crashed processes restart. "neverBlocks" says that live processes decide, even if others stay down. Which is violated?',
       start: bothAskAgain,
       cycleStart: waiting.length + bothAsk.length,
       choices: ['Both', 'Only neverBlocks', 'Only decides'],
@@ -101,9 +103,9 @@ export const liveness = lesson<typeof roles>({
     {
       kind: 'ask',
       panes: ['check'],
-      say: 'This behavior never ends: both participants keep asking. How can a model checker find it?',
+      say: 'This behavior never ends: both banks keep asking. How can a model checker find it?',
       choices: [
-        'It follows very long traces, and gives up at some point',
+        'It follows very long traces and gives up at some point',
         'It looks for a way back to an earlier state',
         "It can't",
       ],
@@ -119,7 +121,7 @@ export const liveness = lesson<typeof roles>({
         },
       },
       because:
-        'There are only finitely many states, so an endless behavior returns to one of them. Such a path with a cycle at its end is called a lasso. Press "Check every state", and look at neverBlocks.',
+        'There are only finitely many states, so an endless behavior returns to one of them. Such a path with a cycle at its end is called a lasso. Press "Check every state" and look at neverBlocks.',
     },
   ],
 });

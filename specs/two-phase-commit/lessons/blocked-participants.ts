@@ -1,4 +1,5 @@
 import { lesson, reaches } from '#faultline';
+import { participantsAsBanks } from '../banks.ts';
 
 /** Leave every participant waiting for a decision. */
 export const blockedParticipants = lesson({
@@ -7,16 +8,18 @@ export const blockedParticipants = lesson({
   about: 'Leave every participant waiting for a decision.',
   panes: ['network', 'actions', 'failures'],
   size: 'tiny',
+  looks: participantsAsBanks,
   stages: [
     {
       kind: 'do',
       aim: 'break',
-      say: 'Let every participant vote yes. Then leave them all waiting for a decision that no running process knows.',
+      say: 'Let both banks vote yes. Then leave them waiting for a decision that no live process knows.',
       goal: reaches('canBlock', (view) => {
         const voted = view.all('participant').every((one) => one.matches('prepared'));
         return voted && !view.process('coordinator').alive;
       }),
       hints: ['The coordinator can crash once. When does that do the most harm?'],
+      endsBadly: true,
       because:
         'A participant that has voted yes may neither commit nor abort on its own. This blocking window is the main criticism of two-phase commit.',
       solution: [

@@ -1,5 +1,6 @@
 import { lesson } from '#faultline';
 import type { roles } from '../spec.ts';
+import { participantsAsBanks } from '../banks.ts';
 
 /** The protocol as it is meant to work. */
 export const bothOrNone = lesson<typeof roles>({
@@ -9,10 +10,11 @@ export const bothOrNone = lesson<typeof roles>({
   size: 'tiny',
   parameters: { patient: true },
   panes: ['network'],
+  looks: participantsAsBanks,
   stages: [
     {
       kind: 'tell',
-      say: 'Money moves between two banks, the participants. If only one of them changed its books, money would appear or vanish.',
+      say: 'Bank A is sending $100 to bank B. If only one of them changed its books, money would appear or vanish.',
       parts: [
         {
           say: 'First phase: the coordinator asks whether they can commit.',
@@ -23,7 +25,7 @@ export const bothOrNone = lesson<typeof roles>({
           ],
         },
         {
-          say: 'Both write down the change, without making it visible, and vote yes. That is a promise.',
+          say: 'Both set the change aside and vote yes. A yes is a promise.',
           steps: [
             'stimulus chooseYes at participant1',
             'deliver yes participant1 → coordinator',
@@ -31,7 +33,7 @@ export const bothOrNone = lesson<typeof roles>({
           ],
         },
         {
-          say: 'Second phase: with all votes, the coordinator decides to commit, and tells them.',
+          say: 'Second phase: the coordinator has every vote, so it decides to commit and tells them.',
           steps: [
             'deliver yes participant2 → coordinator',
             'deliver commit coordinator → participant1',
@@ -40,7 +42,8 @@ export const bothOrNone = lesson<typeof roles>({
         },
       ],
       goal: ({ view }) => view.all('participant').every((one) => one.matches('committed')),
-      because: 'Had one of them voted no, both would have aborted. Either way, they agree.',
+      because:
+        'The books still add up to $100. If either bank had voted no, both would have aborted.',
     },
   ],
 });

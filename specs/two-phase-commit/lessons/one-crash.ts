@@ -1,26 +1,28 @@
 import { lesson } from '#faultline';
 import type { roles } from '../spec.ts';
+import { participantsAsBanks } from '../banks.ts';
 
 /** The crash that two-phase commit is known for. */
 export const oneCrash = lesson<typeof roles>({
   id: 'one-crash-blocks-all',
   title: 'One crash blocks everyone',
-  about: 'Two participants have voted yes. Then the coordinator crashes at the worst moment.',
+  about: 'Two banks have voted yes. Then the coordinator crashes at the worst moment.',
   size: 'tiny',
   // Only processes that wait for the decision have a timer.
   parameters: { patient: true },
   panes: ['network'],
+  looks: participantsAsBanks,
   stages: [
     {
       kind: 'tell',
-      say: 'Money moves between two banks, the participants. Either both commit the change, or both abort it. A coordinator asks them, and decides.',
+      say: 'Bank A is sending $100 to bank B. Either both commit, or both abort. A coordinator decides which.',
       parts: [
         {
           say: 'The coordinator asks: can you commit?',
           steps: ['stimulus begin at coordinator'],
         },
         {
-          say: 'Both vote yes. Now they are prepared: they have promised to commit, and may no longer abort on their own.',
+          say: 'Both vote yes. Now they are prepared: they have promised to commit and can no longer back out.',
           steps: [
             'deliver prepare coordinator → participant1',
             'stimulus chooseYes at participant1',
@@ -33,7 +35,7 @@ export const oneCrash = lesson<typeof roles>({
           steps: ['crash coordinator'],
         },
         {
-          say: 'participant1 asks what was decided, but gets no reply.',
+          say: 'Bank A asks what was decided but gets no reply.',
           steps: ['timeout decisionTimeout at participant1'],
         },
       ],
@@ -41,8 +43,9 @@ export const oneCrash = lesson<typeof roles>({
       goal: ({ view }) =>
         !view.process('coordinator').alive &&
         view.all('participant').every((one) => one.matches('prepared')),
+      endsBadly: true,
       because:
-        'Whatever they do on their own may be wrong. So both have to wait until the coordinator is back, and the money stays locked.',
+        'Anything they decide alone could be wrong. So both wait until the coordinator is back, and the money stays locked.',
     },
   ],
 });

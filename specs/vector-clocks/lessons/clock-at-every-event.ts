@@ -77,7 +77,7 @@ export const clockAtEveryEvent = lesson<typeof roles>({
       },
       hints: [
         'B can pass the news on.',
-        'Send a message from A to B, and deliver it. Then send one from B to C.',
+        'Send a message from A to B and deliver it. Then send one from B to C.',
       ],
       solution: [
         a2,

@@ -9,7 +9,7 @@ export const oneNumber = lesson<typeof roles>({
   id: 'one-number',
   title: 'Lamport clocks',
   about:
-    'A single number puts every cause before its effect. But it cannot tell what is concurrent.',
+    "A single number puts every cause before its effect. But it can't tell what is concurrent.",
   outcome: "say what a smaller Lamport clock proves, and what it doesn't",
   size: 'small',
   parameters: { rounds: 4, crashes: 0, addressed: true },
@@ -43,7 +43,7 @@ export const oneNumber = lesson<typeof roles>({
       picks: 4,
       choices: [
         'The 2 happened before the 3',
-        'The 3 did not happen before the 2',
+        "The 3 didn't happen before the 2",
         'The two are concurrent',
       ],
       answer: 1,

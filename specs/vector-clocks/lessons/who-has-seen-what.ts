@@ -1,5 +1,6 @@
 import { lesson, type ViewOf } from '#faultline';
 import type { roles } from '../spec.ts';
+import { numbersOf } from '../three-processes.ts';
 
 type View = ViewOf<typeof roles>;
 type Device = ReturnType<View['all']>[number];
@@ -21,44 +22,45 @@ export const whoHasSeenWhat = lesson<typeof roles>({
   parameters: { rounds: 4 },
   panes: ['network'],
   looks: {
-    process1: { name: 'phone 1', icon: 'phone', state: listOf('process1') },
-    process2: { name: 'phone 2', icon: 'phone', state: listOf('process2') },
+    process1: { name: 'phone A', icon: 'phone' },
+    process2: { name: 'phone B', icon: 'phone' },
   },
   words: {
     'has an internal event': 'adds to its list',
     'sends a message': 'sends its list',
     'receives message': 'receives the list',
   },
+  diagram: (view, id) => ({ clock: numbersOf(view, id), note: listOf(view, id) }),
   stages: [
     {
       kind: 'tell',
-      say: 'Two phones share a shopping list, and both change it offline. Is one version newer, so that it can replace the other? The time of day cannot tell, because clocks differ.',
+      say: "Two phones change one shopping list offline. Which version is newer? The time of day can't tell you, because their clocks differ.",
       parts: [
         {
-          say: 'So each phone counts the events that it knows of: first those of phone 1, then those of phone 2. phone 1 adds milk, and has [1, 0].',
+          say: "So each phone counts the events it knows of: first phone A's, then phone B's. Phone A adds milk: [1,0].",
           steps: ['stimulus act at process1'],
         },
         {
-          say: 'phone 2 adds eggs, and has [0, 1]. Neither has seen the change of the other. This is a conflict, and both changes must be kept.',
+          say: "Phone B adds eggs: [0,1]. Neither has seen the other's change. That is a conflict, so both changes must be kept.",
           steps: ['stimulus act at process2'],
         },
         {
-          say: 'phone 1 sends its list, and its clock with it: [2, 0], because sending is an event, too.',
+          say: 'Phone A sends its list, and its clock with it: [2,0], because sending is an event, too.',
           steps: ['stimulus send at process1'],
         },
         {
-          say: 'phone 2 merges both lists. It takes the larger number at each place, and counts this event: [2, 2].',
+          say: 'Phone B merges both lists. It takes the larger number at each place and counts this event: [2,2].',
           steps: ['deliver message* process1 → process2'],
         },
       ],
       goal: ({ view }) => view.process('process2').context.clock.process1 === 2,
       because:
-        'Now compare [2, 0] and [2, 2]: no number of phone 2 is smaller. It has seen everything that phone 1 has, so its list is newer, and can replace the other.',
+        "Compare [2,0] and [2,2]: none of phone B's numbers is smaller. It has seen everything that phone A has, so its list can replace the other.",
     },
     {
       kind: 'do',
       panes: ['actions'],
-      say: 'Let one phone get the list of the other. Then make a new conflict: each phone has a change that the other one has not seen.',
+      say: "Let one phone get the other's list. Then make a new conflict: give each a change that the other hasn't seen.",
       afresh: true,
       goal: ({ view }) => {
         const one = view.process('process1');
@@ -67,7 +69,7 @@ export const whoHasSeenWhat = lesson<typeof roles>({
         return hasMet && hasNewsFor(one, other) && hasNewsFor(other, one);
       },
       hints: [
-        'Let phone 1 send its list, and deliver it. Now phone 2 has the newer list.',
+        'Let phone A send its list and deliver it. Now phone B has the newer list.',
         'Then let each phone add to its list.',
       ],
       solution: [
@@ -77,11 +79,11 @@ export const whoHasSeenWhat = lesson<typeof roles>({
         'stimulus act at process2',
       ],
       because:
-        'Compare [2, 0] and [1, 2]: each has a larger number somewhere. This is how a program recognizes a conflict.',
+        'Compare [2,0] and [1,2]: each has a larger number somewhere. This is how a program recognizes a conflict.',
     },
     {
       kind: 'do',
-      say: 'Would a single number do? Here, each process has only one number, shown twice, and counts all events with it. Make one list look newer, although it lacks a change of the other.',
+      say: "Would a Lamport clock do? Here, each phone has just one number, shown twice. Make one list look newer, although it lacks one of the other's changes.",
       mutate: 'lamport-clock',
       goal: ({ view }) => {
         const one = view.process('process1');
@@ -101,7 +103,7 @@ export const whoHasSeenWhat = lesson<typeof roles>({
         'stimulus act at process2',
       ],
       because:
-        '[2, 2] looks newer than [1, 1], so the longer list would replace the other, and an item would be lost. A single number tells who has counted further, but not who has seen what.',
+        '[2,2] looks newer than [1,1], so the longer list would replace the other, and an item would be lost. A single number tells who has counted further, but not who has seen what.',
     },
   ],
 });
@@ -112,14 +114,10 @@ function hasNewsFor({ id, context: { log } }: Device, { context: { clock } }: De
 }
 
 /** The shopping list of a phone. A long one ends with the number of its other items. */
-function listOf(id: 'process1' | 'process2') {
-  return (view: View): string => {
-    const items = [...new Set(itemsOf(view, id))];
-    if (items.length === 0) return 'empty list';
-    return items.length > 3
-      ? `${items.slice(0, 2).join(', ')} +${items.length - 2}`
-      : items.join(', ');
-  };
+function listOf(view: View, id: string): string {
+  const items = [...new Set(itemsOf(view, id))];
+  if (items.length === 0) return 'empty list';
+  return items.length > 2 ? `${items[0]} +${items.length - 1}` : items.join(', ');
 }
 
 /** The items that a phone has added or received in its first events. */

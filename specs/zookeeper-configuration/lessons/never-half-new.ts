@@ -15,11 +15,11 @@ export const neverHalfNew = lesson<typeof roles>({
       say: 'reader1 needs two settings that belong together, such as the address of a database and its password. Each is a node in ZooKeeper. What if both change between the two reads?',
       parts: [
         {
-          say: 'A third node, ready, says that the settings are complete. reader1 finds it, and sets a watch: tell me when it is deleted.',
+          say: 'A third node, ready, says that the settings are complete. reader1 finds it and sets a watch: tell me when it is deleted.',
           steps: ['deliver exists* reader1 → service', 'deliver stat* service → reader1'],
         },
         {
-          say: 'reader1 reads the first setting, and asks for the second one.',
+          say: 'reader1 reads the first setting and asks for the second one.',
           steps: ['deliver getData* reader1 → service', 'deliver data* service → reader1'],
         },
         {

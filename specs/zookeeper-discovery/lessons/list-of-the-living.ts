@@ -23,7 +23,7 @@ export const listOfTheLiving = lesson<typeof roles>({
           ],
         },
         {
-          say: 'The consumer reads the list of nodes, and sets a watch: tell me when the list changes. Then it reads the address.',
+          say: 'The consumer reads the list of nodes and sets a watch: tell me when the list changes. Then it reads the address.',
           steps: [
             'deliver getChildren* consumer → service',
             'deliver children* service → consumer',
@@ -36,11 +36,11 @@ export const listOfTheLiving = lesson<typeof roles>({
           steps: ['crash provider1'],
         },
         {
-          say: 'ZooKeeper has not heard from provider1 for too long, and deletes its node.',
+          say: 'ZooKeeper has not heard from provider1 for too long and deletes its node.',
           steps: ['timeout session 2 at service'],
         },
         {
-          say: 'The watch tells the consumer. It reads the list again, and finds it empty.',
+          say: 'The watch tells the consumer. It reads the list again and finds it empty.',
           steps: [
             'deliver nodeChildrenChanged* service → consumer',
             'deliver getChildren* consumer → service',
@@ -53,7 +53,7 @@ export const listOfTheLiving = lesson<typeof roles>({
         view.process('consumer').matches({ connected: 'settled' }) &&
         view.process('consumer').context.addresses.length === 0,
       because:
-        'Such a list is always a little old. So a consumer must be ready for a server that does not answer.',
+        "Such a list is always a little out of date. So a consumer must be ready for a server that doesn't answer.",
     },
   ],
 });

@@ -17,18 +17,18 @@ export const twoEpochs = lesson<typeof roles>({
   stages: [
     {
       kind: 'tell',
-      say: 'Each candidate has a numbered node in ZooKeeper. candidate1 has the lowest number, so it leads. What if it is cut off, and does not notice?',
+      say: "Each candidate has a numbered node in ZooKeeper. candidate1 has the lowest number, so it leads. What if it is cut off and doesn't notice?",
       parts: [
         {
           say: 'candidate1 loses its connection.',
           steps: ['partition candidate1 | service'],
         },
         {
-          say: 'ZooKeeper has not heard from it for too long, and deletes its node.',
+          say: 'ZooKeeper has not heard from it for too long and deletes its node.',
           steps: ['timeout session 1 at service'],
         },
         {
-          say: 'candidate2 lists the nodes, and now its own is the first. It raises the epoch in ZooKeeper from 1 to 2, and leads. But candidate1 does not know that. Now there are two leaders!',
+          say: "candidate2 lists the nodes, and now its own is the first. It raises the epoch in ZooKeeper from 1 to 2 and leads. But candidate1 doesn't know that. Now there are two leaders!",
           steps: stepsOfLeader('candidate2'),
         },
         {
@@ -41,7 +41,7 @@ export const twoEpochs = lesson<typeof roles>({
           .map(({ id }) => id)
           .join() === 'candidate2',
       because:
-        'For a moment, two candidates can lead. A program that gets orders from both compares their epochs, and follows the higher one.',
+        'For a moment, two candidates can lead. A program that gets orders from both compares their epochs and follows the higher one.',
     },
   ],
 });

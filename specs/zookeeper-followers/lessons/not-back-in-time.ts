@@ -33,7 +33,7 @@ export const notBackInTime = lesson<typeof roles>({
           steps: ['stimulus move at client1'],
         },
         {
-          say: 'client1 says that it has seen change 1. So server2 knows that it is behind, and refuses the client.',
+          say: 'client1 says that it has seen change 1. So server2 knows that it is behind and refuses the client.',
           steps: ['deliver connect* client1 → server2', 'deliver refused server2 → client1'],
         },
         {

@@ -21,7 +21,7 @@ export const onlyOneWakesUp = lesson<typeof roles>({
   id: 'only-one-wakes-up',
   title: 'Only one wakes up',
   about:
-    'The holder of a lock crashes while two others wait for it. Then one of those who wait crashes.',
+    'The holder of a lock crashes while two others wait for it. Then a waiting client crashes.',
   size: 'medium',
   panes: ['network'],
   start: queued.slice(0, -2),
@@ -29,14 +29,14 @@ export const onlyOneWakesUp = lesson<typeof roles>({
   stages: [
     {
       kind: 'tell',
-      say: 'Three clients queue for a lock in ZooKeeper. Each has created a node, and got the next number. client1 has the lowest number, 0, so it holds the lock.',
+      say: 'Three clients queue for a lock in ZooKeeper. Each has created a node and got the next number. client1 has the lowest number, 0, so it holds the lock.',
       parts: [
         {
           say: 'The others wait, and each watches only the node before its own: client2 watches node 0, and client3 watches node 1.',
           steps: queued.slice(-2),
         },
         {
-          say: 'client1 crashes. ZooKeeper does not hear from it for a while, and deletes its node.',
+          say: "client1 crashes. ZooKeeper doesn't hear from it for a while and deletes its node.",
           steps: ['crash client1', 'timeout session 1 at service'],
         },
         {
@@ -53,7 +53,7 @@ export const onlyOneWakesUp = lesson<typeof roles>({
           .map(({ id }) => id)
           .join() === 'client2',
       because:
-        'client3 can sleep on. If all clients watched node 0, all would wake up and ask again, and all but one in vain. With a thousand clients, this herd could overload ZooKeeper.',
+        'client3 can keep sleeping. If all clients watched node 0, all would wake up and ask again, and all but one in vain. With a thousand clients, this herd could overload ZooKeeper.',
       claims: [{ property: 'noHerd', verdict: 'holds' }],
     },
     {
@@ -64,7 +64,7 @@ export const onlyOneWakesUp = lesson<typeof roles>({
       answer: 1,
       refutations: {
         0: {
-          says: 'client3 lists the nodes again, and finds node 0. So client1 still holds the lock.',
+          says: 'client3 lists the nodes again and finds node 0. So client1 still holds the lock.',
           steps: [
             ...queued,
             ...client2Gone,
@@ -86,11 +86,11 @@ export const onlyOneWakesUp = lesson<typeof roles>({
       goal: violates('mutualExclusion'),
       hints: [
         'client3 waits for node 1, which belongs to client2. How can this node disappear while client1 holds the lock?',
-        'Crash client2, and let its session time out. Then tell client3 that the node is deleted.',
+        'Crash client2 and let its session time out. Then tell client3 that the node is deleted.',
       ],
       solution: client2Gone,
       because:
-        'client1 and client3 both hold the lock, although client1 did nothing wrong. With two clients, this cannot happen, so a test with two clients would not find the bug.',
+        "client1 and client3 both hold the lock, although client1 did nothing wrong. With two clients, this can't happen, so a test with two clients wouldn't find the bug.",
       claims: [
         { property: 'mutualExclusion', verdict: 'holds' },
         { property: 'mutualExclusion', verdict: 'holds', size: 'tiny', mutation: 'no-recheck' },

@@ -12,7 +12,7 @@ export const silenceIsNoticed = lesson<typeof roles>({
   stages: [
     {
       kind: 'tell',
-      say: 'client1 and client2 work together. If client1 crashes, it cannot say goodbye. How does client2 learn of it?',
+      say: "client1 and client2 work together. If client1 crashes, it can't say goodbye. How does client2 learn of it?",
       parts: [
         {
           say: 'client1 creates a node in ZooKeeper. The node is ephemeral: it exists only as long as ZooKeeper hears from client1.',
@@ -23,7 +23,7 @@ export const silenceIsNoticed = lesson<typeof roles>({
           ],
         },
         {
-          say: 'client2 reads the list of nodes, and sets a watch with the same request: tell me once when the list changes.',
+          say: 'client2 reads the list of nodes and sets a watch with the same request: tell me once when the list changes.',
           steps: [
             'stimulus look at client2',
             'deliver getChildren* client2 → service',
@@ -31,7 +31,7 @@ export const silenceIsNoticed = lesson<typeof roles>({
           ],
         },
         {
-          say: 'ZooKeeper has not heard from client1 for too long. It cannot know whether client1 has crashed or is only slow. It ends the session of client1, and deletes its node.',
+          say: "ZooKeeper has not heard from client1 for too long. It can't know whether client1 has crashed or is only slow. It ends client1's session and deletes its node.",
           steps: ['timeout session 1 at service'],
         },
         {
