@@ -192,7 +192,7 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
   it('tell of a partition that the protocol does not declare, and of the reply to a client', async () => {
     const page = await opened('#raft?n=a-leader-is-cut-off.0');
     for (let part = 0; part < 4; part += 1) await page.locator('button.tell').click();
-    await page.locator('.traveler', { hasText: 'to the client: v2 is committed' }).waitFor();
+    await page.locator('.traveler', { hasText: 'to the client: b is committed' }).waitFor();
     expect(await page.locator('#network .wall').count()).toBe(2);
     expect(await page.locator('#network .process.solid').count()).toBe(2);
   });
@@ -360,7 +360,7 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
   it('are told by keys in the presenter view, and continue with the next stage', async () => {
     const page = await opened('#three-phase-commit?n=never-blocked.0&v=stage');
     const sentence = page.locator('.presenter .sentence');
-    await sentence.filter({ hasText: 'Two participants' }).waitFor();
+    await sentence.filter({ hasText: 'Bank A is sending' }).waitFor();
     for (const said of ['Both vote yes', 'the coordinator crashes']) {
       await page.keyboard.press('PageDown');
       await sentence.filter({ hasText: said }).waitFor();

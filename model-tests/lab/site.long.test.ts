@@ -161,7 +161,7 @@ describe.runIf(isBuilt && hasBrowser)('the site in a browser', () => {
     const { page, errors, close } = await opened('index.html', 'light');
     await page.getByRole('button', { name: 'One lock, two holders' }).click();
     const lab = page.frameLocator('.story iframe');
-    await lab.getByText('Two clients change the same file').first().waitFor();
+    await lab.getByText('Only the holder of the lock').first().waitFor();
     expect(errors).toEqual([]);
     await close();
   });
