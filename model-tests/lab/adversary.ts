@@ -1,17 +1,26 @@
 import { describe, expect, it } from 'vitest';
-import { clean, doIt, linkOf, opened, placeIn, shot } from '../support/lab-browser.ts';
+import {
+  catalog,
+  clean,
+  doIt,
+  fromMenu,
+  linkOf,
+  opened,
+  placeIn,
+  shot,
+} from '../support/lab-browser.ts';
 
-/** Tests of the adversary scenarios on the front page. */
+/** Tests of the adversary scenarios in the catalog. */
 export function testAdversary(): void {
   describe('the adversary', () => {
-    it('opens each scenario from the front page by a click, and returns', async () => {
-      const front = await opened('');
+    it('opens each scenario from the catalog by a click, and returns', async () => {
+      const front = await opened(catalog);
       const cards = front.locator('#adversary-title + ol a');
       const titles = await cards.locator('strong').allTextContents();
       expect(titles).toHaveLength(8);
       for (const [at, title] of titles.entries()) {
         await cards.nth(at).click();
-        await front.locator('#lesson h2', { hasText: title }).waitFor();
+        await front.locator('#lesson h1', { hasText: title }).waitFor();
         expect(await front.locator('.notices').count()).toBe(0);
         await front.goBack();
         await front.locator('#adversary-title').waitFor();
@@ -19,7 +28,7 @@ export function testAdversary(): void {
     });
 
     it('reports success', async () => {
-      const front = await opened('');
+      const front = await opened(catalog);
       await front.getByRole('link', { name: /blocked participants/ }).click();
       for (const label of [
         'stimulus begin at coordinator',
@@ -30,11 +39,11 @@ export function testAdversary(): void {
       ]) {
         await doIt(front, label);
       }
-      expect(await front.locator('#lesson .reached').count()).toBe(0);
+      expect(await front.locator('.move .reached').count()).toBe(0);
       await doIt(front, 'crash coordinator');
-      expect(await front.locator('#lesson .reached').textContent()).toContain('blocking window');
+      expect(await front.locator('.move .reached').textContent()).toContain('blocking window');
       await shot(front, 'adversary');
-      await clean(front, '#lesson');
+      await clean(front, '#lesson, .move');
     });
   });
 }
@@ -47,17 +56,17 @@ export function testWaysOfAdversary(): void {
       async (link) => {
         const page = await opened(link);
         await page.locator('#adversary').getByRole('button', { name: 'Show me' }).click();
-        await page.locator('#lesson .reached').waitFor();
+        await page.locator('.move .reached').waitFor();
         expect(await page.locator('.notices').count()).toBe(0);
         const again = await opened(await linkOf(page));
-        await again.locator('#lesson .reached').waitFor();
+        await again.locator('.move .reached').waitFor();
         const steps = /[?&]t=([\w.]+)/.exec(await linkOf(page))?.[1] ?? '';
         const without = steps.replace(/\.\w+$/, '');
         const before = await opened(`${link}${link.includes('?') ? '&' : '?'}t=${without}`);
         await before.locator('#adversary').waitFor();
         expect(await before.locator('#adversary .reached').count()).toBe(0);
         await page.locator('.go-on').click();
-        await page.getByRole('link', { name: 'All lessons' }).click();
+        await fromMenu(page, 'All lessons');
         await page.locator('#adversary-title + ol a', { hasText: '✓ done' }).waitFor();
       },
     );
@@ -84,8 +93,8 @@ export function testWaysOfAdversary(): void {
     it('link to a longer lesson on the same run', async () => {
       const page = await opened('#raft/-?m=figure-8');
       await page.locator('#adversary').getByRole('link').click();
-      await page.locator('#lesson h2', { hasText: 'Committed or just stored?' }).waitFor();
-      expect(await page.locator('#lesson .quiet').first().textContent()).toBe('Stage 4 of 7');
+      await page.locator('#lesson h1', { hasText: 'Committed or just stored?' }).waitFor();
+      expect(await page.locator('.stage-count').first().textContent()).toBe('4 of 7');
     });
 
     it('are solved by a counterexample of the checker', async () => {
@@ -125,17 +134,14 @@ export function testReading(): void {
       expect(await cut.textContent()).toMatch(/^2the network partitions: .*participant\d$/);
     });
 
-    it('never cover the timeline, and take at most two fifths of the page width', async () => {
+    it('never cover the timeline', async () => {
       for (const width of [1110, 1280, 1920]) {
         const page = await opened('#paxos/tiny', { viewport: { width, height: 800 } });
-        const [widest = 0, covering] = await page.evaluate<[number, string | undefined]>(`(() => {
-          const widths = [...document.querySelectorAll('.pane')].map((pane) => pane.offsetWidth);
+        const isFree = await page.evaluate<boolean>(`(() => {
           const { left, width, top } = document.querySelector('.timeline').getBoundingClientRect();
-          const there = document.elementFromPoint(left + width / 2, top + 60);
-          return [Math.max(...widths), there.closest('.pane')?.id];
+          return document.elementFromPoint(left + width / 2, top + 60).closest('.timeline') !== null;
         })()`);
-        expect(widest).toBeLessThanOrEqual(0.4 * width);
-        expect(covering).toBeUndefined();
+        expect(isFree).toBe(true);
       }
     });
 

@@ -58,7 +58,10 @@ function testAwaiting(): void {
     await page.keyboard.press('End');
     expect(await page.locator('#for-ever h2').textContent()).toBe('Violated: endsWeakly');
     // Another property states the same, but assumes more fairness.
-    await page.locator('#for-ever').getByText('not a counterexample to endsStrongly').waitFor();
+    await page
+      .locator('#for-ever')
+      .getByText('too unfair to be a counterexample to endsStrongly')
+      .waitFor();
     const bars = page.locator('[data-track^="asks ends"] li');
     expect(await bars.locator('[aria-hidden]').allTextContents()).toEqual(['✗ never', 'unfair']);
     await page.locator('#for-ever').getByRole('button', { name: 'Try to avoid it' }).click();

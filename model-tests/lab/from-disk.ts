@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { doIt, linkOf, openedFromDisk, placeIn } from '../support/lab-browser.ts';
+import { doIt, fromMenu, linkOf, openedFromDisk, placeIn } from '../support/lab-browser.ts';
 
 /** Tests of the lab opened from disk, without a server. */
 export function testFromDisk(): void {
@@ -12,7 +12,7 @@ export function testFromDisk(): void {
     await page.getByRole('heading', { name: 'Lesson 4: Two-phase commit blocks' }).waitFor();
     await doIt(page, 'stimulus begin at coordinator');
     expect(await placeIn(page)).toBe('step 1 of 1');
-    await page.getByRole('button', { name: 'Show all panes' }).click();
+    await fromMenu(page, 'Show all panes');
     await page.locator('[data-chart=coordinator] svg').first().waitFor();
     const again = await openedFromDisk(await linkOf(page));
     expect(await placeIn(again)).toBe('step 1 of 1');

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { clean, opened, placeIn, shot } from '../support/lab-browser.ts';
+import { clean, fromMenu, opened, placeIn, shot } from '../support/lab-browser.ts';
 
 /** Tests of hints. All of them share one browser. */
 export function testHints(): void {
@@ -36,7 +36,7 @@ export function testHints(): void {
         .filter({ hasText: 'leads to a violation of agreement: 13 steps more.' })
         .waitFor();
       const other = await opened('#two-phase-commit/tiny?n=blocking.0');
-      await other.getByRole('button', { name: 'Show all panes' }).click();
+      await fromMenu(other, 'Show all panes');
       await other.getByRole('button', { name: 'Find the nearest violation' }).click();
       await other.locator('#hint', { hasText: 'leads to a state for canBlock: 6 steps' }).waitFor();
     });

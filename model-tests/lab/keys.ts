@@ -1,6 +1,14 @@
 import type { Page } from 'playwright-core';
 import { expect, it } from 'vitest';
-import { clean, doIt, focusedIn, linkOf, opened, placeIn } from '../support/lab-browser.ts';
+import {
+  clean,
+  doIt,
+  focusedIn,
+  fromMenu,
+  linkOf,
+  opened,
+  placeIn,
+} from '../support/lab-browser.ts';
 
 /** Shortcut keys, and the id of the element that each one focuses. */
 const leading = [
@@ -50,7 +58,7 @@ async function isMovedByKeys(page: Page): Promise<void> {
   await page.keyboard.press(' ');
   await expect.poll(() => placeIn(page)).toBe(at(1));
   await page.keyboard.press(' ');
-  await page.getByRole('button', { name: '▶ Play' }).waitFor();
+  await page.getByRole('button', { name: 'Play' }).waitFor();
 }
 
 /** D drops, U duplicates and I inspects the message whose button has the focus. */
@@ -121,7 +129,7 @@ async function keepsStillWithoutLetters(page: Page): Promise<void> {
     name: 'Enable shortcuts of a single letter or digit',
   });
   const switched = async (are: boolean) => {
-    await page.getByRole('button', { name: 'Keys' }).click();
+    await fromMenu(page, 'Keys');
     await letters.setChecked(are);
     await page.keyboard.press('Escape');
   };
@@ -157,7 +165,7 @@ async function stopsOnceAtLists(page: Page): Promise<void> {
 /** The printed page is light in any theme, has no controls, and includes its address. */
 async function isPrinted(page: Page): Promise<void> {
   const colours = page.locator('#theme');
-  await colours.selectOption('dark');
+  await colours.click();
   // The browser remembers it.
   const later = await opened('');
   expect(await later.locator('html').getAttribute('data-theme')).toBe('dark');
@@ -167,22 +175,26 @@ async function isPrinted(page: Page): Promise<void> {
     'light',
   );
   const panes = `[...document.querySelectorAll('.pane')].filter((pane) => pane.checkVisibility())`;
-  expect(await page.evaluate(`${panes}.map(({ id }) => id)`)).toEqual(['spacetime', 'properties']);
+  expect(await page.evaluate(`${panes}.map(({ id }) => id)`)).toEqual([
+    'spacetime',
+    'properties',
+    'steps',
+  ]);
   const controls = page.locator(':is(button, select, input, summary):visible');
   expect(await controls.and(page.locator(':not(.step, .spark button)')).count()).toBe(0);
   const link = await linkOf(page);
   expect(await page.locator('.address').textContent()).toBe(page.url().replace(/#.*/, link));
   await page.emulateMedia({ media: 'screen' });
-  await colours.selectOption('auto');
+  await colours.click();
 }
 
 /** A narrow screen, one of 1280 pixels at 200 %, forced colors, and reduced motion. */
 async function fitsReaders(page: Page): Promise<void> {
   const styleOf = (selector: string, name: string) =>
     page.evaluate<string>(`getComputedStyle(document.querySelector('${selector}')).${name}`);
-  expect(await styleOf('.process', 'transitionDuration')).toBe('0.15s');
+  expect(await styleOf('.processes .process', 'transitionDuration')).toBe('0.15s');
   await page.emulateMedia({ reducedMotion: 'reduce', forcedColors: 'active' });
-  expect(await styleOf('.process', 'transitionDuration')).toBe('0s');
+  expect(await styleOf('.processes .process', 'transitionDuration')).toBe('0s');
   // Forced colors remove backgrounds, so the border marks the selected step.
   expect(await styleOf('.step[aria-current]', 'borderTopWidth')).toBe('4px');
   // Pictures use the forced colors, too.

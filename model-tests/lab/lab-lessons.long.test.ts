@@ -2,10 +2,11 @@ import { readFileSync } from 'node:fs';
 import type { Lesson, Protocol } from '#faultline';
 import type { Browser, BrowserContext, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { courses, placeInCourse } from '../../src/lessons/courses.ts';
 import { faultsIn } from '../support/axe.ts';
 import { busyTimeout, hasBrowser, launched } from '../support/browser.ts';
 import { everyLesson, titleOnCard } from '../support/every-lesson.ts';
-import { linkOf } from '../support/lab-browser.ts';
+import { catalog, fromMenu, linkOf } from '../support/lab-browser.ts';
 import { startLab, type LabServer } from '../support/lab-server.ts';
 
 type Stage = Lesson['stages'][number];
@@ -40,7 +41,7 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
   it.each(everyLesson.filter((_, index) => index % 8 === 0))(
     'can be taken by clicks and printed on two pages: $lesson.number, $lesson.title',
     async ({ lesson }) => {
-      const page = await opened('');
+      const page = await opened(catalog);
       await page
         .locator('.cards a', { hasText: titleOnCard(lesson) })
         .first()
@@ -54,7 +55,7 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
         expect(await page.locator('.reached').textContent()).toContain(stage.because);
         await page.locator('.go-on').click();
       }
-      await page.locator('#lesson .quiet', { hasText: 'Done' }).waitFor();
+      await page.locator('.stage-count', { hasText: 'Done' }).waitFor();
       await page.emulateMedia({ media: 'print' });
       expect(await page.locator('.sheet li').count()).toBe(lesson.stages.length);
       const pictured = lesson.stages.filter(({ kind }) => kind !== 'sets');
@@ -63,13 +64,13 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
       expect(await page.locator('#lesson').isVisible()).toBe(false);
       expect(pagesIn(await page.pdf({ format: 'A4' }))).toBeLessThanOrEqual(2);
       await page.emulateMedia({ media: 'screen' });
-      await page.locator('.lesson-tools a', { hasText: 'All lessons' }).click();
+      await fromMenu(page, 'All lessons');
       await page.locator('.cards a', { hasText: '✓ done' }).waitFor();
     },
   );
 
-  it('are in the order of the curriculum on the front page', async () => {
-    const page = await opened('');
+  it('are in the order of the curriculum in the catalog', async () => {
+    const page = await opened(catalog);
     const [stories, numbered] = [true, false].map((isStory) =>
       everyLesson
         .filter(({ lesson: { number, stages } }) =>
@@ -81,12 +82,29 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
     expect(await page.locator('.question h3').first().textContent()).toBe('Did it arrive?');
     expect(await page.locator('.protocols > li > a').nth(1).textContent()).toBe('Raft');
     const told = await page.locator('.protocols strong').allTextContents();
-    expect(told.map((title) => title.replace('▶ ', '')).sort()).toEqual(stories?.toSorted());
+    expect(told.toSorted()).toEqual(stories?.toSorted());
+  });
+
+  it('are numbered in their courses, lead to the next step, and get a tick', async () => {
+    const page = await opened('');
+    const steps = page.locator('.courses > li').nth(1).locator('.course-steps a');
+    const titles = courses[1]?.steps.map(({ title }, index) => `${index + 1} ${title}`);
+    expect(await steps.allTextContents()).toEqual(titles);
+    await page.frameLocator('.hero iframe').locator('.process').nth(4).waitFor();
+    await page.goto(`${server.address}#redis-lock?n=a-lock-that-breaks.4`);
+    await page.getByRole('button', { name: 'Show me' }).click();
+    await page.locator('.go-on').click();
+    await page.getByRole('link', { name: 'Next: Redlock' }).waitFor();
+    await page.locator('.brand').click();
+    await steps.locator('.done').waitFor();
+    expect(await steps.filter({ has: page.locator('.done') }).textContent()).toContain(
+      'A lock that breaks',
+    );
   });
 
   it('lets lesson 0 be taken by keyboard only', async () => {
     const { lesson } = first();
-    const page = await opened('');
+    const page = await opened(catalog);
     await press(page, lesson.title);
     await page.locator('#lesson').waitFor();
     for (const stage of lesson.stages) {
@@ -96,9 +114,10 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
       }
       await press(page, 'Continue', 'o');
     }
-    expect(await page.locator('#lesson .quiet').textContent()).toBe('Done');
+    expect(await page.locator('.stage-count').textContent()).toBe('Done');
     expect(await page.locator('#actions, #failures').count()).toBe(0);
-    await press(page, 'All lessons', 'o');
+    await page.locator('.menu > summary').press('Enter');
+    await press(page, 'All lessons');
     await page.locator('.cards a', { hasText: '✓ done' }).waitFor();
   });
 
@@ -136,10 +155,10 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
     const { lesson, protocol } = first();
     const page = await opened(`#${protocol.id}?n=${lesson.id}.3`);
     const stage = lesson.stages[3] as Extract<Lesson['stages'][number], { kind: 'do' }>;
-    expect(await page.locator('#lesson .quiet').textContent()).toBe('Stage 4 of 5');
+    expect(await page.locator('.stage-count').textContent()).toBe('4 of 5');
     await take(page, stage.solution[0] ?? '');
     const again = await opened(await linkOf(page));
-    expect(await again.locator('#lesson .quiet').textContent()).toBe('Stage 4 of 5');
+    expect(await again.locator('.stage-count').textContent()).toBe('4 of 5');
     expect(await again.locator('.place').textContent()).toBe('step 6 of 6');
   });
 
@@ -150,17 +169,17 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
     expect(await page.locator('.hint').count()).toBe(1);
     await page.getByRole('button', { name: 'Show me' }).click();
     await page.locator('.go-on').click();
-    await page.locator('#lesson .quiet', { hasText: 'Stage 3' }).waitFor();
-    await page.getByRole('button', { name: 'Previous stage' }).click();
-    await page.locator('#lesson .quiet', { hasText: 'Stage 2' }).waitFor();
+    await page.locator('.stage-count', { hasText: '3 of' }).waitFor();
+    await fromMenu(page, 'Previous stage');
+    await page.locator('.stage-count', { hasText: '2 of' }).waitFor();
     await page.goBack();
-    await page.locator('#lesson .quiet', { hasText: 'Stage 3' }).waitFor();
+    await page.locator('.stage-count', { hasText: '3 of' }).waitFor();
   });
 
   it('list no actions beside a question, and keep their effects secret in the whole lab', async () => {
     const page = await opened('#ping-pong?n=state-action-trace.1');
     expect(await page.locator('.action').count()).toBe(0);
-    await page.getByRole('button', { name: 'Show all panes' }).click();
+    await fromMenu(page, 'Show all panes');
     await page.locator('.action').first().waitFor();
     const effects = page.locator('#actions .effect');
     expect(await effects.count()).toBe(0);
@@ -215,14 +234,17 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
     const page = await opened('#ping-pong?n=interleaving.1');
     await take(page, 'stimulus play at pinger');
     for (const to of [3, 2, 1]) await take(page, `deliver ping(round=1) pinger → ponger${to}`);
-    expect(await page.locator('#lesson').textContent()).toContain('4 of at most 3 steps');
+    expect(await page.locator('.move').textContent()).toContain('4 of at most 3 steps');
     const other = await opened('#two-phase-commit?n=two-phase-commit-blocks.1');
     await other.locator('.choices button').first().click();
     await other.keyboard.press('End');
     // A wrong answer shows its counterexample, and the lesson continues from where it was.
     expect(await other.locator('.reached').textContent()).toMatch(
-      /^No\. .*Here, the coordinator decided to commit/,
+      /^Not quite\. .*Here, the coordinator decided to commit/,
     );
+    const choices = other.locator('.choices button');
+    expect(await choices.first().getAttribute('class')).toBe('wrong');
+    expect(await choices.and(other.locator('.right')).count()).toBe(1);
     expect(await other.locator('.place').textContent()).toBe('step 8 of 8');
     await other.locator('.go-on').click();
     await other.locator('.place', { hasText: 'step 3 of 3' }).waitFor();
@@ -230,18 +252,17 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
 
   it('replay each wrong answer from the state of the question, in a size that shows it', async () => {
     const page = await opened('#raft?n=two-candidates.2');
-    const size = page.locator('#size');
     const place = page.locator('.place');
     await page.getByRole('button', { name: 'Yes, if it crashes in between' }).click();
     await page.keyboard.press('End');
-    expect(await size.inputValue()).toBe('small');
+    expect(await linkOf(page)).toContain('#raft/small?');
     expect(await place.textContent()).toBe('step 5 of 5');
     await page.locator('.choices button').first().click();
     await page.keyboard.press('End');
-    expect(await size.inputValue()).toBe('deposing');
+    expect(await linkOf(page)).toContain('#raft/deposing?');
     expect(await place.textContent()).toBe('step 3 of 3');
     await page.locator('.go-on').click();
-    await page.locator('#lesson .quiet', { hasText: 'Stage 4' }).waitFor();
+    await page.locator('.stage-count', { hasText: '4 of' }).waitFor();
     expect(await place.textContent()).toBe('step 2 of 2');
     // Earlier steps are kept next to the replay, because the question is about them.
     const branches = await opened('#ping-pong?n=state-action-trace.2');
@@ -262,10 +283,10 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
     await choices.getByRole('button', { name: 'candidate', exact: true }).focus();
     await foreseen.keyboard.press('Enter');
     await foreseen.keyboard.press('End');
-    expect(await foreseen.locator('.reached').textContent()).toMatch(/^No\. /);
+    expect(await foreseen.locator('.reached').textContent()).toMatch(/^Not quite\. /);
     expect(await foreseen.locator('.place').textContent()).toBe('step 7 of 7');
     await foreseen.locator('[data-chart=server1] .state.active[data-state=follower]').waitFor();
-    await foreseen.locator('.lesson-tools a', { hasText: 'All lessons' }).click();
+    await fromMenu(foreseen, 'All lessons');
     await foreseen.locator('#lessons-title').waitFor();
   });
 
@@ -289,8 +310,7 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
     expect(await words.textContent()).toContain('They share acceptor3.');
     expect(await faultsIn(page, { within: '#network' })).toEqual([]);
     await page.setViewportSize({ width: 390, height: 844 });
-    await page.locator('main.list').waitFor();
-    expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(390);
+    await expect.poll(() => page.evaluate('document.documentElement.scrollWidth')).toBe(390);
     await page.locator('.go-on').click();
     await page.getByRole('button', { name: 'Hint' }).click();
     expect(await page.locator('.hint').textContent()).toContain('Put two of them into A');
@@ -302,7 +322,7 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
     const { solution } = everyLesson.find(({ lesson }) => lesson.id === 'interleaving')?.lesson
       .stages[0] as Extract<Stage, { kind: 'do' }>;
     for (const label of solution) await take(page, label);
-    await page.locator('.lesson-tools a', { hasText: 'All lessons' }).click();
+    await fromMenu(page, 'All lessons');
     expect(await page.getByRole('link', { name: 'Save answers' }).count()).toBe(0);
     await page.getByLabel('your name').fill('Ada L.');
     const [download] = await Promise.all([
@@ -317,11 +337,11 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
     });
   });
 
-  it('can be printed as an answer key, and as slides with a picture for each sentence', async () => {
+  it('can be printed as an answer key, and as one deck of slides for their course', async () => {
     const page = await opened('#raft?n=two-leaders.0');
     // The real function would wait for a dialog.
     await page.evaluate('window.print = () => document.body.classList.add("printed")');
-    await page.locator('.prints summary').click();
+    await fromMenu(page, 'For teachers');
     await page.getByRole('button', { name: 'Answer key' }).click();
     await page.locator('body.printed').waitFor();
     await page.emulateMedia({ media: 'print' });
@@ -338,21 +358,38 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
     );
     await page.getByRole('button', { name: 'Slides', exact: true }).click();
     await page.emulateMedia({ media: 'print' });
-    // The title, six sentences and the lesson learned.
-    await expect.poll(() => page.locator('.slides img').count()).toBe(8);
+    // Titles, and a slide for each task, sentence and lesson learned.
+    const lessons = everyLesson.filter(
+      (one) => placeInCourse(one.lesson.id)?.course === courses[0],
+    );
+    await expect
+      .poll(() => page.locator('.slides img').count())
+      .toBe(lessons.reduce((sum, one) => sum + slideCount(one.lesson), 1));
+  });
+
+  it('have slides of their own outside a course, also as pictures', async () => {
+    const page = await opened('#paxos?n=a-value-survives');
+    await page.evaluate('window.print = () => document.body.classList.add("printed")');
+    await fromMenu(page, 'For teachers');
+    await page.getByRole('button', { name: 'Slides', exact: true }).click();
+    await page.locator('body.printed').waitFor();
+    await page.emulateMedia({ media: 'print' });
+    const { lesson } = everyLesson.find((one) => one.lesson.id === 'a-value-survives') ?? first();
+    const count = slideCount(lesson);
+    await expect.poll(() => page.locator('.slides img').count()).toBe(count);
     const pdf = await page.pdf({ preferCSSPageSize: true });
-    expect(pagesIn(pdf)).toBe(8);
+    expect(pagesIn(pdf)).toBe(count);
     expect(pdf.toString('latin1')).toMatch(/\/MediaBox \[0 0 9(?:59|60)\.?\d* 540\]/);
     await page.emulateMedia({ media: 'screen' });
     const [download] = await Promise.all([
       page.waitForEvent('download'),
       page.getByRole('button', { name: 'Slides as pictures' }).click(),
     ]);
-    expect(download.suggestedFilename()).toBe('two-leaders.zip');
+    expect(download.suggestedFilename()).toBe('a-value-survives.zip');
     const archive = readFileSync(await download.path());
     // Each picture is a PNG file of twice 1280 by 720 pixels.
     const names = [...archive.toString('latin1').matchAll(/\d{3}\.png\x89PNG/g)];
-    expect(names.length).toBe(8);
+    expect(names.length).toBe(count);
     const header = archive.indexOf('IHDR') + 4;
     expect([archive.readUInt32BE(header), archive.readUInt32BE(header + 4)]).toEqual([2560, 1440]);
   });
@@ -368,7 +405,7 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
     await page.keyboard.press('End');
     await page.locator('.learned', { hasText: 'the story ends here' }).waitFor();
     await page.keyboard.press('PageDown');
-    await page.locator('.presenter #lesson', { hasText: 'Stage 2 of 6' }).waitFor();
+    await page.locator('.presenter #lesson', { hasText: '2 of 6' }).waitFor();
   });
 
   it('lead to each other in the presenter view', async () => {
@@ -397,10 +434,9 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
     expect((picture?.y ?? 0) + (picture?.height ?? 0)).toBeLessThanOrEqual(timeline?.y ?? 0);
     // The header never leaves the window: only what is between it and the timeline scrolls.
     expect(await page.evaluate('document.documentElement.scrollHeight - innerHeight')).toBe(0);
-    const walk = page.locator('#walk');
-    expect(await walk.isVisible()).toBe(false);
-    await page.getByRole('button', { name: 'Show all panes' }).click();
-    await walk.waitFor();
+    expect(await page.getByRole('tab', { name: 'Checker' }).count()).toBe(0);
+    await fromMenu(page, 'Show all panes');
+    await page.getByRole('tab', { name: 'Checker' }).click();
     await page.locator('#failures .not-allowed').waitFor();
   });
 
@@ -408,14 +444,14 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
     const page = await opened('#ping-pong?n=interleaving.4');
     await page.getByRole('button', { name: 'Show me' }).click();
     await page.locator('.go-on').click();
-    await page.locator('.lesson-tools a', { hasText: 'All lessons' }).click();
+    await fromMenu(page, 'All lessons');
     const [download] = await Promise.all([
       page.waitForEvent('download'),
       page.getByRole('link', { name: 'Save progress' }).click(),
     ]);
     const saved: unknown = JSON.parse(readFileSync(await download.path(), 'utf8'));
     expect(saved).toEqual({ format: 'faultline-progress', done: ['interleaving'] });
-    const again = await opened('');
+    const again = await opened(catalog);
     expect(await again.locator('.cards a', { hasText: '✓ done' }).count()).toBe(1);
     await again.getByRole('button', { name: 'Reset progress' }).click();
     await again.locator('.cards a', { hasText: '✓ done' }).waitFor({ state: 'detached' });
@@ -429,9 +465,9 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
     await again.locator('.notices', { hasText: 'This is not a progress file' }).waitFor();
     await load(readFileSync(await download.path(), 'utf8'));
     await again
-      .locator('.notices', { hasText: `Loaded: 1 of ${everyLesson.length} lessons done.` })
+      .locator('.notices', { hasText: `Loaded: 1 of ${everyLesson.length} done.` })
       .waitFor();
-    const later = await opened('');
+    const later = await opened(catalog);
     expect(await later.locator('.cards a', { hasText: '✓ done' }).count()).toBe(1);
     expect(await later.locator('.forgetful').count()).toBe(0);
   });
@@ -444,7 +480,7 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
       await take(page, 'stimulus play at pinger');
       await page.getByRole('button', { name: 'Hint' }).click();
       expect(await faultsIn(page, { onlyColours: theme === 'dark' })).toEqual([]);
-      const onlyLesson = { within: '#lesson', onlyColours: theme === 'dark' };
+      const onlyLesson = { within: '#lesson, .move', onlyColours: theme === 'dark' };
       await page.getByRole('button', { name: 'Show me' }).click();
       expect(await faultsIn(page, onlyLesson)).toEqual([]);
       await page.locator('.go-on').click();
@@ -453,12 +489,11 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
     },
   );
 
-  it('show the picture above the task and its actions on a narrow screen', async () => {
+  it('show the task above the picture and its actions on a narrow screen', async () => {
     const page = await opened('#ping-pong?n=interleaving.0');
     await page.setViewportSize({ width: 390, height: 844 });
-    await page.locator('main.list').waitFor();
     const tops = await page.evaluate<readonly number[]>(
-      '["network", "lesson", "actions", "spacetime"].map((id) => document.getElementById(id).getBoundingClientRect().top)',
+      '["lesson", "network", "actions", "spacetime"].map((id) => document.getElementById(id).getBoundingClientRect().top)',
     );
     expect(tops).toEqual([...tops].sort((one, other) => one - other));
     expect(new Set(tops).size).toBe(4);
@@ -476,7 +511,7 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
   it('fit the first action of a long task on a phone', async () => {
     const page = await opened('#raft?n=committed-or-not.3');
     await page.setViewportSize({ width: 390, height: 844 });
-    await page.locator('main.list .stage-picture').waitFor();
+    await page.locator('.stage-picture').waitFor();
     await expect.poll(() => isSeen(page, '.action')).toBe(true);
   });
 
@@ -493,28 +528,27 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
     await page.locator('.action').first().waitFor();
   });
 
-  it('show the lists of two phones in a strip above the story', async () => {
+  it('show the lists of two phones below the story', async () => {
     const page = await opened('#vector-clocks?n=who-has-seen-what.0');
     for (let part = 0; part < 4; part += 1) await page.locator('button.tell').click();
     await page.locator('#network .process', { hasText: /phone 2 is eggs, milk,/ }).waitFor();
     const [picture, story] = await Promise.all(
       ['#network', '#lesson'].map((id) => page.locator(id).boundingBox()),
     );
-    expect(story?.y).toBeGreaterThan((picture?.y ?? 0) + (picture?.height ?? 0));
-    expect(picture?.height).toBeLessThan((picture?.width ?? 0) / 2);
+    expect(picture?.y).toBeGreaterThanOrEqual((story?.y ?? 0) + (story?.height ?? 0));
     await page.locator('.go-on').click();
     await page.getByRole('button', { name: 'phone 1 sends its list to phone 2' }).waitFor();
   });
 
   it('begin a question with its picture in view, and without a call to act', async () => {
     const page = await opened('#ping-pong?n=timeouts-guess.4');
-    await page.setViewportSize({ width: 1280, height: 640 });
+    await page.setViewportSize({ width: 390, height: 500 });
     await page.getByRole('button', { name: 'Show me' }).click();
     await page.locator('.go-on').waitFor();
-    await page.evaluate('document.querySelector("main").scrollTo(0, 1000)');
+    await page.evaluate('scrollTo(0, 1000)');
     await page.locator('.go-on').click();
     await page.locator('.sentence', { hasText: /^This is the initial state\.$/ }).waitFor();
-    expect(await page.evaluate('document.querySelector("main").scrollTop')).toBe(0);
+    expect(await page.evaluate('scrollY')).toBe(0);
   });
 
   it('work without storage', async () => {
@@ -525,8 +559,8 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
     const page = await opened(`#${protocol.id}?n=${lesson.id}.4`);
     await page.getByRole('button', { name: 'Show me' }).click();
     await page.locator('.go-on').click();
-    await page.locator('#lesson .quiet', { hasText: 'Done' }).waitFor();
-    await page.locator('.lesson-tools a', { hasText: 'All lessons' }).click();
+    await page.locator('.stage-count', { hasText: 'Done' }).waitFor();
+    await fromMenu(page, 'All lessons');
     await page.locator('.cards a', { hasText: '✓ done' }).waitFor();
     expect(await page.locator('.forgetful').textContent()).toContain('does not store data');
   });
@@ -559,7 +593,7 @@ async function isSeen(page: Page, selector: string): Promise<boolean> {
 
 /** Clicks each explained term, and expects the definition from the glossary. */
 async function explainWords(page: Page): Promise<void> {
-  for (const word of await page.locator('.stage .word').all()) {
+  for (const word of await page.locator('#lesson .word').all()) {
     await word.click();
     const said = (await page.locator('.meaning').textContent()) ?? '';
     expect(glossary).toContain(` | ${said.slice(said.indexOf(': ') + 2)} |`);
@@ -628,12 +662,16 @@ async function stepOf(page: Page): Promise<number> {
 /** Moves the focus with Tab to an element with this text, optionally after a shortcut key, and presses Enter. */
 async function press(page: Page, text: string, from?: string): Promise<void> {
   if (from !== undefined) await page.keyboard.press(from);
-  for (let tries = 0; tries < 30; tries += 1) {
+  for (let tries = 0; tries < 150; tries += 1) {
     await page.keyboard.press('Tab');
     const focused = await page.evaluate<string>('document.activeElement.textContent');
     if (focused.includes(text)) return page.keyboard.press('Enter');
   }
   throw new Error(`Tab does not lead to "${text}".`);
+}
+
+function slideCount({ stages }: Lesson): number {
+  return stages.reduce((sum, one) => sum + 2 + (one.kind === 'tell' ? one.parts.length : 0), 1);
 }
 
 /** The number of pages in a PDF. */

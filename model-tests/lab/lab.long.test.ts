@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import {
+  catalog,
   clean,
   doIt,
   draggedOnto,
@@ -162,7 +163,7 @@ describe.skipIf(!hasBrowser)('the lab in a browser', () => {
     await shot(page, 'lasso');
     // A fair action that the cycle omits can be taken now, or avoided by an earlier step.
     const pane = page.locator('#for-ever');
-    expect(await pane.textContent()).toContain('Never met: decides, neverBlocks.');
+    expect(await pane.textContent()).toMatch(/Never met: “.+”\. Never met: “.+”\./);
     const never = pane.locator('[data-never="restart coordinator"]');
     expect(await never.textContent()).toContain('coordinator restarts always enabled');
     await pane.getByRole('button', { name: 'Try to avoid it' }).press('Enter');
@@ -211,7 +212,7 @@ describe.skipIf(!hasBrowser)('the lab in a browser', () => {
       page.getByRole('button', { name: 'Trace file (JSON)' }).click(),
     ]);
     const text = readFileSync(await download.path(), 'utf8');
-    const other = await opened('');
+    const other = await opened(catalog);
     await dropped(other, '.front input[type=file] >> nth=0', text);
     expect(await placeIn(other)).toBe('step 1 of 1');
     await dropped(other, '#export input[type=file]', '{ "format": "cake" }');
@@ -231,6 +232,7 @@ describe.skipIf(!hasBrowser)('the lab in a browser', () => {
     const front = await opened('');
     await clean(front);
     await shot(front, 'front');
+    await clean(await opened(catalog));
     const page = await opened('#two-phase-commit/tiny');
     for (let step = 0; step < 5; step += 1) await page.keyboard.press('1');
     await clean(page);

@@ -1,6 +1,14 @@
 import type { Locator, Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
-import { clean, focusedIn, opened, placeIn, shot } from '../support/lab-browser.ts';
+import {
+  catalog,
+  clean,
+  focusedIn,
+  opened,
+  openedAnew,
+  placeIn,
+  shot,
+} from '../support/lab-browser.ts';
 
 const telephone = { width: 390, height: 844 };
 
@@ -47,7 +55,7 @@ export function testNarrow(): void {
         hasTouch: true,
         isMobile: true,
       });
-      const word = page.locator('.stage .word').first();
+      const word = page.locator('#lesson .word').first();
       await word.scrollIntoViewIfNeeded();
       expect((await word.boundingBox())?.height).toBeLessThan(30);
       await page.touchscreen.tap(...(await above(word)));
@@ -57,11 +65,11 @@ export function testNarrow(): void {
     testPinned();
 
     it('fits every pane', async () => {
-      for (const hash of ['', '#two-phase-commit/tiny?t=0.0.0.0']) {
+      for (const hash of ['', catalog, '#two-phase-commit/tiny?t=0.0.0.0']) {
         const page = await opened(hash, { viewport: telephone });
         await fits(page);
         await clean(page);
-        await shot(page, `narrow${hash === '' ? '' : '-lab'}`);
+        await shot(page, `narrow${hash.replace(/\W/g, '-')}`);
       }
     });
   });
@@ -91,15 +99,13 @@ export function testNumbers(): void {
 }
 
 function testPinned(): void {
-  it('keeps the steps visible, with their controls below the page', async () => {
+  it('keeps the timeline visible, with the other controls further down the page', async () => {
     const page = await opened('#two-phase-commit/tiny?t=0.0.0', { viewport: telephone });
     const position = "getComputedStyle(document.querySelector('.timeline')).position";
     const timeline = page.locator('.timeline');
     const bottom = await timeline.boundingBox();
     expect((bottom?.y ?? 0) + (bottom?.height ?? 0)).toBe(telephone.height);
     expect(bottom?.height).toBeLessThan(130);
-    await page.getByRole('navigation', { name: 'Panes' }).getByText('Charts').click();
-    expect(await focusedIn(page)).toBe('charts-title');
     await page.locator('#export-title').click();
     await page.getByRole('button', { name: 'Trace file (JSON)' }).waitFor();
     // A low window has no room for pinned elements.
@@ -108,46 +114,49 @@ function testPinned(): void {
   });
 }
 
-/** Tests of the tabs on a screen of medium width. */
+/** Tests of the tabs beside the picture. */
 export function testTabs(): void {
-  it('has tabs if not all panes fit, with the actions next to them', async () => {
-    const page = await opened('#raft/deposing?t=0.0.0', { viewport: { width: 800, height: 900 } });
+  it('has tabs that scroll on their own, with the picture and the actions next to them', async () => {
+    const page = await openedAnew('#raft/deposing?t=0.0.0', { width: 1280, height: 800 });
     const tabs = page.getByRole('tablist');
     const now = () => tabs.locator('[aria-selected=true]').textContent();
     const panel = page.getByRole('tabpanel');
-    expect(await now()).toBe('Messages');
-    expect(await panel.locator('.pane h2').allTextContents()).toEqual([
-      'Messages in flight',
-      'Logs',
-    ]);
+    expect(await tabs.getByRole('tab').first().textContent()).toBe('Diagram');
+    expect(await now()).toBe('Logs');
     await clean(page);
     await tabs.getByRole('tab', { selected: true }).press('ArrowRight');
-    expect(await now()).toBe('Charts');
-    await page.keyboard.press('ArrowRight');
+    expect(await now()).toBe('State');
+    await page.keyboard.press('End');
     // Here, these keys do not move between steps.
     expect(await placeIn(page)).toBe('step 2 of 2');
-    await panel.locator('#spacetime svg').first().waitFor();
-    await page.keyboard.press('End');
-    expect(await now()).toBe('Processes');
+    expect(await now()).toBe('About');
     await page.keyboard.press('ArrowRight');
-    expect(await now()).toBe('Protocol');
+    await panel.locator('#spacetime svg').first().waitFor();
     await clean(page);
-    // The shortcut key of a pane opens its tab.
-    await page.keyboard.press('p');
-    await expect.poll(() => focusedIn(page)).toBe('properties-title');
-    expect(await now()).toBe('Properties');
+    // The shortcut key of a pane opens its tab, and the page stays where it is.
+    for (const [key, id, tab] of [
+      ['p', 'properties', 'State'],
+      ['e', 'export', 'Steps'],
+      ['t', 'spacetime', 'Diagram'],
+    ] as const) {
+      await page.keyboard.press(key);
+      await expect.poll(() => focusedIn(page)).toBe(`${id}-title`);
+      expect(await now()).toBe(tab);
+      expect(await page.evaluate('document.documentElement.scrollHeight - innerHeight')).toBe(0);
+    }
     await page.keyboard.press('1');
     expect(await placeIn(page)).toBe('step 3 of 3');
     await page.keyboard.press('c');
     await page.locator('#check').getByRole('button', { name: 'Stop' }).click();
-    expect(await now()).toBe('Protocol');
+    expect(await now()).toBe('Checker');
     await fits(page);
     // Printing includes every printable pane, whichever tab is open.
     await page.emulateMedia({ media: 'print' });
     for (const id of ['spacetime', 'properties']) await page.locator(`#${id}`).waitFor();
     await page.emulateMedia({ media: 'screen' });
-    await page.setViewportSize({ width: 1300, height: 900 });
-    await expect.poll(() => tabs.count()).toBe(0);
+    await page.setViewportSize(telephone);
+    await tabs.waitFor();
+    await fits(page);
   });
 }
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { clean, doIt, linkOf, opened, placeIn } from '../support/lab-browser.ts';
+import { catalog, clean, doIt, linkOf, opened, placeIn } from '../support/lab-browser.ts';
 
 /** Tests of the lab with a custom protocol: `fixtures/ping-pong.ts`. */
 export function testOwnProtocol(): void {
@@ -33,7 +33,7 @@ export function testOwnProtocol(): void {
   it('opens at once, and is listed before the bundled protocols', async () => {
     const page = await opened('');
     expect(await page.locator('.lab h1').textContent()).toBe('Ping-pong');
-    await page.evaluate("location.hash = '#'");
+    await page.evaluate(`location.hash = '${catalog}'`);
     const first = page.locator('.protocols > li > a').first();
     expect(await first.getAttribute('href')).toBe('#ping-pong');
   });

@@ -1,6 +1,6 @@
 import type { Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
-import { doIt, focusedIn, opened, placeIn } from '../support/lab-browser.ts';
+import { catalog, doIt, focusedIn, fromMenu, opened, placeIn } from '../support/lab-browser.ts';
 
 /** Tests of keyboard and touch access to controls. All of them share one browser. */
 export function testReach(): void {
@@ -46,7 +46,7 @@ function testLetters(): void {
     await envelope.press('i');
     const details = page.locator('#network .messages .box-details');
     expect(await details.textContent()).toContain('Sent in step 1');
-    await page.getByRole('button', { name: 'Keys' }).click();
+    await fromMenu(page, 'Keys');
     await page
       .getByRole('checkbox', { name: 'Enable shortcuts of a single letter' })
       .setChecked(false);
@@ -69,6 +69,7 @@ function testSizes(): void {
   ])('is at least $least pixels wide and high', async ({ least, options }) => {
     const page = await opened('', options);
     expect(await smallerThan(least, page)).toEqual([]);
+    expect(await smallerThan(least, await opened(catalog))).toEqual([]);
     for (const hash of ['#two-phase-commit/tiny?f=l1&t=0.0.0', '#paxos?n=quorums-intersect.1']) {
       const lab = await opened(hash);
       await lab.evaluate(

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { clean, linkOf, opened } from '../support/lab-browser.ts';
+import { clean, fromMenu, linkOf, opened } from '../support/lab-browser.ts';
 
 /** Tests of the views that a spec adds, and of hiding panes, on one page. */
 export function testSpecViews(): void {
@@ -29,7 +29,7 @@ export function testSpecViews(): void {
     await page.locator('[data-chart=server2] .pill[data-arrow="candidate.always"]').hover();
     await page.locator('.source .pointed', { hasText: 'isElected' }).waitFor();
 
-    await page.locator('.views summary').click();
+    await fromMenu(page, 'Views');
     await page.locator('.views').getByLabel('Graph').uncheck();
     expect(await page.locator('#graph').count()).toBe(0);
     await page.locator('.views').getByLabel('About').uncheck();

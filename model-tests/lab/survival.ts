@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { everySpec } from '../support/every-spec.ts';
-import { opened, placeIn } from '../support/lab-browser.ts';
+import { catalog, opened, placeIn } from '../support/lab-browser.ts';
 
 const steps = 20;
 
 /** Selectors for controls that take a step, and for those that lead to other steps, branches or details. */
 const acting =
   '.action, .chart .can, #network [data-messages], #network .messages button, .situations button';
-const leading = `.step, .controls button, .spark button, .pin, .watch, .branches button, .tree button, .chips .chip,
+const leading = `.step, .timeline button, .moves button, .spark button, .pin, .watch, .branches button, .tree button, .chips .chip,
   .chart [data-state], #spacetime [data-step], #spacetime button:not(.save-picture *), .pane-top button, summary`;
 
 /**
@@ -50,7 +50,7 @@ export const protocol = defineProtocol({ id: 'ping-pong', title: 'Throwing',
 export function testSurvival(): void {
   describe('the page keeps working', () => {
     it('after 20 random clicks on every protocol', async () => {
-      const page = await opened('');
+      const page = await opened(catalog);
       const links = page.locator('.protocols > li > a');
       const titles = await links.allTextContents();
       const hashes = await links.evaluateAll((found) =>
@@ -88,7 +88,7 @@ export function testSurvival(): void {
       ['when it is loaded', 'throw new Error("a spec that throws");', 'a spec that throws'],
       ['in a guard', throwing, 'a guard that throws'],
     ])('with a spec that throws an error %s', async (_when, code, told) => {
-      const page = await opened('');
+      const page = await opened(catalog);
       await page.route('**/specs/ping-pong.js', (route) =>
         route.fulfill({ contentType: 'text/javascript', body: code }),
       );

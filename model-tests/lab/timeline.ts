@@ -22,6 +22,9 @@ export function testTimeline(): void {
       expect(await page.locator('button.step').last().getAttribute('aria-label')).toMatch(
         /^Step 8: .*; step 1 of the cycle$/,
       );
+      expect(await page.locator('.marks li').allTextContents()).toEqual(
+        expect.arrayContaining(['coordinator crashes', 'from step 8, forever']),
+      );
       await page.keyboard.press('Home');
       await page.locator('#speed').selectOption('4');
       await page.getByRole('button', { name: 'Play' }).click();
@@ -60,7 +63,7 @@ async function hasTracks(): Promise<void> {
   await page.mouse.up();
   expect(await placeIn(page)).toBe('step 2 of 8');
   await shot(page, 'tracks');
-  await clean(page, '.timeline');
+  await clean(page, '.timeline, #steps');
   await page.getByRole('button', { name: 'Tracks' }).click();
   expect(await page.locator('[data-track]').count()).toBe(0);
 }
@@ -72,14 +75,14 @@ async function signsOfWalk(): Promise<string> {
   await page.locator('#walk-title').click();
   await page.locator('#walk-strategy').selectOption('adversarial');
   await page.locator('#seed').fill('7');
-  await page.getByRole('button', { name: '⚄ Walk' }).press('Enter');
+  await page.getByRole('button', { name: 'Walk', exact: true }).press('Enter');
   await page.locator('button.step').nth(6).waitFor();
   // Another press stops the walk. The notice contains its seed, and the next walk gets another one.
   await page.getByRole('button', { name: 'Stop the walk' }).press('Enter');
   expect(await page.locator('.notices').textContent()).toContain('A walk with seed 7: ');
   expect(await page.locator('#seed').inputValue()).toBe('8');
   await shot(page, 'walk');
-  await clean(page, '.timeline');
+  await clean(page, '.timeline, #steps');
   return (await page.locator('.glyph').allTextContents()).slice(0, 7).join('');
 }
 

@@ -49,8 +49,8 @@ export function useLab(...words: readonly string[]): void {
 type Options = Parameters<Browser['newContext']>[0];
 
 /** Opens the lab in a new tab or, with options, in a new browser context without stored data. */
-export async function opened(hash: string, options?: Options): Promise<Page> {
-  if (options !== undefined) await freshContext(options);
+export async function opened(hash: string, options?: Options, panes = 'all'): Promise<Page> {
+  if (options !== undefined) await freshContext(options, panes);
   const page = await context.newPage();
   page.on('pageerror', (error) => errors.push(String(error)));
   page.on('console', (message) => {
@@ -65,6 +65,11 @@ export async function opened(hash: string, options?: Options): Promise<Page> {
   return page;
 }
 
+/** Opens the lab as a new reader sees it, with tabs, and without motion. */
+export function openedAnew(hash: string, viewport = { width: 1440, height: 1000 }): Promise<Page> {
+  return opened(hash, { reducedMotion: 'reduce', viewport }, 'tabs');
+}
+
 /** Opens the lab from disk, where the browser refuses to load modules and reports that on the console. */
 export async function openedFromDisk(hash: string): Promise<Page> {
   const page = await context.newPage();
@@ -77,16 +82,25 @@ export async function openedFromDisk(hash: string): Promise<Page> {
   return page;
 }
 
-async function freshContext(options: Options = {}): Promise<void> {
+async function freshContext(options: Options = {}, panes = 'all'): Promise<void> {
   context = await browser.newContext({ viewport: { width: 1440, height: 1000 }, ...options });
   context.setDefaultTimeout(busyTimeout);
   // Most tests look into several panes.
-  await context.addInitScript("localStorage.setItem('faultline-lab-panes', 'all')");
+  await context.addInitScript(`localStorage.setItem('faultline-lab-panes', '${panes}')`);
 }
 
 /** Takes the action with this label. */
 export async function doIt(page: Page, label: string): Promise<void> {
   await page.locator(`.action[data-label="${label}"]`).click();
+}
+
+/** The address of the list of all protocols and lessons. */
+export const catalog = '#?catalog';
+
+/** Opens the menu, and chooses an item. */
+export async function fromMenu(page: Page, name: string): Promise<void> {
+  await page.locator('.menu > summary').click();
+  await page.locator('.menu').getByText(name, { exact: true }).click();
 }
 
 /** The text that shows the selected step. */
