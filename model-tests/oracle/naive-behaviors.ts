@@ -57,6 +57,17 @@ export function naivelyViolatedKinds(protocol: Protocol, { p, q, fairness }: Cla
   };
 }
 
+/** The fewest steps to a state from which no path leads to the goal, by a search from each state. Undefined if there is none. */
+export function naiveStepsToTrap(protocol: Protocol, isGoal: Claim['p']): number | undefined {
+  const { starts } = placesOf(protocol);
+  const depths = new Map(starts.map((place) => [place, 0]));
+  for (const [place, depth] of depths) {
+    if (![...reachable([place], () => true)].some(({ view }) => isGoal(view))) return depth;
+    for (const { to } of place.steps) if (to && !depths.has(to)) depths.set(to, depth + 1);
+  }
+  return undefined;
+}
+
 function placesOf(protocol: Protocol) {
   const reference = new Reference(modelOf(protocol));
   const known = new Map<string, Place>();

@@ -9,7 +9,7 @@ import {
   repairOf,
 } from '../protocol/faults.ts';
 import type { Model, ProcessDeclaration } from '../protocol/model.ts';
-import { isLiveness, type Property } from '../protocol/property.ts';
+import type { Property } from '../protocol/property.ts';
 import { guardText } from '../engine/statechart/chart-outline.ts';
 import { hasActors, matchesType, nodesOf, stateText, vocabularyOf } from '../engine/statechart/chart.ts';
 import type { LocalState } from '../engine/statechart/local-state.ts';
@@ -341,7 +341,7 @@ function byAction(open: readonly Open[]): ReadonlyMap<number, readonly MovePlace
 function markNames(system: System, log: CoverageLog): void {
   const { processes, model } = system.stateSlots;
   const fair = Object.values(model.properties).flatMap((property) =>
-    isLiveness(property) ? property.fairness.map(({ of }) => of) : [],
+    'fairness' in property ? property.fairness.map(({ of }) => of) : [],
   );
   const hasTimer = (chart: ProcessDeclaration['chart'], name: string) =>
     timerNamesIn(chart).known.some((timer) => isTimerCalled(timer, name));

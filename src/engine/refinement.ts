@@ -16,12 +16,12 @@ import { MergedForms } from './system/merged-forms.ts';
 import { getOrMake, Merging } from './system/merging.ts';
 import { System } from './system/system.ts';
 import { stateRecord, type StateRecord } from './system/view.ts';
-import { packedState } from './verdict/liveness.ts';
 import type { Judges } from './verdict/property-kinds.ts';
 import {
   changesBetween,
   retraceActions,
   initialStates,
+  packedState,
   storedSlots,
   type Change,
   type Trace,

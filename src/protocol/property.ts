@@ -85,6 +85,11 @@ export interface EventuallyAlways extends StatedOfBehaviors {
   readonly kind: 'eventuallyAlways';
   readonly holds: StatePredicate<View>;
 }
+/** A goal that can still be reached from every reachable state. It assumes no fairness. */
+export interface AlwaysReachable extends Stated {
+  readonly kind: 'alwaysReachable';
+  readonly holds: StatePredicate<View>;
+}
 /** A formula of linear temporal logic that is true of every fair behavior. */
 export interface Ltl extends StatedOfBehaviors {
   readonly kind: 'ltl';
@@ -95,8 +100,9 @@ export interface Ltl extends StatedOfBehaviors {
 
 /** Properties of single states and steps. */
 export type SafetyProperty = Invariant | StepInvariant | Reachable | DeadlockFree | Refines;
-/** Properties of whole behaviors. */
-export type LivenessProperty = Eventually | LeadsTo | AlwaysEventually | EventuallyAlways | Ltl;
+/** Properties of what follows a state. */
+export type LivenessProperty =
+  Eventually | LeadsTo | AlwaysEventually | EventuallyAlways | AlwaysReachable | Ltl;
 /** Any property of a protocol. */
 export type Property = SafetyProperty | LivenessProperty;
 /** The name of a kind of property. */
@@ -116,6 +122,7 @@ const propertyKeys = {
   leadsTo: { ...behaviorKeys, whenever: true, holds: true },
   alwaysEventually: { ...behaviorKeys, holds: true, phase: true },
   eventuallyAlways: { ...behaviorKeys, holds: true },
+  alwaysReachable: { ...statedKeys, holds: true },
   ltl: { ...behaviorKeys, formula: true, where: true },
 } satisfies { [Kind in PropertyKind]: Keys<Extract<Property, { readonly kind: Kind }>> };
 
@@ -230,6 +237,19 @@ export interface PropertyTools<Roles extends RoleRecord, Parameters extends Para
     notes?: LivenessNotes<Parameters>,
   ) => EventuallyAlways;
   /**
+   * A goal that must still be reachable from every reachable state (`AG EF` in CTL). It needs no fairness, and finds traps,
+   * even those in which a counter grows beyond the constraint. Its counterexample is a shortest path into one.
+   *
+   * @example
+   * const { alwaysReachable } = propertiesFor<typeof roles>();
+   * alwaysReachable('the coordinator has decided', (view) => view.process('coordinator').hasTag('decided'));
+   */
+  readonly alwaysReachable: (
+    says: string,
+    holds: StatePredicate<View<Roles, Parameters>>,
+    notes?: PropertyNotes<Parameters>,
+  ) => AlwaysReachable;
+  /**
    * Requires that a formula of linear temporal logic is true of every fair behavior. The syntax is SPIN's:
    * `!` `X` `[]` `<>`, `U` `V` `W`, `&&` `||` `->` `<->`, or words (`always`, `eventually`, `until` …).
    * Predicates are the names in `where`. See `parseLtl` for operator precedence.
@@ -290,10 +310,10 @@ export interface LivenessNotes<
 }
 
 /**
- * Whether a property is about whole behaviors. Such a property is checked after all states have been found.
+ * Whether a property is about what follows a state. Such a property is checked after all states have been found.
  */
 export function isLiveness(property: Property): property is LivenessProperty {
-  return 'fairness' in property;
+  return 'fairness' in property || property.kind === 'alwaysReachable';
 }
 
 /**
@@ -338,6 +358,7 @@ const tools: PropertyTools<RoleRecord, ParameterValues> = {
   eventuallyAlways: (says, holds, notes) => {
     return { kind: 'eventuallyAlways', says, holds, ...fair(says, notes) };
   },
+  alwaysReachable: (says, holds, notes) => ({ kind: 'alwaysReachable', says, holds, ...notes }),
   ltl: (says, claim, notes) => {
     requireKeys(`The second argument of "${says}"`, claim, { formula: true, where: true });
     const { formula, where } = claim;

@@ -146,7 +146,15 @@ function requireChecked(
       `${unknown}: fast-check stopped after ${runs.taken} of ${counted(runs.asked, 'run')}.\n  Fix: raise the time limit that is configured for fast-check, or lower "runs".`,
     );
   }
-  const asked = Object.entries(properties).filter(([, { kind }]) => kind !== 'reachable');
+  const goals = Object.keys(properties).filter(
+    (name) => properties[name]!.kind === 'alwaysReachable',
+  );
+  if (goals.length > 0) {
+    console.warn(`In "${protocol.id}", no run can judge ${goals.join(', ')}: use expectHolds.`);
+  }
+  const asked = Object.entries(properties).filter(
+    ([name, { kind }]) => kind !== 'reachable' && !goals.includes(name),
+  );
   if (asked.length === 0) {
     console.warn(`"${protocol.id}" has no property that a run can violate.`);
     return;

@@ -308,7 +308,11 @@ export class WalkedModel {
 
 function walkCheckOf(system: System, [name, property]: readonly [string, Property]): WalkCheck {
   if (!isLiveness(property)) return checkOf(system, [name, property], judges);
-  const { violations: automaton, read, fairness } = compileLiveness(system, name, property);
+  const { violations: automaton, read, fairness, goal } = compileLiveness(system, name, property);
+  // One behavior doesn't show what else could have happened.
+  if (goal !== undefined) {
+    return { kind: 'behavior', labelOf: read, search: () => ({ isFair: false, found: undefined }) };
+  }
   const fair = new ActionClasses(system, fairness);
   return {
     kind: 'behavior',

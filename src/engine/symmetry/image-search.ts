@@ -3,9 +3,8 @@ import { longer } from '../explore/transition-system.ts';
 import type { SlotQuestion } from '../system/decision-tree.ts';
 import type { Query } from '../system/state-slots.ts';
 import type { System } from '../system/system.ts';
-import { packedState } from '../verdict/liveness.ts';
 import type { Exchange, Exchanges } from './process-exchange.ts';
-import { slotsNow } from '../verdict/trace.ts';
+import { packedState, slotsNow } from '../verdict/trace.ts';
 
 /** A test of a state, or of a step between two states. */
 export type ImageTest = (

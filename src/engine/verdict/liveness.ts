@@ -1,4 +1,5 @@
 import { FaultlineError } from '../../errors.ts';
+import type { AlwaysReachable } from '../../protocol/property.ts';
 import type { BreadthFirst } from '../explore/breadth-first.ts';
 import type { Buchi } from '../explore/liveness/buchi.ts';
 import { findCutOffWaits } from '../explore/liveness/cut-off.ts';
@@ -21,6 +22,7 @@ import { besides, type Work, sameSlots } from '../explore/transition-system.ts';
 import type { Action } from '../system/action.ts';
 import { idleTest } from '../system/environment-moves.ts';
 import type { System } from '../system/system.ts';
+import { findGoalTrap } from './always-reachable.ts';
 import {
   ActionClasses,
   judgeCycle,
@@ -28,7 +30,7 @@ import {
   type ProcessFairness,
 } from './fairness.ts';
 import { lassoInTime } from './time.ts';
-import { storedSlots, stepsFrom, stepWith, traceAlong, type Trace } from './trace.ts';
+import { packedState, storedSlots, stepsFrom, stepWith, traceAlong, type Trace } from './trace.ts';
 import type { CutOff } from './verdict.ts';
 
 // Small enough that a slow property doesn't block other tasks.
@@ -40,6 +42,8 @@ export class LivenessCheck {
   readonly decided = new Map<string, Trace | undefined>();
   /** The properties for which the bounds have cut off waiting behaviors. */
   readonly cutOff = new Map<string, CutOff>();
+  /** Why a property that was checked is undecided, or what its counterexample rests on. */
+  readonly reasons = new Map<string, string>();
   /** The name of the property that is being checked. Undefined at the end. */
   current: string | undefined;
   /** The state in which the property is being evaluated. If it throws, this was the state. */
@@ -50,8 +54,6 @@ export class LivenessCheck {
   readonly #system: System;
   readonly #search: BreadthFirst;
   readonly #properties: ReadonlyMap<string, CompiledLiveness>;
-  /** The undecided properties: no fair behavior stays within the bounds. */
-  readonly #withoutBehaviors = new Set<string>();
   #isPauseDue: (() => boolean) | undefined;
   readonly #work: Work<void>;
 
@@ -93,18 +95,17 @@ export class LivenessCheck {
     return 'more';
   }
 
-  /** Why a property is undecided although it was checked. Undefined for all others. */
-  whyOpen(name: string): { readonly why: string } | undefined {
-    const isOpen = this.#withoutBehaviors.has(name);
-    return isOpen ? { why: 'no behavior stays within the bounds' } : undefined;
-  }
-
   *#decideAll(): Work<void> {
     const open: OpenProperty[] = [];
     let labelBytes = 0;
     for (const [name, property] of this.#properties) {
       this.current = open[0]?.name ?? name;
       const labels = yield* besides(labelBytes, this.#labels(property));
+      if (property.goal !== undefined) {
+        const work = this.#decideGoal(name, property.goal, labels);
+        yield* besides(labelBytes + labels.byteLength, work);
+        continue;
+      }
       const isKept = acceptsNone(property.violations, labels);
       if (isKept && !this.#isBounded) {
         this.decided.set(name, undefined);
@@ -115,6 +116,13 @@ export class LivenessCheck {
     }
     if (open.length > 0) yield* besides(labelBytes, this.#decide(open));
     this.current = undefined;
+  }
+
+  *#decideGoal(name: string, property: AlwaysReachable, labels: Labels): Work<void> {
+    const question = { system: this.#system, search: this.#search, name, property, labels };
+    const { trace, why } = yield* findGoalTrap(question);
+    if (why !== undefined) this.reasons.set(name, why);
+    if (trace !== undefined || why === undefined) this.decided.set(name, trace);
   }
 
   /** Decides the properties that cycles could violate. */
@@ -142,7 +150,7 @@ export class LivenessCheck {
       this.cutOff.set(name, { trace: trap && this.#traceAlong(trap).trace, stepsToBounds });
     }
     if (isMeaningful) this.decided.set(name, undefined);
-    else this.#withoutBehaviors.add(name);
+    else this.reasons.set(name, 'no behavior stays within the bounds');
   }
 
   /** Whether the search excluded states. */
@@ -277,6 +285,8 @@ export interface CompiledLiveness {
   /** The propositions that are true in a state, as bits. */
   readonly read: (words: Int32Array, offset: number) => number;
   readonly fairness: readonly ProcessFairness[];
+  /** Present for `alwaysReachable`, which no single behavior violates. Its goal is the only proposition. */
+  readonly goal?: AlwaysReachable;
 }
 
 /**
@@ -350,12 +360,4 @@ export function judgeLasso(
       .slice(cycleStart)
       .flatMap((action, at) => stepWith(steps[at]!, action)?.id ?? []),
   });
-}
-
-/** A single state, packed into words. */
-export function packedState(system: System, slots: Int32Array): Int32Array {
-  const { layout } = system;
-  const words = new Int32Array(layout.wordCount);
-  layout.pack(slots, words, 0);
-  return words;
 }

@@ -116,6 +116,11 @@ export function needsAllMessages(model: Model): string | undefined {
   if (faults.total !== undefined && canRescue && countsMessageFaults(model)) {
     return 'their faults count toward the total of all faults';
   }
+  const [goal] =
+    Object.entries(properties).find(([, { kind }]) => kind === 'alwaysReachable') ?? [];
+  if (goal !== undefined && countsMessageFaults(model)) {
+    return `their faults use up a budget that the goal of "${goal}" may need`;
+  }
   const [name] = Object.entries(properties).find(([, property]) => countsSteps(property)) ?? [];
   return name && `the property "${name}" counts steps with "next"`;
 }

@@ -1,6 +1,6 @@
 import type { Check } from '../explore/checks.ts';
 import { buchiOf, type Buchi } from '../explore/liveness/buchi.ts';
-import { Deadlocks, sameSlots } from '../explore/transition-system.ts';
+import { Deadlocks, finish, sameSlots } from '../explore/transition-system.ts';
 import { atomsOf, ltlText, mapAtoms, type LtlFormula } from '../../protocol/ltl.ts';
 import type { Model } from '../../protocol/model.ts';
 import {
@@ -20,15 +20,15 @@ import {
 import type { View } from '../../protocol/view.ts';
 import { compileStatePredicate, compileStepPredicate } from '../system/predicate.ts';
 import type { System } from '../system/system.ts';
+import { goalSearchOf } from './always-reachable.ts';
 import { fairnessByProcess } from './fairness.ts';
 import {
   fairnessReasons,
   violatesAtOnce,
-  packedState,
   type CompiledLiveness,
   type SlotLasso,
 } from './liveness.ts';
-import type { TraceCycle } from './trace.ts';
+import { packedState, type TraceCycle } from './trace.ts';
 
 /** Tests the last state of a path, given the slots of all its states from an initial state on. */
 export type PathEndTest = (path: readonly Int32Array[]) => boolean;
@@ -121,6 +121,18 @@ export const propertyKinds = {
     violations: () => negatedForms.eventuallyAlways,
     predicates: ({ holds }) => [holds],
   }),
+  alwaysReachable: {
+    shows: 'violation',
+    compile: (system, name, property) => {
+      const isGoal = compileStatePredicate(system, name, property.holds);
+      return {
+        violations: noBehavior,
+        read: (words, offset) => Number(isGoal(words, offset)),
+        fairness: [],
+        goal: property,
+      };
+    },
+  },
   ltl: livenessKind<Ltl>({
     violations: ({ formula }) => {
       const names = atomsOf(formula);
@@ -184,7 +196,7 @@ export function premisesOf(property: Property): readonly Premise[] {
 
 /**
  * Makes the test for whether the last state of a path completes a counterexample or witness. Counterexamples with a cycle
- * need `judgeLasso` instead.
+ * need `judgeLasso` instead. For `alwaysReachable`, it tests that a limited search doesn't find the goal.
  *
  * @param name - The name of the property, for errors.
  */
@@ -195,6 +207,10 @@ export function testPathEnd(
   judges: Judges,
 ): PathEndTest {
   if (!isLiveness(property)) return testEndBySearch(system, name, property, judges);
+  if (property.kind === 'alwaysReachable') {
+    const search = goalSearchOf(system, name, property);
+    return (path) => ['never', 'not found'].includes(finish(search.from(endOf(path))));
+  }
   const compiled = compileLiveness(system, name, property);
   return (path) => violatesAtOnce(system, compiled, path);
 }
@@ -227,8 +243,11 @@ export function violatedBy(
       cycleStart === undefined
         ? undefined
         : violatingCycle(system, name, property, { ...way, cycleStart });
+    // No check has found this path, so a goal that is only far away must not count.
     const isAtEnd =
-      !showsWitness(property.kind) && testPathEnd(system, name, property, judges)(way.path);
+      property.kind === 'alwaysReachable'
+        ? finish(goalSearchOf(system, name, property).from(endOf(way.path))) === 'never'
+        : !showsWitness(property.kind) && testPathEnd(system, name, property, judges)(way.path);
     if (isAtEnd || cycle !== undefined) return { name, property, cycle };
   }
   return undefined;
@@ -265,8 +284,11 @@ function endOf(path: readonly Int32Array[]): Int32Array {
   return path.at(-1) as Int32Array;
 }
 
+/** The liveness properties that must be true of every fair behavior. */
+type FairProperty = Exclude<LivenessProperty, { readonly kind: 'alwaysReachable' }>;
+
 /** What differs between the kinds of liveness properties. */
-interface LivenessForm<Kind extends LivenessProperty> {
+interface LivenessForm<Kind extends FairProperty> {
   /** The automaton that accepts the behaviors that violate the property. */
   readonly violations: (property: Kind) => Buchi;
   /** The predicates, in the order of the automaton's propositions. */
@@ -274,7 +296,7 @@ interface LivenessForm<Kind extends LivenessProperty> {
   readonly premises?: (property: Kind) => readonly Premise[];
 }
 
-function livenessKind<Kind extends LivenessProperty>({
+function livenessKind<Kind extends FairProperty>({
   violations,
   predicates,
   premises,
@@ -339,6 +361,13 @@ export function isOutOfMemory(error: unknown): boolean {
 const p = 1;
 const q = 2;
 const anything = { requires: 0, forbids: 0 };
+
+const noBehavior: Buchi = {
+  stateCount: 1,
+  initial: [0],
+  accepting: [false],
+  edges: [[{ to: 0, ...anything }]],
+};
 
 /** From some point on, p is false and q doesn't change. */
 const neverInOnePhase: Buchi = {

@@ -115,8 +115,11 @@ export interface SearchedModel {
   /** The forms that the search has merged. */
   readonly forms: MergedForms;
   readonly ending: SearchResult['ending'];
-  /** What the bounds hide from liveness properties, by name, if they were checked. */
-  readonly liveness?: { readonly cutOff: ReadonlyMap<string, CutOff> };
+  /** What the bounds hide from liveness properties, and the reasons for their verdicts, if they were checked. */
+  readonly liveness?: {
+    readonly cutOff: ReadonlyMap<string, CutOff>;
+    readonly reasons: ReadonlyMap<string, string>;
+  };
   /** The trace about a decided property, verified. */
   readonly traceAbout: (name: string, property: Property) => Trace | undefined;
   /** Whether a property without a trace is undecided although the search is complete, and why. */
@@ -184,6 +187,7 @@ function propertyResult(
   const trace = isRefuted ? undefined : traceAbout(name, property);
   const open = trace === undefined ? undecided(name, property) : undefined;
   const cutOff = isRefuted ? undefined : liveness?.cutOff.get(name);
+  const why = isRefuted ? undefined : liveness?.reasons.get(name);
   if (cutOff?.trace !== undefined) verifyTrace(cutOff.trace);
   return {
     name,
@@ -194,6 +198,7 @@ function propertyResult(
     expected: expectedOf(model, name),
     trace,
     ...open,
+    ...(why !== undefined && { why }),
     ...(cutOff && { cutOff }),
   };
 }

@@ -323,7 +323,7 @@ export class SearchRun {
       model: this.model,
       isAwaited: this.#options.isPauseDue !== undefined,
       obsolete: this.#obsolete,
-      liveness: { cutOff: new Map(cutOff) },
+      liveness: { cutOff: new Map(cutOff), reasons: liveness.reasons },
       ending: (this.#isComparing ? undefined : this.#ending) ?? 'interrupted',
       traceAbout: (name, property) => this.#traceAbout(name, property),
       undecided: (name, property) => this.#undecided(name, property),
@@ -338,7 +338,7 @@ export class SearchRun {
     if (isOpen && form !== undefined) {
       return { why: 'a search with symmetry decides no liveness properties' };
     }
-    if (isOpen) return liveness.whyOpen(name) ?? {};
+    if (isOpen) return {};
     return this.search.ending === 'complete' ? this.stoppedTime() : undefined;
   }
 

@@ -204,6 +204,14 @@ export function storedPath(search: BreadthFirst, index: number): Int32Array[] {
   return search.pathTo(index).map((state) => storedSlots(search.store, state));
 }
 
+/** A single state, packed into words. */
+export function packedState(system: System, slots: Int32Array): Int32Array {
+  const { layout } = system;
+  const words = new Int32Array(layout.wordCount);
+  layout.pack(slots, words, 0);
+  return words;
+}
+
 /** A text that identifies a state. Slots that are added later are 0 in earlier states. */
 export function slotKey(slots: Int32Array): string {
   return slots.join().replace(/(,0)+$/, '');

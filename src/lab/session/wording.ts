@@ -227,6 +227,7 @@ export const kindWords: Readonly<Record<Judgement['property']['kind'], string>> 
   leadsTo: 'leads to',
   alwaysEventually: 'always eventually',
   eventuallyAlways: 'eventually always',
+  alwaysReachable: 'always reachable',
   ltl: 'LTL',
 };
 

@@ -178,6 +178,7 @@ export const quantifiers: Readonly<Record<PropertyResult['kind'], string>> = {
   leadsTo: 'each time',
   alwaysEventually: 'infinitely often',
   eventuallyAlways: 'eventually always',
+  alwaysReachable: 'always reachable',
   ltl: 'in every behavior',
 };
 
@@ -225,12 +226,16 @@ export function traceLines(
   property: PropertyResult,
   options: Omit<TraceTextOptions, 'property'>,
 ): readonly (readonly string[])[] {
-  const { verdict, trace } = property;
+  const { verdict, trace, why } = property;
   if (verdict !== 'violated' || trace === undefined) return [];
   const more = options.stepRowsMax === undefined ? '' : ' (--verbose has the details)';
   const title = onOneLine(`How ${property.name} is violated${more}:`);
   const heading = wrap(title, options.columns).map(options.palette.strong);
-  return [[...heading, traceText(trace, { ...options, property })]];
+  const limit =
+    why === undefined
+      ? []
+      : wrap(`The search after that step has a limit: ${why}.`, options.columns);
+  return [[...heading, traceText(trace, { ...options, property }), ...limit]];
 }
 
 /** The last word of a check: the verdict, what was covered, and what was not. */

@@ -198,6 +198,8 @@ function findingText(kind: TraceProperty['kind'], steps: number): string {
       return `violated: deadlock ${place}`;
     case 'reachable':
       return `true ${place}`;
+    case 'alwaysReachable':
+      return `violated: the goal is out of reach ${place}`;
     case 'eventually':
     case 'leadsTo':
     case 'alwaysEventually':

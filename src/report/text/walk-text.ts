@@ -41,6 +41,7 @@ function verdictWords(property: WalkedProperty): string {
     return `reached in ${counted(trace.steps.length, 'step')}`;
   }
   if (verdict === 'violated') return [verdict, asExpected(property), stepsText(property)].join('');
+  if (kind === 'alwaysReachable') return `${verdict}: only a check decides it`;
   if (behaviors === undefined) return verdict;
   return behaviors === 0
     ? `${verdict}: no walk was a fair behavior`

@@ -71,7 +71,8 @@ export function dataReadAtEnd(trace: Trace, name: string): readonly DataRead[] {
     testPathEnd(
       system,
       name,
-      property,
+      // Only the last state is wanted, without a search from it.
+      property.kind === 'alwaysReachable' ? { ...property, kind: 'reachable' } : property,
       judges,
     )(path.slice(property.kind === 'stepInvariant' ? -2 : -1));
     const questions = stateSlots.queries.slice(known).flatMap(({ asked }) => [...asked.values()]);

@@ -63,6 +63,19 @@ export function* findCutOffWaits(
   return { trap, stepsToBounds: yield* besides(held, stepsToBounds(graph, states.at(-1)!)) };
 }
 
+/**
+ * For each state, 1 if a path within the bounds leads from it to a goal, and otherwise 0.
+ *
+ * Cost: one expansion of the states that lack the goal, and 5 bytes per state.
+ */
+export function* statesLeadingTo(
+  found: Explored,
+  isGoal: (state: number) => boolean,
+): Work<Uint8Array> {
+  const marks = yield* markStates(found, (state) => (isGoal(state) ? reachesGoal : mayWait));
+  return marks.map((mark) => Number((mark & reachesGoal) !== 0));
+}
+
 /** The bits of a state's mark. */
 const [mayWait, reachesGoal, leavesBounds] = [1, 2, 4];
 

@@ -1,0 +1,144 @@
+import {
+  checkSync,
+  defineProtocol,
+  propertiesFor,
+  replayTrace,
+  role,
+  traceFromJson,
+  traceToJson,
+  walkSync,
+  type Protocol,
+} from '#faultline';
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { assign, setup } from 'xstate';
+import { claimOf, lively } from '../oracle/lively.ts';
+import { naiveStepsToTrap } from '../oracle/naive-behaviors.ts';
+import { protocolFromSketch } from '../oracle/protocol-from-sketch.ts';
+
+interface Variant {
+  /** Whether a candidate that has lost its key can still win. */
+  readonly isKeyNeeded?: boolean;
+  /** The term after which it stops trying. */
+  readonly lastTerm?: number;
+  /** The term in which its chart throws an error. */
+  readonly failingTerm?: number;
+}
+
+/** A candidate needs a new term for each attempt, and the constraint allows three. It can lose its key from term 2 on. */
+function election({ isKeyNeeded = false, lastTerm = Infinity, failingTerm }: Variant): Protocol {
+  const chart = setup({
+    types: { context: {} as { term: number; hasKey: boolean } },
+  }).createMachine({
+    context: { term: 0, hasKey: true },
+    initial: 'idle',
+    states: {
+      idle: {
+        on: {
+          stand: {
+            guard: ({ context }) => context.term < lastTerm,
+            target: 'candidate',
+            actions: assign(({ context: { term } }) => {
+              if (term + 1 === failingTerm) throw new Error('no more terms');
+              return { term: term + 1 };
+            }),
+          },
+        },
+      },
+      candidate: {
+        on: {
+          win: { guard: ({ context }) => context.hasKey || !isKeyNeeded, target: 'leader' },
+          loseKey: {
+            guard: ({ context }) => context.term >= 2,
+            actions: assign({ hasKey: false }),
+          },
+          giveUp: 'idle',
+        },
+      },
+      leader: {},
+    },
+  });
+  return defineProtocol({
+    id: 'election',
+    title: 'An election',
+    roles: () => ({ server: role(chart, { stimuli: ['stand', 'win', 'loseKey', 'giveUp'] }) }),
+    constraint: (view) => view.process('server').context.term <= 3,
+    properties: ({ alwaysReachable }) => ({
+      leads: alwaysReachable('the server leads', (view) =>
+        view.process('server').matches('leader'),
+      ),
+    }),
+  });
+}
+
+const outcomeOf = (protocol: Protocol, options = {}) => {
+  const { verdict, why, trace } = checkSync(protocol, options).properties[0]!;
+  return { verdict, why, steps: trace?.steps.length };
+};
+
+describe('alwaysReachable', () => {
+  it.each([{}, { depthMax: 3 }, { search: 'depth-first' }])(
+    'does not take the last term within the bounds for a trap: %o',
+    (options) => {
+      expect(outcomeOf(election({}), options)).toEqual({ verdict: 'holds in bounds' });
+    },
+  );
+
+  it('finds a trap in which terms grow forever, and names the limit of its search', () => {
+    expect(outcomeOf(election({ isKeyNeeded: true }))).toEqual({
+      verdict: 'violated',
+      why: 'the goal is neither within the bounds nor in 5000 states searched without them',
+      steps: 4,
+    });
+  });
+
+  it('finds a trap that ends beyond the bounds without a limit', () => {
+    const protocol = election({ isKeyNeeded: true, lastTerm: 9 });
+    expect(outcomeOf(protocol)).toEqual({ verdict: 'violated', steps: 4 });
+  });
+
+  it('is unknown if an error hides what follows the bounds', () => {
+    expect(outcomeOf(election({ isKeyNeeded: true, failingTerm: 6 }))).toEqual({
+      verdict: 'unknown',
+      why: 'the spec throws an error beyond the bounds',
+    });
+  });
+
+  it('replays its counterexample until the trap is removed', async () => {
+    const protocol = election({ isKeyNeeded: true, lastTerm: 9 });
+    const property = checkSync(protocol).properties[0]!;
+    const saved = traceToJson(property.trace!, { spec: protocol.id, property });
+    const file = await traceFromJson(JSON.stringify(saved));
+    expect(replayTrace(protocol, file).steps).toHaveLength(4);
+    expect(() => replayTrace(election({ lastTerm: 9 }), file)).toThrow('is not violated');
+  });
+
+  it('is not judged by walks, or by a search that ends early', () => {
+    const protocol = election({ isKeyNeeded: true });
+    expect(walkSync(protocol, { walks: 5 }).verdict).toBe('unknown');
+    expect(outcomeOf(protocol, { statesMax: 2 }).verdict).toBe('unknown');
+  });
+
+  it('finds the nearest trap exactly if there is one, in random protocols', () => {
+    const seen = new Set<string>();
+    fc.assert(
+      fc.property(lively, fc.nat({ max: 2 }), (sketch, shallower) => {
+        const random = protocolFromSketch(sketch);
+        const { p } = claimOf(random, []);
+        const goal = propertiesFor<Record<string, never>>().alwaysReachable('p', p);
+        const protocol = { ...random, constraint: undefined, properties: { goal } };
+        const whole = checkSync(protocol, { statesMax: 80 });
+        fc.pre(whole.isExplored);
+        const steps = naiveStepsToTrap(protocol, p);
+        expect(whole.properties[0]!.trace?.steps.length).toBe(steps);
+        // Bounds hide the traps beyond them, and add none.
+        const depthMax = Math.max(1, whole.depth - 1 - shallower);
+        const within = steps !== undefined && steps < depthMax ? steps : undefined;
+        expect(outcomeOf(protocol, { depthMax }).steps).toBe(within);
+        seen.add(steps === undefined ? 'none' : steps === 0 ? 'at once' : 'later');
+      }),
+      { numRuns: 120 },
+    );
+    expect([...seen].sort()).toEqual(['at once', 'later', 'none']);
+  });
+});

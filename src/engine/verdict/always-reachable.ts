@@ -1,0 +1,156 @@
+import type { AlwaysReachable } from '../../protocol/property.ts';
+import type { BreadthFirst } from '../explore/breadth-first.ts';
+import { statesLeadingTo } from '../explore/liveness/cut-off.ts';
+import type { Labels } from '../explore/liveness/product.ts';
+import { StoredGraph } from '../explore/liveness/stored-graph.ts';
+import { besides, Successors, type Work } from '../explore/transition-system.ts';
+import { compileStatePredicate } from '../system/predicate.ts';
+import { System } from '../system/system.ts';
+import { GoalSearch, goalStatesMax, type GoalOutcome } from './goal-search.ts';
+import {
+  initialStates,
+  packedState,
+  stepsFrom,
+  stepWith,
+  storedPath,
+  traceAlong,
+  type Trace,
+} from './trace.ts';
+
+/** What is known about an `alwaysReachable` property. It holds if both fields are undefined. */
+export interface TrapFinding {
+  /** A shortest path to a trap: a state from which the goal can't be reached. */
+  readonly trace?: Trace;
+  /** What the trap rests on if infinitely many states may follow it. Without a trap, why the property is undecided. */
+  readonly why?: string;
+}
+
+/** The states of a complete search, and which of them have the goal. */
+export interface GoalQuestion {
+  readonly system: System;
+  readonly search: BreadthFirst;
+  readonly name: string;
+  readonly property: AlwaysReachable;
+  readonly labels: Labels;
+}
+
+/**
+ * Decides `AG EF goal` by marking the states that lead to the goal, backward. In a bounded search, a correct protocol also
+ * has states without a mark: it has used its last term, for example. So these are followed beyond the bounds.
+ *
+ * Cost: one expansion of each state that lacks the goal, and 5 bytes per state. With bounds, also a {@link GoalSearch} from
+ * the unmarked states at the border.
+ *
+ * Source: Clarke, Emerson & Sistla, "Automatic verification of finite-state concurrent systems using temporal logic
+ * specifications", TOPLAS 8(2), 1986, §3.
+ */
+export function* findGoalTrap(question: GoalQuestion): Work<TrapFinding> {
+  const { search, labels } = question;
+  const leads = yield* statesLeadingTo(search.explored, (state) => labels[state] !== 0);
+  const first = leads.indexOf(0);
+  if (first < 0) return {};
+  if (!search.depthCut && search.constrained === 0) return { trace: traceTo(question, first) };
+  return yield* besides(leads.byteLength, findBeyondBounds(question, leads));
+}
+
+/** The search for the goal of a property in a system. */
+export function goalSearchOf(system: System, name: string, { holds }: AlwaysReachable): GoalSearch {
+  const isGoal = compileStatePredicate(system, name, holds);
+  return new GoalSearch(system, (slots) => isGoal(packedState(system, slots), 0));
+}
+
+/** Each of the two passes beyond the bounds gives up after this many expansions, which take some seconds. */
+const expansionsMax = 100_000;
+
+/** @param leads - For each state, 1 if it is known to lead to the goal. */
+function* findBeyondBounds(question: GoalQuestion, leads: Uint8Array): Work<TrapFinding> {
+  const beyond = new BeyondBounds(question, leads);
+  // Most steps lead to later states, so going backward needs few searches. Once one fails, the nearest trap is wanted.
+  let last = leads.length - 1;
+  while (last >= 0 && beyond.expanded < expansionsMax) {
+    if ((yield* beyond.outcomeOf(last)) !== 'reached') break;
+    last -= 1;
+  }
+  const end = beyond.expanded + expansionsMax;
+  for (let state = 0; state <= last; state += 1) {
+    if (beyond.expanded > end)
+      return { why: 'too many states have the goal only beyond the bounds' };
+    const outcome = yield* beyond.outcomeOf(state);
+    if (outcome === 'failed') return { why: 'the spec throws an error beyond the bounds' };
+    if (outcome === 'never') return { trace: traceTo(question, state) };
+    if (outcome === 'not found') {
+      const why = `the goal is neither within the bounds nor in ${goalStatesMax} states searched without them`;
+      return { trace: traceTo(question, state), why };
+    }
+  }
+  return {};
+}
+
+/** Follows stored states beyond the bounds. It has a system of its own, because coverage is read from the search's tables. */
+class BeyondBounds {
+  readonly #question: GoalQuestion;
+  readonly #leads: Uint8Array;
+  readonly #graph: StoredGraph;
+  readonly #system: System;
+  readonly #goalSearch: GoalSearch;
+  readonly #sink = new Successors();
+  /** Stored states, as slots of the own system. */
+  readonly #slots: Map<number, Int32Array>;
+  readonly #failures = new Map<number, GoalOutcome>();
+
+  constructor(question: GoalQuestion, leads: Uint8Array) {
+    const { system, search, name, property } = question;
+    this.#question = question;
+    this.#leads = leads;
+    this.#graph = new StoredGraph(search.explored);
+    this.#system = new System(system.stateSlots.model);
+    this.#goalSearch = goalSearchOf(this.#system, name, property);
+    const starts = initialStates(this.#system);
+    const indices = Array.from({ length: search.explored.initialCount }, (_, state) => state);
+    this.#slots = new Map(
+      indices.map((state) => [state, starts[traceTo(question, state).initial]!]),
+    );
+  }
+
+  /** The number of expansions so far. */
+  get expanded(): number {
+    return this.#goalSearch.expanded + this.#slots.size;
+  }
+
+  *outcomeOf(state: number): Work<GoalOutcome> {
+    const [graph, leads] = [this.#graph, this.#leads];
+    if (state % 512 === 0) yield graph.bytes;
+    const isKnown = leads[state] === 1 || this.#targetsOf(state).some((next) => leads[next] === 1);
+    const outcome = isKnown
+      ? 'reached'
+      : (this.#failures.get(state) ??
+        (yield* besides(graph.bytes, this.#goalSearch.from(this.#slotsOf(state)))));
+    if (outcome === 'reached') leads[state] = 1;
+    else this.#failures.set(state, outcome);
+    return outcome;
+  }
+
+  #targetsOf(state: number): Int32Array {
+    const graph = this.#graph;
+    graph.open(state);
+    return graph.targets.subarray(graph.firsts[state], graph.ends[state]);
+  }
+
+  /** Takes the actions on the path to a stored state. */
+  #slotsOf(end: number): Int32Array {
+    const { system, search } = this.#question;
+    const path = search.pathTo(end);
+    for (const [at, state] of path.entries()) {
+      if (this.#slots.has(state)) continue;
+      const parent = path[at - 1]!;
+      const edge = this.#targetsOf(parent).indexOf(state) + this.#graph.firsts[parent]!;
+      const steps = stepsFrom(this.#system, this.#slots.get(parent)!, this.#sink);
+      this.#slots.set(state, stepWith(steps, system.action(this.#graph.actions[edge]!))!.slots);
+    }
+    return this.#slots.get(end)!;
+  }
+}
+
+function traceTo({ system, search }: GoalQuestion, state: number): Trace {
+  return traceAlong(system.stateSlots.model, system, storedPath(search, state));
+}
