@@ -1,6 +1,6 @@
 import { setFlagsFromString } from 'node:v8';
 import { Worker } from 'node:worker_threads';
-import { check, searchWorkers } from 'faultline';
+import { check, isLiveness, searchWorkers } from 'faultline';
 
 // Explores one model in its own process and reports the cost, including start-up. It is plain
 // JavaScript, so that the measurement includes the package but no loader.
@@ -44,7 +44,7 @@ async function explore() {
           ({ kind }) => kind === 'protocol',
         );
   const safety = Object.entries(protocol.properties).filter(
-    ([name, one]) => !('fairness' in one) && name === (only ?? name),
+    ([name, one]) => !isLiveness(one) && name === (only ?? name),
   );
   const plain = {
     ...protocol,

@@ -3,7 +3,6 @@ import type { Action } from '../engine/system/action.ts';
 import { getOrMake } from '../engine/system/merging.ts';
 import { compileStatePredicate } from '../engine/system/predicate.ts';
 import { System } from '../engine/system/system.ts';
-import { packedState } from '../engine/verdict/liveness.ts';
 import {
   initialStates,
   jsonKey,
@@ -11,6 +10,7 @@ import {
   slotsNow,
   stepsFrom,
   stepWith,
+  packedState,
   successorsOf,
   traceAlong,
   verifyTrace,

@@ -233,6 +233,9 @@ export function memoryLimit(given: CommandInput): number {
   return mebibytes * 2 ** 20;
 }
 
+/** From 80% of its heap on, V8 ends the process if a few collections in a row free little. */
+const fullHeapShare = 0.7;
+
 /** The heap can't grow much in this time. */
 const heapTestMs = 10;
 
@@ -255,6 +258,6 @@ export function heapTest(available = availableMemory()): () => boolean {
     const young = getHeapSpaceStatistics().find(({ space_name: name }) => name === 'new_space');
     // The limit includes young objects: both halves of their space, and half as much for large ones.
     youngMax = Math.max(youngMax, 1.5 * (young?.space_size ?? 0));
-    return used - (young?.space_used_size ?? 0) > fullShare * (limit - youngMax);
+    return used - (young?.space_used_size ?? 0) > fullHeapShare * (limit - youngMax);
   };
 }
