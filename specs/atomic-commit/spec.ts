@@ -1,7 +1,7 @@
 import { defineProtocol, integer, processIds, role } from '#faultline';
 import type { AbstractState, ProcessId, ValuesOf, ViewOf } from '#faultline';
 import { and, or, setup, stateIn } from 'xstate';
-import { outcomes as outcomeLooks, undecided } from '../two-phase-commit/looks.ts';
+import { looks, sentences } from './looks.ts';
 import { mutations } from './mutations.ts';
 
 /** The decision of a process; `null` before there is one. */
@@ -227,24 +227,6 @@ export const atomicCommit = defineProtocol({
     ),
   }),
   mutations,
-  // The outcome of the transaction, and how many participants have decided.
-  looks: {
-    transaction: (transaction, { parameters: { participants } }) => {
-      const ids = processIds('participant', participants);
-      const outcome = outcomes.find((one) => transaction.matches({ outcome: one }));
-      const decided = ids.filter((id) => transaction.matches({ [id]: 'decided' })).length;
-      return {
-        state: `decided by ${decided} of ${participants}`,
-        badge: outcome ?? 'open',
-        ...(outcome === undefined ? undecided : outcomeLooks[outcome]),
-        dots: { filled: decided, of: participants, says: 'decisions' },
-      };
-    },
-  },
-  sentences: {
-    transaction: {
-      choose: ({ event }) => `the outcome is to be ${event.outcome}`,
-      decide: ({ event }) => `${event.participant} decides to ${event.outcome}`,
-    },
-  },
+  looks,
+  sentences,
 });

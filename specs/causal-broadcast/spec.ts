@@ -11,9 +11,10 @@ import {
 } from '#faultline';
 import type { ProcessId, Received, Sent, ValuesOf, ViewOf } from '#faultline';
 import { assign, emit, setup } from 'xstate';
-import { clockText, type VectorClock } from '../vector-clocks/spec.ts';
+import { type VectorClock } from '../vector-clocks/spec.ts';
 import { counted, countOf, firstDeliverable, isCausallyNext, numberOf } from './delivery.ts';
 import type { Buffered } from './delivery.ts';
+import { looks, sentences } from './looks.ts';
 import { mutations } from './mutations.ts';
 
 /** A broadcast message. Only its clock matters here, not its content. */
@@ -340,15 +341,6 @@ export const causalBroadcast = defineProtocol({
     ...(processes === 2 && { canHoldForOther: 'violated' }),
   }),
   mutations,
-  // Each process shows how many messages of each process it has delivered, and how many it keeps back.
-  looks: {
-    process: ({ context: { clock, held } }) => ({
-      badge: clockText(clock),
-      state: held.length === 0 ? 'up to date' : 'missing a message',
-      ...(held.length > 0 && {
-        dots: { filled: held.length, of: held.length, says: 'kept back' },
-      }),
-    }),
-  },
-  sentences: { process: { broadcast: ({ process }) => `${process} broadcasts a message` } },
+  looks,
+  sentences,
 });

@@ -1,10 +1,9 @@
 import { broadcast, defineProtocol, integer, processIds, role, strong, weak } from '#faultline';
 import type { ProcessId, Received, Sent, ValuesOf, ViewOf } from '#faultline';
 import { assign, emit, setup } from 'xstate';
-import { entries } from '../saga/looks.ts';
 import { monitors } from '../saga/properties.ts';
 import { serving, type Comp, type Effect, type Entry, type Exec } from '../saga/spec.ts';
-import { undecided } from '../two-phase-commit/looks.ts';
+import { looks, sentences } from './looks.ts';
 import { mutations } from './mutations.ts';
 
 /**
@@ -146,18 +145,6 @@ export const choreographedSaga = defineProtocol({
   }),
   monitors,
   mutations,
-  // Each service shows whether its step is in effect.
-  looks: {
-    service: (service) => ({
-      ...(service.context.entry === null ? undecided : entries[service.context.entry]),
-      ...(service.matches('soldOut') && { state: 'sold out' }),
-    }),
-  },
-  sentences: {
-    service: {
-      exec: ({ process, event }) => `${process} is asked by ${event.from} to execute its step`,
-      sellOut: ({ process }) => `${process} is sold out`,
-      restock: ({ process }) => `${process} is available again`,
-    },
-  },
+  looks,
+  sentences,
 });

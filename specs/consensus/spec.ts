@@ -1,6 +1,7 @@
 import { defineProtocol, integer, processIds, role } from '#faultline';
 import type { AbstractState, ValuesOf, ViewOf } from '#faultline';
 import { assign, setup } from 'xstate';
+import { looks, sentences } from './looks.ts';
 import { mutations } from './mutations.ts';
 
 /** The value of each slot; `null` while it is open. */
@@ -123,24 +124,8 @@ export const consensus = defineProtocol({
   // With a single slot, there can be no gap.
   expectations: ({ slots }) => (slots === 1 ? { canLeaveGap: 'violated' } : {}),
   mutations,
-  looks: {
-    log: ({ context: { chosen } }) => ({
-      state: chosen.map((value) => value ?? 'open').join(', '),
-      dots: {
-        filled: chosen.filter((value) => value !== null).length,
-        of: chosen.length,
-        says: 'slots filled',
-      },
-    }),
-  },
-  sentences: {
-    log: {
-      choose: ({ event: { values } }) => {
-        const chosen = values.flatMap((value, at) => (value ? `${value} in slot ${at + 1}` : []));
-        return `the log gets ${chosen.join(' and ')}`;
-      },
-    },
-  },
+  looks,
+  sentences,
 });
 
 /**

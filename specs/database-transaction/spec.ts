@@ -14,7 +14,6 @@ import {
   type ValuesOf,
 } from '#faultline';
 import { assign, emit, setup, type InputFrom } from 'xstate';
-import { outcomes, undecided } from '../two-phase-commit/looks.ts';
 import { nothingPresumed } from '../two-phase-commit/options.ts';
 import {
   coordinator as twoPhaseCoordinator,
@@ -26,6 +25,7 @@ import {
   type Prepare,
   type Yes,
 } from '../two-phase-commit/spec.ts';
+import { looks, sentences } from './looks.ts';
 import { mutations } from './mutations.ts';
 import { monitors, properties } from './properties.ts';
 
@@ -389,37 +389,6 @@ export const databaseTransaction = defineProtocol({
       : { neverBlocksWithoutMajority: 'violated' }),
   }),
   mutations,
-  // A coordinator shows its votes and its decision. Shards with equally many versions have the same color. One that a
-  // transaction has locked has a padlock.
-  looks: {
-    coordinator: (coordinator) => {
-      const { participants, yes, decision } = coordinator.context;
-      return {
-        ...(decision === null ? undecided : outcomes[decision]),
-        ...(coordinator.matches('waiting') && {
-          dots: { filled: yes.length, of: participants.length, says: 'yes votes' },
-        }),
-      };
-    },
-    shard: (shard) => ({
-      badge: `version ${shard.context.versions.length}`,
-      color: shard.context.versions.length + 1,
-      ...(shard.hasTag('uncertain') && { state: 'locked', icon: 'padlock' }),
-    }),
-  },
-  sentences: {
-    coordinator: {
-      begin: ({ process }) => `${process} is asked to commit`,
-      voteTimeout: ({ process }) => `${process} doesn't get all votes in time`,
-      logging: ({ process }) => `the group of ${process} has stored the decision`,
-    },
-    shard: {
-      logging: ({ process }) => `the group of ${process} has stored the vote`,
-      decisionTimeout: ({ process }) => `${process} hears no decision in time`,
-    },
-    reader: {
-      begin: ({ process }) => `${process} starts to read`,
-      retryTimeout: ({ process }) => `${process} gets no value in time`,
-    },
-  },
+  looks,
+  sentences,
 });

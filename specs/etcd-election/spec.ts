@@ -18,8 +18,8 @@ import type { Newcomer, Queued } from '../etcd/queue.ts';
 import { serverOf, callGuards, guarded, nextCall, putsOrReads, reads } from '../etcd/requests.ts';
 import type { Calling } from '../etcd/requests.ts';
 import { etcd } from '../etcd/role.ts';
-import { serverSentences } from '../etcd/server.ts';
-import { isLive, keysIn, ownerLook, revisionLook } from '../etcd/store.ts';
+import { isLive, keysIn } from '../etcd/store.ts';
+import { looks, sentences } from './looks.ts';
 import { mutations } from './mutations.ts';
 
 /** Each candidate that leads or waits has a key under this path. */
@@ -373,25 +373,6 @@ export const etcdElection = defineProtocol({
     ...((expiries === 0 || !proclaims) && { canBeRefused: 'violated' }),
   }),
   mutations,
-  // A candidate has the color of its epoch, and wears a crown while it believes that it leads.
-  looks: {
-    server: ({ context: { store } }) => ownerLook(store, election),
-    candidate: (candidate) => ({
-      ...revisionLook('epoch', candidate.matches('lost') ? 0 : candidate.context.revision),
-      ...(candidate.matches('waiting') && { state: 'waiting' }),
-      ...(candidate.hasTag('leading') && { state: 'leading', icon: 'crown' }),
-      ...(candidate.matches('lost') && { state: 'expired' }),
-    }),
-    observer: ({ context: { epochs } }) => revisionLook('epoch', epochs.at(-1) ?? 0),
-  },
-  sentences: {
-    server: serverSentences,
-    candidate: {
-      campaign: ({ process }) => `${process} runs for leader`,
-      proclaim: ({ process }) => `${process} proclaims a value`,
-      resign: ({ process }) => `${process} resigns`,
-      retryTimeout: ({ process }) => `${process} gets no reply in time`,
-    },
-    observer: { observe: ({ process }) => `${process} asks who leads` },
-  },
+  looks,
+  sentences,
 });

@@ -3,10 +3,9 @@ import type { ProcessId, Received, Sent, SequentialObject, ValuesOf, ViewOf } fr
 import { emit, setup } from 'xstate';
 import type * as api from '../etcd/messages.ts';
 import { serverOf, nextCall, reads, type Calling } from '../etcd/requests.ts';
-import { restartable, serverSentences } from '../etcd/server.ts';
+import { restartable } from '../etcd/server.ts';
 import {
   execute,
-  hasLease,
   isLive,
   lacksLease,
   newStore,
@@ -16,6 +15,7 @@ import {
 } from '../etcd/store.ts';
 import type { Result, Store } from '../etcd/store.ts';
 import { alarmEffects, type Counted } from '../leader-lease/alarms.ts';
+import { looks, sentences } from './looks.ts';
 import { mutations } from './mutations.ts';
 
 /** Under this path are two keys that are always written together. */
@@ -336,32 +336,6 @@ export const etcdKv = defineProtocol({
     ...(drifts > 0 && { knownAlive: 'violated' }),
   }),
   mutations,
-  // The server shows its keys. While the lease is valid, the server and its keeper have the same color.
-  looks: {
-    server: ({ context: { store } }) => ({
-      badge: store.keys.length === 0 ? 'no keys' : `${store.keys.length} keys`,
-      color: hasLease(store, 'keeper') ? 1 : 0,
-    }),
-    keeper: (keeper) =>
-      keeper.hasTag('keeping')
-        ? { badge: 'has a lease', color: 1, state: 'extending it' }
-        : {
-            badge: 'no lease',
-            color: 0,
-            ...(keeper.matches('granting') && { state: 'asking for one' }),
-          },
-  },
-  sentences: {
-    server: serverSentences,
-    keeper: {
-      revoke: ({ process }) => `${process} revokes its lease`,
-      leave: ({ process }) => `${process} no longer renews its lease`,
-      keepAlivePeriod: ({ process }) => `${process} renews its lease`,
-      'alarm*': ({ process }) => `the lease time is over at ${process}`,
-    },
-    client: {
-      put: ({ process }) => `${process} tries to create both keys`,
-      get: ({ process }) => `${process} reads both keys`,
-    },
-  },
+  looks,
+  sentences,
 });

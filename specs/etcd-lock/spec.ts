@@ -17,8 +17,9 @@ import type * as api from '../etcd/messages.ts';
 import * as queue from '../etcd/queue.ts';
 import type { Newcomer, Queued } from '../etcd/queue.ts';
 import { serverOf, guarded, putsUnlessThere, reads } from '../etcd/requests.ts';
-import { server, serverSentences } from '../etcd/server.ts';
-import { isLive, keyOf, keysIn, ownerLook, revisionLook } from '../etcd/store.ts';
+import { server } from '../etcd/server.ts';
+import { isLive, keyOf, keysIn } from '../etcd/store.ts';
+import { file, looks, sentences } from './looks.ts';
 import { mutations } from './mutations.ts';
 
 /** Observed: a client starts or stops to believe that it holds the lock. */
@@ -385,28 +386,7 @@ export const etcdLock = defineProtocol({
     ...((expiries === 0 || !writes) && { canBeRefused: 'violated' }),
   }),
   mutations,
-  // A client has the color of its key, and a padlock while it believes that it holds the lock.
-  looks: {
-    server: ({ context: { store } }) => ownerLook(store, lock),
-    client: (client) => ({
-      ...revisionLook('key', client.matches('lost') ? 0 : client.context.revision),
-      ...(client.matches('waiting') && { state: 'waiting' }),
-      ...(client.hasTag('holding') && { state: 'holding', icon: 'padlock' }),
-      ...(client.matches({ holding: 'writing' }) && { state: 'writing' }),
-      ...(client.matches('lost') && { state: 'expired' }),
-    }),
-  },
-  sentences: {
-    server: serverSentences,
-    client: {
-      lock: ({ process }) => `${process} asks for the lock`,
-      work: ({ process }) => `${process} writes the data`,
-      unlock: ({ process }) => `${process} unlocks`,
-      retryTimeout: ({ process }) => `${process} gets no reply in time`,
-    },
-  },
-  // The data that the lock protects. Each client that believes it holds the lock uses it.
-  resource: (view) => {
-    return { name: 'data', usedBy: withTag(view, 'client', 'holding').map(({ id }) => id) };
-  },
+  looks,
+  sentences,
+  resource: file,
 });

@@ -4,8 +4,9 @@ import { assign, emit, setup } from 'xstate';
 import type * as api from '../etcd/messages.ts';
 import { serverOf, callGuards, nextCall, reads, unguarded } from '../etcd/requests.ts';
 import type { Calling } from '../etcd/requests.ts';
-import { server, serverSentences } from '../etcd/server.ts';
+import { server } from '../etcd/server.ts';
 import { withChange } from '../etcd/store.ts';
+import { looks, sentences } from './looks.ts';
 import { mutations } from './mutations.ts';
 import { monitors, properties, watched } from './properties.ts';
 
@@ -254,24 +255,6 @@ export const etcdWatch = defineProtocol({
     ...((writes === 1 || bookmarks === 0) && { canBeTakenFurther: 'violated' }),
   }),
   mutations,
-  // The server and its watchers have the same color if they have the same revision.
-  looks: {
-    server: ({ context: { store } }) => {
-      return { badge: `revision ${store.revision}`, color: store.revision };
-    },
-    watcher: (watcher) => {
-      const { last } = watcher.context;
-      return {
-        badge: last === 0 ? 'no copy' : `revision ${last}`,
-        color: last,
-        state: watcher.matches('following') ? 'watching' : 'reading',
-        ...(watcher.matches({ following: 'reconnecting' }) && { state: 'reconnecting' }),
-      };
-    },
-  },
-  sentences: {
-    server: serverSentences,
-    writer: { write: ({ process }) => `${process} changes keys` },
-    watcher: { disconnect: ({ process }) => `${process} loses its connection` },
-  },
+  looks,
+  sentences,
 });

@@ -1,5 +1,5 @@
 import { alterChart, reply, send, withEvent } from '#faultline';
-import type { ProcessId, Received, role, Sent, SentencesOf } from '#faultline';
+import type { ProcessId, Received, Sent } from '#faultline';
 import { assign, cancel, enqueueActions, raise, setup } from 'xstate';
 import type { Answer, Key, LeaseId, Observation, Request, Txn, Watch } from './messages.ts';
 import {
@@ -269,13 +269,3 @@ export const server = setup({
 
 /** The same server with restarts. After a restart, each lease gets its full time to live again. */
 export const restartable = alterChart(server, { entry: 'startTimers' });
-
-/** How the steps of the server read. */
-export const serverSentences = {
-  expire: ({ event }) => `the lease of ${event.lease} expires`,
-  'lease *': ({ event }) => `the ${event.type.replace(' ', ' of ')} expires`,
-  compact: () => 'the server compacts its history',
-  fallBehind: ({ event }) => `${event.watcher} falls behind`,
-  catchUp: ({ event }) => `the server resumes the watch of ${event.watcher}`,
-  tellProgress: () => 'the server tells its watchers the current revision',
-} satisfies SentencesOf<{ readonly server: ReturnType<typeof role<typeof server>> }>['server'];

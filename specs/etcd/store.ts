@@ -1,4 +1,3 @@
-import type { ProcessLook } from '#faultline';
 import type * as api from './messages.ts';
 
 /** The data of the server: keys with revisions, the history of changes, and the leases. */
@@ -225,18 +224,4 @@ export function isLive(view: View, lease: api.LeaseId): boolean {
 /** The keys under a path, in the order of their creation. */
 export function keysIn(view: View, path: api.Key) {
   return keysUnder(view.process('server').context.store, path);
-}
-
-/** Whatever belongs to the same revision has the same color. */
-export const revisionLook = (name: string, revision: number): ProcessLook => ({
-  color: revision,
-  ...(revision > 0 && { badge: `${name} ${revision}` }),
-});
-
-/** The server shows the owner of the oldest key under a path, which holds the lock or leads. */
-export function ownerLook(store: Store, path: api.Key): ProcessLook {
-  const [first] = keysUnder(store, path);
-  return first === undefined
-    ? { badge: 'no key', color: 0 }
-    : { badge: `key of ${first.lease}`, color: first.createRevision };
 }

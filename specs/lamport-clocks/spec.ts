@@ -13,11 +13,11 @@ import {
   type ProcessId,
   type Received,
   type Sent,
-  type SharedResource,
   type ValuesOf,
   type ViewOf,
 } from '#faultline';
 import { and, assign, emit, setup } from 'xstate';
+import { looks, printer, sentences } from './looks.ts';
 import { mutations } from './mutations.ts';
 
 /** To all other processes: I want to enter. They put the request into their queues. (rule 1) */
@@ -282,12 +282,6 @@ function haveOwnChannels(messages: readonly Envelope[]): boolean {
   return new Set(messages.map(({ from, to }) => `${from} ${to}`)).size === messages.length;
 }
 
-/** What only one process may use at a time. */
-function printer(view: ViewOf<typeof roles>): SharedResource {
-  const users = view.all('process').filter((process) => process.matches('critical'));
-  return { name: 'printer', usedBy: users.map(({ id }) => id) };
-}
-
 /** Lamport's logical clocks, and the mutual exclusion algorithm that he builds with them. */
 export const lamportClocks = defineProtocol({
   id: 'lamport-clocks',
@@ -396,26 +390,7 @@ export const lamportClocks = defineProtocol({
   expectations: ({ processes, rounds }) =>
     processes === 2 && rounds === 1 ? { canDifferUnrelated: 'violated' } : {},
   mutations,
-  // Each process shows its clock, or the number of its request. The one in the critical section has a padlock.
-  looks: {
-    process: (process) => {
-      const { clock, queue, self, acknowledged, processes } = process.context;
-      const request = queue[self] ?? null;
-      return {
-        badge: request === null ? `clock ${clock}` : `request ${request}, clock ${clock}`,
-        ...(process.matches('critical') && { state: 'printing', icon: 'padlock' }),
-        ...(process.matches('requesting') && {
-          state: 'waiting',
-          dots: { filled: acknowledged.length, of: processes.length - 1, says: 'acknowledgments' },
-        }),
-      };
-    },
-  },
-  sentences: {
-    process: {
-      want: ({ process }) => `${process} wants to enter the critical section`,
-      exit: ({ process }) => `${process} leaves the critical section`,
-    },
-  },
+  looks,
+  sentences,
   resource: printer,
 });

@@ -1,29 +1,74 @@
-import type { ProcessLook } from '#faultline';
+import type { LooksOf, ProcessLook, SentencesOf } from '#faultline';
+import { fileLook, fileSentences, writerSentences } from '../redis-lock/looks.ts';
+import type { roles } from './spec.ts';
 
-/** What a candidate for a lease is doing. */
-export function leadershipOf(candidate: {
-  readonly paused: boolean;
-  hasTag(tag: 'leading'): boolean;
-  matches(state: 'standing' | 'refused'): boolean;
-}): string {
-  if (candidate.paused) return 'paused';
-  if (candidate.hasTag('leading')) return 'leader';
-  if (candidate.matches('standing')) return 'asking';
-  return candidate.matches('refused') ? 'refused' : 'waiting';
+type Store = Parameters<NonNullable<LooksOf<typeof roles>['store']>>[0];
+type Candidate = Parameters<NonNullable<LooksOf<typeof roles>['candidate']>>[0];
+
+/** The store and the leader each count the lease down, with their own clocks. */
+export const looks: LooksOf<typeof roles> = {
+  store: storeLook,
+  candidate: (candidate) => ({
+    ...candidateLook(candidate),
+    links: candidate.hasTag('leading') ? [{ to: 'resource', isArrow: true }] : [],
+  }),
+  resource: (file, _, run) => fileLook(file, run, 'leading'),
+};
+
+/** The store shows who has the lease, and for how long. */
+export function storeLook({ context: { owner, epoch } }: Store): ProcessLook {
+  if (owner === null) return { shape: 'drum', state: 'free' };
+  return {
+    shape: 'drum',
+    state: 'leased',
+    value: { text: owner, note: `lease ${epoch}`, color: owner },
+    bar: { label: 'lease', timer: 'ttl', color: owner },
+  };
 }
 
-/**
- * Whatever belongs to the same lease, epoch or ballot has the same badge and color.
- *
- * @param name - What is numbered.
- * @param number - 0 for none.
- * @param contents - What the process has stored, in short words.
- */
-export function numberLook(
-  name: string,
-  number: number,
-  contents: readonly string[] = [],
-): ProcessLook {
-  const stored = contents.length === 0 ? '' : `, has ${contents.join(' ')}`;
-  return { color: number, ...(number > 0 && { badge: `${name} ${number}${stored}` }) };
+/** A leader wears a crown, and shows how long it believes its lease to last. */
+export function candidateLook(candidate: Candidate): ProcessLook {
+  const { epoch, leased } = candidate.context;
+  const own = { color: candidate.id, badge: epoch > 0 ? `lease ${epoch}` : undefined };
+  if (candidate.hasTag('leading')) {
+    return {
+      ...own,
+      state: 'leader',
+      fill: 'crown',
+      bar: { label: 'lease', timer: `alarm ${leased}` },
+    };
+  }
+  if (candidate.matches('standing')) return { ...own, state: 'asking' };
+  return { ...own, state: candidate.matches('refused') ? 'refused' : 'waiting' };
 }
+
+/** How the steps of a lease read, whatever it is for. */
+export const leaseSentences = {
+  store: {
+    acquire: ({ event }) => `${event.from}'s request for the lease arrives`,
+    renew: ({ event }) => `${event.from}'s request to renew the lease arrives`,
+    ttl: () => 'the lease expires',
+  },
+  candidate: {
+    stand: ({ process }) => `${process} asks for the lease`,
+    granted: ({ process, event }) => `${process} gets lease ${event.epoch}`,
+    refused: ({ process }) => `${process} is refused the lease`,
+    renew: ({ process }) => `${process} asks to renew the lease`,
+    renewed: ({ process }) => `${process}'s lease is renewed`,
+    stepDown: ({ process }) => `${process} steps down`,
+    retryPeriod: ({ process }) => `${process} may ask again`,
+    'renewal*': ({ process }) => `${process} asks to renew the lease`,
+    'alarm*': ({ process }) => `${process}'s lease runs out`,
+  },
+} satisfies SentencesOf<typeof roles>;
+
+/** How the steps read. */
+export const sentences: SentencesOf<typeof roles> = {
+  store: leaseSentences.store,
+  candidate: {
+    ...leaseSentences.candidate,
+    ...writerSentences,
+    act: ({ process }) => `${process} writes to the file`,
+  },
+  resource: fileSentences,
+};

@@ -18,7 +18,7 @@ import { assign, cancel, emit, enqueueActions, setup } from 'xstate';
 import { areFenced, comesLate, resource } from '../redis-lock/fencing.ts';
 import type { Ack, Stale, Write } from '../redis-lock/fencing.ts';
 import { alarmEffects, type Counted } from './alarms.ts';
-import { leadershipOf, numberLook } from './looks.ts';
+import { looks, sentences } from './looks.ts';
 import { mutations } from './mutations.ts';
 
 /** Candidate to store: grant me the lease if it is free. */
@@ -419,29 +419,6 @@ export const leaderLease = defineProtocol({
     ...((candidates * terms === 1 || !writes) && { canComeLate: 'violated' }),
   }),
   mutations,
-  // A candidate has the color of its lease, and wears a crown while it leads.
-  looks: {
-    store: ({ context: { owner, epoch } }) => numberLook('lease', owner === null ? 0 : epoch),
-    candidate: (candidate) => ({
-      state: leadershipOf(candidate),
-      ...numberLook('lease', candidate.context.epoch),
-      ...(candidate.hasTag('leading') && { icon: 'crown' }),
-    }),
-    resource: ({ context: { last } }) => ({
-      color: last,
-      ...(last > 0 && { badge: `written in lease ${last}` }),
-    }),
-  },
-  sentences: {
-    store: { ttl: () => 'the lease expires' },
-    candidate: {
-      stand: ({ process }) => `${process} asks for the lease`,
-      renew: ({ process }) => `${process} asks to renew the lease`,
-      act: ({ process }) => `${process} writes to the resource`,
-      stepDown: ({ process }) => `${process} steps down`,
-      retryPeriod: ({ process }) => `${process} may ask again`,
-      'renewal*': ({ process }) => `${process} asks to renew the lease`,
-      'alarm*': ({ process }) => `the lease time is over at ${process}`,
-    },
-  },
+  looks,
+  sentences,
 });

@@ -13,12 +13,11 @@ import {
   type ValuesOf,
 } from '#faultline';
 import { assign, enqueueActions, setup } from 'xstate';
-import { numberLook } from '../leader-lease/looks.ts';
 import type { Stale } from '../redis-lock/fencing.ts';
-import { entries, modes } from '../saga/looks.ts';
 import { monitors } from '../saga/properties.ts';
 import { progressActions, progressGuards, serviceAt } from '../saga/spec.ts';
 import type { Comp, CompOk, Exec, Fail, Mode, Ok } from '../saga/spec.ts';
+import { looks, sentences } from './looks.ts';
 import { mutations } from './mutations.ts';
 import { properties } from './properties.ts';
 import { lastingLock, lock, log as logChart, service } from './services.ts';
@@ -320,39 +319,6 @@ export const microservices = defineProtocol({
     // A crashed worker keeps a lock that doesn't expire, and lost messages are not sent again.
     ...(((!expires && crashes > 0) || partitions > 0) && { finishes: 'violated' }),
   }),
-  // Whatever belongs to a fencing token has its color. A worker that believes it holds the lock has a padlock.
-  looks: {
-    lock: ({ context: { holder, fence } }) => ({
-      state: holder === null ? 'free' : `held by ${holder}`,
-      color: holder === null ? 0 : fence,
-    }),
-    log: ({ context: { mode, fence } }) => ({ ...modes[mode], ...numberLook('token', fence) }),
-    worker: (worker) => ({
-      ...numberLook('token', worker.context.fence),
-      ...((worker.matches('claiming') || worker.matches('running')) && {
-        state: 'booking',
-        icon: 'padlock',
-      }),
-    }),
-    service: (service) => {
-      const { ledger, last } = service.context;
-      const entry = Object.values(ledger).at(-1);
-      return {
-        ...(entry !== undefined && entries[entry]),
-        ...numberLook('token', last),
-        ...(service.matches('soldOut') && { state: 'sold out' }),
-      };
-    },
-  },
-  sentences: {
-    lock: { expiry: () => 'the lock expires' },
-    worker: {
-      job: ({ process }) => `${process} takes up the saga`,
-      stepTimeout: ({ process }) => `${process} gives up on the step`,
-    },
-    service: {
-      sellOut: ({ process }) => `${process} is sold out`,
-      restock: ({ process }) => `${process} is available again`,
-    },
-  },
+  looks,
+  sentences,
 });

@@ -14,6 +14,7 @@ import { isMajority } from '../consensus/majority.ts';
 import { valueNames } from '../consensus/spec.ts';
 import type { Ballot, Proposal } from '../paxos/spec.ts';
 import { answerFor, callOf, type Client, type Served } from './clients.ts';
+import { looks, sentences } from './looks.ts';
 import { mutations } from './mutations.ts';
 import { executedOf, lastFilled, monitors, properties } from './properties.ts';
 
@@ -345,25 +346,6 @@ export const multiPaxos = defineProtocol({
     ...(crashes === 0 && { canRecover: 'violated' }),
   }),
   mutations,
-  // A replica has the color of the ballot that it has promised to follow. Leaders wear a crown.
-  looks: {
-    replica: (replica) => {
-      const { promised, accepted, granted, replicas } = replica.context;
-      const values = accepted.flatMap((entry) => entry?.value ?? []).join(' ');
-      return {
-        color: promised,
-        ...(promised > 0 && { badge: `ballot ${promised}${values && `, has ${values}`}` }),
-        ...(replica.matches('leader') && { icon: 'crown' }),
-        ...(replica.matches('preparing') && {
-          dots: { filled: granted.length, of: replicas.length, says: 'promises' },
-        }),
-      };
-    },
-  },
-  sentences: {
-    replica: {
-      lead: ({ process }) => `${process} tries to lead`,
-      command: ({ process }) => `a client sends a command to ${process}`,
-    },
-  },
+  looks,
+  sentences,
 });

@@ -3,6 +3,7 @@ import type { ProcessId, Received, Sent, ValuesOf } from '#faultline';
 import { and, assign, emit, setup } from 'xstate';
 import { isMajority } from '../consensus/majority.ts';
 import { valueNames } from '../consensus/spec.ts';
+import { ballotTable, looks, sentences } from './looks.ts';
 import { mutations } from './mutations.ts';
 import { chosenIn, hasAccepted, isChosen, monitors, properties, withVote } from './properties.ts';
 import type { Votes } from './properties.ts';
@@ -355,64 +356,9 @@ export const paxos = defineProtocol({
 
   // The chosen values, derived from all votes.
   aliases: { chosen: chosenIn },
-  // What each acceptor has accepted last, and which ballots its promise has closed: Lamport, "The Part-Time
-  // Parliament", 1998, §2.1, figure 1.
-  scene: (view) => {
-    const acceptors = view.all('acceptor');
-    const cellOf = (ballot: Ballot, { promised, accepted }: Memory) => {
-      if (accepted?.ballot === ballot) {
-        const isSettled = chosenIn(view).includes(accepted.value);
-        return { text: accepted.value, is: isSettled ? 'settled' : 'open' } as const;
-      }
-      return { text: promised === ballot ? 'promised' : ballot < promised ? 'closed' : '' };
-    };
-    return {
-      title: 'Ballots',
-      words: {
-        settled: 'accepted, and the value is chosen',
-        open: 'accepted, but no value is chosen',
-      },
-      columns: acceptors.map(({ id }) => id),
-      rows: Array.from({ length: view.parameters.ballots }, (_, index) => ({
-        name: `ballot ${index + 1}`,
-        cells: acceptors.map(({ context }) => cellOf(index + 1, context)),
-      })),
-    };
-  },
-  // Everything that belongs to a ballot has its color.
-  looks: {
-    proposer: (proposer) => {
-      const { ballot, value, adopted, promised, acceptors } = proposer.context;
-      const dots = { filled: promised.length, of: acceptors.length, says: 'promises' };
-      if (proposer.matches('preparing')) return { badge: `ballot ${ballot}`, color: ballot, dots };
-      return {
-        badge: proposer.matches('proposing')
-          ? `${adopted?.value ?? value} in ballot ${ballot}`
-          : `wants ${value}`,
-        color: ballot,
-      };
-    },
-    // An acceptor follows the ballot of its last promise. It may have accepted its value in an earlier one.
-    acceptor: ({ context: { promised, accepted } }) => {
-      if (promised === 0) return { color: promised };
-      const isSame = accepted?.ballot === promised;
-      const has = accepted === null ? '' : `, has ${accepted.value}`;
-      return {
-        color: promised,
-        badge: isSame ? `${accepted.value} in ballot ${promised}` : `ballot ${promised}${has}`,
-      };
-    },
-    learner: ({ context: { learned } }) => ({
-      color: 0,
-      ...(learned.length > 0 && { badge: `knows ${learned.join(' and ')}`, icon: 'check' }),
-    }),
-  },
-  sentences: {
-    proposer: {
-      propose: ({ process }) => `${process} starts a ballot`,
-      retry: ({ process }) => `${process} starts a higher ballot`,
-    },
-  },
+  scene: ballotTable,
+  looks,
+  sentences,
   situations: {
     'A second proposer overtakes the first': [
       'stimulus propose* at proposer1',

@@ -13,6 +13,7 @@ import {
 } from '#faultline';
 import type { Fairness, ProcessId, Received, Sent, ValuesOf, ViewOf } from '#faultline';
 import { assign, setup } from 'xstate';
+import { looks, sentences } from './looks.ts';
 import { mutations } from './mutations.ts';
 
 /** Pinger to ponger: are you up? */
@@ -279,27 +280,7 @@ export const pingPong = defineProtocol({
     };
   },
   mutations,
-  // The pinger shows its round and the replies to it, and a ponger the last ping that it has received.
-  looks: {
-    pinger: (pinger) => {
-      const { heard, pongers, over } = pinger.context;
-      const isAsking = !pinger.matches('ready') && !pinger.matches('finished');
-      return {
-        ...(isAsking && { badge: `round ${over + 1}` }),
-        ...(!isAsking && over > 0 && { badge: `round ${over} done` }),
-        ...(pinger.matches('finished') && { icon: 'check' }),
-        ...(pinger.matches('waiting') && {
-          dots: { filled: heard.length, of: pongers.length, says: 'replies' },
-        }),
-      };
-    },
-    ponger: ({ context: { last } }) => (last > 0 ? { badge: `got ping ${last}` } : {}),
-  },
-  sentences: {
-    pinger: {
-      play: ({ process }) => `${process} starts a round`,
-      pongTimeout: ({ process }) => `${process} hears no pong in time`,
-    },
-  },
+  looks,
+  sentences,
   situations: { 'Drop the ping': ['stimulus play *', 'drop ping*'] },
 });

@@ -1,6 +1,7 @@
-import type { LooksOf, ProcessLook, Scene, ViewOf } from '#faultline';
-import type { roles } from './spec.ts';
+import type { LooksOf, ProcessId, ProcessLook, RunSoFar, SentencesOf, ViewOf } from '#faultline';
+import { numberLook, outdated, votesOf } from '../consensus/looks.ts';
 import type { Server } from './state.ts';
+import type { roles } from './spec.ts';
 
 type View = ViewOf<typeof roles>;
 
@@ -25,52 +26,24 @@ export const aliases = {
   },
 };
 
-/**
- * A table of logs, index by index.
- *
- * Source: Ongaro & Ousterhout 2014, figure 7.
- */
-export function logs(view: View): Scene {
-  const servers = view.all('server');
-  const length = Math.max(...servers.map(({ context }) => context.log.length));
-  const indexes = Array.from({ length }, (_, at) => at + 1);
-  const cellOf = ({ log, commitIndex }: Server, index: number) => {
-    const entry = log[index - 1];
-    if (entry === undefined) return { text: '' };
-    const text = `${entry.command || 'members'}, term ${entry.term}`;
-    return { text, is: index <= commitIndex ? 'settled' : 'open' } as const;
-  };
-  return {
-    title: 'Logs',
-    words: { settled: 'known by the server to be committed', open: 'not known to be committed' },
-    columns: ['term', ...indexes.map((index) => `entry ${index}`)],
-    rows: servers.map(({ id, context }) => ({
-      name: id,
-      cells: [
-        { text: String(context.currentTerm) },
-        ...indexes.map((index) => cellOf(context, index)),
-      ],
-    })),
-  };
-}
-
-/** A server has the color of its term. Leaders wear a crown, candidates collect votes, and all show their logs. */
+/** A server has the hue of its term. Leaders wear a crown, candidates collect votes, and all show their logs. */
 export const looks: LooksOf<typeof roles> = {
-  server: (server) => {
+  server: (server, _, run) => {
     const { log, commitIndex, currentTerm } = server.context;
+    const nameOf = commandNames(run, 'clientRequest', (view, id) => {
+      return view.all('server').find((one) => one.id === id)?.context.log ?? [];
+    });
+    const texts = log.map((entry, at) =>
+      entry.members === undefined ? nameOf(entry, at) : 'members',
+    );
     const last = log[commitIndex - 1];
     // A leader replies to the requests that it has received itself.
     const isOwn = server.matches('leader') && last?.term === currentTerm && !last.members;
     return {
-      ...serverLook(server, []),
-      log: log.map(({ command, members, term }, index) => ({
-        text: members === undefined ? command : 'members',
-        color: term,
-        isCommitted: index < commitIndex,
-      })),
+      ...serverLook(server, run, texts),
       client: {
         requests: ['clientRequest', 'readRequest'],
-        reply: isOwn ? `${last.command} is stored as entry ${commitIndex}` : undefined,
+        reply: isOwn ? `${texts[commitIndex - 1]} is stored as entry ${commitIndex}` : undefined,
       },
     };
   },
@@ -79,19 +52,110 @@ export const looks: LooksOf<typeof roles> = {
 /**
  * How a server looks, also in protocols that build on Raft.
  *
- * @param contents - What the server has stored, in short words.
+ * @param texts - The entries of its log, in a few letters each.
  */
 export function serverLook(
   server: { readonly context: Server; matches(state: 'leader' | 'candidate'): boolean },
-  contents: readonly string[],
+  run: RunSoFar<unknown>,
+  texts: readonly string[],
 ): ProcessLook {
-  const { currentTerm, votesGranted, servers } = server.context;
+  const { currentTerm, votesGranted, servers, log, commitIndex } = server.context;
+  const items = log.map(({ term }, at) => ({
+    text: texts[at],
+    note: String(term),
+    color: term,
+    isSettled: at < commitIndex,
+  }));
+  const votes = server.matches('candidate')
+    ? [votesOf(votesGranted.length, servers.length, 'votes')]
+    : [];
+  const isLeader = server.matches('leader');
+  const isRequest = ['requestVote', 'appendEntries'].includes(run.last?.event?.type ?? '');
   return {
-    badge: `term ${currentTerm}${contents.length > 0 ? `, has ${contents.join(' ')}` : ''}`,
-    color: currentTerm,
-    ...(server.matches('leader') && { icon: 'crown' }),
-    ...(server.matches('candidate') && {
-      dots: { filled: votesGranted.length, of: servers.length, says: 'votes' },
-    }),
+    shape: 'disc',
+    ...numberLook('term', currentTerm),
+    fill: isLeader ? 'crown' : undefined,
+    bar: isLeader
+      ? undefined
+      : { label: 'election timeout', timer: 'electionTimeout', isRing: true },
+    cells: [{ kind: 'log', items }, ...votes],
+    refusal: isRequest ? outdated(run, 'term', currentTerm) : undefined,
   };
 }
+
+interface Command {
+  readonly term: number;
+  readonly command: string;
+}
+
+/**
+ * Names the commands of a run a, b, c, … in the order in which leaders got them. The model names a command after the
+ * server that gets it, to keep the state space small, so different entries would look alike.
+ *
+ * @param request - The stimulus that makes a leader append a command.
+ * @returns The name of the entry at an index, from 0.
+ */
+export function commandNames<SeenView>(
+  run: RunSoFar<SeenView>,
+  request: string,
+  logOf: (view: SeenView, id: ProcessId) => readonly Command[],
+): (entry: Command, at: number) => string {
+  const keyOf = ({ term, command }: Command, at: number) => `${at} ${term} ${command}`;
+  const names = new Map<string, string>();
+  for (const step of run.steps) {
+    if (step.process === undefined || step.event?.type !== request) continue;
+    const at = logOf(step.before, step.process).length;
+    const entry = logOf(step.after, step.process)[at];
+    if (entry === undefined || names.has(keyOf(entry, at))) continue;
+    names.set(keyOf(entry, at), lettersOf(names.size));
+  }
+  return (entry, at) => names.get(keyOf(entry, at)) ?? entry.command;
+}
+
+/** a to z, then aa, ab, … */
+function lettersOf(index: number): string {
+  const letter = String.fromCharCode(97 + (index % 26));
+  return index < 26 ? letter : lettersOf(Math.floor(index / 26) - 1) + letter;
+}
+
+/** How elections and replication read, also in protocols that build on Raft. */
+export const raftSentences = {
+  electionTimeout: ({ process }) => `${process} times out`,
+  retry: ({ process }) => `${process} asks for votes again`,
+  heartbeat: ({ process }) => `${process} sends a heartbeat`,
+  requestVote: ({ process, event }) =>
+    `${event.from} asks ${process} for its vote in term ${event.term}`,
+  vote: ({ process, event }) =>
+    event.voteGranted
+      ? `${event.from} votes for ${process}`
+      : `${event.from} refuses to vote for ${process}`,
+  appendEntries: ({ process, event }) =>
+    event.entries.length === 0
+      ? `${process} gets a heartbeat from ${event.from}`
+      : `${process} gets entry ${event.prevLogIndex + 1} from ${event.from}`,
+  appended: ({ process, event }) =>
+    !event.success
+      ? `${event.from} tells ${process} that it can't append`
+      : event.index === 0
+        ? `${event.from} answers ${process}'s heartbeat`
+        : `${event.from} confirms entry ${event.index}`,
+  installSnapshot: ({ process, event }) => `${process} gets a snapshot from ${event.from}`,
+} satisfies SentencesOf<typeof roles>['server'];
+
+/** How the steps read. */
+export const sentences: SentencesOf<typeof roles> = {
+  server: {
+    ...raftSentences,
+    clientRequest: ({ process }) => `a client sends a command to ${process}`,
+    preVote: ({ process, event }) => `${event.from} asks whether ${process} would vote for it`,
+    preVoted: ({ process, event }) => `${event.from} would vote for ${process}`,
+    changeMember: ({ event }) => `an administrator adds or removes ${event.server}`,
+    changeMembers: ({ event }) =>
+      `an administrator sets the members to ${event.members.join(', ')}`,
+    takeSnapshot: ({ process }) => `${process} takes a snapshot`,
+    fsync: ({ process }) => `${process}'s writes reach its disk`,
+    readRequest: ({ process }) => `a client reads from ${process}`,
+    confirm: ({ process, event }) => `${event.from} asks ${process} whether it still leads`,
+    confirmed: ({ process, event }) => `${event.from} confirms that ${process} still leads`,
+  },
+};

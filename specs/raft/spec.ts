@@ -1,6 +1,6 @@
 import { boolean, choice, defineProtocol, integer, processIds, role } from '#faultline';
 import type { ProcessId, ValuesOf, ViewOf } from '#faultline';
-import { aliases, logs, looks } from './looks.ts';
+import { aliases, looks, sentences } from './looks.ts';
 import { membersAtFirst, membershipsOf } from './membership.ts';
 import { monitors } from './monitors.ts';
 import { mutations } from './mutations.ts';
@@ -303,22 +303,8 @@ export const raft = defineProtocol({
   },
   mutations,
   aliases,
-  scene: logs,
   looks,
-  sentences: {
-    server: {
-      electionTimeout: ({ process }) => `${process} hears from no leader`,
-      retry: ({ process }) => `${process} asks for votes again`,
-      heartbeat: ({ process }) => `${process} sends a heartbeat`,
-      clientRequest: ({ process, event }) => `a client sends ${event.command} to ${process}`,
-      changeMember: ({ event }) => `an administrator adds or removes ${event.server}`,
-      changeMembers: ({ event }) =>
-        `an administrator sets the members to ${event.members.join(', ')}`,
-      takeSnapshot: ({ process }) => `${process} takes a snapshot`,
-      fsync: ({ process }) => `the writes of ${process} reach its disk`,
-      readRequest: ({ process }) => `a client reads from ${process}`,
-    },
-  },
+  sentences,
   situations: {
     'Elect server1': electServer1,
     'Isolate the leader': (view) => {

@@ -2,6 +2,7 @@ import { boolean, defineProtocol, integer, reply, role, send, withEvent } from '
 import type { ProcessId, Received, Sent, ValuesOf } from '#faultline';
 import { assign, setup } from 'xstate';
 import { resource, type Ack, type Stale, type Write } from './fencing.ts';
+import { looks, sentences } from './looks.ts';
 import { mutations } from './mutations.ts';
 import { primary, replica } from './options.ts';
 import { properties } from './properties.ts';
@@ -351,37 +352,8 @@ export const redisLock = defineProtocol({
     ...(clients > 1 && (!timed || pauses > 0) && { mutualExclusion: 'violated' }),
   }),
   mutations,
-  // Each lock has a number, its fencing token, and a color. The holder has a padlock.
-  looks: {
-    server: ({ context: { key, fence } }) =>
-      key === null
-        ? { state: 'free', color: 0 }
-        : { state: 'locked', badge: `key of ${key.client}`, color: fence },
-    client: (client) => {
-      const { fence } = client.context;
-      const isHolding = client.hasTag('holding');
-      return {
-        state: isHolding ? 'holding' : client.matches('idle') ? 'idle' : 'waiting',
-        ...(isHolding && { icon: 'padlock' }),
-        color: fence ?? 0,
-        ...(fence !== null && { badge: `token ${fence}` }),
-      };
-    },
-    resource: ({ context: { last } }) =>
-      last === 0
-        ? { state: 'unchanged', color: 0 }
-        : { state: 'changed', badge: `last token ${last}`, color: last },
-  },
-  sentences: {
-    server: { ttl: ({ process }) => `the key expires at ${process}` },
-    client: {
-      acquire: ({ process }) => `${process} asks for the lock`,
-      work: ({ process }) => `${process} writes to the resource`,
-      extend: ({ process }) => `${process} asks for more time`,
-      release: ({ process }) => `${process} releases the lock`,
-      validity: ({ process }) => `the validity time of ${process} is over`,
-    },
-  },
+  looks,
+  sentences,
   situations: {
     'The lock expires while it is held': [
       'stimulus acquire at client1',

@@ -8,9 +8,8 @@ import {
   role,
   send,
   withEvent,
-  withTag,
 } from '#faultline';
-import type { ProcessId, Received, Sent, SharedResource, ValuesOf, ViewOf } from '#faultline';
+import type { ProcessId, Received, Sent, ValuesOf } from '#faultline';
 import { assign, setup } from 'xstate';
 import { isMajority } from '../consensus/majority.ts';
 import { resource, type Write } from '../redis-lock/fencing.ts';
@@ -25,6 +24,7 @@ import {
   type Set,
   type Token,
 } from '../redis-lock/spec.ts';
+import { file, looks, sentences } from './looks.ts';
 import { mutations } from './mutations.ts';
 import { forgetfulServer, majorityClient } from './options.ts';
 import { properties } from './properties.ts';
@@ -262,18 +262,6 @@ export const roles = ({
   };
 };
 
-type View = ViewOf<typeof roles>;
-
-/** The file that the lock protects. Each client that believes it holds the lock uses it. */
-function file(view: View): SharedResource {
-  const name = view.all('resource')[0]?.id ?? 'file';
-  return { name, usedBy: withTag(view, 'client', 'holding').map(({ id }) => id) };
-}
-
-function colorOf(client: string, view: View): number {
-  return view.all('client').findIndex(({ id }) => id === client) + 1;
-}
-
 const violated = 'violated' as const;
 
 /** A lock on several independent Redis servers. A client holds it when a majority has granted it in time. */
@@ -312,41 +300,8 @@ export const redlock = defineProtocol({
     ...outOfReachIn(chosen),
   }),
   mutations,
-  // A server has the color of the client whose key it has. A client that holds the lock has a padlock.
-  looks: {
-    node: ({ context: { key } }, view) => ({
-      state: key === null ? 'free' : 'locked',
-      ...(key !== null && { badge: `key of ${key.client}` }),
-      color: key === null ? 0 : colorOf(key.client, view),
-    }),
-    client: (client, view) => {
-      const { fence, granted, nodes } = client.context;
-      const isHolder = client.hasTag('holding');
-      const isTrying = client.matches('trying');
-      return {
-        state: client.paused ? 'paused' : isHolder ? 'holding' : isTrying ? 'asking' : 'idle',
-        color: colorOf(client.id, view),
-        ...(isHolder && { icon: 'padlock' }),
-        ...(isHolder && fence > 0 && { badge: `token ${fence}` }),
-        ...(isTrying && { dots: { filled: granted, of: nodes.length, says: 'keys' } }),
-      };
-    },
-    resource: ({ context: { last } }) => ({
-      state: 'storing the file',
-      ...(last > 0 && { badge: `last token ${last}` }),
-    }),
-  },
-  sentences: {
-    node: { ttl: ({ process }) => `the key expires at ${process}` },
-    client: {
-      acquire: ({ process }) => `${process} asks for the lock`,
-      extend: ({ process }) => `${process} asks for more time`,
-      work: ({ process }) => `${process} writes to the resource`,
-      release: ({ process }) => `${process} releases the lock`,
-      nodeTimeout: ({ process }) => `${process} gets no reply in time`,
-      validity: ({ process }) => `the validity time of ${process} is over`,
-    },
-  },
+  looks,
+  sentences,
   resource: file,
   situations: {
     'client1 has two of three nodes': [

@@ -1,6 +1,7 @@
 import { defineProtocol, integer, processIds, role } from '#faultline';
 import type { AbstractState, ValuesOf } from '#faultline';
 import { assign, setup } from 'xstate';
+import { looks, sentences } from './looks.ts';
 import { mutations } from './mutations.ts';
 
 /** The entries of a log, oldest first. */
@@ -193,31 +194,6 @@ export const replicatedGroup = defineProtocol({
     ),
   }),
   mutations,
-  // The group shows its log, and wears a crown while it has a leader. Proposed entries have a question mark.
-  looks: {
-    group: (group) => {
-      const { log, known } = group.context;
-      const entries = [...log, ...known.slice(log.length).map((entry) => `${entry}?`)];
-      const isLed = group.matches('led');
-      const lacked = log[known.length];
-      return {
-        state: !isLed
-          ? 'has no leader'
-          : lacked === undefined
-            ? 'has a leader'
-            : `leader lacks ${lacked}`,
-        badge: entries.length === 0 ? 'empty log' : `log: ${entries.join(' ')}`,
-        ...(isLed && { icon: 'crown' }),
-      };
-    },
-  },
-  sentences: {
-    group: {
-      elect: ({ event: { known } }) =>
-        `a leader with ${known.length === 0 ? 'an empty log' : known.join(' ')} is elected`,
-      lose: () => 'the leader is lost',
-      propose: ({ event }) => `the leader proposes ${event.known.at(-1)}`,
-      replicate: ({ event }) => `a majority has stored ${event.log.join(' ')}`,
-    },
-  },
+  looks,
+  sentences,
 });

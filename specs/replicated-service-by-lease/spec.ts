@@ -11,11 +11,9 @@ import {
   type ValuesOf,
 } from '#faultline';
 import { emit } from 'xstate';
-import { leadershipOf, numberLook } from '../leader-lease/looks.ts';
 import { candidate, store } from '../leader-lease/spec.ts';
 import { logMonitors } from '../raft/monitors.ts';
 import { leaderInterface } from '../replicated-service/leader-interface.ts';
-import { replicaLook } from '../replicated-service/looks.ts';
 import {
   areFenced,
   areWithin,
@@ -26,6 +24,7 @@ import {
   mayHaveLostLeader,
 } from '../replicated-service/properties.ts';
 import { replicaRole } from '../replicated-service/spec.ts';
+import { looks, sentences } from './looks.ts';
 import { mutations } from './mutations.ts';
 
 /** The part of a candidate's context that is needed here: its lease, and its replica. */
@@ -204,28 +203,6 @@ export const replicatedServiceByLease = defineProtocol({
     ...(candidates === 1 && terms === 1 && { canCarryOver: 'violated' }),
   }),
   mutations,
-  // A candidate that has the lease has a padlock. The replica that leads wears a crown.
-  looks: {
-    store: ({ context: { owner, epoch } }) => numberLook('lease', owner === null ? 0 : epoch),
-    candidate: (candidate) => {
-      const isHolder = candidate.hasTag('leading');
-      return {
-        state: isHolder ? 'has the lease' : leadershipOf(candidate),
-        ...numberLook('lease', candidate.context.epoch),
-        ...(isHolder && { icon: 'padlock' }),
-      };
-    },
-    replica: (replica) => replicaLook(replica, 'lease'),
-  },
-  sentences: {
-    store: { ttl: () => 'the lease expires' },
-    candidate: {
-      stand: ({ process }) => `${process} asks for the lease`,
-      retryPeriod: ({ process }) => `${process} may ask again`,
-      'alarm*': ({ process }) => `the lease time is over at ${process}`,
-    },
-    replica: {
-      request: ({ process, event }) => `a client sends ${event.command} to ${process}`,
-    },
-  },
+  looks,
+  sentences,
 });

@@ -15,11 +15,10 @@ import {
 } from '#faultline';
 import { assign, emit, raise, setup } from 'xstate';
 import { isMajority } from '../consensus/majority.ts';
-import { numberLook } from '../leader-lease/looks.ts';
 import type { Log, Observed } from '../raft/state.ts';
 import { logMonitors } from '../raft/monitors.ts';
 import { fencing, isFresh } from '../redis-lock/fencing.ts';
-import { replicaLook } from './looks.ts';
+import { looks, sentences } from './looks.ts';
 import { mutations } from './mutations.ts';
 import { areWithin, properties } from './properties.ts';
 
@@ -316,18 +315,6 @@ export const replicatedService = defineProtocol({
   expectations: ({ replicas, candidates, epochs }) =>
     replicas > 2 && candidates > 1 && epochs > 1 ? { singleLeader: 'violated' } : {},
   mutations,
-  // A replica has the color of the newest epoch that it knows. Leaders wear a crown.
-  looks: {
-    election: ({ context: { epoch } }) => ({
-      state: 'choosing leaders',
-      ...numberLook('epoch', epoch),
-    }),
-    replica: (replica) => replicaLook(replica, 'epoch'),
-  },
-  sentences: {
-    election: { elect: ({ event }) => `${event.replica} is elected` },
-    replica: {
-      request: ({ process, event }) => `a client sends ${event.command} to ${process}`,
-    },
-  },
+  looks,
+  sentences,
 });

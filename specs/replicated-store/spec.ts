@@ -13,10 +13,10 @@ import {
 } from '#faultline';
 import type { Monitor, ProcessId, Received, Sent, ValuesOf, ViewOf } from '#faultline';
 import { assign, emit, setup } from 'xstate';
-import { serverLook } from '../raft/looks.ts';
 import { logMonitors } from '../raft/monitors.ts';
 import { dataAfter, invoke, noData, refusalOf } from './data.ts';
 import type { Answer, Call, Data } from './data.ts';
+import { looks, sentences } from './looks.ts';
 import { mutations } from './mutations.ts';
 import { isConfirmedBefore, serverThatKeeps, type Continued } from './server.ts';
 import { executedCount } from './snapshots.ts';
@@ -309,25 +309,6 @@ export const replicatedStore = defineProtocol({
     }),
   }),
   mutations,
-  // Servers look as in Raft, with the keys that they have stored. A client shows what it waits for.
-  looks: {
-    server: (server) =>
-      serverLook(server, Object.keys(dataAfter(server.context.log, server.context.archive).keys)),
-    client: ({ context: { call, number } }) => {
-      if (call === null) return { color: 0, state: number === 0 ? 'idle' : 'done' };
-      return { color: 0, state: `${call.value === undefined ? 'reading' : 'writing'} ${call.key}` };
-    },
-  },
-  sentences: {
-    server: {
-      electionTimeout: ({ process }) => `${process} hears from no leader`,
-      heartbeat: ({ process }) => `${process} sends a heartbeat`,
-      retry: ({ process }) => `${process} asks for votes again`,
-    },
-    client: {
-      call: ({ process, event: { call } }) =>
-        `${process} ${call.value === undefined ? 'reads' : 'writes'} ${call.key}`,
-      patience: ({ process }) => `${process} gets no reply in time`,
-    },
-  },
+  looks,
+  sentences,
 });

@@ -15,8 +15,7 @@ import {
   type ValuesOf,
 } from '#faultline';
 import { assign, emit, setup } from 'xstate';
-import { undecided } from '../two-phase-commit/looks.ts';
-import { entries, modes } from './looks.ts';
+import { looks, sentences } from './looks.ts';
 import { mutations } from './mutations.ts';
 import { confirmingOrchestrator, lockingService, withPivot } from './options.ts';
 import { monitors, noLostUpdate, properties } from './properties.ts';
@@ -348,26 +347,6 @@ export const saga = defineProtocol({
     ...(pivot === 1 && { canUndoNothing: 'violated' }),
   }),
   mutations,
-  // Each service shows whether its step is in effect.
-  looks: {
-    orchestrator: ({ context: { mode } }) => modes[mode],
-    service: (service) => {
-      const last = Object.values(service.context.ledger).at(-1);
-      return {
-        ...(last === undefined ? undecided : entries[last]),
-        ...(service.matches('soldOut') && { state: 'sold out' }),
-      };
-    },
-  },
-  sentences: {
-    orchestrator: {
-      begin: ({ process }) => `${process} starts its saga`,
-      retryTimeout: ({ process }) => `${process} repeats its last message`,
-      stepTimeout: ({ process }) => `${process} gives up on the step`,
-    },
-    service: {
-      sellOut: ({ process }) => `${process} is sold out`,
-      restock: ({ process }) => `${process} is available again`,
-    },
-  },
+  looks,
+  sentences,
 });

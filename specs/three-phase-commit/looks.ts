@@ -1,5 +1,12 @@
 import type { LooksOf, ProcessLook, SentencesOf } from '#faultline';
-import { outcomes, undecided } from '../two-phase-commit/looks.ts';
+import { votesOf } from '../consensus/looks.ts';
+import {
+  coordinatorSentences,
+  outcomes,
+  participantSentences,
+  splitDecision,
+  undecided,
+} from '../two-phase-commit/looks.ts';
 import type { Phase, roles } from './spec.ts';
 
 /** How a decision looks. */
@@ -13,25 +20,25 @@ export const looks: LooksOf<typeof roles> = {
   coordinator: (coordinator) => {
     const { participants, missing, phase } = coordinator.context;
     const isAsking = phase === 'waiting' || phase === 'preCommitted';
+    const replies = votesOf(
+      participants.length - missing.length,
+      participants.length,
+      phase === 'waiting' ? 'yes votes' : 'acks',
+    );
     return {
       ...undecided,
       state: isAsking ? 'waiting' : 'ready',
-      ...(phase === 'preCommitted' && { badge: 'sent preCommit' }),
+      badge: phase === 'preCommitted' ? 'sent preCommit' : undefined,
       // A crashed coordinator has lost its replies.
-      ...(isAsking &&
-        coordinator.alive && {
-          dots: {
-            filled: participants.length - missing.length,
-            of: participants.length,
-            says: phase === 'waiting' ? 'yes votes' : 'acknowledgments',
-          },
-        }),
+      cells: isAsking && coordinator.alive ? replies : undefined,
       ...decisions[phase],
     };
   },
-  participant: (participant) => {
+  participant: (participant, view) => {
     const { phase } = participant.context;
+    const all = [...view.all('coordinator'), ...view.all('participant')];
     return {
+      shape: 'drum',
       ...undecided,
       state: phase === 'initial' ? 'ready' : 'waiting',
       ...(phase === 'waiting' && { badge: 'voted yes' }),
@@ -39,6 +46,10 @@ export const looks: LooksOf<typeof roles> = {
       ...(participant.matches({ initial: 'voting' }) && { state: 'voting' }),
       ...(participant.matches('leading') && { state: 'taking over' }),
       ...decisions[phase],
+      harm: splitDecision(
+        phase === 'aborted',
+        all.some(({ context }) => context.phase === 'committed'),
+      ),
     };
   },
 };
@@ -46,13 +57,21 @@ export const looks: LooksOf<typeof roles> = {
 /** How the steps read. */
 export const sentences: SentencesOf<typeof roles> = {
   coordinator: {
-    begin: ({ process }) => `${process} is asked to commit`,
-    voteTimeout: ({ process }) => `${process} doesn't get all votes in time`,
+    ...coordinatorSentences,
+    'stateRequest*': ({ process, event }) => `${event.from} asks ${process} how far it has got`,
+    'preCommit*': ({ process, event }) => `${event.from} tells ${process} that all have voted yes`,
+    'commit*': ({ process, event }) => `${event.from} tells ${process} to commit`,
+    'abort*': ({ process, event }) => `${event.from} tells ${process} to abort`,
+    ack: ({ event }) => `${event.from} is ready to commit`,
     ackTimeout: ({ process }) => `${process} doesn't get all acks in time`,
   },
   participant: {
-    chooseYes: ({ process }) => `${process} votes yes`,
-    chooseNo: ({ process }) => `${process} votes no`,
+    ...participantSentences,
+    canCommit: ({ process, event }) => `${event.from} asks ${process} for its vote`,
+    stateRequest: ({ process, event }) => `${event.from} asks ${process} how far it has got`,
+    preCommit: ({ process, event }) => `${event.from} tells ${process} that all have voted yes`,
+    ack: ({ event }) => `${event.from} is ready to commit`,
+    stateReport: ({ process, event }) => `${event.from} tells ${process} how far it has got`,
     canCommitTimeout: ({ process }) => `${process} isn't asked for its vote in time`,
     leaderTimeout: ({ process }) => `${process} no longer hears from its coordinator`,
     answerTimeout: ({ process }) => `${process} doesn't get all replies in time`,

@@ -15,8 +15,8 @@ import {
 } from '#faultline';
 import { assign, setup } from 'xstate';
 import type { Vote } from '../atomic-commit/spec.ts';
-import { looks, sentences } from './looks.ts';
 import type { Abort, Ack, Commit, No, Yes } from '../two-phase-commit/spec.ts';
+import { looks, sentences } from './looks.ts';
 import { mutations } from './mutations.ts';
 import {
   coordinatorByQuorum,

@@ -11,7 +11,7 @@ import {
   type Sent,
 } from '#faultline';
 import { assign, setup } from 'xstate';
-import { outcomes, undecided } from '../two-phase-commit/looks.ts';
+import { looks, sentences } from './looks.ts';
 
 /** Resource manager to transaction manager: I am prepared. (`[type |-> "Prepared", rm |-> r]`) */
 type Prepared = { readonly type: 'prepared' };
@@ -101,6 +101,20 @@ const transactionManager = setup({
   },
 });
 
+/** One transaction manager and its resource managers. */
+export const roles = ({ resourceManagers }: { readonly resourceManagers: number }) => ({
+  transactionManager: role(transactionManager, {
+    input: { resourceManagers: processIds('resourceManager', resourceManagers) },
+    stimuli: ['decideCommit', 'decideAbort'],
+  }),
+  resourceManager: role(resourceManager, {
+    count: resourceManagers,
+    input: { transactionManager: 'transactionManager' },
+    stimuli: ['prepare', 'chooseToAbort'],
+    symmetric: true,
+  }),
+});
+
 /**
  * Two-phase commit as Lamport specifies it for TLC: no failures, and a network that is the set of all messages ever
  * sent.
@@ -123,18 +137,7 @@ export const twoPhaseCommitAbstract = defineProtocol({
     medium: { resourceManagers: 8 },
     large: { resourceManagers: 9 },
   },
-  roles: ({ resourceManagers }) => ({
-    transactionManager: role(transactionManager, {
-      input: { resourceManagers: processIds('resourceManager', resourceManagers) },
-      stimuli: ['decideCommit', 'decideAbort'],
-    }),
-    resourceManager: role(resourceManager, {
-      count: resourceManagers,
-      input: { transactionManager: 'transactionManager' },
-      stimuli: ['prepare', 'chooseToAbort'],
-      symmetric: true,
-    }),
-  }),
+  roles,
   network: { order: 'set', delivery: 'keeps' },
   properties: ({ invariant, reachable }) => ({
     consistent: invariant(
@@ -175,32 +178,6 @@ export const twoPhaseCommitAbstract = defineProtocol({
       },
     },
   },
-  looks: {
-    transactionManager: (manager) => {
-      const { prepared, resourceManagers } = manager.context;
-      return {
-        ...undecided,
-        ...(manager.matches('init') && { state: 'waiting' }),
-        ...(manager.matches('committed') && outcomes.commit),
-        ...(manager.matches('aborted') && outcomes.abort),
-        dots: { filled: prepared.length, of: resourceManagers.length, says: 'prepared' },
-      };
-    },
-    resourceManager: (manager) => ({
-      ...undecided,
-      ...(manager.matches('prepared') && { badge: 'has promised' }),
-      ...(manager.matches('committed') && outcomes.commit),
-      ...(manager.matches('aborted') && outcomes.abort),
-    }),
-  },
-  sentences: {
-    transactionManager: {
-      decideCommit: ({ process }) => `${process} decides to commit`,
-      decideAbort: ({ process }) => `${process} decides to abort`,
-    },
-    resourceManager: {
-      prepare: ({ process }) => `${process} is prepared`,
-      chooseToAbort: ({ process }) => `${process} aborts on its own`,
-    },
-  },
+  looks,
+  sentences,
 });

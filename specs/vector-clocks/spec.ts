@@ -1,6 +1,7 @@
 import { boolean, defineProtocol, integer, processIds, role, send, withEvent } from '#faultline';
 import type { ProcessId, Received, Sent, ValuesOf, ViewOf } from '#faultline';
 import { assign, setup } from 'xstate';
+import { looks, sentences } from './looks.ts';
 import { mutations } from './mutations.ts';
 
 /** A vector clock: the number of known events of each process. */
@@ -332,14 +333,6 @@ export const vectorClocks = defineProtocol({
     ...(rounds === 1 && { canOvertake: 'violated' }),
   }),
   mutations,
-  // Each process shows its clock.
-  looks: {
-    process: ({ context: { clock } }) => ({ badge: clockText(clock) }),
-  },
-  sentences: {
-    process: {
-      act: ({ process }) => `${process} has an internal event`,
-      send: ({ process, event }) => `${process} sends a message to ${event.to}`,
-    },
-  },
+  looks,
+  sentences,
 });

@@ -13,7 +13,8 @@ import type { ProcessId, Received, Sent, ValuesOf, ViewOf } from '#faultline';
 import { assign, enqueueActions, setup } from 'xstate';
 import type * as api from '../zookeeper/messages.ts';
 import { connectAgain, serviceOf, type Client } from '../zookeeper/queue.ts';
-import { ensemble, serviceSentences } from '../zookeeper/service.ts';
+import { ensemble } from '../zookeeper/service.ts';
+import { looks, sentences } from './looks.ts';
 import { mutations } from './mutations.ts';
 
 const directory = 'config';
@@ -279,13 +280,6 @@ const isQuiet = (view: View, reader: ReaderView) =>
   reader.matches({ connected: 'watching' }) &&
   view.messages.every(({ from, to }) => from !== reader.id && to !== reader.id);
 
-/** The versions of the parts: `version 1` or `version 1 and 2`. */
-function versionLook(parts: readonly string[]) {
-  const versions = [...new Set(parts.map((data) => data.replace('version ', '')))].sort();
-  if (versions.length === 0) return { badge: 'no copy', color: 0 };
-  return { badge: `version ${versions.join(' and ')}`, color: Number(versions.at(-1)) };
-}
-
 /** A configuration in ZooKeeper, and readers that watch it. */
 export const zookeeperConfiguration = defineProtocol({
   id: 'zookeeper-configuration',
@@ -423,28 +417,6 @@ export const zookeeperConfiguration = defineProtocol({
     ...(accurate && partitions === 0 && { canMissEvent: 'violated', canExpire: 'violated' }),
   }),
   mutations,
-  // Processes with the same version of the configuration have the same color. A check mark stands for `ready`.
-  looks: {
-    service: ({ context: { nodes } }) => ({
-      ...versionLook(nodes.flatMap(({ path, data }) => (path.name === ready.name ? [] : [data]))),
-      ...(nodes.some(({ path }) => path.name === ready.name) && { state: 'ready', icon: 'check' }),
-    }),
-    reader: (reader) => {
-      const { copy, parts, paths } = reader.context;
-      return {
-        ...versionLook(copy),
-        ...(reader.matches('connected') && { state: 'looking for ready' }),
-        ...(reader.matches({ connected: 'watching' }) && { state: 'watching' }),
-        ...(reader.matches({ connected: 'reading' }) && { state: 'reading' }),
-        ...(parts.length > 0 && {
-          dots: { filled: parts.length, of: paths.length, says: 'parts read' },
-        }),
-      };
-    },
-  },
-  sentences: {
-    service: serviceSentences,
-    writer: { change: ({ process }) => `${process} changes the configuration` },
-    reader: { noPong: ({ process }) => `${process} hears nothing from the service` },
-  },
+  looks,
+  sentences,
 });

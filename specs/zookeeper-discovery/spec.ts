@@ -12,7 +12,8 @@ import type { Received, Sent, ValuesOf, ViewOf } from '#faultline';
 import { assign, setup } from 'xstate';
 import type * as api from '../zookeeper/messages.ts';
 import { connectAgain, listIn, serviceOf, type Client } from '../zookeeper/queue.ts';
-import { ensemble, serviceSentences } from '../zookeeper/service.ts';
+import { ensemble } from '../zookeeper/service.ts';
+import { looks, sentences } from './looks.ts';
 import { mutations } from './mutations.ts';
 
 /** The constant part of an instance's context. */
@@ -256,12 +257,6 @@ function isOutOfPlay(view: View): boolean {
   return !provider.alive || hasNoSessionLeft || view.process('consumer').matches('expired');
 }
 
-/** Processes that know equally many instances have the same color. */
-const listLook = (addresses: readonly string[]) => ({
-  badge: addresses.length === 0 ? 'empty list' : `list: ${addresses.join(', ')}`,
-  color: addresses.length,
-});
-
 /** Instances of a service that register with ZooKeeper, and a consumer that finds them there. */
 export const zookeeperDiscovery = defineProtocol({
   id: 'zookeeper-discovery',
@@ -384,25 +379,6 @@ export const zookeeperDiscovery = defineProtocol({
     ...((reopenings === 0 || (accurate && partitions === 0)) && { canComeBack: 'violated' }),
   }),
   mutations,
-  // The service and the consumer show the instances that they know. A registered instance has a check mark.
-  looks: {
-    service: ({ context: { nodes } }) => listLook(nodes.map(({ data }) => data)),
-    provider: (provider) => ({
-      ...(provider.matches('connected') && { state: 'running' }),
-      ...(provider.matches({ connected: 'registered' }) && { badge: 'listed', icon: 'check' }),
-    }),
-    consumer: (consumer) => ({
-      ...listLook(consumer.context.addresses),
-      ...(consumer.matches('connected') && { state: 'reading the list' }),
-      ...(consumer.matches({ connected: 'settled' }) && { state: 'watching the list' }),
-    }),
-  },
-  sentences: {
-    service: serviceSentences,
-    provider: {
-      ready: ({ process }) => `${process} is ready`,
-      noPong: ({ process }) => `${process} hears nothing from the service`,
-    },
-    consumer: { noPong: ({ process }) => `${process} hears nothing from the service` },
-  },
+  looks,
+  sentences,
 });

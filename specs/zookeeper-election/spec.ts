@@ -14,7 +14,8 @@ import { assign, setup } from 'xstate';
 import type { Data, DataSet, GetData, Path, SetData } from '../zookeeper/messages.ts';
 import * as queue from '../zookeeper/queue.ts';
 import type { Client, QueueAnswer, Queued, QueueRequest } from '../zookeeper/queue.ts';
-import { ensemble, serviceSentences } from '../zookeeper/service.ts';
+import { ensemble } from '../zookeeper/service.ts';
+import { looks, sentences } from './looks.ts';
 import { mutations } from './mutations.ts';
 
 /** The nodes of the candidates. */
@@ -141,12 +142,6 @@ const hasSecond = (view: View) =>
   withTag(view, 'candidate', 'leading').some(({ context }) => context.epoch === 2);
 
 const epochOf = (view: View) => Number(view.process('service').context.nodes[0]?.data);
-
-/** Whatever belongs to the same epoch has the same color. */
-const epochLook = (epoch: number) => ({
-  color: epoch,
-  ...(epoch > 0 && { badge: `epoch ${epoch}` }),
-});
 
 /** The election of the ZooKeeper recipes: a queue of nodes, and a state that each leader passes on to the next. */
 export const zookeeperElection = defineProtocol({
@@ -276,22 +271,6 @@ export const zookeeperElection = defineProtocol({
     ...((candidates === 1 || crashes === 0) && { canFollowDead: 'violated' }),
   }),
   mutations,
-  // A candidate has the color of its epoch, and wears a crown while it believes that it leads.
-  looks: {
-    service: ({ context: { nodes } }) =>
-      epochLook(Number(nodes.find(({ path }) => path.name === state.name)?.data ?? 0)),
-    candidate: (candidate) => ({
-      ...epochLook(candidate.context.epoch),
-      ...queue.look(candidate),
-      ...(candidate.hasTag('leading') && { state: 'leading', icon: 'crown' }),
-    }),
-  },
-  sentences: {
-    service: serviceSentences,
-    candidate: {
-      volunteer: ({ process }) => `${process} volunteers to lead`,
-      resign: ({ process }) => `${process} resigns`,
-      noPong: ({ process }) => `${process} hears nothing from the service`,
-    },
-  },
+  looks,
+  sentences,
 });

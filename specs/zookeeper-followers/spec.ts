@@ -8,8 +8,9 @@ import {
   weak,
   withEvent,
 } from '#faultline';
-import type { ProcessId, ProcessLook, Received, Sent, ValuesOf, ViewOf } from '#faultline';
+import type { ProcessId, Received, Sent, ValuesOf, ViewOf } from '#faultline';
 import { assign, emit, setup } from 'xstate';
+import { looks, sentences } from './looks.ts';
 import { monitors } from './monitors.ts';
 import { mutations } from './mutations.ts';
 import { deposedLeader, leader, server } from './servers.ts';
@@ -23,7 +24,6 @@ import type {
   Refused,
   Sync,
   Synced,
-  Tree,
   Write,
   WriteBegan,
   WriteEnded,
@@ -206,10 +206,6 @@ type View = ViewOf<typeof roles>;
 const treesOf = (view: View) =>
   [view.process('leader'), ...view.all('server')].map(({ context }) => context);
 
-const changeLook = ({ zxid }: Pick<Tree, 'zxid'>): ProcessLook => {
-  return { badge: zxid === 0 ? 'no change' : `change ${zxid}`, color: zxid + 1 };
-};
-
 const violated = 'violated' as const;
 
 /** The servers of ZooKeeper. They can lag behind their leader, but still answer reads. */
@@ -312,21 +308,8 @@ export const zookeeperFollowers = defineProtocol({
       (chosen.clients > 1 || chosen.requests > 3) && { freshAfterSync: violated }),
   }),
   mutations,
-  // Processes that have seen the same last change have the same color. Leaders wear a crown.
-  looks: {
-    leader: ({ context }) => ({ ...changeLook(context), icon: 'crown' }),
-    deposed: ({ context }) => ({ ...changeLook(context), icon: 'crown' }),
-    server: ({ context }) => changeLook(context),
-    client: ({ context }) => changeLook(context),
-  },
-  sentences: {
-    client: {
-      look: ({ process }) => `${process} reads`,
-      count: ({ process }) => `${process} adds one to what it has read`,
-      catchUp: ({ process }) => `${process} asks for a sync`,
-      move: ({ process }) => `${process} connects to the next server`,
-    },
-  },
+  looks,
+  sentences,
 });
 
 /** Situations that can't occur because the model is too small. */

@@ -16,7 +16,8 @@ import { areFenced, comesLate, resource } from '../redis-lock/fencing.ts';
 import type { Ack, Stale, Write } from '../redis-lock/fencing.ts';
 import * as queue from '../zookeeper/queue.ts';
 import type { Client, QueueAnswer, Queued, QueueRequest } from '../zookeeper/queue.ts';
-import { ensemble, serviceSentences } from '../zookeeper/service.ts';
+import { ensemble } from '../zookeeper/service.ts';
+import { looks, sentences } from './looks.ts';
 import { mutations } from './mutations.ts';
 
 /** The nodes of the lock. */
@@ -279,25 +280,6 @@ export const zookeeperLock = defineProtocol({
     };
   },
   mutations,
-  // A client shows the number of its node, and has a padlock while it believes that it holds the lock.
-  looks: {
-    service: ({ context }) => queue.serviceLook(context, directory),
-    client: (client) => ({
-      ...(client.context.node !== null && { badge: `node ${client.context.node.sequence}` }),
-      ...queue.look(client),
-      ...(client.hasTag('holding') && { state: 'holding', icon: 'padlock' }),
-      ...(client.matches('lost') && { state: 'expired' }),
-    }),
-    // The first token is 0, so the resource has seen none that is lower.
-    resource: ({ context: { last } }) => (last === 0 ? {} : { badge: `last token ${last}` }),
-  },
-  sentences: {
-    service: serviceSentences,
-    client: {
-      acquire: ({ process }) => `${process} asks for the lock`,
-      work: ({ process }) => `${process} writes to the resource`,
-      release: ({ process }) => `${process} releases the lock`,
-      noPong: ({ process }) => `${process} hears nothing from the service`,
-    },
-  },
+  looks,
+  sentences,
 });

@@ -1,5 +1,5 @@
 import { send, sharedEffect, withEvent } from '#faultline';
-import type { ProcessId, ProcessLook, Sent } from '#faultline';
+import type { ProcessId, Sent } from '#faultline';
 import { assign } from 'xstate';
 import type * as api from './messages.ts';
 import type { Tree } from './tree.ts';
@@ -274,27 +274,6 @@ export function wakesOneAtMost(before: View, after: View): boolean {
 /** Whether a client waits for a node that it created itself in the same attempt. */
 export function waitsForItself({ guid, predecessor }: Queued): boolean {
   return guid !== null && predecessor?.name === guid;
-}
-
-/** The numbers of the nodes in a queue. The timers of the sessions leave no room for a badge. */
-export function serviceLook({ nodes }: Tree, directory: string): ProcessLook {
-  const numbers = nodes.flatMap(({ path }) => (path.directory === directory ? path.sequence : []));
-  if (numbers.length === 0) return { state: 'without nodes' };
-  return { state: `with ${numbers.length === 1 ? 'node' : 'nodes'} ${numbers.join(', ')}` };
-}
-
-/** What a process in a queue is doing. */
-export function look(process: {
-  readonly context: Queued;
-  matches(state: 'connected' | { readonly connected: 'waiting' }): boolean;
-  hasTag(tag: 'queued'): boolean;
-}): ProcessLook {
-  const { predecessor } = process.context;
-  if (predecessor !== null && process.matches({ connected: 'waiting' })) {
-    return { state: `behind node ${predecessor.sequence}` };
-  }
-  // A process that is disconnected may have lost its place.
-  return process.matches('connected') && process.hasTag('queued') ? { state: 'in the queue' } : {};
 }
 
 // Bugs of processes in a queue, as changes of a chart, for the mutations of the lock and the election.

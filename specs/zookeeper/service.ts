@@ -1,5 +1,5 @@
 import { reply, role, send, withEvent } from '#faultline';
-import type { ProcessId, Received, Sent, SentencesOf } from '#faultline';
+import type { ProcessId, Received, Sent } from '#faultline';
 import { assign, cancel, enqueueActions, setup } from 'xstate';
 import type * as api from './messages.ts';
 import {
@@ -278,9 +278,3 @@ export function ensemble({ sessionsMax, ...input }: EnsembleOptions) {
     awaits: Object.fromEntries(sessions.map((id) => [`session ${id}`, clientIn(id)])),
   });
 }
-
-/** How the steps of the service read. */
-export const serviceSentences = {
-  elect: () => 'the servers elect a new leader',
-  'session *': ({ event }) => `${event.type} expires`,
-} satisfies SentencesOf<{ readonly service: ReturnType<typeof role<typeof service>> }>['service'];

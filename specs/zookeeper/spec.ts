@@ -1,10 +1,11 @@
 import { boolean, defineProtocol, integer, processIds, role, send, withEvent } from '#faultline';
 import type { ProcessId, Received, Sent, ValuesOf, ViewOf } from '#faultline';
 import { assign, setup } from 'xstate';
+import { looks, sentences } from './looks.ts';
 import type * as api from './messages.ts';
 import { mutations } from './mutations.ts';
 import { serviceOf, type Client } from './queue.ts';
-import { service, serviceSentences } from './service.ts';
+import { service } from './service.ts';
 import { firstOf, isSame } from './tree.ts';
 
 /** The directory in which the client creates its nodes. */
@@ -267,25 +268,8 @@ export const zookeeper = defineProtocol({
     ...(clients * requests === 1 && { canBeTold: 'violated' }),
   }),
   mutations,
-  // The service shows how many nodes it has, and each client its own node, and whether it watches the list.
-  looks: {
-    service: ({ context: { nodes } }) => ({
-      badge: nodes.length === 1 ? '1 node' : `${nodes.length} nodes`,
-    }),
-    client: (client) => ({
-      ...(client.context.node !== null && { badge: `node ${client.context.node.sequence}` }),
-      ...(client.context.seen !== null && client.matches('idle') && { state: 'watching the list' }),
-    }),
-  },
-  sentences: {
-    service: serviceSentences,
-    client: {
-      make: ({ process }) => `${process} creates a node`,
-      remove: ({ process }) => `${process} deletes its last node`,
-      look: ({ process }) => `${process} lists the nodes`,
-      leave: ({ process }) => `${process} closes its session`,
-    },
-  },
+  looks,
+  sentences,
 });
 
 export type * from './messages.ts';

@@ -235,7 +235,7 @@ type TimerOf<Chart extends AnyStateMachine> = keyof NonNullable<
 
 /**
  * How the steps of these roles read, by role and by the name of a message, an event or a timer. `session *` names all
- * timers whose names start like this, such as `session 1`.
+ * timers and messages whose names start like this, such as `session 1`.
  *
  * @example
  * const sentences: SentencesOf<typeof roles> = {
@@ -259,7 +259,7 @@ export type SentencesOf<Roles extends RoleRecord | RolesFunction> = {
   } & {
     readonly [timers: `${string}*`]: (step: {
       readonly process: ProcessId;
-      readonly event: { readonly type: string };
+      readonly event: { readonly type: string; readonly from?: ProcessId };
     }) => string;
   };
 };

@@ -27,8 +27,8 @@ interface ActionStyle<Kind extends ActionKind> {
   readonly mark: Mark;
   /** The arrow of an action on a message. It is `open` if the message is still on its way. */
   readonly arrow?: MessageStroke;
-  /** The action as a sentence, without a capital and a period. */
-  sentence(action: Action & { readonly kind: Kind }): string;
+  /** The action as a sentence, without a capital and a period. `code` marks the name of an event or a timer. */
+  sentence(action: Action & { readonly kind: Kind }, code: (identifier: string) => string): string;
   /** The same without the names of processes, which lanes and arrows show. */
   brief(action: Action & { readonly kind: Kind }): string;
 }
@@ -50,7 +50,7 @@ export const actionStyles: { readonly [Kind in ActionKind]: ActionStyle<Kind> } 
     glyph: 'event',
     tint: undefined,
     mark: 'local',
-    sentence: ({ process, event }) => `${process} is given ${eventText(event)}`,
+    sentence: ({ process, event }, code) => `${process}: event ${code(eventText(event))}`,
     brief: ({ event }) => eventText(event),
   },
   answer: {
@@ -69,8 +69,8 @@ export const actionStyles: { readonly [Kind in ActionKind]: ActionStyle<Kind> } 
     tint: undefined,
     mark: 'received',
     arrow: { line: 'solid', end: 'head' },
-    sentence: ({ process, from, message }) =>
-      `${process} receives ${eventText(message)} from ${from}`,
+    sentence: ({ process, from, message }, code) =>
+      `${process} receives ${code(eventText(message))} from ${from}`,
     brief: ({ message }) => eventText(message),
   },
   timeout: {
@@ -79,7 +79,11 @@ export const actionStyles: { readonly [Kind in ActionKind]: ActionStyle<Kind> } 
     glyph: 'event',
     tint: 'warn',
     mark: 'timer',
-    sentence: ({ process, timer }) => `the timer ${timer} of ${process} fires`,
+    sentence: ({ process, timer }, code) =>
+      // A timer without a name is known by its delay.
+      /^\d+$/.test(timer)
+        ? `${process} times out after ${timer} ms`
+        : `${process}'s timer ${code(timer)} fires`,
     brief: ({ timer }) => `timeout ${timer}`,
   },
   tick: {
@@ -90,8 +94,7 @@ export const actionStyles: { readonly [Kind in ActionKind]: ActionStyle<Kind> } 
     mark: 'everywhere',
     sentence: ({ drift }) => {
       const clocks = Object.entries(drift ?? {}).map(
-        ([process, ticks]) =>
-          `the clock of ${process} ${ticks > 0 ? 'moves by two' : 'stands still'}`,
+        ([process, ticks]) => `${process}'s clock ${ticks > 0 ? 'moves by two' : 'stands still'}`,
       );
       return ['one tick of time passes', ...clocks].join(', ');
     },
@@ -132,8 +135,8 @@ export const actionStyles: { readonly [Kind in ActionKind]: ActionStyle<Kind> } 
     tint: 'bad',
     mark: 'lost',
     arrow: { line: 'solid', end: 'cross' },
-    sentence: ({ process, from, message }) =>
-      `the network loses ${eventText(message)} from ${from} to ${process}`,
+    sentence: ({ process, from, message }, code) =>
+      `the network loses ${code(eventText(message))} from ${from} to ${process}`,
     brief: ({ message }) => `drop ${eventText(message)}`,
   },
   duplicate: {
@@ -143,8 +146,8 @@ export const actionStyles: { readonly [Kind in ActionKind]: ActionStyle<Kind> } 
     tint: 'warn',
     mark: 'forked',
     arrow: { line: 'dashed', end: 'open' },
-    sentence: ({ process, from, message }) =>
-      `the network duplicates ${eventText(message)} from ${from} to ${process}`,
+    sentence: ({ process, from, message }, code) =>
+      `the network duplicates ${code(eventText(message))} from ${from} to ${process}`,
     brief: ({ message }) => `duplicate ${eventText(message)}`,
   },
   reorder: {
@@ -154,8 +157,8 @@ export const actionStyles: { readonly [Kind in ActionKind]: ActionStyle<Kind> } 
     tint: 'warn',
     mark: 'overtakes',
     arrow: { line: 'solid', end: 'open' },
-    sentence: ({ process, from, message }) =>
-      `${eventText(message)} from ${from} to ${process} overtakes earlier messages`,
+    sentence: ({ process, from, message }, code) =>
+      `${code(eventText(message))} from ${from} to ${process} overtakes earlier messages`,
     brief: ({ message }) => `reorder ${eventText(message)}`,
   },
   crash: {
@@ -199,7 +202,22 @@ export type WordedStep = Pick<Choice, 'action' | 'says'>;
  */
 export function actionSentence({ action, says }: WordedStep): string {
   const style: ActionStyle<ActionKind> = actionStyles[action.kind];
-  return says ?? style.sentence(action);
+  return says ?? style.sentence(action, (identifier) => identifier);
+}
+
+/** Like {@link briefActionSentence}, with the name of an event or a timer in backticks: "client1: event `want`". */
+export function codedActionSentence({ action, says }: WordedStep): string {
+  const style: ActionStyle<ActionKind> = actionStyles[action.kind];
+  const brief = withOtherEvent(action, { type: eventOf(action)?.type ?? '' });
+  return says ?? style.sentence(brief, (identifier) => `\`${identifier}\``);
+}
+
+/** Starts a sentence about a step with a capital, unless its first word may be an identifier, such as `client1`. */
+export function withCapital(sentence: string): string {
+  return sentence.replace(
+    /^(?:the|an?|one|all|no|time|nothing) /,
+    (word) => word.charAt(0).toUpperCase() + word.slice(1),
+  );
 }
 
 /** Describes an action without the fields of its message or event: `client1 receives ack from resource1`. */
@@ -233,12 +251,12 @@ export function actionText({ action, says }: WordedStep): string {
   return onOneLine(says.startsWith(subject) ? says.slice(subject.length) : says);
 }
 
-/** A step in a list of the terminal: the sentence of the protocol, or else its label. */
+/** A step in a list of the terminal: the sentence of the protocol, or else its label. A message keeps its fields. */
 export function stepName(
-  { label, says }: Pick<Choice, 'label' | 'says'>,
+  { action, label, says }: Pick<Choice, 'action' | 'label' | 'says'>,
   { arrow }: Glyphs,
 ): string {
-  return onOneLine(says ?? label).replaceAll('→', arrow);
+  return onOneLine('from' in action ? label : (says ?? label)).replaceAll('→', arrow);
 }
 
 const plainArrow: MessageStroke = { line: 'solid', end: 'head' };

@@ -1,0 +1,63 @@
+import type { LooksOf, SentencesOf } from '#faultline';
+import { votesOf } from '../consensus/looks.ts';
+import {
+  coordinatorSentences,
+  outcomes,
+  participantSentences,
+  undecided,
+} from '../two-phase-commit/looks.ts';
+import type { roles } from './spec.ts';
+
+/** A coordinator stands for a replicated group, whose log has the decision. A shard shows who wrote its versions. */
+export const looks: LooksOf<typeof roles> = {
+  coordinator: (coordinator) => {
+    const { participants, yes, decision } = coordinator.context;
+    // These are states of the replicated coordinator, which its type doesn't have.
+    const proposed = Object.entries({ committing: 'commit', aborting: 'abort' }).find(([state]) =>
+      coordinator.matches(state as 'waiting'),
+    )?.[1];
+    const entry =
+      proposed !== undefined
+        ? { text: proposed, note: 'leader only' }
+        : decision && { text: decision, note: 'on a majority', color: outcomes[decision].color };
+    return {
+      ...(coordinator.matches('init') && { state: 'ready' }),
+      ...(decision === null ? undecided : outcomes[decision]),
+      cells: coordinator.matches('waiting')
+        ? votesOf(yes.length, participants.length, 'yes votes')
+        : undefined,
+      value: entry ?? [],
+    };
+  },
+  shard: (shard) => {
+    const { versions, branches } = shard.context;
+    const awaited = Object.entries(branches).filter(
+      ([, one]) => one?.vote === 'yes' && one.decision === null,
+    );
+    return {
+      shape: 'drum',
+      ...(shard.hasTag('uncertain') && { state: 'locked', fill: 'padlock' }),
+      value: versions.map((by, at) => ({ text: `version ${at + 1}`, by })),
+      links: awaited.map(([to]) => ({ to, isDotted: true })),
+    };
+  },
+};
+
+/** How the steps read. */
+export const sentences: SentencesOf<typeof roles> = {
+  coordinator: {
+    ...coordinatorSentences,
+    logging: ({ process }) => `${process}'s group has stored the decision`,
+  },
+  shard: {
+    ...participantSentences,
+    logging: ({ process }) => `${process}'s group has stored the vote`,
+    read: ({ process, event }) => `${event.from} asks ${process} for its value`,
+  },
+  reader: {
+    begin: ({ process }) => `${process} starts to read`,
+    value: ({ process, event }) =>
+      `${process} reads version ${event.versions.length} from ${event.from}`,
+    retryTimeout: ({ process }) => `${process} gets no value in time`,
+  },
+};

@@ -1,0 +1,185 @@
+import type { LookValue, LooksOf, ProcessId, ProcessLook, RunSoFar, SentencesOf } from '#faultline';
+import type { Write } from './fencing.ts';
+import type { Stored, roles } from './spec.ts';
+
+/** Each client has its own hue. Redis shows whose key it has, and the file shows who wrote what. */
+export const looks: LooksOf<typeof roles> = {
+  server: ({ context }) => redisLook('Redis', context),
+  replica: ({ context }) => redisLook('replica', context),
+  client: (client, view) => {
+    const { fence, token, server, resource } = client.context;
+    const own = { color: client.id, badge: fence === null ? undefined : `token ${fence}` };
+    if (!client.hasTag('holding')) {
+      return { ...own, state: client.matches('idle') ? 'idle' : 'waiting' };
+    }
+    const { key } = view.process('server').context;
+    const hasKey = key?.client === token.client && key.attempt === token.attempt;
+    return {
+      ...own,
+      ...holderLook,
+      links: [
+        { to: server, label: hasKey ? 'key set' : 'key gone', isDotted: !hasKey },
+        {
+          to: resource,
+          isArrow: true,
+          isDotted: !client.matches({ trying: { holding: 'writing' } }),
+        },
+      ],
+    };
+  },
+  resource: (file, _, run) => fileLook(file, run, 'holding'),
+};
+
+/** A client that believes it holds the lock, and for how much longer. */
+export const holderLook = {
+  state: 'holding',
+  fill: 'padlock',
+  bar: { label: 'lease', timer: 'validity' },
+} as const satisfies ProcessLook;
+
+/** A Redis server with its key, and the time until the key expires. */
+export function redisLook(name: string, { key }: Pick<Stored, 'key'>): ProcessLook {
+  if (key === null) return { name, shape: 'drum', state: 'free' };
+  return {
+    name,
+    shape: 'drum',
+    state: 'locked',
+    value: { text: key.client, color: key.client, icon: 'padlock' },
+    bar: { label: 'key', timer: 'ttl', color: key.client },
+  };
+}
+
+/** The part of a view that the file needs. */
+interface FileView {
+  readonly processes: readonly {
+    readonly id: ProcessId;
+    readonly context: unknown;
+    hasTag(tag: string): boolean;
+  }[];
+  inFlight(type: 'write'): readonly (Write & { readonly from: ProcessId })[];
+}
+
+/**
+ * The file that a lock protects, with the writes that it has accepted. A write with an old token bounces off.
+ *
+ * @param tag - The tag of the states in which a process believes that it may write.
+ */
+export function fileLook(
+  {
+    id,
+    context: { last },
+  }: { readonly id: ProcessId; readonly context: { readonly last: number } },
+  run: RunSoFar<FileView>,
+  tag: string,
+): ProcessLook {
+  const writes = acceptedWrites(id, run, tag);
+  const fence = run.last?.event?.['fence'];
+  const writer = writes.at(-1)?.by ?? 0;
+  return {
+    name: 'file',
+    shape: 'sheet',
+    state: '',
+    ...fileContents(writes),
+    badge: last > 0 ? { text: `saw token ${last}`, color: writer } : undefined,
+    refusal: typeof fence === 'number' && fence < last ? `${fence} < ${last}` : undefined,
+  };
+}
+
+/** A write that a file has accepted. */
+export interface FileWrite {
+  readonly by: ProcessId;
+  /** Greater for a writer that got the lock later. */
+  readonly turn: number;
+}
+
+function acceptedWrites(
+  file: ProcessId,
+  run: RunSoFar<FileView>,
+  tag: string,
+): readonly FileWrite[] {
+  const processIn = (view: FileView, id: ProcessId) => view.processes.find((one) => one.id === id);
+  const lockedAt = new Map<ProcessId, number>();
+  // A write can arrive after its sender has got the lock again.
+  const sentIn = new Map<string, number | undefined>();
+  const writes: FileWrite[] = [];
+  for (const [index, { process, event, before, after }] of run.steps.entries()) {
+    if (process === undefined || event === undefined) continue;
+    if (process === file) {
+      const { from, fence } = event as unknown as Write & { readonly from: ProcessId };
+      const { last } = processIn(after, file)?.context as { readonly last: number };
+      if (last === fence) writes.push({ by: from, turn: sentIn.get(`${from} ${fence}`) ?? index });
+      continue;
+    }
+    const [held, holds] = [before, after].map((view) => processIn(view, process)?.hasTag(tag));
+    if (holds && !held) lockedAt.set(process, index);
+    if (after.inFlight('write').length <= before.inFlight('write').length) continue;
+    for (const { from, fence } of after.inFlight('write')) {
+      if (!sentIn.has(`${from} ${fence}`)) sentIn.set(`${from} ${fence}`, lockedAt.get(from));
+    }
+  }
+  return writes;
+}
+
+/** The models leave out what is written. In pictures, the file is a shopping list, and each writer adds its own item. */
+const items = ['tea', 'eggs', 'rice'];
+
+/** The lines of a file. A writer that got the lock earlier hasn't seen the changes of later ones, and overwrites them. */
+export function fileContents(writes: readonly FileWrite[]): Pick<ProcessLook, 'value' | 'harm'> {
+  const lines = writes.flatMap(({ by, turn }, at): readonly LookValue[] => {
+    const later = writes.slice(at + 1);
+    if (later.some((other) => other.by === by)) return [];
+    const text = items[Number(/\d+$/.exec(by)?.[0] ?? 1) - 1] ?? 'more';
+    return [{ text, by, isLost: later.some((other) => other.turn < turn) }];
+  });
+  const lost = lines.findLast(({ isLost }) => isLost);
+  return { value: ['milk', ...lines], harm: lost && `${lost.by}'s change is lost` };
+}
+
+/** How the steps of a Redis server read. */
+export const redisSentences = {
+  set: ({ process, event }) => `${event.from} asks ${process} to set the key`,
+  compareAndDelete: ({ process, event }) =>
+    `${event.from} tells ${process} to delete the key if it's still its own`,
+  'del*': ({ process, event }) => `${event.from} tells ${process} to delete the key`,
+  compareAndExpire: ({ process, event }) => `${event.from} asks ${process} to extend its key`,
+  ttl: ({ process }) => `the key expires at ${process}`,
+} satisfies SentencesOf<typeof roles>['server'];
+
+/** How the steps of a client of Redis read. */
+export const lockSentences = {
+  acquire: ({ process }) => `${process} asks for the lock`,
+  ok: ({ process, event }) => `${event.from} has set ${process}'s key`,
+  nil: ({ process, event }) => `${event.from} refuses ${process}: the key is taken`,
+  work: ({ process }) => `${process} writes to the file`,
+  extend: ({ process }) => `${process} asks for more time`,
+  extended: ({ process, event }) => `${event.from} has extended ${process}'s key`,
+  notExtended: ({ process, event }) => `${event.from} no longer has ${process}'s key`,
+  release: ({ process }) => `${process} releases the lock`,
+  validity: ({ process }) => `${process}'s lease runs out`,
+} satisfies SentencesOf<typeof roles>['client'];
+
+/** How the replies of the file read. */
+export const writerSentences = {
+  ack: ({ process }) => `the file confirms ${process}'s write`,
+  stale: ({ process }) => `${process} learns that its write was refused`,
+} satisfies SentencesOf<typeof roles>['client'];
+
+/** How the steps of the file read. */
+export const fileSentences = {
+  write: ({ event }) => `${event.from}'s write reaches the file`,
+} satisfies SentencesOf<typeof roles>['resource'];
+
+/** How the steps read. */
+export const sentences: SentencesOf<typeof roles> = {
+  server: {
+    ...redisSentences,
+    'replicated*': ({ event }) => `${event.from} has copied the key`,
+    'taken*': ({ event }) => `${event.from} has taken over`,
+  },
+  replica: {
+    replicate: ({ process }) => `${process} gets a copy of the key`,
+    takeOver: ({ process }) => `${process} is told to take over`,
+  },
+  client: { ...lockSentences, ...writerSentences },
+  resource: fileSentences,
+};

@@ -1,0 +1,42 @@
+import type { LooksOf, SentencesOf, SharedResource, ViewOf } from '#faultline';
+import { votesOf } from '../consensus/looks.ts';
+import {
+  fileLook,
+  fileSentences,
+  holderLook,
+  lockSentences,
+  redisLook,
+  redisSentences,
+  writerSentences,
+} from '../redis-lock/looks.ts';
+import type { roles } from './spec.ts';
+
+/** Each client has its own hue, and collects keys. Each server shows whose key it has. */
+export const looks: LooksOf<typeof roles> = {
+  node: ({ id, context }) => redisLook(id.replace('node', 'Redis '), context),
+  client: (client) => {
+    const { fence, granted, nodes } = client.context;
+    if (!client.matches('trying')) return { color: client.id, state: 'idle' };
+    const asking = { color: client.id, cells: votesOf(granted, nodes.length, 'keys') };
+    if (!client.hasTag('holding')) return { ...asking, state: 'asking', bar: holderLook.bar };
+    return { ...asking, ...holderLook, badge: fence > 0 ? `token ${fence}` : undefined };
+  },
+  resource: (file, _, run) => fileLook(file, run, 'holding'),
+};
+
+/** The file that the lock protects. Each client that believes it holds the lock uses it. */
+export function file(view: ViewOf<typeof roles>): SharedResource {
+  const holders = view.all('client').filter((client) => client.hasTag('holding'));
+  return { name: view.all('resource')[0]?.id ?? 'file', usedBy: holders.map(({ id }) => id) };
+}
+
+/** How the steps read. */
+export const sentences: SentencesOf<typeof roles> = {
+  node: redisSentences,
+  client: {
+    ...lockSentences,
+    ...writerSentences,
+    nodeTimeout: ({ process }) => `${process} gets no reply in time`,
+  },
+  resource: fileSentences,
+};

@@ -1,0 +1,43 @@
+import type { LooksOf, SentencesOf } from '#faultline';
+import { raftSentences, serverLook } from '../raft/looks.ts';
+import { replacedBy, type Call } from './data.ts';
+import type { roles } from './spec.ts';
+
+/** Raft's servers, whose logs hold the calls of the clients. */
+export const looks: LooksOf<typeof roles> = {
+  server: (server, _, run) => {
+    const { log } = server.context;
+    const texts = log.map(({ command }, at) =>
+      at === 0 && replacedBy(log) > 0 ? 'snapshot' : callText(command),
+    );
+    return serverLook(server, run, texts);
+  },
+  client: ({ context: { call, number } }) => {
+    if (call === null) return { state: number === 0 ? 'idle' : 'done' };
+    return { state: `${call.value === undefined ? 'reading' : 'writing'} ${call.key}` };
+  },
+};
+
+/** `x?` reads the key x, and `x=` writes it. */
+function callText(command: string): string {
+  if (!command.startsWith('{')) return command;
+  const { key, value } = JSON.parse(command) as Call;
+  return `${key}${value === undefined ? '?' : '='}`;
+}
+
+/** How the steps read. */
+export const sentences: SentencesOf<typeof roles> = {
+  server: {
+    ...raftSentences,
+    'part*': ({ process, event }) => `${process} gets part of a snapshot from ${event.from}`,
+    'requestPart*': ({ process, event }) =>
+      `${event.from} asks ${process} for the next part of its snapshot`,
+    'request*': ({ process, event }) => `${event.from}'s request reaches ${process}`,
+  },
+  client: {
+    call: ({ process, event }) =>
+      `${process} ${event.call.value === undefined ? 'reads' : 'writes'} ${event.call.key}`,
+    reply: ({ process, event }) => `${event.from} answers ${process}`,
+    patience: ({ process }) => `${process} gets no reply in time`,
+  },
+};

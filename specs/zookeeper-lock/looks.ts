@@ -1,0 +1,40 @@
+import type { LooksOf, SentencesOf } from '#faultline';
+import { fileLook, fileSentences, writerSentences } from '../redis-lock/looks.ts';
+import {
+  nodeName,
+  queuedLook,
+  serviceSentences,
+  sessionSentences,
+  zooKeeperLook,
+} from '../zookeeper/looks.ts';
+import type { roles } from './spec.ts';
+
+/** The queue of nodes, each with a line to its owner and an arrow to the node that the owner watches. */
+export const looks: LooksOf<typeof roles> = {
+  service: ({ context }) => zooKeeperLook(context, true),
+  client: (client) => ({
+    color: client.id,
+    badge: client.context.node === null ? undefined : nodeName(client.context.node),
+    ...queuedLook(client),
+    ...(client.hasTag('holding') && {
+      state: 'holding',
+      fill: 'padlock',
+      links: [{ to: client.context.resource, isArrow: true }],
+    }),
+    ...(client.matches('lost') && { state: 'expired' }),
+  }),
+  resource: (file, _, run) => fileLook(file, run, 'holding'),
+};
+
+/** How the steps read. */
+export const sentences: SentencesOf<typeof roles> = {
+  service: serviceSentences,
+  client: {
+    ...sessionSentences,
+    ...writerSentences,
+    acquire: ({ process }) => `${process} asks for the lock`,
+    work: ({ process }) => `${process} writes to the file`,
+    release: ({ process }) => `${process} releases the lock`,
+  },
+  resource: fileSentences,
+};
