@@ -75,7 +75,7 @@ describe('faultline docs', () => {
     expect(text).toContain(
       '### `weak`\n\nA lamp breaks at once.\n\n<details>\n<summary>A counterexample in 1 step<',
     );
-    expect(text).toContain('\n1. Lamp1 is given press.<br>lamp1 off → on; lamp1 presses: 0 → 1\n');
+    expect(text).toContain('\n1. lamp1: event press.<br>lamp1 off → on; lamp1 presses: 0 → 1\n');
     const pictures = [...text.matchAll(/!\[[^\]]+\]\(([^)]+)\)/g)].map(([, path = '']) => path);
     expect(pictures).toEqual([
       'lamp/chart-lamp.svg',

@@ -18,18 +18,37 @@ function walk(protocol: Protocol, size: string, seed: number): readonly Step[] {
   return step.path;
 }
 
+const walks = new Map<Protocol, readonly Step[]>();
+
+/** The steps of one walk in each size. */
+function walksOf(protocol: Protocol): readonly Step[] {
+  const steps =
+    walks.get(protocol) ?? Object.keys(protocol.sizes).flatMap((size) => walk(protocol, size, 7));
+  walks.set(protocol, steps);
+  return steps;
+}
+
 describe('the looks of processes', () => {
   it.each(everySpec.map((protocol) => [protocol.id, protocol] as const))(
     'are declared, and can be drawn along walks: %s',
     (_, protocol) => {
       expect(Object.keys(protocol.looks)).not.toEqual([]);
-      for (const size of Object.keys(protocol.sizes)) {
-        for (const step of walk(protocol, size, 7)) {
-          const drawing = drawingOf(step);
-          expect(drawing.problems).toEqual([]);
-          expect(JSON.stringify(drawing)).not.toMatch(/undefined|null|NaN|object/);
-        }
+      for (const step of walksOf(protocol)) {
+        const drawing = drawingOf(step);
+        expect(drawing.problems).toEqual([]);
+        expect(JSON.stringify(drawing)).not.toMatch(/undefined|null|NaN|object/);
       }
+    },
+  );
+
+  it.each(everySpec.map((protocol) => [protocol.id, protocol] as const))(
+    'come with a phrase for each message, timer and stimulus: %s',
+    (_, protocol) => {
+      const steps = walksOf(protocol).flatMap(({ enabled }) => enabled);
+      const unsaid = steps
+        .filter(({ action }) => ['deliver', 'stimulus', 'timeout'].includes(action.kind))
+        .filter(({ says }) => says === undefined || /undefined|null|NaN|object/.test(says));
+      expect([...new Set(unsaid.map(({ label }) => label))]).toEqual([]);
     },
   );
 });

@@ -13,7 +13,7 @@ export const undecided = { color: 0 } as const;
 
 /** The harm of a process that has aborted, if another one has committed. */
 export function splitDecision(hasAborted: boolean, hasAnyCommitted: boolean): string | undefined {
-  return hasAborted && hasAnyCommitted ? 'aborted, but another committed' : undefined;
+  return hasAborted && hasAnyCommitted ? 'the decisions disagree' : undefined;
 }
 
 /** The coordinator collects votes. A participant that has voted yes hangs on the coordinator until it decides. */

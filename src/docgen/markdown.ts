@@ -1,6 +1,6 @@
 import type { CheckJson } from '../report/formats/check-json.ts';
 import { effectsText, startTexts } from '../report/step-text.ts';
-import { actionSentence } from '../report/step-words.ts';
+import { actionSentence, withCapital } from '../report/step-words.ts';
 import { glyphsFor, onOneLine, shellWord } from '../report/text-layout.ts';
 import type { Trace } from '../engine/verdict/trace.ts';
 import { stepsOf } from '../traces/simulation/step.ts';
@@ -134,7 +134,7 @@ export function numberedSteps(trace: Trace): string {
   const lines = stepsOf(trace).map((step, index) => {
     const effects = effectsText(step, glyphs);
     const again = cycleStart === index ? '*From here on, again and again:* ' : '';
-    return `${index + 1}. ${again}${sentence(actionSentence(step.taken))}${effects === '' ? '' : `<br>${plain(effects)}`}`;
+    return `${index + 1}. ${again}${plain(withCapital(actionSentence(step.taken), step.taken.action))}.${effects === '' ? '' : `<br>${plain(effects)}`}`;
   });
   const end = cycleStart === steps.length ? ['', 'After that nothing happens any more.'] : [];
   const first = startTexts(start).join('; ');

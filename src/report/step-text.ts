@@ -62,7 +62,7 @@ export function stepList(trace: Trace, options: StepTextOptions): readonly strin
 /** A step in a list. Where space is short, the fields of its message would crowd out who receives it. */
 export function nameOf({ taken }: TakenStep, { stepRowsMax, unicode }: StepTextOptions): string {
   if (stepRowsMax === undefined) return stepName(taken, glyphsFor(unicode));
-  return onOneLine(briefActionSentence('from' in taken.action ? { action: taken.action } : taken));
+  return onOneLine(briefActionSentence(taken));
 }
 
 /** Describes the effects of a step on one line, with the messages that a partition drops or holds. @internal */

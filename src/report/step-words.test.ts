@@ -89,7 +89,7 @@ describe('the sentences of a protocol', () => {
     const broken = { ask: () => undefined, patience: () => 7 };
     const sentences = { asker: broken } as unknown as typeof asking.sentences;
     const [{ trace: other } = {}] = checkSync({ ...asking, sentences }, {}).properties;
-    expect(other?.steps.map(actionSentence)).toContain('asker is given ask(what=when)');
+    expect(other?.steps.map(actionSentence)).toContain('asker: event ask(what=when)');
     // A name that ends with `*` names every timer that starts like it.
     const called = { asker: { 'pat*': () => 'time is up' } };
     const [{ trace: timed } = {}] = checkSync({ ...asking, sentences: called }, {}).properties;
@@ -103,6 +103,6 @@ describe('the sentences of a protocol', () => {
       { ...asking, sentences: { asker: throwing } },
       {},
     ).properties;
-    expect(last?.steps.map(actionSentence)).toContain('asker is given ask(what=when)');
+    expect(last?.steps.map(actionSentence)).toContain('asker: event ask(what=when)');
   });
 });

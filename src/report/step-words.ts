@@ -213,7 +213,9 @@ export function codedActionSentence({ action, says }: WordedStep): string {
 }
 
 /** Starts a sentence about a step with a capital, unless its first word may be an identifier, such as `client1`. */
-export function withCapital(sentence: string): string {
+export function withCapital(sentence: string, action?: Action): string {
+  const ids = Object.values(action ?? {}).filter((value) => typeof value === 'string');
+  if (ids.some((id) => sentence.startsWith(`${id} `))) return sentence;
   return sentence.replace(
     /^(?:the|an?|one|all|no|time|nothing) /,
     (word) => word.charAt(0).toUpperCase() + word.slice(1),
@@ -251,12 +253,13 @@ export function actionText({ action, says }: WordedStep): string {
   return onOneLine(says.startsWith(subject) ? says.slice(subject.length) : says);
 }
 
-/** A step in a list of the terminal: the sentence of the protocol, or else its label. A message keeps its fields. */
+/** A step in a list of the terminal: the sentence of the protocol, or else its label. A message has both, for its fields. */
 export function stepName(
   { action, label, says }: Pick<Choice, 'action' | 'label' | 'says'>,
   { arrow }: Glyphs,
 ): string {
-  return onOneLine('from' in action ? label : (says ?? label)).replaceAll('→', arrow);
+  const text = 'from' in action && says !== undefined ? `${label}: ${says}` : (says ?? label);
+  return onOneLine(text).replaceAll('→', arrow);
 }
 
 const plainArrow: MessageStroke = { line: 'solid', end: 'head' };

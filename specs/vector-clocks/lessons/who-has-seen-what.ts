@@ -28,7 +28,7 @@ export const whoHasSeenWhat = lesson<typeof roles>({
   words: {
     'has an internal event': 'adds to its list',
     'sends a message': 'sends its list',
-    'receives message': 'receives the list',
+    'receives a message': 'receives the list',
   },
   diagram: (view, id) => ({ clock: numbersOf(view, id), note: listOf(view, id) }),
   stages: [

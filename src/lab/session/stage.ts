@@ -12,7 +12,7 @@ import { element, pictureText, textElement, type Picture, type Theme } from '../
 import type { StateLooks, Step } from '../../traces/simulation/step.ts';
 import type { StateRecord } from '../../engine/system/view.ts';
 import type { EnvelopeInFlight } from './messages.ts';
-import { briefSentence } from './wording.ts';
+import { briefSentence } from '../../report/step-caption.ts';
 
 /** A step, divided into beats; undefined for an initial state. */
 export function stagedStepTo({ before, taken, state }: Step): StagedStep | undefined {

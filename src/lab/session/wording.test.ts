@@ -5,7 +5,6 @@ import type { Lesson } from '../../lessons/lesson.ts';
 import type { Change } from '../../engine/verdict/trace.ts';
 import {
   briefEffectsOf,
-  briefSentence,
   effectsOf,
   shortNames,
   wholeSentence,
@@ -28,7 +27,7 @@ describe('effectsOf', () => {
     expect(wholeSentence(stepWith())).toBe('The network partitions: a | b.');
     const action = { kind: 'deliver', process: 'b', from: 'a', message: { type: 'ping' } } as const;
     const ignored = { ...stepWith(), action };
-    expect(wholeSentence(ignored)).toBe('B receives ping from a: ignored.');
+    expect(wholeSentence(ignored)).toBe('b receives ping from a: ignored.');
   });
 
   it('is the only changed value in a record, or else the whole record', () => {
@@ -39,29 +38,6 @@ describe('effectsOf', () => {
     ]);
     expect(textOf([], ['b'])).toEqual(['a token: [] → ["b"]']);
     expect(textOf(0, 1)).toEqual(['a token: 0 → 1']);
-  });
-});
-
-describe('briefSentence', () => {
-  const looksWith = (state?: string) => ({
-    processes: { a: state === undefined ? {} : { state } },
-    resource: undefined,
-  });
-  const step = (after: string | null) =>
-    stepWith({ kind: 'process', process: 'a', field: 'state', before: 'on.idle', after });
-
-  it('says the new state in the words of the picture, or else its name', () => {
-    const textOf = (after: string | null, was?: string, is?: string) =>
-      briefSentence(step(after), looksWith(was), looksWith(is)).split(': ').at(-1);
-    expect(textOf('on.busy')).toBe('a on.idle → on.busy.');
-    expect(textOf('on.busy', 'waiting', 'holding')).toBe('a waiting → holding.');
-    expect(textOf(null, 'waiting', 'holding')).toBe('a waiting → down.');
-  });
-
-  it('leaves out states that look the same', () => {
-    expect(briefSentence(step('on.busy'), looksWith('up'), looksWith('up'))).toBe(
-      'The network partitions: a | b.',
-    );
   });
 });
 

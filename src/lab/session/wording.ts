@@ -1,9 +1,10 @@
-import type { Effects, StateLooks } from '../../traces/simulation/step.ts';
+import type { Effects } from '../../traces/simulation/step.ts';
 import { changesInside, effectTexts, valueText } from '../../report/step-text.ts';
 import {
   actionSentence,
   briefActionSentence,
   eventOf,
+  withCapital,
   withOtherEvent,
 } from '../../report/step-words.ts';
 import { carriedValues } from '../../report/network/network-picture.ts';
@@ -53,30 +54,8 @@ function narrowed(change: Change): Change {
 /** A step and its changes, as a sentence. */
 export function wholeSentence(step: Effects): string {
   const effects = effectsOf(step);
-  const sentence = actionSentence(step);
-  const first = sentence.charAt(0).toUpperCase() + sentence.slice(1);
+  const first = withCapital(actionSentence(step), step.action);
   return effects.length === 0 ? `${first}.` : `${first}: ${effects.join('; ')}.`;
-}
-
-/**
- * A step and the states that it changes, as a sentence for an audience.
- *
- * @param before - How the processes look before the step. If a look has words for a state, they replace its name.
- * @param after - The same after the step.
- */
-export function briefSentence(step: Effects, before: StateLooks, after: StateLooks): string {
-  const sentence = briefActionSentence(step);
-  const changes = step.changes.flatMap((change): readonly Change[] => {
-    if (change.kind !== 'process' || change.field !== 'state') return [];
-    const wordsOf = (state: unknown, { processes }: StateLooks) =>
-      // A crashed process has no state.
-      (state === null ? undefined : processes[change.process]?.state) ?? stateText(state);
-    const [was, is] = [wordsOf(change.before, before), wordsOf(change.after, after)];
-    return was === is ? [] : [{ ...change, before: was, after: is }];
-  });
-  const texts = effectTexts({ action: step.action, changes }, glyphsFor(true));
-  const first = sentence.charAt(0).toUpperCase() + sentence.slice(1);
-  return texts.length === 0 ? `${first}.` : `${first}: ${texts.join('; ')}.`;
 }
 
 /**
@@ -105,10 +84,16 @@ export function shortNames(actions: readonly Effects[]): readonly string[] {
       told[name] = values.length === 0 ? value : values.join(' ');
       rivals = same;
     }
-    // Steps with the same sentence of the protocol differ in the fields of their events.
-    if (step.says !== undefined) return `${brief}: ${eventText(told)}`;
+    if (step.says !== undefined) return `${brief}: ${differenceOf(step, told, rivals.length > 1)}`;
     return actionSentence({ action: withOtherEvent(step.action, told) });
   });
+}
+
+/** Steps with the same sentence of the protocol differ in the fields of their events, or else in who takes them. */
+function differenceOf({ action }: Effects, told: EventData, areFieldsAlike: boolean): string {
+  const sender = 'from' in action ? ` from ${action.from}` : '';
+  const route = areFieldsAlike && 'process' in action ? `${sender} to ${action.process}` : '';
+  return eventText(told) + route;
 }
 
 /** A difference between two states, in words. */

@@ -74,8 +74,8 @@ describe('traceHtml', () => {
   it('has pictures and a caption for every step', () => {
     expect(says).toEqual([
       'Initially client is idle; server is free',
-      'Client is given start; client idle → waiting',
-      'Client is given start; client waiting → silent',
+      'Client: event start; client idle → waiting',
+      'Client: event start; client waiting → silent',
       'Server receives ask from client; server free → busy',
     ]);
     // The cause of a step travels before the state changes.

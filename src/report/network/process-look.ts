@@ -174,7 +174,7 @@ export function drawingOf(step: Step, declared: StateLooks = step.looks): Drawin
 }
 
 /** Translates the short forms `icon`, `dots` and `log` into `fill` and `cells`. */
-function withPrimitives({ dots, log, ...look }: ProcessLook): ProcessLook {
+export function withPrimitives({ dots, log, ...look }: ProcessLook): ProcessLook {
   const cells = [look.cells ?? []].flat();
   if (log !== undefined) {
     const items = log.map(({ text, color, isCommitted }) => ({
