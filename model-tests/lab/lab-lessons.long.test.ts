@@ -193,7 +193,7 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
       'a client sends v1 to server1',
       'a client sends v2 to server2',
       'server2 receives requestVote from server1',
-      'server3 hears from no leader',
+      'server3 times out',
     ]);
     const envelopes = page.locator('#network [data-messages]');
     expect(await envelopes.count()).toBe(1);
@@ -226,8 +226,8 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
   it('let a class choose actions in the presenter view', async () => {
     const page = await context.newPage();
     await page.goto(`${server.address}#raft?n=two-candidates.0&v=stage`);
-    await page.getByRole('button', { name: 'server1 hears from no leader' }).click();
-    await page.locator('.sentence', { hasText: '1. Server1 hears from no leader' }).waitFor();
+    await page.getByRole('button', { name: 'server1 times out' }).click();
+    await page.locator('.sentence', { hasText: '1. server1 times out' }).waitFor();
   });
 
   it('report too many steps and wrong answers', async () => {

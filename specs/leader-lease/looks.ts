@@ -12,7 +12,7 @@ export const looks: LooksOf<typeof roles> = {
     ...candidateLook(candidate),
     links: candidate.hasTag('leading') ? [{ to: 'resource', isArrow: true }] : [],
   }),
-  resource: (file, _, run) => fileLook(file, run, 'leading'),
+  resource: (file, _, run) => fileLook(file, run),
 };
 
 /** The store shows who has the lease, and for how long. */

@@ -30,9 +30,7 @@ export const aliases = {
 export const looks: LooksOf<typeof roles> = {
   server: (server, _, run) => {
     const { log, commitIndex, currentTerm } = server.context;
-    const nameOf = commandNames(run, 'clientRequest', (view, id) => {
-      return view.all('server').find((one) => one.id === id)?.context.log ?? [];
-    });
+    const nameOf = commandNames(run);
     const texts = log.map((entry, at) =>
       entry.members === undefined ? nameOf(entry, at) : 'members',
     );
@@ -92,18 +90,15 @@ interface Command {
  * Names the commands of a run a, b, c, … in the order in which leaders got them. The model names a command after the
  * server that gets it, to keep the state space small, so different entries would look alike.
  *
- * @param request - The stimulus that makes a leader append a command.
  * @returns The name of the entry at an index, from 0.
  */
-export function commandNames<SeenView>(
-  run: RunSoFar<SeenView>,
-  request: string,
-  logOf: (view: SeenView, id: ProcessId) => readonly Command[],
-): (entry: Command, at: number) => string {
+function commandNames(run: RunSoFar<View>): (entry: Command, at: number) => string {
+  const logOf = (view: View, id: ProcessId) =>
+    view.all('server').find((one) => one.id === id)?.context.log ?? [];
   const keyOf = ({ term, command }: Command, at: number) => `${at} ${term} ${command}`;
   const names = new Map<string, string>();
   for (const step of run.steps) {
-    if (step.process === undefined || step.event?.type !== request) continue;
+    if (step.process === undefined || step.event?.type !== 'clientRequest') continue;
     const at = logOf(step.before, step.process).length;
     const entry = logOf(step.after, step.process)[at];
     if (entry === undefined || names.has(keyOf(entry, at))) continue;

@@ -27,7 +27,7 @@ export const looks: LooksOf<typeof roles> = {
       ],
     };
   },
-  resource: (file, _, run) => fileLook(file, run, 'holding'),
+  resource: (file, _, run) => fileLook(file, run),
 };
 
 /** A client that believes it holds the lock, and for how much longer. */
@@ -53,6 +53,7 @@ export function redisLook(name: string, { key }: Pick<Stored, 'key'>): ProcessLo
 interface FileView {
   readonly processes: readonly {
     readonly id: ProcessId;
+    readonly role: string;
     readonly context: unknown;
     hasTag(tag: string): boolean;
   }[];
@@ -61,8 +62,6 @@ interface FileView {
 
 /**
  * The file that a lock protects, with the writes that it has accepted. A write with an old token bounces off.
- *
- * @param tag - The tag of the states in which a process believes that it may write.
  */
 export function fileLook(
   {
@@ -70,9 +69,8 @@ export function fileLook(
     context: { last },
   }: { readonly id: ProcessId; readonly context: { readonly last: number } },
   run: RunSoFar<FileView>,
-  tag: string,
 ): ProcessLook {
-  const writes = acceptedWrites(id, run, tag);
+  const writes = acceptedWrites(id, run);
   const fence = run.last?.event?.['fence'];
   const writer = writes.at(-1)?.by ?? 0;
   return {
@@ -92,11 +90,10 @@ export interface FileWrite {
   readonly turn: number;
 }
 
-function acceptedWrites(
-  file: ProcessId,
-  run: RunSoFar<FileView>,
-  tag: string,
-): readonly FileWrite[] {
+/** The roles that write, each with the tag of the states in which it believes that it may. */
+const writerTags: Partial<Record<string, string>> = { client: 'holding', candidate: 'leading' };
+
+function acceptedWrites(file: ProcessId, run: RunSoFar<FileView>): readonly FileWrite[] {
   const processIn = (view: FileView, id: ProcessId) => view.processes.find((one) => one.id === id);
   const lockedAt = new Map<ProcessId, number>();
   // A write can arrive after its sender has got the lock again.
@@ -110,6 +107,8 @@ function acceptedWrites(
       if (last === fence) writes.push({ by: from, turn: sentIn.get(`${from} ${fence}`) ?? index });
       continue;
     }
+    const tag = writerTags[processIn(after, process)?.role ?? ''];
+    if (tag === undefined) continue;
     const [held, holds] = [before, after].map((view) => processIn(view, process)?.hasTag(tag));
     if (holds && !held) lockedAt.set(process, index);
     if (after.inFlight('write').length <= before.inFlight('write').length) continue;

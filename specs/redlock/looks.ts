@@ -21,7 +21,7 @@ export const looks: LooksOf<typeof roles> = {
     if (!client.hasTag('holding')) return { ...asking, state: 'asking', bar: holderLook.bar };
     return { ...asking, ...holderLook, badge: fence > 0 ? `token ${fence}` : undefined };
   },
-  resource: (file, _, run) => fileLook(file, run, 'holding'),
+  resource: (file, _, run) => fileLook(file, run),
 };
 
 /** The file that the lock protects. Each client that believes it holds the lock uses it. */

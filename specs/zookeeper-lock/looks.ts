@@ -23,7 +23,7 @@ export const looks: LooksOf<typeof roles> = {
     }),
     ...(client.matches('lost') && { state: 'expired' }),
   }),
-  resource: (file, _, run) => fileLook(file, run, 'holding'),
+  resource: (file, _, run) => fileLook(file, run),
 };
 
 /** How the steps read. */

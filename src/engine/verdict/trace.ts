@@ -19,7 +19,7 @@ export interface TraceStep {
   readonly action: Action;
   /** The action on one line: `deliver voteYes participant2 → coordinator`. */
   readonly label: string;
-  /** The action in the words of the protocol, if it has some: `server1 hears from no leader`. */
+  /** The action in the words of the protocol, if it has some: `server1 times out`. */
   readonly says?: string;
   readonly changes: readonly Change[];
   /** The state after the step. */

@@ -14,6 +14,7 @@ import {
   type Refutation,
   type StoryPart,
 } from '../../lessons/lesson.ts';
+import { withNames } from '../../report/network/process-look.ts';
 import { inWordsOf } from '../../lessons/lesson-looks.ts';
 import {
   indicesAmong,
@@ -177,9 +178,10 @@ export const hasNoActions = computed(() => {
   return kind === undefined || kind === 'ask' || kind === 'foresee' || isReached.value;
 });
 
-/** A sentence about a step, with the names and the words of the open lesson. */
+/** A sentence about a step, with the names of the picture and the words of the open lesson. */
 export function inWordsOfLesson(text: string): string {
-  return inWordsOf(lessonPlace.value?.lesson, text);
+  const said = inWordsOf(lessonPlace.value?.lesson, text);
+  return open.value === undefined ? said : withNames(said, selectedNode(open.value.session).looks);
 }
 
 /** Continues the story: plays the steps up to its next sentence. */
