@@ -48,7 +48,7 @@ export function testCauses(): void {
       await page.locator('.step-list summary').click();
       const list = page.locator('.step-list li');
       expect(await list.nth(1).textContent()).toBe(
-        '2. participant2 receives prepare from coordinator: depends on 1, no later step depends on it',
+        '2. coordinator asks participant2 for its vote: depends on 1, no later step depends on it',
       );
       await areArranged(page);
       await areSwappedByMouse(page);

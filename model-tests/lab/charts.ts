@@ -82,7 +82,7 @@ export function testCharts(): void {
         'not now, no prepare is in flight to participant1',
       );
       await doIt(page, 'stimulus begin at coordinator');
-      await list.getByRole('button', { name: /participant1 receives prepare/ }).click();
+      await list.getByRole('button', { name: /asks participant1 for its vote/ }).click();
       expect(await placeIn(page)).toBe('step 2 of 2');
       await list.locator('[data-path="working.voting"][aria-current=true]').waitFor();
       await list.getByRole('button', { name: 'voting' }).press('Enter');

@@ -190,15 +190,15 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
   it('leave out the messages that a task is not about, and actions without effect', async () => {
     const page = await opened('#raft?n=committed-or-not.5');
     expect(await page.locator('#actions .what').allTextContents()).toEqual([
-      'a client sends v1 to server1',
-      'a client sends v2 to server2',
-      'server2 receives requestVote from server1',
+      'a client sends a command to server1',
+      'a client sends a command to server2',
+      'server1 asks server2 for its vote in term 3',
       'server3 times out',
     ]);
     const envelopes = page.locator('#network [data-messages]');
     expect(await envelopes.count()).toBe(1);
     await page.keyboard.press('3');
-    await page.locator('.sentence', { hasText: '17. Server2 receives requestVote' }).waitFor();
+    await page.locator('.sentence', { hasText: '17. server1 asks server2 for its vote' }).waitFor();
     const other = await opened('#raft?n=committed-or-not.2');
     const carried = other.locator('#network [data-messages]', { hasText: 'appendEntries(v2)' });
     expect(await carried.count()).toBe(2);
