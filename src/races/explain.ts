@@ -94,13 +94,12 @@ export function raceText(
       isBad: true,
       about: why,
       start: 'The tasks start',
-      picture: undefined,
       lanes,
       steps: rows.map(({ lane, text, result, place }) => {
         const says = result === '' ? text : `${text} → ${result}`;
         // The sign of a row says less without its lane.
         const caption = [lane, says.replace(/^\W+ /, '')].filter(Boolean).join(': ');
-        return { lane, says, caption, details: place === '' ? [] : [place], moments: [] };
+        return { lane, says, caption, details: place === '' ? [] : [place] };
       }),
       repeat: `expectEveryInterleaving(test, ${repeat})`,
     });

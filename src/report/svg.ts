@@ -122,7 +122,14 @@ export interface Picture {
   readonly content: readonly SvgElement[];
   /** Whether its content has links. */
   readonly hasLinks?: boolean;
+  /** The colors that its rules name. By default, {@link themes}. */
+  readonly colors?: ThemeColors;
+  /** CSS for its motions. A picture with one theme is still. */
+  readonly motion?: string;
 }
+
+/** The colors of each theme, by their names. */
+type ThemeColors = Readonly<Record<keyof typeof themes, Readonly<Record<string, string>>>>;
 
 /** What all pictures have in common. */
 const commonRules: StyleRules = {
@@ -146,9 +153,10 @@ const themeViews = (['light', 'dark'] as const).map((id) => element('view', { id
 
 /** A whole picture as data. */
 export function pictureElement(
-  { kind, title, description, width, height, rules, content, hasLinks = false }: Picture,
-  { theme = 'auto', id = kind }: PictureOptions = {},
+  picture: Picture,
+  { theme = 'auto', id = picture.kind }: PictureOptions = {},
 ): SvgElement {
+  const { kind, title, description, width, height, content, hasLinks = false } = picture;
   const ids = { title: `${id}-title`, description: `${id}-description` };
   return element(
     'svg',
@@ -165,7 +173,7 @@ export function pictureElement(
     [
       element('title', { id: ids.title }, [title]),
       element('desc', { id: ids.description }, [description]),
-      element('style', {}, [`\n${sheetOf(kind, theme, rules)}`]),
+      element('style', {}, [`\n${sheetOf(picture, theme)}`]),
       element('rect', { class: 'backdrop', width, height }),
       ...content,
     ],
@@ -175,10 +183,11 @@ export function pictureElement(
 /** The style sheet that was made last for a kind of picture and a theme: its rules hardly ever change. */
 const sheets = new Map<string, { readonly rules: StyleRules; readonly sheet: string }>();
 
-function sheetOf(kind: string, theme: Theme, rules: StyleRules): string {
+function sheetOf({ kind, rules, colors, motion = '' }: Picture, theme: Theme): string {
   const known = sheets.get(`${kind} ${theme}`);
   if (known?.rules === rules) return known.sheet;
-  const sheet = styleSheet(`.faultline-${kind}`, theme, { ...commonRules, ...rules });
+  const still = styleSheet(`.faultline-${kind}`, theme, { ...commonRules, ...rules }, colors);
+  const sheet = theme === 'auto' ? still + motion : still;
   sheets.set(`${kind} ${theme}`, { rules, sheet });
   return sheet;
 }
@@ -375,18 +384,24 @@ export type StyleRules = Readonly<Record<string, string>>;
  *
  * @param selector - Matches the root of the picture.
  */
-export function styleSheet(selector: string, theme: Theme, rules: StyleRules): string {
+export function styleSheet(
+  selector: string,
+  theme: Theme,
+  rules: StyleRules,
+  colors: ThemeColors = themes,
+): string {
   const own = Object.entries(rules)
     .map(([inside, style]) => `${within(selector, inside)} { ${style} }\n`)
     .join('');
   // Wherever it stands, it is no wider than there is room.
   const fitting = `${selector} { max-width: 100%; height: auto }\n`;
-  if (theme !== 'auto') return fitting + own.replaceAll(/var\(--([\w-]+)\)/g, literal(theme));
-  const dark = declarations('dark');
+  if (theme !== 'auto')
+    return fitting + own.replaceAll(/var\(--([\w-]+)\)/g, literal(colors[theme]));
+  const dark = declarations(colors.dark);
   return [
-    `${selector} { ${declarations('light')} }`,
+    `${selector} { ${declarations(colors.light)} }`,
     `@media screen and (prefers-color-scheme: dark) { ${selector} { ${dark} } }`,
-    `${asked(selector, 'light')} { ${declarations('light')} }`,
+    `${asked(selector, 'light')} { ${declarations(colors.light)} }`,
     `@media screen { ${asked(selector, 'dark')} { ${dark} } }`,
     fitting + own,
   ].join('\n');
@@ -406,12 +421,12 @@ function within(outer: string, inside: string): string {
 }
 
 /** The custom properties of a theme, as declarations. */
-function declarations(theme: keyof typeof themes): string {
-  return Object.entries(themes[theme])
+function declarations(colors: ThemeColors['light']): string {
+  return Object.entries(colors)
     .map(([name, value]) => `--${name}: ${value};`)
     .join(' ');
 }
 
-function literal(theme: keyof typeof themes) {
-  return (_: string, name: string): string => themes[theme][name as Colour];
+function literal(colors: ThemeColors['light']) {
+  return (_: string, name: string): string => colors[name] ?? 'none';
 }

@@ -1,12 +1,10 @@
+import { linkOfStep, placeInCourse } from '../../lessons/courses.ts';
+import { looksInLesson } from '../../lessons/lesson-looks.ts';
 import { stageStart, stepsOfStage } from '../../lessons/follow-lesson.ts';
 import type { Lesson, TellStage } from '../../lessons/lesson.ts';
 import { modelOf } from '../../protocol/model.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
-import { drawInFlight } from '../../report/network/network-drawing.ts';
-import { inFlightPicture } from '../../report/network/network-picture.ts';
-import { storyHtml, storyRoom } from '../../report/network/network-player.ts';
-import { unusedMessages } from '../../report/network/network-step.ts';
-import { element, pictureText, type Picture } from '../../report/svg.ts';
+import { storyHtml } from '../../report/network/network-player.ts';
 import { branchOf } from '../../traces/simulation/run.ts';
 import { runOfScript } from '../../traces/simulation/script.ts';
 import type { Step } from '../../traces/simulation/step.ts';
@@ -40,30 +38,19 @@ export async function storyOf(id: string): Promise<Story | undefined> {
   return { protocol, lesson, stage, path: branchOf(run), from: before.length };
 }
 
-/** Four pictures of a story on top of each other, as an SVG element. The front page shows them in turn. */
-export function movingPicture({ lesson, stage, path, from }: Story): string {
-  const actions = path.flatMap(({ taken }) => taken?.action ?? []);
-  // The last part of a story often repairs what the picture is about.
-  const last = actions.length - (stage.parts.at(-1)?.steps.length ?? 0);
-  const frames = [0, 1, 2, 3].map((frame) => {
-    const step = path[Math.round(from + (frame / 3) * (last - from))] as Step;
-    const { state, looks, partition, depth } = step;
-    const omitted = unusedMessages(state.messages, actions.slice(depth), stage.keeps);
-    const details = { looks, partition, omitted, room: storyRoom, isBrief: true };
-    return drawInFlight(inFlightPicture(state, details), lesson.title, partition);
-  });
-  const content = frames.map((one, frame) =>
-    element('g', { class: 'frame', style: `--frame: ${frame}` }, one.content),
-  );
-  return pictureText({ ...(frames[3] as Picture), content }, { id: lesson.id });
-}
-
-/** A story as a page of its own. It loads in an instant, and leads to the tasks of the lesson in the lab. */
+/** A story as a page of its own. It loads in an instant, and leads to the rest of its lesson, or else of its course. */
 export function storyPage({ protocol, lesson, stage, path, from }: Story): string {
-  const hasTasks = lesson.stages.length > 1;
+  const { course, number = 1, next } = placeInCourse(lesson.id) ?? {};
+  const lab = `../index.html#${protocol.id}?n=${lesson.id}`;
+  const following = lesson.stages[1];
+  const onward =
+    following !== undefined
+      ? { title: following.kind === 'tell' ? 'Continue' : 'Now try it yourself', link: `${lab}.1` }
+      : next !== undefined
+        ? { title: `Next: ${next.title}`, link: `../index.html${linkOfStep(next)}` }
+        : { title: 'All courses', link: '../index.html' };
   return storyHtml({
     title: lesson.title,
-    about: '',
     says: stage.say,
     parts: stage.parts.map(({ say, steps, ...words }) => ({
       ...words,
@@ -71,11 +58,16 @@ export function storyPage({ protocol, lesson, stage, path, from }: Story): strin
       steps: steps.length,
     })),
     because: stage.because,
+    isBad: stage.endsBadly === true,
     path: path.slice(from),
+    looksAt: (step) => looksInLesson(lesson, step),
     kept: stage.keeps ?? [],
-    next: {
-      title: hasTasks ? 'Now try it yourself' : 'Try it in the lab',
-      link: `../index.html#${protocol.id}${hasTasks ? `?n=${lesson.id}.1` : ''}`,
+    course: {
+      title: course?.title ?? protocol.title,
+      number,
+      count: course?.steps.length ?? 1,
+      next: onward,
+      lab,
     },
   });
 }

@@ -1,5 +1,6 @@
 import { computed, signal } from '@preact/signals';
 import type { Envelope } from '../../protocol/role.ts';
+import { isBlocked } from '../../report/network/network-picture.ts';
 import { channelText } from '../../report/network/network-step.ts';
 import { selectedNode, take } from '../../traces/simulation/run.ts';
 import type { Step } from '../../traces/simulation/step.ts';
@@ -41,6 +42,12 @@ export const countdowns = computed(() =>
   playing.value === 'time' ? lastCountdowns.value : undefined,
 );
 
+/** The latest messages that were sent again, without a step, although they can't arrive. */
+export const bounced = signal<readonly { readonly id: number; readonly message: Envelope }[]>([]);
+
+/** The number of bounces that can be in motion at once. */
+const bouncesMax = 12;
+
 /**
  * Lets time pass, also after the reader has interfered, until an unexpected violation occurs. Or stops it. When nothing
  * more changes by itself, time waits for the reader.
@@ -53,12 +60,16 @@ export function passTime(): void {
   const random = new Random(seed.value);
   seed.value += 1;
   let isFirst = true;
+  bounced.value = [];
   const time = new PassingTime({
     fraction: () => random.fraction(),
     isHeld: (message) => heldAs(message) !== undefined,
     // The reader has dropped one message, not those that are sent later. At first, time hears of earlier steps.
     onSent: (message) => {
       if (!isFirst && heldAs(message) === 'dropped') holdBack(message, 'dropped');
+      if (isFirst || isNewStep || last === undefined || !isBlocked(last, message)) return;
+      const id = (bounced.value.at(-1)?.id ?? 0) + 1;
+      bounced.value = [...bounced.value.slice(1 - bouncesMax), { id, message }];
     },
   });
   const protocol = open.value?.loaded.protocol;

@@ -1,7 +1,6 @@
 import { effect, signal, untracked } from '@preact/signals';
 import { Random } from '../../check/walk/random-walk.ts';
-import type { Beat } from '../../report/network/network-step.ts';
-import { stagedStepTo } from '../session/stage.ts';
+import { stagedStepTo, type Beat } from '../../report/network/network-step.ts';
 import { open } from '../state/lab.ts';
 import { notices } from '../state/page.ts';
 import { show } from './open.ts';
@@ -30,7 +29,7 @@ export const speed = signal<number>(1);
 /** The duration of a beat, in milliseconds. */
 export function beatMs(): number {
   // While time passes, many steps belong together.
-  return (playing.value === 'time' ? 300 : 600) / speed.value;
+  return (playing.value === 'time' ? 350 : 700) / speed.value;
 }
 
 /** The beat of the selected step that is playing; undefined once the whole step is shown. */

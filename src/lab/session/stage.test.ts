@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { inFlightPicture } from '../../report/network/network-picture.ts';
-import { stagedStep, travelerOf } from '../../report/network/network-step.ts';
+import { stagedStep } from '../../report/network/network-step.ts';
 import type { StateRecord } from '../../engine/system/view.ts';
 import { setup } from 'xstate';
 import { modelOf } from '../../protocol/model.ts';
@@ -8,8 +7,9 @@ import { defineProtocol } from '../../protocol/protocol.ts';
 import { role, type Sent } from '../../protocol/role.ts';
 import { reply, send } from '../../protocol/send.ts';
 import { ModelStepper } from '../../traces/simulation/stepper.ts';
-import { clearStepTo, stagedStepTo } from './stage.ts';
+import { deliveredMessages, spentMessages } from './stage.ts';
 import { begin, selectedNode } from '../../traces/simulation/run.ts';
+import type { Step } from '../../traces/simulation/step.ts';
 import { follow } from '../../traces/simulation/script.ts';
 
 const ask = { type: 'ask', from: 'a', to: 'b' };
@@ -50,42 +50,6 @@ describe('stagedStep', () => {
   });
 });
 
-describe('travelerOf', () => {
-  const before = state('idle', answer, ask);
-  const picture = inFlightPicture(before);
-  const envelope = picture.channels.find(({ to }) => to === 'b')?.envelopes[0];
-  const from = envelope && {
-    x: envelope.x + envelope.width / 2,
-    y: envelope.y + envelope.height / 2,
-  };
-
-  it('leads from the place of a message to its receiver', () => {
-    const traveler = travelerOf(stagedStep(delivery, before, state('busy', answer)), picture);
-    expect(traveler).toMatchObject({ text: 'ask', from, isLost: false });
-    // It ends beside the receiver, b, which is on the right, and covers nothing of it.
-    const [, receiver] = picture.processes;
-    expect(traveler?.to.x).toBeGreaterThan(from?.x ?? Infinity);
-    expect(traveler?.to.x).toBeLessThan(receiver?.x ?? 0);
-  });
-
-  it('lets a lost message fall', () => {
-    const drop = { ...delivery, kind: 'drop' } as const;
-    const traveler = travelerOf(stagedStep(drop, before, state('idle', answer)), picture);
-    expect(traveler).toMatchObject({ from, to: { x: from?.x }, isLost: true });
-    expect(traveler?.to.y).toBeGreaterThan(from?.y ?? Infinity);
-  });
-
-  it('brings a timeout from the middle of the picture, and nothing for a crash', () => {
-    const timeout = { kind: 'timeout', process: 'b', timer: 'retry' } as const;
-    const traveler = travelerOf(stagedStep(timeout, before, before), picture);
-    expect(traveler?.text).toBe('timeout retry');
-    expect(traveler?.from.x).toBe(traveler?.to.x);
-    expect(traveler?.from.y).not.toBe(traveler?.to.y);
-    const crash = { kind: 'crash', process: 'b' } as const;
-    expect(travelerOf(stagedStep(crash, before, before), picture)).toBeUndefined();
-  });
-});
-
 /** One process asks twice, and the other one answers. The network keeps all messages. */
 const asking = defineProtocol({
   id: 'asking',
@@ -116,21 +80,31 @@ const asking = defineProtocol({
     ),
   }),
   network: { order: 'set', delivery: 'keeps' },
+  faults: { crash: { max: 1 }, partition: { max: 1 } },
 });
 
-describe('clearStepTo', () => {
+describe('the messages that a picture leaves out', () => {
   const stepper = new ModelStepper(modelOf(asking, {}));
-  const messagesAfter = (step: typeof stagedStepTo, ...labels: readonly string[]) => {
+  const shownAfter = (omittedAt: typeof deliveredMessages, ...labels: readonly string[]) => {
     const { session, steps } = follow(begin(stepper), { steps: labels });
     expect(steps).toBe(labels.length);
-    const { before, after } = step(selectedNode(session)) ?? {};
-    return [before, after].map((state) => state?.messages.map(({ type }) => type).sort());
+    const step = selectedNode(session);
+    const omitted = omittedAt(step);
+    return step.state.messages.flatMap(({ type }, at) => (omitted.has(at) ? [] : type)).sort();
   };
+  const labels = ['stimulus first at a', 'deliver ask a → b', 'stimulus second at a'];
 
-  it('leaves out messages that were delivered, but not the one that is delivered now', () => {
-    const labels = ['stimulus first at a', 'deliver ask a → b', 'stimulus second at a'];
-    expect(messagesAfter(stagedStepTo, ...labels)[1]).toEqual(['again', 'answer', 'ask']);
-    expect(messagesAfter(clearStepTo, ...labels)).toEqual([['answer'], ['again', 'answer']]);
-    expect(messagesAfter(clearStepTo, ...labels.slice(0, 2))).toEqual([['ask'], ['answer']]);
+  it('are those that were delivered, for an audience', () => {
+    expect(shownAfter(() => new Set(), ...labels)).toEqual(['again', 'answer', 'ask']);
+    expect(shownAfter(deliveredMessages, ...labels)).toEqual(['again', 'answer']);
+  });
+
+  it.each(['crash a', 'crash b', 'partition *'])('stay hidden after %s', (fault) => {
+    const spent = (step: Step) => spentMessages(step, (_, isNew) => isNew);
+    // The answer is old, and its receiver ignores it.
+    expect(shownAfter(spent, ...labels)).toEqual(['again']);
+    expect(shownAfter(spent, ...labels, fault).filter((type) => type !== 'again')).toEqual([]);
+    // A message that would have changed something still shows, and bounces.
+    expect(shownAfter(spent, 'stimulus first at a', fault)).toEqual(['ask']);
   });
 });

@@ -1,77 +1,65 @@
 import { wrapped, type Face } from '../../report/geometry.ts';
 import type { DrawingArea } from '../../report/network/network-layout.ts';
-import { drawInFlight, titled } from '../../report/network/network-drawing.ts';
-import { inFlightPicture, type InFlightDetails } from '../../report/network/network-picture.ts';
-import {
-  channelText,
-  stagedStep,
-  violatorsIn,
-  type StagedStep,
-} from '../../report/network/network-step.ts';
-import { element, pictureText, textElement, type Picture, type Theme } from '../../report/svg.ts';
+import { drawInFlight, networkPicture, titled } from '../../report/network/network-drawing.ts';
+import { inFlightPicture, isBlocked } from '../../report/network/network-picture.ts';
+import { channelText } from '../../report/network/network-step.ts';
+import { spanOf, textAt } from '../../report/network/pieces.ts';
+import { element, pictureText, type Theme } from '../../report/svg.ts';
+import type { Envelope } from '../../protocol/role.ts';
 import type { StateLooks, Step } from '../../traces/simulation/step.ts';
+import { trafficKey } from '../../traces/simulation/traffic.ts';
+import type { Action } from '../../engine/system/action.ts';
 import type { StateRecord } from '../../engine/system/view.ts';
-import type { EnvelopeInFlight } from './messages.ts';
 import { briefSentence } from '../../report/step-caption.ts';
 
-/** A step, divided into beats; undefined for an initial state. */
-export function stagedStepTo({ before, taken, state }: Step): StagedStep | undefined {
-  return before && taken && stagedStep(taken.action, before.state, state);
+/**
+ * The indices of the messages in flight that were delivered before. A network with `delivery: 'keeps'` can deliver them
+ * again, but an audience needs to see what is on its way.
+ */
+export function deliveredMessages({ path, model, state }: Step): ReadonlySet<number> {
+  if (model.network.delivery !== 'keeps') return new Set();
+  const delivered = new Set(path.flatMap(({ taken }) => deliveredBy(taken?.action) ?? []));
+  return new Set(state.messages.flatMap((one, at) => (delivered.has(channelText(one)) ? at : [])));
 }
 
-/** The messages that were delivered up to a step, in order. */
-function deliveredBefore({ path }: Step): readonly string[] {
-  return path.flatMap(({ taken }) => {
-    if (taken?.action.kind !== 'deliver') return [];
-    const { process, from, message } = taken.action;
-    return channelText({ ...message, from, to: process });
-  });
+function deliveredBy(action: Action | undefined): string | undefined {
+  if (action?.kind !== 'deliver') return undefined;
+  return channelText({ ...action.message, from: action.from, to: action.process });
 }
 
 /**
- * The messages in flight that say nothing about what can happen next, in a network that keeps messages: those that were
- * delivered before and would change nothing if they were delivered again, and earlier ones that their receiver ignores.
+ * The indices of the messages in flight that say nothing about what can happen next, in a network that keeps messages:
+ * those that their receiver ignores, unless they are new. A failure doesn't bring them back: a message that can't arrive
+ * is judged by the last state in which it could.
  *
- * @param flying - The messages in flight, in the order of the state.
+ * @param isIdleShown - Whether a message that changes nothing, but was never delivered, is still of interest.
  */
 export function spentMessages(
   step: Step,
-  flying: readonly EnvelopeInFlight[],
+  isIdleShown: (message: Envelope, isNew: boolean) => boolean,
 ): ReadonlySet<number> {
-  if (step.model.network.delivery !== 'keeps') return new Set();
-  const delivered = new Set(deliveredBefore(step));
-  const reached = step.state.processes.filter(({ alive, paused }) => alive && paused !== true);
-  const ids = new Set(step.partition === undefined ? reached.map(({ id }) => id) : []);
-  return new Set(
-    flying.flatMap(({ message, actions, age }, index) => {
-      const delivery = actions.find(({ step }) => step.action.kind === 'deliver');
-      const isIdle = delivery === undefined || delivery.step.isIdle;
-      const isIgnored = delivery === undefined && age > 0 && ids.has(message.to);
-      return isIgnored || (isIdle && delivered.has(channelText(message))) ? index : [];
-    }),
-  );
+  const isKept = step.model.network.delivery === 'keeps';
+  const delivered = deliveredMessages(step);
+  const { inFlight } = step.traffic;
+  const { path } = step;
+  const isSpent = (message: Envelope, index: number) => {
+    const key = trafficKey(message);
+    const sentIn = inFlight.findLast((one) => one.key === key)?.sentIn ?? 0;
+    const last = path.slice(sentIn).findLast((one) => canArrive(one, message));
+    if (last === undefined) return false;
+    const text = channelText(message);
+    const delivery = last.enabled.find(({ action }) => deliveredBy(action) === text);
+    if (delivery?.isIdle === false) return false;
+    if (delivered.has(index)) return true;
+    const isNew = last.depth === sentIn;
+    return delivery === undefined ? isKept && !isNew : !isIdleShown(message, isNew);
+  };
+  return new Set(step.state.messages.flatMap((one, index) => (isSpent(one, index) ? index : [])));
 }
 
-/**
- * The same without messages that were delivered before. A network with `delivery: 'keeps'` can deliver them again, but
- * an audience needs to see what is on its way.
- */
-export function clearStepTo(node: Step): StagedStep | undefined {
-  const step = stagedStepTo(node);
-  if (step === undefined || node.model.network.delivery !== 'keeps') return step;
-  const delivered = deliveredBefore(node);
-  const earlier = delivered.slice(0, step.action.kind === 'deliver' ? -1 : undefined);
-  // The message of this step is on its way, even if it was delivered before.
-  const own = delivered[earlier.length];
-  const without = (record: StateRecord, texts: readonly string[]): StateRecord => ({
-    ...record,
-    messages: record.messages.filter((message) => !texts.includes(channelText(message))),
-  });
-  const before = without(
-    step.before,
-    earlier.filter((text) => text !== own),
-  );
-  return stagedStep(step.action, before, without(step.after, delivered));
+function canArrive(step: Step, message: Envelope): boolean {
+  const isFrozen = step.state.processes.some(({ id, paused }) => id === message.to && paused);
+  return !isFrozen && !isBlocked(step, message);
 }
 
 /** A step, as a sentence for an audience. Empty for an initial state. */
@@ -93,12 +81,12 @@ export function stillPicture(
   step: Step,
   { title, violated, theme = 'auto' }: StillOptions,
 ): string {
-  const drawn = drawnState(step, step.state, { title, violated });
-  return pictureText(titled(drawn, step.partition), { theme });
+  const picture = inFlightPicture(step, { violated, logs: 'grid', run: step.path.slice(-50) });
+  return pictureText(titled(drawInFlight(picture, title)), { theme });
 }
 
 /** The picture on a printed sheet is a few centimeters wide, so its processes are close to each other. */
-const drawingOfSheet = { width: 440, height: 300, isTouched: false };
+const drawingOfSheet = { width: 520, height: 340, isTouched: false };
 
 /** What a picture on a sheet or a slide shows. */
 export interface HandoutOptions extends Pick<StillOptions, 'title' | 'violated'> {
@@ -113,21 +101,16 @@ export function sheetPicture(step: Step, options: HandoutOptions): string {
   return pictureText(drawn, { theme: 'light' });
 }
 
-function drawnHandout(step: Step, { omittedOf, ...options }: HandoutOptions, room: DrawingArea) {
-  const record = clearStepTo(step)?.after ?? step.state;
-  const omitted = omittedOf(record.messages);
-  return drawnState(step, record, { ...options, room, omitted, isBrief: true });
-}
-
-function drawnState(
-  step: Step,
-  record: StateRecord,
-  { title, violated, ...details }: Pick<StillOptions, 'title' | 'violated'> & InFlightDetails,
-): Picture {
-  const { partition, looks } = step;
-  const marked = violatorsIn(step, violated);
-  const picture = inFlightPicture(record, { partition, looks, marked, ...details });
-  return drawInFlight(picture, title, partition);
+function drawnHandout(step: Step, options: HandoutOptions, room: DrawingArea) {
+  const { title, violated, looks, omittedOf } = options;
+  const picture = inFlightPicture(step, {
+    room,
+    violated,
+    logs: room === drawingOfSlide ? 'grid' : 'beside',
+    looksAt: (one) => (one === step ? looks : one.looks),
+    omittedAt: () => new Set([...deliveredMessages(step), ...omittedOf(step.state.messages)]),
+  });
+  return drawInFlight(picture, title);
 }
 
 /** The size of a slide, and the space around its content. The pictures of all slides have the same size. */
@@ -142,18 +125,9 @@ export function titleSlide(title: string, about: string): string {
   const all = [...lines(title, { size: 56, bold: true }), ...lines(about, { size: 32 })];
   const top = height / 2 - 30 * (all.length - 1);
   const content = all.map(({ line, face }, index) =>
-    textElement(line, { x: width / 2, y: top + 64 * index, anchor: 'middle', ...face }),
+    textAt(line, { x: width / 2, y: top + 64 * index }, face, 'mid'),
   );
-  const picture = {
-    kind: 'in-flight',
-    title,
-    description: about,
-    width,
-    height,
-    rules: {},
-    content,
-  };
-  return pictureText(picture, { theme: 'light' });
+  return pictureText(networkPicture(slide, title, about, content), { theme: 'light' });
 }
 
 interface SlideOptions extends HandoutOptions {
@@ -169,28 +143,30 @@ export function slidePicture(step: Step, { heading, text, ...options }: SlideOpt
   const room = width - 2 * margin;
   const drawn = drawnHandout(step, options, drawingOfSlide);
   const linesOf = (size: number) =>
-    text.split('\n').flatMap((line) => wrapped(line, room, { size }));
+    text.split('\n').flatMap((line) => wrapped(line, room * 0.95, { size }));
   const box = { x: margin, y: margin, width: room, height: drawingOfSlide.height };
   const top = box.y + box.height;
   // A long text is smaller, so that the picture stays large.
   const size =
     [32, 28, 24].find((one) => top + linesOf(one).length * one * 1.3 < slide.height) ?? 20;
   const lines = linesOf(size);
+  // The choices of a question, and their continued lines, are one block.
+  const first = lines.findIndex((line) => line.startsWith('☐'));
+  const block = first < 0 ? [] : lines.slice(first);
+  const left = (width - Math.max(...block.map((line) => spanOf(line, { size })))) / 2;
   return pictureText(
     {
       ...drawn,
       ...slide,
       content: [
         element('svg', { ...box, viewBox: `0 0 ${drawn.width} ${drawn.height}` }, drawn.content),
-        textElement(heading, { x: margin, y: 27, size: 18 }),
-        ...lines.map((line, index) =>
-          textElement(line, {
-            x: width / 2,
-            y: top + (index + 0.8) * size * 1.3,
-            anchor: 'middle',
-            size,
-          }),
-        ),
+        textAt(heading, { x: margin, y: 21 }, { size: 18 }, 'soft'),
+        ...lines.map((line, index) => {
+          const y = top + (index + 0.7) * size * 1.3;
+          return first >= 0 && index >= first
+            ? textAt(line, { x: left, y }, { size })
+            : textAt(line, { x: width / 2, y }, { size }, 'mid');
+        }),
       ],
     },
     { theme: 'light' },

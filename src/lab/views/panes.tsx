@@ -33,7 +33,7 @@ import { ModelPane } from './model-pane.tsx';
 import { NetworkPane } from './network-pane.tsx';
 import { Pane } from './pane.tsx';
 import { PropertiesPane } from './properties-pane.tsx';
-import { AboutPane, ScenePane } from './scene-pane.tsx';
+import { AboutPane, ScenePane, sceneTitle } from './scene-pane.tsx';
 import { SourcePane } from './source-pane.tsx';
 import { ClockDiagram } from './spacetime-clocks.tsx';
 import { SpacetimePane } from './spacetime-pane.tsx';
@@ -144,9 +144,13 @@ function panesOf(shown: OpenProtocol, tab: TabName): readonly string[] {
 }
 
 /** Whether the protocol has something to show in a pane. A lesson has its own introduction. */
-function hasPane({ model: { protocol }, loaded }: OpenProtocol, id: string): boolean {
+function hasPane(shown: OpenProtocol, id: string): boolean {
+  const {
+    model: { protocol },
+    loaded,
+  } = shown;
   const isFree = lessonPlace.value === undefined;
-  if (id === 'scene') return protocol.scene !== undefined;
+  if (id === 'scene') return sceneTitle(shown) !== undefined;
   if (id === 'about') return isFree && protocol.about !== undefined;
   return id !== 'lesson' || (isFree && loaded.lessons.length > 0);
 }
@@ -204,16 +208,6 @@ function Tabs({ shown, names }: ShownProps & { readonly names: readonly TabName[
       </div>
     </div>
   );
-}
-
-/** The title of the protocol's overview, if it is a single word. Its pane reports an error of the spec. */
-function sceneTitle({ model, session }: OpenProtocol): string {
-  try {
-    const title = model.protocol.scene?.(selectedNode(session).view).title ?? '';
-    return /^\S{1,9}$/.test(title) ? title : 'Data';
-  } catch {
-    return 'Data';
-  }
 }
 
 /** Shows and hides panes. Links include this choice, so a teacher can prepare a view. */

@@ -48,17 +48,49 @@ function drawInto(
     const source = typeof child === 'string' ? child : textOf(child);
     return { source, part: left.get(source)?.shift() };
   });
-  for (const part of [...left.values()].flat()) part.remove();
+  const unwanted = [...left.values()].flat();
   const fresh = svgElement(name);
   fresh.innerHTML = wanted.flatMap(({ source, part }) => (part ? [] : source)).join('');
+  const made = [...fresh.children];
+  const parts = wanted.map(({ source, part }) => {
+    const own = part ?? patched(unwanted, made.shift() as Element);
+    sources.set(own, source);
+    return own;
+  });
+  for (const part of unwanted) if (!parts.includes(part)) part.remove();
   let next = root.firstElementChild;
-  for (const { source, part = fresh.firstElementChild } of wanted) {
-    if (part === next) next = next?.nextElementSibling ?? null;
-    else if (part !== null) {
-      sources.set(part, source);
-      root.insertBefore(part, next);
-    }
+  for (const part of parts) {
+    if (part === next) next = next.nextElementSibling;
+    else root.insertBefore(part, next);
   }
+}
+
+/** A process keeps its element and takes on its new look, so that its fill and its bar change smoothly. */
+function patched(earlier: readonly Element[], fresh: Element): Element {
+  const id = fresh.getAttribute('data-thing');
+  const old =
+    id === null ? undefined : earlier.find((one) => one.getAttribute('data-thing') === id);
+  if (old !== undefined) patch(old, fresh);
+  return old ?? fresh;
+}
+
+function patch(old: ChildNode, fresh: ChildNode): void {
+  if (!(old instanceof Element && fresh instanceof Element) || old.tagName !== fresh.tagName) {
+    old.replaceWith(fresh);
+    return;
+  }
+  for (const name of old.getAttributeNames()) {
+    // The lab sets the style of a ring that runs down.
+    if (!fresh.hasAttribute(name) && name !== 'style') old.removeAttribute(name);
+  }
+  for (const { name, value } of fresh.attributes) old.setAttribute(name, value);
+  const [was, is] = [[...old.childNodes], [...fresh.childNodes]];
+  for (const [at, child] of is.entries()) {
+    const own = was[at];
+    if (own === undefined) old.append(child);
+    else patch(own, child);
+  }
+  for (const child of was.slice(is.length)) child.remove();
 }
 
 function svgElement(name: string): Element {

@@ -37,7 +37,7 @@ export function ProcessCard({ shown, picture, id }: ProcessCardProps) {
   return (
     <div class="envelope-actions process-card" style={placeBeside(box, picture)}>
       <p>
-        <strong>{box.look.name ?? id}</strong> <span class="quiet">{box.state}</span>
+        <strong>{box.name}</strong> <span class="quiet">{box.state}</span>
       </p>
       {possible.length === 0 && !box.isUp && <p class="quiet">It can't restart in this model.</p>}
       <p class="buttons">
@@ -49,7 +49,7 @@ export function ProcessCard({ shown, picture, id }: ProcessCardProps) {
           </button>
         ))}
         {box.isUp &&
-          !box.isPaused &&
+          !box.isFrozen &&
           missing.map(({ does, name }) => (
             <button
               key={name}

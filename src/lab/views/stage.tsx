@@ -1,42 +1,32 @@
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { looksInLesson } from '../../lessons/lesson-looks.ts';
-import { isInside } from '../../report/geometry.ts';
+import { isInside, withMargin } from '../../report/geometry.ts';
 import type { DrawingArea } from '../../report/network/network-layout.ts';
+import { crackElement, cracksOf } from '../../report/network/crack.ts';
 import { drawInFlight } from '../../report/network/network-drawing.ts';
 import {
   inFlightPicture,
   type InFlightDetails,
   type InFlightPicture,
 } from '../../report/network/network-picture.ts';
-import {
-  travelerOf,
-  violatorsIn,
-  withUserWords,
-  type Beat,
-} from '../../report/network/network-step.ts';
-import { pictureElement, type SvgElement } from '../../report/svg.ts';
+import { channelText } from '../../report/network/network-step.ts';
+import { pictureElement, svgLine, type SvgElement } from '../../report/svg.ts';
 import { partitionText } from '../../engine/system/action.ts';
-import type { StateRecord } from '../../engine/system/view.ts';
 import { hasLetterShortcuts } from '../commands/keyboard.ts';
-import {
-  inWordsOfLesson,
-  isQuestionOpen,
-  isToJudge,
-  omittedInLesson,
-  storyNow,
-} from '../commands/lesson.ts';
+import { isQuestionOpen, isToJudge, omittedInLesson, storyNow } from '../commands/lesson.ts';
 import { held, heldAs, isTimeWaiting } from '../commands/pass-time.ts';
 import { beat, beatMs, playing } from '../commands/player.ts';
 import { takeAction } from '../commands/steps.ts';
 import type { EnvelopeInFlight } from '../session/messages.ts';
-import { clearStepTo, spentMessages, stagedStepTo, stillPicture } from '../session/stage.ts';
+import { panesOfLesson } from '../session/lessons.ts';
+import { deliveredMessages, spentMessages, stillPicture } from '../session/stage.ts';
 import { alarmsAt, lessonPlace, type OpenProtocol } from '../state/lab.ts';
-import { inspectInList, isGuided } from '../state/layout.ts';
+import { inspectInList, isFigure, isGuided, isPresented } from '../state/layout.ts';
 import { EnvelopeActions } from './message-row.tsx';
 import { pointIn, usePartitionDrag } from './partition-drag.ts';
 import { ProcessCard } from './process-card.tsx';
 import { FittedPicture, PictureView, SavePicture } from './picture.tsx';
-import { Client, Heartbeats, requestStart, TimerRings } from './stage-layers.tsx';
+import { ClientReply, PassingLayer } from './stage-layers.tsx';
 import { selectedNode } from '../../traces/simulation/run.ts';
 import type { Step } from '../../traces/simulation/step.ts';
 
@@ -58,9 +48,8 @@ export function StageView({ shown }: StageProps) {
 function StillStage({ shown, room }: Omit<DrawnProps, 'flying'>) {
   const { picture, drawn } = useDrawing({ shown, room });
   return (
-    <div class="stage-picture" {...playedIn(shown, picture)}>
+    <div class="stage-picture" {...playedIn(picture)}>
       <PictureView picture={drawn} />
-      <Client picture={picture} node={selectedNode(shown.session)} />
     </div>
   );
 }
@@ -68,16 +57,11 @@ function StillStage({ shown, room }: Omit<DrawnProps, 'flying'>) {
 /** The stage in a lesson that tells a story. The reader only watches. */
 export function ToldStage({ shown }: StageProps) {
   return (
-    <div class={`in-flight${hasFewProcesses(shown) ? ' few' : ''}`}>
+    <div class="in-flight">
       <StageView shown={shown} />
       <ViolationText shown={shown} />
     </div>
   );
-}
-
-/** Whether all processes are side by side, so that the picture is flat. */
-export function hasFewProcesses({ model }: OpenProtocol): boolean {
-  return model.processes.length < 3 && model.protocol.resource === undefined;
 }
 
 interface DrawingProps extends StageProps {
@@ -92,7 +76,7 @@ export function OperableStage({ shown, flying }: DrawingProps) {
   const node = selectedNode(session);
   return (
     <details
-      class={`in-flight${hasFewProcesses(shown) ? ' few' : ''}`}
+      class="in-flight"
       open={isOpen}
       onToggle={({ currentTarget }) => setOpen(currentTarget.open)}
     >
@@ -136,10 +120,9 @@ export function ViolationText({ shown }: StageProps) {
 }
 
 /** The attributes that start the motions of a beat. */
-function playedIn({ session }: OpenProtocol, { width, height }: InFlightPicture) {
+function playedIn({ width, height }: InFlightPicture) {
   return {
     'data-beat': beat.value,
-    'data-action': selectedNode(session).taken?.action.kind,
     style: { '--beat': `${beatMs()}ms`, aspectRatio: width / height },
   };
 }
@@ -151,7 +134,7 @@ interface DrawnProps extends DrawingProps {
 /**
  * Draws the state for the current beat.
  *
- * @param flying - The messages on which the reader can act. Without them, only their types are shown.
+ * @param flying - The messages on which the reader can act. Undefined for a reader who only watches.
  */
 function useDrawing({ shown, flying, room }: Partial<DrawnProps> & Omit<DrawnProps, 'flying'>) {
   const { model, session, entry } = shown;
@@ -159,35 +142,32 @@ function useDrawing({ shown, flying, room }: Partial<DrawnProps> & Omit<DrawnPro
   const now = beat.value;
   const isHidden = isToJudge.value;
   const place = lessonPlace.value;
+  const isRunning = playing.value === 'time';
+  const isOperable = flying !== undefined;
+  const logs = logsPlace(isOperable, room);
   return useMemo(() => {
-    const isBrief = flying === undefined;
     const omittedAt = (step: Step) => {
       const own = omittedInLesson(step);
+      if (!isOperable) return own ?? deliveredMessages(step);
       // A question shows all messages that its answers use.
-      if (flying === undefined || isQuestionOpen.value) return own;
-      return new Set([
-        ...(own ?? []),
-        ...spentMessages(step, flying),
-        ...droppedIn(step),
-        ...(place === undefined ? idleIn(flying) : []),
-      ]);
+      if (isQuestionOpen.value) return own;
+      const spent = spentMessages(step, (message, isNew) => {
+        return place !== undefined || (isNew && !isRunning) || heldAs(message) !== undefined;
+      });
+      return new Set([...(own ?? []), ...spent, ...droppedIn(step)]);
     };
-    const { record, details } = momentAt(shown, now, {
+    const picture = inFlightPicture(node, {
       room,
-      isBrief,
+      isRunning,
+      logs,
       omittedAt,
-      showsClient:
-        place === undefined
-          ? !isBrief
-          : Object.values(place.lesson.looks ?? {}).some(({ client }) => client),
+      beat: now,
+      looksAt: (step) => looksInLesson(place?.lesson, step),
+      violated: isHidden ? [] : alarmsAt(node),
+      words: now === undefined ? storyNow.value?.ended : undefined,
     });
-    const marked = now === 'cause' || isHidden ? undefined : violatorsIn(node, alarmsAt(node));
-    const placed = inFlightPicture(record, { ...details, marked });
-    const picture = withUserWords(placed, now === undefined ? storyNow.value?.ended : undefined);
-    const drawn = pictureElement(drawInFlight(picture, titleAt(shown), details.partition), {
-      id: 'lab-in-flight',
-    });
-    return { record, drawn, picture };
+    const drawn = pictureElement(drawInFlight(picture, titleAt(shown)), { id: 'lab-in-flight' });
+    return { drawn, picture };
   }, [
     model,
     node,
@@ -197,6 +177,8 @@ function useDrawing({ shown, flying, room }: Partial<DrawnProps> & Omit<DrawnPro
     room.isTouched,
     now,
     isHidden,
+    isRunning,
+    logs,
     place,
     isQuestionOpen.value,
     isGuided.value,
@@ -204,18 +186,18 @@ function useDrawing({ shown, flying, room }: Partial<DrawnProps> & Omit<DrawnPro
   ]);
 }
 
+/** Where the logs are. The picture has them unless a pane has, or it is the live cluster of a front page. */
+function logsPlace(isOperable: boolean, { width }: DrawingArea): InFlightDetails['logs'] {
+  const place = lessonPlace.value;
+  const hasPane =
+    place === undefined ? !isPresented.value : (panesOfLesson(place)?.includes('scene') ?? true);
+  if (isFigure ? isOperable : hasPane) return 'elsewhere';
+  return place === undefined && width >= 860 ? 'grid' : 'beside';
+}
+
 /** The indices of the messages that the reader has dropped. */
 function droppedIn({ state }: Step): readonly number[] {
   return state.messages.flatMap((one, index) => (heldAs(one) === 'dropped' ? index : []));
-}
-
-/** The indices of the messages that would change nothing, unless they are new or delayed. Time shows them as dots. */
-function idleIn(flying: readonly EnvelopeInFlight[]): readonly number[] {
-  return flying.flatMap(({ message, actions, age }, index) => {
-    const isIdle = actions.some(({ step }) => step.action.kind === 'deliver' && step.isIdle);
-    const isNews = (age === 0 && playing.peek() !== 'time') || heldAs(message) !== undefined;
-    return isIdle && !isNews ? index : [];
-  });
 }
 
 /** The protocol and the step, such as `Raft, step 3`. */
@@ -224,61 +206,10 @@ function titleAt({ session, entry }: OpenProtocol): string {
   return `${entry.title}, ${depth === 0 ? 'the initial state' : `step ${depth}`}`;
 }
 
-/** What the picture shows at a beat. After the last one, it shows the whole state. */
-function momentAt(
-  { session }: OpenProtocol,
-  now: Beat | undefined,
-  {
-    omittedAt,
-    ...besides
-  }: Pick<InFlightDetails, 'room' | 'isBrief' | 'showsClient'> & {
-    readonly omittedAt: (step: Step) => ReadonlySet<number> | undefined;
-  },
-): { readonly record: StateRecord; readonly details: InFlightDetails } {
-  const node = selectedNode(session);
-  const omitted = omittedAt(node);
-  const stepTo = besides.isBrief === true && omitted === undefined ? clearStepTo : stagedStepTo;
-  const step = stepTo(node);
-  const { before } = node;
-  const record = step?.after ?? node.state;
-  const details = {
-    ...besides,
-    omitted,
-    partition: node.partition,
-    looks: looksInLesson(lessonPlace.value?.lesson, node),
-    changed: step?.changed,
-    sent: step?.sent,
-    isCopied: step?.action.kind === 'duplicate',
-    isBeforeSending: now === 'cause' || now === 'change',
-  };
-  if (now !== 'cause' || step === undefined || before === undefined) return { record, details };
-  const { partition } = before;
-  const looks = looksInLesson(lessonPlace.value?.lesson, before);
-  const earlier = inFlightPicture(step.before, {
-    ...besides,
-    // Only a lesson knows which messages matter.
-    omitted: omittedInLesson(before),
-    partition,
-    looks,
-  });
-  const traveler = travelerOf(step, earlier, node.taken?.says && inWordsOfLesson(node.taken.says));
-  const start = requestStart(earlier, node);
-  return {
-    record: { ...record, processes: step.before.processes },
-    details: {
-      ...details,
-      partition,
-      looks,
-      changed: undefined,
-      traveler: traveler && { ...traveler, from: start ?? traveler.from },
-    },
-  };
-}
-
 function Drawing(props: DrawnProps) {
   const { shown, flying, room } = props;
   const node = selectedNode(shown.session);
-  const { record, drawn, picture } = useDrawing(props);
+  const { drawn, picture } = useDrawing(props);
   const drag = usePartitionDrag(shown, picture);
   const isDragged = drag?.stroke !== undefined;
   const { holder, pointed, process, close, ...operating } = useEnvelopes(node, flying, {
@@ -313,12 +244,11 @@ function Drawing(props: DrawnProps) {
         onPointerCancel={drag?.cancel}
         {...operating}
       >
-        <div class="stage-picture" {...playedIn(shown, picture)}>
-          <Heartbeats picture={picture} />
+        <div class="stage-picture" {...playedIn(picture)}>
           <PictureView picture={drawn} />
-          <TimerRings picture={picture} />
-          <Client picture={picture} node={node} />
-          {isDragged && <DrawnCut {...{ record, picture, room, drag }} />}
+          <PassingLayer picture={picture} />
+          {!isFigure && <ClientReply node={node} />}
+          {isDragged && <DrawnCut {...{ picture, drag }} />}
           {!isDragged && pointed !== undefined && (
             <EnvelopeActions
               {...{ shown, picture, flying }}
@@ -423,23 +353,25 @@ function useEnvelopes(
 type Dragging = NonNullable<ReturnType<typeof usePartitionDrag>>;
 
 interface DrawnCutProps {
-  readonly record: StateRecord;
   readonly picture: InFlightPicture;
-  readonly room: DrawingArea;
   readonly drag: Dragging;
 }
 
 /** The current drag, and the partition it would create. */
-function DrawnCut({ record, picture, room, drag: { stroke, walls } }: DrawnCutProps) {
-  const { wall } = inFlightPicture(record, { partition: walls[0], room });
+function DrawnCut({ picture, drag: { stroke, walls } }: DrawnCutProps) {
+  const cracks = cracksOf(walls[0], picture.processes, picture.layout);
   const pulled = stroke?.kind === 'pull' ? stroke.ids : [];
   const { width, height } = picture;
   return (
-    <svg class="cut" aria-hidden="true" viewBox={`0 0 ${width} ${height}`}>
+    <svg class="cut faultline-in-flight" aria-hidden="true" viewBox={`0 0 ${width} ${height}`}>
       {picture.processes
         .filter(({ id }) => pulled.includes(id))
-        .map(({ id, x, y, ...size }) => (
-          <rect key={id} x={x - 4} y={y - 4} width={size.width + 8} height={size.height + 8} />
+        .map(({ id, x, y, shape, ...size }) => (
+          <rect
+            key={id}
+            {...withMargin({ x, y, width: size.width, height: size.height }, 4)}
+            rx={shape === 'disc' ? size.width : 16}
+          />
         ))}
       {stroke !== undefined && (
         <line
@@ -447,13 +379,12 @@ function DrawnCut({ record, picture, room, drag: { stroke, walls } }: DrawnCutPr
           {...{ x1: stroke.from.x, y1: stroke.from.y, x2: stroke.to.x, y2: stroke.to.y }}
         />
       )}
-      {wall.map(({ from, to }) => (
-        <line
-          key={`${to.x} ${to.y}`}
-          class="wall-to-be"
-          {...{ x1: from.x, y1: from.y, x2: to.x, y2: to.y }}
-        />
-      ))}
+      <g
+        class="wall-to-be"
+        dangerouslySetInnerHTML={{
+          __html: cracks.map((one) => svgLine(crackElement(one))).join(''),
+        }}
+      />
     </svg>
   );
 }
@@ -527,10 +458,8 @@ function makeOperable(
     const arrives = one.actions.some(({ step }) => step.action.kind === 'deliver');
     envelope.setAttribute('role', 'button');
     envelope.setAttribute('tabindex', place === at ? '0' : '-1');
-    // Voice control needs the visible text in the label.
-    const written = envelope.textContent.trim();
-    const { from, to } = one.message;
-    const way = `${written}, ${from} → ${to}`;
+    // Voice control needs the visible text, its number, in the label.
+    const way = `${envelope.textContent.trim()} ${channelText(one.message)}`.trim();
     envelope.setAttribute(
       'aria-label',
       `${way}: ${arrives ? 'deliver' : 'cannot be delivered now'}`,

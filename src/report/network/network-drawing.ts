@@ -1,339 +1,289 @@
-import type { Partition } from '../../protocol/faults.ts';
+import type { Envelope } from '../../protocol/role.ts';
 import { partitionText } from '../../engine/system/action.ts';
-import type { StateRecord } from '../../engine/system/view.ts';
+import { around, withMargin, type Box } from '../geometry.ts';
+import { element, type Picture, type SvgElement } from '../svg.ts';
+import { crackElement, partitionSides, plateElement, splitOf } from './crack.ts';
+import { linkElements, loopElements } from './links.ts';
 import {
-  baseline,
-  fitted,
-  withMargin,
-  overlaps,
-  textWidth,
-  type Box,
-  type Point,
-} from '../geometry.ts';
-import { envelope, type PlacedEnvelope } from './envelope-layout.ts';
-import { processBox, type Segment, type WallSegment } from './network-layout.ts';
+  flightElement,
+  offsetText,
+  placeDot,
+  wayOf,
+  wireElement,
+  type PlacedEnvelope,
+} from './message-dots.ts';
+import { briefText, gridPadding, type InFlightPicture } from './network-picture.ts';
+import { causeOf, stagedStepTo, stepMessage } from './network-step.ts';
+import { networkColors, networkMotion, networkRules } from './network-style.ts';
 import {
-  colorOf,
-  lookElements,
-  lookRules,
-  isSetApart,
-  lookSays,
-  resourceElement,
-  resourceSays,
-} from './process-look.ts';
-import {
-  arrowHead,
-  element,
-  numberText,
-  pictureText,
-  pointsText,
-  textElement,
-  type Picture,
-  type PictureOptions,
-  type StyleRules,
-  type SvgElement,
-} from '../svg.ts';
-import { onOneLine } from '../text-layout.ts';
-import {
-  type PlacedProcess,
-  type PlacedTimer,
-  type PlacedChannel,
-  type InFlightPicture,
-  type Traveler,
-  timerRadius,
-  type InFlightDetails,
-  inFlightPicture,
-  wholeBox,
-  middleOf,
-  leaving,
-} from './network-picture.ts';
+  boxAround,
+  centerOf,
+  cutTo,
+  moveTo,
+  pathPoint,
+  pieceAt,
+  spanOf,
+  tagPiece,
+  takeBeside,
+  takeFree,
+  textAt,
+  textPiece,
+  toward,
+  typefaces,
+  type Extent,
+  type Piece,
+  type Surface,
+} from './pieces.ts';
+import { shownThingSays } from './primitives.ts';
+import { drawnMessage, withNames } from './process-look.ts';
 
-const faces = {
-  title: { size: 17, bold: true },
-  note: { size: 13, bold: true },
-  timer: { size: 11, bold: true },
-  sign: { size: 16, bold: true },
-};
-
-const rules: StyleRules = {
-  '.process .mark': 'fill: none; stroke: var(--bad); stroke-width: 6',
-  '.process .mark-sign': 'fill: var(--bad); stroke: var(--surface); stroke-width: 2',
-  '.process .mark-text': 'fill: var(--surface)',
-  '.process.changed .box': 'stroke-width: 4',
-  '.traveler rect': 'fill: var(--accent); stroke: var(--surface); stroke-width: 1.5',
-  '.traveler text': 'fill: var(--surface)',
-  '.traveler.lost rect': 'fill: var(--bad)',
-  '.note': 'fill: var(--bad)',
-  '.process .box': 'fill: var(--panel); stroke-width: 2.5',
-  '.process.down .box': 'stroke-dasharray: 4 4; fill: #30353c',
-  '.process.down > text, .process.down .icon': 'fill: #ffffff',
-  '.channel path': 'fill: none; stroke: var(--line); stroke-width: 1.75',
-  '.channel polygon': 'fill: var(--line)',
-  '.tie': 'stroke: var(--line); stroke-dasharray: 2 2',
-  '.wall': 'stroke: var(--muted); stroke-width: 12; stroke-dasharray: 9 3',
-  '.wall.one-way': 'stroke-width: 4; stroke-dasharray: 12 8',
-  '.timer circle': 'fill: var(--surface); stroke: var(--warn); stroke-width: 2.5',
-  '.timer text, .solid .timer text': 'fill: var(--ink)',
-  '.timer path': 'fill: none; stroke: var(--warn); stroke-width: 2',
-  '.pause circle': 'fill: var(--ink); stroke: var(--surface); stroke-width: 1.5',
-  '.pause path': 'stroke: var(--surface); stroke-width: 3',
-  '.envelope rect': 'fill: var(--surface); stroke: var(--accent); stroke-width: 1.5',
-  '.envelope path': 'fill: none; stroke: var(--accent); stroke-width: 1.5',
-  '.envelope .around': 'stroke: none; pointer-events: all',
-  ...lookRules,
-};
-
-/** How to draw a state with its processes and messages. */
-export interface InFlightOptions extends PictureOptions, InFlightDetails {
-  /** The protocol and the step, such as `Paxos, step 3`. */
-  readonly title: string;
-}
-
-/** Draws the processes of a state and the messages in flight as an SVG document that ends with a line break. */
-export function inFlightSvg(record: StateRecord, options: InFlightOptions): string {
-  const { title, partition } = options;
-  const picture = drawInFlight(inFlightPicture(record, options), title, partition);
-  return pictureText(titled(picture, partition), options);
-}
-
-/** Adds the title and the partition above a picture, for a file. */
-export function titled(picture: Picture, partition: Partition | undefined): Picture {
-  const { width, title } = picture;
-  const lines = [
-    { text: title, ...faces.title },
-    ...(partition === undefined
+/** Draws the picture of a step: the one picture of the lab, of stories, slides and files. */
+export function drawInFlight(picture: InFlightPicture, title: string): Picture {
+  const { layout, things, cracks, grid, step, details } = picture;
+  const surface = { ...layout, taken: [...picture.taken] };
+  // What matters most has the first choice of a place.
+  const harms = things.flatMap((thing) =>
+    thing.harm === ''
       ? []
-      : [{ text: partitionNote(partition), kind: 'note', ...faces.note }]),
-  ];
-  const top = 12 + 22 * lines.length;
+      : tagBeside(surface, thing.boxes, tagPiece(thing.harm, layout.width - 8, 'harm', 'cross')),
+  );
+  const words = wordElements(picture, surface);
+  const refusal = refusalElements(picture, surface);
+  const loops = loopElements(picture.loops, things, surface);
+  const links = linkElements(picture.links, things, surface);
+  const { wires, dots } = messageElements(picture, surface);
+  const isFresh = details.beat !== undefined && step.taken?.action.kind === 'partition';
+  return networkPicture(picture, title, descriptionOf(picture), [
+    plateElement(cracks, layout),
+    ...(layout.orbit === undefined ? [] : [orbitElement(layout.orbit)]),
+    element('g', { class: isFresh ? 'fresh' : undefined }, [
+      ...cracks.map((crack) => crackElement(crack)),
+    ]),
+    ...legendElements(picture, surface),
+    ...wires,
+    ...links,
+    ...things.map(({ id, center, content }) =>
+      element('g', { 'data-thing': id, transform: moveTo(center) }, content),
+    ),
+    ...loops,
+    ...dots,
+    ...refusal,
+    ...harms,
+    ...words,
+    ...(grid === undefined ? [] : gridElements(grid)),
+  ]);
+}
+
+/** A picture in the style of the network's. */
+export function networkPicture(
+  { width, height }: Extent,
+  title: string,
+  description: string,
+  content: readonly SvgElement[],
+): Picture {
+  const style = { rules: networkRules, colors: networkColors, motion: networkMotion };
+  return { kind: 'in-flight', title, description, width, height, content, ...style };
+}
+
+/** Adds the title above a picture, and a margin around it, for a file. */
+export function titled(picture: Picture): Picture {
+  const { width, height, title } = picture;
+  const face = { size: 17, bold: true };
   return {
     ...picture,
-    height: picture.height + top,
+    width: width + 32,
+    height: height + 64,
     content: [
-      ...lines.map(({ text, ...line }, index) =>
-        textElement(fitted(text, width - 28, line), { x: 14, y: 24 + 22 * index, ...line }),
-      ),
-      element('g', { transform: `translate(0 ${top})` }, picture.content),
+      textAt(cutTo(title, width, face), { x: 16, y: 25 }, face),
+      element('g', { transform: moveTo({ x: 16, y: 48 }) }, picture.content),
     ],
   };
 }
 
-function partitionNote(partition: Partition): string {
-  return `╫ The network is partitioned: ${partitionText(partition)}`;
-}
-
-/** Draws a layout of {@link inFlightPicture}. */
-export function drawInFlight(
-  picture: InFlightPicture,
-  title: string,
-  partition: Partition | undefined,
-): Picture {
-  const { width, height, processes, wall, resource, sent, traveler } = picture;
-  const isSent = ({ messages }: PlacedEnvelope) => messages.every((index) => sent.has(index));
-  // The other messages are already where they will be, so that nothing jumps.
-  const channels = picture.isBeforeSending
-    ? picture.channels.filter(({ envelopes }) => !envelopes.every(isSent))
-    : picture.channels;
+function descriptionOf({ partition, things, links, loops, channels }: InFlightPicture): string {
+  const nameOf = (id: string) => things.find((thing) => thing.id === id)?.name ?? id;
   const said = [
-    ...(partition === undefined ? [] : [partitionNote(partition)]),
-    ...processes.map(processSays),
-    ...(resource === undefined ? [] : [resourceSays(resource)]),
-    ...channels.map(channelSays),
+    ...(partition === undefined ? [] : [`The network is partitioned: ${partitionText(partition)}`]),
+    ...things.map(shownThingSays),
+    ...links.map(({ from, to, label }) => `${nameOf(from)} to ${nameOf(to)}: ${label || 'a line'}`),
+    ...loops.map(({ label, around: ids }) => `${label}: ${ids.map(nameOf).join(', ')}`),
+    ...channels.map(({ from, to, messages }) => `From ${from} to ${to}: ${messages.join(', ')}`),
     ...(channels.length === 0 ? ['No message is in flight'] : []),
   ];
-  return {
-    kind: 'in-flight',
-    title,
-    description: `${said.join('. ')}.`,
-    width,
-    height,
-    rules,
-    content: [
-      ...wall.map(wallElement),
-      ...(resource === undefined ? [] : [resourceElement(resource)]),
-      ...channels.map(channelElement),
-      ...processes.map(processElement),
-      ...channels.flatMap(({ envelopes, way: [sender] }) => {
-        const original = picture.isCopied ? envelopes.find((one) => !isSent(one)) : undefined;
-        const start = original === undefined ? sender : middleOf(original);
-        return envelopes
-          .filter((one) => !picture.isBeforeSending || !isSent(one))
-          .map((one) => envelopeElement(one, isSent(one) && start));
-      }),
-      ...(traveler === undefined ? [] : [travelerElement(traveler)]),
-    ],
-  };
+  return `${said.join('. ')}.`;
 }
 
-function processSays(process: PlacedProcess): string {
-  const { id, state, isPaused, side, timers, look, isMarked } = process;
-  const whereIs = side === '' ? '' : ` (${side})`;
-  const running = timers.map(({ says }) => `; ${says}`).join('');
-  const marked = isMarked ? '; part of a violation' : '';
-  return `${look.name ?? id}${whereIs} is ${state}${isPaused ? ', and paused' : ''}${lookSays(look)}${running}${marked}`;
+function orbitElement(orbit: Box): SvgElement {
+  const { x, y } = centerOf(orbit);
+  const [rx, ry] = [orbit.width / 2, orbit.height / 2];
+  return element('ellipse', { class: 'orbit', cx: x, cy: y, rx, ry });
 }
 
-function channelSays({ from, to, messages }: PlacedChannel): string {
-  return `From ${from} to ${to}: ${messages.join(', ')}`;
-}
-
-function processElement(process: PlacedProcess): SvgElement {
-  const { id, state, isUp, isPaused, timers, place, x, y, width, height } = process;
-  const { look, isMarked, isChanged } = process;
-  const hasIcon = look.icon !== undefined;
-  const kinds = [
-    `process color-${colorOf(look, place)}`,
-    // What is on its disk survives a crash, so its badge and icon stay.
-    ...(isUp ? (isSetApart(look) ? ['solid'] : []) : ['down']),
-    ...(isPaused ? ['paused'] : []),
-    ...(isChanged ? ['changed'] : []),
-  ];
-  const { padding, name } = processBox;
-  const title = onOneLine(look.name ?? id);
-  const indent = hasIcon ? processBox.icon : 0;
-  // A long name is smaller, but whole.
-  const room = width - 2 * padding - indent;
-  const size = Math.min(name.size, (name.size * room) / textWidth(title, name));
-  const at = { x: x + (width + indent) / 2, anchor: 'middle' } as const;
-  return element('g', { class: kinds.join(' ') }, [
-    element('title', {}, [processSays(process)]),
-    ...(isMarked ? [element('rect', { class: 'mark', ...withMargin(process, 7), rx: 15 })] : []),
-    element('rect', { class: 'box', x, y, width, height, rx: 10 }),
-    textElement(title, { ...at, y: y + (state === '' ? 30 : 21), ...name, size }),
-    ...(state === '' ? [] : [textElement(state, { ...at, y: y + 38, ...processBox.state })]),
-    ...lookElements(look, process, timers.length + Number(isPaused)),
-    ...timers.map(timerElement),
-    ...(isPaused ? [pauseElement({ x: x + width - 14, y: y - 2 })] : []),
-    ...(isMarked ? markElements(process) : []),
-  ]);
-}
-
-/** The sign of a violation, at the lower right corner of a process. */
-function markElements({ x, y, width, height }: Box): readonly SvgElement[] {
-  const at = { x: x + width - 2, y: y + height + 3 };
+function gridElements({ box, piece }: NonNullable<InFlightPicture['grid']>): SvgElement[] {
   return [
-    element('circle', { class: 'mark-sign', cx: at.x, cy: at.y, r: 13 }),
-    textElement('✕', { x: at.x, y: at.y + 6, anchor: 'middle', kind: 'mark-text', ...faces.sign }),
+    element('rect', { class: 'ground', ...withMargin(box, -0.5), rx: 16 }),
+    pieceAt(piece, { x: box.x + gridPadding, y: box.y + gridPadding }),
   ];
 }
 
-/** The sign of a paused process. */
-function pauseElement({ x, y }: Point): SvgElement {
-  return element('g', { class: 'pause' }, [
-    element('circle', { cx: x, cy: y, r: timerRadius + 1 }),
-    element('path', { d: `M${numberText(x - 3)} ${numberText(y - 5)}v10m6 0v-10` }),
-  ]);
-}
-
-/** A traveling message at its end. `--x` and `--y` lead back to its start. */
-function travelerElement({ text, from, to, isLost, color }: Traveler): SvgElement {
-  const { face } = envelope;
-  const { width, height } = travelerSize(text);
-  const box = { x: to.x - width / 2, y: to.y - height / 2 };
-  const kind = `traveler${isLost ? ' lost' : colorClass(color)}`;
-  return element('g', { class: kind, style: wayBack(from, to) }, [
-    element('rect', { ...box, width, height, rx: 6 }),
-    textElement(text, { x: to.x, y: box.y + baseline(height, face), anchor: 'middle', ...face }),
-  ]);
-}
-
-function colorClass(color: number | undefined): string {
-  return color === undefined ? '' : ` color-${color}`;
-}
-
-/** The size of the label of a traveling message. */
-export function travelerSize(text: string): Pick<Box, 'width' | 'height'> {
-  const { face, padding, height } = envelope;
-  return { width: textWidth(text, face) + 2 * padding, height };
-}
-
-/** Where the label of a traveling message ends: beside a process, without covering what is drawn at its edges. */
-export function besideProcess(
-  { width, height }: InFlightPicture,
-  process: Box,
-  { text, from }: Pick<Traveler, 'text' | 'from'>,
-): Point {
-  const own = travelerSize(text);
-  const around = withMargin(wholeBox(process), 2);
-  const ends = {
-    x: around.x - own.width / 2,
-    y: around.y - own.height / 2,
-    width: around.width + own.width,
-    height: around.height + own.height,
+/** The small print in the corners: what rings mean, how large the sides of a partition are, and errors in looks. */
+function legendElements(picture: InFlightPicture, surface: Surface): readonly SvgElement[] {
+  const { layout, processes, partition, cracks, problems } = picture;
+  const { width, height } = layout;
+  const at = (piece: Piece, x: number, y: number) => {
+    const place = takeFree(surface, [{ ...piece, x, y }]);
+    return place === undefined ? [] : [pieceAt(piece, place)];
   };
-  // A wide label may already be there.
-  const end = overlaps(ends, { ...from, width: 0, height: 0 }) ? from : leaving(ends, from);
-  const within = (size: number, room: number, at: number) =>
-    Math.max(size / 2 + 2, Math.min(room - size / 2 - 2, at));
-  return { x: within(own.width, width, end.x), y: within(own.height, height, end.y) };
+  const ring = processes.find(({ bar, shape }) => shape === 'disc' && bar?.isRing)?.bar;
+  const split = layout.kind === 'ring' ? splitOf(cracks, layout) : undefined;
+  const sides = processes
+    .toSorted((one, other) => one.center.x - other.center.x)
+    .filter((_, index) => split !== undefined && (index === 0 || index === processes.length - 1))
+    .flatMap(({ id }, isRight) => {
+      const [side = 0] = partitionSides(partition, id);
+      const count = partition?.groups[side - 1]?.length ?? 0;
+      const majority = 2 * count > processes.length ? 'majority' : 'no majority';
+      const piece = sidePiece(`${count} of ${processes.length}`, majority);
+      return isRight
+        ? at(piece, width - 20 - piece.width, height - 32)
+        : at(piece, 20, height - 43);
+    });
+  const errors = problems.slice(0, 2).map((problem, index) => {
+    const piece = textPiece(cutTo(problem, width - 32, typefaces.small), typefaces.small, 'bad');
+    return pieceAt(piece, { x: 16, y: height - 24 - 18 * index });
+  });
+  const isCompact = layout.seats[0]?.isCompact ?? true;
+  return [...(ring && !isCompact ? at(ringPiece(ring.label), 20, 18) : []), ...sides, ...errors];
 }
 
-function wayBack(from: Point, to: Point): string {
-  return `--x: ${numberText(from.x - to.x)}px; --y: ${numberText(from.y - to.y)}px`;
+function ringPiece(label: string): Piece {
+  const content = [
+    element('circle', { class: 'groove', cx: 8, cy: 8, r: 7, 'stroke-width': 3 }),
+    element('path', { class: 'tie s0', d: 'M8 1a7 7 0 1 1-6.3 10' }),
+    textAt(label, { x: 25, y: 8 }, typefaces.small, 'soft'),
+  ];
+  return { kind: '', width: 25 + spanOf(label, typefaces.small), height: 16, content };
 }
 
-/**
- * An envelope with its text. On touch screens, the area around it is part of the target.
- *
- * @param start - Where it comes from, if the last step sent it.
- */
-function envelopeElement(placed: PlacedEnvelope, start: Point | false): SvgElement {
-  const { x, width, text, messages } = placed;
-  const { height, face } = envelope;
-  const y = placed.y + (placed.height - height) / 2;
-  const [left, top] = [x + 7, y + height / 2 - 5];
-  const attributes = {
-    class: `envelope${colorClass(placed.color)}${start === false ? '' : ' sent'}`,
-    'data-messages': messages.join(' '),
-    style: start === false ? undefined : wayBack(start, middleOf(placed)),
+function sidePiece(count: string, says: string): Piece {
+  const x = spanOf(count, typefaces.strong) + 5;
+  const content = [
+    textAt(count, { x: 0, y: 8 }, typefaces.strong),
+    textAt(`· ${says}`, { x, y: 8 }, typefaces.small, 'soft'),
+  ];
+  return { kind: '', width: x + spanOf(`· ${says}`, typefaces.small), height: 16, content };
+}
+
+/** With more dots than this, labels only appear on pointing. */
+const labelsMax = 8;
+
+/** The messages at this beat, and their ways. */
+function messageElements(picture: InFlightPicture, surface: Surface) {
+  const { step, channels, cause, details } = picture;
+  const { beat, isRunning = false } = details;
+  const sent = beat === 'cause' ? undefined : stagedStepTo(step)?.sent;
+  const isSent = ({ messages }: PlacedEnvelope) => messages.some((index) => sent?.has(index));
+  const shown = channels
+    .flatMap(({ envelopes }) => envelopes)
+    .filter((one) => beat !== 'change' || !isSent(one))
+    .filter((one) => !isRunning || !one.way.isBlocked || (beat === 'sending' && isSent(one)));
+  // A partition that drops messages leaves nothing in flight.
+  const lost =
+    beat === 'cause' || (isRunning && beat === undefined) || step.taken?.action.kind === 'partition'
+      ? []
+      : step.cutOff.flatMap((message) => looseDot(picture, message, surface) ?? []);
+  const isLabeled = !isRunning && shown.length <= labelsMax;
+  const dots = [...shown, ...lost].map((one) => {
+    const isMoving = beat !== undefined && (isSent(one) || lost.includes(one));
+    const kind = isRunning && one.way.isBlocked ? 'fades' : '';
+    const from = isMoving ? one.way.start : undefined;
+    return flightElement(one, surface, { from, kind, isLabeled });
+  });
+  if (cause !== undefined) dots.push(travelerElement(picture, cause, surface));
+  const ways = new Map(
+    [...shown, ...lost, ...(cause ? [cause] : [])].map(({ way, hue }) => [way, hue]),
+  );
+  return { wires: [...ways].map(([way, hue]) => wireElement(way, hue)), dots };
+}
+
+/** The message that causes a step: it goes on to its receiver, or is lost where it is. */
+function travelerElement(picture: InFlightPicture, one: PlacedEnvelope, surface: Surface) {
+  const isLabeled = picture.details.isRunning !== true;
+  const own = { ...one, messages: [] };
+  if (picture.step.taken?.action.kind === 'drop') {
+    const d = `M${pathPoint(centerOf(one))}m-11-11l22 22m0-22l-22 22`;
+    return element('g', {}, [
+      flightElement(own, surface, { kind: 'traveler fades', isLabeled }),
+      element('path', { class: 'spark', d }),
+    ]);
+  }
+  const { bend, end } = one.way;
+  const arrived = { ...own, ...boxAround(toward(end, bend, 6), one), behind: bend };
+  return flightElement(arrived, surface, { from: centerOf(one), kind: 'traveler', isLabeled });
+}
+
+/** A message that has bounced and is no longer in flight. */
+function looseDot(picture: InFlightPicture, message: Envelope, surface: Surface) {
+  const way = wayOf(picture, message);
+  if (way === undefined) return undefined;
+  const dot: PlacedEnvelope = {
+    ...drawnMessage(picture.step, message, picture.looks),
+    ...placeDot({ ...way, end: toward(way.end, way.bend, 6), isBlocked: true }, surface),
+    text: briefText({ ...message }),
+    messages: [],
   };
-  return element('g', attributes, [
-    ...(placed.height === height
-      ? []
-      : [
-          element('path', {
-            class: 'around',
-            d: `M${numberText(x)} ${numberText(placed.y)}h${numberText(width)}v${placed.height}h${-width}z`,
-          }),
-        ]),
-    element('rect', { x, y, width, height, rx: 5 }),
-    ...(placed.indent < envelope.icon
-      ? []
-      : [
-          element('path', {
-            d: `M${numberText(left)} ${numberText(top)}h14v10h-14zl7 5l7 -5`,
-          }),
-        ]),
-    textElement(text, { x: x + placed.indent, y: y + baseline(height, face), ...face }),
-  ]);
+  return dot;
 }
 
-/** A timer as a clock: with its remaining ticks or, if the model has no time, with hands. */
-function timerElement({ says, text, x, y }: PlacedTimer): SvgElement {
-  return element('g', { class: 'timer' }, [
-    element('title', {}, [says]),
-    element('circle', { cx: x, cy: y, r: timerRadius }),
-    text === ''
-      ? element('path', { d: `M${numberText(x)} ${numberText(y - 6)}v6h4` })
-      : textElement(text, { x, y: y + 4, anchor: 'middle', ...faces.timer }),
-  ]);
+/** A message that its receiver refuses: it bounces off a barrier, and a tag says why. */
+function refusalElements(picture: InFlightPicture, surface: Surface): readonly SvgElement[] {
+  const { beat } = picture.details;
+  const message = beat === 'cause' ? undefined : stepMessage(picture.step);
+  const receiver = picture.processes.find(({ id }) => id === message?.to);
+  if (message === undefined || !receiver?.refusal) return [];
+  const dot = looseDot(picture, message, surface);
+  if (dot === undefined) return [];
+  const { start, bend, end } = dot.way;
+  const [one, other] = [-26, 26].map((aside) => pathPoint(toward(end, bend, 2, aside)));
+  const tag = tagPiece(`refused: ${receiver.refusal}`, surface.width - 8, 'kept');
+  return [
+    element('path', {
+      class: `tie s${dot.hue}`,
+      d: `M${pathPoint(start)}Q${pathPoint(bend)} ${pathPoint(toward(end, bend, 6))}`,
+    }),
+    element('path', { class: 'barrier', d: `M${one}L${other}` }),
+    flightElement(dot, surface, { from: beat === undefined ? undefined : end, isLabeled: false }),
+    tagBeside(surface, [dot], tag),
+  ];
 }
 
-function wallElement({ oneWay, ...line }: WallSegment): SvgElement {
-  return lineElement(oneWay ? 'wall one-way' : 'wall', line);
+/** What passes between a process and the world outside: the request or timeout that causes a step, or a user's words. */
+function wordElements(picture: InFlightPicture, surface: Surface): readonly SvgElement[] {
+  const { processes, step, looks } = picture;
+  const { beat, words, isRunning } = picture.details;
+  const said = (id: string, text: string, icon?: 'clock') => {
+    const process = processes.find((one) => one.id === id);
+    const tag = tagPiece(withNames(text, looks), surface.width - 8, '', icon);
+    return process === undefined ? [] : [tagBeside(surface, process.boxes, tag, true)];
+  };
+  const action = step.taken?.action;
+  if (beat !== 'cause') {
+    const { request, reply } = words ?? {};
+    return reply ? said(reply.from, reply.text) : request ? said(request.to, request.text) : [];
+  }
+  const cause = action && causeOf(action);
+  if (!action || !cause || 'message' in action || !('process' in action)) return [];
+  if (action.kind !== 'timeout') return said(action.process, briefText(cause));
+  // While time passes, the ring that has run down says it.
+  return isRunning === true ? [] : said(action.process, 'timeout', 'clock');
 }
 
-function lineElement(kind: string, { from, to }: Segment): SvgElement {
-  return element('line', { class: kind, x1: from.x, y1: from.y, x2: to.x, y2: to.y });
-}
-
-function channelElement(channel: PlacedChannel): SvgElement {
-  const [a, b, c] = channel.way;
-  const [start, bend, end] = [a, b, c].map(({ x, y }) => `${numberText(x)} ${numberText(y)}`);
-  return element('g', { class: 'channel' }, [
-    element('title', {}, [channelSays(channel)]),
-    element('path', { d: `M${start ?? ''} Q${bend ?? ''} ${end ?? ''}` }),
-    element('polygon', { points: pointsText(arrowHead(b, c, 9)) }),
-    ...(channel.tie === undefined ? [] : [lineElement('tie', channel.tie)]),
-  ]);
+/** @param isMoving - Whether it travels towards the boxes. */
+function tagBeside(surface: Surface, boxes: readonly Box[], tag: Piece, isMoving = false) {
+  const place = takeBeside(surface, around(boxes), tag);
+  if (!isMoving) return pieceAt(tag, place);
+  const [own, target] = [centerOf(place), centerOf(around(boxes))];
+  const start = toward(own, target, -18);
+  const style = offsetText('', { x: start.x - own.x, y: start.y - own.y });
+  return element('g', { class: 'traveler moves', style }, [pieceAt(tag, place)]);
 }

@@ -1,5 +1,6 @@
-import type { Partition } from '../../protocol/faults.ts';
-import { textWidth, type Point } from '../geometry.ts';
+import { around, overlaps, withMargin, type Box, type Point } from '../geometry.ts';
+import type { Extent } from './pieces.ts';
+import { figureOf, reachOf, type NoteSide, type ShownThing, type Slot } from './primitives.ts';
 
 /** The space that is available for a picture. */
 export interface DrawingArea {
@@ -11,381 +12,254 @@ export interface DrawingArea {
   readonly isTouched: boolean;
 }
 
-/** A process to place. */
-export interface NamedProcess {
-  readonly id: string;
-  readonly role: string;
+/** A thing to place, as it looks at different times. The first is how it starts. */
+export interface Member {
+  readonly looks: readonly [ShownThing, ...ShownThing[]];
+  /** Whether it may get a badge, a bar or data that none of these looks has. */
+  readonly mayGrow: boolean;
 }
 
-/** The positions of the processes, which depend only on their names and roles, and on the available space. */
-export interface ProcessLayout {
-  /** The size of the picture, in its own units. */
-  readonly width: number;
-  readonly height: number;
+/** The center of a thing, and the space that it has there. */
+export interface Seat extends Point, Slot {}
+
+/** The places of the things. They don't depend on the state. */
+export interface ProcessLayout extends Extent {
   /** The number of pixels per unit. */
   readonly scale: number;
-  /** The width of a process box. */
-  readonly boxWidth: number;
-  /** The center of each process, in order. */
-  readonly middles: readonly Point[];
-  /** A place without a process, near the middle. */
-  readonly center: Point;
+  readonly kind: 'ring' | 'rows' | 'columns';
+  /** In the order of the members. */
+  readonly seats: readonly Seat[];
+  /** The ellipse through the seats of a ring, if it is round. */
+  readonly orbit?: Box | undefined;
 }
 
-/** A straight line between two points. */
-export interface Segment {
-  readonly from: Point;
-  readonly to: Point;
+/** The least number of pixels per unit, at which small type has 12 pixels. */
+const scaleMin = 0.93;
+/** A narrower picture is drawn for a phone. */
+const compactBelow = 520;
+
+interface Plan extends Extent {
+  readonly members: readonly Member[];
+  readonly isCompact: boolean;
+  readonly margin: number;
 }
 
-/** The dimensions of a process: its box, and the space for what is drawn at its upper and its lower edge. */
-export const processBox = {
-  height: 48,
-  above: 14,
-  below: 20,
-  padding: 9,
-  icon: 30,
-  name: { size: 16, bold: true },
-  state: { size: 13 },
-};
-
-/** The area of a picture in a file. */
-const usualArea: DrawingArea = { width: 720, height: 450, isTouched: false };
-
-/** The space between the processes and the border. */
-const margin = 14;
-/** The least space between two processes that are beside or below each other. A message fits in between. */
-const gap = { beside: 56, below: 34 };
-/** The largest height, as a multiple of the width. In a tall picture, the processes would be far apart. */
-const tallest = 1.2;
-/** The smallest picture, so that few processes do not become larger than necessary. Two fit into a flat one. */
-const sizeMin = { width: 560, height: 330, flat: 170 };
-/** The smallest number of pixels per unit at which texts are readable, and how exactly the largest is determined. */
-const [scaleMin, scaleStep] = [0.86, 0.04];
+/** The places of the members of a row or a column, by their indices. */
+type Band = readonly number[];
 
 /**
- * Places the processes as large as they fit into the area: in a column for each role, in a narrow area in a row for each
- * role or, if there is only one role, on a ring. Then most messages go between neighboring columns or rows.
+ * Places things as large as they fit into an area. Peers stand on a ring. Several roles have a column or a row each, so
+ * that most messages go between neighbors. If nothing fits, the picture is taller than the area.
  */
-export function processLayout(
-  processes: readonly NamedProcess[],
-  area: DrawingArea = usualArea,
-): ProcessLayout {
-  const { width } = area;
-  const height = Math.min(area.height, tallest * width);
-  const names = processes.map(({ id }) => id);
-  const inColumns = columnLayout(processes, { width, height });
-  if (inColumns !== undefined) return inColumns;
-  const room = (width / scaleMin - 2 * margin - gap.beside) / 2;
-  const boxWidth = Math.min(boxWidthFor(names), room);
-  const heightMin = names.length < 3 ? sizeMin.flat : sizeMin.height;
-  const scaleMax = Math.min(width / sizeMin.width, height / heightMin);
-  for (let scale = scaleMax; scale > scaleMin; scale -= scaleStep) {
-    const ring = clearRing(names.length, boxWidth, {
-      width: width / scale,
-      height: height / scale,
-    });
-    if (ring !== undefined) return { ...ring, scale };
-  }
-  // There is not enough space, so the picture is taller.
-  for (let tall = height / scaleMin; ; tall += 20) {
-    const ring = clearRing(names.length, boxWidth, { width: width / scaleMin, height: tall });
-    if (ring !== undefined) return { ...ring, scale: scaleMin };
-  }
-}
-
-/** The space between two columns. The type of a message fits in between. */
-const columnGap = 130;
-
-/** The places of the processes of one or more roles below each other, by their indices. */
-interface Column {
-  readonly places: readonly number[];
-  /** How far every other process is moved to the right, so that those around it can be connected by a line. */
-  readonly shift: number;
-}
-
-/**
- * Places the processes of each role in a column. The processes of a role form a ring in it, as they may talk to each other.
- * If there is not enough space, neighboring roles with few processes share a column.
- *
- * @returns Undefined if there is only one role or column, or only one process of each role.
- */
-function columnLayout(processes: readonly NamedProcess[], area: Size): ProcessLayout | undefined {
-  const roles = [...new Set(processes.map(({ role }) => role))];
-  if (roles.length < 2 || roles.length === processes.length) return undefined;
-  const boxWidth = Math.min(boxWidthFor(processes.map(({ id }) => id)), columnBoxMax);
-  let columns = roles.map((role): Column => {
-    const places = [...processes.keys()].filter((place) => processes[place]?.role === role);
-    return { places, shift: places.length > 2 ? boxWidth / 2 + 40 : 0 };
-  });
-  while (columns.length > 1) {
-    const layout = placedColumns(columns, boxWidth, area);
-    if (layout.scale >= scaleMin) return layout;
-    if (columns.some(({ shift }) => shift > 0)) {
-      columns = columns.map(({ places }) => ({ places, shift: 0 }));
-      continue;
+export function processLayout(members: readonly Member[], area: DrawingArea): ProcessLayout {
+  const isCompact = area.width < compactBelow;
+  const bands = bandsOf(members);
+  const starts = members.map(({ looks }) => looks[0]);
+  const hasQueue = starts.some(({ cells }) => cells.some(({ kind }) => kind === 'queue'));
+  const hasFile = starts.some(({ shape }) => shape === 'sheet');
+  const isLine = hasFile || members.length < 3;
+  const inBands = isLine && !hasQueue ? [inColumns, inRows] : [inRows, inColumns];
+  const ways = bands === undefined ? [onRing] : hasQueue ? [inRows] : inBands;
+  const tried = (scale: number, height: number) => {
+    const plan = { members, isCompact, margin: isCompact ? 8 : 18, width: area.width / scale };
+    for (const way of ways) {
+      const layout = way({ ...plan, height: height / scale }, bands ?? []);
+      if (layout !== undefined) return { ...layout, scale };
     }
-    const inRows =
-      columns.length === roles.length ? placedRows(columns, boxWidth, area) : undefined;
-    if (inRows !== undefined) return inRows;
-    columns = merged(columns);
-  }
-  return undefined;
-}
-
-/** The least width of a process in a row, and the least space beside and below it. A message for a finger fits below. */
-const inRow = { boxMin: 120, gap: 12, below: 58 };
-
-/** Places the processes of each column side by side instead. Undefined if they don't fit, or if there are over three rows. */
-function placedRows(
-  rows: readonly Column[],
-  boxMax: number,
-  area: Size,
-): ProcessLayout | undefined {
-  const { above, below, height: boxHeight } = processBox;
-  const whole = above + boxHeight + below;
-  const needed = 2 * margin + rows.length * (whole + inRow.below) - inRow.below;
-  const scale = Math.max(scaleMin, Math.min(area.width / sizeMin.width, area.height / needed));
-  const [width, height] = [area.width / scale, Math.max(needed, area.height / scale)];
-  const count = Math.max(...rows.map(({ places }) => places.length));
-  const boxWidth = Math.min(boxMax, (width - 2 * margin + inRow.gap) / count - inRow.gap);
-  if (boxWidth < inRow.boxMin || rows.length > 3) return undefined;
-  const middles: Point[] = [];
-  for (const [index, { places }] of rows.entries()) {
-    const y =
-      margin + above + boxHeight / 2 + (index * (height - 2 * margin - whole)) / (rows.length - 1);
-    const alongX = stretched(
-      [...places.keys()],
-      [margin + boxWidth / 2, width - margin - boxWidth / 2],
-    );
-    for (const [at, place] of places.entries()) middles[place] = { x: alongX(at), y };
-  }
-  const center = freePlace(middles, boxWidth, { width, height });
-  return { width, height, scale, boxWidth, middles, center };
-}
-
-/** The largest width of a process in a column. Longer names are smaller. */
-const columnBoxMax = 165;
-
-/** Puts the two neighboring columns with the fewest processes into one. */
-function merged(columns: readonly Column[]): Column[] {
-  const counts = columns.slice(1).map(({ places }, index) => {
-    return places.length + (columns[index] as Column).places.length;
-  });
-  const at = counts.indexOf(Math.min(...counts));
-  const places = columns.slice(at, at + 2).flatMap((column) => column.places);
-  return [...columns.slice(0, at), { places, shift: 0 }, ...columns.slice(at + 2)];
-}
-
-function placedColumns(columns: readonly Column[], boxWidth: number, area: Size): ProcessLayout {
-  const { above, below, height: boxHeight } = processBox;
-  const row = above + boxHeight + below + gap.below;
-  const rows = Math.max(...columns.map(({ places }) => places.length));
-  const own = columns.map(({ shift }) => boxWidth + shift);
-  const needed = own.reduce((sum, one) => sum + one, 2 * margin + (columns.length - 1) * columnGap);
-  const scale = Math.min(
-    area.width / needed,
-    Math.max(scaleMin, area.width / sizeMin.width),
-    area.height / Math.max(rows * row, sizeMin.height),
-  );
-  const [width, height] = [area.width / scale, area.height / scale];
-  const space = columnGap + (width - needed) / (columns.length - 1);
-  const middles: Point[] = [];
-  let left = margin;
-  for (const [index, { places, shift }] of columns.entries()) {
-    for (const [at, place] of places.entries()) {
-      middles[place] = {
-        x: left + boxWidth / 2 + (at % 2) * shift,
-        y: (above - below) / 2 + (height * (at + 0.5)) / places.length,
-      };
-    }
-    left += (own[index] as number) + space;
-  }
-  return {
-    width,
-    height,
-    scale,
-    boxWidth,
-    middles,
-    center: freePlace(middles, boxWidth, { width, height }),
+    return undefined;
   };
+  const scaleMax = Math.max(1, Math.min(area.width / 720, area.height / 380));
+  for (let scale = scaleMax; scale > scaleMin; scale *= 0.94) {
+    const layout = tried(scale, area.height);
+    if (layout !== undefined) return layout;
+  }
+  for (let height = area.height; ; height += 16) {
+    // In a very narrow area, even two columns of peers would touch.
+    if (height > area.height + 100 * members.length) ways[0] = inRows;
+    const layout = tried(scaleMin, height);
+    if (layout !== undefined) return layout;
+  }
 }
 
-/** The place nearest to the middle that is far enough from every process. */
-function freePlace(middles: readonly Point[], boxWidth: number, { width, height }: Size): Point {
-  const middle = { x: width / 2, y: height / 2 };
-  const steps = [-4, -3, -2, -1, 0, 1, 2, 3, 4].map((step) => step / 10);
-  const places = steps.flatMap((right) =>
-    steps.map((down) => ({ x: middle.x + right * width, y: middle.y + down * height })),
-  );
-  const far = ({ x, y }: Point) => Math.hypot(x - middle.x, y - middle.y);
-  const isFree = ({ x, y }: Point) =>
-    middles.every(
-      (one) =>
-        Math.abs(one.x - x) > boxWidth / 2 + 40 || Math.abs(one.y - y) > processBox.height + 40,
-    );
-  return places.sort((one, other) => far(one) - far(other)).find(isFree) ?? middle;
+/** The members by role, in at most three bands. Undefined if they belong on a ring. */
+function bandsOf(members: readonly Member[]): readonly Band[] | undefined {
+  const starts = members.map(({ looks }) => looks[0]);
+  if (starts.length < 3) return starts.map((_, index) => [index]);
+  const hasFile = starts.some(({ shape }) => shape === 'sheet');
+  const roles = [...new Set(starts.map(({ role }) => role))];
+  if (roles.length === 1 || (roles.length === starts.length && !hasFile)) return undefined;
+  // Clients stand between their servers and their file.
+  const rankOf = ([first = 0]: Band) =>
+    hasFile ? ['tile', 'sheet'].indexOf(starts[first]?.shape ?? '') : 0;
+  const bands = roles
+    .map((role) => [...starts.keys()].filter((index) => starts[index]?.role === role))
+    .sort((one, other) => rankOf(one) - rankOf(other));
+  while (bands.length > 3) {
+    const counts = bands.slice(1).map((band, at) => band.length + (bands[at]?.length ?? 0));
+    const at = counts.indexOf(Math.min(...counts));
+    bands.splice(at, 2, bands.slice(at, at + 2).flat());
+  }
+  return bands;
 }
 
-/** All boxes have the width that the longest name needs beside an icon. */
-function boxWidthFor(names: readonly string[]): number {
-  const longest = Math.max(...names.map((name) => textWidth(name, processBox.name)));
-  return Math.max(150, Math.min(190, longest + 2 * processBox.padding + processBox.icon));
+const reaches = new WeakMap<Member, Map<string, Box>>();
+
+/** The space around its center that a member needs in a slot. */
+function reachIn(member: Member, slot: Slot): Box {
+  const known = reaches.get(member) ?? new Map<string, Box>();
+  reaches.set(member, known);
+  const key = JSON.stringify(slot);
+  const all = member.mayGrow ? [...member.looks, grown(member.looks[0])] : member.looks;
+  const reach = known.get(key) ?? around(all.map((thing) => reachOf(figureOf(thing, slot))));
+  known.set(key, reach);
+  return reach;
 }
 
-interface Size {
-  readonly width: number;
-  readonly height: number;
+/** A thing with what such a shape usually gets in the course of a run. */
+function grown(thing: ShownThing): ShownThing {
+  const { shape, values } = thing;
+  const badge = thing.badge ?? { text: 'ballot 1', hue: 0 };
+  const value = { text: 'value', note: '', hue: 0, icon: undefined, isLost: false };
+  if (shape === 'disc') return { ...thing, badge };
+  if (shape === 'tile') return { ...thing, badge, timers: 'timer' };
+  return { ...thing, values: [...values, value, ...(shape === 'sheet' ? [value] : [])] };
 }
 
-/** How round a ring is. With 1, it is nearly an ellipse. With 0, it consists of two columns, for a narrow area. */
-const shapes = [1, 0.5, 0];
+type Placing = Omit<ProcessLayout, 'scale'> | undefined;
 
-/** The roundest ring on which the processes have enough space, or undefined. */
-function clearRing(
-  count: number,
-  boxWidth: number,
-  size: Size,
-): Omit<ProcessLayout, 'scale'> | undefined {
-  for (const roundness of shapes) {
-    // The first process is at the top, or to the left of it.
-    for (const turn of count === 2 ? [0.5] : [0, 0.5]) {
-      const ring = ringOf(count, boxWidth, size, { roundness, turn });
-      if (isClear(ring)) return ring;
+/** Where each of some lengths starts, if they are spread over a room with gaps of at most `gapMax`. */
+function spread(lengths: readonly number[], room: number, gapMax: number) {
+  const free = lengths.reduce((left, length) => left - length, room);
+  // The ends get half a gap's share of what is free.
+  const gap = Math.min(gapMax, free / Math.max(1, lengths.length - 0.7));
+  let at = (free - gap * (lengths.length - 1)) / 2;
+  const starts = lengths.map((length) => (at += length + gap) - length - gap);
+  return { starts, gap: lengths.length === 1 && free >= 0 ? Infinity : gap };
+}
+
+function inRows(plan: Plan, bands: readonly Band[]): Placing {
+  const { members, width, height, margin, isCompact } = plan;
+  const room = width - 2 * margin;
+  const all = bands.length === 0 ? [[...members.keys()]] : bands;
+  const rows = all.flatMap((band) => {
+    const least = members[band[0] ?? 0]?.looks[0].shape === 'disc' ? 72 : 118;
+    const count = Math.ceil(band.length / Math.max(1, Math.floor(room / least)));
+    const length = Math.ceil(band.length / count);
+    return Array.from({ length: count }, (_, at) => band.slice(at * length, (at + 1) * length));
+  });
+  const lines = rows.map((row) => {
+    const pitch = Math.floor(Math.min(room / row.length, row.length === 1 ? room : 270));
+    const slot = { side: 'below', widthMax: pitch - 8, isCompact, isOnRing: false } as const;
+    const reach = around(row.map((index) => reachIn(members[index] as Member, slot)));
+    return { row, pitch, slot, reach };
+  });
+  const heights = lines.map(({ reach }) => reach.height);
+  const { starts, gap } = spread(heights, height - 2 * margin, 130);
+  if (gap < (isCompact ? 30 : 40)) return undefined;
+  const seats: Seat[] = [];
+  for (const [line, { row, pitch, slot, reach }] of lines.entries()) {
+    const y = margin + (starts[line] ?? 0) - reach.y;
+    for (const [at, index] of row.entries()) {
+      seats[index] = { ...slot, x: width / 2 + (at - (row.length - 1) / 2) * pitch, y };
     }
   }
-  return undefined;
+  return { kind: 'rows', width, height, seats };
 }
 
-function isClear({ middles, boxWidth }: Pick<ProcessLayout, 'middles' | 'boxWidth'>): boolean {
-  const least = {
-    x: boxWidth + gap.beside,
-    y: processBox.above + processBox.height + processBox.below + gap.below,
-  };
-  return middles.every((one, index) =>
-    middles
-      .slice(index + 1)
-      .every(({ x, y }) => Math.abs(one.x - x) > least.x - 1 || Math.abs(one.y - y) >= least.y),
-  );
-}
-
-function ringOf(
-  count: number,
-  boxWidth: number,
-  { width, height }: Size,
-  { roundness, turn }: { readonly roundness: number; readonly turn: number },
-): Omit<ProcessLayout, 'scale'> {
-  // `place` counts clockwise from the top. The rows have equal distances.
-  const onCircle = (place: number): Point => {
-    const part = ((((place - turn) / count) % 1) + 1) % 1;
-    const across = Math.sin(2 * Math.PI * part);
-    const isMiddle = Math.abs(across) < 1e-9;
-    return {
-      x: isMiddle ? 0 : Math.sign(across) * Math.abs(across) ** roundness,
-      y: 1 - 2 * Math.abs(1 - 2 * part),
+function inColumns(plan: Plan, bands: readonly Band[]): Placing {
+  const { members, width, height, margin, isCompact } = plan;
+  const gapMin = isCompact ? 70 : 84;
+  const share = (width - 2 * margin + gapMin) / bands.length - gapMin;
+  if (share < 124) return undefined;
+  const columns = bands.map((band, at) => {
+    const outer = at === 0 ? 'left' : at === bands.length - 1 ? 'right' : 'below';
+    const side: NoteSide = band.length > 1 ? outer : 'below';
+    const slot = {
+      side,
+      widthMax: Math.floor(Math.min(share + 24, 230)),
+      isCompact,
+      isOnRing: false,
     };
-  };
-  const circle = Array.from({ length: count }, (_, place) => onCircle(place));
-  const { above, below, height: boxHeight } = processBox;
-  const alongX = stretched(
-    circle.map(({ x }) => x),
-    [margin + boxWidth / 2, width - margin - boxWidth / 2],
-  );
-  const alongY = stretched(
-    circle.map(({ y }) => y),
-    [margin + above + boxHeight / 2, height - margin - below - boxHeight / 2],
-  );
-  const at = ({ x, y }: Point): Point => ({ x: alongX(x), y: alongY(y) });
-  const middle = at({ x: 0, y: 0 });
-  return {
-    width,
-    height,
-    boxWidth,
-    middles: circle.map(at),
-    // Between two processes, there are messages. Below them is more space.
-    center: count < 3 ? { x: middle.x, y: Math.min(middle.y + 110, height - 45) } : middle,
-  };
+    const own = band.map((index) => reachIn(members[index] as Member, slot));
+    const heights = own.map((reach) => reach.height);
+    return { band, slot, own, reach: around(own), ...spread(heights, height - 2 * margin, 110) };
+  });
+  const widths = columns.map(({ reach }) => reach.width);
+  const across = spread(widths, width - 2 * margin, 240);
+  if (across.gap < gapMin - 24 || columns.some(({ gap }) => gap < 6)) return undefined;
+  const seats: Seat[] = [];
+  for (const [column, { band, slot, own, reach, starts }] of columns.entries()) {
+    const x = margin + (across.starts[column] ?? 0) - reach.x;
+    for (const [at, index] of band.entries()) {
+      const y = band.length === 1 ? height / 2 : margin + (starts[at] ?? 0) - (own[at]?.y ?? 0);
+      seats[index] = { ...slot, x, y };
+    }
+  }
+  return { kind: 'columns', width, height, seats };
 }
 
-/** Returns a function that maps the values to a range, or to its middle if they are equal. */
-function stretched(
-  values: readonly number[],
-  [from, to]: readonly [number, number],
-): (value: number) => number {
-  const [least, most] = [Math.min(...values), Math.max(...values)];
-  if (most - least < 1e-9) return (value) => (from + to) / 2 + (value - least) * ((to - from) / 2);
-  return (value) => from + ((value - least) / (most - least)) * (to - from);
+/** The roundest ring on which nothing touches. The least round one consists of two columns. */
+function onRing(plan: Plan): Placing {
+  const { members, width, height, margin, isCompact } = plan;
+  const isOfDiscs = members.every(({ looks }) => looks[0].shape === 'disc');
+  for (const roundness of [1, 0.5, 0]) {
+    const points = members.map((member, index) => {
+      // The first two are on the left, so that the usual partition runs from top to bottom.
+      const angle = Math.PI * (1 + (2 * index - 1) / members.length);
+      const [cos, sin] = [Math.cos(angle), -Math.sin(angle)];
+      const x = Math.abs(cos) < 1e-9 ? 0 : Math.sign(cos) * Math.abs(cos) ** roundness;
+      const y = roundness === 1 ? sin : (2 * Math.asin(sin)) / Math.PI;
+      const widthMax = isCompact ? (isOfDiscs ? 104 : 140) : 170;
+      const slot = { side: sideAt(cos, sin, isCompact), widthMax, isCompact, isOnRing: true };
+      return { x, y, slot, reach: reachIn(member, slot) };
+    });
+    const down = fit(
+      points.map(({ y, reach }) => [y, reach.y, reach.height]),
+      height - 2 * margin - (isCompact ? 0 : 36),
+      width * 0.7,
+    );
+    const across = fit(
+      points.map(({ x, reach }) => [x, reach.x, reach.width]),
+      width - 2 * margin,
+      down.radius * (isOfDiscs && members.length < 8 ? 1.3 : 2.2),
+    );
+    const center = { x: width / 2 + across.shift, y: height / 2 + down.shift };
+    const seats = points.map(({ x, y, slot }) => {
+      return { ...slot, x: center.x + x * across.radius, y: center.y + y * down.radius };
+    });
+    const boxes = points.map(({ reach }, at) => {
+      const { x, y } = seats[at] as Seat;
+      return withMargin({ ...reach, x: x + reach.x, y: y + reach.y }, members.length < 7 ? 18 : 4);
+    });
+    if (boxes.some((box, at) => boxes.slice(at + 1).some((one) => overlaps(box, one)))) continue;
+    const size = { width: 2 * across.radius, height: 2 * down.radius };
+    const orbit = { x: center.x - across.radius, y: center.y - down.radius, ...size };
+    const isRound = isOfDiscs && roundness === 1;
+    return { kind: 'ring', width, height, seats, orbit: isRound ? orbit : undefined };
+  }
+  return undefined;
 }
 
-/** A part of the wall between processes that a partition separates. */
-export interface WallSegment extends Segment {
-  /** Whether messages pass in one direction. */
-  readonly oneWay: boolean;
-}
-
-/** The sides of a partition that a process is on, counted from 1. A process on two sides can reach both. */
-export function partitionSides(partition: Partition | undefined, id: string): readonly number[] {
-  if (partition === undefined) return [];
-  return partition.groups.flatMap((group, index) => (group.includes(id) ? [index + 1] : []));
+/** Notes point away from the middle of a ring, where the messages are. */
+function sideAt(cos: number, sin: number, isCompact: boolean): NoteSide {
+  if (!isCompact && Math.abs(cos) > 0.2) return cos < 0 ? 'left' : 'right';
+  if (isCompact && cos > 0.2 && cos < 0.4) return 'right';
+  return sin < -1e-9 ? 'above' : 'below';
 }
 
 /**
- * Returns the wall of a partition: the border between the areas that are nearest to processes which share no side. A
- * process that the partition does not name can reach all others.
+ * The largest radius at which things fit into a length, and how far their center is then from its middle.
  *
- * These are edges of a Voronoi diagram. Cost: cubic in the number of processes.
+ * @param things - Of each, its place from -1 to 1, where it starts relative to that place, and its length.
  */
-export function wallSegments(
-  partition: Partition | undefined,
-  ids: readonly string[],
-  layout: Pick<ProcessLayout, 'middles' | 'width' | 'height'>,
-): readonly WallSegment[] {
-  if (partition === undefined) return [];
-  const sides = ids.map((id) => partitionSides(partition, id));
-  return sides.flatMap((own, one) =>
-    sides.flatMap((others, other) => {
-      if (other <= one || own.length === 0 || others.length === 0) return [];
-      if (own.some((side) => others.includes(side))) return [];
-      const border = borderBetween(one, other, layout);
-      return border === undefined ? [] : { ...border, oneWay: partition.oneWay };
-    }),
+function fit(things: readonly (readonly [number, number, number])[], room: number, most: number) {
+  const limits = things.flatMap(([one, start]) =>
+    things.flatMap(([other, otherStart, length]) =>
+      other - one > 1e-6 ? (room - (otherStart + length - start)) / (other - one) : [],
+    ),
   );
-}
-
-/** Boxes are wider than high, so distances up and down count more. */
-const upright = 2;
-
-/** The border between the areas of two processes. Undefined if others are in between. */
-function borderBetween(
-  one: number,
-  other: number,
-  { middles, width, height }: Pick<ProcessLayout, 'middles' | 'width' | 'height'>,
-): Segment | undefined {
-  const points = middles.map(({ x, y }) => ({ x, y: y * upright }));
-  const [a, b] = [points[one] as Point, points[other] as Point];
-  const start = { x: (a.x + b.x) / 2, y: (a.y + b.y) / 2 };
-  const along = { x: a.y - b.y, y: b.x - a.x };
-  let [from, to] = [-Infinity, Infinity];
-  /** Keeps the part of the line where `rise * t <= limit`. */
-  const keep = (rise: number, limit: number) => {
-    if (rise > 1e-9) to = Math.min(to, limit / rise);
-    else if (rise < -1e-9) from = Math.max(from, limit / rise);
-    else if (limit < 0) to = -Infinity;
-  };
-  keep(along.x, width - start.x);
-  keep(-along.x, start.x);
-  keep(along.y, height * upright - start.y);
-  keep(-along.y, start.y);
-  for (const [index, c] of points.entries()) {
-    if (index === one || index === other) continue;
-    // The points that are nearer to `a` than to `c`.
-    const [right, down] = [2 * (c.x - a.x), 2 * (c.y - a.y)];
-    const limit = c.x ** 2 + c.y ** 2 - a.x ** 2 - a.y ** 2;
-    keep(right * along.x + down * along.y, limit - right * start.x - down * start.y);
-  }
-  if (to - from < 1e-6) return undefined;
-  const at = (part: number): Point => {
-    return { x: start.x + part * along.x, y: (start.y + part * along.y) / upright };
-  };
-  return { from: at(from), to: at(to) };
+  const radius = Math.max(0, Math.min(most, ...limits));
+  const from = Math.min(...things.map(([at, start]) => at * radius + start));
+  const to = Math.max(...things.map(([at, start, length]) => at * radius + start + length));
+  return { radius, shift: -(from + to) / 2 };
 }

@@ -1,232 +1,336 @@
-import type { Partition } from '../../protocol/faults.ts';
+import { separates, type Partition } from '../../protocol/faults.ts';
 import type { Envelope } from '../../protocol/role.ts';
-import type { ProcessLook } from '../../protocol/looks.ts';
-import { stateText } from '../../engine/statechart/chart.ts';
-import type { StateLooks } from '../../traces/simulation/step.ts';
+import type { StateLooks, Step } from '../../traces/simulation/step.ts';
 import { eventText, type EventData } from '../../engine/system/action.ts';
-import type { ProcessRecord, StateRecord } from '../../engine/system/view.ts';
-import { fitted, withMargin, isInside, textWidth, type Box, type Point } from '../geometry.ts';
-import {
-  envelope,
-  placeEnvelopes,
-  pointOn,
-  tieTo,
-  type PlacedEnvelope,
-} from './envelope-layout.ts';
-import {
-  partitionSides,
-  processBox,
-  processLayout,
-  wallSegments,
-  type DrawingArea,
-  type Segment,
-  type WallSegment,
-} from './network-layout.ts';
-import {
-  clientCorner,
-  colorOf,
-  messageColor,
-  placedResource,
-  type PlacedResource,
-} from './process-look.ts';
+import type { ProcessRecord } from '../../engine/system/view.ts';
+import type { Box, Point } from '../geometry.ts';
+import type { SvgElement } from '../svg.ts';
 import { onOneLine } from '../text-layout.ts';
+import { cracksOf, type Crack } from './crack.ts';
+import type { OwnedCell } from './data-pieces.ts';
+import { logGrid, logOf, peersWithLogs } from './log-grid.ts';
+import { placeDot, wayOf, type PlacedEnvelope, type Terrain } from './message-dots.ts';
+import { processLayout, type DrawingArea, type ProcessLayout } from './network-layout.ts';
+import {
+  channelText,
+  stepMessage,
+  violatorsIn,
+  type Beat,
+  type UserWords,
+} from './network-step.ts';
+import { keptOn, type Extent, type Piece, type Surface } from './pieces.ts';
+import { figureOf, reachOf, type ShownThing } from './primitives.ts';
+import { drawingOf, drawnMessage, type Drawing } from './process-look.ts';
 
-/** A process with its position. */
-export interface PlacedProcess extends Box {
-  readonly id: string;
-  /** The state of its chart, or `down` after a crash. */
-  readonly state: string;
-  readonly isUp: boolean;
-  readonly isPaused: boolean;
-  /** The running timers. The description of the last one includes those that do not fit. */
-  readonly timers: readonly PlacedTimer[];
-  /** Its sides of a partition, such as `side 1`. Empty without a partition. */
-  readonly side: string;
-  /** Its index among the processes, which determines its color. */
-  readonly place: number;
-  readonly look: ProcessLook;
-  /** Whether it is part of a violation. */
-  readonly isMarked: boolean;
-  /** Whether the last step changed it. */
-  readonly isChanged: boolean;
+/** How to picture a step. */
+export interface InFlightDetails {
+  /** The available space. By default, that of a picture in a file. */
+  readonly room?: DrawingArea | undefined;
+  /** By default, the looks that the protocol declares. */
+  readonly looksAt?: ((step: Step) => StateLooks) | undefined;
+  /** The indices of the messages to leave out. None by default. */
+  readonly omittedAt?: ((step: Step) => ReadonlySet<number> | undefined) | undefined;
+  /** The properties whose violation is pointed out. */
+  readonly violated?: readonly string[] | undefined;
+  /** The part of the step that is playing. By default, time stands still after the step. */
+  readonly beat?: Beat | undefined;
+  /** Whether time passes. Then messages have no labels, and those that bounce fade. */
+  readonly isRunning?: boolean | undefined;
+  /** Where the logs of peers are: in a grid beside the plate, next to each process (the default), or elsewhere. */
+  readonly logs?: 'grid' | 'beside' | 'elsewhere' | undefined;
+  /** All steps that will be pictured, if they are known. Then everything has exactly the room that it needs. */
+  readonly run?: readonly Step[] | undefined;
+  readonly words?: UserWords | undefined;
 }
 
-/** A running timer, drawn as a ring. */
-export interface PlacedTimer extends Point {
-  /** `retry is armed`, or `retry fires in 3 ticks`. */
-  readonly says: string;
-  /** The remaining ticks. Empty for untimed models. */
-  readonly text: string;
+/** A process or a resource with the box of its shape. */
+export interface PlacedProcess extends ShownThing, Box {
+  readonly center: Point;
+  /** Its shape with what encloses it, and each of its notes. */
+  readonly boxes: readonly Box[];
+  readonly owned: readonly OwnedCell[];
+  /** Drawn around the origin. */
+  readonly content: readonly SvgElement[];
 }
 
-/** All messages in flight from one process to another. */
+/** The messages in flight from one process to another. */
 export interface PlacedChannel {
   readonly from: string;
   readonly to: string;
-  /** The three points of a curve. It bends, so that it avoids the opposite channel and other processes. */
-  readonly way: readonly [Point, Point, Point];
   /** The messages, such as `prepare` or `vote ×2`, in delivery order if the network has one. */
   readonly messages: readonly string[];
   readonly envelopes: readonly PlacedEnvelope[];
-  /** The line from the curve to the envelopes, if they do not fit on the curve. */
-  readonly tie: Segment | undefined;
 }
 
-/** The layout of the processes and messages of a state. */
-export interface InFlightPicture {
-  readonly width: number;
-  readonly height: number;
-  readonly processes: readonly PlacedProcess[];
+/** The places of everything in the picture of a step. */
+export interface InFlightPicture extends Extent, Terrain, Omit<Drawing, 'things'> {
+  readonly step: Step;
+  readonly details: InFlightDetails;
+  readonly looks: StateLooks;
+  /** The plate, which is the whole picture unless it has a grid. */
+  readonly layout: ProcessLayout;
+  /** The processes, and the resource that they share. */
+  readonly things: readonly PlacedProcess[];
   readonly channels: readonly PlacedChannel[];
-  readonly wall: readonly WallSegment[];
-  readonly resource: PlacedResource | undefined;
-  /** The corner that is kept free for a client; undefined if there is none. */
-  readonly client: Box | undefined;
-  /** The indices of the messages that the last step sent. */
-  readonly sent: ReadonlySet<number>;
-  /** Whether the network made them, as copies of others. */
-  readonly isCopied: boolean;
-  /** Whether these messages are not drawn yet. */
-  readonly isBeforeSending: boolean;
-  readonly traveler: Traveler | undefined;
+  /** The message that causes the step, while it travels. */
+  readonly cause: PlacedEnvelope | undefined;
+  /** What processes, cracks and messages cover. */
+  readonly taken: readonly Box[];
+  /** The logs, and the plate on which they lie. */
+  readonly grid: { readonly piece: Piece; readonly box: Box } | undefined;
 }
 
-/** A message, or another cause of a step, on its way to its effect. */
-export interface Traveler {
-  readonly text: string;
-  /** The centers of its label at the start and at the end. The picture shows it at the end. */
-  readonly from: Point;
-  readonly to: Point;
-  readonly isLost: boolean;
-  /** The color of the message. */
-  readonly color?: number | undefined;
-}
+const usualArea: DrawingArea = { width: 768, height: 480, isTouched: false };
 
-/** The radius of the ring of a timer. */
-/** The radius of the sign of a timer. */
-export const timerRadius = 10;
-const timersMax = 3;
-/** The largest width of the text of a message, as a part of the picture. */
-const messagePart = 0.25;
-/** How far an arrow bends to its right, best first. None is the negative of another, which the opposite arrow may have. */
-const bends = [22, 8, 44, -32, 68, -56, 96, -82];
-/** The least distance between the ends of an arrow. */
-const arrowMin = 48;
-/** With more messages than this, only their types are shown. */
-const crowdMin = 6;
-/** In a narrower picture, messages are shorter: only their types, and without icons if there are many. */
-const narrowBelow = 480;
-
-/** What to draw in addition to the state. */
-export interface InFlightDetails {
-  /** The current partition, if any. */
-  readonly partition?: Partition | undefined;
-  /** The available space. By default, that of a picture in a file. */
-  readonly room?: DrawingArea | undefined;
-  /** How the processes look. By default, only their states are shown. */
-  readonly looks?: StateLooks | undefined;
-  /** The processes that are part of a violation. */
-  readonly marked?: ReadonlySet<string> | undefined;
-  /** The processes that the last step changed. */
-  readonly changed?: ReadonlySet<string> | undefined;
-  /** The messages that the last step sent, by their indices in the state. */
-  readonly sent?: ReadonlySet<number> | undefined;
-  /** The indices of messages to leave out. None by default. */
-  readonly omitted?: ReadonlySet<number> | undefined;
-  /** Whether to show only the types of messages, and equal ones together. By default, this depends on their number. */
-  readonly isBrief?: boolean | undefined;
-  /** Whether to keep a corner free if the looks declare a client. */
-  readonly showsClient?: boolean | undefined;
-  /** Whether the network duplicated a message, instead of a process that sent one. */
-  readonly isCopied?: boolean | undefined;
-  /** Whether to leave out the sent messages, as before they leave. */
-  readonly isBeforeSending?: boolean | undefined;
-  readonly traveler?: Traveler | undefined;
-}
-
-const none: ReadonlySet<never> = new Set<never>();
-
-/** Lays out the processes and messages of a state. The processes always have the same positions. */
-export function inFlightPicture(
-  { processes, messages }: StateRecord,
-  details: InFlightDetails = {},
-): InFlightPicture {
-  const { partition, room, looks, sent = none, omitted = none } = details;
-  const places = processLayout(processes, room);
-  const { width, height, scale, boxWidth, middles } = places;
-  const placed = processes.map((process, place) =>
-    placedAt(process, { ...details, place, boxWidth, middle: middles[place] as Point }),
-  );
-  const resource = looks?.resource && resourceAmong(placed, places.center, looks.resource);
-  const boxes = new Map(placed.map((process) => [process.id, process]));
-  const isCrowd = messages.length - omitted.size > crowdMin;
-  const isBrief = details.isBrief === true || isCrowd || width < narrowBelow;
-  const taken: Box[] = placed.map(wholeBox);
-  if (resource !== undefined) taken.push(resource);
-  const hasClient = details.showsClient === true && placed.some(({ look }) => look.client);
-  const client = hasClient ? clientCorner({ width, height }, taken) : undefined;
-  if (client !== undefined) taken.push(client);
-  const space = {
-    width,
-    height,
-    taken,
-    isGrouped: details.isBrief === true,
-    isTight: isCrowd && width < narrowBelow,
-    // A finger needs 44 pixels.
-    rowHeight: room?.isTouched === true && !isCrowd ? 44 / scale : envelope.height,
-  };
-  const obstacles = resource === undefined || resource.isStored ? placed : [...placed, resource];
-  const textOf = (message: Envelope) =>
-    isBrief ? briefText({ ...message }, width) : shortText({ ...message }, width);
-  const channels = channelsOf(messages, omitted).flatMap((channel): readonly PlacedChannel[] => {
-    const { from, to, own } = channel;
-    const [start, end] = [boxes.get(from) ?? outside(boxes.get(to)), boxes.get(to)];
-    if (start === undefined || end === undefined) return [];
-    const way = from === to ? loop(end) : clearCurve(start, end, { width, height, obstacles });
-    const written = own.map((index) => {
-      const message = messages[index] as Envelope;
-      return { index, text: textOf(message), color: messageColor({ ...message }, looks) };
-    });
-    const envelopes = placeEnvelopes(way, written, space);
-    taken.push(...envelopes);
-    const says = own.map((index) => onOneLine(eventText({ ...(messages[index] as Envelope) })));
-    return [{ from, to, way, messages: countedTexts(says), envelopes, tie: tieTo(way, envelopes) }];
+/** Places what the picture of a step shows. While its cause travels, that is the state before it. */
+export function inFlightPicture(step: Step, details: InFlightDetails = {}): InFlightPicture {
+  const { looksAt = ({ looks }) => looks, omittedAt, violated = [], beat } = details;
+  const shown = beat === 'cause' ? (step.before ?? step) : step;
+  const { partition } = shown;
+  const looks = looksAt(shown);
+  const { things: drawn, ...drawing } = drawingOf(shown, looks);
+  const { layout, gridBox } = frameOf(step, { ...details, looksAt });
+  const marked = beat === 'cause' ? new Set() : violatorsIn(step, violated);
+  const things = shownThings(shown, drawn, looks, details).flatMap((thing, index) => {
+    const seat = layout.seats[index];
+    return seat ? placedAt({ ...thing, isMarked: marked.has(thing.id) }, seat, layout) : [];
   });
-  const ids = placed.map(({ id }) => id);
+  const processes = things.filter(({ role }) => role !== undefined);
+  const cracks = cracksOf(partition, processes, layout);
+  const terrain = { processes, partition, cracks };
+  const taken = [...things.flatMap(({ boxes }) => boxes), ...cracks.flatMap(crackBoxes)];
+  const surface = { ...layout, taken };
+  // A finger needs 44 pixels.
+  const size = details.room?.isTouched === true ? 44 / layout.scale : 26;
+  const channels = channelsOf(shown.state.messages, omittedAt?.(shown)).flatMap((channel) =>
+    placedChannel(channel, { step: shown, looks, terrain, surface, size }),
+  );
+  const cause = shown === step ? undefined : causeAmong(channels, step);
+  const grid = gridBox && { box: gridBox, piece: gridPiece(drawn, gridBox, partition) };
   return {
-    width,
-    height,
-    processes: placed,
-    channels,
-    wall: wallSegments(partition, ids, places),
-    resource,
-    client,
-    sent,
-    isCopied: details.isCopied === true,
-    isBeforeSending: details.isBeforeSending === true,
-    traveler: details.traveler,
+    ...drawing,
+    ...terrain,
+    width: gridBox === undefined ? layout.width : gridBox.x + gridBox.width,
+    height: gridBox === undefined ? layout.height : gridBox.y + gridBox.height,
+    step,
+    details,
+    looks,
+    layout,
+    things,
+    channels: shown === step ? channels : renumbered(channels, step, cause),
+    cause,
+    taken,
+    grid,
   };
 }
 
-/** The type of a message, with as many whole arguments as fit into a picture of this width. */
-export function shortText({ type, ...fields }: EventData, width: number): string {
-  let text = briefText({ type, ...fields }, width);
-  if (text !== onOneLine(type)) return text;
-  const kept: Record<string, unknown> = {};
-  for (const [name, value] of Object.entries(fields)) {
-    kept[name] = value;
-    const longer = onOneLine(eventText({ type, ...kept }));
-    if (textWidth(longer, envelope.face) > messagePart * width) break;
-    text = longer;
-  }
-  return text;
+/** The space between the logs and the border of their plate. */
+export const gridPadding = 16;
+
+function gridPiece(things: Drawing['things'], box: Extent, partition?: Partition): Piece {
+  const [width, height] = [box.width - 2 * gridPadding, box.height - 1.5 * gridPadding];
+  return logGrid(peersWithLogs(things), { width, height, partition });
 }
 
-/** The type of a message and, if they fit, the values that it carries: `appendEntries(v1)`. */
-function briefText(message: EventData, width: number): string {
+interface Frame {
+  readonly layout: ProcessLayout;
+  readonly gridBox: Box | undefined;
+}
+
+/** The frames of a run or a model, which take longer to find than all the rest. */
+const frames = new WeakMap<object, Map<string, Frame>>();
+
+/** The places that are the same in all pictures of a run. */
+function frameOf(step: Step, details: InFlightDetails & { looksAt: (step: Step) => StateLooks }) {
+  const { room = usualArea, run, looksAt, logs } = details;
+  const start = run?.[0] ?? step.path[0] ?? step;
+  const drawnAt = (one: Step) => drawingOf(one, looksAt(one)).things;
+  const first = drawnAt(start);
+  const known = frames.get(run ?? step.model) ?? new Map<string, Frame>();
+  frames.set(run ?? step.model, known);
+  const key = JSON.stringify([room.width, room.height, logs, first]);
+  const found = known.get(key);
+  if (found !== undefined) return found;
+  const all = (run ?? [start]).map((one) => shownThings(one, drawnAt(one), looksAt(one), details));
+  const members = (all[0] ?? []).map((thing, index) => ({
+    looks: [thing, ...all.slice(1).flatMap((things) => things[index] ?? [])] as const,
+    mayGrow: run === undefined && (thing.role === undefined || hasLook(looksAt(start), thing.id)),
+  }));
+  const hasEntries = (one: Step) => drawnAt(one).some((thing) => logOf(thing)?.items[0]);
+  const rows = logs === 'grid' && (run?.some(hasEntries) ?? true) ? peersWithLogs(first).length : 0;
+  const isBeside = rows > 0 && room.width >= 860;
+  const width = isBeside ? Math.round(room.width * 0.64) : room.width;
+  const layout = processLayout(members, { ...room, width });
+  const left = isBeside ? layout.width + 14 : 0;
+  const gridBox = {
+    x: left,
+    y: isBeside ? 0 : layout.height + 10,
+    width: room.width / layout.scale - left,
+    height: isBeside ? Math.max(layout.height, 90 + 26 * rows) : 90 + 30 * rows,
+  };
+  const frame = { layout, gridBox: rows === 0 ? undefined : gridBox };
+  // A window that is resized asks for many.
+  if (known.size > 8) known.clear();
+  known.set(key, frame);
+  return frame;
+}
+
+function hasLook({ processes }: StateLooks, id: string): boolean {
+  return Object.keys(processes[id] ?? {}).length > 0;
+}
+
+function shownThings(
+  { state }: Step,
+  things: Drawing['things'],
+  looks: StateLooks,
+  { logs = 'beside' }: InFlightDetails,
+): readonly ShownThing[] {
+  const hasLogs = logs === 'beside' || peersWithLogs(things).length === 0;
+  return things.map((thing, index) => ({
+    ...thing,
+    cells: hasLogs ? thing.cells : thing.cells.filter((row) => row !== logOf(thing)),
+    isMarked: false,
+    timers: hasLook(looks, thing.id) ? '' : timersText(state.processes[index]),
+  }));
+}
+
+function timersText({ timers = [], ticks }: Partial<ProcessRecord> = {}): string {
+  const texts = timers.map((name) => {
+    const left = ticks?.[name];
+    return left === undefined ? name : `${name}: ${left} ${left === 1 ? 'tick' : 'ticks'}`;
+  });
+  return onOneLine(texts.join(', '));
+}
+
+/** Draws a thing at its seat. It only moves if it has outgrown the plate. */
+function placedAt(
+  thing: ShownThing,
+  seat: ProcessLayout['seats'][number],
+  plate: Extent,
+): PlacedProcess {
+  const figure = figureOf(thing, seat);
+  const reach = reachOf(figure);
+  const kept = keptOn(plate, { ...reach, x: seat.x + reach.x, y: seat.y + reach.y });
+  const center = { x: Math.round(kept.x - reach.x), y: Math.round(kept.y - reach.y) };
+  const moved = <Place extends Point>(place: Place): Place => {
+    return { ...place, x: place.x + center.x, y: place.y + center.y };
+  };
+  return {
+    ...thing,
+    ...moved(figure.shape),
+    center,
+    boxes: figure.boxes.map(moved),
+    owned: figure.owned.map(moved),
+    content: figure.content,
+  };
+}
+
+/** Small boxes along a crack, which labels and dots keep clear of. */
+function crackBoxes({ points }: Crack): readonly Box[] {
+  return points.slice(1).flatMap((to, index) => {
+    const from = points[index] as Point;
+    return [0, 0.25, 0.5, 0.75].map((part) => {
+      const [x, y] = [from.x + (to.x - from.x) * part, from.y + (to.y - from.y) * part];
+      return { x: x - 5, y: y - 5, width: 10, height: 10 };
+    });
+  });
+}
+
+interface Channel {
+  readonly from: string;
+  readonly to: string;
+  readonly own: { readonly index: number; readonly message: Envelope }[];
+}
+
+/** Groups the messages by channel. */
+function channelsOf(messages: readonly Envelope[], omitted?: ReadonlySet<number>): Channel[] {
+  const channels = new Map<string, Channel>();
+  for (const [index, message] of messages.entries()) {
+    if (omitted?.has(index) === true) continue;
+    const { from, to } = message;
+    const key = JSON.stringify([from, to]);
+    const channel = channels.get(key) ?? { from, to, own: [] };
+    channel.own.push({ index, message });
+    channels.set(key, channel);
+  }
+  return [...channels.values()];
+}
+
+/** More messages of a channel share the last dot. All that are blocked share one. */
+const dotsMax = 4;
+
+interface Placing {
+  readonly step: Step;
+  readonly looks: StateLooks;
+  readonly terrain: Terrain;
+  readonly surface: Surface;
+  /** The width of the target of a dot. */
+  readonly size: number;
+}
+
+function placedChannel({ from, to, own }: Channel, placing: Placing): readonly PlacedChannel[] {
+  const { step, looks, terrain, surface, size } = placing;
+  const way = wayOf(terrain, { from, to });
+  if (way === undefined) return [];
+  const singles = way.isBlocked ? 0 : dotsMax - 1;
+  const groups = [...own.slice(0, singles).map((one) => [one]), own.slice(singles)];
+  const envelopes = groups.flatMap((group) => {
+    const last = group.at(-1)?.message;
+    if (last === undefined) return [];
+    const drawn = drawnMessage(step, last, looks);
+    const more = group.length === 1 ? '' : ` +${group.length - 1}`;
+    return {
+      ...drawn,
+      ...placeDot(way, surface, { width: size, height: size }),
+      label: drawn.label + more,
+      text: briefText({ ...last }) + more,
+      messages: group.map(({ index }) => index).reverse(),
+    };
+  });
+  const texts = own.map(({ message }) => onOneLine(eventText({ ...message })));
+  return [{ from, to, messages: countedTexts(texts), envelopes }];
+}
+
+/** The dot of the message that a step delivers or drops, among those of the state before it. */
+function causeAmong(channels: readonly PlacedChannel[], step: Step): PlacedEnvelope | undefined {
+  const message = stepMessage(step);
+  const text = message && channelText(message);
+  const index = step.before?.state.messages.findIndex((one) => channelText(one) === text) ?? -1;
+  return channels
+    .flatMap(({ envelopes }) => envelopes)
+    .find(({ messages }) => messages.includes(index));
+}
+
+/** The dots of the state before a step with the indices of the state after it, in which a reader already acts. */
+function renumbered(channels: readonly PlacedChannel[], step: Step, cause?: PlacedEnvelope) {
+  const [before = [], after = []] = [step.before, step].map((one) =>
+    one?.state.messages.map(channelText),
+  );
+  const indexAfter = (index: number) => {
+    const found = after.indexOf(before[index] ?? '');
+    if (found >= 0) after[found] = '';
+    return found < 0 ? [] : found;
+  };
+  return channels.map((channel) => ({
+    ...channel,
+    envelopes: channel.envelopes
+      .filter((one) => one !== cause)
+      .map((one) => ({ ...one, messages: one.messages.flatMap(indexAfter) })),
+  }));
+}
+
+/** Whether a message can't arrive after a step: a partition is in its way, or its receiver is down. */
+export function isBlocked({ partition, state }: Step, { from, to }: Envelope): boolean {
+  const isDown = state.processes.some(({ id, alive }) => id === to && !alive);
+  return isDown || (partition !== undefined && separates(partition, from, to));
+}
+
+/** The type of a message and, if they are few, the values that it carries: `appendEntries(v1)`. */
+export function briefText(message: EventData): string {
   const values = Object.values(message).flatMap(carriedValues).join(' ');
-  const fits = values !== '' && textWidth(values, envelope.face) < (messagePart * width) / 2;
-  return onOneLine(fits ? `${message.type}(${values})` : message.type);
+  return onOneLine(
+    values !== '' && values.length < 9 ? `${message.type}(${values})` : message.type,
+  );
 }
 
 /** The texts in a list of records, such as the commands in the entries of a log. None for other values. */
@@ -237,114 +341,6 @@ export function carriedValues(field: unknown): readonly string[] {
     .filter((value) => typeof value === 'string');
 }
 
-function resourceAmong(
-  processes: readonly PlacedProcess[],
-  center: Point,
-  { name, usedBy }: NonNullable<StateLooks['resource']>,
-): PlacedResource {
-  const users = processes.filter(({ id }) => usedBy.includes(id));
-  const owner = processes.find(({ id }) => id === name);
-  return placedResource(
-    {
-      name,
-      isStored: owner !== undefined,
-      usedBy: users.map((one) => ({
-        id: one.id,
-        color: colorOf(one.look, one.place),
-        at: middleOf(one),
-      })),
-    },
-    owner === undefined ? center : middleOf(owner),
-  );
-}
-
-/** The space of a process with everything that is drawn at its edges. */
-export function wholeBox({ x, y, width, height }: Box): Box {
-  const { above, below } = processBox;
-  return { x: x - 3, y: y - above, width: width + 6, height: above + height + below };
-}
-
-interface Placing extends InFlightDetails {
-  /** Its index among the processes. */
-  readonly place: number;
-  readonly middle: Point;
-  readonly boxWidth: number;
-}
-
-function placedAt(
-  process: ProcessRecord,
-  { place, middle: { x, y }, boxWidth, partition, looks, marked, changed }: Placing,
-): PlacedProcess {
-  const look = looks?.processes[process.id] ?? {};
-  const { height, padding } = processBox;
-  const room = boxWidth - 2 * padding - (look.icon === undefined ? 0 : processBox.icon);
-  const fit = (text: string) => fitted(onOneLine(text), room, processBox.state);
-  const sides = partitionSides(partition, process.id);
-  return {
-    timers: timersOf(process, { x: x + boxWidth / 2, y: y - height / 2 }),
-    side:
-      sides.length === 0 ? '' : `${sides.length === 1 ? 'side' : 'sides'} ${sides.join(' and ')}`,
-    id: process.id,
-    state: fit((process.alive ? look.state : undefined) ?? stateText(process.state)),
-    isUp: process.alive,
-    isPaused: process.paused === true,
-    place,
-    look,
-    isMarked: marked?.has(process.id) === true,
-    isChanged: changed?.has(process.id) === true,
-    x: x - boxWidth / 2,
-    y: y - height / 2,
-    width: boxWidth,
-    height,
-  };
-}
-
-/** Places the rings of the timers from right to left. */
-function timersOf({ timers, ticks, paused }: ProcessRecord, corner: Point): readonly PlacedTimer[] {
-  const all = timers.map((name) => {
-    const left = ticks?.[name];
-    return left === undefined
-      ? { says: `${name} is armed`, text: '' }
-      : { says: `${name} fires in ${left} ${left === 1 ? 'tick' : 'ticks'}`, text: String(left) };
-  });
-  // Without ticks, all clocks would look the same.
-  const max = ticks === undefined ? 1 : timersMax;
-  return all.slice(0, max).map((one, index) => {
-    const others = index === max - 1 ? all.slice(max) : [];
-    return {
-      text: one.text,
-      says: [one, ...others].map(({ says }) => says).join(', '),
-      // The sign of a pause comes first.
-      x: corner.x - 14 - (index + Number(paused === true)) * (2 * timerRadius + 3),
-      // High enough not to cover the name of the process.
-      y: corner.y - 2,
-    };
-  });
-}
-
-interface Channel {
-  readonly from: string;
-  readonly to: string;
-  /** The indices of its messages. */
-  readonly own: readonly number[];
-}
-
-/** Groups the messages by channel. */
-function channelsOf(
-  messages: readonly Envelope[],
-  omitted: ReadonlySet<number>,
-): readonly Channel[] {
-  const channels = new Map<string, { from: string; to: string; own: number[] }>();
-  for (const [index, { from, to }] of messages.entries()) {
-    if (omitted.has(index)) continue;
-    const key = JSON.stringify([from, to]);
-    const channel = channels.get(key) ?? { from, to, own: [] };
-    channel.own.push(index);
-    channels.set(key, channel);
-  }
-  return [...channels.values()];
-}
-
 /** The texts of the messages, with a count for equal ones. */
 function countedTexts(texts: readonly string[]): readonly string[] {
   return [...new Set(texts)].map((text) => {
@@ -352,78 +348,3 @@ function countedTexts(texts: readonly string[]): readonly string[] {
     return count === 1 ? text : `${text} ×${count}`;
   });
 }
-
-/** The start of a message from outside the system, such as from a user: above the receiver. */
-function outside(to: Box | undefined): Box | undefined {
-  return to && { x: to.x + to.width / 2 - 30, y: to.y - 46, width: 1, height: 1 };
-}
-
-interface CurveBounds extends Pick<InFlightPicture, 'width' | 'height'> {
-  /** The processes and the shared resource. */
-  readonly obstacles: readonly Box[];
-}
-
-/** The curve between two processes that stays in the picture and passes behind nothing or, failing that, behind the least. */
-function clearCurve(
-  start: Box,
-  end: PlacedProcess,
-  { width, height, obstacles }: CurveBounds,
-): PlacedChannel['way'] {
-  const others = obstacles
-    .filter((box) => box !== start && box !== end)
-    .map((box) => withMargin(box, 6));
-  const isHidden = (point: Box) =>
-    !isInside(point, { x: 0, y: 0, width, height }) || others.some((box) => isInside(point, box));
-  const samples = Array.from({ length: 31 }, (_, index) => index / 30);
-  let [best, least] = [curve(start, end, 0), Infinity];
-  for (const bend of bends) {
-    const way = curve(start, end, bend);
-    const [from, , to] = way;
-    const hidden = samples.filter((part) =>
-      isHidden({ ...pointOn(way, part), width: 0, height: 0 }),
-    );
-    const flaws = hidden.length + Number(Math.hypot(to.x - from.x, to.y - from.y) < arrowMin);
-    if (flaws < least) [best, least] = [way, flaws];
-    if (least === 0) break;
-  }
-  return best;
-}
-
-function curve(start: Box, end: PlacedProcess, bend: number): PlacedChannel['way'] {
-  const [a, b] = [middleOf(start), middleOf(end)];
-  const length = Math.hypot(b.x - a.x, b.y - a.y) || 1;
-  const aside = { x: (-(b.y - a.y) / length) * bend, y: ((b.x - a.x) / length) * bend };
-  const middle = { x: (a.x + b.x) / 2 + 2 * aside.x, y: (a.y + b.y) / 2 + 2 * aside.y };
-  // A badge, a log or the mark of a violation would hide the head of the arrow.
-  const box = end.isMarked ? withMargin(end, 10) : end;
-  const above = end.look.badge === undefined ? 0 : processBox.above;
-  const below = end.look.log?.[0] === undefined ? 0 : processBox.below;
-  const target = { ...box, y: box.y - above, height: above + box.height + below };
-  return [leaving(start, middle), middle, leaving(target, middle)];
-}
-
-function loop({ x, y, width, height }: Box): PlacedChannel['way'] {
-  return [
-    { x: x + width - 30, y: y + height },
-    { x: x + width + 40, y: y + height + 50 },
-    { x: x + width, y: y + height - 10 },
-  ];
-}
-
-/** The center of a box. */
-export function middleOf({ x, y, width, height }: Box): Point {
-  return { x: x + width / 2, y: y + height / 2 };
-}
-
-/** The point where the line from the center of a box to another point crosses its border. */
-export function leaving(box: Box, towards: Point): Point {
-  const middle = middleOf(box);
-  const [right, down] = [towards.x - middle.x, towards.y - middle.y];
-  const scale = Math.min(
-    right === 0 ? Infinity : box.width / 2 / Math.abs(right),
-    down === 0 ? Infinity : box.height / 2 / Math.abs(down),
-  );
-  return { x: middle.x + right * scale, y: middle.y + down * scale };
-}
-
-/** The fonts of texts outside boxes. */

@@ -54,8 +54,8 @@ function dataIn(html: string) {
   const [, text = ''] =
     /<script type="application\/json" id="data">(.*?)<\/script>/s.exec(html) ?? [];
   return JSON.parse(text) as {
-    readonly parts: readonly string[];
-    readonly pictures: readonly (readonly (readonly number[])[])[];
+    readonly parts: readonly (string | readonly number[])[];
+    readonly films: readonly { readonly pictures: readonly (readonly number[])[] }[];
     readonly says: readonly string[];
   };
 }
@@ -64,12 +64,13 @@ describe('traceHtml', () => {
   const [property] = checkSync(asking).properties;
   if (property?.trace === undefined) throw new Error('The protocol is wrong.');
   const html = traceHtml(property.trace, { spec: evil, property });
-  const { parts, pictures, says } = dataIn(html);
-  const drawn = (step: number) =>
-    pictures[step]
-      ?.at(-1)
-      ?.map((part) => parts[part])
-      .join('') ?? '';
+  const { parts, films, says } = dataIn(html);
+  const pictures = films[0]?.pictures ?? [];
+  const textOf = (index: number): string => {
+    const part = parts[index] ?? '';
+    return typeof part === 'string' ? part : part.map(textOf).join('');
+  };
+  const drawn = (step: number) => textOf(pictures[step]?.at(-1) ?? -1);
 
   it('has pictures and a caption for every step', () => {
     expect(says).toEqual([
@@ -89,8 +90,8 @@ describe('traceHtml', () => {
       true,
       false,
     ]);
-    expect(drawn(2)).not.toContain('mark-sign');
-    expect(drawn(3)).toContain('mark-sign');
+    expect(drawn(2)).not.toContain("class='mark'");
+    expect(drawn(3)).toContain("class='mark'");
   });
 
   it('shows the text of a protocol as text', () => {

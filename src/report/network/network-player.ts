@@ -1,25 +1,24 @@
 import type { AboutTrace } from '../../traces/files/trace-file.ts';
 import { linkTextTo } from '../../traces/files/trace-link.ts';
-import { endOf, stepsOf, type Step, type TakenStep } from '../../traces/simulation/step.ts';
+import {
+  endOf,
+  stepsOf,
+  type StateLooks,
+  type Step,
+  type TakenStep,
+} from '../../traces/simulation/step.ts';
 import type { Action } from '../../engine/system/action.ts';
-import type { StateRecord } from '../../engine/system/view.ts';
 import { machineEventText } from '../../machine/finding-context.ts';
 import type { Change, Trace } from '../../engine/verdict/trace.ts';
 import { drawInFlight } from './network-drawing.ts';
 import { inFlightPicture, type InFlightDetails } from './network-picture.ts';
-import {
-  stagedStep,
-  travelerOf,
-  unusedMessages,
-  violatorsIn,
-  withUserWords,
-  type UserWords,
-} from './network-step.ts';
+import { stagedStepTo, unusedMessages, type UserWords } from './network-step.ts';
+import { drawingOf } from './process-look.ts';
 import type { DrawingArea } from './network-layout.ts';
 import { playerHtml, type PlayedStep, type PlayerPage } from './player-page.ts';
 import { cycleText, effectTexts, startTexts } from '../step-text.ts';
 import { actionSentence, briefActionSentence } from '../step-words.ts';
-import type { SvgElement } from '../svg.ts';
+import { marksWithRoom, timelineMarks } from '../marks.ts';
 import { glyphsFor, onOneLine, shellWord, shortened } from '../text-layout.ts';
 import { outcomeText } from '../text/trace-text.ts';
 
@@ -49,21 +48,19 @@ export function traceHtml(trace: Trace, { spec, property }: AboutTrace): string 
   const where = spec === protocol.id ? '' : ` --spec ${shellWord(spec)}`;
   // A single process changes only its state, which the list tells.
   const isMachine = protocol.machine !== undefined;
-  const drawn =
-    start.processes.length > 1
-      ? picturesOf(runOf(trace), {
-          repeated:
-            cycle === undefined ? [] : steps.slice(cycle.start).map(({ taken }) => taken.action),
-          violated: property === undefined ? [] : [property.name],
-        })
-      : undefined;
+  const run = start.processes.length > 1 ? runOf(trace) : [];
+  const drawn = {
+    repeated: cycle === undefined ? [] : steps.slice(cycle.start).map(({ taken }) => taken.action),
+    violated: property?.verdict === 'violated' ? [property.name] : [],
+  };
   return playerHtml({
     title: protocol.title,
     outcome: sentence(outcome),
     isBad: property?.verdict === 'violated',
     about: choices.join(' '),
     start: sentence(`Initially ${startTexts(start).join('; ')}`),
-    picture: drawn?.start,
+    films: run.length === 0 ? [] : rooms.trace.map((room) => picturesOf(run, room, drawn)),
+    marks: marksOf(run, drawn),
     lanes: [],
     steps: steps.map((step, index): PlayedStep => {
       const begins = cycle?.start === index ? [cycleText(cycle, steps.length)] : [];
@@ -73,7 +70,6 @@ export function traceHtml(trace: Trace, { spec, property }: AboutTrace): string 
           : sentence(actionSentence(step.taken)),
         caption: isMachine ? inShort(machineEventText(step.taken.action)) : captionOf(step),
         details: [...effectTexts(step.taken, glyphsFor(true)), ...begins].map(inShort),
-        moments: drawn?.steps[index] ?? [],
       };
     }),
     // No command finds a machine without its file.
@@ -102,106 +98,108 @@ function captionOf({ taken }: TakenStep): string {
 }
 
 /** What the pictures of a run leave out and point out. */
-interface Drawn {
+interface Drawn extends Pick<InFlightDetails, 'looksAt' | 'violated'> {
   /** The actions that repeat forever after the last step. */
   readonly repeated?: readonly Action[];
   /** Messages to show although no step uses them, such as `vote* server2 → *`. */
   readonly kept?: readonly string[];
-  /** The properties whose violation the last picture points out. */
-  readonly violated?: readonly string[];
   /** The requests and replies of users, by the number of the step after which they are shown. */
   readonly users?: ReadonlyMap<number, UserWords>;
-  readonly room?: DrawingArea;
 }
 
-/** The area of the picture of a story. It is so narrow that a phone can show it. */
-export const storyRoom: DrawingArea = { width: 440, height: 330, isTouched: false };
-
-/** The picture of the first state of a path, and those of each step: its cause on the way, and the state after it. */
-function picturesOf([start, ...rest]: readonly Step[], options: Drawn) {
-  if (start === undefined) return undefined;
-  const { repeated = [], kept = [], violated = [], users, room } = options;
-  const actions = rest.flatMap(({ taken }) => taken?.action ?? []);
+/** The pictures of each step of a run, the first state first: its cause on the way, and the state after it. */
+function picturesOf(run: readonly Step[], room: DrawingArea, options: Drawn) {
+  const { repeated = [], kept = [], users, looksAt } = options;
+  const first = run[0]?.depth ?? 0;
+  const actions = run.slice(1).flatMap(({ taken }) => taken?.action ?? []);
   const omittedAt = ({ state, depth }: Step) =>
-    unusedMessages(state.messages, [...actions.slice(depth - start.depth), ...repeated], kept);
-  const placed = (record: StateRecord, details: InFlightDetails) =>
-    inFlightPicture(record, { ...details, room, isBrief: true });
-  const drawn = (record: StateRecord, details: InFlightDetails, words?: UserWords) => {
-    const picture = withUserWords(placed(record, details), words);
-    return drawInFlight(picture, start.model.protocol.title, details.partition);
-  };
-  const { looks, partition } = start;
-  return {
-    start: drawn(start.state, { looks, partition, omitted: omittedAt(start) }),
-    steps: rest.map((step): readonly (readonly SvgElement[])[] => {
-      const { before = start, state, taken } = step;
-      const staged = taken && stagedStep(taken.action, before.state, state);
-      const omitted = omittedAt(step);
-      const earlier = { looks: before.looks, partition: before.partition };
-      const traveler =
-        staged &&
-        travelerOf(
-          staged,
-          placed(before.state, { ...earlier, omitted: omittedAt(before) }),
-          taken?.says,
-        );
-      const end = drawn(
-        state,
-        {
-          looks: step.looks,
-          partition: step.partition,
-          omitted,
-          changed: staged?.changed,
-          sent: staged?.sent,
-          isCopied: taken?.action.kind === 'duplicate',
-          marked: step === rest.at(-1) ? violatorsIn(step, violated) : undefined,
-        },
-        users?.get(step.depth - start.depth),
-      );
-      if (traveler === undefined) return [end.content];
-      const cause = { ...earlier, omitted, sent: staged?.sent, isBeforeSending: true, traveler };
-      const onItsWay = { ...state, processes: before.state.processes };
-      return [drawn(onItsWay, cause).content, end.content];
-    }),
-  };
+    unusedMessages(state.messages, [...actions.slice(depth - first), ...repeated], kept);
+  return run.map((step, index) => {
+    const violated = step === run.at(-1) ? options.violated : undefined;
+    const details = { room, run, looksAt, omittedAt, violated, words: users?.get(index) };
+    const hasCause = index > 0 && stagedStepTo(step)?.beats[0] === 'cause';
+    const beats =
+      index === 0 ? [undefined] : [...(hasCause ? (['cause'] as const) : []), 'sending' as const];
+    return beats.map((beat) => {
+      const picture = inFlightPicture(step, { ...details, beat, logs: 'grid' });
+      return drawInFlight(picture, step.model.protocol.title);
+    });
+  });
+}
+
+/** The areas for which a page has pictures: that of a laptop, and that of a phone. */
+const rooms = {
+  story: [
+    { width: 1216, height: 460, isTouched: false },
+    { width: 358, height: 330, isTouched: false },
+  ],
+  trace: [
+    { width: 768, height: 440, isTouched: false },
+    { width: 358, height: 330, isTouched: false },
+  ],
+} as const;
+
+/** The named marks of a run, by the numbers of its own steps. */
+function marksOf(run: readonly Step[], { looksAt, violated = [] }: Drawn) {
+  const isViolated = (step: Step) => violated.length > 0 && step === run.at(-1);
+  const marks = timelineMarks(run, { isViolated, ...(looksAt && { looksAt }) });
+  return marks.map((mark) => ({ ...mark, step: mark.step - (run[0]?.depth ?? 0) }));
 }
 
 /** A story of a lesson. */
 export interface StoryToTell {
   readonly title: string;
-  readonly about: string;
   /** The first sentence. */
   readonly says: string;
   /** The other sentences, each with its number of steps. */
   readonly parts: readonly (UserWords & { readonly says: string; readonly steps: number })[];
   /** What is learned from it. */
   readonly because: string;
+  /** Whether it ends in harm. */
+  readonly isBad: boolean;
   /** The state in which it begins, and its steps. */
   readonly path: readonly Step[];
+  readonly looksAt: (step: Step) => StateLooks;
   /** Messages to show although the story doesn't use them, such as `vote* server2 → *`. */
   readonly kept: readonly string[];
-  readonly next: NonNullable<PlayerPage['next']>;
+  readonly course: NonNullable<PlayerPage['course']>;
 }
 
 /** Writes a story as one HTML file that tells it offline, one sentence at a time. */
-export function storyHtml({ path, kept, parts, says, because, ...story }: StoryToTell): string {
+export function storyHtml(story: StoryToTell): string {
+  const { title, path, kept, parts, says, because, isBad, looksAt, course } = story;
   let end = 0;
-  const users = new Map(parts.map((part) => [(end += part.steps), part]));
-  const drawn = picturesOf(path, { kept, users, room: storyRoom });
-  let taken = 0;
+  const ends = parts.map((part) => (end += part.steps));
+  const users = new Map(parts.map((part, index) => [ends[index] ?? 0, part]));
+  const films = rooms.story.map((room) => {
+    const drawn = picturesOf(path, room, { kept, users, looksAt });
+    return [0, ...ends].map((last, index) =>
+      drawn.slice((ends[index - 2] ?? index - 1) + 1, last + 1).flat(),
+    );
+  });
+  const harmsAt = (index = 0) => {
+    const step = path[index];
+    return step ? drawingOf(step, looksAt(step)).things.filter(({ harm }) => harm).length : 0;
+  };
+  // A mark stands at its sentence, of which each has one at most.
+  const marks = marksOf(path, { looksAt }).map((mark) => {
+    return { ...mark, step: ends.findIndex((last) => last >= mark.step) + 1 };
+  });
   return playerHtml({
-    ...story,
+    title,
+    about: '',
     outcome: because,
-    isBad: false,
+    isBad,
     start: says,
-    picture: drawn?.start,
+    films,
+    marks: marksWithRoom(marks, () => 1),
     lanes: [],
-    steps: parts.map((part): PlayedStep => {
-      const moments = drawn?.steps.slice(taken, taken + part.steps).flat() ?? [];
-      taken += part.steps;
-      return { says: part.says, details: [], moments };
+    steps: parts.map((part, index) => {
+      const isHarm = harmsAt(ends[index]) > harmsAt(ends[index - 1]);
+      return { says: part.says, details: [], isHarm };
     }),
     repeat: undefined,
+    course,
   });
 }
 

@@ -4,10 +4,6 @@ import type { Step } from '../../traces/simulation/step.ts';
 import { eventText, type Action, type EventData } from '../../engine/system/action.ts';
 import type { StateRecord } from '../../engine/system/view.ts';
 import { changesBetween } from '../../engine/verdict/trace.ts';
-import { envelope } from './envelope-layout.ts';
-import { fitted, overlaps, type Box, type Point } from '../geometry.ts';
-import { besideProcess, travelerSize } from './network-drawing.ts';
-import { shortText, type InFlightPicture, type Traveler } from './network-picture.ts';
 import { isSetApart } from './process-look.ts';
 
 /** A part of a step as the picture plays it: its cause travels, the state changes, new messages leave. */
@@ -15,9 +11,6 @@ export type Beat = 'cause' | 'change' | 'sending';
 
 /** A step, divided into beats. */
 export interface StagedStep {
-  readonly action: Action;
-  readonly before: StateRecord;
-  readonly after: StateRecord;
   /** In order. A step without a visible change has fewer beats. */
   readonly beats: readonly Beat[];
   /** The processes that it changes. */
@@ -26,7 +19,12 @@ export interface StagedStep {
   readonly sent: ReadonlySet<number>;
 }
 
-/** Divides a step into beats. */
+/** A step, divided into beats; undefined for an initial state. */
+export function stagedStepTo({ before, taken, state }: Step): StagedStep | undefined {
+  return before && taken && stagedStep(taken.action, before.state, state);
+}
+
+/** Divides the step between two states into beats. */
 export function stagedStep(action: Action, before: StateRecord, after: StateRecord): StagedStep {
   const changes = changesBetween(before, after);
   const changed = new Set(
@@ -46,9 +44,6 @@ export function stagedStep(action: Action, before: StateRecord, after: StateReco
   }
   const isOfNetwork = action.kind === 'partition' || action.kind === 'heal';
   return {
-    action,
-    before,
-    after,
     changed,
     sent,
     beats: [
@@ -60,7 +55,7 @@ export function stagedStep(action: Action, before: StateRecord, after: StateReco
 }
 
 /** What sets off a step; undefined if it is no message and no event. */
-function causeOf(action: Action): EventData | undefined {
+export function causeOf(action: Action): EventData | undefined {
   switch (action.kind) {
     case 'deliver':
     case 'drop':
@@ -76,88 +71,17 @@ function causeOf(action: Action): EventData | undefined {
   }
 }
 
-/** How far a cause without a sender travels, and a lost message falls. */
-const [entryHeight, fallHeight] = [60, 70];
-
-/**
- * The cause of a step on its way to the process.
- *
- * @param picture - The state before the step, in which the message is still in flight.
- * @param says - The words of the protocol for the step. By default, a request or a timer has the name of its event.
- */
-export function travelerOf(
-  { action, before }: StagedStep,
-  picture: InFlightPicture,
-  says?: string,
-): Traveler | undefined {
-  const cause = causeOf(action);
-  const receiver = picture.processes.find(({ id }) => 'process' in action && id === action.process);
-  if (cause === undefined || receiver === undefined) return undefined;
-  const text = shortText(cause, picture.width);
-  if (action.kind === 'deliver' || action.kind === 'drop') {
-    const whole = eventText(cause);
-    const index = before.messages.findIndex(
-      ({ from, to, ...message }) =>
-        from === action.from && to === action.process && eventText({ ...message }) === whole,
-    );
-    const placed = picture.channels
-      .flatMap(({ envelopes }) => envelopes)
-      .find(({ messages }) => messages.includes(index));
-    if (placed === undefined) return undefined;
-    const from = centerOf(placed);
-    const { color } = placed;
-    return action.kind === 'drop'
-      ? { text: `✕ ${text}`, from, to: { x: from.x, y: from.y + fallHeight }, isLost: true }
-      : { text, from, to: besideProcess(picture, receiver, { text, from }), isLost: false, color };
-  }
-  return fromOutside(picture, receiver, says ?? text);
+/** The message that a step delivers, drops or copies. */
+export function stepMessage({ taken }: Step): Envelope | undefined {
+  const action = taken?.action;
+  if (action === undefined || !('message' in action)) return undefined;
+  return { ...action.message, from: action.from, to: action.process };
 }
 
 /** What passes between a process and a user, who is not part of the protocol. */
 export interface UserWords {
   readonly request?: { readonly to: string; readonly text: string } | undefined;
   readonly reply?: { readonly from: string; readonly text: string } | undefined;
-}
-
-/** Adds the reply to a user or, without one, the request, where it covers no message. */
-export function withUserWords(
-  picture: InFlightPicture,
-  { request, reply }: UserWords = {},
-): InFlightPicture {
-  const process = picture.processes.find(({ id }) => id === (reply?.from ?? request?.to));
-  if (process === undefined) return picture;
-  const { from, to, ...label } = fromOutside(picture, process, reply?.text ?? request?.text ?? '');
-  const [near, far] = reply === undefined ? [to, from] : [from, to];
-  const envelopes = picture.channels.flatMap((channel) => channel.envelopes);
-  const { width, height } = travelerSize(label.text);
-  const isClear = ({ x, y }: Point) => {
-    const own = { x: x - width / 2, y: y - height / 2, width, height };
-    return !envelopes.some((one) => overlaps(one, own));
-  };
-  const places = [0, 1, 2, 3, 4, 5].map((part) => ({
-    x: to.x,
-    y: to.y + (part / 3) * (from.y - to.y),
-  }));
-  return {
-    ...picture,
-    traveler: { ...label, from: far, to: [near, ...places].find(isClear) ?? near },
-  };
-}
-
-/** A label that comes from the middle of the picture, where there is space. */
-function fromOutside(picture: InFlightPicture, receiver: Box, words: string): Traveler {
-  const text = fitted(words, picture.width - 4 * envelope.padding, envelope.face);
-  const { x, y } = centerOf(receiver);
-  const to = besideProcess(picture, receiver, {
-    text,
-    from: { x, y: y < picture.height / 2 ? picture.height : 0 },
-  });
-  return { text, from: { ...to, y: to.y + Math.sign(to.y - y) * entryHeight }, to, isLost: false };
-}
-
-/** The center of a box. */
-export function centerOf({ x, y, width, height }: Box): Point {
-  return { x: x + width / 2, y: y + height / 2 };
 }
 
 /**

@@ -17,8 +17,6 @@ import { validLook } from '../../protocol/valid-look.ts';
 import type { StateLooks, Step } from '../../traces/simulation/step.ts';
 import { onOneLine } from '../text-layout.ts';
 
-export * from './box-look.ts';
-
 /** What to draw of a state, as plain data without positions. Every text is on one line, and empty if there is none. */
 export interface Drawing {
   /** The processes in their order, and then the shared resource if no process stores it. */

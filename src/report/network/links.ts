@@ -1,0 +1,169 @@
+import { around, overlaps, withMargin, type Box, type Point } from '../geometry.ts';
+import { arrowHead, element, pointsText, roundedPath, type SvgElement } from '../svg.ts';
+import type { ProcessLayout } from './network-layout.ts';
+import type { PlacedProcess } from './network-picture.ts';
+import {
+  apart,
+  badgePiece,
+  between,
+  boxAround,
+  centerOf,
+  cutTo,
+  keptOn,
+  pathPoint,
+  pieceAt,
+  placesBeside,
+  takeFree,
+  textPiece,
+  toward,
+  typefaces,
+  type Surface,
+} from './pieces.ts';
+import type { DrawnLink, DrawnLoop } from './process-look.ts';
+
+/** The point where the line from the center of a thing to another point leaves its shape, or a gap around it. */
+export function edgeOf(thing: PlacedProcess, towards: Point, gap = 0): Point {
+  const center = centerOf(thing);
+  const { width, height } = withMargin(thing, thing.isFrozen ? gap + 10 : gap);
+  if (thing.shape === 'disc') return toward(center, towards, width / 2);
+  const [right, down] = [Math.abs(towards.x - center.x), Math.abs(towards.y - center.y)];
+  return between(center, towards, Math.min(1, width / 2 / right, height / 2 / down));
+}
+
+/** Whether a line through some points crosses one of some boxes. */
+export function crosses(line: readonly Point[], boxes: readonly Box[]): boolean {
+  return line.slice(1).some((to, index) => {
+    const from = line[index] as Point;
+    const count = Math.ceil(apart(from, to) / 12);
+    return Array.from({ length: count }, (_, at) => between(from, to, at / count)).some((point) =>
+      boxes.some((box) => overlaps(box, boxAround(point, { width: 8, height: 8 }))),
+    );
+  });
+}
+
+/** The links between things, and the lines from cells to their owners. Their labels take space on the plate. */
+export function linkElements(
+  links: readonly DrawnLink[],
+  things: readonly PlacedProcess[],
+  surface: Surface & Pick<ProcessLayout, 'kind'>,
+): readonly SvgElement[] {
+  const byId = new Map(things.map((thing) => [thing.id, thing]));
+  const owned = things.flatMap((thing) =>
+    thing.owned.flatMap(({ owner, hue, isSettled, ...cell }) => {
+      const to = byId.get(owner);
+      if (to === undefined) return [];
+      const [from, end] = [{ x: cell.x, y: cell.y + 3 }, endOf(to, { ...centerOf(to), y: cell.y })];
+      const y = (from.y + end.y) / 2;
+      const d = `M${pathPoint(from)}C${[{ ...from, y }, { ...end, y }, end].map(pathPoint).join(' ')}`;
+      return element('path', { class: lineKind(hue, !isSettled), d });
+    }),
+  );
+  const drawn = links.flatMap((link) => {
+    const [from, to] = [byId.get(link.from), byId.get(link.to)];
+    if (from === undefined || to === undefined || from === to) return [];
+    return linkElement(link, lineBetween(from, to, things, surface.kind), surface);
+  });
+  return [...owned, ...drawn];
+}
+
+function lineKind(hue: number, isDotted: boolean): string {
+  return `tie s${hue}${isDotted ? ' dotted' : ''}`;
+}
+
+/** Where a line ends that comes from a point: at the shape, or at the notes that are in its way. */
+function endOf(thing: PlacedProcess, from: Point): Point {
+  const center = centerOf(thing);
+  const whole = around(thing.boxes);
+  if (Math.abs(from.x - center.x) > 1) return edgeOf(thing, from, 3);
+  return { x: center.x, y: from.y < center.y ? whole.y - 2 : whole.y + whole.height + 2 };
+}
+
+/** A line with one corner between a single thing and one of several peers if it has room, else a straight one. */
+function lineBetween(
+  from: PlacedProcess,
+  to: PlacedProcess,
+  things: readonly PlacedProcess[],
+  kind: ProcessLayout['kind'],
+): readonly Point[] {
+  const [a, b] = [centerOf(from), centerOf(to)];
+  const isSingle = (one: PlacedProcess) =>
+    things.filter(({ role }) => role === one.role).length < 2;
+  const straight = [endOf(from, b), endOf(to, a)];
+  if (kind === 'ring' || isSingle(from) === isSingle(to)) return straight;
+  const corner = isSingle(from) === (kind === 'rows') ? { x: b.x, y: a.y } : { x: a.x, y: b.y };
+  const line = [endOf(from, corner), corner, endOf(to, corner)];
+  const others = things.flatMap((one) => (one === from || one === to ? [] : one.boxes));
+  const isTight = [from, to].some(({ boxes }) =>
+    overlaps(around(boxes), boxAround(corner, { width: 16, height: 16 })),
+  );
+  return isTight || crosses(line, others) ? straight : line;
+}
+
+function linkElement(link: DrawnLink, line: readonly Point[], surface: Surface): SvgElement {
+  const { hue, isDotted, isArrow } = link;
+  const [before, tip] = line.slice(-2) as [Point, Point];
+  const shaft = isArrow ? [...line.slice(0, -1), toward(tip, before, 8)] : line;
+  const label = textPiece(cutTo(link.label, 170, typefaces.small), typefaces.small, 'soft');
+  const legs = line.slice(1).map((to, index) => [line[index] as Point, to] as const);
+  const places = legs
+    .sort(([a, b], [c, d]) => Math.abs(c.x - d.x) - Math.abs(a.x - b.x))
+    .flatMap(([from, to]) =>
+      [0.5, 0.7, 0.3].flatMap((part) => {
+        const point = boxAround(between(from, to, part), { width: 0, height: 0 });
+        return placesBeside(point, label, 8, { width: 0, height: surface.height });
+      }),
+    );
+  const clear = places.filter((place) => !crosses(line, [place]));
+  const place = link.label === '' ? undefined : takeFree(surface, [...clear, ...places]);
+  return element('g', { class: 'link' }, [
+    element('path', { class: lineKind(hue, isDotted), d: roundedPath(shaft, 26) }),
+    ...(isArrow
+      ? [element('polygon', { class: `l${hue}`, points: pointsText(arrowHead(before, tip, 10)) })]
+      : []),
+    ...(place === undefined ? [] : [pieceAt(label, place)]),
+  ]);
+}
+
+/** Loops around quorums. A loop never encloses a stranger: it has a part for each run of neighbors, joined by arcs. */
+export function loopElements(
+  loops: readonly DrawnLoop[],
+  things: readonly PlacedProcess[],
+  surface: Surface,
+): readonly SvgElement[] {
+  return loops.map(({ around: ids, label, hue, isDotted }, index) => {
+    const strangers = things.filter(({ id }) => !ids.includes(id));
+    const runs: Box[] = [];
+    for (const member of things.filter(({ id }) => ids.includes(id))) {
+      const longer = around([runs.at(-1) ?? member, member]);
+      const isNeighbor = runs.length > 0 && !strangers.some((one) => overlaps(one, longer));
+      runs.splice(runs.length - Number(isNeighbor), 1, isNeighbor ? longer : around([member]));
+    }
+    const parts = runs.map((run) => withMargin(run, 6 + 5 * (index % 3)));
+    const arcs = parts.slice(1).map((part, at) => {
+      const last = parts[at] as Box;
+      const from = { x: last.x + last.width - Math.min(last.width, last.height) / 2, y: last.y };
+      const to = { x: part.x + Math.min(part.width, part.height) / 2, y: part.y };
+      const bend = { x: (from.x + to.x) / 2, y: Math.min(from.y, to.y) - 30 };
+      return `M${pathPoint(from)}Q${pathPoint(bend)} ${pathPoint(to)}`;
+    });
+    const badge = badgePiece(label, hue, 190);
+    const { x, y, width } = around(parts);
+    const ends = [x + 16, x + width - 16 - badge.width, x + (width - badge.width) / 2];
+    const places = [25, 50].flatMap((up) =>
+      (index % 2 === 0 ? ends : [ends[1], ...ends]).map((left = x) =>
+        keptOn(surface, { x: left, y: y - up, width: badge.width, height: badge.height }),
+      ),
+    );
+    const place = takeFree(surface, places) ?? (places[0] as Box);
+    const dashes = isDotted ? ' dashed' : '';
+    const isRound = things.some(({ id, shape }) => ids.includes(id) && shape === 'disc');
+    return element('g', { class: 'quorum' }, [
+      ...parts.map((part) => {
+        const rx = isRound ? Math.min(part.width, part.height, 130) / 2 : 20;
+        return element('rect', { class: `lasso f${hue} s${hue}${dashes}`, ...part, rx });
+      }),
+      ...arcs.map((d) => element('path', { class: `seam s${hue}${dashes}`, d })),
+      ...(label === '' ? [] : [pieceAt(badge, place)]),
+    ]);
+  });
+}

@@ -1,0 +1,336 @@
+import { around, withMargin, wrapped, type Box, type Point } from '../geometry.ts';
+import { element, type SvgElement } from '../svg.ts';
+import { barPiece, cellsPiece, drainElements, valuePieces, type OwnedCell } from './data-pieces.ts';
+import {
+  badgePiece,
+  boxAround,
+  cutTo,
+  iconAt,
+  pieceAt,
+  spanOf,
+  tagPiece,
+  textAt,
+  textPiece,
+  typefaces,
+  type Piece,
+} from './pieces.ts';
+import { thingSays, type DrawnThing } from './process-look.ts';
+
+/** Where the notes of a disc are: its state, its badge and its data. Other shapes have theirs below. */
+export type NoteSide = 'left' | 'right' | 'above' | 'below';
+
+/** The space that a layout gives to a thing. */
+export interface Slot {
+  readonly side: NoteSide;
+  readonly widthMax: number;
+  /** Whether the picture is narrow, as on a phone. */
+  readonly isCompact: boolean;
+  /** Whether it stands on a ring. In a row, there is room for loops around a disc. */
+  readonly isOnRing: boolean;
+}
+
+/** A thing with what the run adds to its look. */
+export interface ShownThing extends DrawnThing {
+  /** Whether it is part of a violation. */
+  readonly isMarked: boolean;
+  /** The running timers of a role without looks, such as `retry: 3 ticks`. */
+  readonly timers: string;
+}
+
+/** A drawn thing, with the center of its shape at the origin. */
+export interface Figure {
+  readonly shape: Box;
+  /** Its shape with what encloses it, and each of its notes. */
+  readonly boxes: readonly Box[];
+  readonly owned: readonly OwnedCell[];
+  readonly content: readonly SvgElement[];
+}
+
+interface Body {
+  readonly box: Box;
+  readonly content: readonly SvgElement[];
+}
+
+const origin = { x: 0, y: 0 };
+
+/** Draws a process or a resource with its six primitives, and with its faults. */
+export function figureOf(thing: ShownThing, slot: Slot): Figure {
+  const { shape, isUp, isFilled, isFrozen, isMarked, harm } = thing;
+  const body = shape === 'disc' ? discBody(thing, slot) : boxBody(thing, slot);
+  const rim = isFrozen ? 10 : isMarked ? 8 : 3;
+  const outer = withMargin(body.box, rim);
+  const { above, beside } = notesOf(thing, slot);
+  const side = shape === 'disc' ? slot.side : 'below';
+  const gap = shape === 'disc' && !slot.isOnRing ? 18 : isFrozen && side === 'below' ? 14 : 6;
+  const notes =
+    side === 'above'
+      ? stacked([...above, ...beside], outer, side, gap)
+      : [...stacked(above, outer, 'above', 4), ...stacked(beside, outer, side, gap)];
+  const kinds = [
+    thing.role === undefined ? 'resource' : 'process',
+    ...(isUp ? (isFilled ? ['solid'] : []) : ['down']),
+    ...(isFrozen ? ['paused'] : []),
+    ...(harm === '' ? [] : ['harmed']),
+  ];
+  const rx = shape === 'disc' && !isFrozen ? body.box.width : 18;
+  return {
+    shape: body.box,
+    boxes: [outer, ...notes.map(({ box }) => box)],
+    owned: notes.flatMap(({ piece, box }) =>
+      (piece.owned ?? []).map((cell) => ({ ...cell, x: cell.x + box.x, y: cell.y + box.y })),
+    ),
+    content: [
+      element('g', { class: kinds.join(' ') }, [
+        element('title', {}, [shownThingSays(thing)]),
+        // These groups are always there, so that the shape stays the same element while its fill changes.
+        element('g', {}, [
+          ...(isFrozen ? [frostElement(outer)] : []),
+          ...(isMarked ? [element('rect', { class: 'mark', ...withMargin(outer, -1), rx })] : []),
+        ]),
+        ...body.content,
+      ]),
+      ...notes.map(({ piece, box }) => pieceAt(piece, box)),
+    ],
+  };
+}
+
+/** A thing in words, for those who can't see it. */
+export function shownThingSays(thing: ShownThing): string {
+  const timers = thing.timers === '' ? '' : `; timer ${thing.timers}`;
+  return `${thingSays(thing)}${timers}${thing.isMarked ? '; part of a violation' : ''}`;
+}
+
+type Note = Piece & { readonly owned?: readonly OwnedCell[] };
+
+function notesOf(thing: ShownThing, slot: Slot) {
+  const { shape, badge, bar, cells, values, timers, isFrozen, isUp } = thing;
+  const isDisc = shape === 'disc';
+  const widthMax = Math.min(slot.widthMax, 200);
+  const badges = badge === undefined ? [] : [badgePiece(badge.text, badge.hue, widthMax)];
+  const isBent = isDisc && bar?.isRing === true;
+  const barWidth = Math.min(widthMax, isDisc || slot.isCompact ? 132 : 152);
+  const beside: readonly Note[] = [
+    ...(isDisc ? [...discWords(thing, slot), ...badges, ...valuePieces(values, widthMax)] : []),
+    ...(bar === undefined || isBent ? [] : [barPiece(bar, barWidth)]),
+    ...cells.flatMap((row) => (row.items.length === 0 ? [] : cellsPiece(row, slot.widthMax))),
+    ...(timers === '' || !isUp ? [] : [timerPiece(timers, widthMax)]),
+  ];
+  const frozen = isFrozen ? [tagPiece('frozen', 100, 'frozen', 'snow')] : [];
+  return { above: isDisc ? frozen : sideBySide([...frozen, ...badges]), beside };
+}
+
+function sideBySide(pieces: readonly Piece[]): readonly Piece[] {
+  const [one, other] = pieces;
+  if (one === undefined || other === undefined) return pieces;
+  const corner = { x: one.width + 6, y: (one.height - other.height) / 2 };
+  const content = [pieceAt(one, origin), pieceAt(other, corner)];
+  return [{ kind: '', width: corner.x + other.width, height: one.height, content }];
+}
+
+function timerPiece(timers: string, widthMax: number): Piece {
+  const text = cutTo(timers, widthMax - 20, typefaces.small);
+  const content = [
+    iconAt('clock', { x: 8, y: 8 }, 15, 'soft'),
+    textAt(text, { x: 19, y: 8 }, typefaces.small, 'soft clear'),
+  ];
+  return { kind: 'timer', width: 19 + spanOf(text, typefaces.small), height: 16, content };
+}
+
+/** Places pieces below each other, on one side of a box. */
+function stacked(pieces: readonly Note[], box: Box, side: NoteSide, gap: number) {
+  const height = pieces.reduce((sum, piece) => sum + piece.height + 4, -4);
+  const tops = { above: box.y - gap - height, below: box.y + box.height + gap };
+  let y = side === 'left' || side === 'right' ? -height / 2 : tops[side];
+  return pieces.map((piece) => {
+    const { width, height } = piece;
+    const lefts = { left: box.x - 10 - width, right: box.x + box.width + 10 };
+    const own = { x: side === 'left' || side === 'right' ? lefts[side] : -width / 2, y };
+    y += height + 4;
+    return { piece, box: { ...own, width, height } };
+  });
+}
+
+/** The classes of a shape. */
+function shapeKind({ hue, isUp, isFilled, isFrozen }: DrawnThing): string {
+  if (!isUp) return 'shape w0 s0 dashed';
+  if (isFrozen) return `shape w${hue} iced`;
+  return `shape ${isFilled ? 'f' : 'w'}${hue} s${hue}`;
+}
+
+/** The class of the text on a shape. */
+function inkOf({ isUp, isFilled, isFrozen }: DrawnThing): string {
+  return !isUp ? 'soft' : isFilled && !isFrozen ? 'on' : '';
+}
+
+function stateOf({ isUp, state }: DrawnThing): string {
+  return isUp ? state : 'crashed';
+}
+
+function signOf(thing: DrawnThing, at: Point, size: number): readonly SvgElement[] {
+  if (!thing.isUp) return [iconAt('cross', at, size, 'bad')];
+  return thing.icon === undefined ? [] : [iconAt(thing.icon, at, size, inkOf(thing))];
+}
+
+function hasSign({ isUp, icon }: DrawnThing): boolean {
+  return !isUp || icon !== undefined;
+}
+
+/** The radius of a disc, and its name: the whole one if it fits, or else one like `S1`. */
+function discName({ name }: DrawnThing, { isCompact, widthMax }: Slot) {
+  const [usual, largest] = [isCompact ? 31 : 38, Math.min(isCompact ? 36 : 44, widthMax / 2)];
+  const size = [18, 15].find((one) => spanOf(name, { size: one, bold: true }) <= 2 * usual - 18);
+  const radius = Math.max(usual, Math.ceil(spanOf(name, typefaces.strong) / 2) + 9);
+  if (size !== undefined) return { text: name, size, radius: usual };
+  if (radius <= largest) return { text: name, size: 13, radius };
+  const text = `${([...name][0] ?? '').toUpperCase()}${/\d{0,2}$/.exec(name)?.[0] ?? ''}`;
+  return { text, size: isCompact ? 15 : 18, radius: usual };
+}
+
+/** What doesn't fit into a disc: its state, and a long name. */
+function discWords(thing: DrawnThing, slot: Slot): readonly Piece[] {
+  const { name, isFilled, isUp, badge } = thing;
+  const isStrong = isFilled && isUp;
+  const face = isStrong ? typefaces[slot.isCompact ? 'strong' : 'name'] : typefaces.small;
+  // On a narrow ring, the fill and the badge have to say it all.
+  const isLeftOut = slot.isCompact && slot.isOnRing && badge !== undefined;
+  const room = Math.min(slot.widthMax, 150);
+  const whole = cutTo(name, room, typefaces.strong);
+  return [
+    ...(discName(thing, slot).text === name ? [] : [textPiece(whole, typefaces.strong)]),
+    ...linesOf(isLeftOut ? '' : stateOf(thing), room).map((line) =>
+      textPiece(line, face, isStrong ? '' : 'soft'),
+    ),
+  ];
+}
+
+/** A state in at most two lines. */
+function linesOf(state: string, room: number): readonly string[] {
+  if (state === '') return [];
+  // The name of a nested state can break after its dots.
+  const [first = '', ...rest] = wrapped(state.replaceAll('.', '. '), room / 1.05, typefaces.small);
+  const lines = rest.length === 0 ? [first] : [first, rest.join(' ')];
+  const joined = (line: string) => (state.includes('. ') ? line : line.replaceAll('. ', '.'));
+  return lines.map((line) => cutTo(joined(line).replaceAll('  ', ' '), room, typefaces.small));
+}
+
+function discBody(thing: DrawnThing, slot: Slot): Body {
+  const { hue, bar, isUp, isFilled, isFrozen } = thing;
+  const { text, size, radius } = discName(thing, slot);
+  const isSolid = isFilled && isUp && !isFrozen;
+  const ring = bar?.isRing === true && isUp ? bar : undefined;
+  const r = isSolid && ring !== undefined ? radius + 5 : radius;
+  const circle = `M0 ${-r}a${r} ${r} 0 0 1 0 ${2 * r}a${r} ${r} 0 0 1 0 ${-2 * r}`;
+  const halo = isSolid ? [element('circle', { class: `aura s${hue}`, r: radius + 5 })] : [];
+  const isInset = ring !== undefined && !isSolid;
+  const kind = `${shapeKind(thing)}${isInset ? ' bare' : ''}`;
+  const y = hasSign(thing) ? radius * 0.28 : 0;
+  return {
+    box: boxAround(origin, { width: 2 * radius + 6, height: 2 * radius + 6 }),
+    content: [
+      element('circle', { class: 'clearing', r: radius + 8 }),
+      element('circle', { class: kind, r: isInset ? radius - 6 : radius }),
+      element(
+        'g',
+        { class: ring && 'ring' },
+        ring === undefined ? halo : drainElements(ring, circle, 4),
+      ),
+      ...signOf(thing, { x: 0, y: -radius * 0.34 }, radius * 0.68),
+      textAt(text, { x: 0, y }, { size, bold: true }, `mid ${inkOf(thing)}`.trim()),
+    ],
+  };
+}
+
+/** The least size of each shape with its content inside, and the space above and below that content. */
+const boxes = {
+  tile: { width: 140, height: 64, top: 12, bottom: 12 },
+  drum: { width: 116, height: 92, top: 31, bottom: 15 },
+  sheet: { width: 156, height: 116, top: 12, bottom: 10 },
+};
+
+/** A tile, a drum or a sheet, with its name, its state and its values inside. */
+function boxBody(thing: DrawnThing, { widthMax: slotWidth, isCompact }: Slot): Body {
+  const shape = thing.shape === 'disc' ? 'tile' : thing.shape;
+  const least = boxes[shape];
+  const widthMax = Math.min(slotWidth, 250);
+  const padding = widthMax < 130 ? 6 : 10;
+  const indent = hasSign(thing) ? (widthMax < 130 ? 22 : 30) : 0;
+  const room = widthMax - 2 * padding - indent;
+  const face = spanOf(thing.name, typefaces.name) <= room ? typefaces.name : typefaces.strong;
+  const name = cutTo(thing.name, room, face);
+  const lines = linesOf(stateOf(thing), room);
+  const words = Math.max(spanOf(name, face), ...lines.map((line) => spanOf(line, typefaces.small)));
+  const ink = inkOf(thing);
+  const valuesIn = (width?: number) =>
+    valuePieces(thing.values, widthMax - 2 * padding, { width, ink, isLeft: shape === 'sheet' });
+  const needed = Math.max(words + indent + 8, ...valuesIn().map((one) => one.width)) + 2 * padding;
+  const width = 2 * Math.ceil(Math.min(widthMax, Math.max(least.width, needed)) / 2);
+  const values = valuesIn(width - 2 * padding);
+  const head = 20 + 17 * lines.length;
+  const inner = values.reduce((sum, one) => sum + one.height + 3, values.length ? head + 2 : head);
+  const [whole, lower] = [least.top + inner + least.bottom, isCompact ? 8 : 0];
+  const height = 2 * Math.ceil(Math.max(least.height - lower, whole - lower) / 2);
+  const box = boxAround(origin, { width, height });
+  const top = box.y + least.top + (shape === 'sheet' ? 0 : (height - whole) / 2);
+  const isLeft = shape === 'sheet' || indent > 0;
+  const left = shape === 'sheet' ? box.x + padding + 8 : -(words + indent) / 2 - 2;
+  const [x, kind] = isLeft ? [left + indent, ink] : [0, `mid ${ink}`.trim()];
+  return {
+    box,
+    content: [
+      ...outlineElements(thing, box),
+      ...signOf(thing, { x: left + indent / 2 - 3, y: top + head / 2 }, indent - 6),
+      textAt(name, { x, y: top + 10 }, face, kind),
+      ...lines.map((line, at) => textAt(line, { x, y: top + 28 + 17 * at }, typefaces.small, kind)),
+      element(
+        'g',
+        {},
+        values.map((piece, at) =>
+          pieceAt(piece, { x: box.x + padding, y: top + head + 5 + at * (piece.height + 3) }),
+        ),
+      ),
+    ],
+  };
+}
+
+function outlineElements(thing: DrawnThing, box: Box): readonly SvgElement[] {
+  const { x, y, width, height } = box;
+  const kind = shapeKind(thing);
+  const seam = (d: string) =>
+    element('path', { class: thing.isUp ? `seam s${thing.hue}` : 'seam s0 dashed', d });
+  if (thing.shape === 'drum') {
+    const [rim, arc] = [`M${x} ${y + 12}`, `a${width / 2} 12 0 0`];
+    const d = `${rim}${arc} 1 ${width} 0v${height - 24}${arc} 1 ${-width} 0z`;
+    return [element('path', { class: kind, d }), seam(`${rim}${arc} 0 ${width} 0`)];
+  }
+  if (thing.shape === 'sheet') {
+    const fold = `${x + width - 22} ${y}`;
+    const d = `M${fold}l22 22v${height - 28}q0 6-6 6h${12 - width}q-6 0-6-6v${12 - height}q0-6 6-6z`;
+    return [element('path', { class: kind, d }), seam(`M${fold}v17q0 5 5 5h17`)];
+  }
+  const glint = `M${x + width - 24} ${y + height - 7}l17-17m-7 17l7-7`;
+  return [
+    element('rect', { class: kind, ...box, rx: 13 }),
+    ...(thing.isFrozen ? [element('path', { class: 'glint', d: glint })] : []),
+  ];
+}
+
+/** A block of ice with icicles. */
+function frostElement({ x, y, width, height }: Box): SvgElement {
+  const bottom = y + height;
+  const icicles = [
+    [0.85, 9],
+    [0.7, 14],
+    [0.3, 7],
+    [0.16, 12],
+  ].map(([part = 0, length = 0]) => {
+    const tip = Math.round(x + part * width);
+    return `H${tip + 5}L${tip} ${bottom + length}L${tip - 5} ${bottom}`;
+  });
+  const d = `M${x + 9} ${y}h${width - 18}l9 9v${height - 18}l-9 9${icicles.join('')}H${x + 9}l-9-9V${y + 9}z`;
+  return element('path', { class: 'frost', d });
+}
+
+/** The space that a figure takes. */
+export function reachOf({ boxes: all }: Figure): Box {
+  return around(all);
+}
