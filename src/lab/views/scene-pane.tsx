@@ -25,7 +25,8 @@ export function sceneTitle(shown: OpenProtocol): string | undefined {
 }
 
 function logsAt(step: Step): readonly DrawnThing[] {
-  return peersWithLogs(drawingOf(step, looksInLesson(lessonPlace.value?.lesson, step)).things);
+  const { lesson, stage } = lessonPlace.value ?? {};
+  return peersWithLogs(drawingOf(step, looksInLesson(lesson, step, stage)).things);
 }
 
 /** The aligned logs of the processes or, if they have none, the protocol's own overview. */

@@ -162,7 +162,7 @@ function useDrawing({ shown, flying, room }: Partial<DrawnProps> & Omit<DrawnPro
       logs,
       omittedAt,
       beat: now,
-      looksAt: (step) => looksInLesson(place?.lesson, step),
+      looksAt: (step) => looksInLesson(place?.lesson, step, place?.stage),
       violated: isHidden ? [] : alarmsAt(node),
       words: now === undefined ? storyNow.value?.ended : undefined,
     });

@@ -9,7 +9,7 @@ import {
 } from '../../traces/simulation/step.ts';
 import type { Action } from '../../engine/system/action.ts';
 import { machineEventText } from '../../machine/finding-context.ts';
-import type { Change, Trace } from '../../engine/verdict/trace.ts';
+import type { Trace } from '../../engine/verdict/trace.ts';
 import { drawInFlight } from './network-drawing.ts';
 import { inFlightPicture, type InFlightDetails } from './network-picture.ts';
 import { stagedStepTo, unusedMessages, type UserWords } from './network-step.ts';
@@ -17,7 +17,8 @@ import { drawingOf } from './process-look.ts';
 import type { DrawingArea } from './network-layout.ts';
 import { playerHtml, type PlayedStep, type PlayerPage } from './player-page.ts';
 import { cycleText, effectTexts, startTexts } from '../step-text.ts';
-import { actionSentence, briefActionSentence } from '../step-words.ts';
+import { briefSentence } from '../step-caption.ts';
+import { actionSentence, withCapital } from '../step-words.ts';
 import { marksWithRoom, timelineMarks } from '../marks.ts';
 import { glyphsFor, onOneLine, shellWord, shortened } from '../text-layout.ts';
 import { outcomeText } from '../text/trace-text.ts';
@@ -55,7 +56,7 @@ export function traceHtml(trace: Trace, { spec, property }: AboutTrace): string 
   };
   return playerHtml({
     title: protocol.title,
-    outcome: sentence(outcome),
+    outcome: inShort(outcome.charAt(0).toUpperCase() + outcome.slice(1)),
     isBad: property?.verdict === 'violated',
     about: choices.join(' '),
     start: sentence(`Initially ${startTexts(start).join('; ')}`),
@@ -67,7 +68,7 @@ export function traceHtml(trace: Trace, { spec, property }: AboutTrace): string 
       return {
         says: isMachine
           ? inShort(machineEventText(step.taken.action))
-          : sentence(actionSentence(step.taken)),
+          : sentence(actionSentence(step.taken), step.taken.action),
         caption: isMachine ? inShort(machineEventText(step.taken.action)) : captionOf(step),
         details: [...effectTexts(step.taken, glyphsFor(true)), ...begins].map(inShort),
       };
@@ -84,17 +85,13 @@ function inShort(text: string): string {
   return shortened(onOneLine(text), sentenceMax, '…');
 }
 
-function sentence(text: string): string {
-  const line = inShort(text);
-  return line.charAt(0).toUpperCase() + line.slice(1);
+function sentence(text: string, action?: Action): string {
+  return withCapital(inShort(text), action);
 }
 
-/** A step without the fields of its message, and the states that it changes. */
-function captionOf({ taken }: TakenStep): string {
-  const { action, changes } = taken;
-  const isState = (change: Change) => change.kind === 'process' && change.field === 'state';
-  const states = effectTexts({ action, changes: changes.filter(isState) }, glyphsFor(true));
-  return sentence([briefActionSentence(taken), ...states].join('; '));
+/** A step without the fields of its message, and what comes of it. */
+function captionOf({ taken, before, looks }: TakenStep): string {
+  return inShort(briefSentence(taken, before.looks, looks));
 }
 
 /** What the pictures of a run leave out and point out. */

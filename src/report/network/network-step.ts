@@ -4,7 +4,7 @@ import type { Step } from '../../traces/simulation/step.ts';
 import { eventText, type Action, type EventData } from '../../engine/system/action.ts';
 import type { StateRecord } from '../../engine/system/view.ts';
 import { changesBetween } from '../../engine/verdict/trace.ts';
-import { isSetApart } from './process-look.ts';
+import { fillOf, isSetApart } from './process-look.ts';
 
 /** A part of a step as the picture plays it: its cause travels, the state changes, new messages leave. */
 export type Beat = 'cause' | 'change' | 'sending';
@@ -151,8 +151,8 @@ export function violatorsIn(step: Step, names: readonly string[]): ReadonlySet<s
   const action = first?.taken?.action;
   if (first === undefined || action === undefined || !('process' in action)) return new Set();
   const looks = first.looks.processes;
-  const look = looks[action.process];
+  const look = looks[action.process] ?? {};
   const isSame = (id: string) =>
-    look?.icon !== undefined && looks[id]?.icon === look.icon && looks[id].color === look.color;
+    isSetApart(look) && fillOf(looks[id] ?? {}) === fillOf(look) && looks[id]?.color === look.color;
   return new Set(processes.flatMap(({ id }) => (id === action.process || isSame(id) ? id : [])));
 }

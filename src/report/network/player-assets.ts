@@ -48,7 +48,7 @@ li button[aria-current] { border-color: var(--ink) }
 small { display: block; font-size: var(--small) }
 main:has(figure) .played :not([aria-current]) > span > small { display: none }
 footer { padding-top: 0; overflow-wrap: anywhere }
-code { font: var(--small) var(--mono) }
+code { font: .9em var(--mono) }
 @media (min-width: 60rem) { .columns:has(figure) { grid-template-columns: minmax(0, 16fr) minmax(0, 9fr); align-items: start } section { position: sticky; top: 1rem } }
 @media (max-width: 640px) {
   main, footer { padding: 16px }
@@ -106,7 +106,9 @@ const show = (step, isPlayed) => {
   clearTimeout(timer);
   now = Math.max(0, Math.min(steps.length, step));
   const isOver = now === steps.length;
-  byId('caption').textContent = (now === 0 || isStory ? '' : now + '. ') + says[now];
+  const words = ((now === 0 || isStory ? '' : now + '. ') + says[now]).split('\`');
+  const coded = (textContent) => Object.assign(document.createElement('code'), { textContent });
+  byId('caption').replaceChildren(...words.map((text, at) => at % 2 ? coded(text) : text));
   for (const [index, button] of steps.entries()) {
     if (index + 1 === now) button.setAttribute('aria-current', 'step');
     else button.removeAttribute('aria-current');
