@@ -1,14 +1,23 @@
 // A TypeDoc plugin for our own reference: groups the exports of a module by the comments between them, such as
-// `// Check it.`, in the order in which they are written.
+// `// Check it.`, in the order in which they are written. It leaves out the types that only describe drawings.
 import { readFileSync } from 'node:fs';
 import { Converter, ReflectionGroup, ReflectionKind } from 'typedoc';
 
+const drawingFiles = /\/report\/(?:spacetime\/diagram|state-graph\/merge-states)\.ts$/;
+
 export function load(app) {
   const files = new Map();
+  const drawingTypes = [];
   app.converter.on(Converter.EVENT_CREATE_DECLARATION, (context, reflection) => {
-    if (!reflection.kindOf(ReflectionKind.Module)) return;
-    const [file] = context.getSymbolFromReflection(reflection).declarations;
-    files.set(reflection, file.fileName);
+    const [declaration] = context.getSymbolFromReflection(reflection)?.declarations ?? [];
+    const file = declaration?.getSourceFile().fileName ?? '';
+    if (reflection.kindOf(ReflectionKind.Module)) files.set(reflection, file);
+    else if (reflection.parent.kindOf(ReflectionKind.Module) && drawingFiles.test(file)) {
+      drawingTypes.push(reflection);
+    }
+  });
+  app.converter.on(Converter.EVENT_RESOLVE_BEGIN, ({ project }) => {
+    for (const type of drawingTypes) project.removeReflection(type);
   });
   // After TypeDoc has made its own groups, by kind.
   app.converter.on(Converter.EVENT_RESOLVE_END, () => files.forEach(groupByTask), -500);

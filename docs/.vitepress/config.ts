@@ -2,12 +2,16 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { defineConfig, type DefaultTheme } from 'vitepress';
+import { courses } from '../../src/lessons/courses.ts';
+import { buttonsCss, faviconUrl, headerCss, tokensCss } from '../../src/report/theme.ts';
 import { showFigures } from './figures.ts';
 import { readableFromDisk } from './from-disk.ts';
 import { openInLab, slugOf, stayInside } from './links.ts';
 import { keepNumbers } from './numbers.ts';
+import { showParts } from './parts.ts';
 import { questions } from './questions.ts';
-import { beginWithStory } from './stories.ts';
+import { search } from './search.ts';
+import { playStories } from './stories.ts';
 
 const docs = fileURLToPath(new URL('..', import.meta.url));
 
@@ -40,6 +44,46 @@ function protocolPages(): DefaultTheme.SidebarItem[] {
 function titleIn(page: string): string | undefined {
   return /^# (.+)$/m.exec(page)?.[1];
 }
+
+/** A sidebar for each module of the API, with its functions and classes by task. Types are a click away from them. */
+function apiSidebars(): DefaultTheme.SidebarMulti {
+  const path = `${docs}reference/api/typedoc-sidebar.json`;
+  if (!existsSync(path)) return {};
+  const within = (item: DefaultTheme.SidebarItem): DefaultTheme.SidebarItem[] => [
+    ...(item.link?.endsWith('/') ? [item] : []),
+    ...(item.items ?? []).flatMap(within),
+  ];
+  const modules = within({ items: JSON.parse(readFileSync(path, 'utf8')) });
+  const names = modules.map(({ link = '' }) => ({
+    text: link.split('/api/')[1]?.slice(0, -1),
+    link,
+  }));
+  const top = [
+    { text: 'Reference', link: '/reference/' },
+    { text: 'API', link: '/reference/api/', items: names },
+  ];
+  const tasksOf = ({ items = [] }: DefaultTheme.SidebarItem) =>
+    items
+      .map(({ text, items: pages = [] }) => ({
+        text,
+        items: pages.filter(({ link = '' }) => /\/(?:functions|classes|variables)\//.test(link)),
+      }))
+      .filter((task) => task.items.length > 0);
+  return Object.fromEntries([
+    ['/reference/api/', top],
+    ...modules.map((module) => [module.link, [...top, ...tasksOf(module)]]),
+  ]);
+}
+
+const learnPages = pagesOf('learn');
+const learnPagesNamed = (...names: readonly string[]) =>
+  names.flatMap((name) => learnPages.filter(({ link }) => link === `/learn/${name}`));
+
+const learn: DefaultTheme.SidebarItem[] = [
+  { text: 'Learn', link: '/learn/', items: learnPagesNamed('why-it-is-hard', 'pitfalls', 'quiz') },
+  { text: 'For teachers', items: learnPagesNamed(...courses.map(({ id }) => id)) },
+  { text: 'Model checking', items: learnPages.filter(({ link = '' }) => /\/\d/.test(link)) },
+];
 
 const guide: DefaultTheme.SidebarItem[] = [
   { text: 'Install it', link: '/guide/install' },
@@ -82,8 +126,8 @@ export default defineConfig({
   description: 'Model checking of distributed protocols written as XState statecharts',
   base,
   head: [
-    // Without an icon, every browser asks for /favicon.ico, which doesn't exist.
-    ['link', { rel: 'icon', href: 'data:,' }],
+    ['link', { rel: 'icon', href: faviconUrl }],
+    ['style', {}, tokensCss + buttonsCss + headerCss],
     // Defines <protocol-lab>, the interactive figures.
     ['script', { type: 'module', src: `${base}lab/protocol-lab.js` }],
   ],
@@ -103,11 +147,23 @@ export default defineConfig({
       stayInside(md);
       openInLab(md, base);
       keepNumbers(md);
-      beginWithStory(md, base);
+      playStories(md, base);
+      showParts(md, base);
     },
   },
-  // The fragment of a picture's address selects its theme. An inlined picture has no address.
-  vite: { build: { assetsInlineLimit: 0 } },
+  vite: {
+    // The fragment of a picture's address selects its theme. An inlined picture has no address.
+    build: { assetsInlineLimit: 0 },
+    resolve: {
+      alias: [
+        { find: /^.*\/VPNavBar\.vue$/, replacement: `${docs}.vitepress/theme/nav-bar.ts` },
+        {
+          find: /^.*\/VPNavBarSearchButton\.vue$/,
+          replacement: `${docs}.vitepress/theme/search-button.ts`,
+        },
+      ],
+    },
+  },
   transformPageData: ({ relativePath, frontmatter }) => {
     const text = readFileSync(docs + relativePath, 'utf8');
     return {
@@ -115,6 +171,10 @@ export default defineConfig({
         ...frontmatter,
         hasCommands: relativePath !== 'guide/install.md' && text.includes('npx faultline'),
         ...(relativePath.startsWith('protocols/') && { pageClass: 'protocol' }),
+        ...(courses.some(({ id }) => relativePath === `learn/${id}.md`) && { pageClass: 'plan' }),
+        // These begin with wide pictures.
+        ...(/^learn\/(?:index|why-it-is-hard|quiz)\.md$/.test(relativePath) && { aside: false }),
+        ...(relativePath === 'reference/glossary.md' && { outline: 2 }),
         // These are looked up, not read in order.
         ...(/^reference\/api\/./.test(relativePath) && { prev: false, next: false }),
       },
@@ -122,34 +182,22 @@ export default defineConfig({
   },
   transformHtml: (html, _file, { page }) => readableFromDisk(html, page, base),
   themeConfig: {
-    search: {
-      provider: 'local',
-      options: {
-        miniSearch: {
-          // Newcomers search for a term. Lessons and the glossary explain it; the reports of protocols only use it.
-          searchOptions: {
-            boostDocument: (page) =>
-              /learn|glossary/.test(page) ? 4 : /protocols\/[\w-]+\/report/.test(page) ? 0.2 : 1,
-          },
-        },
-      },
-    },
+    search,
     outline: [2, 3],
     nav: [
-      { text: 'Learn', link: '/learn/' },
+      { text: 'Learn', link: '/learn/', activeMatch: '^/learn/' },
       // The lab isn't a page of VitePress, so its router must not handle the link.
       { text: 'Lab', link: '/lab/index.html', target: '_self' },
-      { text: 'Protocols', link: '/protocols/' },
-      { text: 'Guide', link: '/guide/your-machine', activeMatch: '^/guide/' },
-      { text: 'Reference', link: '/reference/', activeMatch: '^/reference/' },
+      { text: 'Protocols', link: '/protocols/', activeMatch: '^/protocols/' },
+      { text: 'Guide', link: '/guide/your-machine.html', activeMatch: '^/guide/' },
       {
-        text: 'How it works',
-        link: '/how-it-works/',
-        activeMatch: '^/(how-it-works|adr|benchmarks|references)',
+        text: 'Reference',
+        link: '/reference/',
+        activeMatch: '^/(reference|how-it-works|adr|benchmarks)',
       },
     ],
     sidebar: {
-      '/learn/': [{ text: 'Learn', link: '/learn/', items: pagesOf('learn') }],
+      '/learn/': learn,
       '/protocols/': [{ text: 'Protocols', link: '/protocols/' }, ...protocolPages()],
       '/guide/': [{ text: 'Guide', items: guide }],
       '/reference/': [
@@ -169,9 +217,11 @@ export default defineConfig({
             { text: 'Errors', link: '/reference/errors' },
             { text: 'Glossary', link: '/reference/glossary' },
             { text: 'API', link: '/reference/api/' },
+            { text: 'How it works', link: '/how-it-works/' },
           ],
         },
       ],
+      ...apiSidebars(),
       '/how-it-works/': howItWorks,
       '/adr/': howItWorks,
       '/benchmarks': howItWorks,

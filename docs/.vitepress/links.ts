@@ -38,43 +38,61 @@ export function openInLab(md: MarkdownRenderer, base: string): void {
   md.core.ruler.push('lab', (state) => {
     const { tokens, Token } = state;
     const html = (content: string) => Object.assign(new Token('html_inline', '', 0), { content });
+    for (const link of tokens.flatMap(({ children }) => children ?? [])) {
+      // A link to a report can name the same run in the lab.
+      const [, run] = /^In the lab: (#.+)$/.exec(link.attrGet('title') ?? '') ?? [];
+      if (run !== undefined) Object.assign(link, html(linkTo(`${run}&s=0`)));
+    }
     const linked = (title: readonly BlockToken[], address: string) => [
       html(linkTo(address)),
       ...title,
       html('</a>'),
     ];
-    const dropped = new Set(tokens.filter((_, index) => linkTitle(tokens, index, linked)));
+    const dropped = addressColumns(tokens);
+    for (const index of tokens.keys()) linkTitle(tokens, index, linked, dropped);
     state.tokens = tokens.filter((_, index) =>
       [index - 1, index, index + 1].every((near) => !dropped.has(tokens[near] as BlockToken)),
     );
   });
 }
 
-/**
- * Links the title of an address: the cell before it, the bold text at the start of its line, or *Open in the lab*.
- *
- * @returns Whether the token is the content of a cell that is no longer needed.
- */
+/** The contents of all cells in columns named *in the lab*, with or without an address. */
+function addressColumns(tokens: readonly BlockToken[]): ReadonlySet<BlockToken> {
+  const found = new Set<BlockToken>();
+  let [column, wanted] = [0, -1];
+  for (const [index, token] of tokens.entries()) {
+    const before = tokens[index - 1]?.type ?? '';
+    if (token.type === 'table_open') wanted = -1;
+    if (token.type === 'tr_open') column = 0;
+    if (!/^t[hd]_open$/.test(before)) continue;
+    if (before === 'th_open' && token.content === 'in the lab') wanted = column;
+    if (column === wanted) found.add(token);
+    column += 1;
+  }
+  return found;
+}
+
+/** Links the title of an address: the cell before it, the bold text at the start of its line, or *Open in the lab*. */
 function linkTitle(
   tokens: readonly BlockToken[],
   index: number,
   linked: (title: readonly BlockToken[], address: string) => BlockToken[],
-): boolean {
+  dropped: ReadonlySet<BlockToken>,
+): void {
   const [token, cell] = [tokens[index] as BlockToken, tokens[index - 3]];
-  if (tokens[index - 1]?.type === 'th_open') return token.content === 'in the lab';
   const children = token.children ?? [];
   const at = children.findIndex(
     ({ type, content }) => type === 'code_inline' && isAddress(content),
   );
   const [address, before] = [children[at], children[at - 1]];
-  if (address === undefined) return false;
-  if (children.length === 1 && cell?.children && tokens[index - 1]?.type === 'td_open') {
+  if (address === undefined) return;
+  if (dropped.has(token) && cell?.children) {
     cell.children = linked(cell.children, address.content);
-    return true;
+    return;
   }
   const start = children.findIndex(({ type }) => type === 'strong_open');
   const end = children.findIndex(({ type }) => type === 'strong_close') + 1;
-  if (start >= 0 && end <= at && before?.type === 'text') {
+  if (start >= 0 && end <= at && before?.content.endsWith(', ')) {
     before.content = before.content.replace(/, $/, '');
     const rest = children.slice(end).filter((child) => child !== address);
     token.children = [...linked(children.slice(start, end), address.content), ...rest];
@@ -82,7 +100,6 @@ function linkTitle(
     children[0].content = 'Open in the lab';
     token.children = linked([children[0]], address.content);
   }
-  return false;
 }
 
 function isAddress(code: string): boolean {

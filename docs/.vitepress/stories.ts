@@ -16,32 +16,45 @@ interface ListedSpec {
 const list = fileURLToPath(new URL('../public/lab/specs.json', import.meta.url));
 
 /**
- * Shows the story of a protocol below the first paragraph of its page, with links to the lessons about it. It plays once
- * it is visible.
+ * Plays runs on the page, each once it is visible. A paragraph such as ``Watch: `#raft?n=two-leaders` `` becomes its run.
+ * The page of a protocol without such a paragraph shows its first story below its first paragraph. Links to its other
+ * stories and lessons follow that paragraph.
  */
-export function beginWithStory(md: MarkdownRenderer, base: string): void {
+export function playStories(md: MarkdownRenderer, base: string): void {
   const specs = existsSync(list)
     ? (JSON.parse(readFileSync(list, 'utf8')) as readonly ListedSpec[])
     : [];
-  md.core.ruler.push('story', (state) => {
+  const { escapeHtml } = md.utils;
+  const linkTo = (address: string, text: string) =>
+    `<a href="${escapeHtml(`${base}lab/index.html${address}`)}" target="_self">${escapeHtml(text)}</a>`;
+  const stage = (address: string) => {
+    const start = /[?&]n=/.test(address) ? address : `${address}&s=0`;
+    return `<protocol-lab link="${escapeHtml(start)}" view="stage"><p>${linkTo(start, 'Watch it in the lab')}</p></protocol-lab>\n`;
+  };
+  md.core.ruler.after('block', 'stories', (state) => {
+    const html = (content: string) =>
+      Object.assign(new state.Token('html_block', '', 0), { content });
+    const played: string[] = [];
+    for (const [index, { type, content }] of [...state.tokens.entries()].reverse()) {
+      const [, address] = /^Watch: `(#[^`]+)`$/.exec(content) ?? [];
+      if (type !== 'inline' || address === undefined) continue;
+      played.push(address);
+      state.tokens.splice(index - 1, 3, html(stage(address)));
+    }
     const { relativePath = '' } = state.env as { readonly relativePath?: string };
     const spec = specs.find(({ name }) => relativePath === `protocols/${name}.md`);
-    const story = spec?.lessons.find(({ tells }) => tells);
     const purpose = state.tokens.findIndex(({ type }) => type === 'paragraph_close');
-    if (spec === undefined || story === undefined || purpose < 0) return;
-    const token = new state.Token('html_block', '', 0);
-    const addressOf = (id: string) => `#${spec.name}?n=${id}.0`;
-    const lessons = spec.lessons
-      .filter(({ number }) => number !== undefined)
-      .map(({ id, title }) => {
-        const link = md.utils.escapeHtml(`${base}lab/index.html${addressOf(id)}`);
-        return `<a href="${link}" target="_self">${md.utils.escapeHtml(title)}</a>`;
-      });
-    token.content = [
-      `<protocol-lab link="${addressOf(story.id)}" view="stage"></protocol-lab>`,
-      ...(lessons.length === 0 ? [] : [`<p>Try it yourself: ${lessons.join(' · ')}</p>`]),
-      '',
-    ].join('\n');
-    state.tokens.splice(purpose + 1, 0, token);
+    if (spec === undefined || purpose < 0) return;
+    const addressOf = (id: string) => `#${spec.name}?n=${id}`;
+    const story = played.length === 0 ? spec.lessons.find(({ tells }) => tells) : undefined;
+    const others = spec.lessons
+      .filter((one) => one.number !== undefined || (one.tells && one !== story))
+      .filter(({ id }) => !played.includes(addressOf(id)))
+      .map(({ id, title }) => linkTo(addressOf(id), title));
+    const parts = [
+      story === undefined ? '' : stage(addressOf(story.id)),
+      others.length === 0 ? '' : `<p>In the lab: ${others.join(' · ')}</p>\n`,
+    ];
+    state.tokens.splice(purpose + 1, 0, html(parts.join('')));
   });
 }

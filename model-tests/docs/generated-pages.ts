@@ -9,6 +9,7 @@ import { lessonPage } from './lesson-page.ts';
 import { ordersPage } from './orders-page.ts';
 import { picturePages } from './picture-pages.ts';
 import { protocolPage } from './protocol-page.ts';
+import { quizPage } from './quiz-page.ts';
 import { withShownOutput } from './shown-output.ts';
 import { specPages } from './spec-pages.ts';
 
@@ -44,6 +45,7 @@ export const generatedPages: readonly GeneratedPage[] = [
   commandPage,
   layerPage,
   lessonPage,
+  quizPage,
   protocolPage,
   ...picturePages,
   ...pagesWithCommands,

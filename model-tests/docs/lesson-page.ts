@@ -1,13 +1,27 @@
+import { courses, linkOfStep } from '../../src/lessons/courses.ts';
 import { everyLesson } from '../support/every-lesson.ts';
 import { withSection } from 'faultline/docgen';
 import type { GeneratedPage } from './generated-page.ts';
 
-/** The start page for learners, with the lessons and stories from the specs. */
+/** The start page for learners, with the courses, and the lessons and stories from the specs. */
 export const lessonPage: GeneratedPage = {
   path: 'docs/learn/index.md',
   render: (present) =>
-    withSection(withSection(present, 'lessons', lessonList()), 'stories', storyTable()),
+    Object.entries({ courses: courseList(), lessons: lessonList(), stories: storyTable() }).reduce(
+      (page, [name, text]) => withSection(page, name, text),
+      present,
+    ),
 };
+
+/** The site shows cards in its place. */
+function courseList(): string {
+  return courses
+    .map(
+      ({ id, title, topic, steps }) =>
+        `- [${title}](${id}.md) ${topic}. It begins at \`${linkOfStep(steps[0]!)}\`.`,
+    )
+    .join('\n');
+}
 
 function lessonList(): string {
   return everyLesson

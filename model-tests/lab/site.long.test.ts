@@ -23,22 +23,23 @@ const pages = [
   'index.html',
   'learn/index.html',
   'learn/1-states.html',
+  'learn/why-it-is-hard.html',
+  'learn/quiz.html',
   'protocols/index.html',
   'protocols/two-phase-commit.html',
   'guide/write-a-spec.html',
   'reference/cli.html',
   'reference/errors.html',
-  'reference/api/index.html',
+  'reference/api/faultline/testing/index.html',
   'how-it-works/index.html',
   'adr/001-states-as-small-integers.html',
   'benchmarks.html',
 ];
 const budgetBytes = 150 * 1024;
 
-/** The axe rules. The excluded one is experimental, and mistakes the shortcut in the search button for its name. */
+/** The axe rules. */
 const rules = {
   tags: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa'],
-  without: ['label-content-name-mismatch'],
 };
 
 it.runIf(process.env.CI !== undefined)('the site is built before its tests', () => {
@@ -88,6 +89,30 @@ describe.runIf(isBuilt)('the files of the site', () => {
       return [file, ...parts].reduce((sum, part) => sum + sizeOf(part), 0) > budgetBytes;
     });
     expect(large).toEqual([]);
+  });
+
+  it('have as many cells in each row of a table as in its head', () => {
+    const ragged = pagesOfSite.filter((path) =>
+      (readFileSync(join(site, path), 'utf8').match(/<table[^]*?<\/table>/g) ?? []).some(
+        (table) => {
+          const rows = table.split('<tr').slice(1);
+          return new Set(rows.map((row) => row.match(/<t[hd][ >]/g)?.length)).size > 1;
+        },
+      ),
+    );
+    expect(ragged).toEqual([]);
+  });
+
+  it('explain Raft and Redlock with stories and counterexamples before they list promises', () => {
+    for (const [name, stories] of [
+      ['raft', 3],
+      ['redlock', 1],
+    ] as const) {
+      const text = readFileSync(join(site, `protocols/${name}.html`), 'utf8');
+      const [before = ''] = text.split('id="what-it-promises"');
+      expect(before.match(/<protocol-lab /g)).toHaveLength(stories);
+      expect(before).toMatch(/alt="A trace: (?:leaderCompleteness|mutualExclusion)"/);
+    }
   });
 
   it('have a page for each spec, with pictures', () => {
@@ -157,12 +182,35 @@ describe.runIf(isBuilt && hasBrowser)('the site in a browser', () => {
     await close();
   });
 
-  it('plays the story that the reader chooses on the front page', async () => {
+  it('opens with two leaders in the lab, and leads on to the four courses', async () => {
     const { page, errors, close } = await opened('index.html', 'light');
-    await page.getByRole('button', { name: 'One lock, two holders' }).click();
-    const lab = page.frameLocator('.story iframe');
-    await lab.getByText('Only the holder of the lock').first().waitFor();
+    const leaders = page.frameLocator('main .hero iframe').locator('.process.solid');
+    await leaders.nth(1).waitFor();
+    expect(await leaders.count()).toBe(2);
+    expect(await page.locator('.courses a').count()).toBe(4);
+    await page.getByRole('link', { name: /^Who holds the lock/ }).click();
+    await page.waitForURL(/lab\/index\.html#redis-lock/);
     expect(errors).toEqual([]);
+    await close();
+  });
+
+  it('tells right from wrong in the quiz, and explains only the right answer', async () => {
+    const { page, close } = await opened('learn/quiz.html', 'light');
+    expect(await page.locator('.question .right').count()).toBe(10);
+    const first = page.locator('.question').first();
+    const shown = async () => {
+      const texts = [
+        first.getByText('Not quite.').first(),
+        first.getByText('Right.'),
+        first.getByRole('link'),
+      ];
+      return Promise.all(texts.map((text) => text.isVisible()));
+    };
+    expect(await shown()).toEqual([false, false, false]);
+    await first.getByRole('radio').first().check();
+    expect(await shown()).toEqual([true, false, false]);
+    await page.keyboard.press('ArrowDown');
+    expect(await shown()).toEqual([false, true, true]);
     await close();
   });
 
@@ -170,7 +218,7 @@ describe.runIf(isBuilt && hasBrowser)('the site in a browser', () => {
     const { page, close } = await opened('guide/counterexamples.html', 'light');
     await page.locator('.figure').first().scrollIntoViewIfNeeded();
     expect(await cornerOf(page)).toBe('255,255,255');
-    await page.locator('.VPNavBarAppearance button').first().click();
+    await page.getByRole('button', { name: 'Switch between light and dark' }).click();
     expect(await page.locator('html.dark').count()).toBe(1);
     expect(await cornerOf(page)).toBe('22,24,29');
     await close();
@@ -204,6 +252,7 @@ describe.runIf(isBuilt && hasBrowser)('the site in a browser', () => {
   it('links the list of lessons to the lab', async () => {
     const page = await browser.newPage();
     await page.goto(`${server.url}learn/index.html`);
+    await page.getByText('All numbered lessons').click();
     await page.getByRole('link', { name: '8 · Two candidates, no leader' }).click();
     await page.getByRole('heading', { name: 'Lesson 8: Two candidates, no leader' }).waitFor();
     await page.close();
@@ -228,7 +277,7 @@ describe.runIf(isBuilt && hasBrowser)('the site in a browser', () => {
       .first()
       .click();
     expect(await lab.locator('.place').textContent()).toBe('step 2 of 7');
-    await page.locator('.VPNavBarAppearance button').first().click();
+    await page.getByRole('button', { name: 'Switch between light and dark' }).click();
     await lab.locator('html[data-theme=light]').waitFor();
     await figure.getByRole('button', { name: 'Show the picture' }).click();
     expect(await page.locator('protocol-lab iframe').count()).toBe(0);
@@ -298,6 +347,14 @@ describe.runIf(isBuilt && hasBrowser)('the site in a browser', () => {
     const { pathname } = new URL(found ?? '', server.url);
     // The word occurs only in the text, not in a title.
     expect(readFileSync(fileAt(site, base, pathname) ?? '', 'utf8')).toContain('neverBlocks');
+    for (const [words, place] of [
+      ['vector clock', 'glossary.html#vector-clock'],
+      ['CAP', 'pitfalls.html#10-'],
+      ['quiz', 'quiz.html'],
+    ] as const) {
+      await page.locator('#localsearch-input').fill(words);
+      await page.locator(`#localsearch-list li:first-child a[href*="${place}"] .excerpt`).waitFor();
+    }
     await close();
   });
 });

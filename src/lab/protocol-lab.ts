@@ -60,6 +60,7 @@ class ProtocolLab extends HTMLElement {
     this.#seen?.disconnect();
     const frame = (this.#frame = this.#newFrame());
     frame.className = 'stage';
+    frame.part.add('stage');
     picture.replaceWith(frame);
   }
 

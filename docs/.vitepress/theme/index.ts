@@ -1,14 +1,14 @@
 import { type Theme, useData, withBase } from 'vitepress';
 import DefaultTheme from 'vitepress/theme-without-fonts';
-import { defineComponent, h, shallowRef, type VNode } from 'vue';
-import twoLeaders from '../../pictures/two-leaders.svg';
+import { defineComponent, h } from 'vue';
 import './site.css';
+import './front-page.css';
+import './learn.css';
 
 const theme: Theme = {
   extends: DefaultTheme,
   Layout: () =>
     h(DefaultTheme.Layout, null, {
-      'home-hero-image': story,
       'doc-before': () => h(InstallNotice),
     }),
   enhanceApp({ router }) {
@@ -28,42 +28,11 @@ const InstallNotice = defineComponent(() => {
   const link = () => h('a', { href: withBase('/guide/install.html') }, 'Install Faultline');
   return () =>
     frontmatter.value.hasCommands === true &&
-    h('p', { class: 'install-notice' }, [link(), ' before you run the commands on this page.']);
+    h('aside', { class: 'install-notice', 'aria-label': 'Installation' }, [
+      link(),
+      ' before you run the commands on this page.',
+    ]);
 });
-
-/** The stories at the top of the front page, by their addresses in the lab. */
-const stories = [
-  { title: 'Two leaders', link: '#raft?n=two-leaders.0' },
-  { title: 'One lock, two holders', link: '#redis-lock?n=a-lock-for-two.0' },
-  { title: 'One crash blocks all', link: '#two-phase-commit?n=one-crash-blocks-all.0' },
-] as const;
-const chosen = shallowRef<(typeof stories)[number]>(stories[0]);
-
-/** The story that the reader has chosen. Without scripts, the last picture of the first one is shown. */
-function story(): VNode {
-  const { link } = chosen.value;
-  const choices = stories.map((one) =>
-    h(
-      'button',
-      {
-        type: 'button',
-        'aria-pressed': one === chosen.value,
-        onClick: () => (chosen.value = one),
-      },
-      one.title,
-    ),
-  );
-  const picture = h('img', { src: twoLeaders, alt: 'Raft elects a second leader' });
-  return h('figure', { class: 'story' }, [
-    h('figcaption', choices),
-    // The element reads its link only once, so each story has its own.
-    h(
-      'protocol-lab',
-      { key: link, link, view: 'stage' },
-      link === stories[0].link ? [picture] : [],
-    ),
-  ]);
-}
 
 /** The menus stay when the page changes, so their relative links have to become absolute. */
 function leadOnFromElsewhere(): void {
