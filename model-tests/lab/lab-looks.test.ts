@@ -1,7 +1,14 @@
 import { describe, expect, it } from 'vitest';
-import { modelOf } from '../../src/protocol/model.ts';
+import { etcdLock } from '../../specs/etcd-lock/spec.ts';
+import { paxos } from '../../specs/paxos/spec.ts';
+import { raft } from '../../specs/raft/spec.ts';
+import { redisLock } from '../../specs/redis-lock/spec.ts';
+import { zookeeperLock } from '../../specs/zookeeper-lock/spec.ts';
+import { modelOf, type ModelChoices } from '../../src/protocol/model.ts';
 import type { Protocol } from '../../src/protocol/protocol.ts';
-import { drawingOf } from '../../src/report/network/process-look.ts';
+import { drawingOf, drawnMessage, thingSays } from '../../src/report/network/process-look.ts';
+import { branchOf } from '../../src/traces/simulation/run.ts';
+import { runOfScript } from '../../src/traces/simulation/script.ts';
 import { Step } from '../../src/traces/simulation/step.ts';
 import { ModelStepper } from '../../src/traces/simulation/stepper.ts';
 import { everySpec } from '../support/every-spec.ts';
@@ -51,4 +58,165 @@ describe('the looks of processes', () => {
       expect([...new Set(unsaid.map(({ label }) => label))]).toEqual([]);
     },
   );
+});
+
+function endOfScript(protocol: Protocol, choices: ModelChoices, steps: readonly string[]): Step {
+  const stepper = new ModelStepper(modelOf(protocol, choices));
+  return branchOf(runOfScript(stepper, { steps })).at(-1) as Step;
+}
+
+function thingIn(step: Step, id: string) {
+  return drawingOf(step).things.find((thing) => thing.id === id)!;
+}
+
+describe('the picture of a lock', () => {
+  const locks = (client: string) => [
+    `stimulus acquire at ${client}`,
+    `deliver set* ${client} → server`,
+    `deliver ok* server → ${client}`,
+  ];
+  const late = [
+    ...locks('client1'),
+    ...['pause client1', 'tick', 'tick', 'tick', 'timeout ttl at server'],
+    ...locks('client2'),
+    ...['stimulus work at client2', 'resume client1', 'stimulus work at client1'],
+  ];
+  const writes = (...clients: string[]) => clients.map((id) => `deliver write* ${id} → resource`);
+  const parameters = { pauses: 1 };
+
+  it('counts the lease down, at the client and at Redis', () => {
+    const step = endOfScript(redisLock, { parameters }, [...locks('client1'), 'tick']);
+    expect(thingSays(thingIn(step, 'client1'))).toBe(
+      'client1 is holding, token 1, lease: 10 of 20 ms',
+    );
+    expect(thingSays(thingIn(step, 'server'))).toBe('Redis is locked, key: 20 of 30 ms, client1');
+  });
+
+  it('refuses a late write', () => {
+    const step = endOfScript(redisLock, { parameters }, [...late, ...writes('client2', 'client1')]);
+    expect(thingSays(thingIn(step, 'resource'))).toBe(
+      'file, saw token 2, milk, eggs (client2), refused: 1 < 2',
+    );
+  });
+
+  it('without fencing, loses a change only if the older write comes last', () => {
+    const choices = { parameters, mutation: 'no-fence-under-pause' };
+    const fileAfter = (...clients: string[]) =>
+      thingIn(endOfScript(redisLock, choices, [...late, ...writes(...clients)]), 'resource');
+    expect(thingSays(fileAfter('client2', 'client1'))).toContain(
+      "milk, eggs (lost), tea (client1), client2's change is lost",
+    );
+    expect(fileAfter('client1', 'client2').harm).toBe('');
+  });
+
+  it('has the queue of ZooKeeper, with owners and watches', () => {
+    const queues = (id: string) => [
+      `stimulus acquire at ${id}`,
+      ...['create', 'getChildren'].flatMap((type) => [
+        `deliver ${type}* ${id} → service`,
+        `deliver * service → ${id}`,
+      ]),
+    ];
+    const steps = [...queues('client1'), ...queues('client2'), 'deliver exists* client2 → service'];
+    expect(thingIn(endOfScript(zookeeperLock, {}, steps), 'service').cells[0]?.items).toMatchObject(
+      [
+        { text: 'node 0', owner: 'client1', hue: 1, isSettled: true, watches: undefined },
+        { text: 'node 1', owner: 'client2', hue: 2, isSettled: false, watches: 0 },
+      ],
+    );
+  });
+
+  it('has the keys of etcd, with revisions and leases', () => {
+    const steps = ['client2', 'client1'].flatMap((id) => [
+      `stimulus lock at ${id}`,
+      `deliver txn* ${id} → server`,
+    ]);
+    const step = endOfScript(etcdLock, {}, steps);
+    expect(thingIn(step, 'server').values).toMatchObject([
+      { text: 'lock/client2', note: 'rev 2', hue: 2, icon: 'padlock' },
+      { text: 'lock/client1', note: 'rev 3', hue: 1, icon: undefined },
+    ]);
+    expect(drawingOf(step).links.map(({ from, label }) => `${from} ${label}`)).toEqual([
+      'client1 lease',
+      'client2 lease',
+    ]);
+  });
+});
+
+describe('the picture of consensus', () => {
+  const asked = ['timeout electionTimeout at server1', 'deliver requestVote* server1 → server2'];
+
+  it('gives each command of Raft its own letter', () => {
+    const commands = Array.from({ length: 2 }, () => 'stimulus clientRequest* at server1');
+    const steps = [...asked, 'deliver vote* server2 → server1', ...commands];
+    const [log] = thingIn(
+      endOfScript(raft, { parameters: { entries: 2 } }, steps),
+      'server1',
+    ).cells;
+    expect(log?.items.map(({ text, note }) => text + note)).toEqual(['a1', 'b1']);
+  });
+
+  it('tells replies from requests', () => {
+    const step = endOfScript(raft, {}, asked);
+    const drawn = step.state.messages.map((message) => drawnMessage(step, message));
+    expect(drawn).toContainEqual({
+      number: 1,
+      hue: 1,
+      isReply: true,
+      label: 'server2 votes for server1',
+    });
+    expect(drawn.filter(({ isReply }) => isReply)).toHaveLength(1);
+  });
+
+  it('loops the majorities of two ballots, which overlap', () => {
+    const asks = (type: string, proposer: number, ...acceptors: number[]) =>
+      acceptors.map((one) => `deliver ${type}* proposer${proposer} → acceptor${one}`);
+    const step = endOfScript(paxos, {}, [
+      'stimulus propose at proposer1',
+      ...asks('prepare', 1, 1, 2),
+      ...[1, 2].map((one) => `deliver promise* acceptor${one} → proposer1`),
+      ...asks('accept', 1, 1, 2),
+      'stimulus propose at proposer2',
+      ...asks('prepare', 2, 2, 3),
+    ]);
+    expect(drawingOf(step).loops).toEqual([
+      {
+        around: ['acceptor1', 'acceptor2'],
+        label: 'ballot 1: v1 is chosen',
+        hue: 1,
+        isDotted: false,
+      },
+      { around: ['acceptor2', 'acceptor3'], label: 'ballot 2', hue: 2, isDotted: false },
+    ]);
+  });
+});
+
+describe('the looks of a user', () => {
+  const withLooks = (server: () => unknown) =>
+    endOfScript({ ...raft, looks: { server } as Protocol['looks'] }, {}, []);
+
+  it('may use `icon`, `dots` and `log`', () => {
+    const log = [{ text: 'x', color: 8, isCommitted: true }];
+    const step = withLooks(() => ({
+      icon: 'crown',
+      dots: { filled: 1, of: 2, says: 'acks' },
+      log,
+    }));
+    expect(thingIn(step, 'server1')).toMatchObject({
+      isFilled: true,
+      icon: 'crown',
+      cells: [
+        { kind: 'log', items: [{ text: 'x', hue: 2, isSettled: true }] },
+        { label: '1 of 2 acks' },
+      ],
+    });
+  });
+
+  it('leave a neutral tile and a problem if they throw', () => {
+    const step = withLooks(() => {
+      throw new Error('No look.');
+    });
+    expect(thingIn(step, 'server1')).toMatchObject({ shape: 'tile', hue: 0, state: 'follower' });
+    expect(drawingOf(step).problems[0]).toBe('The look of server1 threw Error: No look.');
+  });
 });

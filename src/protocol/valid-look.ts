@@ -1,37 +1,58 @@
 import { FaultlineError, requireKeys, requireKind } from '../errors.ts';
-import { lookFills, lookIcons, lookShapes, type ProcessLook } from './looks.ts';
+import {
+  lookFills,
+  lookIcons,
+  lookShapes,
+  type ProcessLook,
+  type SharedResource,
+} from './looks.ts';
 import type { ProcessId } from './role.ts';
 
 /**
- * The fields of a look that can be drawn, and an `FL108` error for each of the others. Looks are computed from states,
- * often in files without types, so this is only known when a picture is drawn.
+ * Returns what can be drawn of a look, and `FL108` errors for the rest. Looks are computed from states, often in files
+ * without types, so this is only known when a picture is drawn.
  *
  * @param where - Whose look it is, as the subject of a sentence.
  * @param ids - The processes that the look may name.
  */
-export function validLook(
+export type Validator<Look> = (
   where: string,
   declared: unknown,
   ids: readonly ProcessId[],
-): { readonly look: ProcessLook; readonly errors: readonly FaultlineError[] } {
-  const errors: FaultlineError[] = [];
-  const passes = (check: Check, value: unknown) => {
-    try {
-      check(value, { where, path: '', ids });
-      return true;
-    } catch (error) {
-      if (!(error instanceof FaultlineError)) throw error;
-      errors.push(error);
-      return false;
-    }
+) => { readonly look: Look; readonly errors: readonly FaultlineError[] };
+
+/** Leaves out the wrong fields of the look of a process. */
+export const validLook: Validator<ProcessLook> = (where, declared, ids) => {
+  const place = { where, path: '', ids };
+  if (!isRecord(declared)) return { look: {}, errors: errorsOf(wholeLook, declared, place) };
+  const fields = Object.entries(declared)
+    .filter(([, value]) => value !== undefined && value !== null)
+    .map(([key, value]) => ({ key, value, errors: errorsOf(wholeLook, { [key]: value }, place) }));
+  const right = fields.filter(({ errors }) => errors.length === 0);
+  return {
+    look: Object.fromEntries(right.map(({ key, value }) => [key, value])),
+    errors: fields.flatMap(({ errors }) => errors),
   };
-  if (!passes(kind("a record, such as { shape: 'disc' }", isRecord), declared)) {
-    return { look: {}, errors };
+};
+
+/** Leaves out a resource that has a wrong field. */
+export const validResource: Validator<SharedResource | undefined> = (where, declared, ids) => {
+  const errors =
+    declared === undefined ? [] : errorsOf(wholeResource, declared, { where, path: '', ids });
+  return {
+    look: errors.length === 0 ? (declared as SharedResource | undefined) : undefined,
+    errors,
+  };
+};
+
+function errorsOf(check: Check, value: unknown, place: Place): readonly FaultlineError[] {
+  try {
+    check(value, place);
+    return [];
+  } catch (error) {
+    if (error instanceof FaultlineError) return [error];
+    throw error;
   }
-  const fields = Object.entries(declared as object).filter(
-    ([key, value]) => value !== undefined && value !== null && passes(wholeLook, { [key]: value }),
-  );
-  return { look: Object.fromEntries(fields), errors };
 }
 
 interface Place {
@@ -73,7 +94,7 @@ function listOf(check: Check): Check {
 function recordOf(required: Record<string, Check>, optional: Record<string, Check> = {}): Check {
   const all = { ...required, ...optional };
   return (value, place) => {
-    kind(`a record with ${Object.keys(all).join(', ')}`, isRecord)(value, place);
+    kind(`a record with keys from ${Object.keys(all).join(', ')}`, isRecord)(value, place);
     const record = value as Readonly<Record<string, unknown>>;
     requireKeys(subjectOf(place), record, all);
     for (const [key, check] of Object.entries(all)) {
@@ -104,6 +125,15 @@ const color: Check = (value, place) =>
 const icon = oneOf(lookIcons);
 const cell = recordOf({}, { text, note: text, color, isSettled: flag, owner: id, watches: count });
 
+const lines = oneOrMore(
+  either(isRecord, recordOf({ text }, { by: id, note: text, color, icon, isLost: flag }), text),
+);
+
+const wholeResource = recordOf(
+  { name: text, usedBy: listOf(id) },
+  { shape: oneOf(lookShapes), icon, value: lines, harm: text },
+);
+
 const wholeLook = recordOf({}, {
   name: text,
   state: text,
@@ -120,9 +150,7 @@ const wholeLook = recordOf({}, {
   cells: oneOrMore(
     recordOf({ kind: oneOf(['log', 'queue', 'votes']), items: listOf(cell) }, { label: text }),
   ),
-  value: oneOrMore(
-    either(isRecord, recordOf({ text }, { by: id, note: text, color, icon, isLost: flag }), text),
-  ),
+  value: lines,
   links: listOf(recordOf({ to: id }, { label: text, color, isDotted: flag, isArrow: flag })),
   loops: listOf(recordOf({ around: listOf(id), label: text }, { color, isDotted: flag })),
   refusal: text,

@@ -136,8 +136,7 @@ export function drawingOf(step: Step, declared: StateLooks = step.looks): Drawin
     ids.map((id) => [id, checked(`The look of ${id}`, declared.processes[id] ?? {})]),
   );
   const cast = { step, looks };
-  const { name = '', usedBy = [], ...rest } = declared.resource ?? {};
-  const shared = checked('The resource', rest);
+  const { name = '', usedBy = [], ...shared } = declared.resource ?? {};
   const stored = looks.get(name);
   if (stored !== undefined) looks.set(name, { ...shared, ...stored });
   const things = processes.map((process) => thingOf(cast, process));
@@ -168,7 +167,7 @@ export function drawingOf(step: Step, declared: StateLooks = step.looks): Drawin
         isDotted,
       })),
   );
-  return { things, links, loops, problems };
+  return { things, links, loops, problems: problems.map((one) => one.replace(/\s+/g, ' ')) };
 }
 
 /** Translates the short forms `icon`, `dots` and `log` into `fill` and `cells`. */

@@ -3,6 +3,7 @@ import type { Partition } from '../../protocol/faults.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { Envelope } from '../../protocol/role.ts';
 import type { PastStep, ProcessLook, RunSoFar, SharedResource } from '../../protocol/looks.ts';
+import { validLook, validResource, type Validator } from '../../protocol/valid-look.ts';
 import type { View } from '../../protocol/view.ts';
 import type { Action } from '../../engine/system/action.ts';
 import type { StateRecord } from '../../engine/system/view.ts';
@@ -403,7 +404,7 @@ function* backwards(last: Step): Iterable<Step> {
 export interface StateLooks {
   readonly processes: Readonly<Record<string, ProcessLook>>;
   readonly resource: SharedResource | undefined;
-  /** The errors that looks threw. */
+  /** The errors that looks threw, and what is wrong with the fields that are left out. */
   readonly problems?: readonly string[];
 }
 
@@ -412,23 +413,24 @@ function looksOf(step: Step): StateLooks {
   const { view, run } = step;
   const { looks, resource } = step.model.protocol;
   const problems: string[] = [];
-  const tried = <Look>(where: string, lookOf: () => Look): Look | undefined => {
+  const ids = view.processes.map(({ id }) => id);
+  const tried = <Look>(where: string, valid: Validator<Look>, lookOf: () => unknown) => {
     try {
-      return lookOf();
+      const { look, errors } = valid(where, lookOf(), ids);
+      problems.push(...errors.map(({ message }) => message));
+      return look;
     } catch (error) {
       problems.push(`${where} threw ${String(error)}`);
       return undefined;
     }
   };
   const processes = view.processes.map((process) => {
-    const look = tried(`The look of ${process.id}`, () =>
-      looks[process.role]?.(process, view, run),
-    );
-    return [process.id, look ?? {}] as const;
+    const lookOf = () => looks[process.role]?.(process, view, run) ?? {};
+    return [process.id, tried(`The look of ${process.id}`, validLook, lookOf) ?? {}] as const;
   });
   return {
     processes: Object.fromEntries(processes),
-    resource: tried('The resource', () => resource?.(view, run)),
+    resource: resource && tried('The resource', validResource, () => resource(view, run)),
     problems,
   };
 }
