@@ -126,6 +126,18 @@ describe('the picture of a lock', () => {
     );
   });
 
+  it('reads earlier steps, also after the run has opened more channels', () => {
+    const stepper = new ModelStepper(modelOf(zookeeperLock));
+    let step = new Step({ stepper, slots: stepper.starts[0] as Int32Array, choice: 0 });
+    const { view } = step;
+    for (const label of [/acquire at client1/, /^deliver create/, /^deliver created/]) {
+      const choice = step.enabled.findIndex((one) => label.test(one.label));
+      step = step.after(choice, step.enabled[choice]!);
+    }
+    expect(view.messages).toEqual([]);
+    expect(drawingOf(step).problems).toEqual([]);
+  });
+
   it('has the keys of etcd, with revisions and leases', () => {
     const steps = ['client2', 'client1'].flatMap((id) => [
       `stimulus lock at ${id}`,

@@ -14,6 +14,7 @@ export const looks: LooksOf<typeof roles> = {
     color: candidate.id,
     badge: candidate.context.epoch > 0 ? `epoch ${candidate.context.epoch}` : undefined,
     ...queuedLook(candidate),
+    ...(candidate.matches('resigning') && { state: 'resigning' }),
     ...(candidate.hasTag('leading') && { state: 'leading', fill: 'crown' }),
   }),
 };

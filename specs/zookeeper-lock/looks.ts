@@ -21,6 +21,7 @@ export const looks: LooksOf<typeof roles> = {
       fill: 'padlock',
       links: [{ to: client.context.resource, isArrow: true }],
     }),
+    ...(client.matches('releasing') && { state: 'releasing' }),
     ...(client.matches('lost') && { state: 'expired' }),
   }),
   resource: (file, _, run) => fileLook(file, run),

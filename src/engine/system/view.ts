@@ -304,7 +304,8 @@ function inFlight(
   const envelopes: Envelope[] = [];
   for (const { key, question, itemsAt } of messageQuestions(stateSlots, type)) {
     ask({ key, side, question });
-    for (const item of itemsAt(slots[question.slot]!)) {
+    // The view of an earlier step of a run lacks the channels that were first used after it. They were empty.
+    for (const item of itemsAt(slots[question.slot] ?? 0)) {
       const envelope = messageTable.envelope(messageTable.messageOf(item));
       envelopes.push(propertyValues.show(envelope, item, order));
     }
