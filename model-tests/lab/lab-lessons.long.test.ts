@@ -290,7 +290,7 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
     await foreseen.locator('#lessons-title').waitFor();
   });
 
-  it('lets sets be filled by keyboard as well as by dragging', async () => {
+  it('lets sets be filled by keyboard as well as by clicking', async () => {
     const page = await opened('#paxos?n=quorums-intersect.1');
     const tick = async (member: number, set: string) => {
       await page.getByLabel(`acceptor${member} is in quorum ${set}`).focus();
@@ -303,9 +303,8 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
       'quorum A has 3 of 5, quorum B 3. They share acceptor2 and acceptor3.',
     );
     expect(await page.locator('.go-on').count()).toBe(0);
-    await page
-      .locator('.member', { hasText: 'acceptor2' })
-      .dragTo(page.locator('[data-region="10"]'));
+    // A click moves a member on: from both sets to the second, to neither, and to the first.
+    await page.locator('[data-thing=acceptor2]').click({ clickCount: 3 });
     await tick(5, 'B');
     expect(await words.textContent()).toContain('They share acceptor3.');
     expect(await faultsIn(page, { within: '#network' })).toEqual([]);
@@ -625,11 +624,10 @@ async function solve(page: Page, stage: Stage): Promise<void> {
     case 'sets': {
       const [one, other] = stage.solution;
       for (const member of stage.members) {
-        const region = [one, other].map((set) => (set.includes(member) ? 1 : 0)).join('');
-        if (region === '00') continue;
-        await page
-          .locator('.member', { hasText: member })
-          .dragTo(page.locator(`[data-region="${region}"]`));
+        for (const [at, set] of [one, other].entries()) {
+          const box = page.getByLabel(`${member} is in ${stage.names[at]}`);
+          if (set.includes(member)) await box.click();
+        }
       }
       return;
     }

@@ -7,7 +7,6 @@ import {
   withCapital,
   withOtherEvent,
 } from '../../report/step-words.ts';
-import { carriedValues } from '../../report/network/network-picture.ts';
 import { glyphsFor } from '../../report/text-layout.ts';
 import { stateText } from '../../engine/statechart/chart.ts';
 import { eventText, type EventData } from '../../engine/system/action.ts';
@@ -286,4 +285,12 @@ function textsBefore({ stages }: Lesson, text: string): readonly string[] {
 
 function wordsIn(text: string): readonly string[] {
   return [...text.matchAll(anyWord)].map(([found]) => words.get(found.toLowerCase()) as string);
+}
+
+/** The texts in a list of records, such as the commands in the entries of a log. None for other values. */
+function carriedValues(field: unknown): readonly string[] {
+  if (!Array.isArray(field)) return [];
+  return field
+    .flatMap((entry: unknown): unknown[] => (entry instanceof Object ? Object.values(entry) : []))
+    .filter((value) => typeof value === 'string');
 }

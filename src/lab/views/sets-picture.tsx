@@ -1,7 +1,10 @@
 import { signal } from '@preact/signals';
 import type { SetsStage } from '../../lessons/lesson.ts';
+import { setHues, setsDrawing } from '../../report/network/sets-drawing.ts';
+import { pictureElement } from '../../report/svg.ts';
 import { recordSets } from '../commands/lesson.ts';
 import type { LessonPlace } from '../state/lab.ts';
+import { FittedPicture, PictureView } from './picture.tsx';
 
 /** The members of the two sets, and their stage. */
 type Sets = readonly [readonly string[], readonly string[]];
@@ -30,7 +33,7 @@ interface SetsPictureProps {
   readonly stage: SetsStage;
 }
 
-/** Two sets whose members the reader arranges, by clicking, by dragging or with checkboxes. */
+/** Two sets whose members the reader arranges, by clicking on them or with the checkboxes below them. */
 export function SetsPicture({ place, stage }: SetsPictureProps) {
   const sets = setsAt(place);
   const put = (member: string, isIn: readonly boolean[]) => {
@@ -43,101 +46,45 @@ export function SetsPicture({ place, stage }: SetsPictureProps) {
     arrangeSets(place, next);
     if (stage.goal(...next)) recordSets(place, next, false);
   };
-  return (
-    <div class="sets">
-      <Regions stage={stage} sets={sets} put={put} />
-      <Boxes stage={stage} sets={sets} put={put} />
-    </div>
-  );
-}
-
-interface PartProps {
-  readonly stage: SetsStage;
-  readonly sets: Sets;
-  readonly put: (member: string, isIn: readonly boolean[]) => void;
-}
-
-/** The two sets as overlapping regions. The checkboxes below are equivalent. */
-function Regions({ stage: { members, names }, sets, put }: PartProps) {
-  return (
-    <div class="regions" aria-hidden="true">
-      {places.map((isIn, index) => (
-        <div
-          key={String(isIn)}
-          class="region"
-          data-region={isIn.map((one) => (one ? 1 : 0)).join('')}
-          onDragOver={(event) => event.preventDefault()}
-          onDrop={(event) => {
-            // Otherwise the lab would treat this as a trace file.
-            event.stopPropagation();
-            event.preventDefault();
-            const member = event.dataTransfer?.getData('text/plain') ?? '';
-            if (members.includes(member)) put(member, isIn);
-          }}
-        >
-          <small>{regionName(names, isIn)}</small>
-          {members
-            .filter((one) => sets.every((set, index) => set.includes(one) === isIn[index]))
-            .map((one) => (
-              <span
-                key={one}
-                class="member"
-                draggable
-                onClick={() => put(one, places[(index + 1) % places.length] ?? isIn)}
-                onDragStart={(event) => event.dataTransfer?.setData('text/plain', one)}
-              >
-                {one}
-              </span>
-            ))}
-        </div>
-      ))}
-    </div>
-  );
-}
-
-function Boxes({ stage: { members, names }, sets, put }: PartProps) {
   const isIn = (member: string) => sets.map((set) => set.includes(member));
+  const named = stage.names.map((name, index) => ({ name, members: sets[index] ?? [] }));
+  const moveOn = ({ target }: MouseEvent) => {
+    const member =
+      target instanceof Element && target.closest('[data-thing]')?.getAttribute('data-thing');
+    if (typeof member !== 'string') return;
+    const now = places.findIndex((one) => String(one) === String(isIn(member)));
+    put(member, places[(now + 1) % places.length] ?? []);
+  };
   return (
-    <table class="boxes">
-      <thead>
-        <tr>
-          <th scope="col">Click or drag members above, or check them here</th>
-          {names.map((name) => (
-            <th key={name} scope="col">
-              {name}
-            </th>
-          ))}
-        </tr>
-      </thead>
-      <tbody>
-        {members.map((member) => (
-          <tr key={member}>
-            <th scope="row">{member}</th>
-            {names.map((name, set) => (
-              <td key={name}>
+    <div class="sets plate" onClick={moveOn}>
+      <FittedPicture>
+        {(width) => (
+          <PictureView
+            picture={pictureElement(setsDrawing(stage.members, named, width), { id: 'lab-sets' })}
+          />
+        )}
+      </FittedPicture>
+      <div class="members">
+        {stage.members.map((member) => (
+          <div key={member}>
+            {stage.names.map((name, set) => (
+              <label key={name} class={`h${setHues[set] ?? 0}`}>
                 <input
                   type="checkbox"
                   aria-label={`${member} is in ${name}`}
                   checked={isIn(member)[set] === true}
                   onChange={({ currentTarget: { checked } }) =>
-                    put(
-                      member,
-                      isIn(member).map((one, index) => (index === set ? checked : one)),
-                    )
+                    put(member, isIn(member).with(set, checked))
                   }
                 />
-              </td>
+                {name.split(' ').at(-1)}
+              </label>
             ))}
-          </tr>
+          </div>
         ))}
-      </tbody>
-    </table>
+      </div>
+    </div>
   );
-}
-
-function regionName([one, other]: readonly [string, string], [inOne, inOther]: readonly boolean[]) {
-  if (inOne === true) return inOther === true ? 'In both' : `Only ${one}`;
-  return inOther === true ? `Only ${other}` : 'In neither';
 }
 
 /** How large two sets are, and what they share. */

@@ -73,7 +73,7 @@ export function cellElement(cell: Cell, box: Box, size: number): SvgElement {
 const cellSizes = {
   votes: { width: 14, height: 14, gap: 3, padding: 8 },
   log: { width: 22, height: 22, gap: 3, padding: 8 },
-  queue: { width: 64, height: 30, gap: 24, padding: 22 },
+  queue: { width: 84, height: 30, gap: 28, padding: 22 },
 } as const satisfies Record<DrawnCells['kind'], object>;
 
 /** A row of cells. If they don't fit, the first ones are only counted. */
@@ -94,8 +94,13 @@ export function cellsPiece(
   const cells = items.map((cell, index) => ({ cell, box: boxOf(index) })).slice(first);
   const row = boxOf(items.length).x - gap;
   const count = kind === 'votes' ? cutTo(label, widthMax, typefaces.small) : '';
-  const whole = Math.max(row, spanOf(count, typefaces.small));
-  const indent = (whole - row) / 2;
+  const span = spanOf(count, typefaces.small);
+  const isBelow = count !== '' && row + 6 + span > Math.min(widthMax, 150);
+  const whole = isBelow ? Math.max(row, span) : row + (count === '' ? 0 : 6 + span);
+  const indent = isBelow ? (whole - row) / 2 : 0;
+  const countAt = isBelow
+    ? { x: (whole - span) / 2, y: height + 11 }
+    : { x: row + 6, y: height / 2 };
   const content = [
     ...(first === 0
       ? []
@@ -106,14 +111,12 @@ export function cellsPiece(
         ? []
         : [watchElement(box, boxOf(cell.watches), gap)]),
     ]),
-    ...(count === ''
-      ? []
-      : [textAt(count, { x: whole / 2, y: height + 11 }, typefaces.small, 'mid soft clear')]),
+    ...(count === '' ? [] : [textAt(count, countAt, typefaces.small, 'soft clear')]),
   ];
   const owned = cells.flatMap(({ cell: { owner, hue, isSettled }, box }) =>
     owner === undefined ? [] : { owner, hue, isSettled, x: box.x + indent + width / 2, y: height },
   );
-  return { kind: '', width: whole, height: height + (count === '' ? 0 : 19), content, owned };
+  return { kind: '', width: whole, height: height + (isBelow ? 19 : 0), content, owned };
 }
 
 /** An arrow to the cell that a cell watches: straight to a neighbor, else above the cells in between. */
@@ -179,7 +182,7 @@ function valuePiece(value: DrawnValue, widthMax: number, style: ValueStyle): Pie
 
 /** What fits of a value: first its type gets smaller, then its note goes, then its end. */
 function valueTexts({ text, note }: DrawnValue, room: number) {
-  const noted = note === '' ? 0 : spanOf(note, typefaces.strong) + 8;
+  const noted = note === '' ? 0 : spanOf(note, typefaces.strong) + 10;
   const face = spanOf(text, typefaces.value) + noted <= room ? typefaces.value : typefaces.code;
   const hasNote = spanOf(text, face) + noted <= room;
   const cut = cutTo(text, room, face);

@@ -79,7 +79,7 @@ function endOf(thing: PlacedProcess, from: Point): Point {
 }
 
 /** A line with one corner between a single thing and one of several peers if it has room, else a straight one. */
-function lineBetween(
+export function lineBetween(
   from: PlacedProcess,
   to: PlacedProcess,
   things: readonly PlacedProcess[],
@@ -127,7 +127,7 @@ function linkElement(link: DrawnLink, line: readonly Point[], surface: Surface):
 /** Loops around quorums. A loop never encloses a stranger: it has a part for each run of neighbors, joined by arcs. */
 export function loopElements(
   loops: readonly DrawnLoop[],
-  things: readonly PlacedProcess[],
+  things: readonly (Box & Pick<PlacedProcess, 'id' | 'shape'>)[],
   surface: Surface,
 ): readonly SvgElement[] {
   return loops.map(({ around: ids, label, hue, isDotted }, index) => {

@@ -1,9 +1,10 @@
 import type { Envelope } from '../../protocol/role.ts';
 import { partitionText } from '../../engine/system/action.ts';
-import { around, withMargin, type Box } from '../geometry.ts';
-import { element, type Picture, type SvgElement } from '../svg.ts';
+import { around, withMargin, type Box, type Point } from '../geometry.ts';
+import { element, roundedPath, type Picture, type SvgElement } from '../svg.ts';
+import { onOneLine } from '../text-layout.ts';
 import { crackElement, partitionSides, plateElement, splitOf } from './crack.ts';
-import { linkElements, loopElements } from './links.ts';
+import { lineBetween, linkElements, loopElements } from './links.ts';
 import {
   flightElement,
   offsetText,
@@ -12,7 +13,7 @@ import {
   wireElement,
   type PlacedEnvelope,
 } from './message-dots.ts';
-import { briefText, gridPadding, type InFlightPicture } from './network-picture.ts';
+import { gridPadding, type InFlightPicture } from './network-picture.ts';
 import { causeOf, stagedStepTo, stepMessage } from './network-step.ts';
 import { networkColors, networkMotion, networkRules } from './network-style.ts';
 import {
@@ -35,7 +36,7 @@ import {
   type Surface,
 } from './pieces.ts';
 import { shownThingSays } from './primitives.ts';
-import { drawnMessage, withNames } from './process-look.ts';
+import { drawnMessage, withNames, type DrawnLink } from './process-look.ts';
 
 /** Draws the picture of a step: the one picture of the lab, of stories, slides and files. */
 export function drawInFlight(picture: InFlightPicture, title: string): Picture {
@@ -49,8 +50,14 @@ export function drawInFlight(picture: InFlightPicture, title: string): Picture {
   );
   const words = wordElements(picture, surface);
   const refusal = refusalElements(picture, surface);
+  const { from, to } = stepMessage(step) ?? {};
+  const isRefused = (link: DrawnLink) => refusal.length > 0 && link.from === from && link.to === to;
   const loops = loopElements(picture.loops, things, surface);
-  const links = linkElements(picture.links, things, surface);
+  const links = linkElements(
+    picture.links.filter((link) => !isRefused(link)),
+    things,
+    surface,
+  );
   const { wires, dots } = messageElements(picture, surface);
   const isFresh = details.beat !== undefined && step.taken?.action.kind === 'partition';
   return networkPicture(picture, title, descriptionOf(picture), [
@@ -60,12 +67,12 @@ export function drawInFlight(picture: InFlightPicture, title: string): Picture {
       ...cracks.map((crack) => crackElement(crack)),
     ]),
     ...legendElements(picture, surface),
+    ...loops,
     ...wires,
     ...links,
     ...things.map(({ id, center, content }) =>
       element('g', { 'data-thing': id, transform: moveTo(center) }, content),
     ),
-    ...loops,
     ...dots,
     ...refusal,
     ...harms,
@@ -223,13 +230,17 @@ function travelerElement(picture: InFlightPicture, one: PlacedEnvelope, surface:
 }
 
 /** A message that has bounced and is no longer in flight. */
-function looseDot(picture: InFlightPicture, message: Envelope, surface: Surface) {
-  const way = wayOf(picture, message);
+function looseDot(
+  picture: InFlightPicture,
+  message: Envelope,
+  surface: Surface,
+  way = wayOf(picture, message),
+) {
   if (way === undefined) return undefined;
   const dot: PlacedEnvelope = {
     ...drawnMessage(picture.step, message, picture.looks),
     ...placeDot({ ...way, end: toward(way.end, way.bend, 6), isBlocked: true }, surface),
-    text: briefText({ ...message }),
+    text: onOneLine(message.type),
     messages: [],
   };
   return dot;
@@ -239,20 +250,28 @@ function looseDot(picture: InFlightPicture, message: Envelope, surface: Surface)
 function refusalElements(picture: InFlightPicture, surface: Surface): readonly SvgElement[] {
   const { beat } = picture.details;
   const message = beat === 'cause' ? undefined : stepMessage(picture.step);
-  const receiver = picture.processes.find(({ id }) => id === message?.to);
+  const [sender, receiver] = [message?.from, message?.to].map((id) =>
+    picture.processes.find((one) => one.id === id),
+  );
   if (message === undefined || !receiver?.refusal) return [];
-  const dot = looseDot(picture, message, surface);
-  if (dot === undefined) return [];
-  const { start, bend, end } = dot.way;
-  const [one, other] = [-26, 26].map((aside) => pathPoint(toward(end, bend, 2, aside)));
   const tag = tagPiece(`refused: ${receiver.refusal}`, surface.width - 8, 'kept');
+  if (sender === undefined || sender === receiver) return [tagBeside(surface, receiver.boxes, tag)];
+  const line = lineBetween(sender, receiver, picture.things, picture.layout.kind);
+  const [bend, tip] = line.slice(-2) as [Point, Point];
+  const end = toward(tip, bend, 5);
+  const [left, right] = [-24, 24].map((aside) => toward(end, bend, 0, aside)) as [Point, Point];
+  const [one, other] = [left, right].map(pathPoint);
+  surface.taken.push(around([left, right].map((at) => boxAround(at, { width: 6, height: 6 }))));
+  const way = { start: toward(tip, bend, 70), bend: toward(tip, bend, 40), end, isBlocked: true };
+  const dot = looseDot(picture, message, surface, way);
+  if (dot === undefined) return [];
   return [
-    element('path', {
-      class: `tie s${dot.hue}`,
-      d: `M${pathPoint(start)}Q${pathPoint(bend)} ${pathPoint(toward(end, bend, 6))}`,
-    }),
+    element('path', { class: `tie s${dot.hue}`, d: roundedPath([...line.slice(0, -1), end], 26) }),
     element('path', { class: 'barrier', d: `M${one}L${other}` }),
-    flightElement(dot, surface, { from: beat === undefined ? undefined : end, isLabeled: false }),
+    flightElement(dot, surface, {
+      from: beat === undefined ? undefined : dot.way.end,
+      isLabeled: false,
+    }),
     tagBeside(surface, [dot], tag),
   ];
 }
@@ -273,7 +292,7 @@ function wordElements(picture: InFlightPicture, surface: Surface): readonly SvgE
   }
   const cause = action && causeOf(action);
   if (!action || !cause || 'message' in action || !('process' in action)) return [];
-  if (action.kind !== 'timeout') return said(action.process, briefText(cause));
+  if (action.kind !== 'timeout') return said(action.process, onOneLine(cause.type));
   // While time passes, the ring that has run down says it.
   return isRunning === true ? [] : said(action.process, 'timeout', 'clock');
 }

@@ -13,11 +13,7 @@ export interface DrawingArea {
 }
 
 /** A thing to place, as it looks at different times. The first is how it starts. */
-export interface Member {
-  readonly looks: readonly [ShownThing, ...ShownThing[]];
-  /** Whether it may get a badge, a bar or data that none of these looks has. */
-  readonly mayGrow: boolean;
-}
+type Member = readonly [ShownThing, ...ShownThing[]];
 
 /** The center of a thing, and the space that it has there. */
 export interface Seat extends Point, Slot {}
@@ -42,6 +38,8 @@ interface Plan extends Extent {
   readonly members: readonly Member[];
   readonly isCompact: boolean;
   readonly margin: number;
+  /** Further space between things. They are only drawn large if they have it. */
+  readonly air: number;
 }
 
 /** The places of the members of a row or a column, by their indices. */
@@ -54,21 +52,32 @@ type Band = readonly number[];
 export function processLayout(members: readonly Member[], area: DrawingArea): ProcessLayout {
   const isCompact = area.width < compactBelow;
   const bands = bandsOf(members);
-  const starts = members.map(({ looks }) => looks[0]);
-  const hasQueue = starts.some(({ cells }) => cells.some(({ kind }) => kind === 'queue'));
+  const starts = members.map(([start]) => start);
+  const hasQueue = members.flat().some(({ cells }) => cells.some(({ kind }) => kind === 'queue'));
   const hasFile = starts.some(({ shape }) => shape === 'sheet');
+  // Loops go around a row.
+  const hasQuorums = bands?.length === 2 && isOfDiscs(bands[1], starts) && !hasFile;
   const isLine = hasFile || members.length < 3;
   const inBands = isLine && !hasQueue ? [inColumns, inRows] : [inRows, inColumns];
-  const ways = bands === undefined ? [onRing] : hasQueue ? [inRows] : inBands;
+  const ways = bands === undefined ? [onRing] : hasQueue || hasQuorums ? [inRows] : inBands;
   const tried = (scale: number, height: number) => {
-    const plan = { members, isCompact, margin: isCompact ? 8 : 18, width: area.width / scale };
+    const plan = {
+      members,
+      isCompact,
+      air: scale > 1.05 ? 30 : 0,
+      margin: isCompact ? 8 : 18,
+      width: area.width / scale,
+    };
     for (const way of ways) {
       const layout = way({ ...plan, height: height / scale }, bands ?? []);
       if (layout !== undefined) return { ...layout, scale };
     }
     return undefined;
   };
-  const scaleMax = Math.max(1, Math.min(area.width / 720, area.height / 380));
+  const scaleMax = Math.max(
+    1,
+    Math.min(area.width / (bands === undefined ? 720 : 620), area.height / 380),
+  );
   for (let scale = scaleMax; scale > scaleMin; scale *= 0.94) {
     const layout = tried(scale, area.height);
     if (layout !== undefined) return layout;
@@ -83,7 +92,7 @@ export function processLayout(members: readonly Member[], area: DrawingArea): Pr
 
 /** The members by role, in at most three bands. Undefined if they belong on a ring. */
 function bandsOf(members: readonly Member[]): readonly Band[] | undefined {
-  const starts = members.map(({ looks }) => looks[0]);
+  const starts = members.map(([start]) => start);
   if (starts.length < 3) return starts.map((_, index) => [index]);
   const hasFile = starts.some(({ shape }) => shape === 'sheet');
   const roles = [...new Set(starts.map(({ role }) => role))];
@@ -94,12 +103,21 @@ function bandsOf(members: readonly Member[]): readonly Band[] | undefined {
   const bands = roles
     .map((role) => [...starts.keys()].filter((index) => starts[index]?.role === role))
     .sort((one, other) => rankOf(one) - rankOf(other));
+  const [first = [], middle = [], last] = bands;
+  // Those who talk to the same servers share a row.
+  if (bands.length === 3 && last && !hasFile && isOfDiscs(middle, starts)) {
+    return [[...first, ...last], middle];
+  }
   while (bands.length > 3) {
     const counts = bands.slice(1).map((band, at) => band.length + (bands[at]?.length ?? 0));
     const at = counts.indexOf(Math.min(...counts));
     bands.splice(at, 2, bands.slice(at, at + 2).flat());
   }
   return bands;
+}
+
+function isOfDiscs(band: Band = [], starts: readonly ShownThing[]): boolean {
+  return band.length > 2 && band.every((index) => starts[index]?.shape === 'disc');
 }
 
 const reaches = new WeakMap<Member, Map<string, Box>>();
@@ -109,20 +127,9 @@ function reachIn(member: Member, slot: Slot): Box {
   const known = reaches.get(member) ?? new Map<string, Box>();
   reaches.set(member, known);
   const key = JSON.stringify(slot);
-  const all = member.mayGrow ? [...member.looks, grown(member.looks[0])] : member.looks;
-  const reach = known.get(key) ?? around(all.map((thing) => reachOf(figureOf(thing, slot))));
+  const reach = known.get(key) ?? around(member.map((thing) => reachOf(figureOf(thing, slot))));
   known.set(key, reach);
   return reach;
-}
-
-/** A thing with what such a shape usually gets in the course of a run. */
-function grown(thing: ShownThing): ShownThing {
-  const { shape, values } = thing;
-  const badge = thing.badge ?? { text: 'ballot 1', hue: 0 };
-  const value = { text: 'value', note: '', hue: 0, icon: undefined, isLost: false };
-  if (shape === 'disc') return { ...thing, badge };
-  if (shape === 'tile') return { ...thing, badge, timers: 'timer' };
-  return { ...thing, values: [...values, value, ...(shape === 'sheet' ? [value] : [])] };
 }
 
 type Placing = Omit<ProcessLayout, 'scale'> | undefined;
@@ -142,7 +149,7 @@ function inRows(plan: Plan, bands: readonly Band[]): Placing {
   const room = width - 2 * margin;
   const all = bands.length === 0 ? [[...members.keys()]] : bands;
   const rows = all.flatMap((band) => {
-    const least = members[band[0] ?? 0]?.looks[0].shape === 'disc' ? 72 : 118;
+    const least = members[band[0] ?? 0]?.[0].shape === 'disc' ? 72 : 118;
     const count = Math.ceil(band.length / Math.max(1, Math.floor(room / least)));
     const length = Math.ceil(band.length / count);
     return Array.from({ length: count }, (_, at) => band.slice(at * length, (at + 1) * length));
@@ -155,7 +162,8 @@ function inRows(plan: Plan, bands: readonly Band[]): Placing {
   });
   const heights = lines.map(({ reach }) => reach.height);
   const { starts, gap } = spread(heights, height - 2 * margin, 130);
-  if (gap < (isCompact ? 30 : 40)) return undefined;
+  const hasDiscs = members.some(([start]) => start.shape === 'disc');
+  if (gap < (isCompact ? 26 : 34) + (hasDiscs ? 44 : 0) + plan.air) return undefined;
   const seats: Seat[] = [];
   for (const [line, { row, pitch, slot, reach }] of lines.entries()) {
     const y = margin + (starts[line] ?? 0) - reach.y;
@@ -186,7 +194,8 @@ function inColumns(plan: Plan, bands: readonly Band[]): Placing {
   });
   const widths = columns.map(({ reach }) => reach.width);
   const across = spread(widths, width - 2 * margin, 240);
-  if (across.gap < gapMin - 24 || columns.some(({ gap }) => gap < 6)) return undefined;
+  if (across.gap < gapMin - 24 + plan.air || columns.some(({ gap }) => gap < 6 + plan.air / 2))
+    return undefined;
   const seats: Seat[] = [];
   for (const [column, { band, slot, own, reach, starts }] of columns.entries()) {
     const x = margin + (across.starts[column] ?? 0) - reach.x;
@@ -201,7 +210,7 @@ function inColumns(plan: Plan, bands: readonly Band[]): Placing {
 /** The roundest ring on which nothing touches. The least round one consists of two columns. */
 function onRing(plan: Plan): Placing {
   const { members, width, height, margin, isCompact } = plan;
-  const isOfDiscs = members.every(({ looks }) => looks[0].shape === 'disc');
+  const hasDiscs = members.every(([start]) => start.shape === 'disc');
   for (const roundness of [1, 0.5, 0]) {
     const points = members.map((member, index) => {
       // The first two are on the left, so that the usual partition runs from top to bottom.
@@ -209,7 +218,7 @@ function onRing(plan: Plan): Placing {
       const [cos, sin] = [Math.cos(angle), -Math.sin(angle)];
       const x = Math.abs(cos) < 1e-9 ? 0 : Math.sign(cos) * Math.abs(cos) ** roundness;
       const y = roundness === 1 ? sin : (2 * Math.asin(sin)) / Math.PI;
-      const widthMax = isCompact ? (isOfDiscs ? 104 : 140) : 170;
+      const widthMax = isCompact ? (hasDiscs ? 104 : 140) : 170;
       const slot = { side: sideAt(cos, sin, isCompact), widthMax, isCompact, isOnRing: true };
       return { x, y, slot, reach: reachIn(member, slot) };
     });
@@ -221,7 +230,7 @@ function onRing(plan: Plan): Placing {
     const across = fit(
       points.map(({ x, reach }) => [x, reach.x, reach.width]),
       width - 2 * margin,
-      down.radius * (isOfDiscs && members.length < 8 ? 1.3 : 2.2),
+      down.radius * (hasDiscs && members.length < 8 ? 1.22 : 2.2),
     );
     const center = { x: width / 2 + across.shift, y: height / 2 + down.shift };
     const seats = points.map(({ x, y, slot }) => {
@@ -234,7 +243,7 @@ function onRing(plan: Plan): Placing {
     if (boxes.some((box, at) => boxes.slice(at + 1).some((one) => overlaps(box, one)))) continue;
     const size = { width: 2 * across.radius, height: 2 * down.radius };
     const orbit = { x: center.x - across.radius, y: center.y - down.radius, ...size };
-    const isRound = isOfDiscs && roundness === 1;
+    const isRound = hasDiscs && roundness === 1;
     return { kind: 'ring', width, height, seats, orbit: isRound ? orbit : undefined };
   }
   return undefined;

@@ -1,16 +1,16 @@
 import { separates, type Partition } from '../../protocol/faults.ts';
 import type { Envelope } from '../../protocol/role.ts';
 import type { StateLooks, Step } from '../../traces/simulation/step.ts';
-import { eventText, type EventData } from '../../engine/system/action.ts';
-import type { ProcessRecord } from '../../engine/system/view.ts';
+import { eventText } from '../../engine/system/action.ts';
 import type { Box, Point } from '../geometry.ts';
 import type { SvgElement } from '../svg.ts';
 import { onOneLine } from '../text-layout.ts';
 import { cracksOf, type Crack } from './crack.ts';
 import type { OwnedCell } from './data-pieces.ts';
-import { logGrid, logOf, peersWithLogs } from './log-grid.ts';
+import { logGrid, peersWithLogs } from './log-grid.ts';
 import { placeDot, wayOf, type PlacedEnvelope, type Terrain } from './message-dots.ts';
-import { processLayout, type DrawingArea, type ProcessLayout } from './network-layout.ts';
+import { frameOf, shownThings, type FrameOptions } from './network-frame.ts';
+import type { ProcessLayout } from './network-layout.ts';
 import {
   channelText,
   stepMessage,
@@ -23,11 +23,7 @@ import { figureOf, reachOf, type ShownThing } from './primitives.ts';
 import { drawingOf, drawnMessage, type Drawing } from './process-look.ts';
 
 /** How to picture a step. */
-export interface InFlightDetails {
-  /** The available space. By default, that of a picture in a file. */
-  readonly room?: DrawingArea | undefined;
-  /** By default, the looks that the protocol declares. */
-  readonly looksAt?: ((step: Step) => StateLooks) | undefined;
+export interface InFlightDetails extends FrameOptions {
   /** The indices of the messages to leave out. None by default. */
   readonly omittedAt?: ((step: Step) => ReadonlySet<number> | undefined) | undefined;
   /** The properties whose violation is pointed out. */
@@ -36,10 +32,6 @@ export interface InFlightDetails {
   readonly beat?: Beat | undefined;
   /** Whether time passes. Then messages have no labels, and those that bounce fade. */
   readonly isRunning?: boolean | undefined;
-  /** Where the logs of peers are: in a grid beside the plate, next to each process (the default), or elsewhere. */
-  readonly logs?: 'grid' | 'beside' | 'elsewhere' | undefined;
-  /** All steps that will be pictured, if they are known. Then everything has exactly the room that it needs. */
-  readonly run?: readonly Step[] | undefined;
   readonly words?: UserWords | undefined;
 }
 
@@ -80,8 +72,6 @@ export interface InFlightPicture extends Extent, Terrain, Omit<Drawing, 'things'
   readonly grid: { readonly piece: Piece; readonly box: Box } | undefined;
 }
 
-const usualArea: DrawingArea = { width: 768, height: 480, isTouched: false };
-
 /** Places what the picture of a step shows. While its cause travels, that is the state before it. */
 export function inFlightPicture(step: Step, details: InFlightDetails = {}): InFlightPicture {
   const { looksAt = ({ looks }) => looks, omittedAt, violated = [], beat } = details;
@@ -89,9 +79,9 @@ export function inFlightPicture(step: Step, details: InFlightDetails = {}): InFl
   const { partition } = shown;
   const looks = looksAt(shown);
   const { things: drawn, ...drawing } = drawingOf(shown, looks);
-  const { layout, gridBox } = frameOf(step, { ...details, looksAt });
+  const { layout, gridBox } = frameOf(step, details);
   const marked = beat === 'cause' ? new Set() : violatorsIn(step, violated);
-  const things = shownThings(shown, drawn, looks, details).flatMap((thing, index) => {
+  const things = shownThings(shown, drawn, looks, details.logs).flatMap((thing, index) => {
     const seat = layout.seats[index];
     return seat ? placedAt({ ...thing, isMarked: marked.has(thing.id) }, seat, layout) : [];
   });
@@ -130,76 +120,6 @@ export const gridPadding = 16;
 function gridPiece(things: Drawing['things'], box: Extent, partition?: Partition): Piece {
   const [width, height] = [box.width - 2 * gridPadding, box.height - 1.5 * gridPadding];
   return logGrid(peersWithLogs(things), { width, height, partition });
-}
-
-interface Frame {
-  readonly layout: ProcessLayout;
-  readonly gridBox: Box | undefined;
-}
-
-/** The frames of a run or a model, which take longer to find than all the rest. */
-const frames = new WeakMap<object, Map<string, Frame>>();
-
-/** The places that are the same in all pictures of a run. */
-function frameOf(step: Step, details: InFlightDetails & { looksAt: (step: Step) => StateLooks }) {
-  const { room = usualArea, run, looksAt, logs } = details;
-  const start = run?.[0] ?? step.path[0] ?? step;
-  const drawnAt = (one: Step) => drawingOf(one, looksAt(one)).things;
-  const first = drawnAt(start);
-  const known = frames.get(run ?? step.model) ?? new Map<string, Frame>();
-  frames.set(run ?? step.model, known);
-  const key = JSON.stringify([room.width, room.height, logs, first]);
-  const found = known.get(key);
-  if (found !== undefined) return found;
-  const all = (run ?? [start]).map((one) => shownThings(one, drawnAt(one), looksAt(one), details));
-  const members = (all[0] ?? []).map((thing, index) => ({
-    looks: [thing, ...all.slice(1).flatMap((things) => things[index] ?? [])] as const,
-    mayGrow: run === undefined && (thing.role === undefined || hasLook(looksAt(start), thing.id)),
-  }));
-  const hasEntries = (one: Step) => drawnAt(one).some((thing) => logOf(thing)?.items[0]);
-  const rows = logs === 'grid' && (run?.some(hasEntries) ?? true) ? peersWithLogs(first).length : 0;
-  const isBeside = rows > 0 && room.width >= 860;
-  const width = isBeside ? Math.round(room.width * 0.64) : room.width;
-  const layout = processLayout(members, { ...room, width });
-  const left = isBeside ? layout.width + 14 : 0;
-  const gridBox = {
-    x: left,
-    y: isBeside ? 0 : layout.height + 10,
-    width: room.width / layout.scale - left,
-    height: isBeside ? Math.max(layout.height, 90 + 26 * rows) : 90 + 30 * rows,
-  };
-  const frame = { layout, gridBox: rows === 0 ? undefined : gridBox };
-  // A window that is resized asks for many.
-  if (known.size > 8) known.clear();
-  known.set(key, frame);
-  return frame;
-}
-
-function hasLook({ processes }: StateLooks, id: string): boolean {
-  return Object.keys(processes[id] ?? {}).length > 0;
-}
-
-function shownThings(
-  { state }: Step,
-  things: Drawing['things'],
-  looks: StateLooks,
-  { logs = 'beside' }: InFlightDetails,
-): readonly ShownThing[] {
-  const hasLogs = logs === 'beside' || peersWithLogs(things).length === 0;
-  return things.map((thing, index) => ({
-    ...thing,
-    cells: hasLogs ? thing.cells : thing.cells.filter((row) => row !== logOf(thing)),
-    isMarked: false,
-    timers: hasLook(looks, thing.id) ? '' : timersText(state.processes[index]),
-  }));
-}
-
-function timersText({ timers = [], ticks }: Partial<ProcessRecord> = {}): string {
-  const texts = timers.map((name) => {
-    const left = ticks?.[name];
-    return left === undefined ? name : `${name}: ${left} ${left === 1 ? 'tick' : 'ticks'}`;
-  });
-  return onOneLine(texts.join(', '));
 }
 
 /** Draws a thing at its seat. It only moves if it has outgrown the plate. */
@@ -283,7 +203,7 @@ function placedChannel({ from, to, own }: Channel, placing: Placing): readonly P
       ...drawn,
       ...placeDot(way, surface, { width: size, height: size }),
       label: drawn.label + more,
-      text: briefText({ ...last }) + more,
+      text: onOneLine(last.type) + more,
       messages: group.map(({ index }) => index).reverse(),
     };
   });
@@ -323,22 +243,6 @@ function renumbered(channels: readonly PlacedChannel[], step: Step, cause?: Plac
 export function isBlocked({ partition, state }: Step, { from, to }: Envelope): boolean {
   const isDown = state.processes.some(({ id, alive }) => id === to && !alive);
   return isDown || (partition !== undefined && separates(partition, from, to));
-}
-
-/** The type of a message and, if they are few, the values that it carries: `appendEntries(v1)`. */
-export function briefText(message: EventData): string {
-  const values = Object.values(message).flatMap(carriedValues).join(' ');
-  return onOneLine(
-    values !== '' && values.length < 9 ? `${message.type}(${values})` : message.type,
-  );
-}
-
-/** The texts in a list of records, such as the commands in the entries of a log. None for other values. */
-export function carriedValues(field: unknown): readonly string[] {
-  if (!Array.isArray(field)) return [];
-  return field
-    .flatMap((entry: unknown): unknown[] => (entry instanceof Object ? Object.values(entry) : []))
-    .filter((value) => typeof value === 'string');
 }
 
 /** The texts of the messages, with a count for equal ones. */

@@ -46,7 +46,7 @@ export const networkRules: StyleRules = {
   '.bare': 'stroke: none',
   '.seam, .aura': 'fill: none; stroke-width: 1.5; stroke-linejoin: round',
   '.aura': 'opacity: .45',
-  '.mark': 'fill: none; stroke: var(--fault); stroke-width: 3',
+  '.mark circle': 'fill: var(--fault); stroke: var(--plate); stroke-width: 2',
   '.frost': 'fill: var(--ice-wash); stroke: var(--ice); stroke-width: 1.5; stroke-linejoin: round',
   '.iced, .glint': 'stroke: var(--ice); stroke-opacity: .55; stroke-width: 1.5',
   '.says rect': 'fill: var(--ink)',

@@ -1,4 +1,4 @@
-import { fitted, isInside, overlaps, textWidth } from '../geometry.ts';
+import { around, fitted, isInside, overlaps, textWidth } from '../geometry.ts';
 import type { Box, Face, Point } from '../geometry.ts';
 import { element, numberText, type SvgElement } from '../svg.ts';
 import { iconPaths, type IconName } from '../theme.ts';
@@ -155,8 +155,16 @@ export function takeFree(surface: Surface, places: readonly Box[]): Box | undefi
 
 /** Takes a free place beside a box or, if there is none, the one on the plate that covers the least. */
 export function takeBeside(surface: Surface, box: Box, size: Extent): Box {
-  const places = [6, 20, 36, 60].flatMap((gap) => placesBeside(box, size, gap, surface));
-  const covered = (place: Box) => surface.taken.filter((one) => overlaps(one, place)).length;
+  const places = [6, 20, 36, 60, 90].flatMap((gap) => placesBeside(box, size, gap, surface));
+  const covered = (place: Box) =>
+    surface.taken.reduce((sum, one) => {
+      const both = around([one, place]);
+      const [width, height] = [
+        one.width + place.width - both.width,
+        one.height + place.height - both.height,
+      ];
+      return sum + Math.max(0, width) * Math.max(0, height);
+    }, 0);
   const [best = box] = places
     .map((place) => keptOn(surface, place))
     .sort((one, other) => covered(one) - covered(other));

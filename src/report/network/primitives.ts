@@ -6,6 +6,7 @@ import {
   boxAround,
   cutTo,
   iconAt,
+  moveTo,
   pieceAt,
   spanOf,
   tagPiece,
@@ -57,22 +58,24 @@ const origin = { x: 0, y: 0 };
 export function figureOf(thing: ShownThing, slot: Slot): Figure {
   const { shape, isUp, isFilled, isFrozen, isMarked, harm } = thing;
   const body = shape === 'disc' ? discBody(thing, slot) : boxBody(thing, slot);
-  const rim = isFrozen ? 10 : isMarked ? 8 : 3;
+  const rim = isFrozen ? 10 : 3;
   const outer = withMargin(body.box, rim);
   const { above, beside } = notesOf(thing, slot);
   const side = shape === 'disc' ? slot.side : 'below';
-  const gap = shape === 'disc' && !slot.isOnRing ? 18 : isFrozen && side === 'below' ? 14 : 6;
+  const gap = shape === 'disc' && !slot.isOnRing ? 18 : isFrozen && side === 'below' ? 12 : 5;
   const notes =
     side === 'above'
       ? stacked([...above, ...beside], outer, side, gap)
-      : [...stacked(above, outer, 'above', 4), ...stacked(beside, outer, side, gap)];
+      : [
+          ...stacked(above, outer, 'above', isFrozen ? -9 : 4),
+          ...stacked(beside, outer, side, gap),
+        ];
   const kinds = [
     thing.role === undefined ? 'resource' : 'process',
     ...(isUp ? (isFilled ? ['solid'] : []) : ['down']),
     ...(isFrozen ? ['paused'] : []),
     ...(harm === '' ? [] : ['harmed']),
   ];
-  const rx = shape === 'disc' && !isFrozen ? body.box.width : 18;
   return {
     shape: body.box,
     boxes: [outer, ...notes.map(({ box }) => box)],
@@ -82,16 +85,24 @@ export function figureOf(thing: ShownThing, slot: Slot): Figure {
     content: [
       element('g', { class: kinds.join(' ') }, [
         element('title', {}, [shownThingSays(thing)]),
-        // These groups are always there, so that the shape stays the same element while its fill changes.
-        element('g', {}, [
-          ...(isFrozen ? [frostElement(outer)] : []),
-          ...(isMarked ? [element('rect', { class: 'mark', ...withMargin(outer, -1), rx })] : []),
-        ]),
+        // This group is always there, so that the shape stays the same element while its fill changes.
+        element('g', {}, isFrozen ? [frostElement(outer)] : []),
         ...body.content,
+        ...(isMarked ? [markElement(body.box, shape === 'disc')] : []),
       ]),
       ...notes.map(({ piece, box }) => pieceAt(piece, box)),
     ],
   };
+}
+
+/** The sign of a violation, at the upper right of a shape. */
+function markElement({ x, y, width }: Box, isRound: boolean): SvgElement {
+  const inset = isRound ? width * 0.14 : 4;
+  return element(
+    'g',
+    { class: 'mark', transform: moveTo({ x: x + width - inset, y: y + inset }) },
+    [element('circle', { r: 12 }), textAt('!', origin, typefaces.name, 'mid inverse')],
+  );
 }
 
 /** A thing in words, for those who can't see it. */
@@ -108,15 +119,22 @@ function notesOf(thing: ShownThing, slot: Slot) {
   const widthMax = Math.min(slot.widthMax, 200);
   const badges = badge === undefined ? [] : [badgePiece(badge.text, badge.hue, widthMax)];
   const isBent = isDisc && bar?.isRing === true;
-  const barWidth = Math.min(widthMax, isDisc || slot.isCompact ? 132 : 152);
+  const barWidth = Math.min(widthMax, 140);
   const beside: readonly Note[] = [
     ...(isDisc ? [...discWords(thing, slot), ...badges, ...valuePieces(values, widthMax)] : []),
     ...(bar === undefined || isBent ? [] : [barPiece(bar, barWidth)]),
-    ...cells.flatMap((row) => (row.items.length === 0 ? [] : cellsPiece(row, slot.widthMax))),
+    ...cells.flatMap((row) =>
+      row.items.length === 0
+        ? []
+        : cellsPiece(row, isDisc && row.kind === 'votes' ? 116 : slot.widthMax),
+    ),
     ...(timers === '' || !isUp ? [] : [timerPiece(timers, widthMax)]),
   ];
   const frozen = isFrozen ? [tagPiece('frozen', 100, 'frozen', 'snow')] : [];
-  return { above: isDisc ? frozen : sideBySide([...frozen, ...badges]), beside };
+  return {
+    above: isDisc || shape === 'sheet' ? frozen : sideBySide([...frozen, ...badges]),
+    beside,
+  };
 }
 
 function sideBySide(pieces: readonly Piece[]): readonly Piece[] {
@@ -227,7 +245,7 @@ function discBody(thing: DrawnThing, slot: Slot): Body {
   return {
     box: boxAround(origin, { width: 2 * radius + 6, height: 2 * radius + 6 }),
     content: [
-      element('circle', { class: 'clearing', r: radius + 8 }),
+      ...(slot.isOnRing ? [element('circle', { class: 'clearing', r: radius + 8 })] : []),
       element('circle', { class: kind, r: isInset ? radius - 6 : radius }),
       element(
         'g',
@@ -257,14 +275,19 @@ function boxBody(thing: DrawnThing, { widthMax: slotWidth, isCompact }: Slot): B
   const room = widthMax - 2 * padding - indent;
   const face = spanOf(thing.name, typefaces.name) <= room ? typefaces.name : typefaces.strong;
   const name = cutTo(thing.name, room, face);
-  const lines = linesOf(stateOf(thing), room);
+  // A value and the time that is left of it say what the state would.
+  const isSaid =
+    thing.isUp && thing.bar !== undefined && thing.values.length > 0 && shape === 'drum';
+  const lines = linesOf(isSaid ? '' : stateOf(thing), room);
   const words = Math.max(spanOf(name, face), ...lines.map((line) => spanOf(line, typefaces.small)));
   const ink = inkOf(thing);
   const valuesIn = (width?: number) =>
     valuePieces(thing.values, widthMax - 2 * padding, { width, ink, isLeft: shape === 'sheet' });
   const needed = Math.max(words + indent + 8, ...valuesIn().map((one) => one.width)) + 2 * padding;
   const width = 2 * Math.ceil(Math.min(widthMax, Math.max(least.width, needed)) / 2);
-  const values = valuesIn(width - 2 * padding);
+  const { badge } = thing;
+  const stamp = shape === 'sheet' && badge ? [badgePiece(badge.text, badge.hue, width - 20)] : [];
+  const values = [...valuesIn(width - 2 * padding), ...stamp];
   const head = 20 + 17 * lines.length;
   const inner = values.reduce((sum, one) => sum + one.height + 3, values.length ? head + 2 : head);
   const [whole, lower] = [least.top + inner + least.bottom, isCompact ? 8 : 0];
@@ -285,7 +308,7 @@ function boxBody(thing: DrawnThing, { widthMax: slotWidth, isCompact }: Slot): B
         'g',
         {},
         values.map((piece, at) =>
-          pieceAt(piece, { x: box.x + padding, y: top + head + 5 + at * (piece.height + 3) }),
+          pieceAt(piece, { x: box.x + padding, y: top + head + 5 + at * 29 }),
         ),
       ),
     ],

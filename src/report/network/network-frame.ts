@@ -1,0 +1,134 @@
+import type { Model } from '../../protocol/model.ts';
+import { begin, selectedNode } from '../../traces/simulation/run.ts';
+import type { StateLooks, Step } from '../../traces/simulation/step.ts';
+import { ModelStepper } from '../../traces/simulation/stepper.ts';
+import type { ProcessRecord } from '../../engine/system/view.ts';
+import type { Box } from '../geometry.ts';
+import { onOneLine } from '../text-layout.ts';
+import { logOf, peersWithLogs } from './log-grid.ts';
+import { processLayout, type DrawingArea, type ProcessLayout } from './network-layout.ts';
+import type { ShownThing } from './primitives.ts';
+import { drawingOf, type DrawnThing } from './process-look.ts';
+
+/** What all pictures of a run have in common. */
+export interface FrameOptions {
+  /** The available space. By default, that of a picture in a file. */
+  readonly room?: DrawingArea | undefined;
+  /** By default, the looks that the protocol declares. */
+  readonly looksAt?: ((step: Step) => StateLooks) | undefined;
+  /** Where the logs of peers are: in a grid beside the plate, next to each process (the default), or elsewhere. */
+  readonly logs?: 'grid' | 'beside' | 'elsewhere' | undefined;
+  /** All steps that will be pictured, if they are known. Then everything has exactly the room that it needs. */
+  readonly run?: readonly Step[] | undefined;
+}
+
+/** The places that are the same in all pictures of a run. */
+interface Frame {
+  readonly layout: ProcessLayout;
+  /** The plate of the logs. */
+  readonly gridBox: Box | undefined;
+}
+
+const usualArea: DrawingArea = { width: 768, height: 480, isTouched: false };
+
+/** The frames of a run or a model, which take longer to find than all the rest of a picture. */
+const frames = new WeakMap<object, Map<string, Frame>>();
+
+/** Finds places at which the things have room for all that they show in the course of a run. */
+export function frameOf(step: Step, options: FrameOptions): Frame {
+  const { room = usualArea, run, looksAt = ({ looks }) => looks, logs } = options;
+  const start = run?.[0] ?? step.path[0] ?? step;
+  const drawnAt = (one: Step) => drawingOf(one, looksAt(one)).things;
+  const first = drawnAt(start);
+  const known = frames.get(run ?? step.model) ?? new Map<string, Frame>();
+  frames.set(run ?? step.model, known);
+  const key = JSON.stringify([room.width, room.height, logs, first]);
+  const found = known.get(key);
+  if (found !== undefined) return found;
+  // Around a ring of discs, notes point outwards and get in nobody's way.
+  const isRing = first.length > 2 && first.every(({ shape }) => shape === 'disc');
+  const steps = run ?? [start, ...(isRing ? [] : sampleRun(step.model))];
+  const all = steps.map((one) => shownThings(one, drawnAt(one), looksAt(one), logs));
+  const members = (all[0] ?? []).map((thing) => {
+    const peers = all.flat().filter(({ role }) => role === thing.role);
+    const own = peers.map((peer) => ({ ...peer, id: thing.id, name: thing.name, hue: 0 }));
+    const badge = thing.badge ?? { text: 'term 10', hue: 0 };
+    const later = [...new Map(own.map((one) => [JSON.stringify(one), one])).values()];
+    return [
+      thing,
+      ...later,
+      ...(isRing && run === undefined ? [{ ...thing, badge }] : []),
+    ] as const;
+  });
+  const hasEntries = (one: Step) => drawnAt(one).some((thing) => logOf(thing)?.items[0]);
+  const hasGrid = logs === 'grid' && (run?.some(hasEntries) ?? true);
+  const frame = framed(members, room, hasGrid ? peersWithLogs(first).length : 0);
+  // A window that is resized asks for many.
+  if (known.size > 8) known.clear();
+  known.set(key, frame);
+  return frame;
+}
+
+/** @param rows - The number of logs in the grid, which is beside the plate or, without room, below it. */
+function framed(members: Parameters<typeof processLayout>[0], room: DrawingArea, rows: number) {
+  const isBeside = rows > 0 && room.width >= 860;
+  const width = isBeside ? Math.round(room.width * 0.62) : room.width;
+  const layout = processLayout(members, { ...room, width });
+  const left = isBeside ? layout.width + 14 : 0;
+  const gridBox = {
+    x: left,
+    y: isBeside ? 0 : layout.height + 10,
+    width: room.width / layout.scale - left,
+    height: isBeside ? Math.max(layout.height, 90 + 26 * rows) : 80 + 30 * rows,
+  };
+  return { layout, gridBox: rows === 0 ? undefined : gridBox };
+}
+
+const samples = new WeakMap<Model, readonly Step[]>();
+const sampleLength = 30;
+
+/**
+ * A run without faults, which shows how large the things of a model get. It has a stepper of its own, so that it leaves no
+ * trace in the reader's.
+ */
+function sampleRun(model: Model): readonly Step[] {
+  const known = samples.get(model);
+  if (known !== undefined) return known;
+  let step = selectedNode(begin(new ModelStepper(model)));
+  for (let count = 0; count < sampleLength; count += 1) {
+    const choices = step.enabled.filter(({ isIdle }) => !isIdle);
+    const next = ['deliver', 'answer', 'stimulus', 'timeout', 'tick']
+      .map((kind) => choices.filter(({ action }) => action.kind === kind))
+      .find(({ length }) => length > 0);
+    const taken = next?.[count % next.length];
+    if (taken === undefined) break;
+    step = step.after(step.enabled.indexOf(taken), taken);
+  }
+  samples.set(model, step.path);
+  return step.path;
+}
+
+/** Things as the plate shows them: without logs that are elsewhere, and with their timers if they have no looks. */
+export function shownThings(
+  { state }: Step,
+  things: readonly DrawnThing[],
+  { processes }: StateLooks,
+  logs: FrameOptions['logs'] = 'beside',
+): readonly ShownThing[] {
+  const hasLogs = logs === 'beside' || peersWithLogs(things).length === 0;
+  return things.map((thing, index) => ({
+    ...thing,
+    cells: hasLogs ? thing.cells : thing.cells.filter((row) => row !== logOf(thing)),
+    isMarked: false,
+    timers:
+      Object.keys(processes[thing.id] ?? {}).length > 0 ? '' : timersText(state.processes[index]),
+  }));
+}
+
+function timersText({ timers = [], ticks }: Partial<ProcessRecord> = {}): string {
+  const texts = timers.map((name) => {
+    const left = ticks?.[name];
+    return left === undefined ? name : `${name}: ${left} ${left === 1 ? 'tick' : 'ticks'}`;
+  });
+  return onOneLine(texts.join(', '));
+}
