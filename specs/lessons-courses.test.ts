@@ -68,12 +68,12 @@ describe('the diagram of clocks', () => {
     expect(relations.map((one) => clocksIn('a-clock-at-every-event', 1, one))).toEqual([
       '[1,0,0] [0,1,0] [2,0,0]',
       '[0,0,1] [3,0,0] [0,0,2]',
-      '[2,3,0] [2,3,3] [2,3,4] [2,4,0] [4,3,4]',
+      '[2,3,0] [2,3,3] [2,4,0] [2,3,4] [4,3,4]',
     ]);
     expect(relations.map((one) => clocksIn('one-number', 0, one))).toEqual([
       '1 1 2',
       '1 3 2',
-      '4 5 6 5 7',
+      '4 5 5 6 7',
     ]);
   });
 });

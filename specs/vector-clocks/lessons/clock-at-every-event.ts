@@ -18,7 +18,7 @@ export const clockAtEveryEvent = lesson<typeof roles>({
   stages: [
     {
       kind: 'tell',
-      say: 'A, B and C have no clock in common. So each keeps three counts: the events it knows of at A, at B and at C.',
+      say: 'A, B and C share no clock. Each counts the events it knows of at A, B and C.',
       parts: [
         { say: 'Something happens at A. A adds one to its own count: [1,0,0].', steps: [a1] },
         { say: 'Something happens at B: [0,1,0]. B knows nothing about A yet.', steps: [b1] },
@@ -34,33 +34,33 @@ export const clockAtEveryEvent = lesson<typeof roles>({
     },
     {
       kind: 'tell',
-      say: 'Keep an eye on [2,2,0]. Which of the next events could it have caused?',
+      say: 'Watch [2,2,0]. Which events could it cause?',
       picks: 4,
       parts: [
-        { say: 'C and A carry on. Neither has heard from B.', steps: [c1, a3] },
+        { say: 'C and A carry on. Neither has heard from B.', steps: [c1, a3, c2] },
         {
-          say: 'B sends C a message. When it arrives, C knows all that B knew.',
-          steps: [b3, c2, c3],
+          say: 'B writes to C. Now C knows all that B knew.',
+          steps: [b3, c3],
         },
-        { say: 'C passes the news on to A.', steps: [c4, b4, a4] },
+        { say: 'C passes the news on to A.', steps: [b4, c4, a4] },
       ],
       goal: ({ view }) => numbersOf(view, 'process1').join() === '4,3,4',
       because:
-        'Pick any event. A path of lines and arrows leads to it from its past, and from it to its future. All other events are concurrent with it.',
+        'Pick an event. What could have caused it?',
     },
     {
       kind: 'ask',
       aim: 'judge',
-      say: "Could A's event [3,0,0] have caused C's event [2,3,3]? Pick either one to see.",
+      say: 'Could [3,0,0] have caused [2,3,3]?',
       picks: 4,
       choices: [
-        'Yes: it is further left, so it came first',
+        'Yes: it comes earlier in the diagram',
         'Yes: its numbers add up to less',
         'No: the two are concurrent',
       ],
       answer: 2,
       because:
-        "It is A's third event, and C knows of only two. One event happened before another exactly if its clock is smaller: no number is greater, and they aren't all equal.",
+        '[3,0,0] is A\'s third event, and C knows of only two. A cause always has a smaller clock: no number is greater, and at least one is smaller.',
       claims: [
         { property: 'clockCondition', verdict: 'holds' },
         { property: 'strongClockCondition', verdict: 'holds' },

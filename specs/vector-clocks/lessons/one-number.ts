@@ -29,8 +29,8 @@ export const oneNumber = lesson<typeof roles>({
         },
         { say: 'A sends B a message, with its number: 2.', steps: [a2] },
         { say: 'B keeps the greater of its own 1 and that 2, then adds one: 3.', steps: [b2] },
-        { say: 'B sends C a 4, so C jumps from 2 to 5.', steps: [c1, a3, b3, c2, c3] },
-        { say: 'C sends A a 6, so A jumps from 3 to 7.', steps: [c4, b4, a4] },
+        { say: 'B sends C a 4, so C jumps from 2 to 5.', steps: [c1, a3, c2, b3, c3] },
+        { say: 'C sends A a 6, so A jumps from 3 to 7.', steps: [b4, c4, a4] },
       ],
       goal: ({ view }) => numbersOf(view, 'process1')[0] === 7,
       because:

@@ -92,9 +92,9 @@ function nodeOf(child: SvgChild): ComponentChild {
 }
 
 const cards = {
-  past: { title: 'In its past', means: 'It could have caused the picked event.' },
-  concurrent: { title: 'Concurrent', means: 'Neither event knows of the other.' },
-  future: { title: 'In its future', means: 'It has heard of the picked event.' },
+  past: { title: 'In its past', means: 'It could be a cause.' },
+  concurrent: { title: 'Concurrent', means: 'Neither knows of the other.' },
+  future: { title: 'In its future', means: 'It has heard the news.' },
 };
 
 interface RelationCardProps {
@@ -115,7 +115,7 @@ function RelationCard({ relation, run: { picked, lanes }, example }: RelationCar
       </p>
       {picked && example && (
         <div
-          class="compared"
+          class="clock-pair"
           role="img"
           aria-label={`${clockLabel(example.clock)} at ${lanes[example.lane]}, compared with ${clockLabel(picked.clock)}`}
         >

@@ -106,7 +106,7 @@ export function exampleOf({ events, picked }: ClockRun, wanted: Relation): Clock
 export function comparisonText(clock: readonly number[], picked: readonly number[]): string {
   const isSmaller = clock.some((number, index) => number < (picked[index] ?? 0));
   const isGreater = clock.some((number, index) => number > (picked[index] ?? 0));
-  if (isSmaller && isGreater) return 'One number is greater, another is smaller.';
+  if (isSmaller && isGreater) return 'One is greater, one is smaller.';
   if (!isSmaller && !isGreater) return 'The clocks are equal.';
   if (clock.length === 1) return `Its number is ${isSmaller ? 'smaller' : 'greater'}.`;
   return `No number is ${isSmaller ? 'greater' : 'smaller'}.`;

@@ -68,6 +68,8 @@ interface Frame {
   readonly breadth: number;
   /** The distance between two steps. */
   readonly pace: number;
+  /** The size of the type of a clock. */
+  readonly clockSize: number;
   /** The distance between two lanes. */
   readonly gap: number;
   /** Where the lanes begin, after their names. */
@@ -77,8 +79,13 @@ interface Frame {
   readonly point: (along: number, across: number) => Point;
 }
 
-/** With less room for each step, clocks would touch. */
-const paceMin = 62;
+/** With less room between two events of a lane, their clocks would touch. */
+const spacingMin = 60;
+
+/** The fewest steps between two events of a lane, up to 2. */
+function closestIn(events: readonly ClockEvent[]): number {
+  return events.some(({ lane }, index) => events[index - 1]?.lane === lane) ? 1 : 2;
+}
 
 function frameOf(
   { lanes, events }: ClockRun,
@@ -86,7 +93,7 @@ function frameOf(
 ): Frame {
   const count = Math.max(steps, events.at(-1)?.step ?? 0, 4);
   const head = Math.max(...lanes.map(headWidth));
-  const isUpright = (width - head - 70) / (count + 0.5) < paceMin || width < 520;
+  const isUpright = (closestIn(events) * (width - head - 64)) / (count + 0.5) < spacingMin || width < 520;
   const start = isUpright ? 70 : head + 24;
   const length = isUpright ? start + (count + 0.5) * (count > 8 ? 34 : 44) + 40 : width;
   const breadth = isUpright ? width : height;
@@ -98,6 +105,7 @@ function frameOf(
     length,
     breadth,
     pace,
+    clockSize: isUpright ? 13 : Math.min(17, Math.floor((closestIn(events) * pace) / 4.6)),
     gap,
     start,
     along: (step) => start + step * pace,
@@ -153,7 +161,7 @@ function edgesOf(run: ClockRun, picked: ClockEvent, frame: Frame, direction: Dir
     );
     const nearest = inside.at(direction < 0 ? -1 : 0);
     if (nearest === undefined) return beyond(frame, direction);
-    return frame.along(nearest.step) - direction * Math.min(0.6 * frame.pace, 64);
+    return frame.along(nearest.step) - direction * Math.min(0.55 * frame.pace, 64);
   });
 }
 
@@ -243,13 +251,13 @@ function laneElement(name: string, lane: number, frame: Frame): SvgElement {
   ]);
 }
 
-/** An arrow between two events. A message in flight is dashed, and ends halfway. */
+/** An arrow between two events. A message in flight is dashed, and ends before its lane. */
 function messageElement({ from, to, lane }: ClockMessage, frame: Frame): SvgElement {
   const start = centerOf(from, frame);
-  const halfway = from.lane + (lane - from.lane) * 0.6;
+  const short = lane - Math.sign(lane - from.lane) * 0.35;
   const end = to
     ? centerOf(to, frame)
-    : frame.point(frame.along(from.step + 0.5), frame.across(halfway));
+    : frame.point(frame.along(from.step + 0.5), frame.across(short));
   const far = Math.hypot(end.x - start.x, end.y - start.y);
   const at = (distance: number) => ({
     x: start.x + ((end.x - start.x) * distance) / far,
@@ -308,10 +316,9 @@ function sideOf(event: ClockEvent, { lanes, messages }: ClockRun): Direction {
 function labelOf(
   { clock, lane, note }: ClockEvent,
   side: Direction,
-  { isUpright, point, pace }: Frame,
+  { isUpright, point, clockSize: size }: Frame,
   isSolid: boolean,
 ): readonly SvgElement[] {
-  const size = isUpright ? 13 : pace < 80 ? 15 : 17;
   const [width, height] = [
     clockLabel(clock).length * size * 0.61 + (isUpright ? 8 : 22),
     size + (isUpright ? 11 : 16),
