@@ -58,7 +58,7 @@ interface AnyStage {
    * solved without them, such as those that are too slow: `appendEntries* server1 → *`. None by default.
    */
   readonly keeps?: readonly string[];
-  /** In a lesson with a `diagram`, the step whose past and future are shaded until the learner picks another, from 1. */
+  /** In a lesson with a `diagram`, the step, from 1, that is picked until the learner picks another. By default, the latest. */
   readonly picks?: number;
   /** Whether `because` tells of harm or of a protocol that is stuck, so that the end must not look like a success. */
   readonly endsBadly?: boolean;

@@ -42,11 +42,11 @@ export const clockAtEveryEvent = lesson<typeof roles>({
           say: 'B writes to C. Now C knows all that B knew.',
           steps: [b3, c3],
         },
-        { say: 'C passes the news on to A.', steps: [b4, c4, a4] },
+        { say: 'C tells A. Now pick any event: what led to it?', steps: [b4, c4, a4] },
       ],
       goal: ({ view }) => numbersOf(view, 'process1').join() === '4,3,4',
       because:
-        'Pick an event. What could have caused it?',
+        'Lines and arrows lead to an event from its past, and from it to its future. Every other event is concurrent with it.',
     },
     {
       kind: 'ask',

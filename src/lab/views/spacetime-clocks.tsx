@@ -106,12 +106,12 @@ interface RelationCardProps {
 /** Compares the clock of one event with that of the picked one, number by number. */
 function RelationCard({ relation, run: { picked, lanes }, example }: RelationCardProps) {
   const { title, means } = cards[relation];
-  const instead = picked === undefined ? 'Pick an event to see.' : 'No event so far.';
+  
   return (
     <li class={relation}>
       <p>
         <strong>{title}</strong>
-        {picked && example ? `${comparisonText(example.clock, picked.clock)} ${means}` : instead}
+        {picked && example ? `${comparisonText(example.clock, picked.clock)} ${means}` : 'No event so far.'}
       </p>
       {picked && example && (
         <div

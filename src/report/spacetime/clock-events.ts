@@ -9,7 +9,7 @@ export interface ClockRun {
   readonly lanes: readonly string[];
   readonly events: readonly ClockEvent[];
   readonly messages: readonly ClockMessage[];
-  /** The step that the other events are compared with. */
+  /** The event that the others are compared with. Undefined if there is no event yet. */
   readonly picked: ClockEvent | undefined;
 }
 
@@ -22,8 +22,7 @@ export interface ClockEvent extends EventLook {
   readonly step: number;
   /** The index of its lane. */
   readonly lane: number;
-  /** Undefined if no event is picked. */
-  readonly relation: Relation | undefined;
+  readonly relation: Relation;
 }
 
 /** A message that has arrived or is in flight. */
@@ -39,7 +38,7 @@ export interface ClockMessage {
  * Lists the events up to a step. Their relations come from the messages of the run, never from the clocks, so they are
  * right even if the clocks are not.
  *
- * @param picked - The number of a step. It is ignored unless it is an event.
+ * @param picked - The number of a step. Unless it is one of the events, the latest event is picked.
  */
 export function clockRun(
   end: Step,
@@ -53,9 +52,8 @@ export function clockRun(
       action?.kind === 'stimulus' || action?.kind === 'deliver' || action?.kind === 'timeout';
     return isEvent ? [{ step, process: action.process }] : [];
   });
-  const relationOf = steps.some(({ step }) => step.depth === picked)
-    ? relationsTo(end, picked as number)
-    : () => undefined;
+  const chosen = steps.find(({ step }) => step.depth === picked) ?? steps.at(-1);
+ const relationOf = relationsTo(end, chosen?.step.depth ?? 0);
   const events = steps.map(({ step, process }) => ({
     ...(lesson.diagram?.(step.view, process) ?? { clock: [] }),
     step: step.depth,

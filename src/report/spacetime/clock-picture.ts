@@ -115,7 +115,7 @@ function frameOf(
 }
 
 function headWidth(name: string): number {
-  return Math.max(42, name.length * 8.5 + 22);
+  return Math.max(42, name.length * 9 + 28);
 }
 
 function descriptionOf({ lanes, events, picked }: ClockRun): string {
@@ -155,7 +155,8 @@ function beyond({ length }: Frame, direction: Direction): number {
 /** Where a cone ends on each lane: just beyond its last event there, or outside the picture if it has none. */
 function edgesOf(run: ClockRun, picked: ClockEvent, frame: Frame, direction: Direction) {
   return run.lanes.map((_, index) => {
-    if (index === picked.lane) return frame.along(picked.step);
+    // The cone is about this wide where its own lane is next to the border.
+ if (index === picked.lane) return frame.along(picked.step) + direction * frame.gap;
     const inside = run.events.filter(
       ({ lane, relation }) => lane === index && relation === (direction < 0 ? 'past' : 'future'),
     );
@@ -188,6 +189,8 @@ function conePath(
       edge = next;
     }
     const border = way < 0 ? -40 : breadth + 40;
+ // On an outer lane, the cone opens toward the border.
+ if (points.length === 1) edge += direction * 1.5 * slant;
     return [...points, point(edge, border), point(beyond(frame, direction), border)];
   };
   // Both sides start at the tip, which stays sharp.
@@ -279,18 +282,18 @@ function eventElement(event: ClockEvent, run: ClockRun, frame: Frame): SvgElemen
   const { step, lane, clock, note, relation } = event;
   const { x, y } = centerOf(event, frame);
   const isPicked = relation === 'picked';
-  const last = run.events.at(-1);
+  
   const said = [`${run.lanes[lane]}: ${clockLabel(clock)}`, note, isPicked ? undefined : relation];
   return element(
     'g',
     {
-      class: `event ${relation ?? (event === last ? 'newest' : 'plain')}`,
+      class: `event ${relation}`,
       transform: `translate(${Math.round(x)} ${Math.round(y)})`,
       'data-event': step,
       role: 'radio',
       'aria-checked': String(isPicked),
       'aria-label': said.filter((part) => part !== undefined).join(', '),
-      tabindex: event === (run.picked ?? last) ? 0 : -1,
+      tabindex: isPicked ? 0 : -1,
     },
     [
       element('circle', { class: 'target', r: 24 }),
@@ -298,7 +301,7 @@ function eventElement(event: ClockEvent, run: ClockRun, frame: Frame): SvgElemen
       relation === 'future'
         ? element('path', { class: 'dot', d: 'M0-13L13 0 0 13-13 0z' })
         : element('circle', { class: 'dot', r: isPicked && !frame.isUpright ? 12 : 10 }),
-      ...labelOf(event, sideOf(event, run), frame, isPicked || (!run.picked && event === last)),
+      ...labelOf(event, sideOf(event, run), frame, isPicked),
     ],
   );
 }
@@ -356,8 +359,8 @@ const rules: StyleRules = {
   '.hatch': 'stroke: var(--edge); opacity: 0.2',
   '.past': '--h: var(--hue-1); --hl: var(--hue-1-line); --hw: var(--hue-1-wash)',
   '.future': '--h: var(--hue-2); --hl: var(--hue-2-line); --hw: var(--hue-2-wash)',
-  '.concurrent, .plain': '--h: var(--plate); --hl: var(--ink-2)',
-  '.picked, .newest': '--h: var(--ink); --hl: var(--ink)',
+  '.concurrent': '--h: var(--plate); --hl: var(--ink-2)',
+  '.picked': '--h: var(--ink); --hl: var(--ink)',
   '.cone': 'fill: var(--hw); stroke: var(--hl); stroke-linejoin: round',
   '.region, .name': 'font-size: 15px; font-weight: 650',
   '.region.small': 'font-size: 13px',
