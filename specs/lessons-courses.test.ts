@@ -82,8 +82,8 @@ describe('the picture of a lesson', () => {
   it.each([
     ['both-or-none', 0, '$0 | $100', []],
     ['one-crash-blocks-all', 0, '$100 | $0', []],
-    ['two-phase-commit-blocks', 4, '$100 | $0 +$100', ['$100 + $100: $100 from nowhere']],
-    ['never-blocked', 3, '$100 −$100 | $0', ['$0 + $0: $100 has vanished']],
+    ['two-phase-commit-blocks', 4, '$100 | $0 +$100', ['total: $200, not $100']],
+    ['never-blocked', 3, '$100 −$100 | $0', ['total: $0, not $100']],
     ['never-blocked', 4, '$0 | $0 +$100', []],
     ['unblocked-by-a-new-leader', 0, '$0 | $100', []],
     ['undo-the-first-step', 2, 'flight | room', ['a room, but no flight']],

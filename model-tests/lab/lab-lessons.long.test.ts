@@ -530,13 +530,13 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
   it('show the lists of two phones below the story', async () => {
     const page = await opened('#vector-clocks?n=who-has-seen-what.0');
     for (let part = 0; part < 4; part += 1) await page.locator('button.tell').click();
-    await page.locator('#network .process', { hasText: /phone 2 is eggs, milk,/ }).waitFor();
+    await page.getByRole('radio', { name: 'phone B: [2,2], eggs, milk' }).waitFor();
     const [picture, story] = await Promise.all(
       ['#network', '#lesson'].map((id) => page.locator(id).boundingBox()),
     );
     expect(picture?.y).toBeGreaterThanOrEqual((story?.y ?? 0) + (story?.height ?? 0));
     await page.locator('.go-on').click();
-    await page.getByRole('button', { name: 'phone 1 sends its list to phone 2' }).waitFor();
+    await page.getByRole('button', { name: 'phone A sends its list to phone B' }).waitFor();
   });
 
   it('begin a question with its picture in view, and without a call to act', async () => {

@@ -40,8 +40,8 @@ export function banks<View>(
 }
 
 function harmOf([payer, payee]: readonly Decided[]): string | undefined {
-  if (payer === 'commit' && payee === 'abort') return '$0 + $0: $100 has vanished';
-  if (payer === 'abort' && payee === 'commit') return '$100 + $100: $100 from nowhere';
+  if (payer === 'commit' && payee === 'abort') return 'total: $0, not $100';
+  if (payer === 'abort' && payee === 'commit') return 'total: $200, not $100';
   return undefined;
 }
 

@@ -11,7 +11,7 @@ export const chosenOnce = lesson<typeof roles>({
   stages: [
     {
       kind: 'tell',
-      say: 'Several servers store the same data. Their copies stay equal if all of them execute the same commands in the same order. So they have to agree on a log, a list of commands. Here you see only the log, not the servers.',
+      say: 'Copies of data stay equal if all servers run the same commands in the same order. So they must agree on a list of commands: this log.',
       parts: [
         {
           say: 'Two clients send a command at the same time, v1 and v2. Only one can be the first. The servers choose v1.',
@@ -34,7 +34,7 @@ export const chosenOnce = lesson<typeof roles>({
       mutate: 'chooses-again',
       start: ['stimulus choose(values=["v1",null]) at log'],
       goal: violates('stability'),
-      hints: ['Each action has a list of values, one for each slot. Which list begins with v2?'],
+      hints: ['Which action puts v2 in slot 1?'],
       because:
         'A server that has already executed v1 now differs from one that executes v2 instead. If v1 sold the last ticket, it is now sold twice.',
       solution: ['stimulus choose(values=["v2",null]) at log'],

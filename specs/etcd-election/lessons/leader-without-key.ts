@@ -9,7 +9,6 @@ export const leaderWithoutKey = lesson<typeof roles>({
   size: 'small',
   parameters: { observes: true },
   panes: ['network'],
-  looks: { server: { name: 'etcd' } },
   stages: [
     {
       kind: 'tell',

@@ -8,7 +8,6 @@ export const goneWithTheLease = lesson<typeof roles>({
   about: 'A program disappears, and its keys clean up after themselves.',
   size: 'tiny',
   panes: ['network'],
-  looks: { server: { name: 'etcd' } },
   stages: [
     {
       kind: 'tell',

@@ -18,14 +18,13 @@ export const twoHoldersOneWriter = lesson<typeof roles>({
     'Two clients hold the same lock. Find out what saves the file, and what happens without it.',
   size: 'small',
   panes: ['network'],
-  looks: { server: { name: 'etcd' } },
   stages: [
     {
       kind: 'tell',
       say: 'This time the lock and the file are both in etcd, a database that runs Raft. Can two clients still hold the lock at once?',
       parts: [
         {
-          say: 'client1 creates a key in etcd. No key is older, so it holds the lock.',
+          say: 'client1 creates a key in etcd, which numbers every change: this is revision 2. No key is older, so it holds the lock.',
           steps: stepsOfLock('client1'),
         },
         {
@@ -50,7 +49,7 @@ export const twoHoldersOneWriter = lesson<typeof roles>({
       answer: 1,
       refutations: {
         0: {
-          says: 'client1 tried. Its request says: only if key 2 still exists. etcd has deleted that key, so it refuses the write, and client1 learns that it has lost the lock.',
+          says: 'client1 tried. Its request says: only if my key from revision 2 still exists. etcd has deleted that key, so it refuses the write, and client1 learns that it has lost the lock.',
           steps: [...bothHold, ...client1Writes],
         },
       },
@@ -85,12 +84,12 @@ export const twoHoldersOneWriter = lesson<typeof roles>({
       say: "Now move the file to another server, which knows nothing about etcd's keys. How do you protect it?",
       choices: [
         'Each client asks etcd right before it writes whether its key still exists',
-        "Each write carries its key's number, and the file refuses any number lower than one it has seen",
+        "Each write carries its key's revision, and the file refuses any revision lower than one it has seen",
         'The lease gets a longer time limit',
       ],
       answer: 1,
       because:
-        'The key could be deleted right after the client has asked, however long the lease is. But later keys have higher numbers. Such a number is called a fencing token.',
+        'The key could be deleted right after the client has asked, however long the lease is. But later keys have higher revisions, so the revision is a fencing token.',
     },
   ],
 });

@@ -8,7 +8,6 @@ export const nothingMissed = lesson<typeof roles>({
   about: 'The settings change while a program is disconnected. It learns of the change anyway.',
   size: 'tiny',
   panes: ['network'],
-  looks: { server: { name: 'etcd' } },
   stages: [
     {
       kind: 'tell',

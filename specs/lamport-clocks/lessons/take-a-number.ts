@@ -11,10 +11,6 @@ export const takeNumber = lesson<typeof roles>({
   size: 'tiny',
   panes: ['network'],
   looks: namesAbc,
-  words: {
-    'wants to enter the critical section': 'wants to print',
-    'leaves the critical section': 'finishes printing',
-  },
   diagram: (view, id) => {
     const process = view.process(id === 'process1' ? id : 'process2');
     const waits = process.matches('requesting') ? 'waiting' : undefined;

@@ -12,7 +12,7 @@ export const leaderForAWhile = lesson<typeof roles>({
   stages: [
     {
       kind: 'tell',
-      say: 'Two programs can change the same data, the resource, but only one of them may do so at a time: the leader. A third process, the store, decides which one.',
+      say: 'Two programs can change the same file, but only one of them may do so at a time: the leader. A third process, the store, decides which one.',
       parts: [
         {
           say: 'The store gives candidate1 a lease: the right to lead for a limited time.',
@@ -61,7 +61,7 @@ export const leaderForAWhile = lesson<typeof roles>({
       kind: 'do',
       aim: 'break',
       panes: ['actions'],
-      say: "Here, the store's reply was slow, and half of the lease was over when candidate1 began to lead. This version has a bug: candidate1 counts the whole time from the reply. Make candidate2 a leader, too.",
+      say: "This version has a bug: candidate1 counts its lease from the store's reply, which arrived when half of it was over. Make candidate2 a leader, too.",
       parameters: {},
       mutate: 'deadline-from-reply',
       start: [

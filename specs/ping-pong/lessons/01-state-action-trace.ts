@@ -49,7 +49,7 @@ export const stateActionTrace = lesson<typeof roles>({
       answer: 1,
       refutations: {
         0: {
-          says: 'Here, the timer fired after step 1. Open Branches: your earlier steps are still there.',
+          says: 'Here, the timer fired after step 1. Open Steps, then Branches: your earlier steps are still there.',
           steps: ['stimulus play at pinger', 'timeout pongTimeout at pinger'],
         },
         2: {
@@ -58,7 +58,7 @@ export const stateActionTrace = lesson<typeof roles>({
         },
       },
       because:
-        'Try it: click step 1, click the pinger to let its timer fire, and open Branches. Many traces can start in one state, and a model checker explores all of them.',
+        'Try it: go back to step 1, let the pinger time out, and look under Steps. Many traces can start in one state, and a model checker explores all of them.',
     },
     {
       kind: 'ask',

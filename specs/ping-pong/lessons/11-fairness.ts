@@ -40,7 +40,7 @@ export const fairness = lesson<typeof roles>({
     {
       kind: 'ask',
       aim: 'judge',
-      say: 'Is a network that loses every ping fair? That depends on what you call fair. Weak fairness: an action that stays enabled is eventually taken. This lasso never delivers the ping. Does weak fairness rule it out?',
+      say: 'Is it fair to lose every ping? Weak fairness says: an action that stays enabled is eventually taken. Does that rule out this lasso?',
       start: repeatedLoss,
       cycleStart: 1,
       choices: ['Yes', 'No'],
@@ -70,7 +70,7 @@ export const fairness = lesson<typeof roles>({
     {
       kind: 'ask',
       panes: ['check'],
-      say: 'The property "a round that has started eventually ends" is declared twice: endsWeakly assumes weak fairness, and endsStrongly strong fairness. What will the model checker report? Choose an answer, then press "Check every state".',
+      say: '"Every round eventually ends" is declared twice: endsWeakly assumes weak fairness, endsStrongly strong fairness. What will "Check every state" report?',
       choices: ['Both hold', 'endsWeakly is violated, endsStrongly holds', 'Both are violated'],
       answer: 1,
       refutations: {

@@ -17,7 +17,7 @@ export const stateExplosion = lesson<typeof roles>({
     {
       kind: 'ask',
       aim: 'judge',
-      say: 'Here, three pongers get one ping each, and nothing fails: 91 states. Now remove a ponger, but play two rounds with two attempts each, and allow two lost messages and one crash. How many states are there?',
+      say: 'Three pongers, one ping each, no failures: 91 states. How many with two pongers, two rounds of two attempts, two lost messages and one crash?',
       choices: ['About 50', 'About 500', 'About 12,000'],
       answer: 2,
       because:

@@ -33,7 +33,7 @@ export const election = lesson<typeof roles>({
       goal: ({ view }) => view.process('server1').matches('leader'),
       hints: [
         'Let server1 time out. It becomes a candidate, votes for itself, and asks the others for their votes.',
-        'It needs 2 of 3 votes. Deliver its requestVote to a server that has not voted yet, and then the vote that comes back.',
+        'It needs 2 of 3 votes. Deliver its request to a server that has not voted yet, and then the vote that comes back.',
       ],
       because: "Two of three votes are a majority, so server1 didn't have to wait for server3.",
       solution: [

@@ -68,7 +68,7 @@ export const log = lesson<typeof roles>({
       goal: ({ view }) => view.process('server1').context.commitIndex === 1,
       hints: [
         'Let a client send a command to server1. The leader logs it as entry a and sends it to the others.',
-        'Deliver the message with entry a to server2, and then the reply.',
+        'Let server2 get the entry from server1. Then deliver the reply.',
       ],
       because:
         'Entry a is committed: it must never be lost. Every later leader needs a vote from one of the two servers that have it, and they only vote for a log that is at least as up to date as their own.',
@@ -95,7 +95,7 @@ export const log = lesson<typeof roles>({
       kind: 'do',
       say: "Now let entry b overwrite entry a in server1's log.",
       goal: ({ view }) => view.process('server1').context.log[0]?.term === 2,
-      hints: ['Deliver the appendEntries of term 2 with entry b to server1.'],
+      hints: ['Let server1 get the entry from server2.'],
       because:
         'The client was never told that entry a was safe, so no promise is broken. It has to send its command again.',
       solution: [
@@ -109,8 +109,8 @@ export const log = lesson<typeof roles>({
       start: [...v1AtServer1, ...v2AtServer2, ...server1Again],
       goal: ({ view }) => view.process('server1').context.commitIndex === 1,
       hints: [
-        'server3 refuses the first appendEntries of term 3, because it lacks the entry before. Deliver the message, and the refusal.',
-        'Then deliver the appendEntries with entry a to server3, and its reply.',
+        "server3 refuses server1's heartbeat, because it lacks the entry before it. Deliver the heartbeat and the refusal.",
+        'Then let server3 get the entry, and deliver its reply.',
       ],
       because:
         'Two of three servers have entry a. So server1 considers it committed and tells the client that it is safe.',
@@ -144,8 +144,8 @@ export const log = lesson<typeof roles>({
       say: 'Do it: make server2 the leader of term 4, although it lacks entry a.',
       goal: violates('leaderCompleteness'),
       hints: [
-        'server2 has to learn about term 3 first: deliver the requestVote of term 3 to it.',
-        'Then let it time out, deliver its requestVote of term 4 to server1, and deliver the vote.',
+        "server2 has to hear of term 3 first: deliver server1's request for its vote.",
+        "Then let server2 time out, and get it server1's vote in term 4.",
       ],
       endsBadly: true,
       because:

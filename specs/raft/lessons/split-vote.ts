@@ -11,7 +11,7 @@ export const splitVote = lesson({
     {
       kind: 'do',
       aim: 'break',
-      say: 'All three servers can start an election at the same time, and each message is delivered once. Prevent any server from ever becoming leader. Then run the checker to see whether that violates a property.',
+      say: 'All three servers may stand for election at once. Keep any of them from ever leading. Then ask the checker whether that violates a property.',
       goal: reaches('elects', (view) =>
         view.all('server').every((one) => one.matches('candidate')),
       ),

@@ -40,7 +40,7 @@ export const invariants = lesson<typeof roles>({
       goal: ({ view }) => view.process('client1').hasTag('holding'),
       hints: ['Let client1 ask for the lock. Deliver its request to Redis, then the reply.'],
       because:
-        'client1 now believes that it holds the lock. To be safe, it stops using it after 20 ms, well before the key expires.',
+        'client1 now believes that it holds the lock. Its lease is only 20 ms, so that it stops well before the key expires.',
       solution: client1Holds,
     },
     {
@@ -76,7 +76,7 @@ export const invariants = lesson<typeof roles>({
       goal: violates('mutualExclusion'),
       hints: [
         "Freeze client1. It still believes that it holds the lock, and its timer can't fire.",
-        'Let 30 ms pass: three ticks of 10 ms. Then the lease is over, and Redis deletes the key.',
+        'Let 30 ms pass: three ticks of 10 ms. Then the key expires.',
         'Now get client2 the lock.',
       ],
       endsBadly: true,

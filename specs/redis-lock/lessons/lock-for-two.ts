@@ -26,7 +26,7 @@ export const lockForTwo = lesson<typeof roles>({
           steps: ['pause client1'],
         },
         {
-          say: 'Its lease runs out. Locks must expire, or a crashed client would keep one forever.',
+          say: 'After 30 ms, its key expires. It has to, or a crashed client would keep the lock forever.',
           steps: ['tick', 'tick', 'tick', 'timeout ttl at server'],
         },
         {

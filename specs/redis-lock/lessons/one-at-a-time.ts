@@ -18,7 +18,7 @@ export const oneAtATime = lesson<typeof roles>({
       say: 'Two clients share a shopping list in a file. If both read it and both write it back, one change is lost. So they take turns.',
       parts: [
         {
-          say: 'client1 asks Redis for the lock and gets it, for 30 ms at most. Such a time limit is called a lease.',
+          say: 'client1 sets a key in Redis: that is the lock. The key expires in 30 ms. To be safe, client1 only counts on 20 ms, its lease.',
           steps: [
             'stimulus acquire at client1',
             'deliver set* client1 → server',

@@ -17,7 +17,18 @@ export const wrongLock = lesson<typeof roles>({
   about: 'A slow client gives back a lock that is no longer its own and lets a third client in.',
   size: 'large',
   panes: ['network'],
-  looks: noTokens,
+  looks: {
+    ...noTokens,
+    client2: {
+      ...noTokens.client2,
+      look: (view) => {
+        const isRobbed =
+          view.process('client2').hasTag('holding') &&
+          view.process('server').context.key?.client !== 'client2';
+        return { harm: isRobbed ? 'its key was deleted' : undefined };
+      },
+    },
+  },
   stages: [
     {
       kind: 'tell',
@@ -34,7 +45,7 @@ export const wrongLock = lesson<typeof roles>({
           say: "client1 wakes up, finishes, and deletes the key. But that was client2's key!",
           steps: [...releases, 'deliver del client1 → server'],
         },
-        { say: 'client3 finds no key, and walks right in.', steps: acquires('client3') },
+        { say: 'client3 finds no key and walks right in.', steps: acquires('client3') },
       ],
       goal: ({ view }) =>
         view.process('client2').hasTag('holding') && view.process('client3').hasTag('holding'),

@@ -17,6 +17,8 @@ export const redlockAndFencing = lesson<typeof roles>({
   outcome: 'keep a file correct even if two clients hold its lock',
   size: 'tiny',
   parameters: { pauses: 1, writes: true },
+  // One bar tells the time: the client's lease.
+  looks: { node1: { bar: undefined }, node2: { bar: undefined }, node3: { bar: undefined } },
   panes: ['network'],
   stages: [
     {

@@ -45,7 +45,7 @@ export const neverForgets = lesson<typeof roles>({
         'stimulus lose at group',
       ],
       goal: violates('leaderCompleteness'),
-      hints: ['In the action elect, known is the log of the new leader. Choose an empty one.'],
+      hints: ['Choose the election of a leader with an empty log.'],
       because:
         "The new leader doesn't know v1 and will put another entry in its place. So the group has forgotten what it promised.",
       solution: ['stimulus elect(known=[]) at group'],

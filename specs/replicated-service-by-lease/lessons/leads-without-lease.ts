@@ -13,7 +13,7 @@ export const leadsWithoutLease = lesson<typeof roles>({
   stages: [
     {
       kind: 'tell',
-      say: 'Three replicas store the same data, and one of them has to lead. A lease decides which one: the right to lead for a limited time. candidate1 asks for it on behalf of replica1, and candidate2 on behalf of replica2.',
+      say: 'One of three replicas has to lead, for as long as it has a lease. candidate1 asks for the lease on behalf of replica1, and candidate2 for replica2.',
       parts: [
         {
           say: 'candidate1 gets lease 1 and tells replica1 to lead. replica2 follows, so replica1 has a majority.',

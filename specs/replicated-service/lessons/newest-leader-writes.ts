@@ -55,7 +55,7 @@ export const newestLeaderWrites = lesson<typeof roles>({
       goal: violates('fencingSafety'),
       hints: [
         'Let a client send v1 to replica1, which asks the others to store v1.',
-        'Deliver the append with v1 to replica3.',
+        "Let replica3 get replica1's log.",
       ],
       because:
         'Now a majority has v1 in the place of v2, although the client was told that v2 is stored. The epoch would have prevented it: it works like the fencing token of a lock.',

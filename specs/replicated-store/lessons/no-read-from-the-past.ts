@@ -23,7 +23,7 @@ export const noReadFromThePast = lesson<typeof roles>({
   stages: [
     {
       kind: 'tell',
-      say: 'Three servers store the same data for two clients. One server leads and answers the clients. server2 has just been elected as the leader of term 2, but server1 has not noticed and still leads term 1.',
+      say: "Three servers store the same data, and their leader answers clients. server2 has just won term 2, but server1 hasn't noticed and still leads term 1.",
       parts: [
         {
           say: "client1 writes x. server1 doesn't reply in time, so client1 asks server2. A majority stores x, and server2 replies.",

@@ -54,7 +54,7 @@ export const liveness = lesson<typeof roles>({
     {
       kind: 'ask',
       aim: 'judge',
-      say: 'There are two kinds of properties. Safety: something bad never happens. Liveness: something good eventually happens. Here, both banks have sent a request for the decision. Which of these is a liveness property?',
+      say: 'Safety: something bad never happens. Liveness: something good eventually happens. Which of these is a liveness property?',
       start: [...waiting, ...bothAsk],
       choices: [
         'No two processes decide differently',
@@ -68,7 +68,7 @@ export const liveness = lesson<typeof roles>({
     {
       kind: 'do',
       aim: 'break',
-      say: 'So liveness is violated only if the good thing never happens, however long you wait. Find a way to wait forever: return to a state that you have visited before, while the coordinator stays down.',
+      say: 'To violate liveness, the good thing must never happen. Find a way to wait forever: keep the coordinator down and return to a state you have seen.',
       start: waiting,
       goal: ({ view, isAgain }) =>
         isAgain &&

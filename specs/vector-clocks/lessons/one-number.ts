@@ -57,7 +57,7 @@ export const oneNumber = lesson<typeof roles>({
     {
       kind: 'do',
       panes: ['actions'],
-      say: 'Fool the numbers. Give C a greater number than A has, although C has heard nothing. A needs at least one event.',
+      say: "Fool the numbers. Let something happen at A. Then push C's number above A's, without telling C anything.",
       afresh: true,
       goal: ({ view }) => {
         const [a = 0, c = 0] = ['process1', 'process3'].map((id) => numbersOf(view, id)[0]);

@@ -49,7 +49,7 @@ export const whoHasSeenWhat = lesson<typeof roles>({
           steps: ['stimulus send at process1'],
         },
         {
-          say: 'Phone B merges both lists. It takes the larger number at each place and counts this event: [2,2].',
+          say: 'Phone B merges both lists. It takes the greater number in each place and counts this event: [2,2].',
           steps: ['deliver message* process1 → process2'],
         },
       ],

@@ -8,7 +8,6 @@ export const neverHalfNew = lesson<typeof roles>({
   about: 'The settings change while a program reads them.',
   size: 'parts',
   panes: ['network'],
-  looks: { service: { name: 'ZooKeeper' } },
   stages: [
     {
       kind: 'tell',

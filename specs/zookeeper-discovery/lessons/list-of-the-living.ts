@@ -8,7 +8,6 @@ export const listOfTheLiving = lesson<typeof roles>({
   about: 'A server crashes. For a moment, its clients still believe in it.',
   size: 'tiny',
   panes: ['network'],
-  looks: { service: { name: 'ZooKeeper' } },
   stages: [
     {
       kind: 'tell',

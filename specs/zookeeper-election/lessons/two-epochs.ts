@@ -13,7 +13,6 @@ export const twoEpochs = lesson<typeof roles>({
     ...stepsOfLeader('candidate1'),
     ...stepsOfQueue('candidate2'),
   ],
-  looks: { service: { name: 'ZooKeeper' } },
   stages: [
     {
       kind: 'tell',

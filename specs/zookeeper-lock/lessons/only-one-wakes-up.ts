@@ -25,7 +25,6 @@ export const onlyOneWakesUp = lesson<typeof roles>({
   size: 'medium',
   panes: ['network'],
   start: queued.slice(0, -2),
-  looks: { service: { name: 'ZooKeeper' } },
   stages: [
     {
       kind: 'tell',

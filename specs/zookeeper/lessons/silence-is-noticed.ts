@@ -8,7 +8,6 @@ export const silenceIsNoticed = lesson<typeof roles>({
   about: 'A program disappears, and the others learn of it without asking.',
   size: 'tiny',
   panes: ['network'],
-  looks: { service: { name: 'ZooKeeper' } },
   stages: [
     {
       kind: 'tell',
