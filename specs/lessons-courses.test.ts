@@ -63,6 +63,19 @@ describe('the diagram of clocks', () => {
     expect(clocksIn('a-clock-at-every-event', 0)).toBe('[1,0,0] [0,1,0] [2,0,0] [2,2,0]');
   });
 
+  it('finds from the messages what the vector clocks say, whichever event is picked', () => {
+    const { lesson, end } = solved('a-clock-at-every-event', 1);
+    for (let picked = 1; picked <= end.depth; picked += 1) {
+      const run = clockRun(end, lesson, picked);
+      const own = run.picked!.clock;
+      for (const { clock, relation } of run.events.filter((one) => one !== run.picked)) {
+        const isBelow = clock.every((number, at) => number <= own[at]!);
+        const isAbove = clock.every((number, at) => number >= own[at]!);
+        expect(relation).toBe(isBelow ? 'past' : isAbove ? 'future' : 'concurrent');
+      }
+    }
+  });
+
   it('sorts all events into the past, the future and the concurrent ones', () => {
     const relations = ['past', 'concurrent', 'future'];
     expect(relations.map((one) => clocksIn('a-clock-at-every-event', 1, one))).toEqual([

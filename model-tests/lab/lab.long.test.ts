@@ -21,6 +21,7 @@ import { testBranches } from './branches.ts';
 import { testCauses } from './causes.ts';
 import { testCharts } from './charts.ts';
 import { testCheck, testLargeModel } from './check.ts';
+import { testClocks } from './clocks.ts';
 import { testEnvelopes } from './envelopes.ts';
 import { testFigures } from './figures.ts';
 import { testFound } from './found.ts';
@@ -50,6 +51,7 @@ describe.skipIf(!hasBrowser)('the lab in a browser', () => {
   testAdversary();
   testWaysOfAdversary();
   testCauses();
+  testClocks();
   testKeys();
   testReach();
   testTwins();

@@ -22,8 +22,8 @@ export const whoHasSeenWhat = lesson<typeof roles>({
   parameters: { rounds: 4 },
   panes: ['network'],
   looks: {
-    process1: { name: 'phone A', icon: 'phone' },
-    process2: { name: 'phone B', icon: 'phone' },
+    process1: { name: 'phone A', color: 0 },
+    process2: { name: 'phone B', color: 0 },
   },
   words: {
     'has an internal event': 'adds to its list',

@@ -25,13 +25,13 @@ export interface Story {
 /**
  * Follows the steps of a story.
  *
- * @returns Undefined if the lesson begins with a task.
+ * @returns Undefined if the lesson begins with a task, or has a diagram, which only the lab can show.
  * @throws FaultlineError `FL505` if a step isn't possible.
  */
 export async function storyOf(id: string): Promise<Story | undefined> {
   const { protocol, lesson } = await findLesson(id);
   const [stage] = lesson.stages;
-  if (stage?.kind !== 'tell') return undefined;
+  if (stage?.kind !== 'tell' || lesson.diagram !== undefined) return undefined;
   const { model, steps: before } = stageStart(lesson, 0);
   const steps = [...before, ...stepsOfStage(stage)];
   const run = runOfScript(new ModelStepper(modelOf(protocol, model)), { steps });

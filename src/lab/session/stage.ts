@@ -4,6 +4,8 @@ import { drawInFlight, networkPicture, titled } from '../../report/network/netwo
 import { inFlightPicture, isBlocked } from '../../report/network/network-picture.ts';
 import { channelText } from '../../report/network/network-step.ts';
 import { spanOf, textAt } from '../../report/network/pieces.ts';
+import type { ClockRun } from '../../report/spacetime/clock-events.ts';
+import { clockPicture } from '../../report/spacetime/clock-picture.ts';
 import { element, pictureText, type Theme } from '../../report/svg.ts';
 import type { Envelope } from '../../protocol/role.ts';
 import type { StateLooks, Step } from '../../traces/simulation/step.ts';
@@ -91,6 +93,8 @@ const drawingOfSheet = { width: 520, height: 340, isTouched: false };
 /** What a picture on a sheet or a slide shows. */
 export interface HandoutOptions extends Pick<StillOptions, 'title' | 'violated'> {
   readonly looks: StateLooks;
+  /** The events to draw instead of the processes, in a lesson with a diagram. */
+  readonly clocks?: ClockRun | undefined;
   /** Returns the indices of the messages to leave out, besides those that were delivered before. */
   readonly omittedOf: (messages: StateRecord['messages']) => ReadonlySet<number>;
 }
@@ -102,7 +106,8 @@ export function sheetPicture(step: Step, options: HandoutOptions): string {
 }
 
 function drawnHandout(step: Step, options: HandoutOptions, room: DrawingArea) {
-  const { title, violated, looks, omittedOf } = options;
+  const { title, violated, looks, clocks, omittedOf } = options;
+  if (clocks !== undefined) return clockPicture(clocks, room);
   const picture = inFlightPicture(step, {
     room,
     violated,

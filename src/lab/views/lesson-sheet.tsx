@@ -17,6 +17,7 @@ import { taskHeading } from './lesson-text.tsx';
 import { branchOf, selectedNode } from '../../traces/simulation/run.ts';
 import { follow } from '../../traces/simulation/script.ts';
 import { unusedMessages } from '../../report/network/network-step.ts';
+import { clockRun } from '../../report/spacetime/clock-events.ts';
 import { briefActionSentence } from '../../report/step-words.ts';
 import type { Step } from '../../traces/simulation/step.ts';
 
@@ -198,7 +199,8 @@ function handoutOptions(
   return {
     title: entry.title,
     violated: alarmsAt(step, place),
-    looks: looksInLesson(place.lesson, step),
+    looks: looksInLesson(place.lesson, step, place.stage),
+    clocks: place.lesson.diagram && clockRun(step, place.lesson, stage?.picks),
     omittedOf: (messages) =>
       stage?.kind === 'tell'
         ? unusedMessages(messages, rest, stage.keeps)

@@ -1,4 +1,5 @@
 import type { Point } from '../geometry.ts';
+import { networkColors } from '../network/network-style.ts';
 import {
   arrowHead,
   element,
@@ -23,7 +24,7 @@ export interface ClockRoom {
 
 /**
  * Draws a space-time diagram with a clock at every event, and shades the past and the future of the picked one. Time runs
- * to the right, or downward if the events need more width than there is. The colors are the tokens of the page.
+ * to the right, or downward if the events need more width than there is.
  *
  * Source: Mattern, "Virtual Time and Global States of Distributed Systems", 1989, for the cones of past and future.
  */
@@ -36,6 +37,7 @@ export function clockPicture(run: ClockRun, room: ClockRoom): Picture {
     width: room.width,
     height: frame.height,
     rules,
+    colors: networkColors,
     hasLinks: true,
     content: [
       element('g', { class: 'regions' }, regions(run, frame)),
@@ -93,12 +95,13 @@ function frameOf(
 ): Frame {
   const count = Math.max(steps, events.at(-1)?.step ?? 0, 4);
   const head = Math.max(...lanes.map(headWidth));
-  const isUpright = (closestIn(events) * (width - head - 64)) / (count + 0.5) < spacingMin || width < 520;
+  const isUpright =
+    (closestIn(events) * (width - head - 64)) / (count + 0.5) < spacingMin || width < 520;
   const start = isUpright ? 70 : head + 24;
   const length = isUpright ? start + (count + 0.5) * (count > 8 ? 34 : 44) + 40 : width;
   const breadth = isUpright ? width : height;
   const pace = (length - start - 40) / (count + 0.5);
-  const gap = breadth / (lanes.length + (isUpright ? 0.5 : 1));
+  const gap = breadth / (lanes.length + (isUpright ? 0.85 : 1));
   return {
     isUpright,
     height: isUpright ? length : height,
@@ -156,7 +159,7 @@ function beyond({ length }: Frame, direction: Direction): number {
 function edgesOf(run: ClockRun, picked: ClockEvent, frame: Frame, direction: Direction) {
   return run.lanes.map((_, index) => {
     // The cone is about this wide where its own lane is next to the border.
- if (index === picked.lane) return frame.along(picked.step) + direction * frame.gap;
+    if (index === picked.lane) return frame.along(picked.step) + direction * frame.gap;
     const inside = run.events.filter(
       ({ lane, relation }) => lane === index && relation === (direction < 0 ? 'past' : 'future'),
     );
@@ -175,7 +178,7 @@ function conePath(
 ): string {
   const { across, point, gap, breadth } = frame;
   const tip = frame.along(picked.step);
-  const slant = 1.1 * gap;
+  const slant = (frame.isUpright ? 0.3 : 1.1) * gap;
   const side = (way: Direction): readonly Point[] => {
     const points = [point(tip, across(picked.lane))];
     let edge = tip;
@@ -189,8 +192,8 @@ function conePath(
       edge = next;
     }
     const border = way < 0 ? -40 : breadth + 40;
- // On an outer lane, the cone opens toward the border.
- if (points.length === 1) edge += direction * 1.5 * slant;
+    // On an outer lane, the cone opens toward the border.
+    if (points.length === 1) edge += direction * 1.5 * slant;
     return [...points, point(edge, border), point(beyond(frame, direction), border)];
   };
   // Both sides start at the tip, which stays sharp.
@@ -219,7 +222,7 @@ function regionNames(past: readonly number[], future: readonly number[], frame: 
     const { isFirst, from, to } = widest;
     const margin = isUpright ? 16 : 24;
     const along = [margin, (from + to) / 2, length - margin][index] as number;
-    const inset = isUpright ? (index === 1 ? 11 : 12) : 28;
+    const inset = isUpright ? (index === 1 ? 9 : 12) : 28;
     const { x, y } = point(along, isFirst ? inset : breadth - inset);
     // Between the border and the clocks, there is only room for a word that runs along the lanes.
     const isTurned = isUpright && index === 1;
@@ -282,7 +285,7 @@ function eventElement(event: ClockEvent, run: ClockRun, frame: Frame): SvgElemen
   const { step, lane, clock, note, relation } = event;
   const { x, y } = centerOf(event, frame);
   const isPicked = relation === 'picked';
-  
+
   const said = [`${run.lanes[lane]}: ${clockLabel(clock)}`, note, isPicked ? undefined : relation];
   return element(
     'g',
@@ -355,13 +358,18 @@ function labelOf(
 
 const rules: StyleRules = {
   '.backdrop': 'fill: var(--plate)',
-  text: `font-family: ${fonts.sans}; fill: var(--ink); dominant-baseline: central`,
+  text: `font-family: ${fonts.sans}; fill: var(--ink)`,
+  'g text': 'dominant-baseline: central',
+  // For the text of a slide around the diagram.
+  '.mid': 'text-anchor: middle',
+  '.soft': 'fill: var(--ink-2)',
   '.hatch': 'stroke: var(--edge); opacity: 0.2',
-  '.past': '--h: var(--hue-1); --hl: var(--hue-1-line); --hw: var(--hue-1-wash)',
-  '.future': '--h: var(--hue-2); --hl: var(--hue-2-line); --hw: var(--hue-2-wash)',
-  '.concurrent': '--h: var(--plate); --hl: var(--ink-2)',
-  '.picked': '--h: var(--ink); --hl: var(--ink)',
-  '.cone': 'fill: var(--hw); stroke: var(--hl); stroke-linejoin: round',
+  '.cone.past': 'fill: var(--hue-1-wash); stroke: var(--hue-1-line)',
+  '.cone.future': 'fill: var(--hue-2-wash); stroke: var(--hue-2-line)',
+  '.past .dot': 'fill: var(--hue-1); stroke: var(--hue-1-line)',
+  '.future .dot': 'fill: var(--hue-2); stroke: var(--hue-2-line)',
+  '.concurrent .dot': 'fill: var(--plate); stroke: var(--ink-2)',
+  '.picked .dot': 'fill: var(--ink)',
   '.region, .name': 'font-size: 15px; font-weight: 650',
   '.region.small': 'font-size: 13px',
   '.name, .clock': 'text-anchor: middle',
@@ -376,8 +384,7 @@ const rules: StyleRules = {
   '.event:hover .target': 'fill: var(--edge); opacity: 0.2',
   '.event:focus-visible .target':
     'stroke: var(--ink); stroke-width: 2; opacity: 1; fill: transparent',
-  '.dot':
-    'fill: var(--h); stroke: var(--hl); stroke-width: 1.75; transition: fill var(--change) var(--ease)',
+  '.dot': 'stroke-width: 1.75',
   '.ring': 'fill: var(--plate); stroke: var(--ink); stroke-width: 2',
   '.clock': `font-family: ${fonts.mono}`,
   '.clock.inverse': 'fill: var(--plate)',
