@@ -14,7 +14,7 @@ export interface ClockRun {
 }
 
 /** How an event relates to the picked one. */
-export type Relation = 'past' | 'concurrent' | 'future' | 'picked';
+export type CausalRelation = 'past' | 'concurrent' | 'future' | 'picked';
 
 /** A step of one process. */
 export interface ClockEvent extends EventLook {
@@ -22,7 +22,7 @@ export interface ClockEvent extends EventLook {
   readonly step: number;
   /** The index of its lane. */
   readonly lane: number;
-  readonly relation: Relation;
+  readonly relation: CausalRelation;
 }
 
 /** A message that has arrived or is in flight. */
@@ -53,7 +53,7 @@ export function clockRun(
     return isEvent ? [{ step, process: action.process }] : [];
   });
   const chosen = steps.find(({ step }) => step.depth === picked) ?? steps.at(-1);
- const relationOf = relationsTo(end, chosen?.step.depth ?? 0);
+  const relationOf = relationsTo(end, chosen?.step.depth ?? 0);
   const events = steps.map(({ step, process }) => ({
     ...(lesson.diagram?.(step.view, process) ?? { clock: [] }),
     step: step.depth,
@@ -76,7 +76,7 @@ export function clockRun(
   };
 }
 
-function relationsTo(end: Step, picked: number): (step: number) => Relation {
+function relationsTo(end: Step, picked: number): (step: number) => CausalRelation {
   const { past = [], future = [] } = causality(end.traceWith(undefined))[picked - 1] ?? {};
   return (step) => {
     if (step === picked) return 'picked';
@@ -91,7 +91,10 @@ export function clockLabel(clock: readonly number[]): string {
 }
 
 /** The best example of a relation: the event nearest to the picked one, on another lane if there is one. */
-export function exampleOf({ events, picked }: ClockRun, wanted: Relation): ClockEvent | undefined {
+export function exampleOf(
+  { events, picked }: ClockRun,
+  wanted: CausalRelation,
+): ClockEvent | undefined {
   const distance = ({ lane, step }: ClockEvent) =>
     Math.abs(step - (picked?.step ?? 0)) +
     (lane === picked?.lane ? Number.MAX_SAFE_INTEGER / 2 : 0);

@@ -1,16 +1,16 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { everyLesson } from '../model-tests/support/every-lesson.ts';
-import { courses, linkOfStep } from '../src/lessons/courses.ts';
-import { stageStart, stepsOfStage } from '../src/lessons/follow-lesson.ts';
-import { looksInLesson } from '../src/lessons/lesson-looks.ts';
-import { modelOf } from '../src/protocol/model.ts';
-import { drawingOf } from '../src/report/network/process-look.ts';
-import { clockLabel, clockRun } from '../src/report/spacetime/clock-events.ts';
-import { branchOf } from '../src/traces/simulation/run.ts';
-import { runOfScript } from '../src/traces/simulation/script.ts';
-import type { Step } from '../src/traces/simulation/step.ts';
-import { ModelStepper } from '../src/traces/simulation/stepper.ts';
+import { everyLesson } from '../support/every-lesson.ts';
+import { courses, linkOfStep } from '../../src/lessons/courses.ts';
+import { stageStart, stepsOfStage } from '../../src/lessons/follow-lesson.ts';
+import { looksInLesson } from '../../src/lessons/lesson-looks.ts';
+import { modelOf } from '../../src/protocol/model.ts';
+import { drawingOf } from '../../src/report/network/process-look.ts';
+import { clockLabel, clockRun } from '../../src/report/spacetime/clock-events.ts';
+import { branchOf } from '../../src/traces/simulation/run.ts';
+import { runOfScript } from '../../src/traces/simulation/script.ts';
+import type { Step } from '../../src/traces/simulation/step.ts';
+import { ModelStepper } from '../../src/traces/simulation/stepper.ts';
 
 /** A lesson, and the state in which the solution of one of its stages ends. */
 function solved(id: string, stage: number) {
@@ -41,7 +41,7 @@ describe.each(courses)('the course $title', ({ id, steps }) => {
   });
 
   it('has a plan with the same steps, and an answer under each question', () => {
-    const plan = readFileSync(new URL(`../docs/learn/${id}.md`, import.meta.url), 'utf8');
+    const plan = readFileSync(new URL(`../../docs/learn/${id}.md`, import.meta.url), 'utf8');
     for (const [index, step] of steps.entries()) {
       expect(plan).toContain(`| ${index + 1}. ${step.title} | \`${linkOfStep(step)}\` |`);
       expect(plan).toContain(`### ${index + 1}. ${step.title}\n\n**`);
