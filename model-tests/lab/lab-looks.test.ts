@@ -145,8 +145,8 @@ describe('the picture of a lock', () => {
     ]);
     const step = endOfScript(etcdLock, {}, steps);
     expect(thingIn(step, 'server').values).toMatchObject([
-      { text: 'lock/client2', note: 'rev 2', hue: 2, icon: 'padlock' },
-      { text: 'lock/client1', note: 'rev 3', hue: 1, icon: undefined },
+      { text: 'client2', note: 'rev 2', hue: 2, icon: 'padlock' },
+      { text: 'client1', note: 'rev 3', hue: 1, icon: undefined },
     ]);
     expect(drawingOf(step).links.map(({ from, label }) => `${from} ${label}`)).toEqual([
       'client1 lease',

@@ -4,19 +4,18 @@ import type { roles } from './spec.ts';
 /** The chosen values, slot by slot. */
 export const looks: LooksOf<typeof roles> = {
   log: ({ context: { chosen } }) => ({
-    shape: 'drum',
-    state: `${chosen.filter((value) => value !== null).length} of ${chosen.length} chosen`,
-    cells: {
-      kind: 'log',
-      items: chosen.map((value) =>
-        value === null ? { text: '?' } : { text: value, color: valueColor(value), isSettled: true },
-      ),
-    },
+    shape: 'sheet',
+    state: '',
+    value: chosen.map((value, at) => ({
+      text: value ?? 'open',
+      note: `slot ${at + 1}`,
+      color: valueColor(value ?? ''),
+    })),
   }),
 };
 
 /** Each of the values `v1`, `v2`, … has its own hue. */
-export function valueColor(value: string): number {
+function valueColor(value: string): number {
   return Number(/\d+$/.exec(value)?.[0] ?? 0);
 }
 

@@ -17,7 +17,7 @@ export function etcdLook(
       if (queue === undefined) return keyLine(one);
       const note = `rev ${one.createRevision}`;
       return {
-        text: one.key.join('/'),
+        text: one.key.at(-1) ?? '',
         note,
         color: one.lease ?? 0,
         icon: at === 0 ? queue.icon : undefined,
@@ -26,10 +26,10 @@ export function etcdLook(
   return { name: 'etcd', shape: 'drum', state: `at revision ${revision}`, value };
 }
 
-/** A key with its value. It has the hue of its lease or, without one, of its revision. */
+/** The last part of a key, with its value. It has the hue of its lease or, without one, of its revision. */
 export function keyLine({ key, value, modRevision, lease }: api.KeyValue): LookValue {
   return {
-    text: `${key.join('/')}=${value}`,
+    text: `${key.at(-1)}=${value}`,
     note: `rev ${modRevision}`,
     color: lease ?? modRevision,
   };
@@ -50,7 +50,7 @@ interface Step<Event = unknown> {
 export const serverSentences = {
   txn: ({ event }: Step<api.Txn>) => `${event.from} asks etcd to ${operationText(event.success)}`,
   watch: ({ event }: Step<api.Watch>) =>
-    `${event.from} asks etcd to watch ${event.under.join('/')}`,
+    `${event.from} asks etcd to watch /${event.under.join('/')}`,
   leaseGrant: ({ event }: Step) => `${event.from} asks etcd for a lease`,
   leaseKeepAlive: ({ event }: Step) => `etcd gets ${event.from}'s keep-alive`,
   leaseRevoke: ({ event }: Step) => `${event.from} asks etcd to revoke its lease`,
@@ -65,11 +65,12 @@ export const serverSentences = {
 /** What a transaction is for: its writes, or else its first read. */
 function operationText(operations: readonly api.Operation[]): string {
   const writes = operations.flatMap((one) =>
-    one.kind === 'range' ? [] : `${one.kind} ${one.key.join('/')}`,
+    one.kind === 'range' ? [] : `${one.kind} /${one.key.join('/')}`,
   );
   const [first] = operations;
   return (
-    writes.join(' and ') || `read ${first?.kind === 'range' ? first.under.join('/') : 'nothing'}`
+    writes.join(' and ') ||
+    (first?.kind === 'range' ? `read /${first.under.join('/')}` : 'do nothing')
   );
 }
 
@@ -82,8 +83,8 @@ export const clientSentences = {
   watchResponse: ({ process, event }: Step<api.WatchResponse>) => {
     const changes = event.changes.map((one) =>
       one.kind === 'put'
-        ? `${one.keyValue.key.join('/')} has changed`
-        : `${one.key.join('/')} is gone`,
+        ? `/${one.keyValue.key.join('/')} has changed`
+        : `/${one.key.join('/')} is gone`,
     );
     return `${process} hears that ${changes.join(' and ')}`;
   },

@@ -52,7 +52,7 @@ export const leaseSentences = {
   candidate: {
     stand: ({ process }) => `${process} asks for the lease`,
     granted: ({ process, event }) => `${process} gets lease ${event.epoch}`,
-    refused: ({ process }) => `${process} is refused the lease`,
+    refused: ({ process }) => `${process} finds the lease taken`,
     renew: ({ process }) => `${process} asks to renew the lease`,
     renewed: ({ process }) => `${process}'s lease is renewed`,
     stepDown: ({ process }) => `${process} steps down`,

@@ -9,8 +9,7 @@ export const looks: LooksOf<typeof roles> = {
     const slots = accepted.map((entry, at): LookCell => {
       const chosen = log[at] ?? undefined;
       const ballot = entry !== null && (chosen ?? entry.value) === entry.value ? entry.ballot : 0;
-      const note = ballot === 0 ? undefined : String(ballot);
-      return { text: chosen ?? entry?.value, note, color: ballot, isSettled: chosen !== undefined };
+      return { text: chosen ?? entry?.value, color: ballot, isSettled: chosen !== undefined };
     });
     const items = slots.slice(0, slots.findLastIndex(({ text }) => text !== undefined) + 1);
     const promises = replica.matches('preparing')

@@ -38,7 +38,7 @@ export const looks: LooksOf<typeof roles> = {
   acceptor: ({ context: { promised, accepted } }, _, run) => ({
     shape: 'disc',
     state: '',
-    ...numberLook('ballot', promised),
+    ...numberLook('promised', promised),
     value:
       accepted === null
         ? []

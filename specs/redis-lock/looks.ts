@@ -72,13 +72,18 @@ export function fileLook(
 ): ProcessLook {
   const writes = acceptedWrites(id, run);
   const fence = run.last?.event?.['fence'];
+  const contents = fileContents(writes);
   const writer = writes.at(-1)?.by ?? 0;
   return {
     name: 'file',
     shape: 'sheet',
     state: '',
-    ...fileContents(writes),
-    badge: last > 0 ? { text: `saw token ${last}`, color: writer } : undefined,
+    ...contents,
+    // A file that loses a change hasn't kept the greatest token.
+    badge:
+      last > 0 && contents.harm === undefined
+        ? { text: `saw token ${last}`, color: writer }
+        : undefined,
     refusal: typeof fence === 'number' && fence < last ? `${fence} < ${last}` : undefined,
   };
 }

@@ -27,7 +27,11 @@ export const looks: LooksOf<typeof roles> = {
 /** The file that the lock protects. Each client that believes it holds the lock uses it. */
 export function file(view: ViewOf<typeof roles>): SharedResource {
   const holders = view.all('client').filter((client) => client.hasTag('holding'));
-  return { name: view.all('resource')[0]?.id ?? 'file', usedBy: holders.map(({ id }) => id) };
+  return {
+    name: view.all('resource')[0]?.id ?? 'file',
+    usedBy: holders.map(({ id }) => id),
+    value: 'milk',
+  };
 }
 
 /** How the steps read. */

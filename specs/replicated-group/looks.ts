@@ -1,23 +1,23 @@
 import type { LooksOf, SentencesOf } from '#faultline';
-import { valueColor } from '../consensus/looks.ts';
 import type { roles } from './spec.ts';
 
-/** The log of the whole group. An entry is solid once a majority has stored it. */
+/** What a majority of the group has stored, above what its leader has. */
 export const looks: LooksOf<typeof roles> = {
   group: (group) => {
     const { log, known } = group.context;
     const isLed = group.matches('led');
     const lacked = isLed ? log[known.length] : undefined;
-    const items = [...log, ...known.slice(log.length)].map((text, at) => ({
-      text,
-      color: valueColor(text),
-      isSettled: at < log.length,
-    }));
+    const stored = { text: log.join(' ') || 'empty', note: 'majority', color: 1 };
+    const led = {
+      text: known.join(' ') || 'empty',
+      note: 'leader',
+      color: 2,
+      icon: 'crown',
+    } as const;
     return {
-      shape: 'disc',
-      state: isLed ? 'led' : 'leaderless',
-      fill: isLed ? 'crown' : undefined,
-      cells: { kind: 'log', items },
+      shape: 'drum',
+      state: isLed ? 'following a leader' : 'without a leader',
+      value: isLed ? [stored, led] : [stored],
       harm: lacked && `the leader lacks ${lacked}`,
     };
   },

@@ -24,7 +24,6 @@ export function replicaLook(replica: Replica, run: RunSoFar<unknown>, name: stri
   const { epoch, copy, answered, replicas, committed } = replica.context;
   const items = copy.log.map((entry, at) => ({
     text: entry.command,
-    note: String(entry.term),
     color: entry.term,
     isSettled: at < committed,
   }));

@@ -11,11 +11,11 @@ export const modes: Readonly<Record<Mode, ProcessLook>> = {
   aborted: { state: 'undone', ...undecided },
 };
 
-/** What a service has done for a saga. A booking that was undone is struck out. */
+/** What a service has done for a saga. */
 const entries: Readonly<Record<Entry, LookValue>> = {
   executed: { text: 'booked', color: outcomes.commit.color },
   confirmed: { text: 'confirmed', color: outcomes.commit.color },
-  compensated: { text: 'booked', note: 'canceled', isLost: true },
+  compensated: { text: 'canceled' },
   failed: { text: 'refused', color: outcomes.abort.color },
   tombstone: { text: 'canceled' },
 };

@@ -9,6 +9,8 @@ export const looks: LooksOf<typeof roles> = {
   service: ({ context }) => zooKeeperLook(context),
   client: (client, view) => ({
     color: client.id,
+    ...(client.matches('making') && { state: 'creating' }),
+    ...(client.matches('looking') && { state: 'listing' }),
     badge: client.context.node === null ? undefined : nodeName(client.context.node),
     links: watchLinks(view.process('service').context, client.id),
   }),

@@ -25,7 +25,7 @@ export function briefSentence(step: Effects, before: StateLooks, after: StateLoo
     const is = look.state ?? stateText(change.after);
     return is === '' || is === was
       ? []
-      : `${process} is now ${nouns.get(is) ?? is}${votesText(look)}`;
+      : `${process} ${predicates.get(is) ?? `is now ${is}`}${votesText(look)}`;
   });
   const refusal = action.kind === 'deliver' ? after.processes[action.process]?.refusal : undefined;
   const known = harmsIn(before);
@@ -39,8 +39,11 @@ export function briefSentence(step: Effects, before: StateLooks, after: StateLoo
     .join(' ');
 }
 
-/** States that are nouns. Most are adjectives or participles. */
-const nouns = new Map(['leader', 'follower', 'candidate'].map((noun) => [noun, `a ${noun}`]));
+/** Common states that don't fit after "is now". */
+const predicates = new Map([
+  ...['leader', 'follower', 'candidate'].map((noun) => [noun, `is now a ${noun}`] as const),
+  ...['committed', 'aborted', 'finished', 'resigned'].map((verb) => [verb, `has ${verb}`] as const),
+]);
 
 /** The last reply may be a refusal, so a new state comes with the votes that it rests on. */
 function votesText(look: ProcessLook): string {

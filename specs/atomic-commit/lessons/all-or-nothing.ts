@@ -11,7 +11,7 @@ export const allOrNothing = lesson<typeof roles>({
   stages: [
     {
       kind: 'tell',
-      say: 'You send money from one bank to another. Either both banks change their accounts, or neither does. The picture shows the transaction, with a cell for each bank.',
+      say: 'You send money from one bank to another. Either both banks change their accounts, or neither does. The picture shows the transaction, with a line for each bank.',
       parts: [
         {
           say: 'At first, the outcome is open. Then one bank commits: it keeps the change for good.',
