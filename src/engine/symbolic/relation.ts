@@ -149,29 +149,29 @@ export class Relations {
   }
 
   /**
-   * The predecessors of some states: all reachable ones, and some others. The cost depends on the given states alone.
+   * The predecessors of some states that are in `within`. Undoing a tick or a crash gives many that are unreachable, so
+   * they are cut off at each level.
    *
    * @param relation - From {@link reversed}, after the search.
    */
-  predecessors(set: number, relation: Relation, level = 0): number {
-    if (set === none || relation === this.identity) return set;
+  predecessors(set: number, relation: Relation, within: number, level = 0): number {
+    if (set === none || within === none) return none;
     const diagrams = this.#diagrams;
+    if (relation === this.identity) return diagrams.intersection(set, within);
     const key = relation.key + keyOffsets.predecessors;
-    const known = diagrams.cached(key, set, 0);
+    const known = diagrams.cached(key, set, within);
     if (known >= 0) return known;
     const draft = this.#drafts[level]!;
+    const add = (source: number, child: number, rest: Relation) =>
+      draft.add(source, this.predecessors(child, rest, diagrams.child(within, source), level + 1));
     diagrams.forEach(set, (value, child) => {
       for (const { operator, rest } of relation.branches) {
-        const sources = operator === undefined ? [value] : operator.sources[value];
-        if (sources === undefined) continue;
-        const below = this.predecessors(child, rest, level + 1);
-        for (const source of sources) draft.add(source, below);
+        if (operator === undefined) add(value, child, rest);
+        else for (const source of operator.sources[value] ?? []) add(source, child, rest);
       }
-      for (const { to, rest } of relation.owned[value] ?? []) {
-        draft.add(to, this.predecessors(child, rest, level + 1));
-      }
+      for (const { to, rest } of relation.owned[value] ?? []) add(to, child, rest);
     });
-    return diagrams.store(key, set, 0, draft.finish());
+    return diagrams.store(key, set, within, draft.finish());
   }
 
   /**

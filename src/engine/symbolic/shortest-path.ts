@@ -83,8 +83,7 @@ export class ShortestPaths {
 
   #before(set: number): number {
     const { universe, reached } = this.#space;
-    const { diagrams, relations } = universe;
-    return diagrams.intersection(relations.predecessors(set, this.#backward), reached);
+    return universe.relations.predecessors(set, this.#backward, reached);
   }
 
   /** Follows the steps of the explicit search through some sets, from the last, which has an initial state, to the first. */

@@ -11,6 +11,7 @@ import { Saturation } from './saturation.ts';
 import { SetPredicate } from './set-predicate.ts';
 import type { Pausable, Universe } from './universe.ts';
 import { mayFormCycle } from './value-graph.ts';
+import type { Variable } from './variables.ts';
 
 /** The reachable states of a model, as sets. */
 export class StateSpace {
@@ -196,10 +197,12 @@ export class StateSpace {
   /** The states of a set in which none of these moves is enabled. A tick that changes nothing doesn't count. */
   *#disabling(set: number, moves: readonly SymbolicMove[]): Pausable<number> {
     const { diagrams, relations } = this.universe;
-    const byOwner = new Map<SymbolicMove['owner'], SymbolicMove[]>();
+    const byOwner = new Map<Variable, SymbolicMove[]>();
     for (const move of moves) getOrMake(byOwner, move.owner, () => []).push(move);
     let left = set;
-    for (const [{ kind }, own] of byOwner) {
+    // From the top, each pass leaves fewer nodes for the next. Ticks touch every level, so they come last.
+    const rank = ({ kind, level }: Variable) => (kind === 'environment' ? Infinity : level);
+    for (const [{ kind }, own] of [...byOwner].sort(([one], [other]) => rank(one) - rank(other))) {
       const target = kind === 'environment' ? otherState : anyState;
       left = diagrams.minus(left, relations.sources(left, relations.of(own), target));
       yield;

@@ -61,17 +61,19 @@ function ordered(slots: StateSlots, channels: readonly Unordered[]): readonly Un
   const ofSlot = (kind: Variable['kind'], slot: number) => ({ kind, slot, from: -1, to: -1 });
   const sizes = groupSizes(slots);
   const homeOf = ({ from, to }: Unordered) => (sizes[to]! > sizes[from]! ? to : from);
-  // Measured: Paxos makes 13 times fewer nodes with its monitors and hubs on top, two-phase commit 4 times more.
-  const areHubsOnTop = monitors.length > 0 && protocol.constraint === undefined;
+  const isHub = (process: number) => sizes[process]! < Math.max(...sizes);
+  // Measured: Paxos makes 13 times fewer nodes with its monitors and hubs on top, and Redlock takes over 5 times longer.
+  const isObserved = monitors.length > 0 && protocol.constraint === undefined;
+  // A hub that collects votes has exponentially many values. At the bottom, each union would copy them.
+  const areHubsOnTop = isObserved || [...processes.keys()].filter(isHub).length === 1;
   const withChannels = (process: number) => {
     const own = channels
       .filter((channel) => homeOf(channel) === process)
       .sort((one, other) => one.from + one.to - other.from - other.to || one.from - other.from);
     const variable = ofSlot('process', process);
-    const isAbove = ({ to }: Unordered) => areHubsOnTop || to === process;
+    const isAbove = ({ to }: Unordered) => isObserved || to === process;
     return [...own.filter(isAbove), variable, ...own.filter((channel) => !isAbove(channel))];
   };
-  const isHub = (process: number) => sizes[process]! < Math.max(...sizes);
   const hubs = [...processes.keys()].filter(isHub).flatMap(withChannels);
   const others = [...processes.keys()].filter((one) => !isHub(one)).flatMap(withChannels);
   const observers = monitors.map((_, index) => ofSlot('monitor', slots.monitorSlot(index)));
