@@ -10,6 +10,7 @@ import {
   type InFlightPicture,
 } from '../../report/network/network-picture.ts';
 import { channelText } from '../../report/network/network-step.ts';
+import { apart } from '../../report/network/pieces.ts';
 import { pictureElement, svgLine, type SvgElement } from '../../report/svg.ts';
 import { partitionText } from '../../engine/system/action.ts';
 import { hasLetterShortcuts } from '../commands/keyboard.ts';
@@ -279,6 +280,7 @@ function useEnvelopes(
   const focused = useRef<number | undefined>(undefined);
   const isFinger = useRef(false);
   const rested = useRef('');
+  const pressed = useRef({ x: 0, y: 0 });
   useLayoutEffect(() => {
     point(undefined);
     choose(undefined);
@@ -325,6 +327,9 @@ function useEnvelopes(
       if (target instanceof Element && target.closest('.envelope-actions') !== null) return;
       point(messageAt(target));
     },
+    onPointerDownCapture: ({ clientX, clientY }: PointerEvent) => {
+      pressed.current = { x: clientX, y: clientY };
+    },
     onPointerLeave: () => point(messageAt(document.activeElement)),
     onFocusIn: ({ target }: FocusEvent) => point((before) => messageAt(target) ?? before),
     onClick: (event: MouseEvent) => {
@@ -333,7 +338,8 @@ function useEnvelopes(
       if (target instanceof Element && target.closest('.envelope-actions') !== null) return;
       const index = messageAt(target);
       // While the pointer is captured, the target is the whole picture.
-      const chosen = index === undefined ? processAt(event, picture) : undefined;
+      const isDrag = apart(pressed.current, { x: event.clientX, y: event.clientY }) > 16;
+      const chosen = index === undefined && !isDrag ? processAt(event, picture) : undefined;
       choose((before) => (chosen === before ? undefined : chosen));
       // Touch has no hover, so the first tap shows the buttons.
       if (index !== undefined && isFinger.current) point(index);

@@ -91,12 +91,31 @@ export function lineBetween(
   const straight = [endOf(from, b), endOf(to, a)];
   if (kind === 'ring' || isSingle(from) === isSingle(to)) return straight;
   const corner = isSingle(from) === (kind === 'rows') ? { x: b.x, y: a.y } : { x: a.x, y: b.y };
-  const line = [endOf(from, corner), corner, endOf(to, corner)];
   const others = things.flatMap((one) => (one === from || one === to ? [] : one.boxes));
   const isTight = [from, to].some(({ boxes }) =>
-    overlaps(around(boxes), boxAround(corner, { width: 16, height: 16 })),
+    overlaps(around(boxes), boxAround(corner, { width: 36, height: 36 })),
   );
-  return isTight || crosses(line, others) ? straight : line;
+  const line = isTight ? stepped(from, to, kind) : [endOf(from, corner), corner, endOf(to, corner)];
+  return crosses(line, others) ? straight : line;
+}
+
+/** A line from one row or column to the next. It has a step in its middle, unless the two things face each other. */
+function stepped(from: PlacedProcess, to: PlacedProcess, kind: ProcessLayout['kind']): Point[] {
+  const [a, b] = [centerOf(from), centerOf(to)];
+  if (kind === 'rows') {
+    const [start, end] = [endOf(from, { x: a.x, y: b.y }), endOf(to, { x: b.x, y: a.y })];
+    const x = Math.max(to.x + 24, Math.min(to.x + to.width - 24, a.x));
+    const y = (start.y + end.y) / 2;
+    return Math.abs(x - a.x) < from.width / 2 - 16
+      ? [{ ...start, x }, { ...end, x }]
+      : [start, { ...start, y }, { x, y }, { ...end, x }];
+  }
+  const [start, end] = [endOf(from, { x: b.x, y: a.y }), endOf(to, { x: a.x, y: b.y })];
+  const y = Math.max(to.y + 22, Math.min(to.y + to.height - 22, a.y));
+  const x = (start.x + end.x) / 2;
+  return Math.abs(y - a.y) < from.height / 2 - 14
+    ? [{ ...start, y }, { ...end, y }]
+    : [start, { ...start, x }, { x, y }, { ...end, y }];
 }
 
 function linkElement(link: DrawnLink, line: readonly Point[], surface: Surface): SvgElement {

@@ -19,7 +19,7 @@ pre { max-height: 14rem; overflow: auto; margin: -8px 0 16px; color: var(--ink-2
 figure svg { display: block; width: 100%; max-height: max(20rem, 100vh - 290px) }
 figure .backdrop { display: none }
 #controls { display: flex; align-items: center; gap: 4px; height: 84px }
-#play[aria-label=Play] :last-child, #play[aria-label=Pause] :first-child { display: none }
+#play[aria-label=Play] > :last-child, #play[aria-label=Pause] > :first-child { display: none }
 .strip { position: relative; flex: 1; height: 44px; margin: 0 4px 0 12px; background: linear-gradient(90deg, var(--ink) calc(var(--done) * 100%), var(--line) 0) center / calc(100% - 18px) 3px no-repeat }
 #place { position: absolute; inset: 0; width: 100%; height: 100%; margin: 0; appearance: none; background: none; cursor: pointer }
 #place::-webkit-slider-thumb { appearance: none; width: 18px; height: 18px; border: 3px solid var(--ink); border-radius: 50%; background: var(--bg) }
@@ -32,7 +32,8 @@ section [role=status] { min-height: 4.5em; font-weight: 600 }
 .story { display: grid; grid-template-columns: minmax(0, 1fr) auto; column-gap: 32px }
 .story > * { grid-column: 1 / -1 }
 .story > div[role=status] { grid-area: 2 / 1 }
-.onward { grid-area: 2 / 2; display: flex; justify-content: end; align-items: start; min-width: 220px; margin-top: 12px }
+.onward { grid-area: 2 / 2; display: flex; justify-content: end; align-items: start; width: 300px; margin-top: 8px }
+.onward .btn { flex: 0 1 auto }
 details { margin-top: 12px; color: var(--ink-2) }
 summary { width: fit-content; padding: 4px 0; font-size: var(--small); cursor: pointer }
 ol { margin: 0; padding: 8px; border: 1px solid var(--line); border-radius: var(--radius-plate); color: var(--ink); background: var(--plate); list-style: none }
@@ -59,7 +60,7 @@ code { font: .9em var(--mono) }
   .headline { margin-bottom: 12px; font-size: 17px }
   figure svg { max-height: none }
   .story { display: block }
-  .onward { position: sticky; bottom: 12px }
+  .onward { position: sticky; bottom: 12px; width: auto }
   .onward .btn { flex: 1 }
 }
 @media print { #controls, .onward { display: none } }
@@ -141,7 +142,8 @@ const playFrom = (step) => {
 };
 const fit = () => {
   film = films.at(innerWidth <= 640 ? -1 : 0);
-  moment?.parentElement.setAttribute('viewBox', '0 0 ' + film.size.join(' '));
+  const [width, height] = film?.size ?? [];
+  for (const pair of Object.entries({ width, height, viewBox: '0 0 ' + width + ' ' + height })) moment?.parentElement.setAttribute(...pair);
   const caption = byId('caption'), taken = [];
   if (isStory) {
     caption.style.minHeight = '';

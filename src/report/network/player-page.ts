@@ -103,12 +103,17 @@ ${listHtml(page)}</div>
 ${repeat === undefined ? '' : `<footer>To repeat it: <code>${escaped(repeat)}</code></footer>\n`}`;
 }
 
+const storyLinks = [
+  { title: 'Learn', link: '../index.html', isCurrent: true },
+  { title: 'Protocols', link: '../index.html#?catalog' },
+];
+
 function storyBody(page: PlayerPage, course: NonNullable<PlayerPage['course']>): string {
   const { number, count, next } = course;
   const bars = Array.from({ length: count }, (_, at) =>
     at < number ? '<i></i>' : '<i class="todo"></i>',
   );
-  return `${headerHtml('../index.html', [{ title: 'Lab', link: '../index.html' }])}
+  return `${headerHtml('../index.html', storyLinks)}
 <main class="story">
 <div class="crumb"><span>${escaped(course.title)} /</span><h1>${escaped(page.title)}</h1><span class="bars">${bars.join('')}</span><span>${number} of ${count}</span></div>
 <div role="status"><p id="caption" class="headline"></p></div>
@@ -145,7 +150,7 @@ function transportHtml({ steps, marks = [], course }: PlayerPage): string {
   });
   const button = (id: string, label: string, icon: 'back' | 'next') =>
     `<button id="${id}" class="btn quiet" aria-label="${label}">${iconHtml(icon)}</button>`;
-  return `<div id="controls" hidden><button id="play" class="btn play${course ? '' : ' main'}" aria-label="Play">${iconHtml('play')}${iconHtml('pause')}</button>
+  return `<div id="controls" hidden><button id="play" class="btn play main" aria-label="Play">${iconHtml('play')}${iconHtml('pause')}</button>
 <div class="strip"><div aria-hidden="true">${named.join('')}</div><input id="place" type="range" min="0" max="${steps.length}" value="0" aria-label="Step"></div>
 ${course ? '' : button('back', 'Back', 'back') + button('next', 'Next', 'next')}</div>\n`;
 }
