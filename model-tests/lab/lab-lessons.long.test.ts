@@ -126,7 +126,7 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
     const page = await opened('#ping-pong?n=you-are-the-network.0');
     await take(page, 'stimulus play at pinger');
     for (const type of ['ping', 'pong']) {
-      await page.locator('#network [data-messages]', { hasText: type }).click({ delay: 50 });
+      await page.locator(`#network [data-messages][aria-label^=${type}]`).click({ delay: 50 });
     }
     await page.locator('.place', { hasText: 'step 3 of 3' }).waitFor();
   });
@@ -200,7 +200,9 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
     await page.keyboard.press('3');
     await page.locator('.sentence', { hasText: '17. server1 asks server2 for its vote' }).waitFor();
     const other = await opened('#raft?n=committed-or-not.2');
-    const carried = other.locator('#network [data-messages]', { hasText: 'appendEntries(v2)' });
+    const carried = other.locator(
+      '#network [data-messages][aria-label*=appendEntries][aria-label*=v2]',
+    );
     expect(await carried.count()).toBe(2);
     // This network delivers each message once, but the story has left many in flight.
     const told = await opened('#replicated-service-by-lease?n=leads-without-a-lease.1');
@@ -212,15 +214,14 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
     const page = await opened('#raft?n=a-leader-is-cut-off.0');
     for (let part = 0; part < 4; part += 1) await page.locator('button.tell').click();
     await page.locator('.traveler', { hasText: 'to the client: b is committed' }).waitFor();
-    expect(await page.locator('#network .wall').count()).toBe(2);
+    expect(await page.locator('#network .wall').count()).toBe(1);
     expect(await page.locator('#network .process.solid').count()).toBe(2);
   });
 
-  it('show the client of a story with its request', async () => {
+  it('show the request of a client in a story', async () => {
     const page = await opened('#multi-paxos?n=a-new-leader-finishes.0');
     for (let part = 0; part < 2; part += 1) await page.locator('button.tell').click();
     await page.locator('.traveler', { hasText: 'from the client: v1' }).waitFor();
-    expect(await page.getByRole('img', { name: 'A client' }).count()).toBe(1);
   });
 
   it('let a class choose actions in the presenter view', async () => {

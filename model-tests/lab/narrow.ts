@@ -20,7 +20,7 @@ export function testNarrow(): void {
       async (hash) => {
         for (const viewport of [telephone, { width: 320, height: 640 }]) {
           const page = await opened(hash, { viewport });
-          const envelopes = await sizesOf(page, '#network [data-messages] rect');
+          const envelopes = await sizesOf(page, '#network [data-messages] .around');
           expect(envelopes.length).toBeGreaterThan(1);
           expect(Math.min(...envelopes)).toBeGreaterThanOrEqual(24);
           // A text line of 12 units is slightly taller than its letters.

@@ -9,12 +9,12 @@ export function testPartition(): void {
   it('partitions the network along a line or by dragging processes away, and explains why it cannot', async () => {
     const page = await pictured();
     const says = page.locator('#network [role=status]');
-    // The participants are to the right of the coordinator. No partition separates all three.
-    await page.mouse.move(...(await beside(page, 'coordinator', 170, -90)));
+    // The participants are below the coordinator. No partition separates all three.
+    await page.mouse.move(...(await beside(page, 'coordinator', -150, 90)));
     await page.mouse.down();
-    await page.mouse.move(...(await beside(page, 'coordinator', 170, 90)), { steps: 3 });
+    await page.mouse.move(...(await beside(page, 'coordinator', 150, 90)), { steps: 3 });
     await expect.poll(() => says.textContent()).toContain('Release to partition the network: ');
-    expect(await page.locator(`${way} .wall-to-be`).count()).toBe(2);
+    expect(await page.locator(`${way} .wall-to-be .wall`).count()).toBe(1);
     await shot(page, 'network-cut');
     await page.mouse.up();
     expect(await placeIn(page)).toBe('step 1 of 1');
@@ -55,13 +55,13 @@ async function pulled(page: Page, first: string, ...over: readonly string[]): Pr
   await page.mouse.move(...(await beside(page, first)));
   await page.mouse.down();
   for (const id of over) await page.mouse.move(...(await beside(page, id)), { steps: 4 });
-  await page.mouse.move(...(await beside(page, over.at(-1) ?? first, 0, 45)), { steps: 3 });
+  await page.mouse.move(...(await beside(page, over.at(-1) ?? first, 0, 65)), { steps: 3 });
   await page.mouse.up();
 }
 
 /** The center of a process in the picture, or a point at this offset from it. */
 async function beside(page: Page, id: string, right = 0, down = 0): Promise<[number, number]> {
-  const box = await page.locator(`${way} .process`, { hasText: id }).locator('rect').boundingBox();
+  const box = await page.locator(`${way} [data-thing=${id}] .shape`).boundingBox();
   if (box === null) throw new Error(`There is no process ${id} in the picture.`);
   return [box.x + box.width / 2 + right, box.y + box.height / 2 + down];
 }

@@ -4,10 +4,13 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Browser, Page } from 'playwright-core';
+import { storyOf, storyPage, type Story } from '../../src/cli/lab/stories.ts';
+import { courses, placeInCourse } from '../../src/lessons/courses.ts';
+import { faultsIn } from '../support/axe.ts';
 import { faultline } from '../cli/support/faultline.ts';
 import { hasBrowser, launched } from '../support/browser.ts';
 
-describe.skipIf(!hasBrowser)('a counterexample as a page', () => {
+describe.skipIf(!hasBrowser)('a run as a page', () => {
   const folder = mkdtempSync(join(tmpdir(), 'faultline-player-'));
   let browser: Browser;
   beforeAll(async () => {
@@ -34,11 +37,11 @@ describe.skipIf(!hasBrowser)('a counterexample as a page', () => {
   }
 
   // The longest counterexample of all bundled protocols.
-  it('plays every step offline, in less than 100 kB', async () => {
+  it('plays every step offline, in less than 90 kB', async () => {
     const words = ['check', 'redlock', '--mutation', 'extends-from-reply', '--format', 'html'];
     const { code, stdout } = await faultline(words);
     expect(code).toBe(1);
-    expect(Buffer.byteLength(stdout)).toBeLessThan(100_000);
+    expect(Buffer.byteLength(stdout)).toBeLessThan(90_000);
     const { page, errors } = await opened(stdout);
     const caption = page.locator('#caption');
     const end = page.locator('#end');
@@ -49,8 +52,40 @@ describe.skipIf(!hasBrowser)('a counterexample as a page', () => {
     }
     expect(await end.textContent()).toContain('at most one client believes that it holds the lock');
     await page.locator('.process.solid', { hasText: 'client2' }).waitFor();
-    await page.getByRole('button', { name: 'Node2 crashes' }).click();
-    await page.locator('.process.down', { hasText: 'node2' }).waitFor();
+    await page.getByRole('button', { name: 'node2 crashes' }).click();
+    await page.locator('[data-thing=node2] .process.down').waitFor();
+    expect(await faultsIn(page)).toEqual([]);
+    expect(errors).toEqual([]);
+  });
+
+  const storyHtml = async (id: string) => storyPage((await storyOf(id)) as Story);
+
+  it('tells the first story at once, in less than 90 kB, unless the reader wants no motion', async () => {
+    const html = await storyHtml(courses[0]?.steps[0]?.lesson ?? '');
+    expect(Buffer.byteLength(html)).toBeLessThan(90_000);
+    const { page, errors } = await opened(html);
+    await page.getByRole('button', { name: 'Play' }).waitFor();
+    await page.emulateMedia({ reducedMotion: 'no-preference' });
+    await page.reload();
+    await page.locator('.process.solid').first().waitFor();
+    await page.getByRole('button', { name: 'Pause' }).click();
+    expect(await page.locator('.crumb').textContent()).toMatch(/^Who leads\? .*1 of \d$/);
+    expect(errors).toEqual([]);
+  });
+
+  it('ends a story with one main button, and a bad ending in red, also on a phone', async () => {
+    const { page, errors } = await opened(await storyHtml('one-crash-blocks-all'));
+    await page.setViewportSize({ width: 390, height: 844 });
+    const more = page.getByRole('button', { name: 'Next', exact: true });
+    while (await more.isVisible()) await more.press('Enter');
+    const { next } = placeInCourse('one-crash-blocks-all') ?? {};
+    expect(await page.locator('#onward:focus').getAttribute('href')).toContain(`n=${next?.lesson}`);
+    expect(await page.locator('#end .wrong').isVisible()).toBe(true);
+    await expect
+      .poll(() => page.locator('figure svg').getAttribute('viewBox'))
+      .toMatch(/^0 0 3\d\d /);
+    expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(390);
+    expect(await faultsIn(page)).toEqual([]);
     expect(errors).toEqual([]);
   });
 });

@@ -20,7 +20,7 @@ export function testSavedPictures(): void {
         const [from, to] = route.trim().split(' → ');
         expect(said).toContain(`From ${from} to ${to}: prepare`);
       }
-      const colours = { light: '#ffffff', dark: '#16181d' };
+      const colours = { light: '#ffffff', dark: '#171a21' };
       for (const [name, says] of [
         ['two-phase-commit-in-flight', 'coordinator is waiting'],
         ['two-phase-commit-coordinator', 'Statechart coordinator'],
@@ -68,33 +68,27 @@ async function savedAs(page: Page, name: string, ending: 'SVG' | 'PNG'): Promise
 }
 
 function testNetworkPicture(): void {
-  it('draws a partition as a wall and timers as rings, and describes both in text', async () => {
+  it('draws a partition as a crack and a lease as a bar, and describes both in text', async () => {
     const page = await opened('#three-phase-commit/partitioned?t=0.0', {
       viewport: { width: 390, height: 844 },
     });
     const network = page.locator('#network');
     const picture = network.locator('.in-flight .picture');
-    // This model has no clock values, so a ring only shows that a timer is armed.
-    const armed = await picture.locator('.timer title').allTextContents();
-    expect(armed.length).toBeGreaterThan(0);
-    expect(armed.every((says) => says.endsWith(' is armed'))).toBe(true);
-    expect(await picture.locator('.timer text').count()).toBe(0);
     expect(await picture.locator('.wall').count()).toBe(0);
     const cut = 'coordinator participant1 | participant2';
     await page.locator(`.action[data-label="partition ${cut}"]`).click();
-    // The wall goes outwards from the center, on both sides of participant2.
-    await expect.poll(() => picture.locator('.wall').count()).toBe(2);
+    await expect.poll(() => picture.locator('.wall').count()).toBe(1);
     const said = (await picture.locator('svg desc').textContent()) ?? '';
-    for (const words of [cut, 'coordinator (side 1) is', 'participant2 (side 2) is', armed[0]]) {
+    for (const words of [cut, 'coordinator is', 'participant2 is']) {
       expect(said).toContain(words);
     }
     await shot(page, 'network-wall');
     await clean(page, '#network');
     const timed = await opened('#redlock/tiny?t=0.0.0');
-    const [ticks] = await timed.locator('#network .timer text').allTextContents();
-    expect(await timed.locator('#network .timer title').first().textContent()).toMatch(
-      new RegExp(` fires in ${ticks} ticks?$`),
-    );
+    const bar = timed.locator('#network [data-thing]:has(.gauge)').first();
+    const [label, amount] = await bar.locator('.gauge text').allTextContents();
+    expect(amount).toMatch(/^\d+ of \d+ ms$/);
+    expect(await bar.locator('title').textContent()).toContain(`${label}: ${amount}`);
   });
 }
 

@@ -7,12 +7,12 @@ export function testSpecViews(): void {
     const page = await opened('#raft/deposing?t=0.0');
     const inside = page.locator('[data-process=server1] .inside li');
     expect(await inside.allTextContents()).toEqual(['+ 0  server1']);
-    expect(await page.locator('.scene tbody tr').allTextContents()).toEqual([
-      'server11',
-      'server20',
-      'server30',
-    ]);
-    expect(await page.locator('.scene .changed').allTextContents()).toEqual(['1']);
+    const logs = await page.locator('#scene .log').allTextContents();
+    expect(logs.map((row) => row.trim())).toEqual(['server1', 'server2', 'server3']);
+    const paxos = await opened('#paxos/tiny?t=0.0.0');
+    expect(await paxos.locator('.scene tbody tr').count()).toBeGreaterThan(1);
+    expect(await paxos.locator('.scene .changed').count()).toBe(1);
+    await paxos.close();
     const derived = page.locator('[data-process=derived]');
     expect(await derived.locator('.changed').textContent()).toContain('{"server1":["server1"]}');
     await derived.getByRole('button', { name: 'votes' }).click();

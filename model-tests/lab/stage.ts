@@ -57,9 +57,8 @@ export function testStage(): void {
       const page = await opened(twoHolders);
       const stage = page.locator('#network .stage-picture');
       expect(await stage.locator('.process:has(.mark) .icon').count()).toBe(2);
-      expect(await stage.locator('.resource title').textContent()).toBe(
-        'The file is used by client1 and client2',
-      );
+      expect(await stage.locator('.resource title').textContent()).toMatch(/^file/);
+      expect(await stage.locator('desc').textContent()).toMatch(/client1 to file.*client2 to file/);
       await page.locator('#network .violation', { hasText: 'at most one client' }).waitFor();
       await clean(page, '#network');
       // The coordinator has aborted and participant1 committed. Participant2 has not decided.

@@ -5,10 +5,7 @@ import type { Sent } from '../../src/protocol/role.ts';
 import { around, isInside, overlaps, type Box } from '../../src/report/geometry.ts';
 import { crackBetween, cracksOf } from '../../src/report/network/crack.ts';
 import { drawInFlight } from '../../src/report/network/network-drawing.ts';
-import {
-  inFlightPicture,
-  type InFlightDetails,
-} from '../../src/report/network/network-picture.ts';
+import { inFlightPicture, type InFlightDetails } from '../../src/report/network/network-picture.ts';
 import { separates } from '../../src/protocol/faults.ts';
 import { begin, selectedNode } from '../../src/traces/simulation/run.ts';
 import { follow } from '../../src/traces/simulation/script.ts';
@@ -82,23 +79,28 @@ describe('the places in the picture of the network', () => {
     }
   });
 
-  it.each(everySpec.map((spec) => [spec.id, spec] as const))('keep the things of %s apart', (_, spec) => {
-    let step = selectedNode(begin(new ModelStepper(modelOf(spec, { size: 'tiny' }))));
-    for (let count = 0; count < 12; count += 1) {
-      const choice = (7 * count) % step.enabled.length;
-      const taken = step.enabled[choice];
-      if (taken !== undefined) step = step.after(choice, taken);
-    }
-    for (const room of [laptop, phone]) {
-      const { things, problems } = inFlightPicture(step, { room, run: step.path });
-      expect(overlapping(things.map(({ boxes }) => around(boxes)))).toEqual([]);
-      expect(problems).toEqual([]);
-    }
-  });
+  it.each(everySpec.map((spec) => [spec.id, spec] as const))(
+    'keep the things of %s apart',
+    (_, spec) => {
+      let step = selectedNode(begin(new ModelStepper(modelOf(spec, { size: 'tiny' }))));
+      for (let count = 0; count < 12; count += 1) {
+        const choice = (7 * count) % step.enabled.length;
+        const taken = step.enabled[choice];
+        if (taken !== undefined) step = step.after(choice, taken);
+      }
+      for (const room of [laptop, phone]) {
+        const { things, problems } = inFlightPicture(step, { room, run: step.path });
+        expect(overlapping(things.map(({ boxes }) => around(boxes)))).toEqual([]);
+        expect(problems).toEqual([]);
+      }
+    },
+  );
 
   it('are the same whatever happens', () => {
     const last = after(5, greeting, delivery, 'crash server3', 'partition *');
-    const places = last.path.map((step) => inFlightPicture(step).things.map(({ center }) => center));
+    const places = last.path.map((step) =>
+      inFlightPicture(step).things.map(({ center }) => center),
+    );
     expect(places).toEqual(places.map(() => places[0]));
   });
 
@@ -150,16 +152,24 @@ describe('a message', () => {
     expect(svgOf(step, { beat: 'change' })).toContain('server2 is greeted; timer 100');
   });
 
-  it.each(['crash server2', 'partition *'])('bounces after %s, and fades while time passes', (fault) => {
-    const step = after(2, fault, greeting, greeting);
-    const [channel] = inFlightPicture(step).channels;
-    expect(channel?.envelopes.map(({ text, way }) => [text, way.isBlocked])).toEqual([['hello +1', true]]);
-    expect(svgOf(step, { beat: 'sending', isRunning: true })).toContain('"flight bounces fades"');
-    expect(svgOf(step, { isRunning: true })).not.toContain('class="flight');
-  });
+  it.each(['crash server2', 'partition *'])(
+    'bounces after %s, and fades while time passes',
+    (fault) => {
+      const step = after(2, fault, greeting, greeting);
+      const [channel] = inFlightPicture(step).channels;
+      expect(channel?.envelopes.map(({ text, way }) => [text, way.isBlocked])).toEqual([
+        ['hello +1', true],
+      ]);
+      expect(svgOf(step, { beat: 'sending', isRunning: true })).toContain('"flight bounces fades"');
+      expect(svgOf(step, { isRunning: true })).not.toContain('class="flight');
+    },
+  );
 
   it('bounces off a refusal, with the reason', () => {
-    const svg = svgOf(after(2, greeting, delivery), looking(() => ({ refusal: '1 < 2' })));
+    const svg = svgOf(
+      after(2, greeting, delivery),
+      looking(() => ({ refusal: '1 < 2' })),
+    );
     expect(svg).toContain('class="barrier"');
     expect(svg.match(/>refused: 1 &lt; 2<\/text>/g)).toHaveLength(1);
   });
@@ -177,8 +187,14 @@ describe('the drawing', () => {
   });
 
   it('strikes out a lost value, and names the harm', () => {
-    const value = [{ text: 'eggs', isLost: true }, { text: 'tea', by: 'server1' }];
-    const svg = svgOf(after(2), looking(() => ({ shape: 'sheet', value, harm: 'eggs are lost' })));
+    const value = [
+      { text: 'eggs', isLost: true },
+      { text: 'tea', by: 'server1' },
+    ];
+    const svg = svgOf(
+      after(2),
+      looking(() => ({ shape: 'sheet', value, harm: 'eggs are lost' })),
+    );
     expect(svg).toMatch(/"datum lost".*?>eggs<.*?"strike".*?>lost<.*?>tea<.*?>server1</s);
     expect(svg).toMatch(/"says harm".*?>eggs are lost</s);
   });

@@ -198,19 +198,19 @@ describe('styleSheet', () => {
     const sheet = styleSheet('.own', 'auto', rules);
     expect(sheet).toContain('.own { --surface: #ffffff;');
     expect(sheet).toContain(
-      '@media screen and (prefers-color-scheme: dark) { .own { --surface: #16181d;',
+      '@media screen and (prefers-color-scheme: dark) { .own { --surface: #171a21;',
     );
     expect(sheet).toContain(
       ":is([data-theme='light'] .own, .own:has(> #light:target)) { --surface: #ffffff;",
     );
     expect(sheet).toContain(
-      "@media screen { :is([data-theme='dark'] .own, .own:has(> #dark:target)) { --surface: #16181d;",
+      "@media screen { :is([data-theme='dark'] .own, .own:has(> #dark:target)) { --surface: #171a21;",
     );
   });
 
   it('has the colours themselves in one theme', () => {
     expect(styleSheet('.own', 'dark', rules)).toBe(
-      '.own { max-width: 100%; height: auto }\n.own .box, .own .lane { fill: #1f232b; stroke: #6cb6ff }\n',
+      '.own { max-width: 100%; height: auto }\n.own .box, .own .lane { fill: #1f232b; stroke: #85b8ff }\n',
     );
   });
 });

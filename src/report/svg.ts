@@ -1,4 +1,5 @@
 import { inReadingOrder } from './text-layout.ts';
+import { palette } from './theme.ts';
 import { fontFamily, textWidth, type Face, type Point } from './geometry.ts';
 
 /** An SVG element as data. */
@@ -313,56 +314,36 @@ function towards(from: Point, to: Point, far: number): Point {
  * Text and signs in any of them but the surfaces, the soft ones and `grid` can be read on a surface: their
  * contrast is at least 4.5 to 1. A soft colour fills what the colour of the same name outlines.
  */
-export const themes = {
-  light: {
-    surface: '#ffffff',
-    panel: '#f5f7f9',
-    ink: '#1b1f24',
-    muted: '#57606a',
-    line: '#636c77',
-    grid: '#d5dae1',
-    accent: '#0b57d0',
-    'accent-soft': '#dbe8fd',
-    good: '#18722f',
-    'good-soft': '#dcf3e2',
-    bad: '#b81d2b',
-    'bad-soft': '#fde3e3',
-    warn: '#855600',
-    'warn-soft': '#fdf0d2',
-    'process-1': '#0062a8',
-    'process-2': '#a34a00',
-    'process-3': '#006b4b',
-    'process-4': '#8a2f75',
-    'process-5': '#685b00',
-    'process-6': '#a3123d',
-    'process-7': '#1c6a80',
-    'process-8': '#555b66',
-  },
-  dark: {
-    surface: '#16181d',
-    panel: '#1f232b',
-    ink: '#e8eaee',
-    muted: '#a7b0bc',
-    line: '#98a2af',
-    grid: '#3a414c',
-    accent: '#8ab4f8',
-    'accent-soft': '#21365a',
-    good: '#5ccb7d',
-    'good-soft': '#1c3b27',
-    bad: '#ff8f8f',
-    'bad-soft': '#4a2025',
-    warn: '#e8b44c',
-    'warn-soft': '#41341a',
-    'process-1': '#6cb6ff',
-    'process-2': '#ffa15c',
-    'process-3': '#4fd0a2',
-    'process-4': '#eba0d8',
-    'process-5': '#d8c84e',
-    'process-6': '#ff8fa9',
-    'process-7': '#6fd0e8',
-    'process-8': '#b4bcc8',
-  },
-} as const satisfies Readonly<Record<string, Readonly<Record<string, string>>>>;
+export const themes = { light: themeColors(0), dark: themeColors(1) };
+
+/** @param side - 0 for the light theme, 1 for the dark one. */
+function themeColors(side: 0 | 1) {
+  return {
+    surface: palette.plate[side],
+    panel: ['#f6f5f1', '#1f232b'][side] as string,
+    ink: palette.ink[side],
+    muted: palette['ink-2'][side],
+    line: ['#686d78', '#98a0ae'][side] as string,
+    grid: ['#d9d7cf', '#3a414c'][side] as string,
+    accent: palette['hue-1-line'][side],
+    'accent-soft': ['#e7f1ff', '#22324b'][side] as string,
+    good: palette.ok[side],
+    'good-soft': palette['ok-wash'][side],
+    bad: palette.fault[side],
+    'bad-soft': palette['fault-wash'][side],
+    warn: ['#855600', '#e8b44c'][side] as string,
+    'warn-soft': ['#fdf0d2', '#41341a'][side] as string,
+    // The hues of the network's picture, in their order. Text needs darker ones than lines.
+    'process-1': palette['hue-1-line'][side],
+    'process-2': ['#8f6500', '#ffcd57'][side] as string,
+    'process-3': palette['hue-3-line'][side],
+    'process-4': ['#09766e', '#66ddd0'][side] as string,
+    'process-5': palette['hue-5-line'][side],
+    'process-6': ['#587400', '#c3de6a'][side] as string,
+    'process-7': palette.ice[side],
+    'process-8': palette['ink-2'][side],
+  };
+}
 
 /** The name of a colour. */
 export type Colour = keyof (typeof themes)['light'];

@@ -14,6 +14,7 @@ import {
   type SvgElement,
 } from '../svg.ts';
 import { counted, grouped, onOneLine } from '../text-layout.ts';
+import { palette } from '../theme.ts';
 import { dotRadius } from './graph.ts';
 import {
   faces,
@@ -138,11 +139,13 @@ const rules: StyleRules = {
   '.label': 'fill: none; pointer-events: all',
   '.word, .note, .effect': 'fill: var(--muted)',
   '.trigger, .guard, .effect': `font-family: ${monoFamily}`,
-  '.guard': 'fill: var(--process-4); font-style: italic',
+  '.guard': 'fill: var(--process-3); font-style: italic',
   '.main > .box': 'fill: var(--accent-soft); stroke: var(--accent)',
-  '.main.container > .box': 'fill-opacity: 0.3',
+  '.main:not(.container) > .box': `fill: ${palette['hue-1'][0]}`,
+  '.main.state:not(.container) text, .main.state:not(.container) tspan': `fill: ${palette['on-hue'][0]}`,
+  '.main.container > .box': 'fill-opacity: 0.5',
   '.main > .band': 'fill: var(--accent-soft); fill-opacity: 1',
-  '.main > .inner': 'stroke: var(--accent)',
+  '.main > .inner': `stroke: ${palette['hue-1-line'][0]}`,
   '.main > .line': 'stroke: var(--accent); stroke-width: 3',
   '.main > .head': 'fill: var(--accent)',
   '.tag': 'fill: var(--accent-soft); stroke: var(--accent)',

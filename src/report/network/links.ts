@@ -107,14 +107,20 @@ function stepped(from: PlacedProcess, to: PlacedProcess, kind: ProcessLayout['ki
     const x = Math.max(to.x + 24, Math.min(to.x + to.width - 24, a.x));
     const y = (start.y + end.y) / 2;
     return Math.abs(x - a.x) < from.width / 2 - 16
-      ? [{ ...start, x }, { ...end, x }]
+      ? [
+          { ...start, x },
+          { ...end, x },
+        ]
       : [start, { ...start, y }, { x, y }, { ...end, x }];
   }
   const [start, end] = [endOf(from, { x: b.x, y: a.y }), endOf(to, { x: a.x, y: b.y })];
   const y = Math.max(to.y + 22, Math.min(to.y + to.height - 22, a.y));
   const x = (start.x + end.x) / 2;
   return Math.abs(y - a.y) < from.height / 2 - 14
-    ? [{ ...start, y }, { ...end, y }]
+    ? [
+        { ...start, y },
+        { ...end, y },
+      ]
     : [start, { ...start, x }, { x, y }, { ...end, y }];
 }
 

@@ -1,3 +1,4 @@
+import type { ProcessLook } from '../../protocol/looks.ts';
 import type { Model } from '../../protocol/model.ts';
 import { begin, selectedNode } from '../../traces/simulation/run.ts';
 import type { StateLooks, Step } from '../../traces/simulation/step.ts';
@@ -108,7 +109,7 @@ function sampleRun(model: Model): readonly Step[] {
   return step.path;
 }
 
-/** Things as the plate shows them: without logs that are elsewhere, and with their timers if they have no looks. */
+/** Things as the plate shows them: without logs that are elsewhere, and with their timers unless their looks take care of time. */
 export function shownThings(
   { state }: Step,
   things: readonly DrawnThing[],
@@ -120,9 +121,12 @@ export function shownThings(
     ...thing,
     cells: hasLogs ? thing.cells : thing.cells.filter((row) => row !== logOf(thing)),
     isMarked: false,
-    timers:
-      Object.keys(processes[thing.id] ?? {}).length > 0 ? '' : timersText(state.processes[index]),
+    timers: hasOwnTime(processes[thing.id]) ? '' : timersText(state.processes[index]),
   }));
+}
+
+function hasOwnTime(look: ProcessLook = {}): boolean {
+  return look.shape !== undefined || 'bar' in look;
 }
 
 function timersText({ timers = [], ticks }: Partial<ProcessRecord> = {}): string {

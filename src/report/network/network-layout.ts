@@ -76,7 +76,7 @@ export function processLayout(members: readonly Member[], area: DrawingArea): Pr
   };
   const scaleMax = Math.max(
     1,
-    Math.min(area.width / (bands === undefined ? 720 : 620), area.height / 380),
+    Math.min(area.width / (bands === undefined ? 720 : 620), area.height / 360),
   );
   for (let scale = scaleMax; scale > scaleMin; scale *= 0.94) {
     const layout = tried(scale, area.height);
