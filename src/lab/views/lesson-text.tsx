@@ -93,7 +93,7 @@ function withNamesInColor(text: string): ComponentChildren {
   const session = open.value?.session;
   if (session === undefined) return text;
   const step = selectedNode(session);
-  const looks = looksInLesson(lessonPlace.value?.lesson, step);
+  const looks = looksInLesson(lessonPlace.value?.lesson, step, lessonPlace.value?.stage);
   const owners = drawingOf(step, looks).things.filter(
     ({ id }) => looks.processes[id]?.color === id,
   );
