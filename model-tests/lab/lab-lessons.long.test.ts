@@ -138,7 +138,7 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
       await page.locator('.place', { hasText: end }).waitFor();
       // The last step has been played.
       await page.locator('#network .stage-picture:not([data-beat])').waitFor();
-      const [text, marks, steps] = ['.violation', '#network .mark', '.step.bad'].map((one) =>
+      const [text, marks, steps] = ['.violation', '#network .mark', '.marks li:has-text("Violation")'].map((one) =>
         page.locator(one).count(),
       );
       return Promise.all([text, marks, steps]);
