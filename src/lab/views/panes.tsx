@@ -1,4 +1,4 @@
-import type { ComponentType, FunctionComponent } from 'preact';
+import type { ComponentChildren, ComponentType, FunctionComponent } from 'preact';
 import { useMemo, useRef } from 'preact/hooks';
 import { selectedNode } from '../../traces/simulation/run.ts';
 import { hasNoActions, inWordsOfLesson, storyNow } from '../commands/lesson.ts';
@@ -243,7 +243,12 @@ function StepSentence({ shown: { session } }: ShownProps) {
     <p class="sentence">
       {taken === undefined
         ? `This is the initial state.${hasNoActions.value ? '' : ' Choose what happens next.'}`
-        : `${depth}. ${inWordsOfLesson(isUnfolded.value ? wholeSentence(taken) : captionOf(node))}`}
+        : withCode(`${depth}. ${inWordsOfLesson(isUnfolded.value ? wholeSentence(taken) : captionOf(node))}`)}
     </p>
   );
+}
+
+/** A caption whose identifiers, which are between backticks, are in code type. */
+export function withCode(caption: string): ComponentChildren {
+  return caption.split('`').map((part, index) => (index % 2 === 0 ? part : <code key={index}>{part}</code>));
 }

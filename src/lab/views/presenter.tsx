@@ -19,7 +19,7 @@ import { address } from '../state/page.ts';
 import { LessonLead } from './lesson-lead.tsx';
 import { ActingStage } from './network-pane.tsx';
 import { Notices } from './notices.tsx';
-import { YourMove } from './panes.tsx';
+import { withCode, YourMove } from './panes.tsx';
 import { ScenePane } from './scene-pane.tsx';
 import { ClockDiagram } from './spacetime-clocks.tsx';
 import { StageView, ViolationText } from './stage.tsx';
@@ -88,7 +88,7 @@ function Presentation({ shown }: { readonly shown: OpenProtocol }) {
           {story?.said ??
             (taken === undefined
               ? 'The initial state.'
-              : `${depth}. ${inWordsOfLesson(captionOf(node))}`)}
+              : withCode(`${depth}. ${inWordsOfLesson(captionOf(node))}`))}
         </p>
         {story?.isOver === true && <p class="learned">{story.because}</p>}
       </div>
