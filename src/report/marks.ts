@@ -47,7 +47,10 @@ export function timelineMarks(
     const mark = step === violation ? violationMark : markOf(step, thingsAt);
     return mark === undefined ? [] : { ...mark, step: step.depth };
   });
-  return byImportance(marks)
+  // A timer that fires again and again is named once.
+  const isRepeated = ({ icon, text, step }: TimelineMark) =>
+    icon === 'clock' && marks.some((other) => other.text === text && other.step > step);
+  return byImportance(marks.filter((mark) => !isRepeated(mark)))
     .slice(0, marksMax)
     .sort((one, other) => one.step - other.step);
 }
@@ -105,6 +108,9 @@ function markOf(
   );
   if (before === undefined || after === undefined) return undefined;
   const own = usual === undefined || action.kind === 'timeout' ? gain(before, after) : undefined;
+  const { says = '' } = step.taken;
+  const isSaid = own === undefined && action.kind === 'timeout' && says !== '' && says.length < 28;
+  if (isSaid) return usual && { ...usual, text: says.replace(after.id, () => after.name) };
   const mark = own ?? usual;
   return mark && { ...mark, text: mark.text.replace('$', () => after.name) };
 }

@@ -25,7 +25,7 @@ export function Catalog({ openFile }: FileProps) {
   const tasks = lessons.filter(isTask);
   return (
     <>
-      <h1>Protocols and lessons</h1>
+      <h1>Everything in the lab</h1>
       <Protocols />
       <Course lessons={lessons.filter(({ number }) => number !== undefined)} />
       {tasks.length > 0 && (
@@ -125,33 +125,35 @@ function Protocols() {
     <section aria-labelledby="protocols-title">
       <h2 id="protocols-title">Protocols</h2>
       <p>Open a protocol to explore it freely, or watch one of its stories first.</p>
-      {groups.map(
-        ({ question, listed }) =>
-          listed.length > 0 && (
-            <div class="question" key={question}>
-              <h3>{question}</h3>
-              <ul class="protocols">
-                {listed.map(({ name, title, lessons }) => (
-                  <li key={name}>
-                    <a href={`#${name}`}>{title}</a>
-                    <ul class="cards">
-                      {lessons
-                        .filter((lesson) => lesson.number === undefined && !isTask(lesson))
-                        .map((story) => (
-                          <Card
-                            key={story.id}
-                            id={story.id}
-                            title={story.title}
-                            link={linkOf(name, story)}
-                          />
-                        ))}
-                    </ul>
-                  </li>
-                ))}
-              </ul>
-            </div>
-          ),
-      )}
+      <div class="questions">
+        {groups.map(
+          ({ question, listed }) =>
+            listed.length > 0 && (
+              <div class="question" key={question}>
+                <h3>{question}</h3>
+                <ul class="protocols">
+                  {listed.map(({ name, title, lessons }) => (
+                    <li key={name}>
+                      <a href={`#${name}`}>{title}</a>
+                      <ul class="cards">
+                        {lessons
+                          .filter((lesson) => lesson.number === undefined && !isTask(lesson))
+                          .map((story) => (
+                            <Card
+                              key={story.id}
+                              id={story.id}
+                              title={story.title}
+                              link={linkOf(name, story)}
+                            />
+                          ))}
+                      </ul>
+                    </li>
+                  ))}
+                </ul>
+              </div>
+            ),
+        )}
+      </div>
     </section>
   );
 }

@@ -1,4 +1,5 @@
 import { courses, linkOfStep, type Course } from '../../lessons/courses.ts';
+import { coursePicture } from '../../report/course-pictures.ts';
 import {
   alarm,
   announcement,
@@ -103,6 +104,7 @@ function FrontPage() {
 function CourseCard({ course }: { readonly course: Course }) {
   return (
     <li class="plate">
+      <div class="course-picture" dangerouslySetInnerHTML={{ __html: coursePicture(course.id) }} />
       <h2>{course.title}</h2>
       <p class="quiet">{course.topic}</p>
       <CourseSteps course={course} />

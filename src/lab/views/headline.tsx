@@ -43,7 +43,7 @@ export function VerdictHeadline({ shown, children }: VerdictProps) {
         <span class="claim">{claim}</span>
       </div>
       <div class="checked">
-        {line}{' '}
+        {line} {known?.word === 'Yes' && ofRun?.line}{' '}
         {details.length > 0 && (
           <details>
             <summary>What was checked</summary>

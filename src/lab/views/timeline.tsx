@@ -88,13 +88,9 @@ function Marks({ shown: { session }, width }: { shown: OpenProtocol; width: numb
   );
   const perStep = width / tip.depth;
   const drawn = marksWithRoom(marks, () => iconWidth / perStep);
-  const halfOf = ({ text }: TimelineMark) => (text.length * letterWidth) / 2;
   // A step lies between two states.
   const placeOf = ({ step }: TimelineMark) => (step - 0.5) * perStep;
-  // A name stays above the strip, so one at its end reaches further to the left.
-  const shiftOf = (mark: TimelineMark) =>
-    Math.max(0, placeOf(mark) + halfOf(mark) - width - iconWidth);
-  const named = marksWithRoom(drawn, (mark) => (2 * (halfOf(mark) + shiftOf(mark)) + 8) / perStep);
+  const shifts = nameShifts(drawn, placeOf, width);
   const cycle = session.cycles.get(session.tip);
   return (
     <ol class="marks" aria-label="Marks">
@@ -102,9 +98,9 @@ function Marks({ shown: { session }, width }: { shown: OpenProtocol; width: numb
         <li
           key={mark.step}
           class={mark.isBad ? 'bad' : mark.icon}
-          style={{ left: `${placeOf(mark)}px`, '--shift': `${-shiftOf(mark)}px` }}
+          style={{ left: `${placeOf(mark)}px`, '--shift': `${shifts.get(mark) ?? 0}px` }}
         >
-          <span class={named.includes(mark) ? '' : 'unseen'}>{mark.text}</span>
+          <span class={shifts.has(mark) ? '' : 'unseen'}>{mark.text}</span>
           <Icon name={mark.icon} />
         </li>
       ))}
@@ -115,6 +111,28 @@ function Marks({ shown: { session }, width }: { shown: OpenProtocol; width: numb
       )}
     </ol>
   );
+}
+
+/** How far each name is from the middle of its mark, in pixels. The more important get room first, and some get none. */
+function nameShifts(
+  marks: readonly TimelineMark[],
+  placeOf: (mark: TimelineMark) => number,
+  width: number,
+): ReadonlyMap<TimelineMark, number> {
+  const shifts = new Map<TimelineMark, number>();
+  const halfOf = ({ text }: TimelineMark) => (text.length * letterWidth) / 2 + 4;
+  for (const mark of [...marks].sort((one, other) => one.rank - other.rank)) {
+    const [half, at] = [halfOf(mark), placeOf(mark)];
+    const middle = [at, at - half / 2, at + half / 2, at - half + 8, at + half - 8]
+      .map((x) => Math.max(half - 12, Math.min(x, width + iconWidth - half)))
+      .find((x) =>
+        [...shifts].every(
+          ([other, shift]) => Math.abs(x - placeOf(other) - shift) >= half + halfOf(other),
+        ),
+      );
+    if (middle !== undefined) shifts.set(mark, middle - at);
+  }
+  return shifts;
 }
 
 /** The choice of the speed. */
