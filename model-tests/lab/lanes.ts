@@ -95,7 +95,9 @@ export async function isCollapsed(page: Page): Promise<void> {
   const steps = page.locator('#spacetime [data-step]');
   await page.getByRole('button', { name: 'Collapse local steps' }).press('Enter');
   await expect.poll(() => steps.count()).toBe(2);
-  expect(await page.locator('#spacetime .number').allTextContents()).toEqual(['1', '2-99']);
+  // A diagram that scrolls sideways repeats its numbers.
+  const numbers = new Set(await page.locator('#spacetime .number').allTextContents());
+  expect([...numbers]).toEqual(['1', '2-99']);
   await page.locator('#spacetime .step-list summary').click();
   const run = page.locator('#spacetime .step-list li').nth(1);
   expect(await run.textContent()).toMatch(

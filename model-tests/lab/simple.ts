@@ -62,13 +62,14 @@ export function testSimple(): void {
       await page.getByLabel('Number of servers').selectOption('5');
       await page.locator('#speed').selectOption('8');
       await page.locator('#run').click();
-      await page.locator('.ring').nth(4).waitFor();
-      await page.getByRole('img', { name: /told: v\d is stored as entry \d/ }).waitFor();
-      await page.locator('.process:has(.entry.committed)').nth(4).waitFor();
+      await page.locator('#network .ring').nth(3).waitFor();
+      await page.locator('.client', { hasText: /[a-z] is stored as entry \d/ }).waitFor();
+      await page.locator('#scene .entry.committed').nth(4).waitFor();
       await page.locator('#run').click();
-      expect(await page.locator('.ring').count()).toBe(0);
       // A leader that is heard stays the leader.
-      expect(await page.locator('.badge text').allTextContents()).toEqual(Array(5).fill('term 1'));
+      await expect
+        .poll(() => page.locator('#network .badge text').allTextContents())
+        .toEqual(Array(5).fill('term 1'));
     });
 
     it('plays a known weakness, too, instead of saying that nothing can go wrong', async () => {

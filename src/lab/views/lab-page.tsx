@@ -8,7 +8,9 @@ import {
   enableLetterShortcuts,
   present,
 } from '../commands/keyboard.ts';
+import { hasNoActions, storyNow } from '../commands/lesson.ts';
 import { openTraceFile } from '../commands/open.ts';
+import { playing } from '../commands/player.ts';
 import { lessonPlace, open, specError, type OpenProtocol } from '../state/lab.ts';
 import {
   hasAllPanes,
@@ -36,6 +38,11 @@ export function LabPage() {
   if (shown === undefined) return null;
   if (isPresented.value) return <Presenter shown={shown} />;
   const place = lessonPlace.value;
+  const hasActions =
+    !hidden.value.has('actions') &&
+    !hasNoActions.value &&
+    playing.value !== 'time' &&
+    storyNow.value === undefined;
   return (
     <div
       class={`lab ${isUnfolded.value ? 'whole' : 'folded'}${isGuided.value ? ' guided' : ''}`}
@@ -46,7 +53,7 @@ export function LabPage() {
       }}
     >
       <SiteHeader current={place === undefined ? 'Lab' : 'Learn'}>
-        {!hidden.value.has('actions') && <SkipLink to="actions">Go to the actions</SkipLink>}
+        {hasActions && <SkipLink to="actions">Go to the actions</SkipLink>}
         <SkipLink to="timeline">Go to the timeline</SkipLink>
       </SiteHeader>
       <Notices />

@@ -1,6 +1,7 @@
 import { useLayoutEffect } from 'preact/hooks';
 import { eventText, type Action } from '../../engine/system/action.ts';
 import type { InFlightPicture } from '../../report/network/network-picture.ts';
+import { withCapital } from '../../report/step-words.ts';
 import { enabledHere } from '../../traces/simulation/run.ts';
 import { inWordsOfLesson } from '../commands/lesson.ts';
 import { allowAndTake, takeAction } from '../commands/steps.ts';
@@ -25,7 +26,7 @@ export function ProcessCard({ shown, picture, id }: ProcessCardProps) {
   if (box === undefined || isFigure) return null;
   const possible = enabledHere(shown).flatMap(({ action, label, says }, choice) => {
     const does = verbOf(action, id);
-    return does === undefined ? [] : [{ does, says, label, choice }];
+    return does === undefined ? [] : [{ does, says, label, action, choice }];
   });
   const missing = faultBudgets(shown.model).flatMap(({ name, whyNot }) => {
     const does = name === 'crash' ? 'Crash' : name === 'pause' ? 'Freeze' : undefined;
@@ -41,11 +42,9 @@ export function ProcessCard({ shown, picture, id }: ProcessCardProps) {
       </p>
       {possible.length === 0 && !box.isUp && <p class="quiet">It can't restart in this model.</p>}
       <p class="buttons">
-        {possible.map(({ does, says, label, choice }) => (
+        {possible.map(({ does, says, label, action, choice }) => (
           <button key={label} type="button" data-does={label} onClick={() => takeAction(choice)}>
-            {says === undefined
-              ? does
-              : inWordsOfLesson(says.charAt(0).toUpperCase() + says.slice(1))}
+            {says === undefined ? does : inWordsOfLesson(withCapital(says, action))}
           </button>
         ))}
         {box.isUp &&
