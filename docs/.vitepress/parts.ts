@@ -18,12 +18,21 @@ export function showParts(md: MarkdownRenderer, base: string): void {
       .replace(/<!-- generated: courses -->[^]*?<!-- end -->/, () =>
         cards((course) => longCard(course, lab, md)),
       )
+      .replace('<!-- still -->', still)
       .replace(/<!-- sketch: (.+?) -->/g, (_, name: string) => sketchOf(name))
       .replace(/<!-- icon: (.+?) -->/g, (_, name: IconName) => iconHtml(name));
     if (relativePath === 'learn/quiz.md') state.src = withChoices(text, md);
     else state.src = relativePath === 'reference/glossary.md' ? withHeadings(text) : text;
   });
 }
+
+/** The picture that `write-pages.js` has drawn for the front page. Vue leaves a computed address alone. */
+const still = `<span class="figure">${['light', 'dark']
+  .map(
+    (theme) =>
+      `<img class="in-${theme}" :src="'./two-leaders.svg#${theme}'" loading="lazy" alt="Five Raft servers. A partition separates two of them from the other three, and each side has a leader.">`,
+  )
+  .join('')}</span>`;
 
 function cards(cardOf: (course: Course) => string): string {
   return `<div class="courses">${courses.map(cardOf).join('')}</div>`;

@@ -37,7 +37,7 @@ const questions: readonly Question[] = [
   [
     'A crashed coordinator',
     'two-phase-commit-blocks.1',
-    'In two-phase commit, participant1 has voted yes and has not heard the decision.',
+    'In two-phase commit, bank A has voted yes and has not heard the decision.',
   ],
   ['No reply', 'undo-the-first-step.1', 'A saga books trips: first a flight, then a room.'],
   ['Safety and liveness', 'broken-or-not-yet.1', 'In two-phase commit, the coordinator is down.'],
