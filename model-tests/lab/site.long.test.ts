@@ -187,6 +187,8 @@ describe.runIf(isBuilt && hasBrowser)('the site in a browser', () => {
     const leaders = page.frameLocator('main .hero iframe').locator('.process.solid');
     await leaders.nth(1).waitFor();
     expect(await leaders.count()).toBe(2);
+    await leaders.first().click();
+    await page.frameLocator('.hero iframe').locator('.process.down').waitFor();
     expect(await page.locator('.courses a').count()).toBe(4);
     await page.getByRole('link', { name: /^Who holds the lock/ }).click();
     await page.waitForURL(/lab\/index\.html#redis-lock/);

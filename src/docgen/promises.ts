@@ -75,11 +75,12 @@ function titleOf(name: string, sizes: readonly SizeStanding[], models: readonly 
     : failingMixtures(name, models);
   if (broken.length === 0) return titles[best];
   const causes = broken.map((model) =>
-    [faultCause(name, model), optionCause(name, model)].filter(Boolean).join(' and '),
+    [faultCause(name, model), optionCause(name, model)].filter(Boolean).join(', '),
   );
   if (causes.includes('')) return titles.broken;
   const cause = [...new Set(causes)]
     .filter((one) => !causes.some((other) => other !== one && one.includes(other)))
+    .map((one) => one.replace(', if ', ' and '))
     .join(', or ');
   const rest = best === 'open' ? '' : ' these, although other checks found no violation';
   return `${cause.charAt(0).toUpperCase()}${cause.slice(1)}, it does not promise${rest}:`;

@@ -22,9 +22,13 @@ class ProtocolLab extends HTMLElement {
     const picture = document.createElement('slot');
     if (this.#isStage) {
       root.replaceChildren(styleOf(root), picture);
-      this.#seen = new IntersectionObserver((entries) => {
-        if (entries.some(({ isIntersecting }) => isIntersecting)) this.#playStage(picture);
-      });
+      this.#seen = new IntersectionObserver(
+        (entries) => {
+          if (entries.some(({ isIntersecting }) => isIntersecting)) this.#playStage(picture);
+        },
+        // A short run would be over before it is in view.
+        { threshold: 0.3 },
+      );
       // The page comes first.
       if (document.readyState === 'complete') this.#seen.observe(this);
       else window.addEventListener('load', () => this.#seen?.observe(this), { once: true });
