@@ -90,7 +90,10 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
     const steps = page.locator('.courses > li').nth(1).locator('.course-steps a');
     const titles = courses[1]?.steps.map(({ title }, index) => `${index + 1} ${title}`);
     expect(await steps.allTextContents()).toEqual(titles);
-    await page.frameLocator('.hero iframe').locator('.process').nth(4).waitFor();
+    // The cluster has two leaders, and a click crashes one.
+    const cluster = page.frameLocator('.hero iframe');
+    await cluster.locator('.process.solid').nth(1).click();
+    await cluster.locator('.process.down').waitFor();
     await page.goto(`${server.address}#redis-lock?n=a-lock-that-breaks.4`);
     await page.getByRole('button', { name: 'Show me' }).click();
     await page.locator('.go-on').click();
@@ -138,9 +141,11 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
       await page.locator('.place', { hasText: end }).waitFor();
       // The last step has been played.
       await page.locator('#network .stage-picture:not([data-beat])').waitFor();
-      const [text, marks, steps] = ['.violation', '#network .mark', '.marks li:has-text("Violation")'].map((one) =>
-        page.locator(one).count(),
-      );
+      const [text, marks, steps] = [
+        '.violation',
+        '#network .mark',
+        '.marks li:has-text("Violation")',
+      ].map((one) => page.locator(one).count());
       return Promise.all([text, marks, steps]);
     };
     // Three-phase commit is known to block a process that a partition cuts off.

@@ -150,7 +150,7 @@ describe.skipIf(!hasBrowser)('the lab in a browser', () => {
     await page.keyboard.press('End');
     expect(await page.locator('[data-property=agreement]').getAttribute('data-tone')).toBe('bad');
     expect(await page.locator('#alarm').textContent()).toContain('Violated: ');
-    await page.locator('#spacetime svg').waitFor();
+    await page.locator('#spacetime svg').first().waitFor();
     await shot(page, 'counterexample');
     await clean(page);
   });

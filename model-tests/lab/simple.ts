@@ -115,6 +115,7 @@ export function testSimple(): void {
     it('plays the shortest way to a violation, and says where it has looked', async () => {
       const page = await openedAnew('#two-phase-commit/tiny?m=send-before-log');
       await page.locator('#can-fail').click();
+      expect(await page.locator('.headline').textContent()).toContain('commit with a bug: can');
       await page.locator('.checked', { hasText: /The shortest run .*initial state/ }).waitFor();
       await expect.poll(() => placeIn(page), { timeout: 60_000 }).toMatch(/^step (\d+) of \1$/);
     });

@@ -24,6 +24,9 @@ interface MarkOptions {
   readonly looksAt?: (step: Step) => StateLooks;
 }
 
+/** A run grows step by step, and is marked again each time. */
+const knownThings = new WeakMap<StateLooks, readonly DrawnThing[]>();
+
 /** A timeline names at most this many moments. */
 const marksMax = 6;
 
@@ -31,7 +34,7 @@ const marksMax = 6;
  * The moments of a run that are worth a name, in order: the first violation and harm, then faults, new leaders and holders, repairs,
  * and timeouts. Of equally important ones, the latest are kept.
  *
- * Cost: the looks of every step.
+ * Cost: the looks of every step that is new since the last call.
  *
  * @param path - Consecutive steps. The first one gets no mark.
  */
@@ -40,8 +43,12 @@ export function timelineMarks(
   { isViolated = () => false, looksAt = ({ looks }) => looks }: MarkOptions = {},
 ): readonly TimelineMark[] {
   const violation = path.find(isViolated);
-  const things = new Map(path.map((step) => [step, drawingOf(step, looksAt(step)).things]));
-  const thingsAt = (step: Step) => things.get(step) ?? [];
+  const thingsAt = (step: Step) => {
+    const looks = looksAt(step);
+    const things = knownThings.get(looks) ?? drawingOf(step, looks).things;
+    knownThings.set(looks, things);
+    return things;
+  };
   const marks = path.slice(1).flatMap((step) => {
     if (!step.isTaken()) return [];
     const mark = step === violation ? violationMark : markOf(step, thingsAt);

@@ -113,7 +113,7 @@ export function headlineOf(whole: Searched, others: readonly Searched[]): Headli
 
 /** The headline of a model that no search has looked at. */
 export function uncheckedHeadline(model: Model): Headline {
-  const line = `Not checked yet. It runs ${faultBudgetText(model)}.`;
+  const line = `No check so far. It runs ${faultBudgetText(model)}.`;
   return { word: 'Not known yet', claim: '', line, details: [] };
 }
 

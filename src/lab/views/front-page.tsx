@@ -60,6 +60,10 @@ function Shown({ openFile }: FileProps) {
   );
 }
 
+/** Five Raft servers, with a leader on each side of a partition. */
+const twoLeaders =
+  '#raft/-?q=servers:5,candidates:5,terms:3&f=p1&w=server1.server2&t=0.0.2.0.4.0.r.s.7.9.i.5.4.6.8.6';
+
 /** The front page: a live cluster, and the courses. */
 function FrontPage() {
   const own = specs.value.find(({ path }) => path !== undefined);
@@ -70,7 +74,7 @@ function FrontPage() {
       ? [`Open ${own.title}`, `#${own.name}`]
       : next === undefined
         ? ['Open Raft', '#raft']
-        : [next === steps[0] ? 'Start the first course' : 'Continue', linkOfStep(next)];
+        : [next === steps[0] ? 'Start a course' : 'Continue', linkOfStep(next)];
   return (
     <>
       <div class="hero">
@@ -90,7 +94,12 @@ function FrontPage() {
             </a>
           </p>
         </div>
-        <iframe title="Five Raft servers" src="index.html#raft/-?q=servers:5&v=stage" />
+        <figure>
+          <figcaption>
+            <b>Two leaders at once</b> <small>Click a server to crash it.</small>
+          </figcaption>
+          <iframe title="Five Raft servers" src={`index.html${twoLeaders}&v=stage`} />
+        </figure>
       </div>
       <ul class="courses">
         {courses.map((course) => (

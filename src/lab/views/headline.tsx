@@ -31,11 +31,14 @@ export function VerdictHeadline({ shown, children }: VerdictProps) {
     (known?.word === 'Yes' || known?.offer !== undefined ? known : (ofRun ?? known)) ??
     uncheckedHeadline(model);
   const sign = signs[word];
+  // An answer about a mutation must not read as one about the protocol.
+  const bug = model.protocol.mutations[model.mutation ?? '']?.says;
+  const question = `${bug === undefined ? '' : ' with a bug'}: can it go wrong?`;
   return (
     <section class="lead" id="verdict" aria-label="Verdict">
-      <div class={`headline ${headlineSize(`${entry.title}: can it go wrong? ${word} ${claim}`)}`}>
+      <div class={`headline ${headlineSize(`${entry.title}${question} ${word} ${claim}`)}`}>
         <h1 class="ask">{entry.title}</h1>
-        <span class="ask">: can it go wrong?</span>{' '}
+        <span class="ask">{question}</span>{' '}
         <span class={`verdict ${sign?.tone ?? ''}`}>
           {sign && <Icon name={sign.icon} />}
           {word}.
@@ -43,6 +46,7 @@ export function VerdictHeadline({ shown, children }: VerdictProps) {
         <span class="claim">{claim}</span>
       </div>
       <div class="checked">
+        {bug !== undefined && `The bug: ${bug}. `}
         {line} {known?.word === 'Yes' && ofRun?.line}{' '}
         {details.length > 0 && (
           <details>
@@ -56,7 +60,7 @@ export function VerdictHeadline({ shown, children }: VerdictProps) {
         )}
       </div>
       <div class="lead-buttons">
-        <CheckButton />
+        <CheckButton isAnswered={sign !== undefined} />
         {!isNarrow.value && <MutationSelect shown={shown} />}
         {children}
       </div>
@@ -83,9 +87,8 @@ function headlineOfRun(shown: OpenProtocol): Headline | undefined {
 }
 
 /** Starts the search for an answer, stops it, or lets it go on. */
-function CheckButton() {
-  const { word, offer } = verdict.value ?? {};
-  const isAnswered = word === 'Yes' || word === 'No';
+function CheckButton({ isAnswered }: { readonly isAnswered: boolean }) {
+  const offer = verdict.value?.offer;
   if (offer === undefined && (isAnswered || checking.value.kind === 'running')) return null;
   return (
     <button

@@ -151,7 +151,8 @@ export function GoalReached({ isWrong = false, children }: ReachedProps) {
   useLayoutEffect(() => {
     const session = open.value?.session;
     const now = [session?.nodes[session.tip], lessonPlace.value];
-    if (now.some((one, index) => one !== told[index])) {
+    // Outside a lesson, the headline tells it, and the moves should stay in view.
+    if (lessonPlace.value !== undefined && now.some((one, index) => one !== told[index])) {
       box.current?.scrollIntoView({ block: 'nearest' });
     }
     told = now;

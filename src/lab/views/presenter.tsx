@@ -47,7 +47,6 @@ function LiveCluster({ shown }: { readonly shown: OpenProtocol }) {
       <div class="presented">
         <ActingStage shown={shown} />
       </div>
-      <p class="invitation">Click a server to crash it.</p>
       <PlayButton />
     </main>
   );

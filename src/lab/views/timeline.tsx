@@ -82,7 +82,7 @@ function Marks({ shown: { session }, width }: { shown: OpenProtocol; width: numb
     () =>
       timelineMarks(branchOf(session).slice(-markedMax), {
         isViolated: (step) => !isSecret && alarmsAt(step).length > 0,
-        looksAt: (step) => looksInLesson(place?.lesson, step, place?.stage),
+        looksAt: (step) => (place ? looksInLesson(place.lesson, step, place.stage) : step.looks),
       }),
     [tip, place, isSecret],
   );
