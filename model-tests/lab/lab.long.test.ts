@@ -174,7 +174,7 @@ describe.skipIf(!hasBrowser)('the lab in a browser', () => {
     const again = await opened(await linkOf(page));
     expect(await again.locator('.for-ever').textContent()).toContain('forever');
     await again.getByRole('button', { name: 'Take it now' }).press('Enter');
-    expect(await again.locator('#said').textContent()).toContain('Step 8. Coordinator restarts');
+    expect(await again.locator('#said').textContent()).toContain('Step 8. coordinator restarts');
     expect(await again.locator('.for-ever').count()).toBe(0);
   });
 
