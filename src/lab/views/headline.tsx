@@ -76,7 +76,7 @@ export function headlineSize({ length }: string): string {
 /** A run that violates a property answers the question without a search. */
 function headlineOfRun(shown: OpenProtocol): Headline | undefined {
   const found = decidingStepIn(shown);
-  const isBroken = found !== undefined && found.node.violated.includes(found.property);
+  const isBroken = found?.node.violated.includes(found.property) === true;
   const name = isBroken ? found.property : cycleIn(shown)?.violated[0];
   const says = shown.model.properties[name ?? '']?.says;
   if (says === undefined) return undefined;

@@ -64,16 +64,16 @@ export function PrintButtons() {
   };
   return (
     <>
-      <button type="button" onClick={() => printAs('sheet').catch(report)}>
+      <button type="button" onClick={() => void printAs('sheet').catch(report)}>
         Sheet
       </button>
-      <button type="button" onClick={() => printAs('key').catch(report)}>
+      <button type="button" onClick={() => void printAs('key').catch(report)}>
         Answer key
       </button>
-      <button type="button" onClick={() => printAs('slides').catch(report)}>
+      <button type="button" onClick={() => void printAs('slides').catch(report)}>
         Slides
       </button>
-      <button type="button" onClick={() => saveSlides().catch(report)}>
+      <button type="button" onClick={() => void saveSlides().catch(report)}>
         Slides as pictures
       </button>
       {isPrivate && site === undefined && (
