@@ -109,7 +109,7 @@ function sampleRun(model: Model): readonly Step[] {
   return step.path;
 }
 
-/** Things as the plate shows them: without logs that are elsewhere, and with their timers unless their looks take care of time. */
+/** Things as the plate shows them: without logs that are elsewhere, and with their timers unless their looks say what matters. */
 export function shownThings(
   { state }: Step,
   things: readonly DrawnThing[],
@@ -119,14 +119,16 @@ export function shownThings(
   const hasLogs = logs === 'beside' || peersWithLogs(things).length === 0;
   return things.map((thing, index) => ({
     ...thing,
-    cells: hasLogs ? thing.cells : thing.cells.filter((row) => row !== logOf(thing)),
+    cells: thing.cells.map((row) =>
+      hasLogs || row !== logOf(thing) ? row : { ...row, items: [] },
+    ),
     isMarked: false,
-    timers: hasOwnTime(processes[thing.id]) ? '' : timersText(state.processes[index]),
+    timers: hasPrimitives(processes[thing.id]) ? '' : timersText(state.processes[index]),
   }));
 }
 
-function hasOwnTime(look: ProcessLook = {}): boolean {
-  return look.shape !== undefined || 'bar' in look;
+function hasPrimitives(look: ProcessLook = {}): boolean {
+  return ['shape', 'fill', 'bar', 'cells', 'value', 'links'].some((primitive) => primitive in look);
 }
 
 function timersText({ timers = [], ticks }: Partial<ProcessRecord> = {}): string {

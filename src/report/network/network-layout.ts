@@ -1,4 +1,5 @@
 import { around, overlaps, withMargin, type Box, type Point } from '../geometry.ts';
+import { peersWithLogs } from './log-grid.ts';
 import type { Extent } from './pieces.ts';
 import { figureOf, reachOf, type NoteSide, type ShownThing, type Slot } from './primitives.ts';
 
@@ -96,7 +97,14 @@ function bandsOf(members: readonly Member[]): readonly Band[] | undefined {
   if (starts.length < 3) return starts.map((_, index) => [index]);
   const hasFile = starts.some(({ shape }) => shape === 'sheet');
   const roles = [...new Set(starts.map(({ role }) => role))];
-  if (roles.length === 1 || (roles.length === starts.length && !hasFile)) return undefined;
+  // Servers with logs talk to each other.
+  if (roles.length === 1 || (!hasFile && peersWithLogs(starts).length > 2)) return undefined;
+  const [store, other] = [...starts.keys()].filter((index) => starts[index]?.shape === 'drum');
+  // All others talk to the one store.
+  if (store !== undefined && other === undefined && !hasFile && starts.length < 6) {
+    return [[store], [...starts.keys()].filter((index) => index !== store)];
+  }
+  if (roles.length === starts.length && !hasFile) return undefined;
   // Clients stand between their servers and their file.
   const rankOf = ([first = 0]: Band) =>
     hasFile ? ['tile', 'sheet'].indexOf(starts[first]?.shape ?? '') : 0;
@@ -149,7 +157,7 @@ function inRows(plan: Plan, bands: readonly Band[]): Placing {
   const room = width - 2 * margin;
   const all = bands.length === 0 ? [[...members.keys()]] : bands;
   const rows = all.flatMap((band) => {
-    const least = members[band[0] ?? 0]?.[0].shape === 'disc' ? 72 : 118;
+    const least = band.every((index) => members[index]?.[0].shape === 'disc') ? 72 : 118;
     const count = Math.ceil(band.length / Math.max(1, Math.floor(room / least)));
     const length = Math.ceil(band.length / count);
     return Array.from({ length: count }, (_, at) => band.slice(at * length, (at + 1) * length));
@@ -162,8 +170,11 @@ function inRows(plan: Plan, bands: readonly Band[]): Placing {
   });
   const heights = lines.map(({ reach }) => reach.height);
   const { starts, gap } = spread(heights, height - 2 * margin, 130);
-  const hasDiscs = members.some(([start]) => start.shape === 'disc');
-  if (gap < (isCompact ? 26 : 34) + (hasDiscs ? 44 : 0) + plan.air) return undefined;
+  const hasLoops = isOfDiscs(
+    bands[1],
+    members.map(([start]) => start),
+  );
+  if (gap < (isCompact ? 26 : 34) + (hasLoops ? 44 : 0) + plan.air) return undefined;
   const seats: Seat[] = [];
   for (const [line, { row, pitch, slot, reach }] of lines.entries()) {
     const y = margin + (starts[line] ?? 0) - reach.y;
@@ -230,7 +241,7 @@ function onRing(plan: Plan): Placing {
     const across = fit(
       points.map(({ x, reach }) => [x, reach.x, reach.width]),
       width - 2 * margin,
-      down.radius * (hasDiscs && members.length < 8 ? 1.22 : 2.2),
+      down.radius * (hasDiscs && members.length < 8 ? 1.22 : members.length < 5 ? 1.6 : 2.2),
     );
     const center = { x: width / 2 + across.shift, y: height / 2 + down.shift };
     const seats = points.map(({ x, y, slot }) => {

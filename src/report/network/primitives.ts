@@ -1,4 +1,4 @@
-import { around, withMargin, wrapped, type Box, type Point } from '../geometry.ts';
+import { around, withMargin, wrapped, type Box, type Face, type Point } from '../geometry.ts';
 import { element, type SvgElement } from '../svg.ts';
 import { barPiece, cellsPiece, drainElements, valuePieces, type OwnedCell } from './data-pieces.ts';
 import {
@@ -212,13 +212,22 @@ function discWords(thing: DrawnThing, slot: Slot): readonly Piece[] {
   // On a narrow ring, the fill and the badge have to say it all.
   const isLeftOut = slot.isCompact && slot.isOnRing && badge !== undefined;
   const room = Math.min(slot.widthMax, 150);
-  const whole = cutTo(name, room, typefaces.strong);
+  const whole = nameIn(name, room, typefaces.strong);
   return [
     ...(discName(thing, slot).text === name ? [] : [textPiece(whole, typefaces.strong)]),
     ...linesOf(isLeftOut ? '' : stateOf(thing), room).map((line) =>
       textPiece(line, face, isStrong ? '' : 'soft'),
     ),
   ];
+}
+
+/** A name that fits a width. Its number stays, since it tells peers apart. */
+function nameIn(name: string, width: number, face: Face): string {
+  if (spanOf(name, face) <= width) return name;
+  const number = /\d{0,3}$/.exec(name)?.[0] ?? '';
+  return (
+    cutTo(name.slice(0, name.length - number.length), width - spanOf(number, face), face) + number
+  );
 }
 
 /** A state in at most two lines. */
@@ -274,7 +283,7 @@ function boxBody(thing: DrawnThing, { widthMax: slotWidth, isCompact }: Slot): B
   const indent = hasSign(thing) ? (widthMax < 130 ? 22 : 30) : 0;
   const room = widthMax - 2 * padding - indent;
   const face = spanOf(thing.name, typefaces.name) <= room ? typefaces.name : typefaces.strong;
-  const name = cutTo(thing.name, room, face);
+  const name = nameIn(thing.name, room, face);
   // A value and the time that is left of it say what the state would.
   const isSaid =
     thing.isUp && thing.bar !== undefined && thing.values.length > 0 && shape === 'drum';
