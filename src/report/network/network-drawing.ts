@@ -169,7 +169,7 @@ function ringPiece(label: string): Piece {
     element('path', { class: 'tie s0', d: 'M8 1a7 7 0 1 1-6.3 10' }),
     textAt(label, { x: 25, y: 8 }, typefaces.small, 'soft'),
   ];
-  return { kind: '', width: 25 + spanOf(label, typefaces.small), height: 16, content };
+  return { kind: 'legend', width: 25 + spanOf(label, typefaces.small), height: 16, content };
 }
 
 function sidePiece(count: string, says: string): Piece {
