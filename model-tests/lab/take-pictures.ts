@@ -39,7 +39,7 @@ const pictures: readonly Picture[] = [
     viewport: { width: 1280, height: 800 },
     take: async (page, address) => {
       await page.goto(address);
-      await page.locator('#network .process').first().waitFor();
+      await page.getByRole('tab', { name: 'Steps' }).click();
       return [await stillOf(page)];
     },
   },
