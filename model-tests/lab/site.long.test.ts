@@ -222,7 +222,7 @@ describe.runIf(isBuilt && hasBrowser)('the site in a browser', () => {
     expect(await cornerOf(page)).toBe('255,255,255');
     await page.getByRole('button', { name: 'Switch between light and dark' }).click();
     expect(await page.locator('html.dark').count()).toBe(1);
-    expect(await cornerOf(page)).toBe('22,24,29');
+    expect(await cornerOf(page)).toBe('23,26,33');
     await close();
   });
 
@@ -274,6 +274,7 @@ describe.runIf(isBuilt && hasBrowser)('the site in a browser', () => {
     expect(await lab.locator('.notices').count()).toBe(0);
     expect(await lab.locator('html').getAttribute('data-theme')).toBe('dark');
     expect(await figure.locator('img.in-dark').isVisible()).toBe(false);
+    await lab.getByRole('tab', { name: 'Steps' }).click();
     await lab
       .getByRole('button', { name: /^Step 2:/ })
       .first()
@@ -336,7 +337,7 @@ describe.runIf(isBuilt && hasBrowser)('the site in a browser', () => {
     const { page, close } = await opened('protocols/two-phase-commit.html', 'dark');
     const picture = page.getByRole('group', { name: 'The statechart of participant' }).first();
     const [alone] = await Promise.all([page.waitForEvent('popup'), picture.click()]);
-    expect(alone.url()).toMatch(/chart-participant\.\w+\.svg#dark$/);
+    expect(alone.url()).toMatch(/chart-participant[\w.-]+\.svg#dark$/);
     await close();
   });
 

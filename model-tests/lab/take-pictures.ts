@@ -77,7 +77,7 @@ async function filmTwoLeaders(page: Page, address: string): Promise<readonly Buf
   const lab = page.frames()[1]!;
   await lab.locator('.process').first().waitFor();
   await page.clock.pauseAt((await page.evaluate<number>('Date.now()')) + 500);
-  await lab.addStyleTag({ content: '.invitation, .play, .notices { display: none !important }' });
+  await lab.addStyleTag({ content: '.play, .notices { display: none !important }' });
   const frames: Buffer[] = [];
   for (let leftMs = 3000; leftMs > 0;) {
     if (frames.length > 500) throw new Error('No second leader was elected.');
