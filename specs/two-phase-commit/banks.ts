@@ -1,7 +1,7 @@
 import type { LookValue, ProcessLook } from '#faultline';
 
 /** What a process has decided; `null` before it has. */
-export type Decided = 'commit' | 'abort' | null;
+type Decided = 'commit' | 'abort' | null;
 
 /** The balances before and after a transfer of $100 from bank A to bank B. */
 const accounts = [
@@ -45,17 +45,19 @@ function harmOf([payer, payee]: readonly Decided[]): string | undefined {
   return undefined;
 }
 
-/** The part of a view of two-phase or three-phase commit that tells the decisions. */
+/** The part of a view that tells the decisions. Two-phase commit stores a `decision`, three-phase commit a `phase`. */
 interface CommitView {
-  readonly processes: readonly { readonly id: string; readonly context: unknown }[];
+  readonly processes: readonly {
+    readonly id: string;
+    readonly context: { readonly decision?: Decided; readonly phase?: string };
+  }[];
 }
 
-/** The participants of two-phase commit, which stores a `decision`, or of three-phase commit, which stores a `phase`. */
+/** The two participants of two-phase or three-phase commit, as banks. */
 export const participantsAsBanks = banks<CommitView>(
   ['participant1', 'participant2'],
   ({ processes }, id = 'coordinator') => {
-    const context = processes.find((one) => one.id === id)?.context;
-    const { decision, phase } = context as { decision?: Decided; phase?: string };
+    const { decision, phase } = processes.find((one) => one.id === id)?.context ?? {};
     return decision ?? (phase === 'committed' ? 'commit' : phase === 'aborted' ? 'abort' : null);
   },
 );

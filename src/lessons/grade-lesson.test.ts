@@ -49,7 +49,7 @@ const lesson: Lesson = {
       parts: [{ say: '', steps: ['stimulus push at door'] }],
       goal: () => true,
     },
-    { kind: 'ask', ...text, choices: ['yes', 'no'], answer: 1 },
+    { kind: 'ask', ...text, choices: ['yes', 'no'], answer: 1, formerAnswers: ['never'] },
   ],
 };
 
@@ -69,6 +69,10 @@ describe('lessonGrader', () => {
         3: { ...work, answers: ['yes', 'no'] },
       }),
     ).toEqual(['solved', 'solved', 'solved']);
+  });
+
+  it('accepts the right answer in an earlier wording', () => {
+    expect(resultsOf({ 3: { ...work, answers: ['never'] } }).at(-1)).toBe('solved');
   });
 
   it('reports missing answers, wrong ones and shown solutions', () => {

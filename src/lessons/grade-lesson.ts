@@ -46,7 +46,7 @@ export function lessonGrader(
       case 'foresee': {
         const last = work.answers?.at(-1);
         if (last === undefined) return work.isShown ? 'shown' : 'open';
-        return last === rightAnswer(stage) ? solved : 'wrong';
+        return isRightAnswer(stage, last) ? solved : 'wrong';
       }
       case 'sets': {
         const [one, other] = work.sets ?? [];
@@ -75,4 +75,10 @@ export function isExercise(stage: Stage): stage is Exercise {
 /** The right answer to a question, as the lab shows it. */
 export function rightAnswer(stage: AskStage | ForeseeStage): string {
   return stage.kind === 'ask' ? (stage.choices[stage.answer] ?? '') : stage.answer;
+}
+
+/** Whether the text of a saved answer is the right one, in its present wording or an earlier one. */
+export function isRightAnswer(stage: Stage, text: string): boolean {
+  if (stage.kind === 'ask' && stage.formerAnswers?.includes(text)) return true;
+  return (stage.kind === 'ask' || stage.kind === 'foresee') && text === rightAnswer(stage);
 }

@@ -142,6 +142,8 @@ export interface AskStage extends AnyStage {
   readonly choices: readonly string[];
   /** The index of the correct choice. */
   readonly answer: number;
+  /** Earlier wordings of the correct choice. Homework stores the text of an answer, so grading accepts these, too. */
+  readonly formerAnswers?: readonly string[];
   /** Counterexamples for wrong choices, by index. A learner who picks one sees what happens. */
   readonly refutations?: Readonly<Record<number, Refutation>>;
 }

@@ -88,6 +88,9 @@ export const twoHoldersOneWriter = lesson<typeof roles>({
         'The lease gets a longer time limit',
       ],
       answer: 1,
+      formerAnswers: [
+        'Each write contains the number of its key, and the file server refuses a lower number than it has seen',
+      ],
       because:
         'The key could be deleted right after the client has asked, however long the lease is. But later keys have higher revisions, so the revision is a fencing token.',
     },

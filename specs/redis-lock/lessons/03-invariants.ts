@@ -94,6 +94,7 @@ export const invariants = lesson<typeof roles>({
         'The file should refuse writes from earlier holders',
       ],
       answer: 2,
+      formerAnswers: ['The file should refuse writes of earlier lock holders'],
       refutations: {
         0: {
           says: 'Here, client1 stays frozen until the key has expired, however long that takes.',

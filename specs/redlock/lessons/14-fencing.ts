@@ -78,6 +78,7 @@ export const redlockAndFencing = lesson<typeof roles>({
         'The file: it should refuse writes from earlier holders',
       ],
       answer: 2,
+      formerAnswers: ['The file: it should refuse writes of earlier lock holders'],
       because:
         "A client can freeze right after it checks its clock, and a frozen client doesn't answer. Only the file sees every write. So give each holder a higher number, its fencing token, and let the file refuse any token lower than one it has seen.",
     },

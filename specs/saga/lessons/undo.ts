@@ -117,6 +117,9 @@ export const undoTrip = lesson<typeof roles>({
         'The hotel remembers the cancellation and refuses the booking when it arrives',
       ],
       answer: 2,
+      formerAnswers: [
+        'service2 remembers the cancellation, and refuses the booking when it arrives',
+      ],
       because:
         'The request can outlast any timeout and any number of cancellations. Only the hotel sees it arrive. The note that it keeps is called a tombstone.',
       claims: [

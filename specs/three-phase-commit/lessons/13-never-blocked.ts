@@ -85,6 +85,7 @@ export const neverBlocked = lesson<typeof roles>({
         'It commits only after both banks know that it will',
       ],
       answer: 2,
+      formerAnswers: ['It commits only after all participants know that it will'],
       refutations: {
         0: {
           says: 'Here, the coordinator has committed, and then crashed. But before that, both banks received preCommit, so they will commit, too.',

@@ -13,8 +13,8 @@ import type { LessonWork } from '../../lessons/read-homework.ts';
 import { homeworkFromJson } from '../../lessons/read-homework.ts';
 import {
   isExercise,
+  isRightAnswer,
   lessonGrader,
-  rightAnswer,
   type StageGrade,
   type StageResult,
 } from '../../lessons/grade-lesson.ts';
@@ -142,10 +142,9 @@ function askedStage(
   works: readonly StageWorks[],
 ): AskedStage {
   const counts = new Map<string, number>();
-  const right = stage.kind === 'ask' || stage.kind === 'foresee' ? rightAnswer(stage) : undefined;
   for (const work of works) {
     for (const answer of new Set(work[index]?.answers)) {
-      if (answer !== right) counts.set(answer, (counts.get(answer) ?? 0) + 1);
+      if (!isRightAnswer(stage, answer)) counts.set(answer, (counts.get(answer) ?? 0) + 1);
     }
   }
   const wrong = [...counts].map(([answer, students]) => ({ answer, students }));

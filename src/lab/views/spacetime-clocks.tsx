@@ -31,7 +31,7 @@ function Clocks({ shown, place }: { readonly shown: OpenProtocol; readonly place
     const by = moves[event.key];
     if (from < 0 || by === undefined) return;
     event.preventDefault();
-    const { step } = run.events[from + by] ?? (run.events[from] as ClockEvent);
+    const { step } = run.events[from + by] ?? run.events[from] ?? {};
     pick(step);
     (event.currentTarget as Element).querySelector<SVGElement>(`[data-event="${step}"]`)?.focus();
   };
@@ -106,12 +106,14 @@ interface RelationCardProps {
 /** Compares the clock of one event with that of the picked one, number by number. */
 function RelationCard({ relation, run: { picked, lanes }, example }: RelationCardProps) {
   const { title, means } = cards[relation];
-  
+
   return (
     <li class={relation}>
       <p>
         <strong>{title}</strong>
-        {picked && example ? `${comparisonText(example.clock, picked.clock)} ${means}` : 'No event so far.'}
+        {picked && example
+          ? `${comparisonText(example.clock, picked.clock)} ${means}`
+          : 'No event so far.'}
       </p>
       {picked && example && (
         <div
