@@ -117,7 +117,7 @@ export function testOwnFile(): void {
       saved()
         .split('\n')
         .findIndex((one) => one.includes('oneBall: invariant')) + 1;
-    await result.getByRole('button', { name: `Line ${line}` }).waitFor();
+    await result.getByRole('button', { name: `Line ${line}` }).click();
     await page.locator('.cm-lintRange-error, .cm-lintPoint-error').first().waitFor();
     await replaceInEditor(page, 'oneBall: = invariant(', 'oneBall: invariant(');
     await replaceInEditor(page, 'messages.length <= 1', 'messages.length < 1');
