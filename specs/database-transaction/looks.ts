@@ -13,9 +13,12 @@ export const looks: LooksOf<typeof roles> = {
   coordinator: (coordinator) => {
     const { participants, yes, decision } = coordinator.context;
     // These are states of the replicated coordinator, which its type doesn't have.
-    const proposed = Object.entries({ committing: 'commit', aborting: 'abort' }).find(([state]) =>
-      coordinator.matches(state as 'waiting'),
-    )?.[1];
+    const group: { matches(state: string): boolean } = coordinator;
+    const proposed = group.matches('committing')
+      ? 'commit'
+      : group.matches('aborting')
+        ? 'abort'
+        : undefined;
     const entry =
       proposed !== undefined
         ? { text: proposed, note: 'leader only' }

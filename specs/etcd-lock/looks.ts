@@ -1,6 +1,5 @@
-import type { LooksOf, ProcessId, RunSoFar, SentencesOf, SharedResource, ViewOf } from '#faultline';
+import type { LooksOf, RunSoFar, SentencesOf, SharedResource, ViewOf } from '#faultline';
 import { clientSentences, etcdLook, leaseLink, serverSentences } from '../etcd/looks.ts';
-import type { Txn } from '../etcd/messages.ts';
 import { fileContents, type FileWrite } from '../redis-lock/looks.ts';
 import type { roles } from './spec.ts';
 
@@ -39,14 +38,17 @@ export function file(view: View, run: RunSoFar<View>): SharedResource {
 function writeIn(
   step: RunSoFar<View>['steps'][number],
 ): (FileWrite & { readonly isAccepted: boolean }) | undefined {
-  if (step.event?.type !== 'txn') return undefined;
-  const { from, success } = step.event as unknown as Txn & { readonly from: ProcessId };
-  const put = success.find((one) => one.kind === 'put' && one.key.join() === 'data');
-  if (put?.kind !== 'put') return undefined;
+  const { event } = step;
+  if (event?.type !== 'txn') return undefined;
+  const txn = step.before
+    .inFlight('txn')
+    .find(({ from, call }) => from === event.from && call === event.call);
+  const put = txn?.success.find((one) => one.kind === 'put' && one.key.join() === 'data');
+  if (txn === undefined || put?.kind !== 'put') return undefined;
   const [before, after] = [step.before, step.after].map(
     (view) => view.process('server').context.store.revision,
   );
-  return { by: from, turn: put.value, isAccepted: before !== after };
+  return { by: txn.from, turn: put.value, isAccepted: before !== after };
 }
 
 /** How the steps read. */

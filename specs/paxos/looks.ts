@@ -61,7 +61,7 @@ function loopsOf(
   isCurrent: boolean,
 ): NonNullable<ProcessLook['loops']> {
   const memories = run.steps
-    .filter(({ event }) => event?.['ballot'] === ballot)
+    .filter(({ event }) => event?.ballot === ballot)
     .flatMap(({ process, after }) => after.all('acceptor').filter(({ id }) => id === process));
   const among = (some: typeof memories) =>
     acceptors.filter((id) => some.some((one) => one.id === id));

@@ -54,9 +54,9 @@ interface FileView {
   readonly processes: readonly {
     readonly id: ProcessId;
     readonly role: string;
-    readonly context: unknown;
     hasTag(tag: string): boolean;
   }[];
+  all(role: 'resource'): readonly { readonly context: { readonly last: number } }[];
   inFlight(type: 'write'): readonly (Write & { readonly from: ProcessId })[];
 }
 
@@ -71,7 +71,7 @@ export function fileLook(
   run: RunSoFar<FileView>,
 ): ProcessLook {
   const writes = acceptedWrites(id, run);
-  const fence = run.last?.event?.['fence'];
+  const fence = run.last?.event?.fence;
   const contents = fileContents(writes);
   const writer = writes.at(-1)?.by ?? 0;
   return {
@@ -107,9 +107,9 @@ function acceptedWrites(file: ProcessId, run: RunSoFar<FileView>): readonly File
   for (const [index, { process, event, before, after }] of run.steps.entries()) {
     if (process === undefined || event === undefined) continue;
     if (process === file) {
-      const { from, fence } = event as unknown as Write & { readonly from: ProcessId };
-      const { last } = processIn(after, file)?.context as { readonly last: number };
-      if (last === fence) writes.push({ by: from, turn: sentIn.get(`${from} ${fence}`) ?? index });
+      const { from = '', fence } = event;
+      const last = after.all('resource')[0]?.context.last;
+      if (last === fence) writes.push({ by: from, turn: sentIn.get(`${from} ${last}`) ?? index });
       continue;
     }
     const tag = writerTags[processIn(after, process)?.role ?? ''];

@@ -1,6 +1,6 @@
 import type { LooksOf, SentencesOf } from '#faultline';
 import { raftSentences, serverLook } from '../raft/looks.ts';
-import { replacedBy, type Call } from './data.ts';
+import { replacedBy } from './data.ts';
 import type { roles } from './spec.ts';
 
 /** Raft's servers, whose logs hold the calls of the clients. */
@@ -20,9 +20,8 @@ export const looks: LooksOf<typeof roles> = {
 
 /** `x?` reads the key x, and `x=` writes it. */
 function callText(command: string): string {
-  if (!command.startsWith('{')) return command;
-  const { key, value } = JSON.parse(command) as Call;
-  return `${key}${value === undefined ? '?' : '='}`;
+  const key = /"key":"([^"]*)"/.exec(command)?.[1];
+  return key === undefined ? command : `${key}${command.includes('"value":') ? '=' : '?'}`;
 }
 
 /** How the steps read. */

@@ -194,7 +194,9 @@ export interface PastStep<SeenView = View> {
   /** The process that handles `event`; undefined for faults and ticks. */
   readonly process: ProcessId | undefined;
   /** The message (with `from`), the stimulus, or the name of the timer as `type`. */
-  readonly event: { readonly type: string; readonly [field: string]: unknown } | undefined;
+  readonly event:
+    | { readonly type: string; readonly from?: ProcessId; readonly [field: string]: unknown }
+    | undefined;
   readonly before: SeenView;
   readonly after: SeenView;
 }

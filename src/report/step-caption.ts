@@ -55,5 +55,6 @@ function votesText(look: ProcessLook): string {
 }
 
 function harmsIn({ processes, resource }: StateLooks): ReadonlySet<string> {
-  return new Set([...Object.values(processes), resource].flatMap((look) => look?.harm || []));
+  const harms = [...Object.values(processes), resource].map((look) => look?.harm ?? '');
+  return new Set(harms.filter((harm) => harm !== ''));
 }

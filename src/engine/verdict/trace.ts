@@ -93,6 +93,7 @@ export function textsOf(model: Model, action: Action): Pick<TraceStep, 'label' |
   return says === undefined ? { label } : { label, says };
 }
 
+/** The sentence of the protocol for an action, if it has one. */
 export function saysOf({ protocol, processes }: Model, action: Action): string | undefined {
   const event = handledEvent(action);
   if (event === undefined || !('process' in action)) return undefined;

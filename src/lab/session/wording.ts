@@ -96,7 +96,7 @@ function differenceOf({ action }: Effects, told: EventData, areFieldsAlike: bool
 }
 
 /** A difference between two states, in words. */
-export interface Difference {
+interface Difference {
   /** The name of the value, such as `server1 term`. */
   readonly path: string;
   readonly left: string;
@@ -247,7 +247,7 @@ export const explainedWords = [
 ] as const;
 
 /** A piece of text; words from the glossary are separate pieces. */
-export interface Piece {
+interface Piece {
   readonly text: string;
   /** The word in the glossary; undefined for other text. */
   readonly word?: string;
