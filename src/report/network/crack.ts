@@ -1,7 +1,7 @@
 import { separates, type Partition } from '../../protocol/faults.ts';
 import type { Box, Point } from '../geometry.ts';
 import { element, numberText, pointsText, type SvgElement } from '../svg.ts';
-import { apart, between, centerOf, pathPoint, toward, type Extent } from './pieces.ts';
+import { apart, between, centerOf, pathPoint, toward, type Dimensions } from './pieces.ts';
 
 /** A jagged line between processes that a partition separates. */
 export interface Crack {
@@ -29,7 +29,7 @@ export function partitionSides(partition: Partition | undefined, id: string): re
 export function cracksOf(
   partition: Partition | undefined,
   things: readonly Obstacle[],
-  plate: Extent,
+  plate: Dimensions,
 ): readonly Crack[] {
   if (partition === undefined) return [];
   const straight = straightCut(partition, things, plate);
@@ -38,7 +38,7 @@ export function cracksOf(
 }
 
 /** The line between two sides that keeps farthest from all things. A nearly upright one counts more. */
-function straightCut({ groups }: Partition, things: readonly Obstacle[], plate: Extent) {
+function straightCut({ groups }: Partition, things: readonly Obstacle[], plate: Dimensions) {
   const [some = [], others = [], ...more] = groups;
   const isShared = some.some((id) => others.includes(id));
   const isUnnamed = things.some(({ id }) => !some.includes(id) && !others.includes(id));
@@ -68,7 +68,7 @@ function straightCut({ groups }: Partition, things: readonly Obstacle[], plate: 
 }
 
 /** The edges of a Voronoi diagram between separated processes. Cost: cubic in the number of processes. */
-function borders(partition: Partition, things: readonly Obstacle[], plate: Extent): Segment[] {
+function borders(partition: Partition, things: readonly Obstacle[], plate: Dimensions): Segment[] {
   return things.flatMap((one, index) =>
     things.slice(index + 1).flatMap((other) => {
       if (!separates(partition, one.id, other.id) && !separates(partition, other.id, one.id)) {
@@ -95,7 +95,7 @@ function borders(partition: Partition, things: readonly Obstacle[], plate: Exten
 function clipped(
   start: Point,
   along: Point,
-  { width, height }: Extent,
+  { width, height }: Dimensions,
   limits: readonly (readonly [number, number, number])[],
 ): Segment | undefined {
   let [from, to] = [-Infinity, Infinity];
@@ -174,7 +174,10 @@ export function crackBetween(cracks: readonly Crack[], from: Point, to: Point): 
 }
 
 /** The crack that breaks the plate into a left and a right half, if it is the only one. */
-export function splitOf(cracks: readonly Crack[], { width, height }: Extent): Crack | undefined {
+export function splitOf(
+  cracks: readonly Crack[],
+  { width, height }: Dimensions,
+): Crack | undefined {
   const [crack, other] = cracks;
   const ends = [crack?.points[0], crack?.points.at(-1)];
   const isThrough = ends.every((end, at) => {
@@ -186,7 +189,7 @@ export function splitOf(cracks: readonly Crack[], { width, height }: Extent): Cr
 }
 
 /** The plate. A crack from top to bottom breaks it into halves, of which the right one has sunk. */
-export function plateElement(cracks: readonly Crack[], plate: Extent): SvgElement {
+export function plateElement(cracks: readonly Crack[], plate: Dimensions): SvgElement {
   const [width, height] = [Math.floor(plate.width) - 0.5, Math.floor(plate.height) - 0.5];
   const points = splitOf(cracks, plate)?.points;
   if (points === undefined) {

@@ -3,7 +3,7 @@ import { element, type SvgElement } from '../svg.ts';
 import { crackElement, jagged, partitionSides } from './crack.ts';
 import { cellElement } from './data-pieces.ts';
 import { cutTo, iconAt, moveTo, spanOf, textAt, typefaces } from './pieces.ts';
-import type { Extent, Piece } from './pieces.ts';
+import type { Dimensions, Piece } from './pieces.ts';
 import type { DrawnCells, DrawnThing } from './process-look.ts';
 
 /** The log of a thing, if it has one. */
@@ -20,7 +20,7 @@ export function peersWithLogs<Thing extends DrawnThing>(
 }
 
 /** The room of a grid. */
-interface GridRoom extends Extent {
+interface GridRoom extends Dimensions {
   readonly partition: Partition | undefined;
 }
 

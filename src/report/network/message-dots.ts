@@ -22,7 +22,7 @@ import {
   textPiece,
   toward,
   typefaces,
-  type Extent,
+  type Dimensions,
   type Surface,
 } from './pieces.ts';
 import type { DrawnMessage } from './process-look.ts';
@@ -102,7 +102,7 @@ const dotSize = { width: 26, height: 26 };
 export function placeDot(
   way: Way,
   surface: Surface,
-  size: Extent = dotSize,
+  size: Dimensions = dotSize,
 ): Box & Pick<PlacedEnvelope, 'way' | 'behind'> {
   const { start, bend, end } = way;
   const back = Math.min(34, apart(start, end) * 0.6);

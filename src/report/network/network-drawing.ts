@@ -14,7 +14,7 @@ import {
   type PlacedEnvelope,
 } from './message-dots.ts';
 import { gridPadding, type InFlightPicture } from './network-picture.ts';
-import { causeOf, stagedStepTo, stepMessage } from './network-step.ts';
+import { stepCause, stagedStepTo, stepMessage } from './network-step.ts';
 import { networkColors, networkMotion, networkRules } from './network-style.ts';
 import {
   boxAround,
@@ -31,7 +31,7 @@ import {
   textPiece,
   toward,
   typefaces,
-  type Extent,
+  type Dimensions,
   type Piece,
   type Surface,
 } from './pieces.ts';
@@ -83,7 +83,7 @@ export function drawInFlight(picture: InFlightPicture, title: string): Picture {
 
 /** A picture in the style of the network's. */
 export function networkPicture(
-  { width, height }: Extent,
+  { width, height }: Dimensions,
   title: string,
   description: string,
   content: readonly SvgElement[],
@@ -290,7 +290,7 @@ function wordElements(picture: InFlightPicture, surface: Surface): readonly SvgE
     const { request, reply } = words ?? {};
     return reply ? said(reply.from, reply.text) : request ? said(request.to, request.text) : [];
   }
-  const cause = action && causeOf(action);
+  const cause = action && stepCause(action);
   if (!action || !cause || 'message' in action || !('process' in action)) return [];
   if (action.kind !== 'timeout') return said(action.process, onOneLine(cause.type));
   // While time passes, the ring that has run down says it.

@@ -1,6 +1,6 @@
 import { around, overlaps, withMargin, type Box, type Point } from '../geometry.ts';
 import { peersWithLogs } from './log-grid.ts';
-import type { Extent } from './pieces.ts';
+import type { Dimensions } from './pieces.ts';
 import { figureOf, reachOf, type NoteSide, type ShownThing, type Slot } from './primitives.ts';
 
 /** The space that is available for a picture. */
@@ -20,7 +20,7 @@ type Member = readonly [ShownThing, ...ShownThing[]];
 export interface Seat extends Point, Slot {}
 
 /** The places of the things. They don't depend on the state. */
-export interface ProcessLayout extends Extent {
+export interface ProcessLayout extends Dimensions {
   /** The number of pixels per unit. */
   readonly scale: number;
   readonly kind: 'ring' | 'rows' | 'columns';
@@ -35,7 +35,7 @@ const scaleMin = 0.93;
 /** A narrower picture is drawn for a phone. */
 const compactBelow = 520;
 
-interface Plan extends Extent {
+interface Plan extends Dimensions {
   readonly members: readonly Member[];
   readonly isCompact: boolean;
   readonly margin: number;
@@ -235,7 +235,7 @@ function onRing(plan: Plan): Placing {
     });
     const down = fit(
       points.map(({ y, reach }) => [y, reach.y, reach.height]),
-      height - 2 * margin - (isCompact ? 0 : 36),
+      height - 2 * margin - (hasDiscs && !isCompact ? 36 : 0),
       width * 0.7,
     );
     const across = fit(
@@ -249,7 +249,7 @@ function onRing(plan: Plan): Placing {
     });
     const boxes = points.map(({ reach }, at) => {
       const { x, y } = seats[at] as Seat;
-      return withMargin({ ...reach, x: x + reach.x, y: y + reach.y }, members.length < 7 ? 18 : 4);
+      return withMargin({ ...reach, x: x + reach.x, y: y + reach.y }, members.length < 7 ? 14 : 4);
     });
     if (boxes.some((box, at) => boxes.slice(at + 1).some((one) => overlaps(box, one)))) continue;
     const size = { width: 2 * across.radius, height: 2 * down.radius };

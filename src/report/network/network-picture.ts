@@ -18,7 +18,7 @@ import {
   type Beat,
   type UserWords,
 } from './network-step.ts';
-import { keptOn, type Extent, type Piece, type Surface } from './pieces.ts';
+import { keptOn, type Dimensions, type Piece, type Surface } from './pieces.ts';
 import { figureOf, reachOf, type ShownThing } from './primitives.ts';
 import { drawingOf, drawnMessage, type Drawing } from './process-look.ts';
 
@@ -55,7 +55,7 @@ export interface PlacedChannel {
 }
 
 /** The places of everything in the picture of a step. */
-export interface InFlightPicture extends Extent, Terrain, Omit<Drawing, 'things'> {
+export interface InFlightPicture extends Dimensions, Terrain, Omit<Drawing, 'things'> {
   readonly step: Step;
   readonly details: InFlightDetails;
   readonly looks: StateLooks;
@@ -117,7 +117,7 @@ export function inFlightPicture(step: Step, details: InFlightDetails = {}): InFl
 /** The space between the logs and the border of their plate. */
 export const gridPadding = 16;
 
-function gridPiece(things: Drawing['things'], box: Extent, partition?: Partition): Piece {
+function gridPiece(things: Drawing['things'], box: Dimensions, partition?: Partition): Piece {
   const [width, height] = [box.width - 2 * gridPadding, box.height - 1.5 * gridPadding];
   return logGrid(peersWithLogs(things), { width, height, partition });
 }
@@ -126,7 +126,7 @@ function gridPiece(things: Drawing['things'], box: Extent, partition?: Partition
 function placedAt(
   thing: ShownThing,
   seat: ProcessLayout['seats'][number],
-  plate: Extent,
+  plate: Dimensions,
 ): PlacedProcess {
   const figure = figureOf(thing, seat);
   const reach = reachOf(figure);

@@ -47,7 +47,7 @@ export function stagedStep(action: Action, before: StateRecord, after: StateReco
     changed,
     sent,
     beats: [
-      ...(causeOf(action) === undefined ? [] : ['cause' as const]),
+      ...(stepCause(action) === undefined ? [] : ['cause' as const]),
       ...(changed.size === 0 && !isOfNetwork ? [] : ['change' as const]),
       ...(sent.size === 0 ? [] : ['sending' as const]),
     ],
@@ -55,7 +55,7 @@ export function stagedStep(action: Action, before: StateRecord, after: StateReco
 }
 
 /** What sets off a step; undefined if it is no message and no event. */
-export function causeOf(action: Action): EventData | undefined {
+export function stepCause(action: Action): EventData | undefined {
   switch (action.kind) {
     case 'deliver':
     case 'drop':

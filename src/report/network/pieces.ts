@@ -5,10 +5,10 @@ import { iconPaths, type IconName } from '../theme.ts';
 import type { Hue } from './process-look.ts';
 
 /** A width and a height. */
-export type Extent = Pick<Box, 'width' | 'height'>;
+export type Dimensions = Pick<Box, 'width' | 'height'>;
 
 /** A part of the picture with its upper left corner at the origin. */
-export interface Piece extends Extent {
+export interface Piece extends Dimensions {
   /** The classes of its group. */
   readonly kind: string;
   readonly content: readonly SvgElement[];
@@ -117,7 +117,7 @@ export function centerOf({ x, y, width, height }: Box): Point {
 }
 
 /** The box of a size around a point. */
-export function boxAround({ x, y }: Point, { width, height }: Extent): Box {
+export function boxAround({ x, y }: Point, { width, height }: Dimensions): Box {
   return { x: x - width / 2, y: y - height / 2, width, height };
 }
 
@@ -139,7 +139,7 @@ export function toward(from: Point, to: Point, ahead: number, aside = 0): Point 
 }
 
 /** The plate, and what already lies on it. */
-export interface Surface extends Extent {
+export interface Surface extends Dimensions {
   readonly taken: Box[];
 }
 
@@ -154,7 +154,7 @@ export function takeFree(surface: Surface, places: readonly Box[]): Box | undefi
 }
 
 /** Takes a free place beside a box or, if there is none, the one on the plate that covers the least. */
-export function takeBeside(surface: Surface, box: Box, size: Extent): Box {
+export function takeBeside(surface: Surface, box: Box, size: Dimensions): Box {
   const places = [6, 20, 36, 60, 90].flatMap((gap) => placesBeside(box, size, gap, surface));
   const covered = (place: Box) =>
     surface.taken.reduce((sum, one) => {
@@ -173,7 +173,12 @@ export function takeBeside(surface: Surface, box: Box, size: Extent): Box {
 }
 
 /** The places around a box, those towards the middle of the plate first. */
-export function placesBeside(box: Box, size: Extent, gap: number, plate: Extent): readonly Box[] {
+export function placesBeside(
+  box: Box,
+  size: Dimensions,
+  gap: number,
+  plate: Dimensions,
+): readonly Box[] {
   const { x, y } = centerOf(box);
   const right = (x <= plate.width / 2 ? 1 : -1) * ((box.width + size.width) / 2 + gap);
   const down = (y < plate.height / 2 ? 1 : -1) * ((box.height + size.height) / 2 + gap);
@@ -188,7 +193,7 @@ export function placesBeside(box: Box, size: Extent, gap: number, plate: Extent)
 }
 
 /** A box, moved as little as necessary to lie on the plate. */
-export function keptOn(plate: Extent, box: Box): Box {
+export function keptOn(plate: Dimensions, box: Box): Box {
   const within = (at: number, size: number, room: number) =>
     Math.max(4, Math.min(room - size - 4, at));
   return {
