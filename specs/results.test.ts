@@ -1,6 +1,7 @@
 import { modelOf } from '#faultline';
 import { expect, it } from 'vitest';
 import { everySpec } from '../model-tests/support/every-spec.ts';
+import { recordedMutants } from '../model-tests/support/mutants.ts';
 import { resultsOf } from '../model-tests/support/results.ts';
 import { expectSize } from '../model-tests/support/size.ts';
 
@@ -18,7 +19,7 @@ it('has results for every size', () => {
   }
 });
 
-/** The properties that no mutation violates, although they hold in every size. */
+/** The properties that no mutation violates and that catch no recorded mutant, although they hold in every size. */
 const unbroken: Readonly<Record<string, readonly string[]>> = {
   consensus: ['validity'],
   'database-transaction': ['stability', 'refinesAtomicCommit', 'termination'],
@@ -28,13 +29,10 @@ const unbroken: Readonly<Record<string, readonly string[]>> = {
   'etcd-watch': ['neverGoesBack', 'catchesUp'],
   'leader-lease': ['endsFree'],
   'multi-paxos': ['logsChosen', 'refinesConsensus'],
-  paxos: ['validity', 'progress'],
-  'redis-lock': ['endsFree'],
-  redlock: ['exclusionInTime', 'endsFree'],
+  paxos: ['validity'],
+  redlock: ['exclusionInTime'],
   'replicated-service-by-lease': ['refinesLeadership', 'singleLeader', 'stateMachineSafety'],
   'replicated-store': ['electionSafety'],
-  saga: ['finishesForward'],
-  'three-phase-commit': ['stability', 'abortValidity', 'commits'],
   'zookeeper-configuration': ['neverGoesBack', 'catchesUp'],
   'zookeeper-discovery': ['deadIsDropped'],
   'zookeeper-election': ['oneLeaderInSessions', 'epochsGrow'],
@@ -42,9 +40,13 @@ const unbroken: Readonly<Record<string, readonly string[]>> = {
 };
 
 it.each(everySpec.map((protocol) => [protocol.id, protocol] as const))(
-  'has a mutation for every other property that always holds: %s',
+  'has a mutation or a mutant for every other property that always holds: %s',
   (id, protocol) => {
-    const broken = Object.values(protocol.mutations).map(({ violates }) => violates);
+    const outcomes = Object.values(recordedMutants(id)?.mutants ?? {});
+    const broken = [
+      ...Object.values(protocol.mutations).map(({ violates }) => violates),
+      ...outcomes.map((outcome) => outcome.split(', ')[2]),
+    ];
     const expectations = Object.keys(protocol.sizes).map((size) =>
       protocol.expectationsFor(modelOf(protocol, { size }).parameters),
     );

@@ -15,7 +15,7 @@ describe.concurrent('faultline check', () => {
     expect(code).toBe(0);
     expect(stdout.replace(/\([\d.]+ m?s\)/, '(1 s)'))
       .toBe(`Two-phase commit, small: 2 participants, up to 2 crashes
-  ✓ 8 rules hold, 7 goals are reached, 1 known weakness (--verbose)
+  ✓ 10 rules hold, 7 goals are reached, 1 known weakness (--verbose)
 Holds in all 168 944 states (1 s).
 Now break it:
   npx faultline check two-phase-commit --mutation unilateral-abort-after-yes

@@ -2,8 +2,10 @@ import { checkSync, mermaidSequence, type Protocol, type Verdict } from '#faultl
 import { sectionsOf, withSection, withSections, type SizeResult } from 'faultline/docgen';
 import { warmFaultline } from '../cli/support/warm.ts';
 import { everySpec } from '../support/every-spec.ts';
+import { recordedMutants } from '../support/mutants.ts';
 import { resultIn } from '../support/results.ts';
 import type { GeneratedPage } from './generated-page.ts';
+import { mutantsSection } from './mutants-section.ts';
 
 /** The size whose verdicts and traces a README shows, if the smallest one shows too little. */
 const shownSizes: Readonly<Record<string, string>> = { raft: 'deposing' };
@@ -35,6 +37,8 @@ export const specPages: readonly GeneratedPage[] = everySpec.map((protocol) => (
     )) {
       sections.set(command, await outputOf(command));
     }
+    const mutants = recordedMutants(protocol.id);
+    if (mutants !== undefined) sections.set('mutants', mutantsSection(protocol, mutants));
     const withTables = withSections(present, protocol, recordedSizes(protocol, size));
     return [...sections].reduce((page, [name, text]) => withSection(page, name, text), withTables);
   },

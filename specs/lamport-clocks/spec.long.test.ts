@@ -9,6 +9,7 @@ const promises = [
   'boundedNetwork',
   'neverStuck',
   'noStarvation',
+  'allObserved',
   'clockCondition',
 ];
 

@@ -19,6 +19,7 @@ import {
 import { and, assign, emit, setup } from 'xstate';
 import { looks, printer, sentences } from './looks.ts';
 import { mutations } from './mutations.ts';
+import { survivors } from './survivors.ts';
 
 /** To all other processes: I want to enter. They put the request into their queues. (rule 1) */
 type Request = { readonly type: 'request'; readonly clock: number };
@@ -347,6 +348,16 @@ export const lamportClocks = defineProtocol({
       },
     ),
 
+    // The clock condition says nothing about an event that its monitor doesn't see.
+    allObserved: invariant('the clock condition is checked for every event', (view) => {
+      const observer = view.monitor('clockCondition');
+      const latest = new Map(Object.entries(observer.context.latest ?? {}));
+      return (
+        observer.matches('broken') ||
+        processesOf(view).every(({ id, context }) => context.clock <= Number(latest.get(id) ?? 0))
+      );
+    }),
+
     canFinish: reachable(
       'every process has completed all its rounds',
       (view) =>
@@ -390,6 +401,7 @@ export const lamportClocks = defineProtocol({
   expectations: ({ processes, rounds }) =>
     processes === 2 && rounds === 1 ? { canDifferUnrelated: 'violated' } : {},
   mutations,
+  survivors,
   looks,
   sentences,
   resource: printer,

@@ -7,6 +7,7 @@ import { ballotTable, looks, sentences } from './looks.ts';
 import { mutations } from './mutations.ts';
 import { chosenIn, hasAccepted, isChosen, monitors, properties, withVote } from './properties.ts';
 import type { Votes } from './properties.ts';
+import { survivors } from './survivors.ts';
 
 /** The number of a proposal, starting with 1. No two proposers use the same one. */
 export type Ballot = number;
@@ -353,6 +354,7 @@ export const paxos = defineProtocol({
     };
   },
   mutations,
+  survivors,
 
   // The chosen values, derived from all votes.
   aliases: { chosen: chosenIn },

@@ -113,6 +113,25 @@ export const properties = {
     { source: 'OO §5.3' },
   ),
 
+  // Without it, a leader that counts refusals and replies of old terms is correct in all small sizes. Five servers drop
+  // old replies as obsolete, so a property can't read them.
+  matchesAcknowledged: stepInvariant(
+    'a leader raises the matchIndex of a server only to an index that this server has acknowledged in its term',
+    (before, after) =>
+      leadersIn(after).every(({ id, context: { matchIndex, currentTerm } }) =>
+        Object.entries(matchIndex).every(([server, match]) => {
+          if (match === 0) return true;
+          const known = before.all('server').find((one) => one.id === id)?.context.matchIndex;
+          if (match <= (known?.[server] ?? 0)) return true;
+          return before
+            .inFlight('appended')
+            .filter(({ from, to, term }) => from === server && to === id && term === currentTerm)
+            .some(({ success, index }) => success && index === match);
+        }),
+      ),
+    { source: 'OO fig. 2', asked: ({ servers, entries }) => servers < 5 && entries > 0 },
+  ),
+
   votesForCandidates: invariant(
     'servers vote only for servers that have started an election in that term',
     (view) =>

@@ -10,6 +10,7 @@ const promises = [
   'leaderAppendOnly',
   'logMatching',
   'committedIsStored',
+  'matchesAcknowledged',
   'refinesConsensus',
   'electionSafety',
   'leaderCompleteness',

@@ -15,6 +15,7 @@ import {
 } from './options.ts';
 import { brokenByAmnesia, properties } from './properties.ts';
 import { startOf, type Log } from './state.ts';
+import { survivors } from './survivors.ts';
 
 /**
  * A Raft server: figures 2 and 4 of the paper, with the names of the paper. Read `state.ts` first, then `election.ts`
@@ -302,6 +303,7 @@ export const raft = defineProtocol({
     };
   },
   mutations,
+  survivors,
   aliases,
   looks,
   sentences,

@@ -70,6 +70,30 @@ export const properties = {
     },
   ),
 
+  // Without these two, a lock that is only ever freed by its time to live would be correct.
+  sendsRelease: stepInvariant(
+    'a holder that stops using the lock before its validity time is over releases it',
+    (before, after) =>
+      before.all('client').every((client, index) => {
+        const next = after.all('client')[index];
+        const stops = client.matches({ trying: { holding: 'resting' } }) && next?.matches('idle');
+        if (stops !== true || client.ticksUntil('validity') === 0) return true;
+        return releases(after, client.context.token) > 0;
+      }),
+  ),
+
+  releaseFrees: leadsTo(
+    "the owner's release deletes the key, even if no time passes",
+    {
+      whenever: (view) => {
+        const { key } = view.process('server').context;
+        return key !== null && releases(view, key) > 0;
+      },
+      eventually: (view) => view.process('server').context.key === null,
+    },
+    { fairness: [weak('deliver'), weak('restart')] },
+  ),
+
   progress: leadsTo(
     'when a client asks for the lock, some client eventually holds it',
     {

@@ -6,6 +6,7 @@ import { looks, sentences } from './looks.ts';
 import { mutations } from './mutations.ts';
 import { primary, replica } from './options.ts';
 import { properties } from './properties.ts';
+import { survivors } from './survivors.ts';
 
 /** The value of the key: the client that has set it, and the number of its attempt. It stands for a random string. */
 export interface Token {
@@ -352,6 +353,7 @@ export const redisLock = defineProtocol({
     ...(clients > 1 && (!timed || pauses > 0) && { mutualExclusion: 'violated' }),
   }),
   mutations,
+  survivors,
   looks,
   sentences,
   situations: {

@@ -110,6 +110,33 @@ export const properties = {
     { source: 'Redis 2024, "The Redlock Algorithm", step 5; "Retry on Failure"' },
   ),
 
+  ownerOnlyRelease: stepInvariant(
+    'a server deletes a key before it expires only if its owner has released it',
+    (before, after) =>
+      before.all('node').every((node, index) => {
+        const { key } = node.context;
+        const next = after.all('node')[index];
+        if (key === null || next?.context.key !== null || !node.alive || !next.alive) return true;
+        return (node.ticksUntil('ttl') ?? 0) === 0 || isReleased(before, node);
+      }),
+    { source: 'Redis 2024, "Correct Implementation with a Single Instance"' },
+  ),
+
+  // One client is enough to show it. Without this property, servers that only let keys expire would be correct.
+  releaseFrees: leadsTo(
+    "the owner's release deletes its key at a server, even if no time passes, unless the network fails",
+    {
+      whenever: (view) => isReleased(view, view.process('node1')),
+      eventually: (view) =>
+        view.process('node1').context.key === null ||
+        view.faults.drops + view.faults.partitions > 0,
+    },
+    {
+      asked: ({ clients }, counted) => clients === 1 && counted.drops && counted.partitions,
+      fairness: [weak('deliver'), weak('restart')],
+    },
+  ),
+
   endsFree: deadlockFree('the protocol stops only when no key is set and no client is waiting', {
     ends: (view) =>
       view.messages.length === 0 &&
@@ -183,6 +210,11 @@ function isAsking(view: View): boolean {
 /** Whether no write of the client is in flight. */
 function hasWritten(view: View, client: ProcessId): boolean {
   return view.inFlight('write').every(({ from }) => from !== client);
+}
+
+/** Whether the release of a server's key is in flight to it. */
+function isReleased(view: View, { id, context: { key } }: Node): boolean {
+  return view.inFlight('compareAndDelete').some(({ to, token }) => to === id && isSame(key, token));
 }
 
 function acksOfOthers(view: View, client: ProcessId): number {

@@ -12,6 +12,7 @@ const kept = {
   exclusionInTime: 'holds',
   deadlockFreedom: 'holds',
   givesBack: 'holds',
+  ownerOnlyRelease: 'holds',
   endsFree: 'holds',
   canHoldInTurn: 'holds',
   canHoldWithoutOne: 'violated',

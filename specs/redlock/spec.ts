@@ -28,6 +28,7 @@ import { file, looks, sentences } from './looks.ts';
 import { mutations } from './mutations.ts';
 import { forgetfulServer, majorityClient } from './options.ts';
 import { properties } from './properties.ts';
+import { survivors } from './survivors.ts';
 
 /** What a client asks each instance for: the lock, or more time for the lock that it holds. */
 type Request = Set | CompareAndExpire;
@@ -300,6 +301,7 @@ export const redlock = defineProtocol({
     ...outOfReachIn(chosen),
   }),
   mutations,
+  survivors,
   looks,
   sentences,
   resource: file,

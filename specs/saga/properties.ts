@@ -228,6 +228,17 @@ export const properties = {
     { source: 'GS' },
   ),
 
+  // The other properties read the progress of a saga from its log, so they rely on this one.
+  writesAhead: invariant(
+    'a saga has logged its start before a step is requested, and its failure before a step is compensated',
+    (view) =>
+      view.all('orchestrator').every(({ id, context: { mode } }) => {
+        const entries = entriesOf(view.all('service'), id);
+        if (mode === 'idle') return entries.every((entry) => entry === undefined);
+        return mode !== 'forward' || !entries.includes('compensated');
+      }),
+  ),
+
   finishes: leadsTo(
     'a saga that has started eventually finishes or aborts, if crashed processes restart',
     beginsAndEnds,

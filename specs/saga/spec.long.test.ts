@@ -6,6 +6,7 @@ import { saga, type roles } from './spec.ts';
 
 const promises = [
   'sagaAtomicity',
+  'writesAhead',
   'stability',
   'finishes',
   'exactlyOnceEffect',

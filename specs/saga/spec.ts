@@ -19,6 +19,7 @@ import { looks, sentences } from './looks.ts';
 import { mutations } from './mutations.ts';
 import { confirmingOrchestrator, lockingService, withPivot } from './options.ts';
 import { monitors, noLostUpdate, properties } from './properties.ts';
+import { survivors } from './survivors.ts';
 
 /** Orchestrator to service: execute your step (T). The sender identifies the saga. */
 export type Exec = { readonly type: 'exec' };
@@ -347,6 +348,7 @@ export const saga = defineProtocol({
     ...(pivot === 1 && { canUndoNothing: 'violated' }),
   }),
   mutations,
+  survivors,
   looks,
   sentences,
 });

@@ -71,6 +71,26 @@ export const properties = {
     { source: 'Skeen 1981, the fundamental nonblocking theorem' },
   ),
 
+  // These two conditions read the phases from the logs, so they rely on this one. The variants have further states.
+  logsPhase: invariant(
+    'an undecided process has logged the phase that it is in',
+    (view) => {
+      const coordinator = view.process('coordinator');
+      const isLogged = (['waiting', 'preCommitted'] as const).every(
+        (phase) => !coordinator.matches(phase) || coordinator.context.phase === phase,
+      );
+      return (
+        isLogged &&
+        view.all('participant').every((participant) => {
+          const { phase } = participant.context;
+          if (participant.matches({ following: 'waiting' })) return phase === 'waiting';
+          return !participant.matches({ leading: 'counting' }) || phase === 'preCommitted';
+        })
+      );
+    },
+    { asked: ({ variant }) => variant === 'plain' },
+  ),
+
   termination: deadlockFree('the protocol stops only when every process that is up has decided', {
     ends: allUpDecided,
     source: 'BT AC5',

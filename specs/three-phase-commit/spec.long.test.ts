@@ -43,14 +43,14 @@ describe('Three-phase commit', () => {
   it('satisfies its properties without crashes', () => {
     const result = checkSync(threePhaseCommit, { size: 'tiny', parameters: { crashes: 0 } });
     expect(result.verdict).toBe('holds');
-    expect(verdictsOf(result)).toEqual({ ...allHold, ...withoutCrash });
+    expect(verdictsOf(result)).toEqual({ ...allHold, ...withoutCrash, logsPhase: 'holds' });
     expect(countsOf(result)).toEqual([81, 144, 14]);
   });
 
   it('terminates for live processes, however many crash', () => {
     const everybody = { participants: 2, crashes: 3 };
     const result = checkSync(threePhaseCommit, { parameters: everybody });
-    expect(verdictsOf(result)).toEqual(allHold);
+    expect(verdictsOf(result)).toEqual({ ...allHold, logsPhase: 'holds' });
     expect(countsOf(result)).toEqual([3_293, 8_433, 21]);
   });
 

@@ -25,6 +25,7 @@ import {
   recoveringParticipant,
 } from './options.ts';
 import { properties } from './properties.ts';
+import { survivors } from './survivors.ts';
 
 /** Coordinator to participants: can you commit? */
 type CanCommit = { readonly type: 'canCommit' };
@@ -488,6 +489,7 @@ export const threePhaseCommit = defineProtocol({
     ...(crashes <= participants && { canFailTotally: 'violated' }),
   }),
   mutations,
+  survivors,
   looks,
   sentences,
   situations: { 'Isolate the coordinator': ['partition coordinator |*'] },

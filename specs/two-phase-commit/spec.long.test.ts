@@ -15,6 +15,7 @@ const promises = [
   'refinesAtomicCommit',
   'termination',
   'decides',
+  'settles',
 ];
 
 const possibilities = [
@@ -51,7 +52,12 @@ describe('Two-phase commit', () => {
     const result = checkSync(twoPhaseCommit, { size: 'tiny', parameters: { crashes: 0 } });
     const never = { canBlock: 'violated', canRecover: 'violated', canRecoverUndecided: 'violated' };
     expect(result.verdict).toBe('holds');
-    expect(verdictsOf(result)).toEqual({ ...allHold, ...never, neverBlocks: 'holds' });
+    expect(verdictsOf(result)).toEqual({
+      ...allHold,
+      ...never,
+      neverBlocks: 'holds',
+      forgetsLast: 'holds',
+    });
     const expected = result.properties.filter((property) => property.expected === 'violated');
     expect(expected.map(({ name }) => name)).toEqual(Object.keys(never));
     expect(countsOf(result)).toEqual([1_186, 4_080, 19]);

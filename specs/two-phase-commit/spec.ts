@@ -29,6 +29,7 @@ import { areLeftWaiting, fair } from './blocking.ts';
 import { looks, sentences } from './looks.ts';
 import { mutations } from './mutations.ts';
 import { expectedIfPatient, nothingPresumed, type Presumption, withOptions } from './options.ts';
+import { survivors } from './survivors.ts';
 
 /** Coordinator to participants: how do you vote? (VOTE-REQ) The reply is yes or no. */
 export type Prepare = { readonly type: 'prepare' };
@@ -434,6 +435,29 @@ export const twoPhaseCommit = defineProtocol({
       { source: 'against BT AC5; Skeen 1981; BHG §7.4', fairness: fair },
     ),
 
+    // Only then can it delete its log entry. A presumption lets it forget one of the two outcomes sooner.
+    forgetsLast: invariant(
+      'without a crash, the coordinator is done only when every participant has logged the decision',
+      (view) =>
+        view.faults.crashes > 0 ||
+        !view.process('coordinator').matches('done') ||
+        view.all('participant').every(({ context }) => context.decision !== null),
+      { asked: ({ presumes }, counted) => presumes === 'nothing' && counted.crashes },
+    ),
+
+    settles: deadlockFree(
+      'without a fault, a coordinator that has decided gets all acknowledgments before the protocol stops',
+      {
+        ends: (view) => {
+          const coordinator = view.process('coordinator');
+          const { crashes, drops, partitions } = view.faults;
+          const isWaiting = coordinator.matches('committed') || coordinator.matches('aborted');
+          return !isWaiting || crashes + drops + partitions > 0;
+        },
+        asked: (_, counted) => counted.crashes && counted.drops && counted.partitions,
+      },
+    ),
+
     canCommit: reachable('every process commits', (view) =>
       allDecided(transactionIn(view), 'commit'),
     ),
@@ -483,6 +507,7 @@ export const twoPhaseCommit = defineProtocol({
     ...(options.patient && expectedIfPatient(options)),
   }),
   mutations,
+  survivors,
   looks,
   sentences,
   situations: {

@@ -3,6 +3,7 @@ import type { ProcessId, Received, Sent, ValuesOf, ViewOf } from '#faultline';
 import { assign, setup } from 'xstate';
 import { looks, sentences } from './looks.ts';
 import { mutations } from './mutations.ts';
+import { survivors } from './survivors.ts';
 
 /** A vector clock: the number of known events of each process. */
 export type VectorClock = Readonly<Record<ProcessId, number>>;
@@ -278,6 +279,15 @@ export const vectorClocks = defineProtocol({
       { source: 'Mattern 1989' },
     ),
 
+    // The other properties compare the events in the logs, so they say nothing about one that is missing there.
+    countsEvents: invariant(
+      "a process's own component is at most the number of its events",
+      (view) =>
+        view
+          .all('process')
+          .every(({ id, context: { clock, log } }) => (clock[id] ?? 0) <= log.length),
+    ),
+
     canBeConcurrent: reachable(
       'two events are concurrent: neither clock is smaller than the other',
       (view) => !ofAnyTwo(view, (logs, a, b) => !isConcurrent(logs, a, b)),
@@ -333,6 +343,7 @@ export const vectorClocks = defineProtocol({
     ...(rounds === 1 && { canOvertake: 'violated' }),
   }),
   mutations,
+  survivors,
   looks,
   sentences,
 });
