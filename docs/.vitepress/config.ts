@@ -98,6 +98,7 @@ const guide: DefaultTheme.SidebarItem[] = [
   { text: 'Play with it in the lab', link: '/guide/lab' },
   { text: 'Write a lesson', link: '/guide/write-a-lesson' },
   { text: 'Liveness', link: '/guide/liveness' },
+  { text: 'Are my properties strong enough?', link: '/guide/mutants' },
   { text: 'When there are too many states', link: '/guide/too-many-states' },
   { text: 'Test a protocol and your code', link: '/guide/testing' },
   { text: 'Run it for real', link: '/guide/run' },

@@ -5,7 +5,7 @@ import { faultline, linesTooLong, type Outcome } from './support/faultline.ts';
 
 // A long test runs the examples in these texts.
 const checking = ['list', 'check', 'walk', 'simulate', 'replay'] as const;
-const commands = [...checking, 'graph', 'draw', 'docs', 'lab', 'grade'] as const;
+const commands = [...checking, 'graph', 'draw', 'docs', 'lab', 'grade', 'mutate'] as const;
 const helps = new Map<string, Outcome>();
 
 beforeAll(async () => {
@@ -28,6 +28,7 @@ Commands
   list [<spec>]    Lists the bundled specs, or what a spec declares.
   check <spec>     Explores every reachable state and checks all properties.
   walk <spec>      Takes random walks, for protocols with too many states.
+  mutate <spec>    Plants bugs, and shows those that no property catches.
   run <spec>       Runs the protocol with real processes, and checks each step.
   validate <log>   Compares the log of a real system with a protocol.
   coverage <file>  Shows what tests, runs and production have visited.

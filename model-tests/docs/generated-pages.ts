@@ -25,6 +25,7 @@ export const pagesWithCommands: readonly GeneratedPage[] = [
   { path: 'docs/guide/counterexamples.md', render: withShownOutput },
   { path: 'docs/guide/liveness.md', render: withShownOutput },
   { path: 'docs/guide/too-many-states.md', render: withShownOutput },
+  { path: 'docs/guide/mutants.md', render: withShownOutput },
   { path: 'docs/guide/services.md', render: withShownOutput },
   { path: 'docs/guide/state-logs.md', render: withShownOutput },
   { path: 'docs/guide/coming-from.md', render: withShownOutput },

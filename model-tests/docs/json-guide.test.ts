@@ -59,6 +59,7 @@ let traces: readonly (Json & { readonly start: Json; readonly steps: readonly Js
 let failures: readonly Trace[];
 let ofMutation: Json;
 let walk: typeof check;
+let mutants: Json & { readonly mutants: readonly Json[] };
 let machine: Json & { readonly machine: { readonly findings: readonly Json[] } };
 let levels: Json & { readonly levels: readonly Json[] };
 
@@ -78,6 +79,8 @@ beforeAll(async () => {
     jsonOf('check', spec, ...mutated, '--faults-up-to', '2'),
     jsonOf('check', file, '--json'),
   ]);
+  const one = ['--mutant', 'participant:durable.vote:forgotten'];
+  mutants = (await jsonOf('mutate', spec, ...small, ...one, '--json')) as typeof mutants;
   rmSync(folder, { recursive: true });
   machine = eighth as typeof machine;
   check = first as typeof check;
@@ -104,6 +107,8 @@ describe('the guide to the JSON output', () => {
     ['### A level', () => levels.levels],
     ['## `walk --json`', () => [walk]],
     ['### A property of a walk', () => walk.properties],
+    ['## `mutate --json`', () => [mutants]],
+    ['### A mutant', () => mutants.mutants],
     ['### Coverage', () => [check.coverage]],
     ['### An item of the coverage', () => check.coverage.items],
     [

@@ -272,7 +272,7 @@ const mutateDeclaration: CommandDeclaration = {
   name: 'mutate',
   argument: '<spec>',
   takesParameters: true,
-  says: 'Plants bugs in the charts, and shows which no property catches.',
+  says: 'Plants bugs, and shows those that no property catches.',
   sections: [
     {
       title: 'Model',

@@ -5,6 +5,7 @@ import { codeText } from '../engine/statechart/code-text.ts';
 import { changedChart, type ChartPatch } from '../protocol/chart-change.ts';
 import type { Model, ProcessDeclaration } from '../protocol/model.ts';
 import { isRecord } from '../protocol/records.ts';
+import { expressionsOf } from '../protocol/send.ts';
 
 /** A protocol with a change in one place. */
 export interface Mutant {
@@ -189,10 +190,19 @@ function withConstantGuard(place: Place, guard: string): readonly Change[] {
 function withoutActions(place: Place, written: unknown, key?: string): readonly Change[] {
   return listOf(written).map((action, index) => {
     const name = nameOf(action) ?? `action${index + 1}`;
-    const says = `without the action ${effectText(action, codeText)} ${place.when}`;
+    const says = `without the action ${actionText(action)} ${place.when}`;
     const rest = Array.isArray(written) ? { [index]: undefined } : undefined;
     return changeAt(place, 'action', `without-${name}`, says, key ? { [key]: rest } : rest);
   });
+}
+
+function actionText(action: unknown): string {
+  // The code of `send`, `reply` and `broadcast` is Faultline's own. The author has written the message.
+  const { event = action } = action as { readonly event?: unknown };
+  const message = typeof event === 'function' ? expressionsOf(event)?.at(-1) : undefined;
+  if (message === undefined) return effectText(action, codeText);
+  const written = typeof message === 'function' ? codeText(message as () => unknown) : message;
+  return isRecord(written) && typeof written.type === 'string' ? `send ${written.type}` : 'send';
 }
 
 /** The change that merges a value into a place. */

@@ -12,7 +12,7 @@ import {
   type Judged,
   type MutantOutcome,
   type SearchLimits,
-  type Work,
+  type SlicedWork,
 } from './original.ts';
 
 /**
@@ -202,7 +202,7 @@ class MutateRun {
     }
   }
 
-  *#firstRound(original: Original): Work<true> {
+  *#firstRound(original: Original): SlicedWork<true> {
     for (const entry of this.#counting('mutants', this.#entries)) {
       const judged = yield* original.judge(entry.result);
       note(entry, judged, entry.result, original.model);
@@ -218,7 +218,7 @@ class MutateRun {
         if (idle.length === 0) break;
         const { outcome, violated, open } = yield* original.judge(entry.result, idle, passes);
         for (const name of violated) entry.violated.add(name);
-        entry.open = open;
+        if (!('error' in outcome)) entry.open = open;
         if (outcome.kind !== 'caught') break;
       }
       yield;
@@ -257,12 +257,16 @@ class MutateRun {
     model: Model,
     waiting: readonly Entry[],
     retry: { size: string; tried: number; why: Retry['why'] },
-  ): Work<true> {
+  ): SlicedWork<true> {
     this.#task = { task: 'original', size: model.size, done: 0, total: waiting.length };
     const original = yield* Original.check(model, this.#options);
     try {
       if (original.result.ending !== 'complete') {
         retry.why = 'the search of the protocol itself was cut off';
+        return true;
+      }
+      if (original.holding.length === 0) {
+        retry.why = 'no property holds there';
         return true;
       }
       // The chart can depend on the parameters, so the same change may be at another position, or missing.
@@ -274,8 +278,8 @@ class MutateRun {
         const { role, says } = entry.result;
         const mutant = mutants.find((one) => one.role === role && one.says === says);
         const kind = mutant && (yield* retryOne(original, entry, mutant));
-        if (kind === undefined) retry.why ??= 'its charts lack their parts';
-        else if (kind === 'cut off') retry.why = 'their searches were cut off';
+        if (kind === undefined) retry.why ??= 'the chart lacks the changed part';
+        else if (kind === 'cut off') retry.why = 'the search was cut off';
         else retry.tried += 1;
         yield;
       }
@@ -293,7 +297,10 @@ class MutateRun {
   }
 
   /** Does some work in slices. Returns undefined if it was stopped before its end. */
-  async #perform<Result>(work: Work<Result>, isOver?: () => boolean): Promise<Result | undefined> {
+  async #perform<Result>(
+    work: SlicedWork<Result>,
+    isOver?: () => boolean,
+  ): Promise<Result | undefined> {
     let states = 0;
     let goesOn = this.#options.signal?.aborted !== true;
     while (goesOn && isOver?.() !== true) {
@@ -346,7 +353,11 @@ const weakestFirst: readonly MutantOutcome['kind'][] = [
 ];
 
 /** Tries a mutant at a later size, and keeps the outcome that says more. Returns the kind of the new one. */
-function* retryOne(original: Original, entry: Entry, mutant: Mutant): Work<MutantOutcome['kind']> {
+function* retryOne(
+  original: Original,
+  entry: Entry,
+  mutant: Mutant,
+): SlicedWork<MutantOutcome['kind']> {
   const before = entry.result.outcome.kind;
   const isCompared = before === 'unnoticed' || before === 'cut off';
   const judged = yield* original.judge(mutant, undefined, isCompared ? passes : undefined);

@@ -36,7 +36,7 @@ export interface SearchLimits extends Pick<SearchOptions, 'statesMax' | 'bytesMa
 }
 
 /** Work that pauses regularly. It yields the number of states that its search has found, if it is a search. */
-export type Work<Result> = Generator<number | undefined, Result>;
+export type SlicedWork<Result> = Generator<number | undefined, Result>;
 
 /** The outcome of a mutant, with what its search has found out about each property. */
 export interface Judged {
@@ -44,7 +44,7 @@ export interface Judged {
   /** The number of distinct states that its search found. 0 if none was needed or finished. */
   readonly states: number;
   readonly violated: readonly string[];
-  /** The properties that the search has left open because it ended early. */
+  /** The properties that the search has left undecided. */
   readonly open: readonly string[];
 }
 
@@ -52,6 +52,9 @@ export interface Judged {
 const growthMax = 5;
 const statesMaxLeast = 10_000;
 const statesPerSlice = 1000;
+
+/** The errors about a declaration, a chart as a whole, or the search. All others come from a step or a property. */
+const refusals = /^FL(?:1|21[01]|4)/;
 
 /** A checked model, against which mutants are judged. Call {@link release} when done. */
 export class Original {
@@ -81,7 +84,7 @@ export class Original {
    *
    * @throws SpecError for an error in a chart or a property.
    */
-  static *check(model: Model, limits: SearchLimits): Work<Original> {
+  static *check(model: Model, limits: SearchLimits): SlicedWork<Original> {
     const steps = new SharedSteps(model.processes);
     let original: Original | undefined;
     try {
@@ -109,13 +112,12 @@ export class Original {
    * @param properties - Some of {@link holding}.
    * @param survives - The outcome if it survives, for callers that need no comparison with the original.
    */
-  *judge(mutant: Mutant, properties = this.holding, survives?: MutantOutcome): Work<Judged> {
+  *judge(mutant: Mutant, properties = this.holding, survives?: MutantOutcome): SlicedWork<Judged> {
     const unsearched = { states: 0, violated: [], open: [] };
     const isPassed = this.#isPassed(mutant);
     if (!isPassed && this.#needsPassing(mutant)) {
       return { ...unsearched, outcome: survives ?? { kind: 'unexercised' } };
     }
-    let run: SearchRun | undefined;
     try {
       const model = {
         ...this.model,
@@ -124,7 +126,7 @@ export class Original {
           properties.map((name) => [name, this.model.properties[name]!]),
         ),
       };
-      run = runOf(model, this.#limits, mutant.name);
+      const run = runOf(model, this.#limits, mutant.name);
       yield* finish(run, this.#limits);
       const result = run.result();
       const namesOf = (verdict: PropertyResult['verdict']) =>
@@ -133,20 +135,32 @@ export class Original {
         outcome: decided(result) ?? survives ?? (yield* this.#compare(run.system, isPassed)),
         states: result.distinctStates,
         violated: namesOf('violated'),
-        open: result.ending === 'complete' ? [] : namesOf('unknown'),
+        open: namesOf('unknown'),
       };
     } catch (error) {
       if (!(error instanceof FaultlineError)) throw error;
-      return { ...unsearched, outcome: { kind: run ? 'throws' : 'refused', error } };
+      return {
+        ...unsearched,
+        outcome: { kind: refusals.test(error.code) ? 'refused' : 'throws', error },
+      };
     }
   }
 
-  *#compare(mutant: System, isPassed: boolean): Work<MutantOutcome> {
+  *#compare(mutant: System, isPassed: boolean): SlicedWork<MutantOutcome> {
     // If only one search has dropped obsolete messages, their states differ for that reason.
     const drops = ({ stateSlots }: System) => stateSlots.obsolete !== undefined;
-    const difference = yield* drops(this.#system) === drops(mutant)
-      ? firstDifference(this.#system, mutant)
-      : firstDifference(new System(this.model), new System(mutant.stateSlots.model));
+    const comparison =
+      drops(this.#system) === drops(mutant)
+        ? firstDifference(this.#system, mutant)
+        : firstDifference(new System(this.model), new System(mutant.stateSlots.model));
+    let step = comparison.next();
+    for (; step.done !== true; step = comparison.next()) {
+      if (this.#limits.isShortOfMemory?.() === true) {
+        return { kind: 'cut off', why: 'memory ran out while it was compared with the original' };
+      }
+      yield;
+    }
+    const difference = step.value;
     if (difference !== undefined) return { kind: 'unnoticed', difference };
     return { kind: isPassed ? 'unchanged' : 'unexercised' };
   }
@@ -181,7 +195,7 @@ function runOf(model: Model, options: SearchOptions, mutation?: string): SearchR
   return new SearchRun(model, options, { ...featuresFor({}), obsolete });
 }
 
-function* finish(run: SearchRun, { isShortOfMemory }: SearchLimits): Work<void> {
+function* finish(run: SearchRun, { isShortOfMemory }: SearchLimits): SlicedWork<void> {
   while (run.advance(statesPerSlice)) {
     if (isShortOfMemory?.() === true) {
       run.stop('bytesMax');

@@ -114,7 +114,9 @@ function mutantLines(mutant: MutantResult, result: MutateResult, options: Mutate
     ...(hasEntries ? traceLines(mutant, inside) : []),
   ];
   return [
-    ...(isShort ? [`  ${what}   ${paint(note)}`] : hang('  ', what, columns)),
+    ...(isShort
+      ? [`  ${what}   ${paint(note)}`]
+      : wrap(what, columns - 6).map((line, at) => (at === 0 ? '  ' : '      ') + line)),
     ...details.map((line) => (line === '' ? '' : `    ${line}`)),
     ...(hasEntries ? ['', ...mutationEntry(mutant).split('\n')] : []),
   ];
@@ -250,7 +252,8 @@ function retryTexts(retries: readonly Retry[]): readonly string[] {
   const skipped = new Map<Retry['why'], string[]>();
   const texts = retries.flatMap(({ size, waiting, tried, why }) => {
     if (why === undefined) return `Tried ${counted(tried, 'mutant')} again at size ${size}.`;
-    if (tried > 0) return `Tried ${tried} of ${waiting} mutants again at size ${size}: ${why}.`;
+    if (tried > 0)
+      return `Tried ${tried} of ${waiting} mutants again at size ${size}. For the rest, ${why}.`;
     skipped.set(why, [...(skipped.get(why) ?? []), size]);
     return [];
   });
