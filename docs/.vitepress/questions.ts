@@ -1,2 +1,2 @@
-// The site lists protocols as the front page of the lab does. Its generated pages may not import from `src`.
-export { questions } from '../../src/lessons/courses.ts';
+// The site lists courses and protocols as the lab does. Its generated pages may not import from `src`.
+export { courses, linkOfStep, questions } from '../../src/lessons/courses.ts';

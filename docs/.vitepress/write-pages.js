@@ -19,7 +19,7 @@ const statesMax = process.env.FAULTLINE_DOCS_STATES_MAX ?? '20000';
 run('dist/src/cli/main.js', 'docs', ...specs, '--out', 'docs/protocols', '--states-max', statesMax);
 run('node_modules/typedoc/bin/typedoc', '--options', '.config/typedoc.json');
 cpSync(`${top}/docs/reference/trace.schema.json`, `${top}/docs/public/reference/trace.schema.json`);
-run('--conditions=source', '--import', 'tsx', 'model-tests/docs/write-front-picture.ts');
+run('--conditions=source', '--import', 'tsx', 'docs/.vitepress/write-front-picture.ts');
 // The lab lies beside the pages: figures that can be played with load it from there.
 rmSync(`${top}/docs/public/lab`, { recursive: true, force: true });
 cpSync(`${top}/dist/lab`, `${top}/docs/public/lab`, { recursive: true });

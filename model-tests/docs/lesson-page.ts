@@ -1,4 +1,4 @@
-import { courses, linkOfStep } from '../../src/lessons/courses.ts';
+import { courses, linkOfStep } from '../../docs/.vitepress/questions.ts';
 import { everyLesson } from '../support/every-lesson.ts';
 import { withSection } from 'faultline/docgen';
 import type { GeneratedPage } from './generated-page.ts';

@@ -1,3 +1,4 @@
+import { readFileSync, writeFileSync } from 'node:fs';
 import { raft } from '../../specs/raft/spec.ts';
 import { drawInFlight } from '../../src/report/network/network-drawing.ts';
 import { inFlightPicture } from '../../src/report/network/network-picture.ts';
@@ -7,10 +8,10 @@ import { linkIn } from '../../src/traces/files/link.ts';
 import { openLink } from '../../src/traces/files/trace-link.ts';
 import { selectedNode } from '../../src/traces/simulation/run.ts';
 import type { Step } from '../../src/traces/simulation/step.ts';
-import { readPage, writePage } from './page-files.ts';
 
 // Draws the moment at which the front page of the site starts. It is shown until the lab has loaded, and without scripts.
-const [, link = ''] = /<protocol-lab [^>]*link="([^"]+)"/.exec(readPage('docs/index.md')) ?? [];
+const page = readFileSync('docs/index.md', 'utf8');
+const [, link = ''] = /<protocol-lab [^>]*link="([^"]+)"/.exec(page) ?? [];
 const step = selectedNode(openLink(raft, linkIn(link.replaceAll('&amp;', '&'))!).session);
 const picture = inFlightPicture(step, {
   room: { width: 748, height: 496, isTouched: false },
@@ -20,4 +21,4 @@ const picture = inFlightPicture(step, {
 });
 const svg = pictureText(drawInFlight(picture, 'Two leaders at once'));
 // The page shows through the crack.
-writePage('docs/public/two-leaders.svg', svg.replace(/<rect class="backdrop"[^>]*>/, ''));
+writeFileSync('docs/public/two-leaders.svg', svg.replace(/<rect class="backdrop"[^>]*>/, ''));
