@@ -9,9 +9,10 @@ export function testSpecViews(): void {
     expect(await inside.allTextContents()).toEqual(['+ 0  server1']);
     const logs = await page.locator('#scene .log').allTextContents();
     expect(logs.map((row) => row.trim())).toEqual(['server1', 'server2', 'server3']);
-    const paxos = await opened('#paxos/tiny?t=0.0.0');
+    const paxos = await opened('#paxos/tiny?t=0.0');
+    await paxos.locator('.action[data-label^="deliver prepare"]').first().click();
     expect(await paxos.locator('.scene tbody tr').count()).toBeGreaterThan(1);
-    expect(await paxos.locator('.scene .changed').count()).toBe(1);
+    await expect.poll(() => paxos.locator('.scene .changed').count()).toBe(1);
     await paxos.close();
     const derived = page.locator('[data-process=derived]');
     expect(await derived.locator('.changed').textContent()).toContain('{"server1":["server1"]}');

@@ -119,6 +119,7 @@ async function writeLab(top: string, folder: string) {
       { in: forSpecs, out: 'faultline' },
       { in: 'xstate', out: 'xstate' },
       { in: join(source, 'style.css'), out: 'style' },
+      { in: join(source, 'print.css'), out: 'print' },
       ...names.map((name) => ({ in: `lab-spec:${name}`, out: `specs/${name}` })),
     ],
     chunkNames: 'parts/[name]-[hash]',

@@ -44,6 +44,8 @@ export function playBeats(): void {
     const shown = open.value;
     const node = shown && selectedNode(shown.session);
     if (node === last) return;
+    // What was playing belongs to the protocol that the reader has left.
+    if (last !== undefined && last.model.protocol.id !== node?.model.protocol.id) stopPlaying();
     const isNext = last !== undefined && node?.before === last;
     last = node;
     playFrom(isNext ? beatsHere() : []);
