@@ -179,7 +179,7 @@ export function loopElements(
         keptOn(surface, { x: left, y: y - up, width: badge.width, height: badge.height }),
       ),
     );
-    const place = takeFree(surface, places) ?? (places[0] as Box);
+    const place = takeFree(surface, places) ?? places[0] ?? { x, y };
     const dashes = isDotted ? ' dashed' : '';
     const isRound = things.some(({ id, shape }) => ids.includes(id) && shape === 'disc');
     return element('g', { class: 'quorum' }, [

@@ -119,7 +119,7 @@ export function placeDot(
         }),
       );
   const boxes = spots.map(({ at }) => boxAround(at, size));
-  const box = takeFree(surface, boxes) ?? (boxes[0] as Box);
+  const box = takeFree(surface, boxes) ?? boxAround(spots[0]?.at ?? start, size);
   return { ...keptOn(surface, box), way, behind: spots[boxes.indexOf(box)]?.behind ?? start };
 }
 
