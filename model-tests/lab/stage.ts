@@ -34,8 +34,8 @@ export function testStage(): void {
         ['sending', true],
         ['over', false],
       ]);
-      await page.keyboard.press('Home');
       await page.emulateMedia({ reducedMotion: 'reduce' });
+      await page.keyboard.press('Home');
       expect(await beats()).toEqual([
         ['cause', false],
         ['change', false],
