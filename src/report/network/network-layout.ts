@@ -241,7 +241,8 @@ function onRing(plan: Plan): Placing {
     const across = fit(
       points.map(({ x, reach }) => [x, reach.x, reach.width]),
       width - 2 * margin,
-      down.radius * (hasDiscs && members.length < 8 && !isCompact ? 1.22 : members.length < 5 ? 1.6 : 2.2),
+      down.radius *
+        (hasDiscs && members.length < 8 && !isCompact ? 1.22 : members.length < 5 ? 1.6 : 2.2),
     );
     const center = { x: width / 2 + across.shift, y: height / 2 + down.shift };
     const seats = points.map(({ x, y, slot }) => {
