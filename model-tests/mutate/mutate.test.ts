@@ -381,9 +381,7 @@ describe('a mutant that is neither caught nor a survivor', () => {
     const picky = Object.create(chart, {
       provide: {
         value: (given: object) =>
-          'guards' in given
-            ? alterChart(chart, { on: { go: 'nowhere' } })
-            : chart.provide(given as never),
+          'guards' in given ? alterChart(chart, { on: { go: 'nowhere' } }) : chart.provide(given),
       },
     }) as AnyStateMachine;
     const result = await mutate({ ...protocol, rolesFor: () => ({ it: role(picky) }) });

@@ -168,12 +168,12 @@ function changesOfList(list: TransitionList): readonly Change[] {
     // Without its only transition, a timer is as good as one that never fires.
     if (isTimer && isOnly) return own;
     const says = `without the transition ${branch.when}`;
-    return [changeAt(isOnly ? list : place, 'transition', 'without', says, undefined), ...own];
+    return [changeAt(isOnly ? list : place, { kind: 'transition', word: 'without', says }), ...own];
   });
   if (!isTimer) return changes;
   const says = `the timer ${list.when.slice('after '.length)} never fires`;
   const timer = { ...list, part: isOnly ? list.part : undefined };
-  return [changeAt(timer, 'timer', 'never', says, undefined), ...changes];
+  return [changeAt(timer, { kind: 'timer', word: 'never', says }), ...changes];
 }
 
 const constants = { true: () => true, false: () => false } as const;
@@ -182,7 +182,11 @@ const truthValues = ['true', 'false'] as const;
 function withConstantGuard(place: Place, guard: string): readonly Change[] {
   return truthValues.map((value) => {
     const says = `the guard ${guard} is always ${value} ${place.when}`;
-    return changeAt(place, `guard ${value}`, value, says, { guard: constants[value] });
+    return changeAt(
+      place,
+      { kind: `guard ${value}`, word: value, says },
+      { guard: constants[value] },
+    );
   });
 }
 
@@ -192,7 +196,11 @@ function withoutActions(place: Place, written: unknown, key?: string): readonly 
     const name = nameOf(action) ?? `action${index + 1}`;
     const says = `without the action ${actionText(action)} ${place.when}`;
     const rest = Array.isArray(written) ? { [index]: undefined } : undefined;
-    return changeAt(place, 'action', `without-${name}`, says, key ? { [key]: rest } : rest);
+    return changeAt(
+      place,
+      { kind: 'action', word: `without-${name}`, says },
+      key ? { [key]: rest } : rest,
+    );
   });
 }
 
@@ -205,8 +213,12 @@ function actionText(action: unknown): string {
   return isRecord(written) && typeof written.type === 'string' ? `send ${written.type}` : 'send';
 }
 
-/** The change that merges a value into a place. */
-function changeAt(place: Place, kind: MutantKind, word: string, says: string, value: unknown) {
+/** The change that merges a value into a place or, without a value, removes it. `word` is the end of its name. */
+function changeAt(
+  place: Place,
+  { kind, word, says }: Pick<Change, 'kind' | 'says'> & { readonly word: string },
+  value?: unknown,
+) {
   const { node, keys, part } = place;
   const { path } = node;
   const states = path.some((key) => key.includes('.')) ? path : [path.join('.')].filter(Boolean);
