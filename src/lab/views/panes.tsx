@@ -39,7 +39,7 @@ import { ClockDiagram } from './spacetime-clocks.tsx';
 import { SpacetimePane } from './spacetime-pane.tsx';
 import { StatePane } from './state-pane.tsx';
 import { StepsPane } from './steps-pane.tsx';
-import { Moves } from './your-move.tsx';
+import { MoveButtons } from './your-move.tsx';
 
 interface ShownProps {
   readonly shown: OpenProtocol;
@@ -123,7 +123,7 @@ export function YourMove({ shown }: ShownProps) {
   if (storyNow.value !== undefined && isGuided.value) return null;
   return (
     <div class="plate move">
-      {place === undefined ? <Moves shown={shown} /> : <LessonSide place={place} />}
+      {place === undefined ? <MoveButtons shown={shown} /> : <LessonSide place={place} />}
       <AttemptPane shown={shown} />
       {playing.value !== 'time' && <ActionsPane shown={shown} />}
       {isGuided.value && <FailuresPane shown={shown} />}
@@ -243,12 +243,16 @@ function StepSentence({ shown: { session } }: ShownProps) {
     <p class="sentence">
       {taken === undefined
         ? `This is the initial state.${hasNoActions.value ? '' : ' Choose what happens next.'}`
-        : withCode(`${depth}. ${inWordsOfLesson(isUnfolded.value ? wholeSentence(taken) : captionOf(node))}`)}
+        : withCode(
+            `${depth}. ${inWordsOfLesson(isUnfolded.value ? wholeSentence(taken) : captionOf(node))}`,
+          )}
     </p>
   );
 }
 
 /** A caption whose identifiers, which are between backticks, are in code type. */
 export function withCode(caption: string): ComponentChildren {
-  return caption.split('`').map((part, index) => (index % 2 === 0 ? part : <code key={index}>{part}</code>));
+  return caption
+    .split('`')
+    .map((part, index) => (index % 2 === 0 ? part : <code key={index}>{part}</code>));
 }

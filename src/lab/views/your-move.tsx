@@ -14,7 +14,7 @@ import { Icon } from './header.tsx';
 const repairs: readonly Action['kind'][] = ['heal', 'resume', 'restart'];
 
 /** The four things to do to a running system. A click in the picture does them to any other process. */
-export function Moves({ shown }: { readonly shown: OpenProtocol }) {
+export function MoveButtons({ shown }: { readonly shown: OpenProtocol }) {
   const node = selectedNode(shown.session);
   const { enabled } = node;
   const target = mainProcess(node);
