@@ -141,7 +141,7 @@ const rules: StyleRules = {
   '.trigger, .guard, .effect': `font-family: ${monoFamily}`,
   '.guard': 'fill: var(--process-3); font-style: italic',
   '.main > .box': 'fill: var(--accent-soft); stroke: var(--accent)',
-  '.main:not(.container) > .box': `fill: ${palette['hue-1'][0]}`,
+  '.main:not(.container) > .box, .main:not(.container) .tag': `fill: ${palette['hue-1'][0]}`,
   '.main.state:not(.container) text, .main.state:not(.container) tspan': `fill: ${palette['on-hue'][0]}`,
   '.main.container > .box': 'fill-opacity: 0.5',
   '.main > .band': 'fill: var(--accent-soft); fill-opacity: 1',
