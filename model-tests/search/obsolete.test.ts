@@ -175,7 +175,10 @@ describe('A check that drops obsolete messages', () => {
 
   it('finds the same in Raft with three servers', () => {
     const { obsolete: server } = raft.rolesFor(modelOf(raft, { size: 'five' }).parameters).server!;
-    const { reduced, plain } = compared(withObsolete(raft, { server: server! }), {
+    // This property reads old replies, so the spec leaves it out wherever it drops them.
+    const { matchesAcknowledged: _, ...properties } = raft.properties;
+    const dropping = withObsolete({ ...raft, properties }, { server: server! });
+    const { reduced, plain } = compared(dropping, {
       size: 'deposing',
     });
     expect(reduced.distinctStates).toBeLessThan(plain.distinctStates / 2);
