@@ -54,7 +54,7 @@ function lostTransfer(): readonly string[] {
     bank(226, 5),
     '<path d="M104 66h40" stroke="var(--hue-4-line)" stroke-linecap="round" stroke-width="3" stroke-dasharray="0 7" opacity=".6"/>',
     `<circle cx="150" cy="66" r="8" ${solid(4)}/>`,
-    icon('cross', 173, 66, 'fault', 18),
+    icon('cross', 173, 66, 'fault'),
     amount(146, 45, 13, '$100'),
   ];
 }
@@ -85,7 +85,8 @@ function pale(hue: number): string {
   return `fill="var(--hue-${hue}-wash)" stroke="var(--hue-${hue}-line)"`;
 }
 
-function icon(name: IconName, x: number, y: number, color: string, size = 23): string {
+function icon(name: IconName, x: number, y: number, color: string): string {
+  const size = 22;
   const paths = iconHtml(name).replace(/<\/?svg[^>]*>/g, '');
   return `<g transform="translate(${x - size / 2} ${y - size / 2}) scale(${size / 24})" color="var(--${color})">${paths}</g>`;
 }
