@@ -96,29 +96,27 @@ export const properties = {
           (client, index) =>
             client.matches('idle') && before.all('client')[index]?.matches('idle') === false,
         );
-      return leaving.every(({ context: { token } }) =>
-        after
-          .all('node')
-          .filter(({ context }) => isSame(context.key, token))
-          .every(({ id }) =>
-            after
-              .inFlight('compareAndDelete')
-              .some((message) => message.to === id && isSame(message.token, token)),
-          ),
-      );
+      return leaving.every(({ context: { token } }) => {
+        const isLeftLocked = (node: Node) =>
+          isSame(node.context.key, token) && !isReleased(after, node);
+        return after.count('node', isLeftLocked) === 0;
+      });
     },
     { source: 'Redis 2024, "The Redlock Algorithm", step 5; "Retry on Failure"' },
   ),
 
   ownerOnlyRelease: stepInvariant(
     'a server deletes a key before it expires only if its owner has released it',
-    (before, after) =>
-      before.all('node').every((node, index) => {
-        const { key } = node.context;
-        const next = after.all('node')[index];
-        if (key === null || next?.context.key !== null || !node.alive || !next.alive) return true;
-        return (node.ticksUntil('ttl') ?? 0) === 0 || isReleased(before, node);
-      }),
+    // A step changes at most one server, so counts tell what it did. They keep the symbolic search fast.
+    (before, after) => {
+      const owners = before.all('client').filter((client) => client.matches('trying'));
+      const isInUse = ({ alive, context: { key } }: Node) =>
+        alive && owners.some(({ context }) => isSame(key, context.token));
+      const isDue = (node: Node) => isInUse(node) && (node.ticksUntil('ttl') ?? 0) === 0;
+      const fewer = (test: (node: Node) => boolean) =>
+        after.count('node', test) < before.count('node', test);
+      return !fewer(isInUse) || fewer(({ alive }) => alive) || fewer(isDue);
+    },
     { source: 'Redis 2024, "Correct Implementation with a Single Instance"' },
   ),
 
