@@ -3,6 +3,7 @@ import { setup } from 'xstate';
 import { modelFor, settingsFor, type Settings } from '../../traces/files/link.ts';
 import type { TraceFile } from '../../traces/files/trace-file.ts';
 import { integer } from '../../protocol/parameters.ts';
+import { propertiesFor } from '../../protocol/property.ts';
 import { defineProtocol } from '../../protocol/protocol.ts';
 import { role } from '../../protocol/role.ts';
 import type { CheckedProperty } from './worker-messages.ts';
@@ -151,6 +152,33 @@ describe('headlineOf', () => {
       const { word } = headlineOf(searched({ crash: 2 }, checked), [searched({ crash: 1 })]);
       expect(word).toBe('Not known yet');
     }
+  });
+
+  it('says No after a symbolic search, and that it has left out liveness', () => {
+    const model = modelWith({});
+    const ends = propertiesFor().eventually('it ends', () => true);
+    const property = (name: string, verdict: CheckedProperty['verdict']) => {
+      return { ...violated(name, 'holds'), verdict, trace: undefined };
+    };
+    const headline = (fine: CheckedProperty['verdict']) => {
+      const { checked } = searched(
+        {},
+        {
+          verdict: 'unknown',
+          symbolic: { states: '1200', nodes: 9, costly: [] },
+          properties: [property('fine', fine), property('ends', 'unknown')],
+        },
+      );
+      return headlineOf(
+        { model: { ...model, properties: { ...model.properties, ends } }, checked },
+        [],
+      );
+    };
+    expect(headline('holds')).toMatchObject({
+      word: 'No',
+      line: 'No violation in all 1,200 states for 2 servers, without failures. Liveness wasn’t checked.',
+    });
+    expect(headline('unknown').word).toBe('Not known yet');
   });
 
   it('says Yes to a known weakness, and never that the same model is safe', () => {

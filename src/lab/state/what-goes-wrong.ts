@@ -104,11 +104,12 @@ export function headlineOf(whole: Searched, others: readonly Searched[]): Headli
         : `It happens ${sizeOf(worst.model)}${faultBudgetText(worst.model)}.`;
     return { word: 'Yes', claim: brokenText(worst.property.says), line, details };
   }
-  if (!canBeViolated(model) || !isProven(whole)) {
+  if (!canBeViolated(model) || !(isProven(whole) || isSafe(whole))) {
     return { word: 'Not known yet', claim: '', line: details[0] ?? '', details: details.slice(1) };
   }
   const line = `No violation in all ${statesText(whole)} ${sizeOf(model)}${faultBudgetText(model)}${boundsText(whole)}.`;
-  return { word: 'No', claim: mainClaim(whole), line, details };
+  const skipped = isProven(whole) ? '' : ' Liveness wasn’t checked.';
+  return { word: 'No', claim: mainClaim(whole), line: line + skipped, details };
 }
 
 /** The headline of a model that no search has looked at. */
@@ -182,7 +183,11 @@ function isSafe({ model, checked: { symbolic, verdict, ending, properties } }: S
   const isDecided = ({ name, verdict: own }: CheckedProperty) =>
     own !== 'unknown' || isLiveness(model.properties[name]!);
   const isComplete = symbolic !== undefined && ending === 'complete';
-  return isComplete && verdict === 'unknown' && properties.every(isDecided);
+  const isKept = ({ kind, verdict: own }: CheckedProperty) =>
+    !showsWitness(kind) && own.startsWith('holds');
+  return (
+    isComplete && verdict === 'unknown' && properties.every(isDecided) && properties.some(isKept)
+  );
 }
 
 function foundText({ property, model, isKnown }: Violation): string {
