@@ -15,11 +15,9 @@ import type { ProcessView, View } from './view.ts';
  *
  * @example
  * const looks: LooksOf<typeof roles> = {
- *   server: (server) => ({
- *     shape: 'disc',
- *     color: server.context.term,
- *     badge: `term ${server.context.term}`,
- *     fill: server.matches('leader') ? 'crown' : undefined,
+ *   participant: (participant) => ({
+ *     shape: 'drum',
+ *     fill: participant.matches('committed') ? 'check' : undefined,
  *   }),
  * };
  */
