@@ -17,6 +17,9 @@ function machine(name: string, config: string): string {
 
 const counter = `{ context: { n: 0 }, on: { add: { actions: assign({ n: ({ context }) => context.n + 1 }) } } }`;
 
+const blinks =
+  "properties: ({ alwaysReachable, reachable }) => ({ blinks: alwaysReachable('it is off', isOff), lit: reachable('it is lit', (view) => !isOff(view)) })";
+
 /** The rows about searches whose options or models leave something out. */
 export const searchRows: Rows = {
   check: {
@@ -138,6 +141,17 @@ export const searchRows: Rows = {
       expect(stdout.match(/it is lit/g)).toHaveLength(2);
       return code;
     },
+  },
+  mutate: {
+    'every mutant is caught': () =>
+      says(`mutate ${lampSpec('blinks', blinks)}`, '2 mutants, 2 caught', 'caught by blinks'),
+    'survivors change no reachable state, or the spec allows them': () => {
+      const mutants = "['lamp:off.on.press:without', 'lamp:on.on.press:without']";
+      const allowed = `${staysUp}, survivors: [{ because: 'a lamp may get stuck', mutants: ${mutants} }]`;
+      return says(`mutate ${lampSpec('allowed', allowed)}`, '2 survive', 'a lamp may get stuck');
+    },
+    'a search is cut off': () =>
+      says(`mutate ${lampSpec('blinks', blinks)} --states-max 1`, 'limit'),
   },
   graph: {
     'the graph has every state': async () => {

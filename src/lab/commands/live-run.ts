@@ -20,7 +20,7 @@ export function followRun(): void {
     last = 0;
     await openTraceFile(trace);
     lessonPlace.value = undefined;
-    showOnly(['spacetime', 'properties']);
+    showOnly(['network', 'properties', 'spacetime']);
     notices.value = ['This is a real run. Click an earlier step to stay there.'];
   });
   on('steps', (data) => {
