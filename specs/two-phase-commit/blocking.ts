@@ -24,3 +24,9 @@ export const deliveries = (
 
 /** Besides, timers fire, and participants vote when they are asked. */
 export const fair = [...deliveries, weak('timeout'), weak('stimulus')];
+
+/** Whether every process is up again after a crash. */
+export const hasRecovered = (view: {
+  readonly faults: { readonly crashes: number };
+  readonly processes: readonly { readonly alive: boolean }[];
+}) => view.faults.crashes > 0 && view.processes.every((one) => one.alive);

@@ -25,7 +25,8 @@ import {
   type Transaction,
   type Vote,
 } from '../atomic-commit/spec.ts';
-import { areLeftWaiting, fair } from './blocking.ts';
+import { acknowledged } from './acknowledgments.ts';
+import { areLeftWaiting, fair, hasRecovered } from './blocking.ts';
 import { looks, sentences } from './looks.ts';
 import { mutations } from './mutations.ts';
 import { expectedIfPatient, nothingPresumed, type Presumption, withOptions } from './options.ts';
@@ -329,9 +330,6 @@ function transactionIn(view: View): Transaction {
 /** Whether the transaction has started, or the coordinator crashed before it could. */
 const isUnderWay = (view: View) => !view.process('coordinator').matches('init');
 
-const hasRecovered = (view: View) =>
-  view.faults.crashes > 0 && view.processes.every((one) => one.alive);
-
 /** Two-phase commit with logs, timeouts, crashes and recovery. */
 export const twoPhaseCommit = defineProtocol({
   id: 'two-phase-commit',
@@ -435,28 +433,7 @@ export const twoPhaseCommit = defineProtocol({
       { source: 'against BT AC5; Skeen 1981; BHG §7.4', fairness: fair },
     ),
 
-    // Only then can it delete its log entry. A presumption lets it forget one of the two outcomes sooner.
-    forgetsLast: invariant(
-      'without a crash, the coordinator is done only when every participant has logged the decision',
-      (view) =>
-        view.faults.crashes > 0 ||
-        !view.process('coordinator').matches('done') ||
-        view.all('participant').every(({ context }) => context.decision !== null),
-      { asked: ({ presumes }, counted) => presumes === 'nothing' && counted.crashes },
-    ),
-
-    settles: deadlockFree(
-      'without a fault, a coordinator that has decided gets all acknowledgments before the protocol stops',
-      {
-        ends: (view) => {
-          const coordinator = view.process('coordinator');
-          const { crashes, drops, partitions } = view.faults;
-          const isWaiting = coordinator.matches('committed') || coordinator.matches('aborted');
-          return !isWaiting || crashes + drops + partitions > 0;
-        },
-        asked: (_, counted) => counted.crashes && counted.drops && counted.partitions,
-      },
-    ),
+    ...acknowledged,
 
     canCommit: reachable('every process commits', (view) =>
       allDecided(transactionIn(view), 'commit'),

@@ -1,0 +1,30 @@
+import { propertiesFor } from '#faultline';
+import type { roles } from './spec.ts';
+
+const { invariant, deadlockFree } = propertiesFor<typeof roles>();
+
+/** What the acknowledgments of the decision guarantee. */
+export const acknowledged = {
+  // Only then can it delete its log entry. A presumption lets it forget one of the two outcomes sooner.
+  forgetsLast: invariant(
+    'without a crash, the coordinator is done only when every participant has logged the decision',
+    (view) =>
+      view.faults.crashes > 0 ||
+      !view.process('coordinator').matches('done') ||
+      view.all('participant').every(({ context }) => context.decision !== null),
+    { asked: ({ presumes }, counted) => presumes === 'nothing' && counted.crashes },
+  ),
+
+  settles: deadlockFree(
+    'without a fault, a coordinator that has decided gets all acknowledgments before the protocol stops',
+    {
+      ends: (view) => {
+        const coordinator = view.process('coordinator');
+        const { crashes, drops, partitions } = view.faults;
+        const isWaiting = coordinator.matches('committed') || coordinator.matches('aborted');
+        return !isWaiting || crashes + drops + partitions > 0;
+      },
+      asked: (_, counted) => counted.crashes && counted.drops && counted.partitions,
+    },
+  ),
+};
