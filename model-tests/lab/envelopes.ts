@@ -23,7 +23,9 @@ export function testEnvelopes(): void {
     await page.keyboard.press('d');
     expect(await said.textContent()).toMatch(/^Step 3\. The network loses prepare/);
     await page.keyboard.press('Enter');
-    expect(await said.textContent()).toMatch(/^Step 4\. coordinator asks participant\d for its vote/);
+    expect(await said.textContent()).toMatch(
+      /^Step 4\. coordinator asks participant\d for its vote/,
+    );
     await page
       .getByRole('button', { name: /^Step 1:/ })
       .first()

@@ -60,7 +60,7 @@ export const clockAtEveryEvent = lesson<typeof roles>({
       ],
       answer: 2,
       because:
-        '[3,0,0] is A\'s third event, and C knows of only two. A cause always has a smaller clock: no number is greater, and at least one is smaller.',
+        "[3,0,0] is A's third event, and C knows of only two. A cause always has a smaller clock: no number is greater, and at least one is smaller.",
       claims: [
         { property: 'clockCondition', verdict: 'holds' },
         { property: 'strongClockCondition', verdict: 'holds' },
