@@ -3,7 +3,8 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { defineConfig, type DefaultTheme } from 'vitepress';
 import { courses } from '../../src/lessons/courses.ts';
-import { buttonsCss, faviconUrl, headerCss, tokensCss } from '../../src/report/theme.ts';
+import { headerCss } from '../../src/report/header.ts';
+import { buttonsCss, faviconUrl, tokensCss } from '../../src/report/theme.ts';
 import { showFigures } from './figures.ts';
 import { readableFromDisk } from './from-disk.ts';
 import { openInLab, slugOf, stayInside } from './links.ts';
@@ -185,18 +186,6 @@ export default defineConfig({
   themeConfig: {
     search,
     outline: [2, 3],
-    nav: [
-      { text: 'Learn', link: '/learn/', activeMatch: '^/learn/' },
-      // The lab isn't a page of VitePress, so its router must not handle the link.
-      { text: 'Lab', link: '/lab/index.html', target: '_self' },
-      { text: 'Protocols', link: '/protocols/', activeMatch: '^/protocols/' },
-      { text: 'Guide', link: '/guide/your-machine.html', activeMatch: '^/guide/' },
-      {
-        text: 'Reference',
-        link: '/reference/',
-        activeMatch: '^/(reference|how-it-works|adr|benchmarks)',
-      },
-    ],
     sidebar: {
       '/learn/': learn,
       '/protocols/': [{ text: 'Protocols', link: '/protocols/' }, ...protocolPages()],

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
 // Writes the pages of the site that come from the specs and from the source. They are not committed.
@@ -20,10 +20,4 @@ run('dist/src/cli/main.js', 'docs', ...specs, '--out', 'docs/protocols', '--stat
 run('node_modules/typedoc/bin/typedoc', '--options', '.config/typedoc.json');
 cpSync(`${top}/docs/reference/trace.schema.json`, `${top}/docs/public/reference/trace.schema.json`);
 run('--conditions=source', '--import', 'tsx', 'docs/.vitepress/write-front-picture.ts');
-// The lab lies beside the pages: figures that can be played with load it from there.
-rmSync(`${top}/docs/public/lab`, { recursive: true, force: true });
-cpSync(`${top}/dist/lab`, `${top}/docs/public/lab`, { recursive: true });
-// This tells the lab that the site is there, so that it links to it.
-const page = `${top}/docs/public/lab/index.html`;
-const mark = '<meta name="faultline-docs" content="../">';
-writeFileSync(page, readFileSync(page, 'utf8').replace('</head>', `${mark}</head>`));
+run('--conditions=source', '--import', 'tsx', 'docs/.vitepress/copy-lab.ts');

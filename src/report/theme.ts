@@ -80,17 +80,6 @@ export const buttonsCss = `.btn { display: inline-flex; align-items: center; jus
 @media (max-width: 640px) { .btn { min-height: 44px; min-width: 44px } }
 `;
 
-/** The CSS of {@link headerHtml}. */
-export const headerCss = `.top { box-sizing: border-box; height: 56px; padding: 0 32px; display: flex; align-items: center; gap: 8px; flex: none; border-bottom: 1px solid var(--line); font: var(--body) var(--sans) }
-.top a { text-decoration: none }
-.brand { display: flex; align-items: center; gap: 9px; margin-right: 24px; color: var(--ink); font-size: 17px; font-weight: 700; letter-spacing: -.02em }
-.top nav { display: flex; height: 100%; gap: 24px; margin-right: auto }
-.top nav a { display: flex; align-items: center; color: var(--ink-2); font-weight: 500 }
-.top nav a:hover { color: var(--ink) }
-.top nav a[aria-current] { color: var(--ink); box-shadow: 0 1px var(--ink), inset 0 -1px var(--ink) }
-@media (max-width: 640px) { .top { height: 52px; padding: 0 8px 0 16px } .brand { margin-right: 12px } .top nav { gap: 16px } .top nav a:nth-child(n + 4) { display: none } }
-`;
-
 /** An icon in a square of 24 units: a line of some width, a filled area, or both. */
 interface Icon {
   readonly line?: string;
@@ -169,27 +158,3 @@ export const faviconSvg = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 
 
 /** The logo as the `href` of `<link rel="icon">`. */
 export const faviconUrl = `data:image/svg+xml,${encodeURIComponent(faviconSvg)}`;
-
-/** A link of the header. */
-export interface HeaderLink {
-  readonly title: string;
-  readonly link: string;
-  readonly isCurrent?: boolean;
-}
-
-/**
- * The header of a page: the logo, the name and the links. A phone shows the first three links. Nothing is escaped.
- *
- * @param home - Where the logo leads. Undefined for a page that stands alone.
- */
-export function headerHtml(home: string | undefined, links: readonly HeaderLink[] = []): string {
-  const brand =
-    home === undefined
-      ? `<span class="brand">${logoHtml}Faultline</span>`
-      : `<a class="brand" href="${home}">${logoHtml}Faultline</a>`;
-  const items = links.map(({ title, link, isCurrent = false }) => {
-    return `<a href="${link}"${isCurrent ? ' aria-current="page"' : ''}>${title}</a>`;
-  });
-  const nav = items.length === 0 ? '' : `<nav aria-label="Site">${items.join('')}</nav>`;
-  return `<header class="top">${brand}${nav}</header>`;
-}

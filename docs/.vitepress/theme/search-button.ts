@@ -7,6 +7,7 @@ export default defineComponent(
     h('button', {
       type: 'button',
       class: 'btn search',
+      'aria-label': 'Search',
       'aria-keyshortcuts': '/',
       innerHTML: `${iconHtml('find')}<span>Search</span><kbd aria-hidden="true"></kbd>`,
     }),

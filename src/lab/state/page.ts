@@ -1,15 +1,13 @@
 import { signal } from '@preact/signals';
 import type { ComponentType } from 'preact';
 import { FaultlineError } from '../../errors.ts';
+import { catalogLink, themeKey } from '../../report/header.ts';
 import type { SpecEntry } from './spec-files.ts';
 
 /** The page to show. */
 export type PageState =
   | { readonly kind: 'loading' | 'front' | 'catalog' | 'lab' }
   | { readonly kind: 'failed'; readonly problem: string };
-
-/** The address of the list of all lessons and protocols. No protocol can have this name. */
-export const catalogLink = '#?catalog';
 
 /** The page for an address that names no protocol. */
 export function pageWithout(hash: string): PageState {
@@ -109,9 +107,6 @@ export function forgetLessons(): void {
 function keptLessons(): readonly string[] {
   return (storedValue('done') ?? '').split(' ').filter((id) => id !== '');
 }
-
-/** The site keeps the color scheme under this key, too. */
-const themeKey = 'vitepress-theme-appearance';
 
 /** Applies the stored color scheme. Without one, the page follows the system. */
 export function applyTheme(): void {

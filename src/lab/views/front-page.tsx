@@ -1,14 +1,7 @@
 import { courses, linkOfStep, type Course } from '../../lessons/courses.ts';
 import { coursePicture } from '../../report/course-pictures.ts';
-import {
-  alarm,
-  announcement,
-  catalogLink,
-  doneLessons,
-  labView,
-  pageState,
-  specs,
-} from '../state/page.ts';
+import { catalogLink } from '../../report/header.ts';
+import { alarm, announcement, doneLessons, labView, pageState, specs } from '../state/page.ts';
 import { Catalog, type FileProps } from './catalog.tsx';
 import { CourseSteps } from './courses.tsx';
 import { Icon, SiteHeader } from './header.tsx';

@@ -1,52 +1,24 @@
 import type { ComponentChildren } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
-import { iconPaths, logoHtml, type IconName } from '../../report/theme.ts';
-import { catalogLink, sitePath, switchTheme } from '../state/page.ts';
+import { headerHtml, type HeaderPlace } from '../../report/header.ts';
+import { iconPaths, type IconName } from '../../report/theme.ts';
+import { sitePath, switchTheme } from '../state/page.ts';
 
-interface HeaderProps {
-  /** The part of the site that the page belongs to. */
-  readonly current: 'Learn' | 'Lab' | 'Protocols';
+interface HeaderProps extends Pick<HeaderPlace, 'current'> {
   /** Links that skip parts of the page. */
   readonly children?: ComponentChildren;
 }
 
-/** The header that the lab shares with the site and the stories. Without a site, it leads only to the lab's own pages. */
+/** The header that the lab shares with the site and the stories. */
 export function SiteHeader({ current, children }: HeaderProps) {
-  const site = sitePath();
-  const links =
-    site === undefined
-      ? { Learn: '#', Protocols: catalogLink }
-      : {
-          Learn: `${site}learn/`,
-          Lab: '#',
-          Protocols: `${site}protocols/`,
-          Guide: `${site}guide/your-machine.html`,
-          Reference: `${site}reference/`,
-        };
-  const here = current in links ? current : 'Protocols';
   return (
-    <header class="top">
+    <header>
       {children}
-      <a class="brand" href={site ?? '#'}>
-        <span dangerouslySetInnerHTML={{ __html: logoHtml }} />
-        Faultline
-      </a>
-      <nav aria-label="Site">
-        {Object.entries(links).map(([title, link]) => (
-          <a key={title} href={link} aria-current={title === here ? 'page' : undefined}>
-            {title}
-          </a>
-        ))}
-      </nav>
-      <button
-        type="button"
-        class="btn quiet"
-        id="theme"
-        aria-label="Switch between light and dark"
-        onClick={switchTheme}
-      >
-        <Icon name="moon" />
-      </button>
+      <div
+        class="top"
+        onClick={({ target }) => (target as Element).closest('#theme') && switchTheme()}
+        dangerouslySetInnerHTML={{ __html: headerHtml({ lab: '', site: sitePath(), current }) }}
+      />
     </header>
   );
 }

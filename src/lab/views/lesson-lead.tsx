@@ -15,7 +15,8 @@ import {
 } from '../commands/lesson.ts';
 import type { LessonPlace } from '../state/lab.ts';
 import { hidden, inSameView } from '../state/layout.ts';
-import { catalogLink, sitePath } from '../state/page.ts';
+import { catalogLink } from '../../report/header.ts';
+import { sitePath } from '../state/page.ts';
 import { Icon } from './header.tsx';
 import { headlineSize } from './headline.tsx';
 import { lessonHeading, PrintButtons } from './lesson-sheet.tsx';

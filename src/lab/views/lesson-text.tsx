@@ -4,7 +4,7 @@ import { useEffect, useRef } from 'preact/hooks';
 import { unreachable } from '../../errors.ts';
 import type { Stage } from '../../lessons/lesson.ts';
 import { looksInLesson } from '../../lessons/lesson-looks.ts';
-import { drawingOf } from '../../report/network/process-look.ts';
+import { huesOfNames } from '../../report/network/process-look.ts';
 import { selectedNode } from '../../traces/simulation/run.ts';
 import { nextStage, recordHint, refutationIn, type LessonAnswer } from '../commands/lesson.ts';
 import { withGlossaryWords } from '../session/wording.ts';
@@ -94,11 +94,9 @@ function withNamesInColor(text: string): ComponentChildren {
   if (session === undefined) return text;
   const step = selectedNode(session);
   const looks = looksInLesson(lessonPlace.value?.lesson, step, lessonPlace.value?.stage);
-  const owners = drawingOf(step, looks).things.filter(
-    ({ id }) => looks.processes[id]?.color === id,
-  );
+  const hues = huesOfNames(step, looks);
   return text.split(/([\p{L}\p{N}]+)/u).map((word) => {
-    const hue = owners.find(({ name }) => name === word)?.hue;
+    const hue = hues.get(word);
     return hue === undefined ? word : <span class={`who h${hue}`}>{word}</span>;
   });
 }

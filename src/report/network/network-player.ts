@@ -13,7 +13,7 @@ import type { Trace } from '../../engine/verdict/trace.ts';
 import { drawInFlight } from './network-drawing.ts';
 import { inFlightPicture, type InFlightDetails } from './network-picture.ts';
 import { stagedStepTo, unusedMessages, type UserWords } from './network-step.ts';
-import { drawingOf } from './process-look.ts';
+import { drawingOf, huesOfNames } from './process-look.ts';
 import type { DrawingArea } from './network-layout.ts';
 import { playerHtml, type PlayedStep, type PlayerPage } from './player-page.ts';
 import { cycleText, effectTexts, startTexts } from '../step-text.ts';
@@ -190,6 +190,7 @@ export function storyHtml(story: StoryToTell): string {
     start: says,
     films,
     marks: marksWithRoom(marks, () => 1),
+    hues: new Map(path.flatMap((step) => [...huesOfNames(step, looksAt(step))])),
     lanes: [],
     steps: parts.map((part, index) => {
       const isHarm = harmsAt(ends[index]) > harmsAt(ends[index - 1]);

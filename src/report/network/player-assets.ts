@@ -1,4 +1,5 @@
-import { buttonsCss, headerCss, tokensCss } from '../theme.ts';
+import { headerCss, themeKey } from '../header.ts';
+import { buttonsCss, tokensCss } from '../theme.ts';
 
 /** The style sheet of a page that plays a run. */
 export const playerStyle = `${tokensCss}${buttonsCss}${headerCss}body { margin: 0; color: var(--ink); background: var(--bg); font: var(--body)/1.45 var(--sans) }
@@ -12,6 +13,7 @@ a { color: inherit }
 .bars i { width: 26px; height: 4px; border-radius: 2px; background: var(--ink) }
 .bars .todo { background: none; box-shadow: inset 0 0 0 1px var(--edge) }
 .headline { margin: 8px 0 16px; font-size: min(24px, var(--large)); font-weight: 650; line-height: 1.25; letter-spacing: -.018em; overflow-wrap: anywhere }
+.who { padding: 0 .22em; border-radius: .25em; color: var(--on-hue); background: var(--h) }
 .wrong { color: var(--fault) }
 p .wrong .i { width: .9em; height: .9em; margin-right: .3em; vertical-align: -.1em }
 pre { max-height: 14rem; overflow: auto; margin: -8px 0 16px; color: var(--ink-2); font: var(--small)/1.45 var(--mono); white-space: pre-wrap }
@@ -74,14 +76,26 @@ code { font: .9em var(--mono) }
  */
 export const playerProgram = `const byId = (id) => document.getElementById(id);
 const all = (selector) => [...document.querySelectorAll(selector)];
-const { parts, films, says, stops } = JSON.parse(byId('data').textContent);
+const { parts, films, says, stops, hues } = JSON.parse(byId('data').textContent);
 const steps = all('[data-step]'), isStory = byId('onward') !== null, moment = byId('moment');
 const isCalm = matchMedia('(prefers-reduced-motion: reduce)').matches;
 let now = 0, timer, playing = 0, film;
+const { dataset } = document.documentElement;
+const systemTheme = () => matchMedia('(prefers-color-scheme: dark)').matches ? 'dark' : 'light';
 try {
-  const theme = localStorage.getItem('vitepress-theme-appearance');
-  if (theme) document.documentElement.dataset.theme = theme;
+  dataset.theme = localStorage.getItem('${themeKey}');
 } catch {}
+byId('theme').onclick = () => {
+  const shown = /light|dark/.test(dataset.theme) ? dataset.theme : systemTheme();
+  dataset.theme = shown === 'dark' ? 'light' : 'dark';
+  try {
+    localStorage.setItem('${themeKey}', dataset.theme === systemTheme() ? 'auto' : dataset.theme);
+  } catch {}
+};
+const made = (tag, textContent, className = '') => Object.assign(document.createElement(tag), { textContent, className });
+const hueOf = new Map(hues);
+const named = (text) => text.split(/([\\p{L}\\p{N}]+)/u).map((word) => hueOf.has(word) ? made('span', word, 'who h' + hueOf.get(word)) : word);
+const tell = (text) => byId('caption').replaceChildren(...text.split('\`').flatMap((part, at) => at % 2 ? made('code', part) : named(part)));
 const textOf = (part) => parts[part].map?.(textOf).join('') ?? parts[part];
 const morph = (old, fresh) => {
   if (old.nodeName !== fresh.nodeName || !old.attributes) return old.replaceWith(fresh);
@@ -107,9 +121,7 @@ const show = (step, isPlayed) => {
   clearTimeout(timer);
   now = Math.max(0, Math.min(steps.length, step));
   const isOver = now === steps.length;
-  const words = ((now === 0 || isStory ? '' : now + '. ') + says[now]).split('\`');
-  const coded = (textContent) => Object.assign(document.createElement('code'), { textContent });
-  byId('caption').replaceChildren(...words.map((text, at) => at % 2 ? coded(text) : text));
+  tell((now === 0 || isStory ? '' : now + '. ') + says[now]);
   for (const [index, button] of steps.entries()) {
     if (index + 1 === now) button.setAttribute('aria-current', 'step');
     else button.removeAttribute('aria-current');
@@ -147,7 +159,7 @@ const fit = () => {
   const caption = byId('caption'), taken = [];
   if (isStory) {
     caption.style.minHeight = '';
-    caption.style.minHeight = Math.max(...says.map((text) => (caption.textContent = text, caption.offsetHeight))) + 'px';
+    caption.style.minHeight = Math.max(...says.map((text) => (tell(text), caption.offsetHeight))) + 'px';
   }
   for (const { firstChild: name } of all('.moment').sort((one, other) => one.dataset.rank - other.dataset.rank)) {
     name.hidden = false;

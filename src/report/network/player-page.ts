@@ -1,7 +1,8 @@
+import { headerHtml, type HeaderPlace } from '../header.ts';
 import type { TimelineMark } from '../marks.ts';
 import { element, escaped, pictureElement, svgLine, svgText } from '../svg.ts';
 import type { Picture, SvgChild } from '../svg.ts';
-import { faviconUrl, headerHtml, iconHtml } from '../theme.ts';
+import { faviconUrl, iconHtml } from '../theme.ts';
 import { playerProgram, playerStyle } from './player-assets.ts';
 
 /** One step of a run, as a page tells it. */
@@ -34,6 +35,8 @@ export interface PlayerPage {
   /** For a wide screen, and for a phone. None for a run without pictures, whose list has all details. */
   readonly films?: readonly Film[];
   readonly marks?: readonly TimelineMark[];
+  /** The hues in which the caption shows names. */
+  readonly hues?: ReadonlyMap<string, number>;
   /** The names of the columns of the list. Empty for a list with one column. */
   readonly lanes: readonly string[];
   readonly steps: readonly PlayedStep[];
@@ -79,7 +82,10 @@ ${course === undefined ? traceBody(page) : storyBody(page, course)}`;
   const after = `<script>\n${playerProgram}</script>\n</body>\n</html>\n`;
   const says = [page.start, ...steps.map((step) => step.caption ?? step.says)];
   const stops = steps.flatMap(({ isHarm }, index) => (isHarm === true ? index + 1 : []));
-  const told = JSON.stringify({ says, stops }).replaceAll('<', '\\u003c');
+  const told = JSON.stringify({ says, stops, hues: [...(page.hues ?? [])] }).replaceAll(
+    '<',
+    '\\u003c',
+  );
   const room = course === undefined ? bytesMax - bytesOf(before + told + after) - 100 : Infinity;
   const all = packed(films, Infinity);
   const drawn = bytesOf(all) <= room ? all : packed(films.slice(0, 1), room);
@@ -89,7 +95,7 @@ ${course === undefined ? traceBody(page) : storyBody(page, course)}`;
 
 function traceBody(page: PlayerPage): string {
   const { title, about, repeat } = page;
-  return `${headerHtml(undefined)}
+  return `<header class="top">${headerHtml()}</header>
 <main>
 <h1 class="crumb"><b>${escaped(title)}</b></h1>
 <p class="headline">${outcomeHtml(page)}</p>
@@ -103,17 +109,15 @@ ${listHtml(page)}</div>
 ${repeat === undefined ? '' : `<footer>To repeat it: <code>${escaped(repeat)}</code></footer>\n`}`;
 }
 
-const storyLinks = [
-  { title: 'Learn', link: '../index.html', isCurrent: true },
-  { title: 'Protocols', link: '../index.html#?catalog' },
-];
+/** Where the page of a story stands, unless the lab is part of the site. */
+export const storyPlace: HeaderPlace = { lab: '../index.html', current: 'Learn' };
 
 function storyBody(page: PlayerPage, course: NonNullable<PlayerPage['course']>): string {
   const { number, count, next } = course;
   const bars = Array.from({ length: count }, (_, at) =>
     at < number ? '<i></i>' : '<i class="todo"></i>',
   );
-  return `${headerHtml('../index.html', storyLinks)}
+  return `<header class="top">${headerHtml(storyPlace)}</header>
 <main class="story">
 <div class="crumb"><span>${escaped(course.title)} /</span><h1>${escaped(page.title)}</h1><span class="bars">${bars.join('')}</span><span>${number} of ${count}</span></div>
 <div role="status"><p id="caption" class="headline"></p></div>
