@@ -201,10 +201,11 @@ export const atomicCommit = defineProtocol({
       (before, after) =>
         outcomes.every((outcome) => !hasOutcome(before, outcome) || hasOutcome(after, outcome)) &&
         decidedIn(before).every((id) => decidedIn(after).includes(id)),
-      { source: 'BT AC4; BHG AC2' },
+      { harm: 'a decision changes', source: 'BT AC4; BHG AC2' },
     ),
 
     progress: deadlockFree('the protocol stops only when every participant has decided', {
+      harm: 'a participant never decides',
       ends: (view) => decidedIn(view).length === view.parameters.participants,
       source: 'BT AC5; BHG AC5',
     }),

@@ -199,12 +199,18 @@ const monitors = {
   causalDelivery: monitor(
     'a message is delivered after all messages that its sender had broadcast or delivered before it',
     causalDelivery,
-    { source: 'Birman, Schiper & Stephenson 1991; Cachin, Guerraoui & Rodrigues 2011, §3.9' },
+    {
+      harm: 'a message overtakes its cause',
+      source: 'Birman, Schiper & Stephenson 1991; Cachin, Guerraoui & Rodrigues 2011, §3.9',
+    },
   ),
   deliveredOnce: monitor(
     'a message is delivered once to each process, and only if it was broadcast',
     deliveredOnce,
-    { source: 'Cachin, Guerraoui & Rodrigues 2011, §3.3, RB2 and RB3' },
+    {
+      harm: 'a message is delivered twice',
+      source: 'Cachin, Guerraoui & Rodrigues 2011, §3.3, RB2 and RB3',
+    },
   ),
 };
 
@@ -289,12 +295,14 @@ export const causalBroadcast = defineProtocol({
         eventually: haveDeliveredTheSame,
       },
       {
+        harm: 'a message is never delivered',
         source: 'Cachin, Guerraoui & Rodrigues 2011, §3.3, RB1 and RB4',
         fairness: [weak('deliver')],
       },
     ),
 
     endsClear: deadlockFree('the protocol stops only when no message is buffered', {
+      harm: 'a message stays buffered',
       ends: (view) => processesUp(view).every(({ context }) => context.held.length === 0),
     }),
 

@@ -120,13 +120,17 @@ export const choreographedSaga = defineProtocol({
     sagaAtomicity: invariant(
       'when no message is left to send, all steps are in effect or none are',
       isOver,
-      { when: (view) => view.messages.length === 0, source: 'GS' },
+      {
+        harm: 'a saga is left half done',
+        when: (view) => view.messages.length === 0,
+        source: 'GS',
+      },
     ),
 
     finishes: leadsTo(
       'if some steps are in effect, eventually all or none are',
       { whenever: (view) => !isOver(view), eventually: isOver },
-      { source: 'GS', fairness: fair },
+      { harm: 'a saga never finishes', source: 'GS', fairness: fair },
     ),
 
     canFinish: reachable('all steps are in effect', (view) => all(view, 'executed')),

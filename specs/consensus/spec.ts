@@ -105,9 +105,10 @@ export const consensus = defineProtocol({
       'once a value is chosen for a slot, it stays the only chosen value',
       (before, after) =>
         chosenIn(before).every((value, at) => value === null || value === chosenIn(after)[at]),
-      { source: 'Lamport, Consensus.tla, Inv and LiveSpec' },
+      { harm: 'a chosen value changes', source: 'Lamport, Consensus.tla, Inv and LiveSpec' },
     ),
     progress: deadlockFree('the protocol stops only when every slot has a value', {
+      harm: 'a slot stays empty',
       ends: (view) => chosenIn(view).every((value) => value !== null),
       source: 'Lamport, Consensus.tla, Success',
     }),

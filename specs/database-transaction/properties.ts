@@ -90,7 +90,7 @@ export const monitors = {
   freshReads: monitor(
     'a read sees the writes of every transaction whose commit was reported to its client',
     freshReads,
-    { source: 'Corbett et al. 2012, §1 (external consistency)' },
+    { harm: 'a read misses a commit', source: 'Corbett et al. 2012, §1 (external consistency)' },
   ),
 };
 
@@ -121,7 +121,7 @@ export const properties = {
       transactionsIn(view).every(
         (transaction) => !(someDecided(transaction, 'commit') && someDecided(transaction, 'abort')),
       ),
-    { source: 'BT AC1; BHG AC1' },
+    { harm: 'one commits, another aborts', source: 'BT AC1; BHG AC1' },
   ),
 
   commitValidity: invariant(
@@ -130,7 +130,7 @@ export const properties = {
       transactionsIn(view).every(
         (transaction) => !someDecided(transaction, 'commit') || allVotedYes(transaction),
       ),
-    { source: 'BT AC2; BHG AC3' },
+    { harm: 'a commit lacks a yes vote', source: 'BT AC2; BHG AC3' },
   ),
 
   stability: stepInvariant(
@@ -141,7 +141,7 @@ export const properties = {
         keepsDecisions(transaction, later[at] ?? transaction),
       );
     },
-    { source: 'BT AC4; BHG AC2' },
+    { harm: 'a decision changes', source: 'BT AC4; BHG AC2' },
   ),
 
   voteStability: invariant(
@@ -154,7 +154,7 @@ export const properties = {
             .all('shard')
             .every(({ id, context }) => id !== from || context.branches[to]?.vote !== 'yes'),
         ),
-    { source: 'BHG §7.4: a yes vote is final' },
+    { harm: 'a shard takes back its yes', source: 'BHG §7.4: a yes vote is final' },
   ),
 
   // All transactions are alike, so checking the first one is enough.
@@ -168,20 +168,24 @@ export const properties = {
   strictSerializability: invariant(
     'the committed transactions read and wrote the same values as in a serial order that places each one after all transactions known to be committed when it began',
     (view) => isSerializable(executionIn(view)),
-    { source: 'Papadimitriou 1979; Adya 1999, §3.1' },
+    { harm: 'no serial order fits', source: 'Papadimitriou 1979; Adya 1999, §3.1' },
   ),
 
   neverBlocks: leadsTo(
     'a shard eventually releases its lock, whichever leader is lost, as long as groups elect new ones',
     { whenever: (view) => isLocked(view), eventually: (view) => !isLocked(view) },
-    { source: 'Gray & Lamport 2006, §4', fairness: withElections },
+    { harm: 'a shard stays locked', source: 'Gray & Lamport 2006, §4', fairness: withElections },
   ),
 
   // A group that loses its majority blocks two-phase commit forever.
   neverBlocksWithoutMajority: leadsTo(
     'a shard that has a lock and a leader releases the lock, even if another group has lost its leader forever',
     { whenever: (view) => waits(view), eventually: (view) => !waits(view) },
-    { source: 'against BT AC5; BHG §7.4', fairness: withoutElections },
+    {
+      harm: 'a shard stays locked',
+      source: 'against BT AC5; BHG §7.4',
+      fairness: withoutElections,
+    },
   ),
 
   termination: deadlockFree(

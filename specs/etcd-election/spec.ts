@@ -235,7 +235,7 @@ export const etcdElection = defineProtocol({
     oneLeader: invariant(
       'at most one candidate believes that it leads',
       (view) => withTag(view, 'candidate', 'leading').length <= 1,
-      { source: 'against Kingsbury 2020, "etcd 3.4.3"' },
+      { harm: 'two candidates act as leader', source: 'against Kingsbury 2020, "etcd 3.4.3"' },
     ),
 
     leaderByKey: invariant(
@@ -247,7 +247,10 @@ export const etcdElection = defineProtocol({
             !isLive(view, lease) || (first?.lease === lease && first.createRevision === revision),
         );
       },
-      { source: 'etcd 2024, `client/v3/concurrency`, `election.go`' },
+      {
+        harm: 'a candidate leads out of turn',
+        source: 'etcd 2024, `client/v3/concurrency`, `election.go`',
+      },
     ),
 
     fencedByEpoch: stepInvariant(
@@ -261,7 +264,10 @@ export const etcdElection = defineProtocol({
                 old.createRevision === createRevision && (old.value === value || index === 0),
             ),
         ),
-      { source: 'etcd 2024, "etcd versus other key-value stores", notes on lock and lease' },
+      {
+        harm: 'a former leader publishes',
+        source: 'etcd 2024, "etcd versus other key-value stores", notes on lock and lease',
+      },
     ),
 
     epochsGrow: stepInvariant(
@@ -298,13 +304,20 @@ export const etcdElection = defineProtocol({
             ({ createRevision }) =>
               !view.process('observer').context.epochs.includes(createRevision),
           ),
-      { source: 'etcd 2024, `client/v3/concurrency`, `election.go`, Observe' },
+      {
+        harm: 'observers see a false leader',
+        source: 'etcd 2024, `client/v3/concurrency`, `election.go`, Observe',
+      },
     ),
 
     neverStarves: leadsTo(
       'a candidate eventually leads, or loses its session',
       { whenever: (view) => isStanding(view), eventually: (view) => !isStanding(view) },
-      { source: 'etcd 2024, `client/v3/concurrency`, `election.go`', fairness: fair },
+      {
+        harm: 'a candidate waits forever',
+        source: 'etcd 2024, `client/v3/concurrency`, `election.go`',
+        fairness: fair,
+      },
     ),
 
     endsFree: deadlockFree('the protocol stops only when no candidate leads or waits', {

@@ -222,7 +222,7 @@ const monitors = {
     'transactions are strictly serializable: each one takes effect atomically between its request and its reply',
     oneStore,
     heard,
-    { source: 'etcd 2024, "KV API guarantees"' },
+    { harm: 'no serial order fits', source: 'etcd 2024, "KV API guarantees"' },
   ),
 };
 
@@ -268,26 +268,26 @@ export const etcdKv = defineProtocol({
         const hasChanged = JSON.stringify(keysOf(before)) !== JSON.stringify(keysOf(after));
         return revisionOf(after) === revisionOf(before) + Number(hasChanged);
       },
-      { source: 'etcd 2024, "KV API guarantees"' },
+      { harm: 'the revision is wrong', source: 'etcd 2024, "KV API guarantees"' },
     ),
 
     leaseSemantics: invariant(
       'a key attached to a lease exists only as long as the lease',
       (view) => keysOf(view).every(({ lease }) => lease === null || isLive(view, 'keeper')),
-      { source: 'etcd 2024, "etcd API", "Lease API"' },
+      { harm: 'a key outlives its lease', source: 'etcd 2024, "etcd API", "Lease API"' },
     ),
 
     keysStay: stepInvariant(
       'a key with a lease exists as long as the lease',
       (before, after) => !isLive(after, 'keeper') || keysOf(before).length <= keysOf(after).length,
-      { source: 'etcd 2024, "etcd API", "Lease API"' },
+      { harm: 'a key vanishes too early', source: 'etcd 2024, "etcd API", "Lease API"' },
     ),
 
     // Holds only if both clocks run at the same rate.
     knownAlive: invariant(
       'a lease is valid as long as its keeper relies on it',
       (view) => !view.process('keeper').hasTag('keeping') || isLive(view, 'keeper'),
-      { source: 'etcd 2024, "etcd API", "Lease API"' },
+      { harm: 'a client trusts an expired lease', source: 'etcd 2024, "etcd API", "Lease API"' },
     ),
 
     renewedByRestart: stepInvariant(
@@ -307,6 +307,7 @@ export const etcdKv = defineProtocol({
         eventually: (view) => !isLive(view, 'keeper'),
       },
       {
+        harm: 'a lease never expires',
         source: 'etcd 2024, "etcd API", "Lease API"',
         fairness: [weak('deliver'), weak('timeout'), weak('tick'), weak('restart')],
       },

@@ -201,7 +201,7 @@ const monitors = {
   exclusion: monitor(
     'at most one client believes that it holds the lock, until the lease of a client at the head of the queue expires',
     exclusionChart,
-    { source: 'Kingsbury 2020, "etcd 3.4.3"' },
+    { harm: 'two clients hold the lock', source: 'Kingsbury 2020, "etcd 3.4.3"' },
   ),
 };
 
@@ -291,7 +291,7 @@ export const etcdLock = defineProtocol({
     mutualExclusion: invariant(
       'at most one client believes that it holds the lock',
       (view) => withTag(view, 'client', 'holding').length <= 1,
-      { source: 'against Kingsbury 2020, "etcd 3.4.3"' },
+      { harm: 'two clients hold the lock', source: 'against Kingsbury 2020, "etcd 3.4.3"' },
     ),
 
     exclusionByKey: invariant(
@@ -308,13 +308,20 @@ export const etcdLock = defineProtocol({
     fencingSafety: stepInvariant(
       'a write of a lock holder is not overwritten by an earlier holder',
       (before, after) => written(before) <= written(after),
-      { source: 'etcd 2024, "etcd versus other key-value stores", notes on lock and lease' },
+      {
+        harm: 'a change is lost',
+        source: 'etcd 2024, "etcd versus other key-value stores", notes on lock and lease',
+      },
     ),
 
     neverStarves: leadsTo(
       'a client that asks for the lock gets it, or loses its session',
       { whenever: (view) => isSeeking(view), eventually: (view) => !isSeeking(view) },
-      { source: 'etcd 2024, `client/v3/concurrency`, `mutex.go`', fairness: fair },
+      {
+        harm: 'a client waits forever',
+        source: 'etcd 2024, `client/v3/concurrency`, `mutex.go`',
+        fairness: fair,
+      },
     ),
 
     noticesExpiry: leadsTo(
@@ -323,7 +330,7 @@ export const etcdLock = defineProtocol({
         whenever: (view) => !isLive(view, view.process('client1').context.lease),
         eventually: (view) => view.process('client1').matches('lost'),
       },
-      { source: 'etcd issue 19597' },
+      { harm: 'a client misses its expiry', source: 'etcd issue 19597' },
     ),
 
     endsFree: deadlockFree('the protocol stops only when the lock is free and no client waits', {

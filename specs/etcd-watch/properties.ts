@@ -63,20 +63,21 @@ export const monitors = {
   ordered: monitor(
     'a watcher receives changes in the order of their revisions',
     detects((told, heard) => heard.revision < told.revision),
-    { source },
+    { harm: 'changes arrive out of order', source },
   ),
   unique: monitor('a watcher receives each change at most once', detects(isRepeated), {
+    harm: 'a change arrives twice',
     source,
   }),
   atomic: monitor(
     'a watcher receives all changes of a revision in one message',
     detects((told, heard) => heard.revision === told.revision && !isRepeated(told, heard)),
-    { source },
+    { harm: 'a revision arrives in parts', source },
   ),
   bookmarkable: monitor(
     'before a progress notification, a watcher has received all changes up to its revision',
     detects((told, heard) => heard.revision <= told.bookmark),
-    { source },
+    { harm: 'progress is reported too early', source },
   ),
 };
 
@@ -143,7 +144,7 @@ export const properties = {
       watchersOf(view).every(
         (watcher) => !isOpen(view, watcher) || isSame(expectedCopy(view, watcher), keysOf(view)),
       ),
-    { source },
+    { harm: 'a watcher misses a change', source },
   ),
 
   resumable: stepInvariant(
@@ -174,7 +175,7 @@ export const properties = {
           );
         });
     },
-    { source },
+    { harm: 'a watch skips changes', source },
   ),
 
   filtered: invariant(
@@ -183,7 +184,7 @@ export const properties = {
       view
         .inFlight('watchResponse')
         .every(({ changes }) => changes.every((change) => isUnder(keyOf(change), watched))),
-    { source },
+    { harm: 'a watcher gets other keys', source },
   ),
 
   tellsPrevious: invariant(
@@ -198,7 +199,7 @@ export const properties = {
         ),
       );
     },
-    { source },
+    { harm: 'a previous value is wrong', source },
   ),
 
   tellsCreation: invariant(
@@ -211,7 +212,7 @@ export const properties = {
             (change.keyValue.createRevision === change.keyValue.modRevision) === (before === null),
         ),
       ),
-    { source },
+    { harm: 'a creation is misreported', source },
   ),
 
   neverGoesBack: stepInvariant(
@@ -232,7 +233,11 @@ export const properties = {
       eventually: (view) =>
         watchersOf(view).every(({ context: { cache } }) => isSame(cache, keysOf(view))),
     },
-    { source, fairness: [weak('deliver'), weak({ kind: 'stimulus', event: 'catchUp' })] },
+    {
+      harm: 'a watcher never catches up',
+      source,
+      fairness: [weak('deliver'), weak({ kind: 'stimulus', event: 'catchUp' })],
+    },
   ),
 
   canResume: reachable('a watcher that has reconnected gets the next change', (view) =>

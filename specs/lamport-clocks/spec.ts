@@ -311,7 +311,7 @@ export const lamportClocks = defineProtocol({
     mutex: invariant(
       'at most one process is in the critical section',
       (view) => processesOf(view).filter(isInside).length <= 1,
-      { source: 'Lamport 1978, condition I' },
+      { harm: 'two processes enter at once', source: 'Lamport 1978, condition I' },
     ),
 
     // This compares timestamps. Since the clock condition holds, it also respects the happened-before relation.
@@ -321,17 +321,18 @@ export const lamportClocks = defineProtocol({
         processesOf(view)
           .filter(isInside)
           .every((inside) => waitingIn(view).every((waiting) => hasAskedBefore(inside, waiting))),
-      { source: 'Lamport 1978, condition II' },
+      { harm: 'a process jumps the queue', source: 'Lamport 1978, condition II' },
     ),
 
     // Differs: the source allows three messages in a channel, one of each kind. This property is the reason.
     boundedNetwork: invariant(
       'at most one message of each kind is in flight from one process to another',
       (view) => kinds.every((kind) => haveOwnChannels(view.inFlight(kind))),
-      { source: 'Merz, LamportMutex.tla, BoundedNetwork' },
+      { harm: 'messages pile up', source: 'Merz, LamportMutex.tla, BoundedNetwork' },
     ),
 
     neverStuck: deadlockFree('the protocol stops only when no process waits', {
+      harm: 'a process waits forever',
       ends: (view) => waitingIn(view).length === 0,
     }),
 
@@ -343,6 +344,7 @@ export const lamportClocks = defineProtocol({
         eventually: (view) => waitingIn(view).length === 0,
       },
       {
+        harm: 'a process waits forever',
         source: 'Lamport 1978, condition III',
         fairness: [weak('deliver'), weak({ kind: 'stimulus', event: 'exit' })],
       },
@@ -394,7 +396,7 @@ export const lamportClocks = defineProtocol({
     clockCondition: monitor(
       'an event has a greater clock value than all events that happened before it',
       clockCondition,
-      { source: 'Lamport 1978, C1 and C2' },
+      { harm: 'a clock contradicts causality', source: 'Lamport 1978, C1 and C2' },
     ),
   },
   // With two processes and one round, a process that has not received a request sends its own with the same timestamp.

@@ -277,6 +277,7 @@ const epochs = observer<{ readonly leaders: Readonly<Record<string, ProcessId>> 
 /** What the epochs guarantee, even with failures. */
 export const monitors = {
   epochUnique: monitor('at most one leader is elected in each epoch, and only once', epochs, {
+    harm: 'an epoch is used twice',
     source: 'Burrows 2006, §2.4, "lock generation number"',
   }),
 };
@@ -334,13 +335,16 @@ export const leaderLease = defineProtocol({
     singleLeader: invariant(
       'at most one candidate believes that it leads',
       (view) => withTag(view, 'candidate', 'leading').length <= 1,
-      { source: 'Gray & Cheriton 1989, §5' },
+      { harm: 'two candidates act as leader', source: 'Gray & Cheriton 1989, §5' },
     ),
 
     fencingSafety: stepInvariant(
       'the epochs of the writes that are applied never decrease',
       (before, after) => areFenced(before.all('resource'), after.all('resource')),
-      { source: 'Kleppmann 2016, "Making the lock safe with fencing"' },
+      {
+        harm: 'a former leader writes',
+        source: 'Kleppmann 2016, "Making the lock safe with fencing"',
+      },
     ),
 
     // Holds only if leaders renew continuously and messages arrive instantly.
@@ -348,7 +352,7 @@ export const leaderLease = defineProtocol({
       'a leader leads until it steps down',
       (view) =>
         view.all('candidate').every((candidate) => !candidate.matches({ follower: 'deposed' })),
-      { source: 'Burrows 2006, §2.1' },
+      { harm: 'a leader loses its lease', source: 'Burrows 2006, §2.1' },
     ),
 
     newLeader: leadsTo(
@@ -357,7 +361,7 @@ export const leaderLease = defineProtocol({
         whenever: (view) => withTag(view, 'candidate', 'leading').length === 0 && canStand(view),
         eventually: (view) => withTag(view, 'candidate', 'leading').length > 0 || !canStand(view),
       },
-      { source: 'Burrows 2006, §2.1', fairness: fair },
+      { harm: 'no leader takes over', source: 'Burrows 2006, §2.1', fairness: fair },
     ),
 
     endsFree: deadlockFree(

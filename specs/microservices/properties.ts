@@ -25,13 +25,13 @@ export const properties = {
   sagaAtomicity: invariant(
     'if the log says that the saga is done, all its effects exist; if it has aborted, none do',
     (view) => areAtomic(view.all('log'), view.all('service')),
-    { source: 'GS' },
+    { harm: 'a saga is left half done', source: 'GS' },
   ),
 
   stability: stepInvariant(
     'once the log records the end of the saga, it never changes again',
     (before, after) => areStable(before.all('log'), after.all('log')),
-    { source: 'GS' },
+    { harm: 'a saga changes its outcome', source: 'GS' },
   ),
 
   outcomeIsLogged: invariant(
@@ -42,6 +42,7 @@ export const properties = {
         .every(
           (one) => !one.matches('finished') || one.context.mode === logOf(view, one)?.context.mode,
         ),
+    { harm: 'the log contradicts a worker' },
   ),
 
   actsUnderItsFence: invariant(
@@ -56,6 +57,7 @@ export const properties = {
     },
     {
       // A worker that has forgotten its request can be granted the lock twice.
+      harm: 'a worker uses the wrong token',
       when: (view) => view.faults.crashes === 0,
       asked: (_, counted) => counted.crashes,
       source: 'Kleppmann 2016, "Making the lock safe with fencing"',
@@ -70,24 +72,31 @@ export const properties = {
         .all('log')
         .every(({ context: { fence } }, index) => fence <= (later[index]?.context.fence ?? 0));
     },
-    { source: 'Kleppmann 2016, "Making the lock safe with fencing"' },
+    {
+      harm: 'a former worker writes the log',
+      source: 'Kleppmann 2016, "Making the lock safe with fencing"',
+    },
   ),
 
   fencingSafety: stepInvariant(
     'the fencing tokens of the requests that a service accepts never decrease',
     (before, after) => areFenced(before.all('service'), after.all('service')),
-    { source: 'Kleppmann 2016, "Making the lock safe with fencing"' },
+    {
+      harm: 'a service obeys a former worker',
+      source: 'Kleppmann 2016, "Making the lock safe with fencing"',
+    },
   ),
 
   // Holds only if the lock doesn't expire. Otherwise, another saga can see effects that may still be compensated.
   noDirtyRead: stepInvariant(
     'no step builds on the effect of another unfinished saga',
     (before, after) => areIsolated(before.all('log'), before.all('service'), after.all('service')),
-    { source: 'against isolation, which GS gives up' },
+    { harm: 'a step builds on dirty data', source: 'against isolation, which GS gives up' },
   ),
 
   // Not guaranteed: a worker learns only from a refusal that it has lost the lock.
   oneAtWork: invariant('at most one worker runs a saga', (view) => atWork(view).length <= 1, {
+    harm: 'two workers run one saga',
     source: 'against Kleppmann 2016, "Protecting a resource with a lock"',
   }),
 
@@ -98,6 +107,7 @@ export const properties = {
       eventually: (view) => !view.all('log').some(({ context: { mode } }) => isUnderWay(mode)),
     },
     {
+      harm: 'a saga never finishes',
       source: 'GS',
       fairness: fair,
       // Two workers with two sagas can always lose the lock once more, until they exceed the bound on fences.

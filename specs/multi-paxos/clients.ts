@@ -55,7 +55,11 @@ export const clients = linearizable(
       return { client: from, answer };
     },
   },
-  { source: 'Herlihy & Wing 1990, §2', asked: (parameters) => parameters.clients === true },
+  {
+    harm: 'a client gets an impossible answer',
+    source: 'Herlihy & Wing 1990, §2',
+    asked: (parameters) => parameters.clients === true,
+  },
 );
 
 /** Whether any client has read the written value. */

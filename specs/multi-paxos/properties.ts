@@ -53,7 +53,11 @@ export const monitors = (given: { readonly replicas: number; readonly slots: num
   agreement: monitor(
     'at most one value is chosen for a slot',
     election(given.slots, valueNames(given.replicas + 1)),
-    { input: { replicas: processIds('replica', given.replicas) }, source: 'Lamport 2001, §3' },
+    {
+      harm: 'a slot gets two values',
+      input: { replicas: processIds('replica', given.replicas) },
+      source: 'Lamport 2001, §3',
+    },
   ),
   linearizable: clients,
 });
@@ -117,7 +121,7 @@ export const properties = {
         ),
       );
     },
-    { source: 'Lamport 2001, §3' },
+    { harm: 'replicas diverge', source: 'Lamport 2001, §3' },
   ),
 
   refinesConsensus: refines(
@@ -143,6 +147,7 @@ export const properties = {
         ),
     },
     {
+      harm: 'a gap is never filled',
       source: 'Lamport 2001, §3',
       // Every message that stays deliverable is eventually delivered. This holds for each kind of message separately.
       fairness: [

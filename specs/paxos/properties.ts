@@ -141,13 +141,14 @@ export const monitors = (given: { readonly proposers: number; readonly acceptors
   const acceptors = processIds('acceptor', given.acceptors);
   return {
     agreement: monitor('at most one value is chosen', election(valueNames(given.proposers)), {
+      harm: 'two values are chosen',
       input: { acceptors },
       source: 'Lamport 2001, §2.1',
     }),
     safeProposals: monitor(
       'each ballot has at most one proposal, and its value agrees with any value that may already be chosen',
       caution(acceptors),
-      { source: 'Lamport 2001, §2.2, P2c' },
+      { harm: 'a proposal is unsafe', source: 'Lamport 2001, §2.2, P2c' },
     ),
   };
 };
@@ -193,13 +194,13 @@ export const properties = {
       const chosen = chosenIn(view);
       return learnedIn(view).every((value) => chosen.includes(value));
     },
-    { source: 'Lamport 2001, §2.1' },
+    { harm: 'an unchosen value is learned', source: 'Lamport 2001, §2.1' },
   ),
 
   learnsOnce: invariant(
     'all learners learn the same value, and only one',
     (view) => new Set(learnedIn(view)).size <= 1,
-    { source: 'Lamport 2001, §2.1' },
+    { harm: 'learners disagree', source: 'Lamport 2001, §2.1' },
   ),
 
   refinesConsensus: refines(
@@ -207,6 +208,7 @@ export const properties = {
     consensus,
     (view) => chosenLog(1, () => chosenIn(view)),
     {
+      harm: 'a chosen value changes',
       parameters: ({ proposers }) => ({ slots: 1, values: proposers }),
       source: 'Lamport, Voting.tla, theorem Spec => C!Spec',
     },
@@ -224,6 +226,7 @@ export const properties = {
       eventually: (view) => haveAllLearned(view) || !someTriesHighest(view),
     },
     {
+      harm: 'no value is ever learned',
       source: 'Lamport 2001, §2.4',
       // Every message that stays deliverable is eventually delivered. This has to hold for each kind of message
       // separately: messages stay in the network, so a single one could be delivered forever.

@@ -169,7 +169,7 @@ function roundEnds(of: string, fairness: readonly Fairness[]) {
   return leadsTo(
     `a round that has started eventually ends (${of})`,
     { whenever: isWaiting, eventually: (view) => !isWaiting(view) },
-    { fairness, source: 'Lamport 1994, §5' },
+    { harm: 'a round never ends', fairness, source: 'Lamport 1994, §5' },
   );
 }
 
@@ -203,20 +203,24 @@ export const pingPong = defineProtocol({
   faults: ({ crashes }) => (crashes > 0 ? { crash: { roles: ['ponger'], max: crashes } } : {}),
   time: ({ accurate }) => ({ timeouts: accurate ? 'accurate' : 'nondeterministic' }),
   properties: {
-    answered: invariant('every ponger has received a ping of each completed round', (view) =>
-      view
-        .all('ponger')
-        .every(({ context }) => context.last >= view.process('pinger').context.over),
+    answered: invariant(
+      'every ponger has received a ping of each completed round',
+      (view) =>
+        view
+          .all('ponger')
+          .every(({ context }) => context.last >= view.process('pinger').context.over),
+      { harm: 'a round skips a ponger' },
     ),
 
     neverStuck: deadlockFree('the protocol stops only when the pinger has finished or given up', {
+      harm: 'the pinger is stuck',
       ends: (view) => view.process('pinger').hasTag('end'),
     }),
 
     suspectsOnlyCrashed: invariant(
       'the pinger gives up only when a ponger has crashed',
       (view) => (view.process('pinger').matches('suspecting') ? view.faults.crashes > 0 : true),
-      { asked: (_, counted) => counted.crashes },
+      { harm: 'the pinger gives up too early', asked: (_, counted) => counted.crashes },
     ),
 
     // Twice the same property, with different assumptions about the network.

@@ -125,14 +125,16 @@ const reads = observer<{
  */
 export const logMonitors = {
   electionSafety: monitor('at most one leader is elected in a term', elections, {
+    harm: 'two leaders share a term',
     source: 'OO fig. 3; §5.2',
   }),
   leaderCompleteness: monitor(
     'entries that are committed in a term are in the logs of the leaders of all later terms',
     leaders,
-    { source: 'OO fig. 3; §5.4' },
+    { harm: 'a committed entry is lost', source: 'OO fig. 3; §5.4' },
   ),
   stateMachineSafety: monitor('no two servers apply different entries at an index', stateMachines, {
+    harm: 'servers apply different entries',
     source: 'OO fig. 3; §5.4.3',
   }),
 };
@@ -143,12 +145,20 @@ export const monitors = {
   noDisruption: monitor(
     'no server starts an election before a majority has stopped hearing from the previous leader',
     doubts,
-    { source: 'Ongaro 2014, §9.6', asked: ({ prevote }) => prevote === true },
+    {
+      harm: 'a working leader is disrupted',
+      source: 'Ongaro 2014, §9.6',
+      asked: ({ prevote }) => prevote === true,
+    },
   ),
   freshReads: monitor(
     'a read sees all entries that any server had applied when it was requested',
     reads,
-    { source: 'Ongaro 2014, §6.4', asked: ({ reads }) => Number(reads) > 0 },
+    {
+      harm: 'a read is stale',
+      source: 'Ongaro 2014, §6.4',
+      asked: ({ reads }) => Number(reads) > 0,
+    },
   ),
   linearizable: clients,
 };

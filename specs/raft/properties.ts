@@ -81,7 +81,7 @@ export const properties = {
         return !leads || startsWith(next.context.log, server.context.log);
       });
     },
-    { source: 'OO fig. 3; §5.3' },
+    { harm: 'a leader rewrites its log', source: 'OO fig. 3; §5.3' },
   ),
 
   logMatching: invariant(
@@ -90,7 +90,7 @@ export const properties = {
       const logs = logsIn(view);
       return logs.every((log, at) => logs.slice(at + 1).every((other) => doMatch(log, other)));
     },
-    { source: 'OO fig. 3; §5.3' },
+    { harm: 'matching logs differ', source: 'OO fig. 3; §5.3' },
   ),
 
   committedIsStored: invariant(
@@ -110,7 +110,7 @@ export const properties = {
             ),
         );
       }),
-    { source: 'OO §5.3' },
+    { harm: 'an applied entry lacks a majority', source: 'OO §5.3' },
   ),
 
   // Without it, a leader that counts refusals and replies of old terms is correct in all small sizes. Five servers drop
@@ -142,7 +142,11 @@ export const properties = {
           return votedFor !== id || isLater || hasStood;
         }),
       ),
-    { source: 'Ongaro 2014, §9.6', asked: ({ prevote }) => prevote },
+    {
+      harm: 'a non-candidate gets a vote',
+      source: 'Ongaro 2014, §9.6',
+      asked: ({ prevote }) => prevote,
+    },
   ),
 
   preVotesForElectable: stepInvariant(
@@ -164,7 +168,11 @@ export const properties = {
           return asked.some((one) => one.term === term && isUpToDate(one, log));
         });
     },
-    { source: 'Ongaro 2014, §9.6', asked: ({ prevote }) => prevote },
+    {
+      harm: 'a stale log wins a pre-vote',
+      source: 'Ongaro 2014, §9.6',
+      asked: ({ prevote }) => prevote,
+    },
   ),
 
   refinesConsensus: refines(
@@ -172,6 +180,7 @@ export const properties = {
     consensus,
     (view) => chosenLog(slotsFor(view.parameters), (slot) => chosenFor(slot, view)),
     {
+      harm: 'a chosen value changes',
       parameters: (given) => ({ slots: slotsFor(given), values: given.servers }),
       source: 'Lamport, Consensus.tla',
     },
@@ -191,13 +200,19 @@ export const properties = {
         });
       },
     },
-    { source: 'OO §5.2', fairness: fair, asked: dependsOnOthers },
+    {
+      harm: 'no leader is ever elected',
+      source: 'OO §5.2',
+      fairness: fair,
+      asked: dependsOnOthers,
+    },
   ),
 
   commits: leadsTo(
     'an entry that a leader appends is eventually committed, or the leader is deposed',
     { whenever: isAtWork, eventually: (view) => !isAtWork(view) },
     {
+      harm: 'an entry is never committed',
       source: 'OO §5.3',
       fairness: fair,
       asked: (given) => dependsOnOthers(given) && given.entries > 0,
@@ -229,7 +244,11 @@ export const properties = {
         const isOwn = latest <= commitIndex && log[latest - 1]?.term === currentTerm;
         return !isOwn || membersOf(context).includes(id);
       }),
-    { source: 'OO §6; Ongaro 2014, §4.2.2', asked: doMembersChange },
+    {
+      harm: 'a removed server still leads',
+      source: 'OO §6; Ongaro 2014, §4.2.2',
+      asked: doMembersChange,
+    },
   ),
 
   canChange: reachable(

@@ -23,7 +23,10 @@ export const properties = {
   mutualExclusion: invariant(
     'at most one client believes that it holds the lock',
     (view) => withTag(view, 'client', 'holding').length <= 1,
-    { source: 'Redis 2024, "Safety and Liveness Guarantees", property 1' },
+    {
+      harm: 'two clients hold the lock',
+      source: 'Redis 2024, "Safety and Liveness Guarantees", property 1',
+    },
   ),
 
   ownerOnlyRelease: stepInvariant(
@@ -33,13 +36,19 @@ export const properties = {
       if (key === null || after.process('server').context.key !== null) return true;
       return releases(after) === releases(before) || releases(after, key) < releases(before, key);
     },
-    { source: 'Redis 2024, "Correct Implementation with a Single Instance"' },
+    {
+      harm: 'a client frees another’s lock',
+      source: 'Redis 2024, "Correct Implementation with a Single Instance"',
+    },
   ),
 
   fencingSafety: stepInvariant(
     'the fencing tokens of applied writes never decrease',
     (before, after) => areFenced(before.all('resource'), after.all('resource')),
-    { source: 'Kleppmann 2016, "Making the lock safe with fencing"' },
+    {
+      harm: 'a former holder writes',
+      source: 'Kleppmann 2016, "Making the lock safe with fencing"',
+    },
   ),
 
   // Without this property, a resource that refuses everything would be correct.
@@ -53,6 +62,7 @@ export const properties = {
         view.inFlight('write').some((write) => !isNewest(view, write)),
     },
     {
+      harm: 'the holder’s write is refused',
       source: 'Kleppmann 2016, "Making the lock safe with fencing"',
       fairness: [weak('deliver'), weak('restart')],
     },
@@ -65,6 +75,7 @@ export const properties = {
       eventually: (view) => view.process('server').context.key === null,
     },
     {
+      harm: 'the lock is never freed',
       source: 'Redis 2024, "Safety and Liveness Guarantees", property 2',
       fairness: timeGoesOn,
     },
@@ -100,7 +111,7 @@ export const properties = {
       whenever: (view) => view.inFlight('set').length > 0,
       eventually: (view) => view.process('server').context.key !== null,
     },
-    { fairness: [weak('deliver'), weak('restart')] },
+    { harm: 'no client ever gets the lock', fairness: [weak('deliver'), weak('restart')] },
   ),
 
   // There is no queue. A refused client has to try again, and can be refused forever.
@@ -110,7 +121,7 @@ export const properties = {
       whenever: (view) => view.inFlight('nil').some(({ to }) => to === 'client1'),
       eventually: (view) => view.process('client1').hasTag('holding'),
     },
-    { source: 'against the fairness of a queue' },
+    { harm: 'a client never gets the lock', source: 'against the fairness of a queue' },
   ),
 
   endsFree: deadlockFree('the protocol stops only when the lock is free and no client waits', {

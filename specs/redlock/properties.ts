@@ -15,7 +15,10 @@ export const properties = {
   mutualExclusion: invariant(
     'at most one client believes that it holds the lock',
     (view) => withTag(view, 'client', 'holding').length <= 1,
-    { source: 'Redis 2024, "Safety and Liveness Guarantees", property 1' },
+    {
+      harm: 'two clients hold the lock',
+      source: 'Redis 2024, "Safety and Liveness Guarantees", property 1',
+    },
   ),
 
   // A pause before the last clock check does no harm. A pause after it violates `mutualExclusion`.
@@ -43,6 +46,7 @@ export const properties = {
             .every((other) => other.id === id || other.context.fence < context.fence),
         ),
     {
+      harm: 'a fencing token doesn’t grow',
       asked: ({ fenced }) => fenced,
       source: 'Kleppmann 2016, "Making the lock safe with fencing"',
     },
@@ -59,6 +63,7 @@ export const properties = {
         )
         .every(({ id }) => acksOfOthers(after, id) <= acksOfOthers(before, id)),
     {
+      harm: 'a change is lost',
       asked: ({ writes }) => writes,
       source: 'Kleppmann 2016, "Making the lock safe with fencing"',
     },
@@ -72,6 +77,7 @@ export const properties = {
       eventually: (view) => view.process('client1').hasTag('holding'),
     },
     {
+      harm: 'a free lock is refused',
       asked: ({ clients, attempts }) => clients === 1 && attempts === 1,
       source: 'Redis 2024, "Safety and Liveness Guarantees", property 3',
       fairness: [weak('deliver'), weak('timeout'), weak('tick'), weak('resume')],
@@ -82,6 +88,7 @@ export const properties = {
     'a majority of keys that is set is eventually free again, whatever happens to the holder',
     { whenever: (view) => !isMajorityFree(view), eventually: isMajorityFree },
     {
+      harm: 'the lock is never freed',
       source: 'Redis 2024, "Safety and Liveness Guarantees", property 2',
       fairness: [weak('deliver'), weak('timeout'), weak('tick'), weak('restart'), weak('resume')],
     },
@@ -102,7 +109,10 @@ export const properties = {
         return after.count('node', isLeftLocked) === 0;
       });
     },
-    { source: 'Redis 2024, "The Redlock Algorithm", step 5; "Retry on Failure"' },
+    {
+      harm: 'a key is left behind',
+      source: 'Redis 2024, "The Redlock Algorithm", step 5; "Retry on Failure"',
+    },
   ),
 
   ownerOnlyRelease: stepInvariant(

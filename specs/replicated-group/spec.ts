@@ -164,14 +164,14 @@ export const replicatedGroup = defineProtocol({
         const group = view.process('group');
         return !group.matches('led') || startsWith(group.context.known, group.context.log);
       },
-      { source: 'Ongaro & Ousterhout 2014, fig. 3; §5.4' },
+      { harm: 'the leader lacks an entry', source: 'Ongaro & Ousterhout 2014, fig. 3; §5.4' },
     ),
 
     stability: stepInvariant(
       'entries are never removed from the log',
       (before, after) =>
         startsWith(after.process('group').context.log, before.process('group').context.log),
-      { source: 'Ongaro & Ousterhout 2014, fig. 3; §5.4.3' },
+      { harm: 'an entry is lost', source: 'Ongaro & Ousterhout 2014, fig. 3; §5.4.3' },
     ),
 
     canReplicate: reachable(

@@ -115,6 +115,7 @@ export const replicatedServiceByLease = defineProtocol({
           elected: view.monitor('electionSafety').context.leaders,
         }),
       {
+        harm: 'leadership changes wrongly',
         parameters: ({ replicas, candidates, terms }) => {
           return { candidates: replicas, epochs: candidates * terms };
         },
@@ -126,7 +127,7 @@ export const replicatedServiceByLease = defineProtocol({
     oneLease: invariant(
       'at most one candidate believes that it has the lease',
       (view) => withTag(view, 'candidate', 'leading').length <= 1,
-      { source: 'Gray & Cheriton 1989, §5' },
+      { harm: 'two candidates hold the lease', source: 'Gray & Cheriton 1989, §5' },
     ),
 
     // Not guaranteed, even if leases are kept in time: a replica learns late that it leads, and doesn't learn that its
@@ -134,13 +135,16 @@ export const replicatedServiceByLease = defineProtocol({
     singleLeader: invariant(
       'at most one replica believes that it leads',
       (view) => leadersAmong(view).length <= 1,
-      { source: 'against Gray & Cheriton 1989' },
+      { harm: 'two replicas act as leader', source: 'against Gray & Cheriton 1989' },
     ),
 
     fencingSafety: stepInvariant(
       'no replica accepts a write of an older leader after one of a newer leader',
       areFenced,
-      { source: 'Kleppmann 2016, "Making the lock safe with fencing"' },
+      {
+        harm: 'a former leader writes',
+        source: 'Kleppmann 2016, "Making the lock safe with fencing"',
+      },
     ),
 
     newLeader: leadsTo(
@@ -151,7 +155,11 @@ export const replicatedServiceByLease = defineProtocol({
           leadersAmong(view).length > 0 ||
           mayHaveLostLeader(view, view.process('store').context.epoch),
       },
-      { fairness: [weak('deliver'), weak('restart')], asked: (_, counted) => counted.crashes },
+      {
+        harm: 'no leader takes over',
+        fairness: [weak('deliver'), weak('restart')],
+        asked: (_, counted) => counted.crashes,
+      },
     ),
 
     canCarryOver: reachable(

@@ -90,6 +90,7 @@ export const properties = {
         elected: view.monitor('electionSafety').context.leaders,
       }),
     {
+      harm: 'leadership changes wrongly',
       parameters: ({ replicas, epochs }) => ({ candidates: replicas, epochs: epochs + 1 }),
       source: 'Ongaro & Ousterhout 2014, fig. 3',
     },
@@ -99,13 +100,16 @@ export const properties = {
   singleLeader: invariant(
     'at most one replica believes that it leads',
     (view) => leadersAmong(view).length <= 1,
-    { source: 'against Gray & Cheriton 1989' },
+    { harm: 'two replicas act as leader', source: 'against Gray & Cheriton 1989' },
   ),
 
   fencingSafety: stepInvariant(
     'no replica accepts a write of an older leader after one of a newer leader',
     areFenced,
-    { source: 'Kleppmann 2016, "Making the lock safe with fencing"' },
+    {
+      harm: 'a former leader writes',
+      source: 'Kleppmann 2016, "Making the lock safe with fencing"',
+    },
   ),
 
   stability: stepInvariant(
@@ -122,6 +126,7 @@ export const properties = {
             before.process('election').context.epoch > one.context.epoch,
         );
     },
+    { harm: 'a leader quits without cause' },
   ),
 
   newLeader: leadsTo(
@@ -130,7 +135,11 @@ export const properties = {
       whenever: (view) => epochOf(view) > 0,
       eventually: (view) => leads(view) || mayHaveLostLeader(view, epochOf(view)),
     },
-    { fairness: [weak('deliver'), weak('restart')], asked: (_, counted) => counted.crashes },
+    {
+      harm: 'no leader takes over',
+      fairness: [weak('deliver'), weak('restart')],
+      asked: (_, counted) => counted.crashes,
+    },
   ),
 
   canCommit: reachable('a leader knows that a majority has stored a request', (view) =>

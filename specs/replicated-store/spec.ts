@@ -268,7 +268,10 @@ export const replicatedStore = defineProtocol({
           return data === other;
         });
       },
-      { source: 'Ongaro & Ousterhout 2014, figure 3: State Machine Safety' },
+      {
+        harm: 'servers diverge',
+        source: 'Ongaro & Ousterhout 2014, figure 3: State Machine Safety',
+      },
     ),
     canAnswer: reachable('every client has got an answer', (view) =>
       view.all('client').every(({ id }) => answersOf(view, id) > 0),
@@ -297,14 +300,14 @@ export const replicatedStore = defineProtocol({
         called: ({ from, call }: Received<Called>) => ({ client: from, call }),
         answered: ({ from, answer }: Received<Answered>) => ({ client: from, answer }),
       },
-      { source: 'Herlihy & Wing 1990, §2' },
+      { harm: 'a client gets an impossible answer', source: 'Herlihy & Wing 1990, §2' },
     ),
     electionSafety: logMonitors.electionSafety,
     ...(replicates === 'in-batches' && {
       noStorm: monitor(
         'a leader answers a confirmation at most once, so exchanges of messages never multiply',
         answeredConfirmations,
-        { asked: (given) => given.replicates === 'in-batches' },
+        { harm: 'messages multiply', asked: (given) => given.replicates === 'in-batches' },
       ),
     }),
   }),

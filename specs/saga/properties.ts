@@ -111,12 +111,12 @@ export const monitors = ({ services }: { readonly services: number }) => ({
   exactlyOnceEffect: monitor(
     'each step is executed at most once, and then compensated at most once',
     once,
-    { source: 'GS' },
+    { harm: 'a step takes effect twice', source: 'GS' },
   ),
   reverseOrder: monitor(
     'the steps of a saga are compensated from last to first',
     reverse(processIds('service', services)),
-    { source: 'GS' },
+    { harm: 'steps are undone out of order', source: 'GS' },
   ),
 });
 
@@ -177,7 +177,7 @@ const chart = setup({
 export const noLostUpdate = monitor(
   'no saga compensates a step that another one has overwritten',
   chart,
-  { source: 'against isolation, which GS gives up' },
+  { harm: 'an update is lost', source: 'against isolation, which GS gives up' },
 );
 
 type View = ViewOf<typeof roles>;
@@ -219,13 +219,13 @@ export const properties = {
   sagaAtomicity: invariant(
     'a saga that is done has all its effects, and an aborted saga has none',
     (view) => areAtomic(view.all('orchestrator'), view.all('service')),
-    { source: 'GS' },
+    { harm: 'a saga is left half done', source: 'GS' },
   ),
 
   stability: stepInvariant(
     'the outcome of a saga never changes',
     (before, after) => areStable(before.all('orchestrator'), after.all('orchestrator')),
-    { source: 'GS' },
+    { harm: 'a saga changes its outcome', source: 'GS' },
   ),
 
   // The other properties read the progress of a saga from its log, so they rely on this one.
@@ -242,7 +242,7 @@ export const properties = {
   finishes: leadsTo(
     'a saga that has started eventually finishes or aborts, if crashed processes restart',
     beginsAndEnds,
-    { source: 'GS', fairness: fair, asked: withoutPivot },
+    { harm: 'a saga never finishes', source: 'GS', fairness: fair, asked: withoutPivot },
   ),
 
   onlyForward: invariant(
@@ -256,7 +256,7 @@ export const properties = {
             mode === 'forward' ||
             mode === 'done',
         ),
-    { source: 'Richardson 2018, §4.3', asked: withPivot },
+    { harm: 'a saga aborts after its pivot', source: 'Richardson 2018, §4.3', asked: withPivot },
   ),
 
   finishesForward: leadsTo(
@@ -273,7 +273,7 @@ export const properties = {
         const entries = entriesOf(view.all('service'), id);
         return new Set(entries.map(isInEffect)).size === 1;
       }),
-    { source: 'against isolation, which GS gives up' },
+    { harm: 'a half-done saga is visible', source: 'against isolation, which GS gives up' },
   ),
 
   // Not guaranteed: one of two sagas can build on effects of the other that may still be compensated.
@@ -281,7 +281,7 @@ export const properties = {
     'no step builds on the effect of an unfinished saga',
     (before, after) =>
       areIsolated(before.all('orchestrator'), before.all('service'), after.all('service')),
-    { source: 'against isolation, which GS gives up' },
+    { harm: 'a step builds on dirty data', source: 'against isolation, which GS gives up' },
   ),
 
   canFinish: reachable('every saga is done', (view) => allIn(view, 'done')),

@@ -29,19 +29,19 @@ export const properties = {
   agreement: invariant(
     'no two processes decide differently',
     (view) => !(isAnyIn(view, 'committed') && isAnyIn(view, 'aborted')),
-    { source: 'BT AC1; BHG AC1' },
+    { harm: 'one commits, another aborts', source: 'BT AC1; BHG AC1' },
   ),
 
   commitValidity: invariant(
     'a process commits only if every participant has voted yes',
     (view) => !someDecided(transactionIn(view), 'commit') || allVotedYes(transactionIn(view)),
-    { source: 'BT AC2; BHG AC3' },
+    { harm: 'a commit lacks a yes vote', source: 'BT AC2; BHG AC3' },
   ),
 
   stability: stepInvariant(
     'a decision is never changed',
     (before, after) => keepsDecisions(transactionIn(before), transactionIn(after)),
-    { source: 'BT AC4; BHG AC2' },
+    { harm: 'a decision changes', source: 'BT AC4; BHG AC2' },
   ),
 
   abortValidity: invariant(
@@ -54,7 +54,11 @@ export const properties = {
     'decisions are made only as atomic commit allows',
     atomicCommit,
     (view) => atomicCommitState(transactionIn(view)),
-    { parameters: ({ participants }) => ({ participants }), source: 'BT AC1 and AC4' },
+    {
+      harm: 'a decision breaks atomic commit',
+      parameters: ({ participants }) => ({ participants }),
+      source: 'BT AC1 and AC4',
+    },
   ),
 
   // The two conditions for a nonblocking commit protocol: each process that is up can tell from its own phase what the
@@ -62,13 +66,19 @@ export const properties = {
   committedBesideWaiting: invariant(
     'no process has committed while one that is up may still abort',
     (view) => !(isAnyIn(view, 'committed') && isUpIn(view, 'waiting')),
-    { source: 'Skeen 1981, the fundamental nonblocking theorem' },
+    {
+      harm: 'one commits, another may abort',
+      source: 'Skeen 1981, the fundamental nonblocking theorem',
+    },
   ),
 
   abortedBesidePreCommitted: invariant(
     'no process has aborted while one that is up is ready to commit',
     (view) => !(isAnyIn(view, 'aborted') && isUpIn(view, 'preCommitted')),
-    { source: 'Skeen 1981, the fundamental nonblocking theorem' },
+    {
+      harm: 'one aborts, another may commit',
+      source: 'Skeen 1981, the fundamental nonblocking theorem',
+    },
   ),
 
   // These two conditions read the phases from the logs, so they rely on this one. The variants have further states.
@@ -92,6 +102,7 @@ export const properties = {
   ),
 
   termination: deadlockFree('the protocol stops only when every process that is up has decided', {
+    harm: 'a process never decides',
     ends: allUpDecided,
     source: 'BT AC5',
   }),
@@ -102,7 +113,7 @@ export const properties = {
       whenever: (view) => !view.process('coordinator').matches('initial'),
       eventually: allUpDecided,
     },
-    { source: 'BT AC5; Skeen 1981', fairness: fair },
+    { harm: 'a process blocks forever', source: 'BT AC5; Skeen 1981', fairness: fair },
   ),
 
   commits: leadsTo(
@@ -112,6 +123,7 @@ export const properties = {
       eventually: (view) => allDecided(transactionIn(view), 'commit') || hasFailed(view),
     },
     {
+      harm: 'all vote yes, yet not all commit',
       source: 'BT AC3; BHG AC4',
       fairness: fair,
       asked: (_, counted) => counted.crashes && counted.partitions,

@@ -149,7 +149,7 @@ export const twoPhaseCommitAbstract = defineProtocol({
           managers.some((manager) => manager.matches('aborted'))
         );
       },
-      { source: 'Lamport, TCommit.tla, TCConsistent' },
+      { harm: 'one commits, another aborts', source: 'Lamport, TCommit.tla, TCConsistent' },
     ),
     canCommit: reachable('every resource manager commits', (view) =>
       view.all('resourceManager').every((manager) => manager.matches('committed')),

@@ -8,28 +8,15 @@ import {
   reply,
   role,
   send,
-  weak,
   withEvent,
 } from '#faultline';
-import type { ProcessId, Received, Sent, ValuesOf, ViewOf } from '#faultline';
+import type { ProcessId, Received, Sent, ValuesOf } from '#faultline';
 import { assign, setup } from 'xstate';
-import {
-  allDecided,
-  allUpDecided,
-  allVotedYes,
-  atomicCommit,
-  atomicCommitState,
-  keepsDecisions,
-  someDecided,
-  type Decision,
-  type Transaction,
-  type Vote,
-} from '../atomic-commit/spec.ts';
-import { acknowledged } from './acknowledgments.ts';
-import { areLeftWaiting, fair, hasRecovered } from './blocking.ts';
+import type { Decision, Vote } from '../atomic-commit/spec.ts';
 import { looks, sentences } from './looks.ts';
 import { mutations } from './mutations.ts';
 import { expectedIfPatient, nothingPresumed, type Presumption, withOptions } from './options.ts';
+import { properties } from './properties.ts';
 import { survivors } from './survivors.ts';
 
 /** Coordinator to participants: how do you vote? (VOTE-REQ) The reply is yes or no. */
@@ -317,19 +304,6 @@ export const roles = ({ participants, cooperative, ...options }: ValuesOf<typeof
   };
 };
 
-type View = ViewOf<typeof roles>;
-
-/** What the logs contain about the transaction. The log of the coordinator is included if it is kept forever. */
-function transactionIn(view: View): Transaction {
-  const { decision } = view.process('coordinator').context;
-  const participants = view.all('participant').map(({ context }) => context);
-  const isKept = view.parameters.presumes === 'nothing';
-  return { participants, ...(isKept && { coordinator: decision }) };
-}
-
-/** Whether the transaction has started, or the coordinator crashed before it could. */
-const isUnderWay = (view: View) => !view.process('coordinator').matches('init');
-
 /** Two-phase commit with logs, timeouts, crashes and recovery. */
 export const twoPhaseCommit = defineProtocol({
   id: 'two-phase-commit',
@@ -351,131 +325,7 @@ export const twoPhaseCommit = defineProtocol({
   // A repeated message that is still in flight is not added again, so there are finitely many states.
   network: { order: 'set' },
   faults: ({ crashes }) => ({ crash: { max: crashes, restart: true } }),
-  // The literature numbers the conditions of atomic commit in two ways, so each property cites both: BT is Babaoglu &
-  // Toueg 1993, BHG is Bernstein, Hadzilacos & Goodman 1987, chapter 7.
-  properties: ({ invariant, stepInvariant, reachable, refines, deadlockFree, leadsTo }) => ({
-    agreement: invariant(
-      'no two processes decide differently',
-      (view) =>
-        !(someDecided(transactionIn(view), 'commit') && someDecided(transactionIn(view), 'abort')),
-      { source: 'BT AC1; BHG AC1' },
-    ),
-
-    commitValidity: invariant(
-      'a process commits only if every participant has voted yes',
-      (view) => !someDecided(transactionIn(view), 'commit') || allVotedYes(transactionIn(view)),
-      { source: 'BT AC2; BHG AC3' },
-    ),
-
-    stability: stepInvariant(
-      'a decision is never changed',
-      (before, after) => keepsDecisions(transactionIn(before), transactionIn(after)),
-      { source: 'BT AC4; BHG AC2' },
-    ),
-
-    // Differs: the sources allow an abort only after a failure. Here, a timeout can fire at any time without leaving a
-    // trace in the state, so the coordinator can always abort. A coordinator that has forgotten its decision may have
-    // aborted.
-    abortValidity: invariant(
-      'a process aborts only if a participant has not voted yes or the coordinator aborts',
-      (view) =>
-        !someDecided(transactionIn(view), 'abort') ||
-        !allVotedYes(transactionIn(view)) ||
-        view.process('coordinator').context.decision === 'abort',
-      {
-        when: (view) => view.process('coordinator').context.forgotten !== true,
-        source: 'BT AC3; BHG AC4',
-      },
-    ),
-
-    // The liveness part of the same condition. Unless `patient` is set, a slow vote can be mistaken for a failure, which
-    // leads to an abort.
-    commits: leadsTo(
-      'if all participants vote yes, all eventually commit, unless there is a real or suspected failure',
-      {
-        whenever: (view) => allVotedYes(transactionIn(view)),
-        eventually: (view) =>
-          allDecided(transactionIn(view), 'commit') ||
-          view.faults.crashes > 0 ||
-          (!view.parameters.patient && someDecided(transactionIn(view), 'abort')),
-      },
-      { source: 'BT AC3; BHG AC4', fairness: fair, asked: (_, counted) => counted.crashes },
-    ),
-
-    // Covers agreement and stability again, as a refinement: a decision never contradicts an earlier one.
-    refinesAtomicCommit: refines(
-      'decisions are made only as atomic commit allows',
-      atomicCommit,
-      (view) => atomicCommitState(transactionIn(view)),
-      { parameters: ({ participants }) => ({ participants }), source: 'BT AC1 and AC4' },
-    ),
-
-    // The safety part of termination. It doesn't limit how long a decision takes: a waiting participant asks again and
-    // again, so there is always an enabled action. For the liveness part, see `decides`.
-    termination: deadlockFree('the protocol stops only when every process that is up has decided', {
-      ends: allUpDecided,
-      source: 'BHG AC5, which is BT AC5 for a system whose failures are repaired',
-    }),
-
-    decides: leadsTo(
-      'once a transaction has started, every process eventually decides, provided that crashed processes restart',
-      {
-        whenever: isUnderWay,
-        eventually: (view) => view.processes.every((process) => process.hasTag('decided')),
-      },
-      { source: 'BHG AC5', fairness: [...fair, weak('restart')] },
-    ),
-
-    // Holds without crashes. With crashes, the protocol can block: see `canBlock`.
-    neverBlocks: leadsTo(
-      'once a transaction has started, every process that is up eventually decides, even if others stay down',
-      { whenever: isUnderWay, eventually: allUpDecided },
-      { source: 'against BT AC5; Skeen 1981; BHG §7.4', fairness: fair },
-    ),
-
-    ...acknowledged,
-
-    canCommit: reachable('every process commits', (view) =>
-      allDecided(transactionIn(view), 'commit'),
-    ),
-
-    canAbort: reachable('every process aborts', (view) => allDecided(transactionIn(view), 'abort')),
-
-    canForget: reachable('the coordinator knows that all participants have decided', (view) =>
-      view.process('coordinator').matches('done'),
-    ),
-
-    canAbortAfterYes: reachable(
-      'every process aborts although all participants voted yes and none crashed',
-      (view) =>
-        allDecided(transactionIn(view), 'abort') &&
-        allVotedYes(transactionIn(view)) &&
-        view.faults.crashes === 0,
-      { asked: (_, counted) => counted.crashes },
-    ),
-
-    // With the coordinator down, no participant that is up can find out the decision.
-    canBlock: reachable(
-      'the coordinator is down, and every participant is up, has voted yes and is blocked',
-      (view) => areLeftWaiting(view, view.process('coordinator'), view.all('participant')),
-      { source: 'against BT AC5; Skeen 1981; BHG §7.4' },
-    ),
-
-    canRecover: reachable(
-      'every process is up again after a crash, and has committed',
-      (view) => hasRecovered(view) && allDecided(transactionIn(view), 'commit'),
-      { source: 'BHG AC5', asked: (_, counted) => counted.crashes },
-    ),
-
-    canRecoverUndecided: reachable(
-      'every process is up again after a crash, and has aborted although all voted yes',
-      (view) =>
-        hasRecovered(view) &&
-        allDecided(transactionIn(view), 'abort') &&
-        allVotedYes(transactionIn(view)),
-      { source: 'BHG AC5', asked: (_, counted) => counted.crashes },
-    ),
-  }),
+  properties,
   // Without a crash, no process waits forever and none recovers. With one, a process can wait forever.
   expectations: (options) => ({
     ...(options.crashes === 0

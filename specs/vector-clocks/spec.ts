@@ -252,7 +252,10 @@ export const vectorClocks = defineProtocol({
           view,
           (logs, a, b) => !happenedBefore(logs, a, b) || isLess(clockOf(logs, a), clockOf(logs, b)),
         ),
-      { source: 'Mattern 1989; Fidge 1988: a → b implies V(a) < V(b)' },
+      {
+        harm: 'a clock contradicts causality',
+        source: 'Mattern 1989; Fidge 1988: a → b implies V(a) < V(b)',
+      },
     ),
 
     // The converse, which Lamport clocks don't satisfy. No two events have the same clock.
@@ -264,7 +267,10 @@ export const vectorClocks = defineProtocol({
           (logs, a, b) =>
             !isAtMost(clockOf(logs, a), clockOf(logs, b)) || happenedBefore(logs, a, b),
         ),
-      { source: 'Mattern 1989; Fidge 1988: V(a) < V(b) implies a → b' },
+      {
+        harm: 'clocks order unrelated events',
+        source: 'Mattern 1989; Fidge 1988: V(a) < V(b) implies a → b',
+      },
     ),
 
     neverBack: stepInvariant(
@@ -276,7 +282,7 @@ export const vectorClocks = defineProtocol({
           return Object.entries(context.clock).every(([id, known]) => known <= (clock[id] ?? 0));
         });
       },
-      { source: 'Mattern 1989' },
+      { harm: 'a clock goes back', source: 'Mattern 1989' },
     ),
 
     // The other properties compare the events in the logs, so they say nothing about one that is missing there.

@@ -308,13 +308,20 @@ export const zookeeperConfiguration = defineProtocol({
     quiescentFresh: invariant(
       'a reader that is watching and has no messages in flight to it has the current configuration',
       (view) => readersOf(view).every((reader) => !isQuiet(view, reader) || isFresh(view, reader)),
-      { source: 'Hunt et al. 2010, §2.4, "Configuration Management"' },
+      {
+        harm: 'a reader misses a change',
+        source: 'Hunt et al. 2010, §2.4, "Configuration Management"',
+      },
     ),
 
     neverMixed: invariant(
       'no reader has a configuration that mixes old and new parts',
       (view) => readersOf(view).every(({ context }) => new Set(context.copy).size <= 1),
-      { source: 'Hunt et al. 2010, §2.3', asked: ({ parts }) => parts > 1 },
+      {
+        harm: 'a reader mixes old and new',
+        source: 'Hunt et al. 2010, §2.3',
+        asked: ({ parts }) => parts > 1,
+      },
     ),
 
     fifoClientOrder: invariant(
@@ -324,7 +331,11 @@ export const zookeeperConfiguration = defineProtocol({
         const parts = nodes.filter(({ path }) => path.name !== ready.name);
         return parts.length === nodes.length || new Set(parts.map(({ data }) => data)).size === 1;
       },
-      { source: 'Hunt et al. 2010, §2.3', asked: ({ parts }) => parts > 1 },
+      {
+        harm: 'writes run out of order',
+        source: 'Hunt et al. 2010, §2.3',
+        asked: ({ parts }) => parts > 1,
+      },
     ),
 
     neverGoesBack: stepInvariant(
@@ -348,6 +359,7 @@ export const zookeeperConfiguration = defineProtocol({
           ),
       },
       {
+        harm: 'a reader never catches up',
         source: 'Hunt et al. 2010, §2.4, "Configuration Management"',
         // Messages arrive, timers fire when they can, and partitions end.
         fairness: [weak('deliver'), weak('timeout'), weak('heal')],

@@ -298,20 +298,29 @@ export const zookeeperDiscovery = defineProtocol({
           sessions.some(({ client }) => client === address),
         );
       },
-      { source: 'Apache ZooKeeper 2022, "Programmer\'s Guide", "Ephemeral Nodes"' },
+      {
+        harm: 'a dead instance stays listed',
+        source: 'Apache ZooKeeper 2022, "Programmer\'s Guide", "Ephemeral Nodes"',
+      },
     ),
 
-    listedIsReady: invariant('an instance that is up and has a node is ready', (view) =>
-      view
-        .all('provider')
-        .filter(({ alive, context }) => alive && registered(view).includes(context.address))
-        .every(({ context }) => context.isReady),
+    listedIsReady: invariant(
+      'an instance that is up and has a node is ready',
+      (view) =>
+        view
+          .all('provider')
+          .filter(({ alive, context }) => alive && registered(view).includes(context.address))
+          .every(({ context }) => context.isReady),
+      { harm: 'an instance is listed too early' },
     ),
 
     settledAccurate: invariant(
       'the consumer knows exactly the existing nodes when it is idle and no message is in flight to it',
       (view) => !isQuiet(view) || isAccurate(view),
-      { source: 'Hunt et al. 2010, §2.4, "Group Membership"' },
+      {
+        harm: 'the consumer’s list is stale',
+        source: 'Hunt et al. 2010, §2.4, "Group Membership"',
+      },
     ),
 
     keepsWhatItKnows: stepInvariant(
@@ -320,6 +329,7 @@ export const zookeeperDiscovery = defineProtocol({
         !after.process('consumer').matches('disconnected') ||
         before.process('consumer').context.addresses.length ===
           after.process('consumer').context.addresses.length,
+      { harm: 'the consumer loses its list' },
     ),
 
     readyIsListed: leadsTo(
@@ -328,7 +338,11 @@ export const zookeeperDiscovery = defineProtocol({
         whenever: (view) => view.process('provider1').context.isReady,
         eventually: (view) => isOutOfPlay(view) || knows(view, 'provider1'),
       },
-      { source: 'Hunt et al. 2010, §2.4, "Group Membership"', fairness: fair },
+      {
+        harm: 'an instance is never found',
+        source: 'Hunt et al. 2010, §2.4, "Group Membership"',
+        fairness: fair,
+      },
     ),
 
     deadIsDropped: leadsTo(

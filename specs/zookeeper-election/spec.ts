@@ -176,7 +176,10 @@ export const zookeeperElection = defineProtocol({
     oneLeader: invariant(
       'at most one candidate believes that it leads',
       (view) => withTag(view, 'candidate', 'leading').length <= 1,
-      { source: 'Apache ZooKeeper 2022, "Recipes", "Leader Election"' },
+      {
+        harm: 'two candidates act as leader',
+        source: 'Apache ZooKeeper 2022, "Recipes", "Leader Election"',
+      },
     ),
 
     oneLeaderInSessions: invariant(
@@ -188,13 +191,20 @@ export const zookeeperElection = defineProtocol({
     electedInOrder: invariant(
       'a leader with a live session has the node with the lowest number',
       (view) => queue.haveFirstNode(view, directory, liveLeaders(view)),
-      { source: 'Apache ZooKeeper 2022, "Recipes", "Leader Election"' },
+      {
+        harm: 'a candidate leads out of turn',
+        source: 'Apache ZooKeeper 2022, "Recipes", "Leader Election"',
+      },
     ),
 
-    oneLeaderPerEpoch: invariant('no two candidates lead under the same epoch', (view) => {
-      const epochs = withTag(view, 'candidate', 'leading').map(({ context }) => context.epoch);
-      return new Set(epochs).size === epochs.length;
-    }),
+    oneLeaderPerEpoch: invariant(
+      'no two candidates lead under the same epoch',
+      (view) => {
+        const epochs = withTag(view, 'candidate', 'leading').map(({ context }) => context.epoch);
+        return new Set(epochs).size === epochs.length;
+      },
+      { harm: 'two leaders share an epoch' },
+    ),
 
     isAcknowledged: invariant(
       'a leader has published its epoch: the state contains this epoch or a later one',
@@ -202,7 +212,10 @@ export const zookeeperElection = defineProtocol({
         withTag(view, 'candidate', 'leading').every(
           ({ context }) => context.epoch <= epochOf(view),
         ),
-      { source: 'Apache ZooKeeper 2022, "Recipes", "Leader Election"' },
+      {
+        harm: 'a leader’s epoch is unpublished',
+        source: 'Apache ZooKeeper 2022, "Recipes", "Leader Election"',
+      },
     ),
 
     epochsGrow: stepInvariant(
@@ -214,19 +227,25 @@ export const zookeeperElection = defineProtocol({
     noLostWakeup: invariant(
       'a waiting candidate with a live session watches an existing node, or a notification of its deletion is in flight',
       (view) => queue.areWoken(view, view.all('candidate')),
-      { source: 'Hunt et al. 2010, §2.4' },
+      { harm: 'a candidate misses its turn', source: 'Hunt et al. 2010, §2.4' },
     ),
 
     noHerd: stepInvariant(
       'at most one candidate is notified when a node is deleted',
       queue.wakesOneAtMost,
-      { source: 'Apache ZooKeeper 2022, "Recipes", "Leader Election"' },
+      {
+        harm: 'all candidates wake at once',
+        source: 'Apache ZooKeeper 2022, "Recipes", "Leader Election"',
+      },
     ),
 
     neverWaitsForItself: invariant(
       'no candidate waits for a node that it created itself in the same session',
       (view) => view.all('candidate').every(({ context }) => !queue.waitsForItself(context)),
-      { source: 'Apache ZooKeeper 2022, "Recipes", "Recoverable Errors and the GUID"' },
+      {
+        harm: 'a candidate waits for itself',
+        source: 'Apache ZooKeeper 2022, "Recipes", "Recoverable Errors and the GUID"',
+      },
     ),
 
     newLeader: leadsTo(
@@ -239,6 +258,7 @@ export const zookeeperElection = defineProtocol({
           !view.process('candidate1').hasTag('queued'),
       },
       {
+        harm: 'no leader takes over',
         source: 'Apache ZooKeeper 2022, "Recipes", "Leader Election"',
         // Messages arrive, timers fire when they can, and partitions end.
         fairness: [weak('deliver'), weak('timeout'), weak('heal')],

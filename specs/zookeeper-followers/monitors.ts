@@ -27,6 +27,7 @@ const heard = {
  */
 const writes = (isAsked: boolean) =>
   linearizable('writes are linearizable', version, isAsked ? heard : {}, {
+    harm: 'no order of the writes fits',
     source: 'Hunt et al. 2010, §2.3',
     asked: (parameters) => parameters.histories === true,
   });
@@ -71,12 +72,15 @@ export const monitors = ({ histories }: { readonly histories: boolean }) => ({
   singleSystemImage: monitor(
     'a client never sees an older state than before, even on another server',
     singleSystemImage,
-    { source: 'Apache ZooKeeper 2022, "Programmer\'s Guide", "Consistency Guarantees"' },
+    {
+      harm: 'a client goes back in time',
+      source: 'Apache ZooKeeper 2022, "Programmer\'s Guide", "Consistency Guarantees"',
+    },
   ),
   freshAfterSync: monitor(
     'after a sync, a client reads everything that was written before it requested the sync',
     freshAfterSync,
-    { source: 'Hunt et al. 2010, §4.4' },
+    { harm: 'a read after sync is stale', source: 'Hunt et al. 2010, §4.4' },
   ),
   linearizableWrites: writes(histories),
 });

@@ -234,13 +234,19 @@ export const zookeeperFollowers = defineProtocol({
     noLostUpdate: invariant(
       'no write overwrites a value that its client had not read',
       (view) => treesOf(view).every(({ version, first }) => first === version),
-      { source: 'Apache ZooKeeper 2022, "Programmer\'s Guide", "ZNodes"' },
+      {
+        harm: 'an update is lost',
+        source: 'Apache ZooKeeper 2022, "Programmer\'s Guide", "ZNodes"',
+      },
     ),
 
     atomicMulti: invariant(
       'no server has only one of the two changes of a multi',
       (view) => treesOf(view).every(({ first, second }) => first === second),
-      { source: 'Apache ZooKeeper 2022, "Programmer\'s Guide", "Consistency Guarantees"' },
+      {
+        harm: 'a multi is half applied',
+        source: 'Apache ZooKeeper 2022, "Programmer\'s Guide", "Consistency Guarantees"',
+      },
     ),
 
     inOrder: stepInvariant(
@@ -249,7 +255,7 @@ export const zookeeperFollowers = defineProtocol({
         const later = treesOf(after);
         return treesOf(before).every(({ zxid }, index) => (later[index]?.zxid ?? 0) - zxid <= 1);
       },
-      { source: 'Hunt et al. 2010, §4.2' },
+      { harm: 'a server skips a transaction', source: 'Hunt et al. 2010, §4.2' },
     ),
 
     allAnswered: leadsTo(
@@ -259,7 +265,11 @@ export const zookeeperFollowers = defineProtocol({
         eventually: (view) => view.all('client').every((client) => !client.hasTag('waiting')),
       },
       // A server with a deposed leader would have to find the new one first, which is left out.
-      { fairness: [weak('deliver')], asked: ({ deposed }) => !deposed },
+      {
+        harm: 'a client never gets a reply',
+        fairness: [weak('deliver')],
+        asked: ({ deposed }) => !deposed,
+      },
     ),
 
     canReadStale: reachable(

@@ -169,13 +169,16 @@ export const zookeeperLock = defineProtocol({
     mutualExclusion: invariant(
       'at most one client believes that it holds the lock',
       (view) => withTag(view, 'client', 'holding').length <= 1,
-      { source: 'Apache ZooKeeper 2022, "Recipes", "Locks"' },
+      { harm: 'two clients hold the lock', source: 'Apache ZooKeeper 2022, "Recipes", "Locks"' },
     ),
 
     exclusionInSessions: invariant(
       'among the clients with a live session, at most one believes that it holds the lock',
       (view) => liveHolders(view).length <= 1,
-      { source: 'Apache ZooKeeper 2022, "Recipes", "Locks"' },
+      {
+        harm: 'two live clients hold the lock',
+        source: 'Apache ZooKeeper 2022, "Recipes", "Locks"',
+      },
     ),
 
     grantedInOrder: invariant(
@@ -187,19 +190,23 @@ export const zookeeperLock = defineProtocol({
     fencingSafety: stepInvariant(
       'the fencing tokens of applied writes never decrease',
       (before, after) => areFenced(before.all('resource'), after.all('resource')),
-      { source: 'Kleppmann 2016, "Making the lock safe with fencing"' },
+      {
+        harm: 'a former holder writes',
+        source: 'Kleppmann 2016, "Making the lock safe with fencing"',
+      },
     ),
 
     noLostWakeup: invariant(
       'a waiting client with a live session watches an existing node, or a notification of its deletion is in flight',
       (view) => queue.areWoken(view, view.all('client')),
-      { source: 'Hunt et al. 2010, §2.4' },
+      { harm: 'a client misses its turn', source: 'Hunt et al. 2010, §2.4' },
     ),
 
     noHerd: stepInvariant(
       'at most one client is notified when a node is deleted',
       queue.wakesOneAtMost,
       {
+        harm: 'all clients wake at once',
         source: 'Hunt et al. 2010, §2.4, "Simple Locks without Herd Effect"',
       },
     ),
@@ -207,7 +214,10 @@ export const zookeeperLock = defineProtocol({
     neverWaitsForItself: invariant(
       'no client waits for a node that it created itself in the same attempt',
       (view) => view.all('client').every(({ context }) => !queue.waitsForItself(context)),
-      { source: 'Apache ZooKeeper 2022, "Recipes", "Recoverable Errors and the GUID"' },
+      {
+        harm: 'a client waits for itself',
+        source: 'Apache ZooKeeper 2022, "Recipes", "Recoverable Errors and the GUID"',
+      },
     ),
 
     neverStarves: leadsTo(
@@ -218,6 +228,7 @@ export const zookeeperLock = defineProtocol({
           !view.process('client1').alive || !view.process('client1').hasTag('queued'),
       },
       {
+        harm: 'a client waits forever',
         source: 'Hunt et al. 2010, §2.4',
         // Messages arrive, timers fire when they can, partitions end, and locks are released.
         fairness: [

@@ -174,7 +174,10 @@ export const zookeeper = defineProtocol({
         const numbers = nodesOf(view).map(({ path }) => path.sequence);
         return new Set(numbers).size === numbers.length;
       },
-      { source: 'Apache ZooKeeper 2022, "Programmer\'s Guide", "Sequence Nodes"' },
+      {
+        harm: 'two nodes share a number',
+        source: 'Apache ZooKeeper 2022, "Programmer\'s Guide", "Sequence Nodes"',
+      },
     ),
 
     ephemeralLifetime: invariant(
@@ -185,13 +188,17 @@ export const zookeeper = defineProtocol({
           sessions.some(({ id }) => id === ephemeralOwner),
         );
       },
-      { source: 'Apache ZooKeeper 2022, "Programmer\'s Guide", "Ephemeral Nodes"' },
+      {
+        harm: 'a node outlives its session',
+        source: 'Apache ZooKeeper 2022, "Programmer\'s Guide", "Ephemeral Nodes"',
+      },
     ),
 
     watchBeforeData: invariant(
       'no client sees a change before the notification of its watch',
       (view) => view.all('client').every((client) => !client.matches('surprised')),
       {
+        harm: 'a change overtakes its watch',
         source:
           'Apache ZooKeeper 2022, "Programmer\'s Guide", "What ZooKeeper Guarantees about Watches"',
       },
@@ -204,7 +211,10 @@ export const zookeeper = defineProtocol({
           const told = eventsTo(after, id) - eventsTo(before, id);
           return told <= 0 || (told === 1 && watches(before, session) && !watches(after, session));
         }),
-      { source: 'Apache ZooKeeper 2022, "Programmer\'s Guide", "ZooKeeper Watches"' },
+      {
+        harm: 'a watch fires twice',
+        source: 'Apache ZooKeeper 2022, "Programmer\'s Guide", "ZooKeeper Watches"',
+      },
     ),
 
     zxidOrder: stepInvariant(
@@ -215,6 +225,7 @@ export const zookeeper = defineProtocol({
         return zxid === last || (zxid > last && zxid % firstOf(1) === 0);
       },
       {
+        harm: 'a zxid is out of order',
         source:
           'Apache ZooKeeper 2022, "Programmer\'s Guide", "Time in ZooKeeper"; "ZooKeeper Internals"',
       },

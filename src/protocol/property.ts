@@ -19,6 +19,8 @@ export type StepPredicate<V> = (before: V, after: V) => boolean;
 interface Stated {
   /** The property as a sentence. */
   readonly says: string;
+  /** What a violation means, in a few words. */
+  readonly harm?: string;
   /** Where the property is stated: author, year, section. */
   readonly source?: string;
   /** Whether the property applies to these parameters and faults. It always does by default. */
@@ -108,7 +110,7 @@ export type Property = SafetyProperty | LivenessProperty;
 /** The name of a kind of property. */
 export type PropertyKind = Property['kind'];
 
-const statedKeys = { kind: true, says: true, source: true, asked: true } as const;
+const statedKeys = { kind: true, says: true, harm: true, source: true, asked: true } as const;
 const behaviorKeys = { ...statedKeys, fairness: true } as const;
 
 /** The keys that each kind of property can have. */
@@ -139,6 +141,8 @@ export function requirePropertyKeys(name: string, property: Property): void {
   requireKind(`The property "${name}"`, property, `${name}: ${call}`, isKnown);
   const isSentence = typeof says === 'string';
   requireKind(`The sentence of the property "${name}"`, says, `it first: ${call}`, isSentence);
+  const { harm = '' }: { readonly harm?: unknown } = property;
+  requireKind(`The harm of "${name}"`, harm, "harm: 'a change is lost'", typeof harm === 'string');
   requireKeys(`The property "${name}"`, property, propertyKeys[property.kind]);
 }
 
@@ -283,6 +287,8 @@ export interface PropertyTools<Roles extends RoleRecord, Parameters extends Para
 
 /** Optional details of a property. */
 export interface PropertyNotes<Parameters extends ParameterValues = ParameterValues> {
+  /** What a violation means, in a few words: `two clients hold the lock`. The lab makes it the headline. */
+  readonly harm?: string;
   readonly source?: string;
   /**
    * Whether the property applies to these parameters. It always does by default. Use it for a property that
@@ -366,7 +372,7 @@ const tools: PropertyTools<RoleRecord, ParameterValues> = {
   },
 };
 
-const noteKeys: Keys<LivenessNotes> = { source: true, asked: true, fairness: true };
+const noteKeys: Keys<LivenessNotes> = { harm: true, source: true, asked: true, fairness: true };
 
 function fair(says: string, notes: LivenessNotes = {}) {
   requireKeys(`The last argument of "${says}"`, notes, noteKeys);

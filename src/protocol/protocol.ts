@@ -437,6 +437,7 @@ export interface Monitor {
   readonly says: string;
   readonly chart: AnyStateMachine;
   readonly input: unknown;
+  readonly harm?: string;
   readonly source?: string;
   readonly asked?: Property['asked'];
   readonly fairness: readonly Fairness[];
@@ -448,7 +449,13 @@ export interface MonitorNotes extends LivenessNotes {
   readonly input?: unknown;
 }
 
-const noteKeys: Keys<MonitorNotes> = { input: true, source: true, asked: true, fairness: true };
+const noteKeys: Keys<MonitorNotes> = {
+  input: true,
+  harm: true,
+  source: true,
+  asked: true,
+  fairness: true,
+};
 
 /**
  * Declares a monitor: a chart that receives every event that a process emits without `to`. The event has an
@@ -472,7 +479,7 @@ const noteKeys: Keys<MonitorNotes> = { input: true, source: true, asked: true, f
  */
 export function monitor(says: string, chart: AnyStateMachine, notes: MonitorNotes = {}): Monitor {
   requireKeys(`The monitor "${says}"`, notes, noteKeys);
-  const { input, fairness = defaultFairness, source, asked } = notes;
+  const { input, fairness = defaultFairness, harm, source, asked } = notes;
   requireFairness(says, fairness);
   return {
     kind: 'monitor',
@@ -480,6 +487,7 @@ export function monitor(says: string, chart: AnyStateMachine, notes: MonitorNote
     chart,
     input,
     fairness,
+    ...(harm !== undefined && { harm }),
     ...(source !== undefined && { source }),
     ...(asked && { asked }),
   };
@@ -497,11 +505,13 @@ function monitorProperties(
 ): Readonly<Record<string, Property>> {
   return Object.fromEntries(
     Object.entries(monitors).flatMap(([name, declared]) => {
-      const { kind, says, chart, source, asked, fairness } = declared;
+      const { kind, says, chart, harm, source, asked, fairness } = declared;
       const isMonitor = (kind as unknown) === 'monitor' && 'root' in ((chart as object) ?? {});
       requireKind(`The monitor "${name}"`, declared, "monitor('…', chart)", isMonitor);
       const tags = tagsOf(chart.root);
       const noted = { ...(source !== undefined && { source }), ...(asked && { asked }) };
+      // Of a monitor with both tags, the harm is that of its invariant.
+      const harmed = harm === undefined ? {} : { harm };
       const found: [string, Property][] = [];
       if (tags.has('violation')) {
         found.push([
@@ -511,6 +521,7 @@ function monitorProperties(
             says,
             holds: (view) => !view.monitor(name).hasTag('violation'),
             ...noted,
+            ...harmed,
           },
         ]);
       }
@@ -524,6 +535,7 @@ function monitorProperties(
             phase: (view) => view.monitor(name).phase === 1,
             fairness,
             ...noted,
+            ...(found.length === 0 && harmed),
           },
         ]);
       }
