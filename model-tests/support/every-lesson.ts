@@ -1,5 +1,6 @@
 import { existsSync, readdirSync } from 'node:fs';
 import type { Lesson, Protocol } from '#faultline';
+import { compareLessons } from '../../src/lessons/lesson.ts';
 import { everySpec } from './every-spec.ts';
 
 const folder = new URL('../../specs/', import.meta.url);
@@ -9,8 +10,7 @@ export const everyLesson: readonly { readonly protocol: Protocol; readonly lesso
   await Promise.all(everySpec.map(lessonsOf))
 )
   .flat()
-  // Stories have no number.
-  .sort((one, other) => (one.lesson.number ?? -1) - (other.lesson.number ?? -1));
+  .sort((one, other) => compareLessons(one.lesson, other.lesson));
 
 /** The title of a lesson on the front page of the lab. */
 export function titleOnCard({ number, title }: Lesson): string {

@@ -254,9 +254,13 @@ export function numberedTitle({ number, title }: Pick<Lesson, 'number' | 'title'
   return number === undefined ? title : `${number}. ${title}`;
 }
 
-/** Sorts lessons by their numbers; those without one come first. */
-export function compareLessons(one: Pick<Lesson, 'number'>, other: Pick<Lesson, 'number'>): number {
-  return (one.number ?? -1) - (other.number ?? -1);
+/** A lesson, or an entry for it in a list. */
+type Sortable = Pick<Lesson, 'number'> & Partial<Pick<Lesson, 'stages'>>;
+
+/** Sorts lessons by their numbers. Those without one come first: of the protocol as it is, and then of its bugs. */
+export function compareLessons(one: Sortable, other: Sortable): number {
+  const rankOf = ({ number, stages }: Sortable) => number ?? (stages?.[0]?.mutate ? -1 : -2);
+  return rankOf(one) - rankOf(other);
 }
 
 /**

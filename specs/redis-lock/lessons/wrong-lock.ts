@@ -1,13 +1,8 @@
 import { lesson } from '#faultline';
 import type { roles } from '../spec.ts';
 import { noTokens } from '../no-tokens.ts';
+import { acquires, expires } from '../steps.ts';
 
-const acquires = (client: string) => [
-  `stimulus acquire at ${client}`,
-  `deliver set* ${client} → server`,
-  `deliver ok* server → ${client}`,
-];
-const expires = ['pause client1', 'tick', 'tick', 'tick', 'timeout ttl at server'];
 const releases = ['resume client1', 'stimulus release at client1'];
 
 /** A slow client deletes the key of the next holder, unless the server compares before it deletes. */

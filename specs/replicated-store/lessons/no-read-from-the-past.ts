@@ -1,15 +1,6 @@
 import { lesson, violates } from '#faultline';
 import type { roles } from '../spec.ts';
-
-/** client1 writes x. The old leader does not reply, the new one does. */
-const clientWrites = [
-  'stimulus call(call={"key":"x","value":"client1"}) at client1',
-  'timeout patience at client1',
-  'deliver request* client1 → server2',
-  'deliver appendEntries*client1* server2 → server3',
-  'deliver appended* server3 → server2',
-  'deliver reply* server2 → client1',
-];
+import { clientWrites, twoLeaders } from '../steps.ts';
 
 /** A deposed leader has old data, and must not answer a read with it. */
 export const noReadFromThePast = lesson<typeof roles>({
@@ -19,7 +10,7 @@ export const noReadFromThePast = lesson<typeof roles>({
   size: 'small',
   parameters: { candidates: 2, terms: 2 },
   panes: ['network'],
-  start: [...stepsOfElection('server1', 1, 'server2'), ...stepsOfElection('server2', 2, 'server3')],
+  start: twoLeaders,
   stages: [
     {
       kind: 'tell',
@@ -62,12 +53,7 @@ export const noReadFromThePast = lesson<typeof roles>({
       panes: ['actions'],
       say: 'This version has a bug: a leader answers reads at once, from its own data. client1 has written x, and client2 is about to read it. Let client2 miss the value.',
       mutate: 'reads-without-log',
-      start: [
-        ...stepsOfElection('server1', 1, 'server2'),
-        ...stepsOfElection('server2', 2, 'server3'),
-        ...clientWrites,
-        'stimulus call(call={"key":"x"}) at client2',
-      ],
+      start: [...twoLeaders, ...clientWrites, 'stimulus call(call={"key":"x"}) at client2'],
       goal: violates('linearizable'),
       hints: ['client2 has sent its request to server1. Deliver it, and then the reply.'],
       because:
@@ -79,11 +65,3 @@ export const noReadFromThePast = lesson<typeof roles>({
     },
   ],
 });
-
-function stepsOfElection(candidate: string, term: number, voter: string): readonly string[] {
-  return [
-    `timeout electionTimeout at ${candidate}`,
-    `deliver requestVote(term=${term}* ${candidate} → ${voter}`,
-    `deliver vote(term=${term}* ${voter} → ${candidate}`,
-  ];
-}
