@@ -1,14 +1,14 @@
 import type { LooksOf, SentencesOf } from '#faultline';
 import { raftSentences, serverLook } from '../raft/looks.ts';
-import { replacedBy } from './data.ts';
+import { clientOf } from './data.ts';
 import type { roles } from './spec.ts';
 
 /** Raft's servers, whose logs hold the calls of the clients. */
 export const looks: LooksOf<typeof roles> = {
   server: (server, _, run) => {
     const { log } = server.context;
-    const texts = log.map(({ command }, at) =>
-      at === 0 && replacedBy(log) > 0 ? 'snapshot' : callText(command),
+    const texts = log.map((entry) =>
+      clientOf(entry) === undefined ? 'snapshot' : callText(entry.command),
     );
     return serverLook(server, run, texts);
   },

@@ -254,12 +254,13 @@ export function numberedTitle({ number, title }: Pick<Lesson, 'number' | 'title'
   return number === undefined ? title : `${number}. ${title}`;
 }
 
-/** A lesson, or an entry for it in a list. */
-type Sortable = Pick<Lesson, 'number'> & Partial<Pick<Lesson, 'stages'>>;
+/** A lesson, or an entry for it in a list, which has only the number of its stages. */
+type Sortable = Pick<Lesson, 'number'> & { readonly stages: readonly Stage[] | number };
 
 /** Sorts lessons by their numbers. Those without one come first: of the protocol as it is, and then of its bugs. */
 export function compareLessons(one: Sortable, other: Sortable): number {
-  const rankOf = ({ number, stages }: Sortable) => number ?? (stages?.[0]?.mutate ? -1 : -2);
+  const rankOf = ({ number, stages }: Sortable) =>
+    number ?? (typeof stages !== 'number' && stages[0]?.mutate ? -1 : -2);
   return rankOf(one) - rankOf(other);
 }
 

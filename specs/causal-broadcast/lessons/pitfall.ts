@@ -1,6 +1,7 @@
 import { lesson, violates } from '#faultline';
 import type { roles } from '../spec.ts';
-import { namesAbc } from '../../vector-clocks/three-processes.ts';
+
+const lines = ['Lunch at noon?', 'Make it one.'];
 
 /** A later message overtakes an earlier one. */
 export const overtaken = lesson<typeof roles>({
@@ -9,13 +10,20 @@ export const overtaken = lesson<typeof roles>({
   about: 'A correction overtakes the message that it corrects.',
   panes: ['network'],
   looks: {
-    process1: namesAbc.process1,
-    process2: {
-      ...namesAbc.process2,
+    process1: {
+      name: 'A',
       state: () => '',
       look: (view) => ({
-        harm: view.monitor('causalDelivery').hasTag('violation') ? 'out of order' : undefined,
+        value: lines.slice(0, view.process('process1').context.clock.process1),
       }),
+    },
+    process2: {
+      name: 'B',
+      state: () => '',
+      look: (view) =>
+        view.monitor('causalDelivery').hasTag('violation')
+          ? { value: lines.slice(1), harm: 'out of order' }
+          : { value: [] },
     },
   },
   stages: [

@@ -4,7 +4,7 @@ import { useEffect, useRef } from 'preact/hooks';
 import { unreachable } from '../../errors.ts';
 import type { Stage } from '../../lessons/lesson.ts';
 import { looksInLesson } from '../../lessons/lesson-looks.ts';
-import { huesOfNames } from '../../report/network/process-look.ts';
+import { huesOfNames, splitAtNames } from '../../report/network/colored-names.ts';
 import { selectedNode } from '../../traces/simulation/run.ts';
 import { nextStage, recordHint, refutationIn, type LessonAnswer } from '../commands/lesson.ts';
 import { withGlossaryWords } from '../session/wording.ts';
@@ -94,11 +94,9 @@ function withNamesInColor(text: string): ComponentChildren {
   if (session === undefined) return text;
   const step = selectedNode(session);
   const looks = looksInLesson(lessonPlace.value?.lesson, step, lessonPlace.value?.stage);
-  const hues = huesOfNames(step, looks);
-  return text.split(/([\p{L}\p{N}]+)/u).map((word) => {
-    const hue = hues.get(word);
-    return hue === undefined ? word : <span class={`who h${hue}`}>{word}</span>;
-  });
+  return splitAtNames(text, huesOfNames(step, looks)).map((piece) =>
+    piece.hue === undefined ? piece.text : <span class={`who h${piece.hue}`}>{piece.text}</span>,
+  );
 }
 
 const aimWords = {

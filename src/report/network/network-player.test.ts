@@ -75,9 +75,9 @@ describe('traceHtml', () => {
   it('has pictures and a caption for every step', () => {
     expect(says).toEqual([
       'Initially client is idle; server is free',
-      'client: event `start`. client is now waiting.',
-      'client: event `start`. client is now silent.',
-      'server receives `ask` from client. server is now busy.',
+      'client: event <code>start</code>. client is now waiting.',
+      'client: event <code>start</code>. client is now silent.',
+      'server receives <code>ask</code> from client. server is now busy.',
     ]);
     // The cause of a step travels before the state changes.
     expect(pictures.map(({ length }) => length)).toEqual([1, 2, 2, 2]);

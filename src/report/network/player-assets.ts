@@ -13,7 +13,7 @@ a { color: inherit }
 .bars i { width: 26px; height: 4px; border-radius: 2px; background: var(--ink) }
 .bars .todo { background: none; box-shadow: inset 0 0 0 1px var(--edge) }
 .headline { margin: 8px 0 16px; font-size: min(24px, var(--large)); font-weight: 650; line-height: 1.25; letter-spacing: -.018em; overflow-wrap: anywhere }
-.who { padding: 0 .22em; border-radius: .25em; color: var(--on-hue); background: var(--h) }
+.who { white-space: nowrap; padding: 0 .22em; border-radius: .25em; color: var(--on-hue); background: var(--h) }
 .wrong { color: var(--fault) }
 p .wrong .i { width: .9em; height: .9em; margin-right: .3em; vertical-align: -.1em }
 pre { max-height: 14rem; overflow: auto; margin: -8px 0 16px; color: var(--ink-2); font: var(--small)/1.45 var(--mono); white-space: pre-wrap }
@@ -76,7 +76,7 @@ code { font: .9em var(--mono) }
  */
 export const playerProgram = `const byId = (id) => document.getElementById(id);
 const all = (selector) => [...document.querySelectorAll(selector)];
-const { parts, films, says, stops, hues } = JSON.parse(byId('data').textContent);
+const { parts, films, says, stops } = JSON.parse(byId('data').textContent);
 const steps = all('[data-step]'), isStory = byId('onward') !== null, moment = byId('moment');
 const isCalm = matchMedia('(prefers-reduced-motion: reduce)').matches;
 let now = 0, timer, playing = 0, film;
@@ -92,10 +92,6 @@ byId('theme').onclick = () => {
     localStorage.setItem('${themeKey}', dataset.theme === systemTheme() ? 'auto' : dataset.theme);
   } catch {}
 };
-const made = (tag, textContent, className = '') => Object.assign(document.createElement(tag), { textContent, className });
-const hueOf = new Map(hues);
-const named = (text) => text.split(/([\\p{L}\\p{N}]+)/u).map((word) => hueOf.has(word) ? made('span', word, 'who h' + hueOf.get(word)) : word);
-const tell = (text) => byId('caption').replaceChildren(...text.split('\`').flatMap((part, at) => at % 2 ? made('code', part) : named(part)));
 const textOf = (part) => parts[part].map?.(textOf).join('') ?? parts[part];
 const morph = (old, fresh) => {
   if (old.nodeName !== fresh.nodeName || !old.attributes) return old.replaceWith(fresh);
@@ -121,7 +117,7 @@ const show = (step, isPlayed) => {
   clearTimeout(timer);
   now = Math.max(0, Math.min(steps.length, step));
   const isOver = now === steps.length;
-  tell((now === 0 || isStory ? '' : now + '. ') + says[now]);
+  byId('caption').innerHTML = (now === 0 || isStory ? '' : now + '. ') + says[now];
   for (const [index, button] of steps.entries()) {
     if (index + 1 === now) button.setAttribute('aria-current', 'step');
     else button.removeAttribute('aria-current');
@@ -147,7 +143,7 @@ const go = (step, isPlayed) => { stop(); show(step, isPlayed); };
 const playFrom = (step) => {
   byId('play').ariaLabel = 'Pause';
   show(step, true);
-  const readingMs = (now ? 1000 : 0) + 240 * says[now].split(' ').length;
+  const readingMs = (now ? 1000 : 0) + 240 * byId('caption').textContent.split(' ').length;
   const stayMs = Math.max(readingMs, 1000 + 750 * (film?.pictures[now].length ?? 0));
   if (now === steps.length || stops.includes(now)) stop();
   else playing = setTimeout(playFrom, stayMs, now + 1);
@@ -159,7 +155,7 @@ const fit = () => {
   const caption = byId('caption'), taken = [];
   if (isStory) {
     caption.style.minHeight = '';
-    caption.style.minHeight = Math.max(...says.map((text) => (tell(text), caption.offsetHeight))) + 'px';
+    caption.style.minHeight = Math.max(...says.map((text) => (caption.innerHTML = text, caption.offsetHeight))) + 'px';
   }
   for (const { firstChild: name } of all('.moment').sort((one, other) => one.dataset.rank - other.dataset.rank)) {
     name.hidden = false;

@@ -3,6 +3,7 @@ import type { TimelineMark } from '../marks.ts';
 import { element, escaped, pictureElement, svgLine, svgText } from '../svg.ts';
 import type { Picture, SvgChild } from '../svg.ts';
 import { faviconUrl, iconHtml } from '../theme.ts';
+import { splitAtNames, type NameHues } from './colored-names.ts';
 import { playerProgram, playerStyle } from './player-assets.ts';
 
 /** One step of a run, as a page tells it. */
@@ -36,7 +37,7 @@ export interface PlayerPage {
   readonly films?: readonly Film[];
   readonly marks?: readonly TimelineMark[];
   /** The hues in which the caption shows names. */
-  readonly hues?: ReadonlyMap<string, number>;
+  readonly hues?: NameHues;
   /** The names of the columns of the list. Empty for a list with one column. */
   readonly lanes: readonly string[];
   readonly steps: readonly PlayedStep[];
@@ -80,12 +81,11 @@ ${playerStyle}</style>
 <body>
 ${course === undefined ? traceBody(page) : storyBody(page, course)}`;
   const after = `<script>\n${playerProgram}</script>\n</body>\n</html>\n`;
-  const says = [page.start, ...steps.map((step) => step.caption ?? step.says)];
-  const stops = steps.flatMap(({ isHarm }, index) => (isHarm === true ? index + 1 : []));
-  const told = JSON.stringify({ says, stops, hues: [...(page.hues ?? [])] }).replaceAll(
-    '<',
-    '\\u003c',
+  const says = [page.start, ...steps.map((step) => step.caption ?? step.says)].map((text) =>
+    captionHtml(text, page.hues ?? new Map()),
   );
+  const stops = steps.flatMap(({ isHarm }, index) => (isHarm === true ? index + 1 : []));
+  const told = JSON.stringify({ says, stops }).replaceAll('<', '\\u003c');
   const room = course === undefined ? bytesMax - bytesOf(before + told + after) - 100 : Infinity;
   const all = packed(films, Infinity);
   const drawn = bytesOf(all) <= room ? all : packed(films.slice(0, 1), room);
@@ -128,6 +128,17 @@ ${listHtml(page)}<p><a href="${escaped(course.lab)}">Open this story in the lab<
 </details>
 </main>
 `;
+}
+
+/** A sentence with its code and its colored names. */
+function captionHtml(sentence: string, hues: NameHues): string {
+  const pieces = sentence.split('`').flatMap((part, at) => {
+    if (at % 2) return `<code>${escaped(part)}</code>`;
+    return splitAtNames(part, hues).map(({ text, hue }) =>
+      hue === undefined ? escaped(text) : `<span class="who h${hue}">${escaped(text)}</span>`,
+    );
+  });
+  return pieces.join('');
 }
 
 /** Only a bad outcome has a color: the end of a run is no promise. */

@@ -397,11 +397,3 @@ export function thingSays(thing: DrawnThing): string {
   ];
   return said.filter((one) => one !== '').join(', ');
 }
-
-/** The names that a sentence shows in color: those of processes whose hue stands for themselves, not for a term. */
-export function huesOfNames(step: Step, looks: StateLooks): ReadonlyMap<string, number> {
-  const owners = drawingOf(step, looks).things.filter(
-    ({ id }) => looks.processes[id]?.color === id,
-  );
-  return new Map(owners.map(({ name, hue }) => [name, hue]));
-}

@@ -1,0 +1,31 @@
+import type { StateLooks, Step } from '../../traces/simulation/step.ts';
+import { drawingOf } from './process-look.ts';
+
+/** The hues of names, in lower case. */
+export type NameHues = ReadonlyMap<string, number>;
+
+/** The names that a sentence shows in color: those of processes whose hue stands for themselves, not for a term. */
+export function huesOfNames(step: Step, looks: StateLooks): NameHues {
+  const owners = drawingOf(step, looks).things.filter(
+    ({ id }) => looks.processes[id]?.color === id,
+  );
+  return new Map(owners.map(({ name, hue }) => [name.toLowerCase(), hue]));
+}
+
+/** Splits a sentence at these names. A name may have several words, and a capital at the start of a sentence. */
+export function splitAtNames(
+  sentence: string,
+  hues: NameHues,
+): readonly { readonly text: string; readonly hue: number | undefined }[] {
+  // A name of one letter, such as A, would also match the article.
+  const patterns = [...hues.keys()]
+    .filter((name) => name.length > 1)
+    .sort((one, other) => other.length - one.length)
+    .map((name) => name.replace(/[$()*+.?[\\\]^{|}]/g, '\\$&'));
+  const names = new RegExp(`(?<![\\p{L}\\p{N}])(${patterns.join('|')})(?![\\p{L}\\p{N}])`, 'iu');
+  const pieces = patterns.length === 0 ? [sentence] : sentence.split(names);
+  return pieces.map((text, at) => ({
+    text,
+    hue: at % 2 ? hues.get(text.toLowerCase()) : undefined,
+  }));
+}
