@@ -46,19 +46,14 @@ async function makeTwo(page: Page): Promise<void> {
   await page.locator('.notices', { hasText: 'This is a new branch' }).waitFor();
   await page.locator('.notices').getByRole('button', { name: 'Undo' }).click();
   expect(await placeIn(page)).toBe('step 2 of 3');
-  expect(await page.locator('.branch-tree').count()).toBe(0);
+  expect(await page.locator('#branches').count()).toBe(0);
   await doIt(page, 'stimulus chooseNo at participant1');
-  await page.locator('.branch-tree circle').nth(4).waitFor();
-  expect(await page.locator('.branch-tree circle.current').count()).toBe(4);
-  expect(await page.locator('.branch-tree svg').getAttribute('aria-label')).toBe(
-    'branch 1: 3 steps; branch 2: 3 steps, branches off after step 2, shown.',
-  );
+  await page.locator('#branches-title', { hasText: 'Branches: 2' }).waitFor();
 }
 
 async function areCompared(page: Page): Promise<void> {
   const compared = page.locator('#compare');
   expect(await compared.textContent()).toContain('The first 2 steps are the same');
-  expect(await compared.locator('.shared').count()).toBe(3);
   expect(await compared.locator('.only').count()).toBe(2);
   const differences = page.locator('#compared-states');
   expect(await differences.locator('thead').textContent()).toBe(

@@ -18,15 +18,18 @@ export function testBreaking(): void {
     expect(await fall.textContent()).toContain('by hand in 5 steps');
     await clean(page, '#model');
     await fall.getByRole('button', { name: 'Find it' }).click();
-    await fall.getByText('You guessed stability, which holds. agreement is violated.').waitFor();
+    await fall.getByText(/^Not quite: your guess holds\. The bug violates “.*decide/).waitFor();
     await clean(page, '#model');
-    await fall.getByRole('button', { name: 'Show the counterexample (5 steps)' }).click();
+    await page
+      .locator('[data-found=agreement]')
+      .getByRole('button', { name: 'Show the counterexample (5 steps)' })
+      .click();
     await page.locator('#found').getByRole('button', { name: 'Try to avoid it' }).click();
     const avoiding = page.locator('#avoiding [role=status]');
     await doIt(page, 'deliver commit coordinator → participant1');
     expect(await avoiding.textContent()).toContain('Get past step 5.');
     await page.keyboard.press('1');
-    expect(await avoiding.textContent()).toContain('✓ Avoided. agreement is not');
+    expect(await avoiding.textContent()).toContain('✓ Avoided. It is not violated');
     await clean(page, '#avoiding');
     // Without the mutation, the same model shows how much of the trace is still possible.
     await page.locator('#mutation').selectOption('');

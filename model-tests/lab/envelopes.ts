@@ -11,12 +11,11 @@ export function testEnvelopes(): void {
     const said = page.locator('#said');
     await envelopes.first().focus();
     await page.keyboard.press('ArrowRight');
-    expect(await actions.textContent()).toContain('prepare coordinator → participant2 new');
+    expect(await actions.textContent()).toContain(
+      'prepare coordinator → participant2, sent in step 1',
+    );
     expect(await actions.textContent()).toContain('participant2 working.waiting → working.voting');
     await clean(page, '#network');
-    await page.keyboard.press('i');
-    expect(await network.locator('.messages .box-details').textContent()).toContain('participant2');
-    await page.keyboard.press('i');
     await page.keyboard.press('u');
     expect(await said.textContent()).toMatch(/^Step 2\. The network duplicates prepare/);
     // The focus stays in the picture when the number of messages in flight changes.
@@ -32,8 +31,6 @@ export function testEnvelopes(): void {
       .click();
     await envelopes.first().hover();
     await shot(page, 'envelopes');
-    await actions.getByRole('button', { name: 'Inspect' }).click();
-    await network.locator('.messages .box-details').waitFor();
     await envelopes.first().click();
     expect(await placeIn(page)).toBe('step 2 of 2');
   });

@@ -11,12 +11,14 @@ export function testFound(): void {
       await page.keyboard.press('End');
       const found = page.locator('#found');
       const title = found.locator('h2');
+      const statement = found.locator('p').first();
       // The last step violates both. The selected property is shown first, then the other.
-      expect(await title.textContent()).toBe('Violated: agreement');
-      expect(await found.textContent()).toContain('The trace has 8 steps.');
+      expect(await statement.locator('code').textContent()).toBe('agreement');
+      expect(await title.textContent()).toBe('Violated in step 8');
       await found.getByRole('button', { name: 'abortValidity' }).press('Enter');
-      expect(await title.textContent()).toBe('Violated: abortValidity');
-      expect(await found.textContent()).toContain('Required: a process aborts only if');
+      expect(await title.textContent()).toBe('Violated in step 7');
+      expect(await statement.textContent()).toMatch(/a process aborts only if.* abortValidity/i);
+      await found.getByText('Values the property read').click();
       await found.locator('.values dt', { hasText: 'participant1' }).first().waitFor();
       // In every view of the state, the values that violated properties refer to have a border and a label.
       const decision = page.locator('[data-process=participant1] .offends', {
@@ -56,7 +58,7 @@ function testAwaiting(): void {
     await page.keyboard.press('c');
     await page.locator('[data-found=endsWeakly]').getByRole('button').click();
     await page.keyboard.press('End');
-    expect(await page.locator('#for-ever h2').textContent()).toBe('Violated: endsWeakly');
+    expect(await page.locator('#for-ever h2').textContent()).toBe('Violated by an infinite run');
     // Another property states the same, but assumes more fairness.
     await page
       .locator('#for-ever')

@@ -16,13 +16,12 @@ export function testGraph(): void {
 }
 
 function testAround(): void {
-  it('shows the possible next states, also by keyboard, and lists the same steps as the actions', async () => {
+  it('shows the possible next states, also by keyboard', async () => {
     const page = await opened('#two-phase-commit/tiny');
     await doIt(page, 'stimulus begin at coordinator');
     await page.keyboard.press('g');
     expect(await focusedIn(page)).toBe('graph-title');
     await page.locator('#graph [data-node].here').waitFor();
-    await saysTheSame(page);
     const enabled = await page.locator('.action').count();
     // The previous state, this one, and one for each action that leads to another state.
     expect(await page.locator('#graph [data-node]').count()).toBe(2 + enabled);
@@ -40,7 +39,6 @@ function testAround(): void {
     await page.keyboard.press('ArrowUp');
     await page.keyboard.press('Enter');
     expect(await placeIn(page)).toBe('step 1 of 2');
-    await saysTheSame(page);
     await shot(page, 'graph-around');
     await clean(page, '#graph');
   });
@@ -66,7 +64,6 @@ function testWhole(): void {
     await page.keyboard.press('Enter');
     expect(await placeIn(page)).toBe(`step ${depth} of ${depth}`);
     expect(await page.locator('#graph [data-node].here').getAttribute('data-node')).toBe('100');
-    await saysTheSame(page);
     await page.locator('#graph [data-node="106"]').focus();
     await page.keyboard.press('Enter');
     await page.locator('#branches-title', { hasText: 'Branches: 2' }).waitFor();
@@ -172,14 +169,4 @@ async function everything(page: Page): Promise<void> {
   await page.keyboard.press('g');
   await page.locator('#graph').getByRole('button', { name: 'all states' }).click();
   await page.locator('#graph [data-node]').nth(20).waitFor();
-}
-
-/** Expects the neighbors in the list to match the actions that the page offers in this state. */
-async function saysTheSame(page: Page): Promise<void> {
-  const labels = (selector: string, name: string) =>
-    page.evaluate<string[]>(
-      `[...document.querySelectorAll('${selector}')].map((one) => one.dataset.${name}).sort()`,
-    );
-  const offered = await labels('.action', 'label');
-  expect(await labels('[data-neighbour]', 'neighbour')).toEqual(offered);
 }

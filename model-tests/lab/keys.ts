@@ -61,7 +61,7 @@ async function isMovedByKeys(page: Page): Promise<void> {
   await page.getByRole('button', { name: 'Play' }).waitFor();
 }
 
-/** D drops, U duplicates and I inspects the message whose button has the focus. */
+/** D drops and U duplicates the message whose button has the focus. */
 async function hasMessagesUnderKeys(page: Page): Promise<void> {
   await page.keyboard.press('Home');
   await doIt(page, 'stimulus begin at coordinator');
@@ -69,16 +69,12 @@ async function hasMessagesUnderKeys(page: Page): Promise<void> {
   await network.locator('.message-list summary').click();
   const first = network.getByRole('button', { name: /^Deliver: deliver prepare .*participant1/ });
   await first.focus();
-  const foretold = network.locator('.foretelling:visible');
-  expect(await foretold.textContent()).toBe(
-    'Effect: participant1 working.waiting → working.voting.',
+  expect(await network.locator('.messages .foretold').first().textContent()).toBe(
+    'Deliver: participant1 working.waiting → working.voting.',
   );
-  expect(await network.locator('.age').allTextContents()).toEqual(['new', 'new']);
-  await page.keyboard.press('i');
-  expect(await network.locator('.box-details .buttons').textContent()).toBe('Sent in step 1');
-  expect(await network.locator('.box-details td.only').allTextContents()).toEqual([
-    '≠ participant2',
-  ]);
+  expect(await network.locator('.messages .watch').allTextContents()).toEqual(
+    Array(2).fill('sent in step 1'),
+  );
   await page.keyboard.press('u');
   expect(await page.locator('#said').textContent()).toMatch(
     /^Step 2\. The network duplicates prepare/,
@@ -86,7 +82,6 @@ async function hasMessagesUnderKeys(page: Page): Promise<void> {
   await first.focus();
   await page.keyboard.press('d');
   expect(await page.locator('#said').textContent()).toMatch(/^Step 3\. The network loses prepare/);
-  expect(await network.locator('.age').first().textContent()).toBe('2 steps old');
 }
 
 /** Slash, C, L, question mark, Enter on a title, and Escape. */
@@ -144,7 +139,7 @@ async function keepsStillWithoutLetters(page: Page): Promise<void> {
   expect(await placeIn(page)).toBe('step 2 of 2');
 }
 
-/** The steps and the properties have one tab stop each. Arrow keys move within them. */
+/** The steps and the values have one tab stop each. Arrow keys move within them. */
 async function stopsOnceAtLists(page: Page): Promise<void> {
   const stops = (list: string) => page.locator(`${list} button[tabindex="0"]`);
   // The dialog with the keys returns the focus when it has closed.
@@ -154,12 +149,12 @@ async function stopsOnceAtLists(page: Page): Promise<void> {
   await page.keyboard.press('ArrowLeft');
   await page.locator('.step:focus[data-depth="1"]').waitFor();
   await page.keyboard.press('ArrowRight');
-  expect(await page.locator('.properties button').count()).toBeGreaterThan(20);
-  await stops('.properties').focus();
+  expect(await page.locator('.processes button').count()).toBeGreaterThan(10);
+  await stops('.processes').focus();
   await page.keyboard.press('ArrowDown');
-  const second = page.locator('.properties button').nth(1);
+  const second = page.locator('.processes button').nth(1);
   expect(await second.and(page.locator(':focus')).count()).toBe(1);
-  expect(await stops('.properties').count()).toBe(1);
+  expect(await stops('.processes').count()).toBe(1);
 }
 
 /** The printed page is light in any theme, has no controls, and includes its address. */
@@ -181,7 +176,7 @@ async function isPrinted(page: Page): Promise<void> {
     'steps',
   ]);
   const controls = page.locator(':is(button, select, input, summary):visible');
-  expect(await controls.and(page.locator(':not(.step, .spark button)')).count()).toBe(0);
+  expect(await controls.and(page.locator(':not(.step, .lane-heads button)')).count()).toBe(0);
   const link = await linkOf(page);
   expect(await page.locator('.address').textContent()).toBe(page.url().replace(/#.*/, link));
   await page.emulateMedia({ media: 'screen' });
@@ -192,9 +187,9 @@ async function isPrinted(page: Page): Promise<void> {
 async function fitsReaders(page: Page): Promise<void> {
   const styleOf = (selector: string, name: string) =>
     page.evaluate<string>(`getComputedStyle(document.querySelector('${selector}')).${name}`);
-  expect(await styleOf('.processes .process', 'transitionDuration')).toBe('0.15s');
+  expect(await styleOf('.btn', 'transitionDuration')).toBe('0.12s');
   await page.emulateMedia({ reducedMotion: 'reduce', forcedColors: 'active' });
-  expect(await styleOf('.processes .process', 'transitionDuration')).toBe('0s');
+  expect(await styleOf('.btn', 'transitionDuration')).toBe('0s');
   // Forced colors remove backgrounds, so the border marks the selected step.
   expect(await styleOf('.step[aria-current]', 'borderTopWidth')).toBe('4px');
   // Pictures use the forced colors, too.

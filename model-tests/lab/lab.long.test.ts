@@ -30,7 +30,7 @@ import { testFromDisk } from './from-disk.ts';
 import { testGraph } from './graph.ts';
 import { testKeys } from './keys.ts';
 import { testLongLists } from './long-lists.ts';
-import { testNarrow, testNumbers, testTabs } from './narrow.ts';
+import { testFittedDiagram, testNarrow, testTabs } from './narrow.ts';
 import { ownFile, testOwnFile } from './own-file.ts';
 import { testOwnProtocol } from './own-protocol.ts';
 import { testPartition } from './partition.ts';
@@ -74,7 +74,7 @@ describe.skipIf(!hasBrowser)('the lab in a browser', () => {
   testEnvelopes();
   testStage();
   testNarrow();
-  testNumbers();
+  testFittedDiagram();
   testTabs();
   testLongLists();
   testSpecViews();
@@ -165,7 +165,7 @@ describe.skipIf(!hasBrowser)('the lab in a browser', () => {
     await shot(page, 'lasso');
     // A fair action that the cycle omits can be taken now, or avoided by an earlier step.
     const pane = page.locator('#for-ever');
-    expect(await pane.textContent()).toMatch(/Never met: “.+”\. Never met: “.+”\./);
+    expect(await pane.textContent()).toMatch(/Never met: “.+” decides Never met: “.+” neverBlocks/);
     const never = pane.locator('[data-never="restart coordinator"]');
     expect(await never.textContent()).toContain('coordinator restarts always enabled');
     await pane.getByRole('button', { name: 'Try to avoid it' }).press('Enter');
@@ -183,8 +183,8 @@ describe.skipIf(!hasBrowser)('the lab in a browser', () => {
     const [link = ''] = /http:\S+/.exec(stdout) ?? [];
     const page = await opened(new URL(link).hash);
     await page.locator('.step.bad').first().waitFor();
-    const monitor = page.locator('[data-process=electionSafety] .box');
-    expect(await monitor.locator('.offends').textContent()).toBe('broken');
+    const monitor = page.locator('[data-process=electionSafety]');
+    expect(await monitor.locator('.offends .now').textContent()).toBe('broken');
     expect(await monitor.textContent()).toContain('violated: electionSafety');
     await page.keyboard.press('Home');
     await page.keyboard.press('End');

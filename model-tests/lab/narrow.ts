@@ -24,10 +24,7 @@ export function testNarrow(): void {
           expect(envelopes.length).toBeGreaterThan(1);
           expect(Math.min(...envelopes)).toBeGreaterThanOrEqual(24);
           // A text line of 12 units is slightly taller than its letters.
-          const texts = await sizesOf(
-            page,
-            '#spacetime .drawn .chip text, #spacetime .drawn .name',
-          );
+          const texts = await sizesOf(page, '#spacetime :is(.drawn text, .tag)');
           expect(Math.min(...texts)).toBeGreaterThanOrEqual(11);
           await fits(page);
         }
@@ -75,26 +72,27 @@ export function testNarrow(): void {
   });
 }
 
-/** Tests that step numbers stay visible next to a diagram wider than the screen. */
-export function testNumbers(): void {
-  it('keeps the step numbers next to a scrolled diagram', async () => {
-    const page = await opened('#raft/deposing?t=0.0.0.0', { viewport: telephone });
-    const picture = page.locator('#spacetime .picture');
-    await picture.waitFor();
-    const second = page.locator('#spacetime .step-numbers .number').nth(1);
-    const before = await second.boundingBox();
-    expect(await second.textContent()).toBe('2');
-    const scrolled = await page.evaluate<number>(
-      "(document.querySelector('#spacetime .picture').scrollLeft = 100)",
-    );
-    const lane = await page.locator('#spacetime .drawn .name').first().boundingBox();
-    expect([scrolled, (lane?.x ?? 0) < (before?.x ?? 0) + 30]).toEqual([100, true]);
-    expect((await second.boundingBox())?.x).toBe(before?.x);
-    // The number is next to its own step.
-    const step = await page.locator('#spacetime [data-step="2"]').first().boundingBox();
-    const y = (before?.y ?? 0) + (before?.height ?? 0) / 2;
-    expect(y).toBeGreaterThan(step?.y ?? Infinity);
-    expect(y).toBeLessThan((step?.y ?? 0) + (step?.height ?? 0));
+/** Tests that the space-time diagram needs no sideways scrolling. */
+export function testFittedDiagram(): void {
+  it('fits the lanes of the diagram to its tab, with the names and hues of the picture', async () => {
+    for (const viewport of [telephone, { width: 1280, height: 800 }]) {
+      const page = await openedAnew('#redlock?t=0.0.0.0.0.0.0', viewport);
+      await page.keyboard.press('t');
+      const names = page.locator('#spacetime .tag');
+      await names.first().waitFor();
+      expect((await names.allTextContents()).join()).toBe(
+        'Redis 1,Redis 2,Redis 3,client1,client2',
+      );
+      expect(await names.last().getAttribute('class')).toBe('tag h2');
+      const outside = await page.evaluate(`(() => {
+        const { left, right } = document.querySelector('#spacetime .picture').getBoundingClientRect();
+        return [...document.querySelectorAll('#spacetime :is(text, .tag)')]
+          .filter((one) => one.getBoundingClientRect().left < left || one.getBoundingClientRect().right > right)
+          .map((one) => one.textContent);
+      })()`);
+      expect(outside).toEqual([]);
+      await clean(page, '#spacetime');
+    }
   });
 }
 

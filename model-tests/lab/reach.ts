@@ -43,9 +43,7 @@ function testLetters(): void {
   it('has shortcut letters for a message in the picture, too, unless letters are off', async () => {
     const page = await opened('#two-phase-commit/tiny?f=l1,u1&t=0.0');
     const envelope = page.locator('#network [data-messages]').first();
-    await envelope.press('i');
-    const details = page.locator('#network .messages .box-details');
-    expect(await details.textContent()).toContain('Sent in step 1');
+    await page.locator('.message-list summary').click();
     await fromMenu(page, 'Keys');
     await page
       .getByRole('checkbox', { name: 'Enable shortcuts of a single letter' })
@@ -53,10 +51,9 @@ function testLetters(): void {
     await page.keyboard.press('Escape');
     const inList = page.locator('#network .messages button').first();
     for (const place of [envelope, inList]) {
-      for (const key of ['d', 'u', 'i']) await place.press(key);
+      for (const key of ['d', 'u']) await place.press(key);
     }
     expect(await placeIn(page)).toBe('step 1 of 1');
-    expect(await details.count()).toBe(1);
     await envelope.press('Enter');
     expect(await placeIn(page)).toBe('step 2 of 2');
   });

@@ -16,6 +16,8 @@ export function testSavedPictures(): void {
       // Once the step has been played, the description of the picture matches the list.
       await network.locator('.stage-picture:not([data-beat])').waitFor();
       const said = await network.locator('svg desc').textContent();
+      await network.locator('.message-list summary').click();
+      await network.locator('.messages').waitFor();
       for (const route of await network.locator('.messages .route').allTextContents()) {
         const [from, to] = route.trim().split(' → ');
         expect(said).toContain(`From ${from} to ${to}: prepare`);
@@ -24,7 +26,6 @@ export function testSavedPictures(): void {
       for (const [name, says] of [
         ['two-phase-commit-in-flight', 'coordinator is waiting'],
         ['two-phase-commit-coordinator', 'Statechart coordinator'],
-        ['two-phase-commit-space-time', 'Two-phase commit'],
       ] as const) {
         const svg = await isSaved(page, name);
         expect(svg).toContain(says);

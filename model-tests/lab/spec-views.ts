@@ -5,7 +5,7 @@ import { clean, fromMenu, linkOf, opened } from '../support/lab-browser.ts';
 export function testSpecViews(): void {
   it('shows logs, derived values and the source of the chart, and hides unwanted panes', async () => {
     const page = await opened('#raft/deposing?t=0.0');
-    const inside = page.locator('[data-process=server1] .inside li');
+    const inside = page.locator('[data-process=server1] .inside');
     expect(await inside.allTextContents()).toEqual(['+ 0  server1']);
     const logs = await page.locator('#scene .log').allTextContents();
     expect(logs.map((row) => row.trim())).toEqual(['server1', 'server2', 'server3']);

@@ -5,7 +5,7 @@ import { clean, opened, placeIn, shot } from '../support/lab-browser.ts';
 export function testTimeline(): void {
   describe('the timeline', () => {
     testFinger();
-    it('shows properties and values along the steps, and can be dragged', hasTracks);
+    it('shows properties and values along the steps', hasTracks);
 
     it('shows an awaited state that never occurs, and plays at the chosen speed', async () => {
       const page = await opened('#two-phase-commit/tiny');
@@ -14,14 +14,8 @@ export function testTimeline(): void {
       await page.keyboard.press('End');
       const bar = page.locator('[data-track="asks neverBlocks"] li').last();
       expect(await bar.textContent()).toContain('never answered');
-      expect(await page.locator('.for-ever').textContent()).toBe('↺ step 8, repeated forever');
-      // Repeated steps have their own numbers.
-      const turn = page.locator('button.step .turn');
-      expect(await turn.count()).toBe(1);
-      expect(await turn.getAttribute('data-number')).toBe('①');
-      expect(await page.locator('button.step').last().getAttribute('aria-label')).toMatch(
-        /^Step 8: .*; step 1 of the cycle$/,
-      );
+      expect(await page.locator('.for-ever').textContent()).toBe('Step 8 repeats forever.');
+      expect(await page.locator('.step.cycle').getAttribute('data-depth')).toBe('8');
       expect(await page.locator('.marks li').allTextContents()).toEqual(
         expect.arrayContaining(['coordinator crashes', 'from step 8, forever']),
       );
@@ -33,9 +27,9 @@ export function testTimeline(): void {
     });
 
     it('takes random walks: the same seed repeats a walk, and an adversarial one includes faults', async () => {
-      const first = await signsOfWalk();
-      expect(first).toMatch(/[✕⊘⧉╫‖]/);
-      expect(await signsOfWalk()).toBe(first);
+      const first = await stepsOfWalk();
+      expect(first).toMatch(/crashes|loses|duplicates/);
+      expect(await stepsOfWalk()).toBe(first);
     });
   });
 }
@@ -45,31 +39,25 @@ async function hasTracks(): Promise<void> {
   await page.keyboard.press('c');
   await page.locator('[data-found=agreement]').getByRole('button').click();
   await page.keyboard.press('End');
-  // The track of a violated property is shown automatically, with a flag at the first violation.
+  // The track of a violated property is shown automatically, and the list marks the first violation.
   const truth = page.locator('[data-track="truth agreement"] li');
   expect(await truth.last().textContent()).toMatch(/violated here✗$/);
   expect(await placeIn(page)).toBe('step 8 of 8');
-  const flag = page.locator('button.step', { hasText: '⚑' });
-  expect(await flag.getAttribute('aria-label')).toMatch(/^Step 7: .*violated for the first time: /);
+  const flag = page.locator('.step.bad');
+  expect(await flag.getAttribute('aria-label')).toMatch(/^Step 7: .*Violated: /);
   await page.locator('[data-process=participant1] button.watch', { hasText: 'state' }).click();
   const watched = page.locator('[data-track="value participant1 state"] li');
   expect(await watched.first().textContent()).toMatch(/^steps? 0.*working/);
-  await page.getByRole('button', { name: 'canBlock on the timeline' }).press('Enter');
-  expect(await page.locator('[data-track="truth canBlock"] li').count()).toBe(1);
-  const steps = page.locator('button.step');
-  await steps.nth(4).hover();
-  await page.mouse.down();
-  await steps.nth(2).hover();
-  await page.mouse.up();
-  expect(await placeIn(page)).toBe('step 2 of 8');
+  await watched.first().click();
+  expect(await placeIn(page)).toBe('step 0 of 8');
   await shot(page, 'tracks');
-  await clean(page, '.timeline, #steps');
-  await page.getByRole('button', { name: 'Tracks' }).click();
-  expect(await page.locator('[data-track]').count()).toBe(0);
+  await clean(page, '.timeline, #steps, #state, #properties');
+  await page.locator('.watch[aria-pressed=true]').click();
+  expect(await watched.count()).toBe(0);
 }
 
-/** The symbols of the first steps of an adversarial random walk, on its own page. */
-async function signsOfWalk(): Promise<string> {
+/** The sentences of the first steps of an adversarial random walk, on its own page. */
+async function stepsOfWalk(): Promise<string> {
   const page = await opened('#two-phase-commit/tiny');
   await page.locator('#speed').selectOption('4');
   await page.locator('#walk-title').click();
@@ -83,7 +71,7 @@ async function signsOfWalk(): Promise<string> {
   expect(await page.locator('#seed').inputValue()).toBe('8');
   await shot(page, 'walk');
   await clean(page, '.timeline, #steps');
-  return (await page.locator('.glyph').allTextContents()).slice(0, 7).join('');
+  return (await page.locator('button.step').allTextContents()).slice(0, 7).join('');
 }
 
 function testFinger(): void {

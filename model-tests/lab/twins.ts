@@ -7,7 +7,7 @@ import { clean, opened, placeIn } from '../support/lab-browser.ts';
 const steps = 12;
 /** Opens the list next to each picture. */
 const openAll = `for (const twin of document.querySelectorAll(
-  '.message-list, [data-chart] > details, .step-list, #graph details',
+  '.message-list, [data-chart] > details',
 )) twin.open = true`;
 
 /** Tests that the text next to each picture matches the state of the model. All of them share one browser. */
@@ -19,8 +19,6 @@ export function testTwins(): void {
       if (protocol === undefined) throw new Error(`There is no spec ${name}.`);
       const simulation = new Simulation(modelOf(protocol, { size: 'tiny' }));
       const page = await opened(`#${name}/tiny`);
-      await page.keyboard.press('g');
-      await page.locator('[data-neighbour]').first().waitFor({ state: 'attached' });
       for (let step = 1; step <= steps; step += 1) {
         const choices = simulation.choices();
         if (choices.length === 0) break;
@@ -28,14 +26,14 @@ export function testTwins(): void {
         const place = (step * step * 7 - 1) % choices.length;
         const label = choices[place]?.label ?? '';
         await page.evaluate(openAll);
-        await page.locator(`[data-neighbour=${JSON.stringify(label)}] button`).press('Enter');
+        await page.locator(`.action[data-label=${JSON.stringify(label)}]`).press('Enter');
         simulation.take(place);
         expect(await placeIn(page)).toBe(`step ${step} of ${step}`);
         // A list may come with its picture, which is rendered later outside the viewport.
         const words = () => page.evaluate(openAll).then(() => wordsIn(page));
         await expect.poll(words, { message: label }).toEqual(wordsOf(simulation));
       }
-      await clean(page, '#network, #charts, #spacetime, #graph');
+      await clean(page, '#network, #charts, #spacetime, #steps');
     },
   );
 }
@@ -50,13 +48,9 @@ function wordsIn(page: Page): Promise<unknown> {
         chart.dataset.chart,
         ...all('.tree [aria-current=true]', chart).map((box) => box.dataset.path).sort(),
       ]),
-      messages: all('#network .messages > li').flatMap((row) => {
-        const count = Number(text(row, '.count').slice(1) || 1);
-        const name = text(row, 'strong').split('(')[0] + ' ' + text(row, '.route').split(',')[0];
-        return Array(count).fill(name);
-      }).sort(),
-      next: all('[data-neighbour]').map((one) => one.dataset.neighbour).sort(),
-      steps: all('#spacetime .step-list li').map((one) => parseInt(one.textContent)),
+      messages: all('#network .messages > li').map((row) => text(row, 'code').split('(')[0] + ' ' + text(row, '.route')).sort(),
+      next: all('.action').map((one) => one.dataset.label).sort(),
+      steps: all('.steps button').slice(1).map((one) => Number(one.dataset.depth)),
     };
   })()`);
 }

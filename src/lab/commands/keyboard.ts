@@ -50,7 +50,7 @@ export const keyList: readonly (readonly [keys: string, does: string])[] = [
   ['Shift+Z', 'redo: one step forward'],
   ['A', 'go to the actions'],
   ['F', 'go to the failures'],
-  ['N', 'go to the messages: D drops, U duplicates and I inspects one'],
+  ['N', 'go to the messages: D drops one, and U duplicates it'],
   ['H', 'go to the statecharts'],
   ['P', 'go to the properties'],
   ['S', 'go to the processes'],

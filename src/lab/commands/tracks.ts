@@ -1,14 +1,12 @@
-import { signal, type Signal } from '@preact/signals';
+import { signal } from '@preact/signals';
 import { isFault } from '../../engine/system/action.ts';
 import { judgedOnCycle, obligationsOf } from '../session/violations.ts';
 import { judgementWords, watchedValue } from '../session/wording.ts';
 import type { OpenProtocol } from '../state/lab.ts';
-import { storeValue, storedValue } from '../state/page.ts';
-import { isToJudge } from './lesson.ts';
 import { branchOf, tipOf } from '../../traces/simulation/run.ts';
 import { valueRanges, type Step, type Truth } from '../../traces/simulation/step.ts';
 
-/** Consecutive steps with the same value, as a bar on the timeline. */
+/** Consecutive steps with the same value, as a bar. */
 export interface TrackBar {
   /** The first and last step, counted from 0. */
   readonly from: number;
@@ -19,27 +17,22 @@ export interface TrackBar {
   readonly says: string;
 }
 
-/** A row of bars on the timeline. */
+/** A row of bars along the steps of a branch. */
 export interface Track {
   readonly key: string;
-  readonly label: string;
   readonly bars: readonly TrackBar[];
 }
 
-/**
- * The rows below the steps of the timeline: violated properties, unmet obligations, and whatever the reader has
- * pinned.
- */
-export function tracksOf(shown: OpenProtocol): readonly Track[] {
+/** For each property, by name: what it has asked for along the branch, and its results if they have changed. */
+export function propertyTracks(shown: OpenProtocol): ReadonlyMap<string, readonly Track[]> {
   const branch = branchOf(shown.session);
   const truths = tipOf(shown.session).truths;
-  return [
-    ...Object.keys(shown.model.properties).flatMap((name, index) => [
-      ...(obligationTrack(shown, name, branch) ?? []),
-      ...truthTrack(name, truths[index] ?? []),
+  return new Map(
+    Object.keys(shown.model.properties).map((name, index) => [
+      name,
+      [...(obligationTrack(shown, name, branch) ?? []), ...truthTrack(name, truths[index] ?? [])],
     ]),
-    ...[...watched.value].map((path) => watchTrack(path, branch)),
-  ];
+  );
 }
 
 function obligationTrack(
@@ -54,7 +47,7 @@ function obligationTrack(
     const obligations = obligationsOf(property, branch, start);
     if (obligations === undefined || obligations.length === 0) return undefined;
     // In the initial state, every obligation is still open.
-    if (branch.length === 1 && !pinned.value.has(name)) return undefined;
+    if (branch.length === 1) return undefined;
     const end = branch.length - 1;
     const isSpared = start !== undefined && judgedOnCycle(branch, start, name)?.kind === 'unfair';
     const bars = obligations.map(({ from, to, isNeverMet }): TrackBar => {
@@ -79,31 +72,27 @@ function obligationTrack(
         return { ...bar, text: '… open', tone: 'open', says: `${asked}, not answered yet` };
       }
       const says = `${asked}, never answered`;
-      if (isToJudge.value) return { ...bar, text: 'never', tone: 'open', says };
       return isSpared
         ? { ...bar, text: 'unfair', tone: 'open', says: `${says}, which fairness forbids` }
         : { ...bar, text: '✗ never', tone: 'bad', says };
     });
-    return [{ key: `asks ${name}`, label: name, bars }];
+    return [{ key: `asks ${name}`, bars }];
   } catch {
     return undefined;
   }
 }
 
 function truthTrack(name: string, runs: Truth): readonly Track[] {
-  const isWanted =
-    pinned.value.has(name) ||
-    runs.some(({ value }) => value?.is === false && value.property.kind !== 'reachable');
-  const isJudged = runs.some(({ value }) => value !== undefined && value.is !== 'not judged');
-  if (!isWanted || !isJudged) return [];
+  if (runs.filter(({ value }) => value?.is !== 'no step').length < 2) return [];
   const bars = runs.map(({ from, to, value }): TrackBar => {
     const { sign, tone, words } = judgementWords(value);
     return { from, to, text: sign, tone, says: words };
   });
-  return [{ key: `truth ${name}`, label: name, bars }];
+  return [{ key: `truth ${name}`, bars }];
 }
 
-function watchTrack(path: string, branch: readonly Step[]): Track {
+/** A value along a branch. `path` is `process field`. */
+export function watchTrack(path: string, branch: readonly Step[]): Track {
   const texts = branch.map((node) => watchedValue(node.state, path, node.derived));
   const bars = valueRanges(texts, (one, other) => one === other).map(
     ({ from, to, value }): TrackBar => {
@@ -111,27 +100,15 @@ function watchTrack(path: string, branch: readonly Step[]): Track {
       return { from, to, text, tone: 'plain', says: text };
     },
   );
-  return { key: `value ${path}`, label: path, bars };
+  return { key: `value ${path}`, bars };
 }
 
-/** The properties that the reader has pinned to the timeline. */
-export const pinned = signal<ReadonlySet<string>>(new Set());
-/** The values that the reader has pinned to the timeline, as `process field`. */
+/** The values that the reader watches along the branch, as `process field`. */
 export const watched = signal<ReadonlySet<string>>(new Set());
-/** Whether the timeline shows more than its steps. This is off on small screens by default. */
-export const tracksAreOn = signal(
-  (storedValue('tracks') ?? (innerWidth < 700 ? 'off' : 'on')) === 'on',
-);
 
-/** Pins something to the timeline, or removes it. */
-export function togglePinned(set: Signal<ReadonlySet<string>>, name: string): void {
-  const isIn = set.value.has(name);
-  set.value = new Set(isIn ? [...set.value].filter((one) => one !== name) : [...set.value, name]);
-  if (!isIn) showTracks(true);
-}
-
-/** Shows or hides the rows below the steps. */
-export function showTracks(areOn: boolean): void {
-  tracksAreOn.value = areOn;
-  storeValue('tracks', areOn ? 'on' : 'off');
+/** Starts or stops watching a value. */
+export function toggleWatched(path: string): void {
+  const paths = new Set(watched.value);
+  if (!paths.delete(path)) paths.add(path);
+  watched.value = paths;
 }

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Trace } from '../../engine/verdict/trace.ts';
-import { withLaneOrder, withProcessColors, lanesOf, withMoved, type Arrangement } from './lanes.ts';
+import { lanesOf, withMoved, type Arrangement } from './lanes.ts';
 
 const ids = ['a', 'b', 'c'];
 const plain: Arrangement = { order: [], hidden: new Set() };
@@ -31,29 +30,5 @@ describe('withMoved', () => {
       hidden: ['b'],
     });
     expect(withMoved(ids, hidden, { id: 'b', by: 1 })).toBe(hidden);
-  });
-});
-
-describe('a picture with reordered lanes', () => {
-  const lanes = { shown: ['c', 'a'], hidden: ['b'] };
-
-  it('reorders the processes of every state', () => {
-    const state = { processes: ids.map((id) => ({ id })), messages: [] };
-    const trace = { start: state, steps: [{ label: 'tick', state }] } as unknown as Trace;
-    const { start, steps } = withLaneOrder(trace, lanes);
-    const order = [start, steps[0]?.state].map((one) => one?.processes.map(({ id }) => id));
-    expect(order).toEqual([
-      ['c', 'a', 'b'],
-      ['c', 'a', 'b'],
-    ]);
-  });
-
-  it('keeps the color of each process', () => {
-    const svg = '.process-1 { } <line class="lane process-1"/><line class="lane process-3"/>';
-    expect(withProcessColors(svg, ids, lanes)).toBe(
-      '.process-1 { } <line class="lane process-3"/><line class="lane process-2"/>',
-    );
-    const many = Array.from({ length: 9 }, (_, index) => `p${index}`);
-    expect(withProcessColors(svg, many, { shown: many, hidden: [] })).toBe(svg);
   });
 });

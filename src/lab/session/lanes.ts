@@ -1,6 +1,3 @@
-import type { StateRecord } from '../../engine/system/view.ts';
-import type { Trace } from '../../engine/verdict/trace.ts';
-
 /** The reader's arrangement of the lanes in the space-time diagram, by process id. */
 export interface Arrangement {
   /** From left to right. Processes that are not listed come last. */
@@ -35,33 +32,4 @@ export function withMoved(
   const to = Math.min(Math.max(from + by, 0), shown.length - 1);
   const others = shown.filter((one) => one !== id);
   return { ...arrangement, order: [...others.slice(0, to), id, ...others.slice(to), ...hidden] };
-}
-
-/** Reorders the processes of a trace, which sets the order of its lanes. */
-export function withLaneOrder(trace: Trace, { shown, hidden }: Lanes): Trace {
-  const order = [...shown, ...hidden];
-  if (trace.start.processes.every(({ id }, place) => id === order[place])) return trace;
-  const inOrder = (record: StateRecord): StateRecord => ({
-    ...record,
-    processes: order.flatMap((id) => record.processes.filter((process) => process.id === id)),
-  });
-  const steps = trace.steps.map((step) => ({ ...step, state: inOrder(step.state) }));
-  return { ...trace, start: inOrder(trace.start), steps };
-}
-
-/** The number of process colors. Further processes reuse them. */
-const coloursMax = 8;
-
-/** Gives the lanes of a picture the colors that their processes have elsewhere. */
-export function withProcessColors(
-  svg: string,
-  ids: readonly string[],
-  { shown, hidden }: Lanes,
-): string {
-  const order = [...shown, ...hidden];
-  // With more lanes than colors, a color does not identify a lane.
-  if (ids.length > coloursMax || ids.every((id, place) => id === order[place])) return svg;
-  return svg.replace(/\bprocess-(\d)(?=")/g, (_, lane: string) => {
-    return `process-${ids.indexOf(order[Number(lane) - 1] as string) + 1}`;
-  });
 }

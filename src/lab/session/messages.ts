@@ -1,6 +1,5 @@
 import type { Model } from '../../protocol/model.ts';
 import type { Envelope } from '../../protocol/role.ts';
-import { counted } from '../../report/text-layout.ts';
 import { eventText } from '../../engine/system/action.ts';
 import type { StateRecord } from '../../engine/system/view.ts';
 import type { Enabled } from '../../traces/simulation/stepper.ts';
@@ -16,28 +15,15 @@ const messageActions = [
   { kind: 'reorder', word: 'Reorder', key: undefined, budget: undefined },
 ] as const;
 
-/** Equal messages in flight. */
-export interface MessageGroup {
-  readonly key: string;
-  readonly message: Envelope;
-  /** Their indices among all messages in flight. */
-  readonly places: readonly number[];
-  /** The ticks until they must be delivered, if delivery time is limited. */
-  readonly ticks: number | undefined;
-  /** The steps that sent them, in order. */
-  readonly sentIn: readonly number[];
-  readonly actions: readonly MessageAction[];
-  /** Why they cannot be delivered now; undefined if they can. */
-  readonly blocked: string | undefined;
-}
-
-/** One message in flight, as an envelope in the picture. */
+/** One message in flight. */
 export interface EnvelopeInFlight {
-  /** The key of its {@link MessageGroup}. */
-  readonly key: string;
   readonly message: Envelope;
-  /** The number of steps since it was sent. */
+  /** The step that sent it; 0 stands for the initial state. */
+  readonly sentIn: number;
+  /** The number of steps since then. */
   readonly age: number;
+  /** The ticks until it must be delivered, if delivery time is limited. */
+  readonly ticks: number | undefined;
   readonly actions: readonly MessageAction[];
   /** Why it cannot be delivered now; undefined if it can. */
   readonly blocked: string | undefined;
@@ -74,15 +60,10 @@ export function failuresNotAllowed(model: Model, actions: readonly MessageAction
   });
 }
 
-/** The age of a message. */
-export function ageText(age: number): string {
-  return age === 0 ? 'new' : `${counted(age, 'step')} old`;
-}
-
 /** The effect of a step, in one line. */
 export function stepEffectText(step: Enabled): string {
   const effects = effectsOf(step);
-  return effects.length === 0 ? 'Nothing else changes.' : `Effect: ${effects.join('; ')}.`;
+  return `${effects.join('; ') || 'nothing else changes'}.`;
 }
 
 /** Whether a step delivers this message, or lets something happen to it. */

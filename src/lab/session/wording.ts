@@ -95,6 +95,13 @@ function differenceOf({ action }: Effects, told: EventData, areFieldsAlike: bool
   return eventText(told) + route;
 }
 
+/** What repeats in an infinite run whose cycle begins after the step `start`. */
+export function repeatedText(start: number, end: number): string {
+  if (start === end) return `After step ${end}, nothing more happens.`;
+  const isOne = start + 1 === end;
+  return `${isOne ? `Step ${end} repeats` : `Steps ${start + 1} to ${end} repeat`} forever.`;
+}
+
 /** A difference between two states, in words. */
 interface Difference {
   /** The name of the value, such as `server1 term`. */

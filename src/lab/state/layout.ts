@@ -168,15 +168,3 @@ export function drawStateGraph(isWanted: boolean): void {
   isDrawn.value = isWanted;
   storeValue('graph', isWanted ? 'drawn' : '');
 }
-
-/** The key of the message whose details are open; empty if there is none. */
-export const inspectedMessage = signal('');
-
-/** Whether the list of messages is open. */
-export const isListOpen = signal(false);
-
-/** Opens the details of a message in the list. */
-export function inspectInList(key: string): void {
-  isListOpen.value = true;
-  inspectedMessage.value = key;
-}

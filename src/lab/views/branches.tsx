@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import { actionSentence } from '../../report/step-words.ts';
+import { counted } from '../../report/text-layout.ts';
 import {
   branchName,
   compareWith,
@@ -9,16 +9,9 @@ import {
   restoreBranch,
 } from '../commands/steps.ts';
 import type { OpenProtocol } from '../state/lab.ts';
-import {
-  branchLayout,
-  branchOf,
-  deletedTips,
-  stepsTo,
-  shownTips,
-  type BranchRow,
-  type Run,
-} from '../../traces/simulation/run.ts';
+import { deletedTips, shownTips, type Run } from '../../traces/simulation/run.ts';
 import type { Step } from '../../traces/simulation/step.ts';
+import { stepCaption, withCode } from './words.tsx';
 
 /** The list of branches. */
 export function Branches({ shown: { session } }: { readonly shown: OpenProtocol }) {
@@ -37,7 +30,7 @@ export function Branches({ shown: { session } }: { readonly shown: OpenProtocol 
         ))}
         {deleted.map((tip) => (
           <li key={tip.id} class="deleted">
-            <span class="quiet">Deleted: {summaryOf(session, tip)}</span>
+            <span class="quiet">Deleted: {summaryOf(tip)}</span>
             <button type="button" onClick={() => restoreBranch(tip.id)}>
               Restore
             </button>
@@ -67,8 +60,7 @@ function Branch({ session, tip, isOnly }: BranchProps) {
         aria-current={isShown ? 'true' : undefined}
         onClick={() => goToNode(tip.id)}
       >
-        <strong>{name}</strong>: {summaryOf(session, tip)}
-        {isShown ? ' (current)' : ''}
+        <strong>{name}</strong>: {summaryOf(tip)}
       </button>
       <span class="buttons">
         <button type="button" aria-label={`Rename ${name}`} onClick={() => setNamed(true)}>
@@ -137,87 +129,6 @@ function NameForm({ name, tip, done }: NameFormProps) {
 }
 
 /** The length of a branch and its last action. */
-function summaryOf(session: Run, tip: Step): string {
-  const count = stepsTo(session, tip.id).length - 1;
-  const steps = `${count} ${count === 1 ? 'step' : 'steps'}`;
-  return tip.taken === undefined ? steps : `${steps}, ending with: ${actionSentence(tip.taken)}`;
-}
-
-/** The distance between steps and between rows. */
-const across = 14;
-const down = 14;
-const edge = 8;
-
-/** The branches as a small tree with the current one in bold. Keyboard users have the list of branches instead. */
-export function BranchTree({ shown: { session } }: { readonly shown: OpenProtocol }) {
-  if (shownTips(session).length < 2) return null;
-  const { columns, rows } = branchLayout(session);
-  const width = columns * across + 2 * edge;
-  const height = (rows.length - 1) * down + 2 * edge;
-  const current = new Set(branchOf(session).map(({ id }) => id));
-  return (
-    <div class="branch-tree" tabIndex={0} role="group" aria-label="Tree of branches">
-      <svg
-        role="img"
-        viewBox={`0 0 ${width} ${height}`}
-        width={width}
-        height={height}
-        aria-label={treeText(session)}
-        onClick={({ target }) => {
-          const drawn = target instanceof Element ? target.getAttribute('data-node') : null;
-          if (drawn !== null) goToNode(Number(drawn));
-        }}
-      >
-        {[false, true].map((isCurrent) =>
-          rows.map((row, index) => (
-            <path
-              key={row.tip}
-              class={isCurrent ? 'current' : ''}
-              d={linesOf(row, index, (id) => !isCurrent || current.has(id))}
-            />
-          )),
-        )}
-        {rows.map(({ nodes }, index) =>
-          nodes.map(({ id, depth }) => (
-            <circle
-              key={id}
-              data-node={id}
-              class={`${current.has(id) ? 'current' : ''}${id === session.selected ? ' selected' : ''}`}
-              cx={edge + depth * across}
-              cy={edge + index * down}
-              r={id === session.selected ? 5 : 3.5}
-            />
-          )),
-        )}
-      </svg>
-    </div>
-  );
-}
-
-/** The lines to some of the nodes of a row. */
-function linesOf(
-  { from, nodes }: BranchRow,
-  index: number,
-  isWanted: (id: number) => boolean,
-): string {
-  const y = edge + index * down;
-  return nodes
-    .filter(({ id, depth }) => depth > 0 && isWanted(id))
-    .map(({ depth }) => {
-      const isFirst = from?.depth === depth - 1;
-      const start = isFirst ? edge + from.row * down : y;
-      const x = edge + (depth - 1) * across;
-      // Go down first, so that lines cross other rows only at a step.
-      return isFirst ? `M${x} ${start}V${y}H${x + across}` : `M${x} ${y}H${x + across}`;
-    })
-    .join('');
-}
-
-function treeText(session: Run): string {
-  const texts = branchLayout(session).rows.map(({ tip, from }) => {
-    const steps = stepsTo(session, tip).length - 1;
-    const where = from === undefined ? '' : `, branches off after step ${from.depth}`;
-    return `${branchName(session, tip)}: ${steps} steps${where}${tip === session.tip ? ', shown' : ''}`;
-  });
-  return `${texts.join('; ')}.`;
+function summaryOf(tip: Step) {
+  return withCode(`${counted(tip.depth, 'step')}, ending with: ${stepCaption(tip)}`);
 }

@@ -2,7 +2,6 @@ import type { JSX } from 'preact';
 import type { TraceFile } from '../../traces/files/trace-file.ts';
 import { startChecking } from '../commands/check-model.ts';
 import { loadFound } from '../commands/counterexample.ts';
-import { focusPane } from '../commands/keyboard.ts';
 import { loadTrace } from '../commands/steps.ts';
 import { checking, type OpenModel } from '../state/lab.ts';
 import {
@@ -15,6 +14,7 @@ import {
   type SearchCounters,
 } from '../state/worker-messages.ts';
 import { Pane } from './pane.tsx';
+import { PropertyText } from './properties-pane.tsx';
 
 /** The checker, which explores all reachable states in a worker. */
 export function CheckPane({ shown }: { readonly shown: OpenModel }) {
@@ -96,12 +96,11 @@ interface ResultProps {
 function Result({ checked, seconds, shown }: ResultProps) {
   const { verdict, distinct, generated, depth, ending, properties, never, vacuous } = checked;
   const { bytes, options, symbolic } = checked;
-  const tone = verdict === 'violated' ? 'bad' : verdict === 'unknown' ? 'warn' : 'good';
   return (
     <div data-verdict={verdict}>
       <p>
-        <strong class={tone}>
-          {signOf(verdict)} {verdictText(checked)}
+        <strong class={marksOf(verdict).tone}>
+          {marksOf(verdict).sign} {verdictText(checked)}
         </strong>
       </p>
       <p class="counters">
@@ -113,17 +112,6 @@ function Result({ checked, seconds, shown }: ResultProps) {
       </p>
       {options.depthMax !== undefined && verdict !== 'violated' && (
         <p>States deeper than {count(options.depthMax)} were not explored.</p>
-      )}
-      <p class="quiet">
-        States are compared in full, not by hash, so the verdict cannot be wrong by chance.
-      </p>
-      {never !== undefined && (
-        <p class="never">
-          {never}{' '}
-          <button type="button" onClick={() => focusPane('charts')}>
-            Go to the charts
-          </button>
-        </p>
       )}
       {ending !== 'complete' && (symbolic === undefined || ending !== 'stopped') && (
         <p>
@@ -139,7 +127,7 @@ function Result({ checked, seconds, shown }: ResultProps) {
           {foundBefore(shown)}
         </p>
       )}
-      <ul class="found">
+      <ul class="properties">
         {properties.map((property) => (
           <Found
             key={property.name}
@@ -148,6 +136,15 @@ function Result({ checked, seconds, shown }: ResultProps) {
           />
         ))}
       </ul>
+      <p class="quiet">
+        States are compared in full, not by hash, so the verdict cannot be wrong by chance.
+      </p>
+      {never !== undefined && (
+        <details>
+          <summary>Unexercised parts of the charts</summary>
+          <p class="never quiet">{never}</p>
+        </details>
+      )}
     </div>
   );
 }
@@ -168,18 +165,17 @@ interface FoundProps {
 
 function Found({ property, isVacuous }: FoundProps) {
   const { name, kind, says, verdict, expected, trace } = property;
-  const isBad = verdict === 'violated';
   return (
-    <li data-found={name} class={isBad ? 'bad' : ''}>
-      <span title={says}>
-        {signOf(verdict)} {name}: {verdict}
-        {isBad && expected === 'violated' && ', as expected'}
-      </span>
-      {isVacuous && (
-        <em class="warn"> Its premise is never true in this model, so it holds vacuously.</em>
-      )}
+    <li data-found={name}>
+      <PropertyText {...{ name, says }} {...marksOf(verdict)}>
+        {verdict}
+        {verdict === 'violated' && expected === 'violated' && ', as expected'}
+        {isVacuous && (
+          <em class="warn"> Its premise is never true in this model, so it holds vacuously.</em>
+        )}
+      </PropertyText>
       {trace !== undefined && (
-        <button type="button" onClick={() => loadFound(property)}>
+        <button type="button" class="small" onClick={() => loadFound(property)}>
           {kind === 'reachable' ? 'Show the witness' : 'Show the counterexample'}
           {` (${trace.steps.length} steps)`}
         </button>
@@ -188,8 +184,9 @@ function Found({ property, isVacuous }: FoundProps) {
   );
 }
 
-function signOf(verdict: CheckedModel['verdict']): string {
-  return verdict === 'violated' ? '✗' : verdict === 'unknown' ? '?' : '✓';
+function marksOf(verdict: CheckedModel['verdict']) {
+  if (verdict === 'violated') return { sign: '✗', tone: 'bad' };
+  return verdict === 'unknown' ? { sign: '?', tone: 'warn' } : { sign: '✓', tone: 'good' };
 }
 
 /** Too early to measure. */

@@ -1,10 +1,10 @@
-import { actionSentence } from '../../report/step-words.ts';
+import { inWordsOfLesson } from '../commands/lesson.ts';
 import { branchName, compareStep, comparing, type Comparing } from '../commands/steps.ts';
 import { differencesOf } from '../session/wording.ts';
 import type { OpenProtocol } from '../state/lab.ts';
 import { Pane } from './pane.tsx';
 import { comparisonOf, stepsTo, type ComparedStep, type Run } from '../../traces/simulation/run.ts';
-import type { Step } from '../../traces/simulation/step.ts';
+import { stepCaption, withCode } from './words.tsx';
 
 /** Compares two branches and two of their states. */
 export function ComparePane({ shown }: { readonly shown: OpenProtocol }) {
@@ -37,12 +37,6 @@ export function ComparePane({ shown }: { readonly shown: OpenProtocol }) {
             </tr>
           </thead>
           <tbody>
-            {shared.map((node) => (
-              <tr key={node.id} class="shared">
-                <th scope="row">{node.depth}</th>
-                <td colSpan={2}>= {textOf(node)}</td>
-              </tr>
-            ))}
             {rows.map((row) => (
               <tr key={row.depth}>
                 <th scope="row">{row.depth}</th>
@@ -75,7 +69,7 @@ function Cell({ step, side, chosen }: CellProps) {
         onClick={() => compareStep(side, node.depth)}
       >
         {alsoAt === undefined ? '≠ ' : ''}
-        {textOf(node)}
+        {withCode(stepCaption(node))}
       </button>
       <span class="quiet">
         {alsoAt === undefined
@@ -119,7 +113,7 @@ function Differences({ shown, now }: { readonly shown: OpenProtocol; readonly no
         <tbody>
           {differences.map(({ path, left: was, right: is }) => (
             <tr key={path}>
-              <th scope="row">{path}</th>
+              <th scope="row">{inWordsOfLesson(path)}</th>
               <td>{was}</td>
               <td>{is}</td>
             </tr>
@@ -128,10 +122,6 @@ function Differences({ shown, now }: { readonly shown: OpenProtocol; readonly no
       </table>
     </div>
   );
-}
-
-function textOf({ taken }: Step): string {
-  return taken === undefined ? 'the initial state' : actionSentence(taken);
 }
 
 /** The comparison may belong to another model. */

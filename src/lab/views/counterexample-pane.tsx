@@ -1,5 +1,5 @@
 import { valueText } from '../../report/step-text.ts';
-import { actionSentence } from '../../report/step-words.ts';
+import { codedActionSentence } from '../../report/step-words.ts';
 import {
   chooseProperty,
   chosenProperty,
@@ -15,14 +15,15 @@ import {
   type Attempt,
   type DecidingStep,
 } from '../commands/counterexample.ts';
-import { isToJudge } from '../commands/lesson.ts';
+import { inWordsOfLesson, isToJudge } from '../commands/lesson.ts';
 import { goTo } from '../commands/steps.ts';
 import type { NeverTaken } from '../session/violations.ts';
-import { wholeSentence } from '../session/wording.ts';
+import { repeatedText } from '../session/wording.ts';
 import type { OpenProtocol } from '../state/lab.ts';
 import { memoized } from './deferred-render.tsx';
 import { Pane } from './pane.tsx';
 import { readsOf, type Reads } from '../../traces/simulation/property-reads.ts';
+import { stepCaption, withCode } from './words.tsx';
 
 /** The first violation of the branch, with its explanation; or how a state was reached. */
 export function ViolationPane({ shown }: { readonly shown: OpenProtocol }) {
@@ -30,16 +31,13 @@ export function ViolationPane({ shown }: { readonly shown: OpenProtocol }) {
   if (found === undefined) return null;
   const { property, node, others } = found;
   const isReached = shown.model.properties[property]?.kind === 'reachable';
-  const verdict = isReached ? 'true' : 'violated';
+  const when = node.depth === 0 ? 'the initial state' : `step ${node.depth}`;
   return (
-    <Pane id="found" title={`${isReached ? 'Reached' : 'Violated'}: ${property}`}>
+    <Pane id="found" title={`${isReached ? 'Reached' : 'Violated'} in ${when}`}>
       <p>
-        {node.depth === 0
-          ? `It is ${verdict} in the initial state.`
-          : `The trace has ${node.depth} ${node.depth === 1 ? 'step' : 'steps'}.`}{' '}
-        {node.taken !== undefined && <>The last one: {wholeSentence(node.taken)}</>}
+        <Statement shown={shown} name={property} />
       </p>
-      <Why name={property} node={node} />
+      {node.depth > 0 && <p class="quiet">{withCode(stepCaption(node))}</p>}
       <p class="buttons">
         <button type="button" onClick={() => goTo({ step: node.depth })}>
           Go to that step
@@ -51,8 +49,18 @@ export function ViolationPane({ shown }: { readonly shown: OpenProtocol }) {
         )}
         {node.depth > 0 && <Shortening found={found} />}
       </p>
+      <Why name={property} node={node} />
       {others.length > 0 && <Others names={others} />}
     </Pane>
+  );
+}
+
+/** What a property says, and its name. */
+function Statement({ shown, name }: { readonly shown: OpenProtocol; readonly name: string }) {
+  return (
+    <>
+      “{shown.model.properties[name]?.says ?? name}” <code class="quiet">{name}</code>{' '}
+    </>
   );
 }
 
@@ -81,7 +89,7 @@ function Others({ names }: { readonly names: readonly string[] }) {
       Also violated:{' '}
       {names.map((name) => (
         <button type="button" class="small" key={name} onClick={() => chooseProperty(name)}>
-          {name}
+          <code>{name}</code>
         </button>
       ))}
     </p>
@@ -93,25 +101,18 @@ interface WhyProps extends Pick<DecidingStep, 'node'> {
   readonly name: string;
 }
 
-/** The statement of a property, and the values it read. */
+/** The values that a property read. */
 const Why = memoized(({ name, node }: WhyProps) => {
   const property = node.model.protocol.properties[name];
   if (property === undefined) return null;
   const reads = readsOf(property, node.view, node.before?.view);
+  if (reads === undefined || reads.before.length + reads.here.length === 0) return null;
   return (
-    <>
-      <p>
-        <strong>{property.kind === 'reachable' ? 'Reachable state:' : 'Required:'}</strong>{' '}
-        {property.says}.
-      </p>
-      {reads !== undefined && reads.before.length + reads.here.length > 0 && (
-        <details open>
-          <summary>Values the property read</summary>
-          {reads.before.length > 0 && <ReadList title="Before the step" reads={reads.before} />}
-          <ReadList title={reads.before.length > 0 ? 'After it' : undefined} reads={reads.here} />
-        </details>
-      )}
-    </>
+    <details>
+      <summary>Values the property read</summary>
+      {reads.before.length > 0 && <ReadList title="Before the step" reads={reads.before} />}
+      <ReadList title={reads.before.length > 0 ? 'After it' : undefined} reads={reads.here} />
+    </details>
   );
 });
 
@@ -132,7 +133,7 @@ function ReadList({ title, reads }: ReadListProps) {
       <dl class="values">
         {reads.slice(-shownMax).map(({ path, value }) => (
           <div key={path}>
-            <dt>{path.replace('.context.', ' ').replace('.matches(', ' is (')}</dt>
+            <dt>{inWordsOfLesson(path.replace('.context.', ' ').replace('.matches(', ' is ('))}</dt>
             <dd>{valueText(value)}</dd>
           </div>
         ))}
@@ -150,10 +151,11 @@ export function AttemptPane({ shown }: { readonly shown: OpenProtocol }) {
     attempt.kind === 'awaiting'
       ? attempt.standing.kind === 'met'
       : attempt.kind === 'avoided' || attempt.kind === 'stuck';
-  const says = shown.model.properties[property]?.says;
   return (
-    <Pane id="avoiding" title={`Avoid the violation of ${property}`}>
-      {attempt.isForEver && <p>Required: {says}.</p>}
+    <Pane id="avoiding" title="Avoid the violation">
+      <p>
+        <Statement shown={shown} name={property} />
+      </p>
       <p class={isDone ? 'reached' : ''} role="status">
         {isDone && <strong class="good">✓ Avoided. </strong>}
         {attempt.kind === 'awaiting' ? awaitingText(attempt) : textOf(attempt)}
@@ -169,24 +171,18 @@ export function AttemptPane({ shown }: { readonly shown: OpenProtocol }) {
 
 type Awaiting = Extract<Attempt, { kind: 'awaiting' }>;
 
-function textOf({
-  kind,
-  property,
-  steps,
-  isForEver,
-  node: { depth },
-}: Exclude<Attempt, Awaiting>): string {
+function textOf({ kind, steps, isForEver, node: { depth } }: Exclude<Attempt, Awaiting>): string {
   switch (kind) {
     case 'asked':
       return isForEver
         ? 'From here on, this never happens. Choose a different action, here or earlier, to make it happen.'
-        : `The next step violates ${property}. Choose a different action, here or earlier. Can you get past step ${depth} without a violation?`;
+        : `The next step violates it. Choose a different action, here or earlier. Can you get past step ${depth} without a violation?`;
     case 'underway':
-      return `Step ${steps}: ${property} is not violated yet. Get past step ${depth}.`;
+      return `Step ${steps}: it is not violated yet. Get past step ${depth}.`;
     case 'avoided':
-      return `${property} is not violated after ${steps} steps. Run the checker to see whether it always holds.`;
+      return `It is not violated after ${steps} steps. Run the checker to see whether it always holds.`;
     case 'stuck':
-      return `No action is possible after ${steps} steps, and ${property} is not violated.`;
+      return `No action is possible after ${steps} steps, and it is not violated.`;
     case 'violated':
       if (steps === depth) return `Violated again, after ${steps} steps as before.`;
       return `Violated again, after ${steps} steps instead of ${depth}${steps < depth ? ': a shorter counterexample' : ''}.`;
@@ -227,14 +223,19 @@ export function CyclePane({ shown }: { readonly shown: OpenProtocol }) {
   const asked = violated.find((name) => name === chosenProperty(shown.session));
   // Before a question is answered, nothing here tells the answer.
   const isHidden = isToJudge.value;
-  const saysOf = (name: string) => shown.model.properties[name]?.says ?? name;
   const avoided = isHidden ? undefined : (asked ?? violated[0]);
   return (
-    <Pane id="for-ever" title={asked === undefined ? 'An infinite run' : `Violated: ${asked}`}>
-      <p>
-        {repeatedText(start, end)}{' '}
-        {!isHidden && unmet.map((name) => `Never met: “${saysOf(name)}”. `)}
-      </p>
+    <Pane
+      id="for-ever"
+      title={asked === undefined ? 'An infinite run' : 'Violated by an infinite run'}
+    >
+      <p>{repeatedText(start, end)}</p>
+      {!isHidden &&
+        unmet.map((name) => (
+          <p key={name}>
+            Never met: <Statement shown={shown} name={name} />
+          </p>
+        ))}
       {spared.length > 0 && !isHidden && (
         <p>
           The run is too unfair to be a counterexample to <code>{spared.join(', ')}</code>.
@@ -249,7 +250,8 @@ export function CyclePane({ shown }: { readonly shown: OpenProtocol }) {
             {neverTaken.slice(0, shownMax).map((one) => (
               <li key={one.label} data-never={one.label}>
                 <span>
-                  {actionSentence(one)} <span class="quiet">{oftenText(one)}</span>
+                  {withCode(inWordsOfLesson(codedActionSentence(one)))}{' '}
+                  <span class="quiet">{oftenText(one)}</span>
                 </span>
                 <button
                   type="button"
@@ -276,12 +278,6 @@ export function CyclePane({ shown }: { readonly shown: OpenProtocol }) {
       )}
     </Pane>
   );
-}
-
-function repeatedText(start: number, end: number): string {
-  if (start === end) return `After step ${end}, nothing more happens.`;
-  const isOne = start + 1 === end;
-  return `${isOne ? `Step ${end} is` : `Steps ${start + 1} to ${end} are`} repeated forever.`;
 }
 
 /** Weak fairness requires actions that are always enabled, strong fairness also those enabled again and again. */

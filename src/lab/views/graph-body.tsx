@@ -2,22 +2,19 @@ import { useMemo } from 'preact/hooks';
 import { graphDot } from '../../report/formats/graph-formats.ts';
 import type { GraphPicture } from '../../report/state-graph/merge-states.ts';
 import { graphPictureSvg } from '../../report/state-graph/svg.ts';
-import { actionSentence } from '../../report/step-words.ts';
 import type { StateGraph } from '../../traces/simulation/state-graph.ts';
 import { downloadFile } from '../commands/export.ts';
 import {
   drawGraph,
   exploredMax,
   exploring,
-  selectGraphState,
   shownGraph,
   startExploring,
   statesDrawnMax,
   type ShownGraph,
 } from '../commands/state-graph.ts';
-import { goTo, loadTrace, shownOrder, takeAction } from '../commands/steps.ts';
+import { loadTrace } from '../commands/steps.ts';
 import { coloringsOf, groupingsOf, type StateGrouping } from '../session/state-groupings.ts';
-import { effectsOf } from '../session/wording.ts';
 import type { OpenProtocol } from '../state/lab.ts';
 import {
   drawStateGraph,
@@ -31,7 +28,7 @@ import { problemOf } from '../state/page.ts';
 import type { ExploreReply, Statistics } from '../state/worker-messages.ts';
 import { GraphDrawing } from './graph-drawing.tsx';
 import { SavePicture } from './picture.tsx';
-import { enabledHere, leadsBackTo, selectedNode } from '../../traces/simulation/run.ts';
+import { selectedNode } from '../../traces/simulation/run.ts';
 
 /** The content of the graph pane. */
 export function GraphBody({ shown }: { readonly shown: OpenProtocol }) {
@@ -52,7 +49,6 @@ export function GraphBody({ shown }: { readonly shown: OpenProtocol }) {
       {looked !== undefined && drawn !== undefined && (
         <GraphDrawing shown={shown} looked={looked} picture={drawn} />
       )}
-      <Neighbours shown={shown} looked={looked} />
     </>
   );
 }
@@ -232,8 +228,8 @@ function TooMany({ title, explored }: TooManyProps) {
       {explored.kind === 'large' ? (
         <p>
           <strong>Too many states to draw.</strong> The search was stopped at {count(distinct)}{' '}
-          states and {count(generated)} steps: of more than {count(exploredMax)} no picture is made.
-          Fewer failures or a smaller size may do, or a few steps around the selected state.
+          states and {count(generated)} steps; the limit is {count(exploredMax)}. Allow fewer
+          failures, choose a smaller size, or show a few steps around the selected state.
         </p>
       ) : (
         <p>
@@ -282,82 +278,4 @@ function Layers({ layers }: Pick<Statistics, 'layers'>) {
 
 function count(number: number): string {
   return number.toLocaleString('en');
-}
-
-interface NeighboursProps {
-  readonly shown: OpenProtocol;
-  readonly looked: ShownGraph | undefined;
-}
-
-/** The neighbors of the selected state, as a list. */
-function Neighbours({ shown, looked }: NeighboursProps) {
-  const enabled = enabledHere(shown);
-  const { depth, taken } = selectedNode(shown.session);
-  const others = arrivalsIn(looked).filter(({ label }) => label !== taken?.label);
-  return (
-    <details class="neighbours">
-      <summary>Neighbors of this state as a list</summary>
-      <h3>Steps from here: {enabled.length}</h3>
-      <ul>
-        {shownOrder(shown).map((choice) => {
-          const step = enabled[choice];
-          if (step === undefined) return null;
-          const back = step.isIdle ? undefined : leadsBackTo(shown.session, step);
-          return (
-            <li key={choice} data-neighbour={step.label}>
-              <button type="button" onClick={() => takeAction(choice)}>
-                → {actionSentence(step)}
-                {back !== undefined && `, back to the state of step ${back}`}
-                <span class="effect">{effectsOf(step).join('; ')}</span>
-              </button>
-            </li>
-          );
-        })}
-      </ul>
-      <h3>Known steps to here</h3>
-      <ul>
-        {taken !== undefined && (
-          <li data-arrival={taken.label}>
-            <button type="button" onClick={() => goTo({ step: depth - 1 })}>
-              ← {actionSentence(taken)}
-            </button>
-          </li>
-        )}
-        {others.map(({ from, label, says }) => (
-          <li key={`${from} ${label}`} data-arrival={label}>
-            <button
-              type="button"
-              onClick={() => {
-                if (looked !== undefined) selectGraphState(shown, looked, from);
-              }}
-            >
-              ← {label}
-              <span class="effect">{says}</span>
-            </button>
-          </li>
-        ))}
-        {taken === undefined && others.length === 0 && (
-          <li class="quiet">This is the initial state.</li>
-        )}
-      </ul>
-    </details>
-  );
-}
-
-interface Arrival {
-  readonly from: number;
-  readonly label: string;
-  readonly says: string;
-}
-
-function arrivalsIn(looked: ShownGraph | undefined): readonly Arrival[] {
-  if (looked?.here === undefined) return [];
-  const { graph, here } = looked;
-  return graph.edges
-    .filter(({ from, to }) => to === here && from !== here)
-    .map(({ from, label }) => ({
-      from,
-      label,
-      says: `from ${graph.states[from]?.label.split('\n').join(', ') ?? ''}`,
-    }));
 }

@@ -52,7 +52,7 @@ export function GraphDrawing({ shown, looked, picture }: DrawingProps) {
         data-fitted={isGraphFitted.value}
         tabIndex={nodes.length === 0 ? 0 : undefined}
         role="group"
-        aria-label="Picture of the graph; the neighbours of the selected state are below as a list"
+        aria-label="Picture of the graph; the arrow keys move between its states"
         {...pointing}
         onClick={({ target }) => {
           const clicked = nodeAt(target);

@@ -3,7 +3,6 @@ import type { Parameter } from '../../protocol/parameters.ts';
 import type { Mutation } from '../../protocol/protocol.ts';
 import { selectedNode } from '../../traces/simulation/run.ts';
 import { startChecking } from '../commands/check-model.ts';
-import { loadFound } from '../commands/counterexample.ts';
 import {
   applyMutation,
   beginIn,
@@ -22,7 +21,7 @@ import {
 import { checking, lessonPlace, open, type OpenModel } from '../state/lab.ts';
 import { isNarrow, reveal } from '../state/layout.ts';
 import { amountText } from '../state/what-goes-wrong.ts';
-import { commandFor, type CheckedModel, type CheckedProperty } from '../state/worker-messages.ts';
+import type { CheckedModel } from '../state/worker-messages.ts';
 import { Pane } from './pane.tsx';
 
 /** The mutation, parameters and fault budgets of the model. */
@@ -224,7 +223,7 @@ function MutationChooser({ shown }: { readonly shown: OpenModel }) {
       {(isNarrow.value || lessonPlace.value !== undefined) && <MutationSelect shown={shown} />}
       {broken !== undefined && (
         <>
-          <p class="broken">✗ Deliberate bug: {broken.says}.</p>
+          <p class="broken">Deliberate bug: {broken.says}.</p>
           <Changes shown={shown} />
           {/* A lesson asks its own questions. */}
           {lessonPlace.value === undefined && <Fall shown={shown} mutation={broken} />}
@@ -242,8 +241,8 @@ function Changes({ shown }: { readonly shown: OpenModel }) {
     [model],
   );
   return (
-    <details class="changes" open>
-      <summary>Changes</summary>
+    <details class="changes" open={!isSmallest(shown)}>
+      <summary>Changes to the spec</summary>
       <ul>
         {[...parts, ...others].map((change) => (
           <li key={change}>{change}</li>
@@ -300,25 +299,19 @@ function Question({ shown, mutation }: FallProps) {
       <p id="fall-question">
         <strong>Which property is violated?</strong> Guess before you run the checker.
       </p>
-      <p class="buttons" role="group" aria-labelledby="fall-question">
+      <p class="actions" role="group" aria-labelledby="fall-question">
         {asked.map(([name, { says }]) => (
           <button
             type="button"
-            class="small"
+            class="guess"
             key={name}
-            title={says}
             aria-pressed={said === name}
             onClick={() => guessProperty(name)}
           >
-            {name}
+            {says} <code class="quiet">{name}</code>
           </button>
         ))}
       </p>
-      {said !== undefined && (
-        <p class="quiet">
-          {said}: {model.properties[said]?.says}.
-        </p>
-      )}
     </>
   );
 }
@@ -330,46 +323,26 @@ function Answer({ shown, mutation, checked }: FallProps & { readonly checked: Ch
       verdict === 'violated' && (name === mutation.violates || expected === 'holds'),
   );
   const main = fallen.find(({ name }) => name === mutation.violates) ?? fallen[0];
-  if (main === undefined)
-    return <NothingFell shown={shown} mutation={mutation} checked={checked} />;
+  if (main === undefined) return <p class="fall">{nothingText(mutation, checked)}</p>;
   const isRight = fallen.some(({ name }) => name === said);
   const isOpen = checked.properties.some((one) => one.name === said && one.verdict === 'unknown');
   return (
-    <div class="fall reached" role="status">
-      <p>
-        {said !== undefined && (
-          <strong class={isRight ? 'good' : 'bad'}>
-            {isRight
-              ? `✓ ${said} is violated, as you guessed. `
-              : `✗ You guessed ${said}, ${isOpen ? 'for which the search has found no violation' : 'which holds'}. `}
-          </strong>
-        )}
-        {(!isRight || said !== main.name) && `${main.name} is violated. `}
-        Required: {main.says}.
-      </p>
-      <CounterexampleButton property={main} />
-    </div>
-  );
-}
-
-/** Either the model is too small to show the bug, or the counterexample is beyond the state limit. */
-function NothingFell({ shown, mutation, checked }: FallProps & { readonly checked: CheckedModel }) {
-  if (checked.ending === 'complete')
-    return <p class="fall">No property is violated in this model.</p>;
-  return (
-    <p class="fall">
-      No violation was found in the first {checked.distinct.toLocaleString('en')} states
-      {mutation.steps !== undefined && `: it needs ${mutation.steps} steps`}. The command line has
-      no state limit: <code>{commandFor(shown.settings, checked.options, shown.entry.path)}</code>
+    <p class="fall reached" role="status">
+      {said !== undefined && (
+        <strong class={isRight ? 'good' : 'bad'}>
+          {isRight
+            ? 'You guessed right. '
+            : `Not quite: your guess ${isOpen ? 'has no known violation' : 'holds'}. `}
+        </strong>
+      )}
+      The bug violates “{main.says}”.
     </p>
   );
 }
 
-function CounterexampleButton({ property }: { readonly property: CheckedProperty }) {
-  if (property.trace === undefined) return null;
-  return (
-    <button type="button" class="strong" onClick={() => loadFound(property)}>
-      Show the counterexample ({property.trace.steps.length} steps)
-    </button>
-  );
+/** Either the model is too small to show the bug, or the counterexample is beyond the state limit. */
+function nothingText({ steps }: Mutation, { ending, distinct }: CheckedModel): string {
+  if (ending === 'complete') return 'No property is violated in this model.';
+  const needed = steps === undefined ? '' : `: it needs ${steps} steps`;
+  return `No violation was found in the first ${distinct.toLocaleString('en')} states${needed}.`;
 }

@@ -1,4 +1,4 @@
-import type { ComponentChildren, ComponentType, FunctionComponent } from 'preact';
+import type { ComponentType, FunctionComponent } from 'preact';
 import { useMemo, useRef } from 'preact/hooks';
 import { selectedNode } from '../../traces/simulation/run.ts';
 import { hasNoActions, inWordsOfLesson, storyNow } from '../commands/lesson.ts';
@@ -39,6 +39,7 @@ import { ClockDiagram } from './spacetime-clocks.tsx';
 import { SpacetimePane } from './spacetime-pane.tsx';
 import { StatePane } from './state-pane.tsx';
 import { StepsPane } from './steps-pane.tsx';
+import { withCode } from './words.tsx';
 import { MoveButtons } from './your-move.tsx';
 
 interface ShownProps {
@@ -248,11 +249,4 @@ function StepSentence({ shown: { session } }: ShownProps) {
           )}
     </p>
   );
-}
-
-/** A caption whose identifiers, which are between backticks, are in code type. */
-export function withCode(caption: string): ComponentChildren {
-  return caption
-    .split('`')
-    .map((part, index) => (index % 2 === 0 ? part : <code key={index}>{part}</code>));
 }

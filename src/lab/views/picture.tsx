@@ -7,33 +7,24 @@ import { notices, problemOf, shownTheme } from '../state/page.ts';
 interface DrawnProps {
   /** A picture from Faultline, whose labels are escaped. */
   readonly picture: SvgElement;
-  /** Converts a part to SVG text. */
-  readonly textOf?: (part: SvgElement) => string;
-  /** The aspect ratio, if the lower part is cut off. */
-  readonly ratio?: string;
 }
 
 /**
  * Updates a picture in place: unchanged parts keep their elements and highlights, which is much faster than rendering
  * it again.
  */
-export function PictureView({ picture, textOf = svgText, ratio }: DrawnProps) {
+export function PictureView({ picture }: DrawnProps) {
   const holder = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => {
-    if (holder.current !== null) drawInto(holder.current, picture, textOf);
+    if (holder.current !== null) drawInto(holder.current, picture);
   }, [picture]);
-  const style = ratio === undefined ? '' : `aspect-ratio: ${ratio}; overflow: hidden`;
-  return <div class="drawn" style={style} ref={holder} />;
+  return <div class="drawn" ref={holder} />;
 }
 
 /** The source text of each part. */
 const sources = new WeakMap<Element, string>();
 
-function drawInto(
-  holder: Element,
-  { name, attributes, children }: SvgElement,
-  textOf: (part: SvgElement) => string,
-): void {
+function drawInto(holder: Element, { name, attributes, children }: SvgElement): void {
   const root = holder.firstElementChild ?? holder.appendChild(svgElement(name));
   for (const [key, value = ''] of Object.entries(attributes)) {
     const text = typeof value === 'number' ? numberText(value) : value;
@@ -45,7 +36,7 @@ function drawInto(
     left.set(source, [...(left.get(source) ?? []), part]);
   }
   const wanted = children.map((child) => {
-    const source = typeof child === 'string' ? child : textOf(child);
+    const source = typeof child === 'string' ? child : svgText(child);
     return { source, part: left.get(source)?.shift() };
   });
   const unwanted = [...left.values()].flat();

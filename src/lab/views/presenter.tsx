@@ -19,11 +19,12 @@ import { address } from '../state/page.ts';
 import { LessonLead } from './lesson-lead.tsx';
 import { ActingStage } from './network-pane.tsx';
 import { Notices } from './notices.tsx';
-import { withCode, YourMove } from './panes.tsx';
+import { YourMove } from './panes.tsx';
 import { ScenePane } from './scene-pane.tsx';
 import { ClockDiagram } from './spacetime-clocks.tsx';
 import { StageView, ViolationText } from './stage.tsx';
 import { PlayButton, SpeedChooser } from './timeline.tsx';
+import { withCode } from './words.tsx';
 
 const noMotion = matchMedia('(prefers-reduced-motion: reduce)');
 

@@ -1,123 +1,104 @@
+import type { ComponentChildren } from 'preact';
+import { useMemo } from 'preact/hooks';
 import { notAskedIn } from '../../protocol/model.ts';
-import type { Judgement } from '../../traces/simulation/stepper.ts';
+import { withCapital } from '../../report/step-words.ts';
+import { selectedNode, tipOf } from '../../traces/simulation/run.ts';
 import { isToJudge } from '../commands/lesson.ts';
 import { goTo } from '../commands/steps.ts';
-import { pinned, togglePinned } from '../commands/tracks.ts';
+import { propertyTracks, type Track } from '../commands/tracks.ts';
 import { judgementWords, kindWords } from '../session/wording.ts';
-import { checking, type OpenProtocol } from '../state/lab.ts';
-import { Pane, useRoving } from './pane.tsx';
-import { selectedNode, tipOf } from '../../traces/simulation/run.ts';
-import type { Truth } from '../../traces/simulation/step.ts';
+import type { OpenProtocol } from '../state/lab.ts';
+import { Pane } from './pane.tsx';
 
 /** The properties, with their results along the branch. */
 export function PropertiesPane({ shown }: { readonly shown: OpenProtocol }) {
   const { model, session } = shown;
-  const truths = tipOf(session).truths;
-  const node = selectedNode(session);
-  const isEmpty = Object.keys(model.protocol.properties).length === 0;
+  const { judged } = selectedNode(session);
   const left = notAskedIn(model);
-  const roving = useRoving<HTMLUListElement>();
+  const tracks = useMemo(() => propertyTracks(shown), [tipOf(session), session.cycles]);
   // The reader judges first.
   if (isToJudge.value) return null;
   return (
     <Pane id="properties" title="Properties" keyName="P">
-      {isEmpty && <p class="quiet">The spec declares no properties.</p>}
-      <ul class="properties" {...roving}>
-        {node.judged.map((judgement, index) => (
-          <PropertyRow
-            key={judgement.name}
-            judgement={judgement}
-            along={truths[index] ?? []}
-            selected={node.depth}
-          />
-        ))}
+      {judged.length + left.length === 0 && <p class="quiet">The spec declares no properties.</p>}
+      <ul class="properties">
+        {judged.map((judgement) => {
+          const { name, property } = judgement;
+          const { sign, tone, words } = judgementWords(judgement);
+          return (
+            <li key={name} data-property={name} data-tone={tone}>
+              <PropertyText {...{ name, sign, tone }} says={property.says}>
+                {words} · {kindWords[property.kind]}
+                {property.source !== undefined && ` · ${property.source}`}
+              </PropertyText>
+              {tracks.get(name)?.map((track) => (
+                <TrackBars key={track.key} shown={shown} track={track} />
+              ))}
+            </li>
+          );
+        })}
       </ul>
       {left.length > 0 && (
-        <p class="quiet">Not checked with these parameters: {left.join(', ')}.</p>
+        <p class="quiet">
+          Not checked with these parameters: <code>{left.join(', ')}</code>.
+        </p>
       )}
     </Pane>
   );
 }
 
-interface RowProps {
-  readonly judgement: Judgement;
-  readonly along: Truth;
-  readonly selected: number;
-}
-
-function PropertyRow({ judgement, along, selected }: RowProps) {
-  const { name, property } = judgement;
-  const { sign, tone, words } = judgementWords(judgement);
-  return (
-    <li class={`property ${tone}`} data-property={name} data-tone={tone}>
-      <PinButton name={name} />
-      <p>
-        <span class="sign" aria-hidden="true">
-          {sign}
-        </span>{' '}
-        <strong>{name}</strong> <span class="truth">{words}</span>
-      </p>
-      <p class="says">{property.says}</p>
-      <p class="quiet">
-        {kindWords[property.kind]}
-        {property.source !== undefined && ` · ${property.source}`}
-        <Verdict name={name} />
-      </p>
-      {(along.at(-1)?.to ?? 0) > 0 && <Along name={name} along={along} selected={selected} />}
-    </li>
-  );
-}
-
-function PinButton({ name }: { readonly name: string }) {
-  const isPinned = pinned.value.has(name);
-  return (
-    <button
-      type="button"
-      class="small pin"
-      title={isPinned ? 'Remove from the timeline' : 'Show on the timeline'}
-      aria-pressed={isPinned}
-      onClick={() => togglePinned(pinned, name)}
-    >
-      <span class="unseen">{name} on the timeline</span>
-      <span aria-hidden="true">⚲</span>
-    </button>
-  );
-}
-
-interface AlongProps extends Pick<RowProps, 'along' | 'selected'> {
+interface PropertyTextProps {
   readonly name: string;
+  readonly says: string;
+  readonly sign: string;
+  readonly tone: string;
+  /** Its result. */
+  readonly children: ComponentChildren;
 }
 
-/** The results along the branch, as bars. A click selects the first step of a bar. */
-function Along({ name, along, selected }: AlongProps) {
+/** What a property says, with its name and its result below. */
+export function PropertyText({ name, says, sign, tone, children }: PropertyTextProps) {
   return (
-    <div class="spark" role="group" aria-label={`${name} along the steps`}>
-      {along.map(({ from, to, value }) => {
-        const { sign, tone, words } = judgementWords(value);
-        const steps = from === to ? `Step ${from}` : `Steps ${from} to ${to}`;
+    <p>
+      <span class={`sign ${tone}`} aria-hidden="true">
+        {sign}
+      </span>
+      {withCapital(says)}
+      <span class="quiet">
+        <code>{name}</code>: {children}
+      </span>
+    </p>
+  );
+}
+
+/** A property or a value along the steps. A click on a bar selects its first step. */
+export function TrackBars({
+  shown,
+  track,
+}: {
+  readonly shown: OpenProtocol;
+  readonly track: Track;
+}) {
+  const { depth } = selectedNode(shown.session);
+  const style = `grid-template-columns: repeat(${tipOf(shown.session).depth + 1}, minmax(0, 1fr))`;
+  return (
+    <ol class="track" data-track={track.key} aria-label="Along the steps" style={style}>
+      {track.bars.map(({ from, to, text, tone, says }) => {
+        const title = `${from === to ? `step ${from}` : `steps ${from} to ${to}`}: ${says}`;
         return (
-          <button
-            type="button"
+          <li
             key={from}
-            class={tone}
-            // A constant width avoids a new layout at every step.
-            style={`flex-grow: ${along.length === 1 ? 1 : to - from + 1}`}
-            aria-current={selected >= from && selected <= to ? 'step' : undefined}
-            aria-label={`${steps}: ${words}`}
-            title={`${steps}: ${words}`}
+            data-tone={tone}
+            aria-current={from <= depth && depth <= to ? 'step' : undefined}
+            style={`grid-column: ${from + 1} / ${to + 2}`}
+            title={title}
             onClick={() => goTo({ step: from })}
           >
-            {sign}
-          </button>
+            <span class="unseen">{title}</span>
+            <span aria-hidden="true">{text}</span>
+          </li>
         );
       })}
-    </div>
+    </ol>
   );
-}
-
-function Verdict({ name }: { readonly name: string }) {
-  const known = checking.value;
-  if (known.kind !== 'done') return null;
-  const found = known.checked.properties.find((one) => one.name === name);
-  return found === undefined ? null : <> · checker: {found.verdict}</>;
 }

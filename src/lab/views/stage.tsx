@@ -22,7 +22,7 @@ import type { EnvelopeInFlight } from '../session/messages.ts';
 import { panesOfLesson } from '../session/lessons.ts';
 import { deliveredMessages, spentMessages, stillPicture } from '../session/stage.ts';
 import { alarmsAt, lessonPlace, type OpenProtocol } from '../state/lab.ts';
-import { inspectInList, isFigure, isGuided, isPresented } from '../state/layout.ts';
+import { isFigure, isGuided, isPresented } from '../state/layout.ts';
 import { EnvelopeActions } from './message-row.tsx';
 import { pointIn, usePartitionDrag } from './partition-drag.ts';
 import { ProcessCard } from './process-card.tsx';
@@ -305,10 +305,7 @@ function useEnvelopes(
   const press = (key: string, index: number): boolean => {
     if (key === 'enter' || key === ' ')
       return doTo(index, ({ step }) => step.action.kind === 'deliver');
-    if (!hasLetterShortcuts.value) return false;
-    if (key !== 'i') return doTo(index, (action) => action.key === key);
-    inspectInList(flying[index]?.key ?? '');
-    return true;
+    return hasLetterShortcuts.value && doTo(index, (action) => action.key === key);
   };
   const close = () => {
     point(undefined);

@@ -5,7 +5,6 @@ import type { ProcessRecord } from '../../engine/system/view.ts';
 import type { Change, Trace } from '../../engine/verdict/trace.ts';
 import { stepsOf, type TakenStep } from '../../traces/simulation/step.ts';
 import { begunIn } from '../../traces/simulation/traffic.ts';
-import { runText, type LocalRun } from '../causality.ts';
 import { fitted, textWidth } from '../geometry.ts';
 import { actionText } from '../step-words.ts';
 import { onOneLine, widthOf } from '../text-layout.ts';
@@ -29,21 +28,11 @@ const gapMin = 96;
 const gapMax = 230;
 /** The total width of the lanes above which texts are shortened. */
 const lanesWidthMax = 1000;
-/** The minimum readable distance. In narrower windows, the diagram scrolls. */
-const gapToRead = 138;
 const nameFace = { size: 13, bold: true };
 const face = { size: fontSize };
 
-/**
- * Computes the distance between lanes from the width of their texts.
- *
- * @param width - The available width. Undefined for a standalone picture.
- */
-export function laneDistance(
-  { start }: Trace,
-  texts: readonly StepTexts[],
-  width: number | undefined,
-): number {
+/** Computes the distance between lanes from the width of their texts. */
+export function laneDistance({ start }: Trace, texts: readonly StepTexts[]): number {
   const names = start.processes.map(({ id }) => textWidth(onOneLine(id), nameFace));
   const states = start.processes.map((process) => textWidth(laneStateText(process), face));
   const widest = texts.reduce(
@@ -52,11 +41,7 @@ export function laneDistance(
   );
   const needed = widest + 2 * chipSizes.padding + beside;
   const count = start.processes.length;
-  const room =
-    width === undefined
-      ? Math.max(gapMin, lanesWidthMax / count)
-      : // The text beside the last lane needs half a lane more.
-        Math.max(gapToRead, width / (count + 0.5));
+  const room = Math.max(gapMin, lanesWidthMax / count);
   return Math.ceil(Math.max(gapMin, Math.min(needed, gapMax, room)));
 }
 
@@ -157,13 +142,6 @@ export function textsOfStep(step: TakenStep, ticks: number): StepTexts {
   const { action, label } = step.taken;
   const what = action.kind === 'tick' ? `tick ${ticks}` : actionText(step.taken);
   return withWidth({ step, label: what, chips: chipsOf(step), says: onOneLine(label) });
-}
-
-/** Like {@link textsOfStep}, for a run that is drawn as one event. */
-export function textsOfRun(steps: readonly TakenStep[], run: LocalRun): StepTexts {
-  const labels = steps.slice(run.from - 1, run.until).map(({ taken }) => taken.label);
-  const step = steps[run.from - 1] as TakenStep;
-  return withWidth({ step, label: runText(run), chips: [], says: onOneLine(labels.join(', ')) });
 }
 
 function withWidth(texts: Omit<StepTexts, 'width'>): StepTexts {

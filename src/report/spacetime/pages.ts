@@ -109,12 +109,3 @@ function partWith(diagram: Spacetime, rows: readonly StepRow[]): Spacetime {
     bands: diagram.bands.filter(({ y, height }) => isSeen(y, y + height - belowLast)),
   };
 }
-
-/**
- * The part of a diagram between two heights, in its original place. A window onto a long diagram draws only the visible
- * part.
- */
-export function diagramBetween(diagram: Spacetime, top: number, bottom: number): Spacetime {
-  const rows = diagram.rows.filter((row) => row.top <= bottom && row.bottom >= top);
-  return { ...partWith(diagram, rows), body: diagram.body };
-}

@@ -72,14 +72,6 @@ describe('spacetime', () => {
     expect(diagram.rows.filter(({ isShown }) => isShown).map(({ step }) => step)).toEqual([8]);
   });
 
-  it('is as narrow as requested, if it stays readable', () => {
-    const wanted = (room: number) =>
-      spacetime(paymentTrace({ order: 'unordered' }), property, [], room);
-    expect(diagram.width).toBeGreaterThan(420);
-    expect(wanted(420).width).toBeLessThanOrEqual(420);
-    expect(wanted(100).gap).toBe(diagram.gap);
-  });
-
   it('draws a trace without steps', () => {
     const empty = spacetime(sampleTrace({ processes: { a: 's' }, steps: [] }), property);
     expect(empty.rows).toEqual([]);

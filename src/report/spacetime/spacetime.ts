@@ -2,7 +2,7 @@ import type { Action } from '../../engine/system/action.ts';
 import type { TraceProperty } from '../../traces/files/trace-file.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
 import { stepsOf, type TakenStep } from '../../traces/simulation/step.ts';
-import { runsByStep, messageLifetimes, type LocalRun, type MessageLifetime } from '../causality.ts';
+import { messageLifetimes, type MessageLifetime } from '../causality.ts';
 import type { Box, Point } from '../geometry.ts';
 import { actionStyles } from '../step-words.ts';
 import {
@@ -25,6 +25,7 @@ import {
   type Label,
   type Lane,
   type Mark,
+  type MessageArrow,
   type StepRow,
   type Spacetime,
 } from './diagram.ts';
@@ -46,55 +47,42 @@ import {
   laneStateText,
   laneStretches,
   textsOfStep,
-  textsOfRun,
   timerLines,
   type StepShapes,
 } from './lanes.ts';
 
 const widthMin = 480;
-/** The width of the step numbers and margins. */
-const besideLanes = 57;
 
 /**
  * Lays out a trace as a space-time diagram: a lane for each process, time running down, a row for each step, and an
  * arrow for each message.
  *
  * @param property - The property that the trace violates or witnesses, for the heading.
- * @param runs - The runs of local steps to draw as one event each.
- * @param room - The preferred width. By default, as wide as the texts need.
  *
  * Source: Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System", 1978, fig. 1.
  */
-export function spacetime(
-  trace: Trace,
-  property?: TraceProperty,
-  runs: readonly LocalRun[] = [],
-  room?: number,
-): Spacetime {
-  const runAt = runsByStep(runs);
+export function spacetime(trace: Trace, property?: TraceProperty): Spacetime {
   let ticks = 0;
   const steps = stepsOf(trace);
   const texts = steps.map((step) => {
     if (step.taken.action.kind === 'tick') ticks += 1;
-    const run = runAt.get(step.depth);
-    return run === undefined ? textsOfStep(step, ticks) : textsOfRun(steps, run);
+    return textsOfStep(step, ticks);
   });
   const lifetimes = messageLifetimes(trace);
-  const gap = laneDistance(trace, texts, room === undefined ? undefined : room - besideLanes);
+  const gap = laneDistance(trace, texts);
   const shapes = texts.map((one) => stepShapes(one, gap));
-  const plan = planDiagram({ trace, steps, property, shapes, lifetimes, gap, runAt });
-  return framed(plan, Math.min(widthMin, room ?? Infinity));
+  return framed(planDiagram({ trace, steps, property, shapes, lifetimes, gap, runAt: new Map() }));
 }
 
 /** Adds the heading, the step numbers and the legend to the lanes. */
-function framed(plan: DiagramPlan, narrowest: number): Spacetime {
+function framed(plan: DiagramPlan): Spacetime {
   const { trace, gap } = plan;
   const numbersRight = pictureMargin + (trace.cycle === undefined ? 0 : 20) + numbersWidth(trace);
   // The width of texts beyond the outer lanes is known only after placing them.
   const body = bodyOf(plan);
   const sides = sidesOf(body);
   const first = numbersRight + 12 - sides.left;
-  const width = Math.max(narrowest, Math.ceil(first + sides.right + pictureMargin));
+  const width = Math.max(widthMin, Math.ceil(first + sides.right + pictureMargin));
   const heading = diagramHeading(plan, width);
   const top = headBounds(heading, trace.start.processes).bottom;
   const placed = movedBy(body, { x: first, y: top });
@@ -105,7 +93,6 @@ function framed(plan: DiagramPlan, narrowest: number): Spacetime {
     gap,
     numbersRight,
     ...diagramFoot(placed, { bottom: placed.body.bottom, width }),
-    rows: placed.rows.filter((row) => isDrawn(plan, row)),
     bands: cycleBands({ plan, rows: placed.rows, top }, { numbersRight, width }),
   };
 }
@@ -127,16 +114,11 @@ function bodyOf(plan: DiagramPlan): Body {
     body: { top: 0, bottom },
     rows,
     lanes: lanesOf(grid, heights),
-    happenings: happeningsOf(grid, lifetimes).filter((one) => isDrawn(plan, one)),
+    happenings: happeningsOf(grid, lifetimes),
     arrows: lifetimes.flatMap(({ arrows }) => arrows),
     timers: timerLines(trace, { lanes, heights }),
     cuts: partitionCuts(grid, bottom),
   };
-}
-
-/** Whether a row is drawn. A run is drawn at its first step. */
-function isDrawn({ runAt }: DiagramPlan, { step = 0 }: Pick<StepRow, 'step'>): boolean {
-  return (runAt.get(step)?.from ?? step) === step;
 }
 
 /** The top of the lanes, the position of each step, and the bottom of the lanes. */
@@ -194,20 +176,19 @@ function happening(
   { taken: { action }, depth: step }: TakenStep,
 ): Happening {
   const { y } = grid.rows[step - 1] as StepRow;
-  const run = grid.plan.runAt.get(step);
   const shapes = grid.plan.shapes[step - 1] as StepShapes;
   const arrow = arrowOfStep(lifetimes, action, step);
-  const place = arrow === undefined ? placeOf(grid, action, y) : pointAtHeight(arrow.way, y);
+  const place = placeOfStep(grid, action, arrow, y);
   const lane =
     arrow === undefined && 'process' in action ? laneOf(grid, action.process) : undefined;
   return {
     step,
     lane,
-    mark: run === undefined ? markOf(action, arrow !== undefined) : 'local',
+    mark: markOf(action, arrow !== undefined),
     ...place,
     label: labelAt(grid, shapes, { action, ...place }),
     chips: chipsAt(grid, shapes, { step, ...place }),
-    says: `${run === undefined ? step : `${run.from}-${run.until}`} ${shapes.says}`,
+    says: `${step} ${shapes.says}`,
   };
 }
 
@@ -216,7 +197,7 @@ function markOf({ kind }: Action, isOnArrow: boolean): Mark {
 }
 
 /** The arrow on which a loss, duplication or reordering is drawn. */
-function arrowOfStep(lifetimes: readonly LifetimeArrows[], { kind }: Action, step: number) {
+export function arrowOfStep(lifetimes: readonly LifetimeArrows[], { kind }: Action, step: number) {
   if (kind !== 'drop' && kind !== 'reorder' && kind !== 'duplicate') return undefined;
   const isMeant = ({ lostIn, overtookIn }: MessageLifetime) =>
     (kind === 'drop' && lostIn === step) || (kind === 'reorder' && overtookIn.includes(step));
@@ -229,9 +210,16 @@ function arrowOfStep(lifetimes: readonly LifetimeArrows[], { kind }: Action, ste
   return lifetimes.find(({ lifetime }) => isMeant(lifetime))?.arrows.at(-1);
 }
 
-function placeOf({ lanes }: Grid, action: Action, y: number): Point {
+/** The position of a step: on its arrow, on its lane, or in the middle of all lanes. */
+export function placeOfStep(
+  { lanes }: Grid,
+  action: Action,
+  arrow: MessageArrow | undefined,
+  y: number,
+): Point {
+  if (arrow !== undefined) return pointAtHeight(arrow.way, y);
   if ('process' in action) return { x: lanes.get(action.process) as number, y };
-  const all = [...lanes.values()];
+  const all = [...lanes.values()].filter((x) => x >= 0);
   return { x: (Math.min(...all) + Math.max(...all)) / 2, y };
 }
 

@@ -256,7 +256,8 @@ function endElements(end: MessageArrow['end'], before: Point, tip: Point): reado
   }
 }
 
-function shortened(from: Point, to: Point, by: number): Point {
+/** The end of a line that stops short of a point. */
+export function shortened(from: Point, to: Point, by: number): Point {
   const far = Math.hypot(to.x - from.x, to.y - from.y);
   if (far === 0) return to;
   return { x: to.x - ((to.x - from.x) * by) / far, y: to.y - ((to.y - from.y) * by) / far };

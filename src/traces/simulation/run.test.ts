@@ -9,7 +9,6 @@ import { linkToRun, openLink, type OpenedLink } from '../files/trace-link.ts';
 import type { Enabled, ModelStepper } from './stepper.ts';
 import {
   begin,
-  branchLayout,
   branchOf,
   choiceOfWalk,
   comparisonOf,
@@ -312,17 +311,6 @@ describe('branches', () => {
       [2, ['b', undefined], ['c', 3]],
       [3, ['c', 2], ['x', undefined]],
     ]);
-  });
-
-  it('are laid out as a tree with one row per branch', () => {
-    const { columns, rows } = branchLayout(three());
-    expect(columns).toBe(3);
-    expect(rows.map(({ tip, from, nodes }) => [tip, from, idsOf(nodes)])).toEqual([
-      [3, undefined, [0, 1, 2, 3]],
-      [5, { depth: 1, row: 0 }, [4, 5]],
-      [6, { depth: 0, row: 0 }, [6]],
-    ]);
-    expect(branchLayout(withoutBranch(three(), 3)).rows.map(({ tip }) => tip)).toEqual([5, 6]);
   });
 });
 

@@ -211,44 +211,6 @@ function partingOf(session: Run, tip: number, other: number): Step {
   return shared.at(-1) ?? (session.nodes[0] as Step);
 }
 
-/** The layout of the branches: one column per step, and one row per branch. */
-export interface BranchLayout {
-  /** The length of the longest branch. */
-  readonly columns: number;
-  readonly rows: readonly BranchRow[];
-}
-
-/** The part of a branch that no earlier row shows. */
-export interface BranchRow {
-  /** The last node of the branch. */
-  readonly tip: number;
-  /** The step where it branches off, and the row of that step; undefined for the first branch. */
-  readonly from: { readonly depth: number; readonly row: number } | undefined;
-  /** The nodes in this row. */
-  readonly nodes: readonly Step[];
-}
-
-/** Lays out the branches that are not deleted, oldest first. */
-export function branchLayout(session: Run): BranchLayout {
-  const rowAt = new Map<number, number>();
-  const rows: BranchRow[] = [];
-  for (const tip of tipsOf(session)) {
-    if (session.deleted.has(tip.id)) continue;
-    const way = stepsTo(session, tip.id);
-    const nodes = way.filter(({ id }) => !rowAt.has(id));
-    const before = way[way.length - nodes.length - 1];
-    const row = before && rowAt.get(before.id);
-    rows.push({
-      tip: tip.id,
-      nodes,
-      from: before === undefined || row === undefined ? undefined : { depth: before.depth, row },
-    });
-    for (const { id } of nodes) rowAt.set(id, rows.length - 1);
-  }
-  const depths = rows.flatMap(({ nodes }) => nodes.map(({ depth }) => depth));
-  return { columns: Math.max(0, ...depths), rows };
-}
-
 /** A step in a comparison of two branches. */
 export interface ComparedStep {
   readonly node: Step;

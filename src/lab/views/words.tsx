@@ -1,0 +1,25 @@
+import type { ComponentChildren } from 'preact';
+import { looksInLesson } from '../../lessons/lesson-looks.ts';
+import { briefSentence } from '../../report/step-caption.ts';
+import type { StateLooks, Step } from '../../traces/simulation/step.ts';
+import { inWordsOfLesson } from '../commands/lesson.ts';
+import { lessonPlace } from '../state/lab.ts';
+
+/** How the processes look in the picture after a step. Every pane takes its names and hues from here. */
+export function looksAt(step: Step): StateLooks {
+  return looksInLesson(lessonPlace.peek()?.lesson, step, lessonPlace.peek()?.stage);
+}
+
+/** A step in sentences, with the names of the picture. Identifiers are between backticks. */
+export function stepCaption(step: Step): string {
+  const { before, taken } = step;
+  if (before === undefined || taken === undefined) return 'The initial state.';
+  return inWordsOfLesson(briefSentence(taken, looksAt(before), looksAt(step)));
+}
+
+/** A caption whose identifiers, which are between backticks, are in code type. */
+export function withCode(caption: string): ComponentChildren {
+  return caption
+    .split('`')
+    .map((part, index) => (index % 2 === 0 ? part : <code key={index}>{part}</code>));
+}
