@@ -37,7 +37,9 @@ describe('a compact diagram', () => {
   it('orders its lanes as asked, and leaves out the steps of a hidden one', () => {
     const { lanes } = drawn(390, ids.toReversed()).diagram;
     expect(lanes.get(first)).toBeGreaterThan(lanes.get(second) as number);
-    const own = trace.steps.filter(({ action }) => 'process' in action && action.process === first);
+    const own = trace.steps.filter(
+      ({ action }) => action.kind !== 'drop' && 'process' in action && action.process === first,
+    );
     expect(own.length).toBeGreaterThan(0);
     expect(drawn(390, ids.slice(1)).steps).toHaveLength(trace.steps.length - own.length);
   });

@@ -205,8 +205,10 @@ function stepElements(
   const { action } = step.taken;
   const { y, until } = rows[step.depth - 1] as StepRow;
   const arrow = arrowOfStep(diagram.lifetimes, action, step.depth);
-  const place = placeOfStep(diagram, action, arrow, y);
-  if (place.x < 0) return [];
+  const { x } = placeOfStep(diagram, action, arrow, y);
+  // What happens to a message is shown even if its arrow comes from a hidden lane.
+  if (x < 0 && arrow === undefined) return [];
+  const place = { x: Math.max(x, numbersWidth + 8), y };
   const looks = looksAt(step);
   const run = plan.runAt.get(step.depth);
   const mark = run === undefined ? actionStyles[action.kind].mark : 'local';
