@@ -90,6 +90,7 @@ const guide: DefaultTheme.SidebarItem[] = [
   { text: 'Install it', link: '/guide/install' },
   { text: 'Find races in your code', link: '/guide/races' },
   { text: 'Check the machine you have', link: '/guide/your-machine' },
+  { text: 'Draw it', link: '/guide/draw' },
   { text: 'Your first protocol', link: '/guide/first-protocol' },
   { text: 'Write a spec', link: '/guide/write-a-spec' },
   { text: 'Model the code you have', link: '/guide/model-your-code' },

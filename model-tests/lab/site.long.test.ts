@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import type { Browser, Page } from 'playwright-core';
+import { siteSections } from '../../src/report/header.ts';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { faultsIn } from '../support/axe.ts';
 import { hasBrowser, launched } from '../support/browser.ts';
@@ -340,6 +341,23 @@ describe.runIf(isBuilt && hasBrowser)('the site in a browser', () => {
     expect(alone.url()).toMatch(/chart-participant[\w.-]+\.svg#dark$/);
     await close();
   });
+
+  it.each(['guide/ci.html', 'lab/index.html', 'lab/stories/two-leaders.html'])(
+    'has the same header in %s, with a menu and a search on a phone',
+    async (path) => {
+      const { page, errors, close } = await opened(path, 'light', 390);
+      await page.getByRole('button', { name: 'Menu of the site' }).click();
+      const links = page.getByRole('navigation', { name: 'Site' }).getByRole('link');
+      expect(await links.allTextContents()).toEqual(Object.keys(siteSections));
+      await page.keyboard.press('Escape');
+      await page.getByRole('button', { name: 'Switch between light and dark' }).click();
+      await page.locator('.top .search').click();
+      await page.locator('#localsearch-input:focus').waitFor();
+      expect(await page.locator('html').getAttribute('class')).toContain('dark');
+      expect(errors).toEqual([]);
+      await close();
+    },
+  );
 
   it('has a full-text search', async () => {
     const { page, close } = await opened('index.html', 'light');
