@@ -367,6 +367,10 @@ export const databaseTransaction = defineProtocol({
     contending: { transactions: 2, leaderChanges: 1 },
     large: { transactions: 1, shards: 3, leaderChanges: 1, reader: true },
   },
+  sizeDescriptions: {
+    reading: 'a client reads without a transaction',
+    contending: 'two transactions compete, and a leader is lost',
+  },
   roles,
   network: { order: 'set' },
   // When a leader is lost, its group elects another one with the same log. A leader can be lost in the middle of a

@@ -253,6 +253,7 @@ export const etcdKv = defineProtocol({
     medium: { clients: 2, requests: 1, crashes: 1 },
     large: { clients: 2, requests: 1, crashes: 1, drifts: 1 },
   },
+  sizeDescriptions: { drifting: 'a clock drifts by a tick' },
   roles,
   network: { order: 'set' },
   faults: ({ crashes, drifts }) => ({

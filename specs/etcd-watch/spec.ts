@@ -239,6 +239,7 @@ export const etcdWatch = defineProtocol({
     medium: { watchers: 2, writes: 3, disconnects: 1, compactions: 1, bookmarks: 0 },
     large: { watchers: 2, writes: 3, disconnects: 1, compactions: 1, bookmarks: 0, lags: 1 },
   },
+  sizeDescriptions: { lagging: 'the server stops sending to a slow watcher' },
   roles,
   // A connection delivers messages in order.
   network: { order: 'fifo' },

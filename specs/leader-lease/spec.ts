@@ -316,6 +316,12 @@ export const leaderLease = defineProtocol({
     medium: { candidates: 3 },
     large: { candidates: 2, writes: true, pauses: 1, crashes: 1 },
   },
+  sizeDescriptions: {
+    diligent: 'leaders keep renewing, and messages arrive instantly',
+    asynchronous: 'timers can fire at any moment',
+    drifting: 'a clock drifts by a tick',
+    paused: 'one candidate pauses, and one crashes',
+  },
   roles,
   // A repeated write that is still in flight is not added again.
   network: { order: 'set' },

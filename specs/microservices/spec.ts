@@ -289,6 +289,12 @@ export const microservices = defineProtocol({
     medium: { workers: 2, services: 1, fences: 2, crashes: 1 },
     large: { workers: 2, services: 2, fences: 3 },
   },
+  sizeDescriptions: {
+    paused: 'a worker pauses',
+    partitioned: 'a partition cuts off a process',
+    isolated: 'two sagas, and a lock that never expires',
+    shared: 'three workers run two sagas on one service',
+  },
   roles,
   // A repeated request that is still in flight is not added again.
   network: { order: 'set' },

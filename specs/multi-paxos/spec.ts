@@ -321,6 +321,7 @@ export const multiPaxos = defineProtocol({
     large: { slots: 2, crashes: 2 },
     clients: { slots: 2, clients: true },
   },
+  sizeDescriptions: { clients: 'each replica has a client that gets a reply' },
   roles,
   // Messages can be lost, duplicated and delayed: each one can be received now, later, repeatedly or never.
   network: { order: 'set', delivery: 'keeps' },

@@ -316,6 +316,10 @@ export const paxos = defineProtocol({
     amnesic: { ballots: 2, crashes: 1, amnesias: 1 },
     five: { acceptors: 5, ballots: 2 },
   },
+  sizeDescriptions: {
+    amnesic: 'a process restarts with an empty disk',
+    five: 'five acceptors',
+  },
   roles,
   // Messages can be lost, duplicated and delayed: each one can be received now, later, repeatedly or never.
   network: { order: 'set', delivery: 'keeps' },

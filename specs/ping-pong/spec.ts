@@ -194,6 +194,12 @@ export const pingPong = defineProtocol({
     accurate: { pongers: 1, rounds: 1, tries: 1, crashes: 1, accurate: true },
     patient: { pongers: 1, rounds: 1, patient: true },
   },
+  sizeDescriptions: {
+    together: 'three pongers answer one ping each',
+    suspicious: 'the pinger can mistake a slow ponger for a crashed one',
+    accurate: 'a timer fires only if a ponger has crashed',
+    patient: 'the pinger retries forever, and any message can be lost',
+  },
   roles,
   // A pinger that retries forever would fill an unordered network with identical pings.
   network: ({ losses, patient }) =>

@@ -332,6 +332,10 @@ export const redisLock = defineProtocol({
     replicated: { clients: 2, attempts: 1, crashes: 1, replicated: true },
     large: { clients: 3, attempts: 1, pauses: 1 },
   },
+  sizeDescriptions: {
+    extended: 'clients extend their keys',
+    replicated: 'a replica takes over when the server crashes',
+  },
   roles,
   network: { order: 'unordered' },
   faults: ({ pauses, crashes, replicated }) => ({

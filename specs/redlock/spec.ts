@@ -283,6 +283,12 @@ export const redlock = defineProtocol({
     alone: { nodes: 3, delay: 0, clients: 1, crashes: 1 },
     large: { nodes: 3, delay: 1 },
   },
+  sizeDescriptions: {
+    extended: 'clients extend the lock',
+    fenced: 'three clients derive fencing tokens from counters',
+    written: 'holders write to the file with fencing tokens',
+    alone: 'a single client, and a server crashes',
+  },
   roles,
   network: { order: 'unordered' },
   faults: ({ pauses, crashes, amnesias, delayed, drifts }) => ({

@@ -99,6 +99,7 @@ export const replicatedServiceByLease = defineProtocol({
     medium: { replicas: 2, entries: 2 },
     large: { replicas: 2, entries: 2, crashes: 1 },
   },
+  sizeDescriptions: { timed: 'all clocks run at the same rate' },
   roles,
   network: { order: 'set' },
   faults: ({ crashes }) => ({ crash: { roles: ['replica'], max: crashes, restart: true } }),

@@ -238,6 +238,10 @@ export const replicatedStore = defineProtocol({
     archiving: { candidates: 1, terms: 1, calls: 2, kept: 1, partSize: 200 },
     large: { candidates: 1, terms: 1, clients: 2, crashes: 1 },
   },
+  sizeDescriptions: {
+    compacting: 'servers keep only one executed entry',
+    archiving: 'snapshots are sent in small parts',
+  },
   roles,
   network: { order: 'set', delivery: 'keeps' },
   faults: ({ crashes }) => ({ crash: { max: crashes, restart: true } }),

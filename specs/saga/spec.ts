@@ -330,6 +330,10 @@ export const saga = defineProtocol({
     locked: { services: 1, sagas: 2, crashes: 0, locks: true },
     pivot: { services: 3, crashes: 0, pivot: 2 },
   },
+  sizeDescriptions: {
+    locked: 'a service locks out other sagas',
+    pivot: "the second step can't be compensated",
+  },
   roles,
   // A repeated message that is still in flight is not added again, so there are finitely many states.
   network: { order: 'set', loss: { max: 'unbounded' }, duplication: { max: 'unbounded' } },

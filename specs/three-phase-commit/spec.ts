@@ -452,6 +452,10 @@ export const threePhaseCommit = defineProtocol({
     quorum: { participants: 2, crashes: 0, partitions: 1, variant: 'quorum' },
     recovering: { participants: 2, crashes: 1, variant: 'recovering' },
   },
+  sizeDescriptions: {
+    quorum: 'decisions need a majority',
+    recovering: 'crashed processes restart',
+  },
   roles,
   // A process that learns about a restart has already received all earlier messages of that process.
   network: ({ variant }) => ({ order: variant === 'recovering' ? 'fifo' : 'unordered' }),

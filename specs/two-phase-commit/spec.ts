@@ -321,6 +321,11 @@ export const twoPhaseCommit = defineProtocol({
     'presumed-commit': { participants: 2, crashes: 2, cooperative: true, presumes: 'commit' },
     patient: { participants: 2, crashes: 0, patient: true },
   },
+  sizeDescriptions: {
+    'presumed-abort': 'a transaction without a log entry counts as aborted',
+    'presumed-commit': 'a transaction without a log entry counts as committed',
+    patient: 'no process mistakes a slow reply for a failure',
+  },
   roles,
   // A repeated message that is still in flight is not added again, so there are finitely many states.
   network: { order: 'set' },

@@ -296,6 +296,10 @@ export const zookeeperConfiguration = defineProtocol({
     medium: { readers: 3, writes: 3, partitions: 1 },
     large: { readers: 3, writes: 4, partitions: 1 },
   },
+  sizeDescriptions: {
+    asynchronous: 'a session can end although its client is alive',
+    parts: 'the configuration has two nodes',
+  },
   roles,
   // A connection delivers messages in order.
   network: { order: 'fifo' },

@@ -272,6 +272,7 @@ export const zookeeperDiscovery = defineProtocol({
     medium: { providers: 2, crashes: 1, partitions: 1 },
     large: { providers: 2, crashes: 1, partitions: 2 },
   },
+  sizeDescriptions: { asynchronous: 'a session can end although its client is alive' },
   roles,
   // A connection delivers messages in order.
   network: { order: 'fifo' },

@@ -158,6 +158,7 @@ export const zookeeperElection = defineProtocol({
     medium: { candidates: 3, crashes: 1 },
     large: { candidates: 3, crashes: 2 },
   },
+  sizeDescriptions: { asynchronous: 'a session can end although its client is alive' },
   roles,
   // A connection delivers messages in order.
   network: { order: 'fifo' },

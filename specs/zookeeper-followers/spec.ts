@@ -224,6 +224,10 @@ export const zookeeperFollowers = defineProtocol({
     medium: { clients: 2, requests: 2, moves: 1 },
     large: { servers: 3, clients: 2, requests: 2, moves: 1 },
   },
+  sizeDescriptions: {
+    deposed: 'a server still follows a deposed leader',
+    histories: 'writes are checked for linearizability',
+  },
   roles,
   // All connections deliver messages in order.
   network: { order: 'fifo' },

@@ -153,6 +153,7 @@ export const zookeeperLock = defineProtocol({
     medium: { clients: 3, crashes: 1 },
     large: { clients: 3, crashes: 2 },
   },
+  sizeDescriptions: { asynchronous: 'a session can end although its client is alive' },
   roles,
   // A connection delivers messages in order, and loses none while it lasts.
   network: { order: 'fifo' },

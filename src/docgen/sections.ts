@@ -84,9 +84,11 @@ export function sizesTable(protocol: Protocol, sizes: readonly SizeResult[]): Pa
   const rows = sizes.map((check) => {
     const values = new Map(Object.entries(protocol.sizes[check.size ?? ''] ?? {}));
     const changed = defaults.filter(([name, value]) => (values.get(name) ?? value) !== value);
+    const settings = settingsText(changed.map(([name]) => [name, values.get(name)]));
+    const says = protocol.sizeDescriptions?.[check.size ?? ''] ?? '';
     return [
       code(check.size ?? 'defaults'),
-      settingsText(changed.map(([name]) => [name, values.get(name)])),
+      [plain(says), settings].filter((text) => text !== '').join(': '),
       verdictCell(check),
       groupedDigits(check.distinctStates),
       groupedDigits(check.generatedStates),

@@ -202,6 +202,18 @@ describe('defineProtocol', () => {
     );
   });
 
+  it('keeps the description of a size, and refuses one of an unknown size', () => {
+    const sizes = { one: { lamps: 1 } };
+    const described = lampsWith({ sizes, sizeDescriptions: { one: 'a single lamp' } });
+    expect([described.sizes, described.sizeDescriptions]).toEqual([
+      sizes,
+      { one: 'a single lamp' },
+    ]);
+    expect(() => lampsWith({ sizes, sizeDescriptions: { on: '' } })).toThrow(
+      '[FL103] "sizeDescriptions" names the size "on", which the protocol does not have.',
+    );
+  });
+
   it('refuses a size or a mutation that sets a parameter out of range', () => {
     expect(() => lampsWith({ sizes: { huge: { lamps: 5 } } })).toThrow(
       '[FL102] The parameter "lamps" of size "huge" is 5, which is not a whole number from 1 to 4.',

@@ -128,6 +128,8 @@ export interface ProtocolDeclaration<
   readonly parameters?: Parameters;
   /** Named sets of parameters. Parameters that a size leaves out have their defaults. */
   readonly sizes?: Readonly<Record<string, Partial<ValuesOf<Parameters>>>>;
+  /** What a size is for, by its name: `{ amnesic: 'a server restarts with an empty disk' }`. Lists of sizes show it. */
+  readonly sizeDescriptions?: Readonly<Record<string, string>>;
   readonly roles: (parameters: ValuesOf<Parameters>) => Roles;
   /**
    * Whether a behavior can start with these inputs. If roles have several `inputs`, every combination is an
@@ -214,6 +216,7 @@ export interface Protocol {
   readonly source: string | undefined;
   readonly parameters: ParameterRecord;
   readonly sizes: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
+  readonly sizeDescriptions?: Readonly<Record<string, string>>;
   readonly rolesFor: (parameters: ParameterValues) => RoleRecord;
   readonly initially: ((inputs: Readonly<Record<string, unknown>>) => boolean) | undefined;
   readonly networkFor: (parameters: ParameterValues) => Network;
@@ -247,6 +250,7 @@ const declarationKeys: Keys<ProtocolDeclaration<never, never, never>> = {
   source: true,
   parameters: true,
   sizes: true,
+  sizeDescriptions: true,
   roles: true,
   initially: true,
   network: true,
@@ -282,7 +286,7 @@ const mutationKeys: Keys<Mutation> = {
  *
  * @returns The protocol, ready for `modelOf` and `check`.
  * @throws FaultlineError `FL101` for an invalid name, `FL102` for a size or mutation that sets a parameter
- * out of range, `FL103` for a size that sets an unknown parameter, `FL105` for a mutation or expectation that
+ * out of range, `FL103` for a size that sets an unknown parameter or a description of an unknown size, `FL105` for a mutation or expectation that
  * names an unknown property, `FL107` for a monitor without a violation or hot state, `FL108` for an unknown
  * key.
  *
@@ -325,6 +329,7 @@ export function defineProtocol<
     source: declaration.source,
     parameters: ownRecord(declaration.parameters),
     sizes: ownRecord(declaration.sizes),
+    sizeDescriptions: ownRecord(declaration.sizeDescriptions),
     rolesFor: roles,
     initially: declaration.initially,
     networkFor: (parameters: ValuesOf<Parameters>) => ({

@@ -216,6 +216,7 @@ interface Declared {
   readonly id: string;
   readonly parameters: ParameterRecord;
   readonly sizes: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
+  readonly sizeDescriptions?: Readonly<Record<string, string>>;
   readonly properties: object;
   readonly expectations: object;
   readonly mutations: Readonly<Record<string, DeclaredMutation>>;
@@ -256,6 +257,11 @@ export function validateDeclaration(protocol: Declared): void {
       requireKnown(name, parameters, { code: 'FL103', owner, kind: 'parameter' });
     }
     resolveParameters(parameters, values, `of size "${size}"`);
+  }
+  for (const [size, says] of Object.entries(protocol.sizeDescriptions ?? {})) {
+    requireKnown(size, sizes, { code: 'FL103', owner: '"sizeDescriptions"', kind: 'size' });
+    const example = `sizeDescriptions: { ${size}: 'what it is for' }`;
+    requireKind(`The description of the size "${size}"`, says, example, typeof says === 'string');
   }
   validateExpectations(protocol.expectations, properties);
   for (const [name, { violates, parameters: values = {} }] of Object.entries(mutations)) {

@@ -28,6 +28,7 @@ function listed({ id, title, source, parameters, sizes, ...declared }: Protocol)
     source,
     parameters,
     sizes,
+    sizeDescriptions: declared.sizeDescriptions ?? {},
     properties: Object.entries(declared.properties).map(([name, property]) => ({
       name,
       kind: property.kind,
@@ -67,7 +68,13 @@ function detailsText(protocol: Protocol, spec: string, { columns, palette }: Tex
         return [`${flagOf(name)} ${choicesOf(parameter)}`, says];
       }),
     ],
-    ['Sizes', Object.entries(protocol.sizes).map(([name, values]) => [name, valuesText(values)])],
+    [
+      'Sizes',
+      Object.entries(protocol.sizes).map(([name, values]) => {
+        const says = protocol.sizeDescriptions?.[name];
+        return [name, says === undefined ? valuesText(values) : `${says}: ${valuesText(values)}`];
+      }),
+    ],
     [
       'Properties',
       Object.entries(protocol.properties).map(([name, property]) => [name, propertyText(property)]),

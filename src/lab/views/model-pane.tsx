@@ -52,7 +52,7 @@ export function ModelPane({ shown }: { readonly shown: OpenModel }) {
   );
 }
 
-/** The sizes of the protocol, each with the parameters that it sets. */
+/** The sizes of the protocol, each with its description. */
 function SizeChooser({ shown: { settings, loaded, model } }: { readonly shown: OpenModel }) {
   const sizes = Object.entries(loaded.protocol.sizes);
   const own = useMemo(() => (settings.size === undefined ? sizeText(model) : ''), [model]);
@@ -72,7 +72,7 @@ function SizeChooser({ shown: { settings, loaded, model } }: { readonly shown: O
           .filter(([size]) => size !== own)
           .map(([size, values]) => (
             <option key={size} value={size}>
-              {size}: {sizeDescription(loaded.protocol.parameters, values)}
+              {size}: {loaded.protocol.sizeDescriptions?.[size] ?? valuesText(values)}
             </option>
           ))}
       </select>
@@ -80,10 +80,10 @@ function SizeChooser({ shown: { settings, loaded, model } }: { readonly shown: O
   );
 }
 
-/** Numbers are counted, and options are described in the words of the spec. */
-function sizeDescription(parameters: Readonly<Record<string, Parameter>>, values: object): string {
+/** The parameters of a size without a description. */
+function valuesText(values: object): string {
   const texts = Object.entries(values).map(([name, value]: [string, number | string | boolean]) =>
-    value === true ? (parameters[name]?.says ?? name) : amountText(name, value),
+    amountText(name, value),
   );
   return texts.join(', ') || 'the defaults';
 }
