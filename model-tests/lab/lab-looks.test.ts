@@ -1,8 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { etcdLock } from '../../specs/etcd-lock/spec.ts';
+import { databaseTransaction } from '../../specs/database-transaction/spec.ts';
+import { multiPaxos } from '../../specs/multi-paxos/spec.ts';
 import { paxos } from '../../specs/paxos/spec.ts';
 import { raft } from '../../specs/raft/spec.ts';
 import { redisLock } from '../../specs/redis-lock/spec.ts';
+import { replicatedService } from '../../specs/replicated-service/spec.ts';
 import { zookeeperLock } from '../../specs/zookeeper-lock/spec.ts';
 import { modelOf, type ModelChoices } from '../../src/protocol/model.ts';
 import type { Protocol } from '../../src/protocol/protocol.ts';
@@ -92,6 +95,18 @@ describe('the picture of a lock', () => {
     expect(thingSays(thingIn(step, 'server'))).toBe('Redis is locked, key: 20 of 30 ms, client1');
   });
 
+  it('says on the links what has become of the key, and what is written', () => {
+    const labelsAfter = (steps: readonly string[]) =>
+      drawingOf(endOfScript(redisLock, { parameters }, steps)).links.map(({ label }) => label);
+    expect(labelsAfter(locks('client1'))).toEqual(['key set', 'about to write tea']);
+    expect(labelsAfter([...late, ...writes('client2')])).toEqual([
+      'key expired',
+      'writing tea',
+      'key set',
+      'wrote eggs',
+    ]);
+  });
+
   it('refuses a late write', () => {
     const step = endOfScript(redisLock, { parameters }, [...late, ...writes('client2', 'client1')]);
     expect(thingSays(thingIn(step, 'resource'))).toBe(
@@ -168,6 +183,43 @@ describe('the picture of consensus', () => {
     expect(log?.items.map(({ text, note }) => text + note)).toEqual(['a1', 'b1']);
   });
 
+  it('does so in Multi-Paxos and in a replicated service, too', () => {
+    const textsIn = (step: Step) =>
+      thingIn(step, 'replica1').cells[0]?.items.map(({ text }) => text);
+    const both = (type: string, reply: string) => [
+      `deliver ${type}* replica1 → replica2`,
+      `deliver ${reply}* replica2 → replica1`,
+    ];
+    const twice = (event: string) =>
+      Array.from({ length: 2 }, () => `stimulus ${event} at replica1`);
+    const led = ['stimulus lead at replica1', ...both('prepare', 'promise'), ...twice('command')];
+    expect(textsIn(endOfScript(multiPaxos, { parameters: { slots: 2 } }, led))).toEqual(['a', 'b']);
+    const elected = [
+      'stimulus elect(replica=replica1) at election',
+      'deliver becomeLeader* election → replica1',
+      ...both('join', 'joined'),
+      ...twice('request*'),
+    ];
+    expect(
+      textsIn(endOfScript(replicatedService, { parameters: { entries: 2 } }, elected)),
+    ).toEqual(['a', 'b']);
+  });
+
+  it('keeps the log of a group while the crown moves on', () => {
+    const proposed = ['stimulus begin at coordinator1', 'timeout voteTimeout at coordinator1'];
+    const stored = [...proposed, 'timeout logging at coordinator1'];
+    const groups = [proposed, stored, [...stored, 'crash coordinator1', 'restart coordinator1']]
+      .map((steps) =>
+        thingIn(endOfScript(databaseTransaction, { size: 'tiny' }, steps), 'coordinator1'),
+      )
+      .map(({ leader, cells: [log] }) => `${leader}: ${log?.items[0]?.text}, ${log?.label}`);
+    expect(groups).toEqual([
+      '1: abort, only proposed',
+      '1: abort, stored by a majority',
+      '2: abort, stored by a majority',
+    ]);
+  });
+
   it('tells replies from requests', () => {
     const step = endOfScript(raft, {}, asked);
     const drawn = step.state.messages.map((message) => drawnMessage(step, message));
@@ -176,6 +228,7 @@ describe('the picture of consensus', () => {
       hue: 1,
       isReply: true,
       label: 'server2 votes for server1',
+      isPhrase: true,
     });
     expect(drawn.filter(({ isReply }) => isReply)).toHaveLength(1);
   });

@@ -1,22 +1,54 @@
-import type { LookCells, LooksOf, ProcessLook, RunSoFar, SentencesOf } from '#faultline';
+import type { LookCells, LooksOf, ProcessId, ProcessLook, RunSoFar, SentencesOf } from '#faultline';
 import type { roles } from './spec.ts';
 
-/** The chosen values, slot by slot. */
+/** The servers as one group, with the chosen values slot by slot. The model has no leader. */
 export const looks: LooksOf<typeof roles> = {
   log: ({ context: { chosen } }) => ({
-    shape: 'sheet',
-    state: '',
-    value: chosen.map((value, at) => ({
-      text: value ?? 'open',
-      note: `slot ${at + 1}`,
-      color: valueColor(value ?? ''),
-    })),
+    state: 'the same on all servers',
+    group: { leader: 0 },
+    cells: {
+      kind: 'log',
+      label: 'one value for each slot',
+      items: chosen.map((value) => valueCell(value ?? '', value !== null)),
+    },
   }),
 };
 
 /** Each of the values `v1`, `v2`, … has its own hue. */
-function valueColor(value: string): number {
-  return Number(/\d+$/.exec(value)?.[0] ?? 0);
+export function valueCell(text: string, isSettled: boolean): LookCells['items'][number] {
+  return { text, color: Number(/\d+$/.exec(text)?.[0] ?? 0), isSettled };
+}
+
+/**
+ * Names the commands of a run a, b, c, … in the order in which leaders got them. A model names a command after the
+ * server that gets it, to keep the state space small, so different entries would look alike.
+ *
+ * @param request - The type of the stimulus with which a client sends a command.
+ * @param logOf - The log of a process. Entries are the same command if they are equal and have the same index.
+ * @returns The name of an entry at an index; undefined if no client has sent it.
+ */
+export function commandNames<View, Entry>(
+  run: RunSoFar<View>,
+  request: string,
+  logOf: (view: View, id: ProcessId) => readonly Entry[] | undefined,
+): (entry: Entry, at: number) => string | undefined {
+  const keyOf = (entry: Entry, at: number) => JSON.stringify([at, entry]);
+  const names = new Map<string, string>();
+  for (const { process, event, before, after } of run.steps) {
+    if (process === undefined || event?.type !== request) continue;
+    const earlier = logOf(before, process)?.map(keyOf);
+    const key = logOf(after, process)
+      ?.map(keyOf)
+      .findLast((one, at) => one !== earlier?.[at]);
+    if (key !== undefined && !names.has(key)) names.set(key, lettersOf(names.size));
+  }
+  return (entry, at) => names.get(keyOf(entry, at));
+}
+
+/** a to z, then aa, ab, … */
+function lettersOf(index: number): string {
+  const letter = String.fromCharCode(97 + (index % 26));
+  return index < 26 ? letter : lettersOf(Math.floor(index / 26) - 1) + letter;
 }
 
 /**

@@ -10,7 +10,7 @@ import type { roles } from './spec.ts';
 
 /** A coordinator stands for a replicated group, whose log has the decision. A shard shows who wrote its versions. */
 export const looks: LooksOf<typeof roles> = {
-  coordinator: (coordinator) => {
+  coordinator: (coordinator, _, run) => {
     const { participants, yes, decision } = coordinator.context;
     // These are states of the replicated coordinator, which its type doesn't have.
     const group: { matches(state: string): boolean } = coordinator;
@@ -19,17 +19,22 @@ export const looks: LooksOf<typeof roles> = {
       : group.matches('aborting')
         ? 'abort'
         : undefined;
-    const entry =
-      proposed !== undefined
-        ? { text: proposed, note: 'leader only' }
-        : decision && { text: decision, note: 'on a majority', color: outcomes[decision].color };
+    const entry = proposed ?? decision;
+    const isSettled = proposed === undefined;
+    const items = entry === null ? [] : [{ text: entry, color: outcomes[entry].color, isSettled }];
+    const isUpIn = (view: (typeof run.steps)[number]['after']) =>
+      view.processes.some(({ id, alive }) => id === coordinator.id && alive);
+    const restarts = run.steps.filter(({ before, after }) => !isUpIn(before) && isUpIn(after));
+    const votes = votesOf(yes.length, participants.length, 'yes votes');
     return {
       ...(coordinator.matches('init') && { state: 'ready' }),
       ...(decision === null ? undecided : outcomes[decision]),
-      cells: coordinator.matches('waiting')
-        ? votesOf(yes.length, participants.length, 'yes votes')
-        : undefined,
-      value: entry ?? [],
+      // A restart stands for the election of the next leader.
+      group: { leader: restarts.length + 1 },
+      cells: [
+        { kind: 'log', label: isSettled ? 'stored by a majority' : 'only proposed', items },
+        ...(coordinator.matches('waiting') ? [votes] : []),
+      ],
     };
   },
   shard: (shard) => {

@@ -1,5 +1,5 @@
 import type { LooksOf, ProcessLook, SentencesOf } from '#faultline';
-import { fileLook, fileSentences, writerSentences } from '../redis-lock/looks.ts';
+import { fileLinks, fileLook, fileSentences, writerSentences } from '../redis-lock/looks.ts';
 import type { roles } from './spec.ts';
 
 type Store = Parameters<NonNullable<LooksOf<typeof roles>['store']>>[0];
@@ -8,9 +8,9 @@ type Candidate = Parameters<NonNullable<LooksOf<typeof roles>['candidate']>>[0];
 /** The store and the leader each count the lease down, with their own clocks. */
 export const looks: LooksOf<typeof roles> = {
   store: storeLook,
-  candidate: (candidate) => ({
+  candidate: (candidate, _, run) => ({
     ...candidateLook(candidate),
-    links: candidate.hasTag('leading') ? [{ to: 'resource', isArrow: true }] : [],
+    links: candidate.hasTag('leading') ? fileLinks(candidate.id, run) : [],
   }),
   resource: (file, _, run) => fileLook(file, run),
 };
@@ -29,7 +29,11 @@ export function storeLook({ context: { owner, epoch } }: Store): ProcessLook {
 /** A leader wears a crown, and shows how long it believes its lease to last. */
 export function candidateLook(candidate: Candidate): ProcessLook {
   const { epoch, leased } = candidate.context;
-  const own = { color: candidate.id, badge: epoch > 0 ? `lease ${epoch}` : undefined };
+  const own = {
+    shape: 'tile',
+    color: candidate.id,
+    badge: epoch > 0 ? `lease ${epoch}` : undefined,
+  } as const;
   if (candidate.hasTag('leading')) {
     return {
       ...own,

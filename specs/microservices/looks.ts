@@ -14,9 +14,11 @@ export const looks: LooksOf<typeof roles> = {
     shape: 'sheet',
     state: modes[mode].state ?? 'empty',
     fill: modes[mode].fill,
+    color: modes[mode].color,
     ...fenceLook(fence, run),
   }),
   worker: (worker) => ({
+    shape: 'tile',
     color: worker.id,
     badge: worker.context.fence > 0 ? `token ${worker.context.fence}` : undefined,
     ...((worker.matches('claiming') || worker.matches('running')) && {

@@ -1,15 +1,24 @@
 import type { LookCell, LooksOf, SentencesOf } from '#faultline';
-import { numberLook, outdated, votesOf } from '../consensus/looks.ts';
+import { commandNames, numberLook, outdated, votesOf } from '../consensus/looks.ts';
 import type { roles } from './spec.ts';
 
 /** A replica has the hue of its ballot. A slot is dashed while it is only accepted, and solid once it is known to be chosen. */
 export const looks: LooksOf<typeof roles> = {
   replica: (replica, _, run) => {
-    const { promised, accepted, granted, replicas, log } = replica.context;
+    const { promised, accepted, granted, replicas, log, noOp } = replica.context;
+    const nameOf = commandNames(run, 'command', (view, id) =>
+      view
+        .all('replica')
+        .find((one) => one.id === id)
+        ?.context.accepted.map((one) => one?.value),
+    );
     const slots = accepted.map((entry, at): LookCell => {
       const chosen = log[at] ?? undefined;
       const ballot = entry !== null && (chosen ?? entry.value) === entry.value ? entry.ballot : 0;
-      return { text: chosen ?? entry?.value, color: ballot, isSettled: chosen !== undefined };
+      const value = chosen ?? entry?.value;
+      const text = value === noOp ? 'no-op' : value && (nameOf(value, at) ?? value);
+      const note = ballot === 0 ? undefined : String(ballot);
+      return { text, note, color: ballot, isSettled: chosen !== undefined };
     });
     const items = slots.slice(0, slots.findLastIndex(({ text }) => text !== undefined) + 1);
     const promises = replica.matches('preparing')
@@ -34,11 +43,10 @@ export const sentences: SentencesOf<typeof roles> = {
     prepare: ({ process, event }) =>
       `${event.from} asks ${process} to promise ballot ${event.ballot}`,
     promise: ({ event }) => `${event.from} promises ballot ${event.ballot}`,
-    accept: ({ process, event }) =>
-      `${event.from} asks ${process} to accept ${event.value} in slot ${event.slot}`,
+    accept: ({ process, event }) => `${event.from} asks ${process} to accept slot ${event.slot}`,
     accepted: ({ event }) =>
       `${event.from} has accepted slot ${event.slot} in ballot ${event.ballot}`,
     chosen: ({ process, event }) =>
-      `${event.from} tells ${process} that ${event.value} is chosen in slot ${event.slot}`,
+      `${event.from} tells ${process} that slot ${event.slot} is chosen`,
   },
 };

@@ -21,6 +21,7 @@ export const looks: LooksOf<typeof roles> = {
     const isProposing = proposer.matches('proposing');
     return {
       ...numberLook('ballot', ballot),
+      color: ballot || ballots[0],
       value: isProposing
         ? {
             text: adopted?.value ?? value,
@@ -38,7 +39,8 @@ export const looks: LooksOf<typeof roles> = {
   acceptor: ({ context: { promised, accepted } }, _, run) => ({
     shape: 'disc',
     state: '',
-    ...numberLook('promised', promised),
+    color: promised,
+    badge: promised === 0 ? 'no promise' : `promised ${promised}`,
     value:
       accepted === null
         ? []

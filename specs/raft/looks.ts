@@ -1,5 +1,5 @@
-import type { LooksOf, ProcessId, ProcessLook, RunSoFar, SentencesOf, ViewOf } from '#faultline';
-import { numberLook, outdated, votesOf } from '../consensus/looks.ts';
+import type { LooksOf, ProcessLook, RunSoFar, SentencesOf, ViewOf } from '#faultline';
+import { commandNames, numberLook, outdated, votesOf } from '../consensus/looks.ts';
 import type { Server } from './state.ts';
 import type { roles } from './spec.ts';
 
@@ -30,9 +30,13 @@ export const aliases = {
 export const looks: LooksOf<typeof roles> = {
   server: (server, _, run) => {
     const { log, commitIndex, currentTerm } = server.context;
-    const nameOf = commandNames(run);
+    const nameOf = commandNames(
+      run,
+      'clientRequest',
+      (view, id) => view.all('server').find((one) => one.id === id)?.context.log,
+    );
     const texts = log.map((entry, at) =>
-      entry.members === undefined ? nameOf(entry, at) : 'members',
+      entry.members === undefined ? (nameOf(entry, at) ?? entry.command) : 'members',
     );
     const last = log[commitIndex - 1];
     // A leader replies to the requests that it has received itself.
@@ -79,38 +83,6 @@ export function serverLook(
     cells: [{ kind: 'log', items }, ...votes],
     refusal: isRequest ? outdated(run, 'term', currentTerm) : undefined,
   };
-}
-
-interface Command {
-  readonly term: number;
-  readonly command: string;
-}
-
-/**
- * Names the commands of a run a, b, c, … in the order in which leaders got them. The model names a command after the
- * server that gets it, to keep the state space small, so different entries would look alike.
- *
- * @returns The name of the entry at an index, from 0.
- */
-function commandNames(run: RunSoFar<View>): (entry: Command, at: number) => string {
-  const logOf = (view: View, id: ProcessId) =>
-    view.all('server').find((one) => one.id === id)?.context.log ?? [];
-  const keyOf = ({ term, command }: Command, at: number) => `${at} ${term} ${command}`;
-  const names = new Map<string, string>();
-  for (const step of run.steps) {
-    if (step.process === undefined || step.event?.type !== 'clientRequest') continue;
-    const at = logOf(step.before, step.process).length;
-    const entry = logOf(step.after, step.process)[at];
-    if (entry === undefined || names.has(keyOf(entry, at))) continue;
-    names.set(keyOf(entry, at), lettersOf(names.size));
-  }
-  return (entry, at) => names.get(keyOf(entry, at)) ?? entry.command;
-}
-
-/** a to z, then aa, ab, … */
-function lettersOf(index: number): string {
-  const letter = String.fromCharCode(97 + (index % 26));
-  return index < 26 ? letter : lettersOf(Math.floor(index / 26) - 1) + letter;
 }
 
 /** How elections and replication read, also in protocols that build on Raft. */

@@ -1,4 +1,12 @@
-import type { LookValue, LooksOf, ProcessId, ProcessLook, RunSoFar, SentencesOf } from '#faultline';
+import type {
+  LookValue,
+  LooksOf,
+  ProcessId,
+  ProcessLook,
+  RunSoFar,
+  SentencesOf,
+  ViewOf,
+} from '#faultline';
 import type { Write } from './fencing.ts';
 import type { Stored, roles } from './spec.ts';
 
@@ -6,9 +14,13 @@ import type { Stored, roles } from './spec.ts';
 export const looks: LooksOf<typeof roles> = {
   server: ({ context }) => redisLook('Redis', context),
   replica: ({ context }) => redisLook('replica', context),
-  client: (client, view) => {
-    const { fence, token, server, resource } = client.context;
-    const own = { color: client.id, badge: fence === null ? undefined : `token ${fence}` };
+  client: (client, view, run) => {
+    const { fence, token, server } = client.context;
+    const own = {
+      shape: 'tile',
+      color: client.id,
+      badge: fence === null ? undefined : `token ${fence}`,
+    } as const;
     if (!client.hasTag('holding')) {
       return { ...own, state: client.matches('idle') ? 'idle' : 'waiting' };
     }
@@ -18,17 +30,37 @@ export const looks: LooksOf<typeof roles> = {
       ...own,
       ...holderLook,
       links: [
-        { to: server, label: hasKey ? 'key set' : 'key gone', isDotted: !hasKey },
-        {
-          to: resource,
-          isArrow: true,
-          isDotted: !client.matches({ trying: { holding: 'writing' } }),
-        },
+        { to: server, label: hasKey ? 'key set' : keyLoss(client.id, run), isDotted: !hasKey },
+        ...fileLinks(client.id, run),
       ],
     };
   },
   resource: (file, _, run) => fileLook(file, run),
 };
+
+/** Why Redis no longer has the key of a client. */
+function keyLoss(client: ProcessId, run: RunSoFar<ViewOf<typeof roles>>): string {
+  const last = run.steps.findLast(
+    ({ before }) => before.process('server').context.key?.client === client,
+  );
+  if (last?.event?.type === 'ttl') return 'key expired';
+  return /del/i.test(last?.event?.type ?? '') ? 'key deleted' : 'key gone';
+}
+
+/** The line from a writer to the file, if a process stores one. It is dotted until the writer has used its turn. */
+export function fileLinks(
+  writer: ProcessId,
+  run: RunSoFar<FileView>,
+): NonNullable<ProcessLook['links']> {
+  const to = run.last?.after.processes.find(({ role }) => role === 'resource')?.id;
+  if (to === undefined) return [];
+  const isWriting = run.last?.after.inFlight('write').some(({ from }) => from === writer) === true;
+  const turn = run.steps.findLastIndex(({ before }) => !mayWrite(before, writer));
+  const hasWritten = acceptedWrites(to, run).some((one) => one.by === writer && one.turn >= turn);
+  const verb = hasWritten ? 'wrote' : isWriting ? 'writing' : 'about to write';
+  const isDotted = !isWriting && !hasWritten;
+  return [{ to, label: `${verb} ${itemOf(writer)}`, isArrow: true, isDotted }];
+}
 
 /** A client that believes it holds the lock, and for how much longer. */
 export const holderLook = {
@@ -98,8 +130,14 @@ export interface FileWrite {
 /** The roles that write, each with the tag of the states in which it believes that it may. */
 const writerTags: Partial<Record<string, string>> = { client: 'holding', candidate: 'leading' };
 
+function mayWrite({ processes }: FileView, id: ProcessId): boolean {
+  return processes.some((one) => {
+    const tag = writerTags[one.role];
+    return one.id === id && tag !== undefined && one.hasTag(tag);
+  });
+}
+
 function acceptedWrites(file: ProcessId, run: RunSoFar<FileView>): readonly FileWrite[] {
-  const processIn = (view: FileView, id: ProcessId) => view.processes.find((one) => one.id === id);
   const lockedAt = new Map<ProcessId, number>();
   // A write can arrive after its sender has got the lock again.
   const sentIn = new Map<string, number | undefined>();
@@ -112,10 +150,7 @@ function acceptedWrites(file: ProcessId, run: RunSoFar<FileView>): readonly File
       if (last === fence) writes.push({ by: from, turn: sentIn.get(`${from} ${last}`) ?? index });
       continue;
     }
-    const tag = writerTags[processIn(after, process)?.role ?? ''];
-    if (tag === undefined) continue;
-    const [held, holds] = [before, after].map((view) => processIn(view, process)?.hasTag(tag));
-    if (holds && !held) lockedAt.set(process, index);
+    if (mayWrite(after, process) && !mayWrite(before, process)) lockedAt.set(process, index);
     if (after.inFlight('write').length <= before.inFlight('write').length) continue;
     for (const { from, fence } of after.inFlight('write')) {
       if (!sentIn.has(`${from} ${fence}`)) sentIn.set(`${from} ${fence}`, lockedAt.get(from));
@@ -125,15 +160,16 @@ function acceptedWrites(file: ProcessId, run: RunSoFar<FileView>): readonly File
 }
 
 /** The models leave out what is written. In pictures, the file is a shopping list, and each writer adds its own item. */
-const items = ['tea', 'eggs', 'rice'];
+function itemOf(writer: ProcessId): string {
+  return ['tea', 'eggs', 'rice'][Number(/\d+$/.exec(writer)?.[0] ?? 1) - 1] ?? 'more';
+}
 
 /** The lines of a file. A writer that got the lock earlier hasn't seen the changes of later ones, and overwrites them. */
 export function fileContents(writes: readonly FileWrite[]): Pick<ProcessLook, 'value' | 'harm'> {
   const lines = writes.flatMap(({ by, turn }, at): readonly LookValue[] => {
     const later = writes.slice(at + 1);
     if (later.some((other) => other.by === by)) return [];
-    const text = items[Number(/\d+$/.exec(by)?.[0] ?? 1) - 1] ?? 'more';
-    return [{ text, by, isLost: later.some((other) => other.turn < turn) }];
+    return [{ text: itemOf(by), by, isLost: later.some((other) => other.turn < turn) }];
   });
   const lost = lines.findLast(({ isLost }) => isLost);
   return { value: ['milk', ...lines], harm: lost && `${lost.by}'s change is lost` };

@@ -1,6 +1,7 @@
 import type { LooksOf, SentencesOf, SharedResource, ViewOf } from '#faultline';
 import { votesOf } from '../consensus/looks.ts';
 import {
+  fileLinks,
   fileLook,
   fileSentences,
   holderLook,
@@ -14,12 +15,13 @@ import type { roles } from './spec.ts';
 /** Each client has its own hue, and collects keys. Each server shows whose key it has. */
 export const looks: LooksOf<typeof roles> = {
   node: ({ id, context }) => redisLook(id.replace('node', 'Redis '), context),
-  client: (client) => {
+  client: (client, _, run) => {
     const { fence, granted, nodes } = client.context;
     if (!client.matches('trying')) return { color: client.id, state: 'idle' };
     const asking = { color: client.id, cells: votesOf(granted, nodes.length, 'keys') };
     if (!client.hasTag('holding')) return { ...asking, state: 'asking', bar: holderLook.bar };
-    return { ...asking, ...holderLook, badge: fence > 0 ? `token ${fence}` : undefined };
+    const links = fileLinks(client.id, run);
+    return { ...asking, ...holderLook, links, badge: fence > 0 ? `token ${fence}` : undefined };
   },
   resource: (file, _, run) => fileLook(file, run),
 };

@@ -1,23 +1,25 @@
 import type { LooksOf, SentencesOf } from '#faultline';
+import { valueCell } from '../consensus/looks.ts';
 import type { roles } from './spec.ts';
 
-/** What a majority of the group has stored, above what its leader has. */
+/** The group with its log: what a majority has stored is solid, and what only the leader has is dashed. */
 export const looks: LooksOf<typeof roles> = {
-  group: (group) => {
+  group: (group, _, run) => {
     const { log, known } = group.context;
     const isLed = group.matches('led');
-    const lacked = isLed ? log[known.length] : undefined;
-    const stored = { text: log.join(' ') || 'empty', note: 'majority', color: 1 };
-    const led = {
-      text: known.join(' ') || 'empty',
-      note: 'leader',
-      color: 2,
-      icon: 'crown',
-    } as const;
+    const lacked = isLed ? log.find((entry, at) => entry !== known[at]) : undefined;
+    const elections = run.steps.filter(({ event }) => event?.type === 'elect').length;
+    const entries = [...log, ...known.slice(log.length)];
+    const label =
+      known.length > log.length ? `${known.at(-1)} is only proposed` : 'stored by a majority';
     return {
-      shape: 'drum',
       state: isLed ? 'following a leader' : 'without a leader',
-      value: isLed ? [stored, led] : [stored],
+      group: { leader: isLed ? Math.max(1, elections) : 0 },
+      cells: {
+        kind: 'log',
+        label,
+        items: entries.map((entry, at) => valueCell(entry, at < log.length)),
+      },
       harm: lacked && `the leader lacks ${lacked}`,
     };
   },

@@ -1,5 +1,5 @@
 import type { LooksOf, ProcessLook, RunSoFar, SentencesOf } from '#faultline';
-import { numberLook, outdated, votesOf } from '../consensus/looks.ts';
+import { commandNames, numberLook, outdated, votesOf } from '../consensus/looks.ts';
 import type { leadersAmong } from './properties.ts';
 import type { roles } from './spec.ts';
 
@@ -20,10 +20,20 @@ export const looks: LooksOf<typeof roles> = {
  *
  * @param name - What its epoch is called.
  */
-export function replicaLook(replica: Replica, run: RunSoFar<unknown>, name: string): ProcessLook {
+export function replicaLook(
+  replica: Replica,
+  run: RunSoFar<{ all(role: 'replica'): readonly Replica[] }>,
+  name: string,
+): ProcessLook {
   const { epoch, copy, answered, replicas, committed } = replica.context;
+  const nameOf = commandNames(
+    run,
+    'request',
+    (view, id) => view.all('replica').find((one) => one.id === id)?.context.copy.log,
+  );
   const items = copy.log.map((entry, at) => ({
-    text: entry.command,
+    text: nameOf(entry, at) ?? entry.command,
+    note: String(entry.term),
     color: entry.term,
     isSettled: at < committed,
   }));
@@ -42,7 +52,7 @@ export function replicaLook(replica: Replica, run: RunSoFar<unknown>, name: stri
 
 /** How the steps of a replica read, with any kind of election. */
 export const replicaSentences = {
-  request: ({ process, event }) => `a client sends ${event.command} to ${process}`,
+  request: ({ process }) => `a client sends a command to ${process}`,
   becomeLeader: ({ process, event }) => `${event.from} tells ${process} to lead`,
   join: ({ process, event }) => `${event.from} asks ${process} to follow it`,
   joined: ({ process, event }) => `${event.from} follows ${process}, and sends its log`,

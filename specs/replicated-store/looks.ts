@@ -13,8 +13,11 @@ export const looks: LooksOf<typeof roles> = {
     return serverLook(server, run, texts);
   },
   client: ({ context: { call, number } }) => {
-    if (call === null) return { state: number === 0 ? 'idle' : 'done' };
-    return { state: `${call.value === undefined ? 'reading' : 'writing'} ${call.key}` };
+    if (call === null) return { shape: 'tile', state: number === 0 ? 'idle' : 'done' };
+    return {
+      shape: 'tile',
+      state: `${call.value === undefined ? 'reading' : 'writing'} ${call.key}`,
+    };
   },
 };
 

@@ -34,7 +34,7 @@ export function ledgerLook(
 
 /** An orchestrator shows where its saga is going, and a service what it has booked. */
 export const looks: LooksOf<typeof roles> = {
-  orchestrator: ({ context: { mode } }) => modes[mode],
+  orchestrator: ({ context: { mode } }) => ({ shape: 'tile', ...modes[mode] }),
   service: (service) => ledgerLook(service, Object.values(service.context.ledger)),
 };
 

@@ -11,7 +11,6 @@ import type { roles } from './spec.ts';
 export const looks: LooksOf<typeof roles> = {
   service: ({ context }) => zooKeeperLook(context, true),
   candidate: (candidate) => ({
-    color: candidate.id,
     badge: candidate.context.epoch > 0 ? `epoch ${candidate.context.epoch}` : undefined,
     ...queuedLook(candidate),
     ...(candidate.matches('resigning') && { state: 'resigning' }),

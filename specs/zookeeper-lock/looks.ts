@@ -1,7 +1,6 @@
 import type { LooksOf, SentencesOf } from '#faultline';
-import { fileLook, fileSentences, writerSentences } from '../redis-lock/looks.ts';
+import { fileLinks, fileLook, fileSentences, writerSentences } from '../redis-lock/looks.ts';
 import {
-  nodeName,
   queuedLook,
   serviceSentences,
   sessionSentences,
@@ -12,14 +11,12 @@ import type { roles } from './spec.ts';
 /** The queue of nodes, each with a line to its owner and an arrow to the node that the owner watches. */
 export const looks: LooksOf<typeof roles> = {
   service: ({ context }) => zooKeeperLook(context, true),
-  client: (client) => ({
-    color: client.id,
-    badge: client.context.node === null ? undefined : nodeName(client.context.node),
+  client: (client, _, run) => ({
     ...queuedLook(client),
     ...(client.hasTag('holding') && {
       state: 'holding',
       fill: 'padlock',
-      links: [{ to: client.context.resource, isArrow: true }],
+      links: fileLinks(client.id, run),
     }),
     ...(client.matches('releasing') && { state: 'releasing' }),
     ...(client.matches('lost') && { state: 'expired' }),

@@ -11,7 +11,6 @@ export const looks: LooksOf<typeof roles> = {
     color: client.id,
     ...(client.matches('making') && { state: 'creating' }),
     ...(client.matches('looking') && { state: 'listing' }),
-    badge: client.context.node === null ? undefined : nodeName(client.context.node),
     links: watchLinks(view.process('service').context, client.id),
   }),
 };
@@ -51,18 +50,22 @@ export function zooKeeperLook(tree: Tree, isLine = false): ProcessLook {
   };
 }
 
-/** What a process in a queue is doing. */
+/** A process in a queue has its own hue, and says where it stands. */
 export function queuedLook(process: {
+  readonly id: ProcessId;
   readonly context: Queued;
   matches(state: 'connected' | { readonly connected: 'waiting' }): boolean;
   hasTag(tag: 'queued'): boolean;
 }): ProcessLook {
   const { predecessor } = process.context;
+  const own = { shape: 'tile', color: process.id } as const;
   if (predecessor !== null && process.matches({ connected: 'waiting' })) {
-    return { state: `behind ${nodeName(predecessor)}` };
+    return { ...own, state: `behind ${nodeName(predecessor)}` };
   }
   // A process that is disconnected may have lost its place.
-  return process.matches('connected') && process.hasTag('queued') ? { state: 'in the queue' } : {};
+  return process.matches('connected') && process.hasTag('queued')
+    ? { ...own, state: 'in the queue' }
+    : own;
 }
 
 /** An arrow from a client to ZooKeeper while it has a watch there. */
@@ -74,7 +77,7 @@ export function watchLinks(tree: Tree, client: ProcessId): NonNullable<ProcessLo
 }
 
 /** `node 2` for a sequential node, and otherwise its name. */
-export function nodeName({ name, sequence }: api.Path): string {
+function nodeName({ name, sequence }: api.Path): string {
   return sequence === null ? name : `node ${sequence}`;
 }
 

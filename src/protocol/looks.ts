@@ -57,6 +57,11 @@ export interface ProcessLook {
   readonly cells?: LookCells | readonly LookCells[] | undefined;
   /** Its data: one line or several. */
   readonly value?: string | LookValue | readonly (string | LookValue)[] | undefined;
+  /**
+   * Draws the process as a group of replicas with its `log` inside. A crash is that of its leader. `leader` counts the
+   * leaders from 1, so that the crown moves on; it is 0 while there is none.
+   */
+  readonly group?: { readonly leader: number } | undefined;
   /** Lines to other processes. */
   readonly links?: readonly LookLink[] | undefined;
   /** Loops around groups of processes, such as the quorum of a ballot. */

@@ -151,6 +151,7 @@ const wholeLook = recordOf({}, {
     recordOf({ kind: oneOf(['log', 'queue', 'votes']), items: listOf(cell) }, { label: text }),
   ),
   value: lines,
+  group: recordOf({ leader: count }),
   links: listOf(recordOf({ to: id }, { label: text, color, isDotted: flag, isArrow: flag })),
   loops: listOf(recordOf({ around: listOf(id), label: text }, { color, isDotted: flag })),
   refusal: text,

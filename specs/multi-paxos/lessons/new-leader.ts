@@ -25,24 +25,24 @@ export const newLeader = lesson<typeof roles>({
           ],
         },
         {
-          say: 'A client sends it the command v1 and waits for a reply.',
+          say: 'A client sends it command a and waits for a reply.',
           steps: ['stimulus command at replica1'],
-          request: { to: 'replica1', text: 'from the client: v1' },
+          request: { to: 'replica1', text: 'from the client: a' },
         },
         {
-          say: 'replica1 asks the others to store v1, and replica3 does.',
+          say: 'replica1 asks the others to store command a, and replica3 does.',
           steps: ['deliver accept(slot=1, ballot=1, value=v1) replica1 → replica3'],
         },
         {
-          say: 'replica1 crashes. But two of three replicas have stored v1, so it is chosen and must not get lost.',
+          say: 'replica1 crashes. But two of three replicas have stored command a, so it is chosen and must not get lost.',
           steps: ['crash replica1'],
         },
         {
-          say: "replica2 wants to lead and doesn't know v1. For ballot 2, it needs replica3's promise.",
+          say: "replica2 wants to lead and doesn't know the command. For ballot 2, it needs replica3's promise.",
           steps: ['stimulus lead at replica2', 'deliver prepare(ballot=2) replica2 → replica3'],
         },
         {
-          say: 'With its promise, replica3 reports v1. So the new leader begins with v1.',
+          say: 'With its promise, replica3 reports command a. So the new leader begins with it.',
           steps: [
             'deliver promise(ballot=2, accepted=[{"ballot":1,"value":"v1"}]) replica3 → replica2',
           ],
@@ -56,7 +56,7 @@ export const newLeader = lesson<typeof roles>({
     {
       kind: 'do',
       panes: ['actions'],
-      say: 'This time, replica1 has crashed, and its messages with v1 are slow. Make replica2 the leader before they arrive and send it a command. What happens to v1?',
+      say: 'This time, replica1 has crashed, and its messages with command a are slow. Make replica2 the leader before they arrive and send it a command. What happens to command a?',
       keeps: ['accept(*) replica1 → *'],
       start: [
         'stimulus lead at replica1',
@@ -71,7 +71,7 @@ export const newLeader = lesson<typeof roles>({
         'Then let a client send a command to replica2.',
       ],
       because:
-        "The new leader proposes v2 in v1's place. This breaks no promise: only one replica had v1, so it was not chosen, and the client got no reply.",
+        'The new leader proposes command b in its place. This breaks no promise: only one replica had command a, so it was not chosen, and the client got no reply.',
       solution: [
         'stimulus lead at replica2',
         'deliver prepare(ballot=2) replica2 → replica3',

@@ -11,7 +11,7 @@ export const neverForgets = lesson<typeof roles>({
   stages: [
     {
       kind: 'tell',
-      say: 'A single server can crash and forget what it has promised. So several servers store the same log, and one of them leads. Here, the whole group is one box.',
+      say: 'A single server can crash and forget what it has promised. So several servers store the same log, and one of them leads. Here, the whole group is one process.',
       parts: [
         {
           say: 'The leader gets the entry v1. If it crashed now, v1 could be lost.',

@@ -28,7 +28,7 @@ export const leadsWithoutLease = lesson<typeof roles>({
           steps: stepsOfLease(2, 'replica3'),
         },
         {
-          say: 'replica1 gets the change v1 and asks replica3 to store it. But replica3 has seen lease 2 and refuses.',
+          say: 'replica1 gets command a and asks replica3 to store it. But replica3 has seen lease 2 and refuses.',
           steps: [
             'stimulus request(command=v1) at replica1',
             'deliver append(epoch=1, log=[{* replica1 → replica3',

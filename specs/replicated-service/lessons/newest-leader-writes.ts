@@ -24,7 +24,7 @@ export const newestLeaderWrites = lesson<typeof roles>({
           steps: stepsOfElection('replica2', 2, 'replica3'),
         },
         {
-          say: 'A client sends the change v1 to the old leader. It asks replica3 to store v1, too. But replica3 has joined epoch 2 and refuses.',
+          say: 'A client sends command a to the old leader. It asks replica3 to store it, too. But replica3 has joined epoch 2 and refuses.',
           steps: [
             'stimulus request(command=v1) at replica1',
             'deliver append(epoch=1, log=[{* replica1 → replica3',
@@ -43,7 +43,7 @@ export const newestLeaderWrites = lesson<typeof roles>({
       kind: 'do',
       aim: 'break',
       panes: ['actions'],
-      say: "There are two leaders again, and a majority has stored replica2's v2. This version has a bug: replicas obey older epochs, too. Let replica1 write over v2.",
+      say: "There are two leaders again, and a majority has stored replica2's command a. This version has a bug: replicas obey older epochs, too. Let replica1 overwrite it.",
       mutate: 'no-fence',
       start: [
         ...stepsOfElection('replica1', 1, 'replica2'),
@@ -54,11 +54,11 @@ export const newestLeaderWrites = lesson<typeof roles>({
       ],
       goal: violates('fencingSafety'),
       hints: [
-        'Let a client send v1 to replica1, which asks the others to store v1.',
+        'Let a client send a command to replica1, which asks the others to store it.',
         "Let replica3 get replica1's log.",
       ],
       because:
-        'Now a majority has v1 in the place of v2, although the client was told that v2 is stored. The epoch would have prevented it: it works like the fencing token of a lock.',
+        'Now a majority has command b in the place of command a, although the client was told that its command is stored. The epoch would have prevented it: it works like the fencing token of a lock.',
       solution: [
         'stimulus request(command=v1) at replica1',
         'deliver append(epoch=1, log=[{"term":1,"command":"v1"}]) replica1 → replica3',

@@ -83,10 +83,7 @@ function Bounce({ picture, message }: MessageProps) {
   const surface = { ...picture.layout, taken: picture.things.flatMap(({ boxes }) => boxes) };
   const own = drawnMessage(picture.step, message, picture.looks);
   const dot = { ...own, ...placeDot(way, surface), text: '', messages: [] };
-  drawn.current ??= [
-    wireElement(way, own.hue),
-    flightElement(dot, surface, { from: way.start, isLabeled: false }),
-  ];
+  drawn.current ??= [wireElement(way, own.hue), flightElement(dot, surface, { from: way.start })];
   return <g class="bounce" {...markup(drawn.current)} />;
 }
 

@@ -50,7 +50,7 @@ type Cell = DrawnCells['items'][number];
 /** A cell: solid if it is settled, else dashed. */
 export function cellElement(cell: Cell, box: Box, size: number): SvgElement {
   const { hue, isSettled } = cell;
-  const [face, small] = [{ size, bold: true }, { size: 12 }];
+  const [face, small] = [{ size, bold: true }, typefaces.small];
   const fits = spanOf(cell.text, face) + spanOf(cell.note, small) + 6 <= box.width;
   const note = fits ? cell.note : '';
   const text = cutTo(cell.text, box.width - 3, face);
@@ -74,17 +74,23 @@ const cellSizes = {
   votes: { width: 14, height: 14, gap: 3, padding: 8 },
   log: { width: 22, height: 22, gap: 3, padding: 8 },
   queue: { width: 84, height: 30, gap: 28, padding: 22 },
-} as const satisfies Record<DrawnCells['kind'], object>;
+  /** The log inside a group. */
+  large: { width: 42, height: 32, gap: 5, padding: 22 },
+} as const;
 
 /** A row of cells. If they don't fit, the first ones are only counted. */
 export function cellsPiece(
   { kind, label, items }: DrawnCells,
   widthMax: number,
+  size: keyof typeof cellSizes = kind,
 ): Piece & { readonly owned: readonly OwnedCell[] } {
-  const { gap, padding, ...least } = cellSizes[kind];
+  const { gap, padding, ...least } = cellSizes[size];
   const texts = items.map(({ text, note }) => spanOf(text + note, typefaces.strong));
   const hasText = texts.some((width) => width > 0);
-  const width = Math.min(widthMax / 2, Math.max(least.width, Math.max(...texts) + padding));
+  const width = Math.min(
+    widthMax / Math.min(2, items.length),
+    Math.max(least.width, Math.max(...texts) + padding),
+  );
   const height = Math.max(least.height, hasText ? 22 : 0);
   const room = Math.max(2, Math.floor((widthMax + gap) / (width + gap)));
   const first = items.length > room ? items.length - room + 1 : 0;
@@ -106,7 +112,7 @@ export function cellsPiece(
       ? []
       : [textAt(`+${first}`, { x: width / 2, y: height / 2 }, typefaces.small, 'mid soft')]),
     ...cells.flatMap(({ cell, box }) => [
-      cellElement(cell, { ...box, x: box.x + indent }, 13),
+      cellElement(cell, { ...box, x: box.x + indent }, size === 'large' ? 15 : 13),
       ...(cell.watches === undefined || cell.watches < first
         ? []
         : [watchElement(box, boxOf(cell.watches), gap)]),

@@ -6,9 +6,9 @@ import { cutTo, iconAt, moveTo, spanOf, textAt, typefaces } from './pieces.ts';
 import type { Dimensions, Piece } from './pieces.ts';
 import type { DrawnCells, DrawnThing } from './process-look.ts';
 
-/** The log of a thing, if it has one. */
-export function logOf({ cells }: DrawnThing): DrawnCells | undefined {
-  return cells.find(({ kind }) => kind === 'log');
+/** The log of a thing, if it has one that can be aligned. A group keeps its own inside. */
+export function logOf({ cells, leader }: DrawnThing): DrawnCells | undefined {
+  return leader === undefined ? cells.find(({ kind }) => kind === 'log') : undefined;
 }
 
 /** The things whose logs are aligned in a grid: none, or at least two. */
@@ -35,7 +35,7 @@ export function logGrid(peers: readonly DrawnThing[], room: GridRoom): Piece {
   const sideOf = ({ id }: DrawnThing) => partitionSides(partition, id).join();
   const sides = [...new Set(peers.map(sideOf))];
   const rows = sides.flatMap((side) => peers.filter((peer) => sideOf(peer) === side));
-  const pitch = Math.floor(Math.max(26, Math.min(48, (room.height - top - 14) / rows.length)));
+  const pitch = Math.floor(Math.max(30, Math.min(48, (room.height - top - 14) / rows.length)));
   const face = pitch < 36 ? typefaces.strong : typefaces.name;
   const names = Math.min(width / 3, Math.max(...rows.map(({ name }) => spanOf(name, face))));
   const logs = rows.map((row) => logOf(row)?.items ?? []);

@@ -1,28 +1,33 @@
 import { separates, type Partition } from '../../protocol/faults.ts';
 import type { Envelope } from '../../protocol/role.ts';
-import { withMargin, type Box, type Point } from '../geometry.ts';
+import { overlaps, type Box, type Point } from '../geometry.ts';
 import { element, numberText, type SvgElement } from '../svg.ts';
 import { crackBetween, type Crack } from './crack.ts';
-import { crosses, edgeOf } from './links.ts';
+import { edgeOf } from './links.ts';
 import type { PlacedProcess } from './network-picture.ts';
 import {
   apart,
   between,
   boxAround,
   centerOf,
+  crosses,
   cutTo,
   keptOn,
+  labelPiece,
   moveTo,
   pathPoint,
   pieceAt,
   placesBeside,
   tagPiece,
+  takeClear,
   takeFree,
+  takeNearest,
   textAt,
   textPiece,
   toward,
   typefaces,
   type Dimensions,
+  type Piece,
   type Surface,
 } from './pieces.ts';
 import type { DrawnMessage } from './process-look.ts';
@@ -89,7 +94,7 @@ export function pointOn({ start, bend, end }: Way, part: number): Point {
 export interface PlacedEnvelope extends Box, DrawnMessage {
   /** Their indices among the messages in flight. Empty for a message that is no longer in flight. */
   readonly messages: readonly number[];
-  /** Its type, which stands beside it while time stands still. */
+  /** Its type, which stands beside it if its label is no phrase or has no room. */
   readonly text: string;
   readonly way: Way;
   /** Where it has just been. Its tail points there. */
@@ -119,8 +124,16 @@ export function placeDot(
         }),
       );
   const boxes = spots.map(({ at }) => boxAround(at, size));
-  const box = takeFree(surface, boxes) ?? boxAround(spots[0]?.at ?? start, size);
-  return { ...keptOn(surface, box), way, behind: spots[boxes.indexOf(box)]?.behind ?? start };
+  const free = takeFree(surface, boxes);
+  const behind = spots[boxes.indexOf(free as Box)]?.behind ?? (way.isBlocked ? end : start);
+  if (free !== undefined) return { ...free, way, behind };
+  // Without room for a finger's target, a dot still stays on its way.
+  if (size.width > dotSize.width) {
+    const small = placeDot(way, surface);
+    return { ...small, ...boxAround(centerOf(small), size) };
+  }
+  const wanted = keptOn(surface, boxes[0] as Box);
+  return { ...(takeNearest(surface, wanted) ?? wanted), way, behind };
 }
 
 /** A dot around the origin, with a tail that points in a direction. A reply is hollow. */
@@ -163,34 +176,32 @@ interface Flight {
   readonly from?: Point | undefined;
   /** Further classes: `fades`, `traveler`. */
   readonly kind?: string | undefined;
-  /** Whether its type stands beside it, if there is room. */
-  readonly isLabeled: boolean;
+  /** What stands beside it, if there is room. By default, nothing. */
+  readonly labeled?: 'phrase' | 'type' | undefined;
 }
 
 /** A message with its labels. It is drawn where it ends up; custom properties lead back to its start. */
 export function flightElement(
   placed: PlacedEnvelope,
   surface: Surface,
-  { from, kind = '', isLabeled }: Flight,
+  { from, kind = '', labeled }: Flight,
 ): SvgElement {
   const { way, messages } = placed;
   const center = centerOf(placed);
   const local = ({ x, y }: Point) => ({ x: x - center.x, y: y - center.y });
   const { tail, dot } = dotElements(placed, local(placed.behind));
-  const label = textPiece(cutTo(placed.text, 190, typefaces.code), typefaces.code, 'soft');
-  const small = boxAround(center, { width: 22, height: 22 });
-  const places = placesBeside(withMargin(placed, placed.width > 30 ? 0 : -0.5), label, 1, surface);
-  const clear = places.filter((place) => !crosses([center, placed.behind], [place]));
-  const place = isLabeled ? takeFree(surface, clear) : undefined;
+  const label = labeled && labelBeside(placed, surface, labeled === 'phrase' && placed.isPhrase);
+  const tip = boxAround(toward(center, placed.behind, 28), { width: 2, height: 2 });
+  const hasTail = kind.includes('traveler') || !surface.taken.some((box) => overlaps(box, tip));
   const tag = tagPiece(placed.label, surface.width - 8, 'pointed');
-  const above = keptOn(surface, boxAround({ x: center.x, y: small.y - 18 }, tag));
+  const above = keptOn(surface, boxAround({ x: center.x, y: center.y - 16 - tag.height / 2 }, tag));
   const motion = from === undefined ? '' : way.isBlocked ? 'bounces' : 'moves';
   const style = from && `${offsetText('', local(from))}; ${offsetText('hit-', local(way.end))}`;
   const attributes = { class: 'envelope', 'data-messages': messages.join(' ') || undefined };
   return element('g', { transform: moveTo(center) }, [
     element('g', { class: ['flight', motion, kind].filter(Boolean).join(' '), style }, [
-      tail,
-      ...(place === undefined ? [] : [pieceAt(label, local(place))]),
+      ...(hasTail ? [tail] : []),
+      ...(label === undefined ? [] : [pieceAt(label.piece, local(label.place))]),
       element('g', attributes, [
         element('circle', { class: 'around', r: placed.width / 2 }),
         ...dot,
@@ -198,6 +209,19 @@ export function flightElement(
       ...(messages.length === 0 ? [] : [pieceAt(tag, local(above))]),
     ]),
   ]);
+}
+
+/** The phrase of a message where it crosses no line, or else its type. */
+function labelBeside(placed: PlacedEnvelope, surface: Surface, hasPhrase: boolean) {
+  const phrases = hasPhrase ? [170, 120, 96].map((width) => labelPiece(placed.label, width)) : [];
+  const type = textPiece(cutTo(placed.text, 190, typefaces.code), typefaces.code, 'soft');
+  const tail = [centerOf(placed), placed.behind];
+  const placesOf = (piece: Piece) =>
+    [1, 10].flatMap((gap) => placesBeside(placed, piece, gap, surface));
+  return (
+    takeClear(surface, [...phrases, type], [tail, ...(surface.lines ?? [])], placesOf) ??
+    takeClear(surface, [type], [tail], placesOf)
+  );
 }
 
 /** An offset as the custom properties that the motions read. */

@@ -4,11 +4,12 @@ import { around, withMargin, type Box, type Point } from '../geometry.ts';
 import { element, roundedPath, type Picture, type SvgElement } from '../svg.ts';
 import { onOneLine } from '../text-layout.ts';
 import { crackElement, partitionSides, plateElement, splitOf } from './crack.ts';
-import { lineBetween, linkElements, loopElements } from './links.ts';
+import { lineBetween, networkElement } from './links.ts';
 import {
   flightElement,
   offsetText,
   placeDot,
+  pointOn,
   wayOf,
   wireElement,
   type PlacedEnvelope,
@@ -24,7 +25,7 @@ import {
   pathPoint,
   pieceAt,
   spanOf,
-  tagPiece,
+  tagPieces,
   takeBeside,
   takeFree,
   textAt,
@@ -36,46 +37,32 @@ import {
   type Surface,
 } from './pieces.ts';
 import { shownThingSays } from './primitives.ts';
-import { drawnMessage, withNames, type DrawnLink } from './process-look.ts';
+import { drawnMessage, withNames } from './process-look.ts';
 
 /** Draws the picture of a step: the one picture of the lab, of stories, slides and files. */
 export function drawInFlight(picture: InFlightPicture, title: string): Picture {
   const { layout, things, cracks, grid, step, details } = picture;
-  const surface = { ...layout, taken: [...picture.taken] };
-  // What matters most has the first choice of a place.
-  const harms = things.flatMap((thing) =>
-    thing.harm === ''
-      ? []
-      : tagBeside(surface, thing.boxes, tagPiece(thing.harm, layout.width - 8, 'harm', 'cross')),
-  );
+  const surface = { ...layout, taken: [...picture.taken], lines: [...picture.lines] };
   const words = wordElements(picture, surface);
   const refusal = refusalElements(picture, surface);
-  const { from, to } = stepMessage(step) ?? {};
-  const isRefused = (link: DrawnLink) => refusal.length > 0 && link.from === from && link.to === to;
-  const loops = loopElements(picture.loops, things, surface);
-  const links = linkElements(
-    picture.links.filter((link) => !isRefused(link)),
-    things,
-    surface,
-  );
   const { wires, dots } = messageElements(picture, surface);
   const isFresh = details.beat !== undefined && step.taken?.action.kind === 'partition';
   return networkPicture(picture, title, descriptionOf(picture), [
     plateElement(cracks, layout),
     ...(layout.orbit === undefined ? [] : [orbitElement(layout.orbit)]),
+    networkElement(picture),
     element('g', { class: isFresh ? 'fresh' : undefined }, [
       ...cracks.map((crack) => crackElement(crack)),
     ]),
     ...legendElements(picture, surface),
-    ...loops,
     ...wires,
-    ...links,
+    ...picture.ties,
     ...things.map(({ id, center, content }) =>
       element('g', { 'data-thing': id, transform: moveTo(center) }, content),
     ),
     ...dots,
     ...refusal,
-    ...harms,
+    ...picture.harms,
     ...words,
     ...(grid === undefined ? [] : gridElements(grid)),
   ]);
@@ -142,7 +129,9 @@ function legendElements(picture: InFlightPicture, surface: Surface): readonly Sv
     return place === undefined ? [] : [pieceAt(piece, place)];
   };
   const ring = processes.find(({ bar, shape }) => shape === 'disc' && bar?.isRing)?.bar;
-  const split = layout.kind === 'ring' ? splitOf(cracks, layout) : undefined;
+  const split = layout.seats.every(({ isOnRing }) => isOnRing)
+    ? splitOf(cracks, layout)
+    : undefined;
   const sides = processes
     .toSorted((one, other) => one.center.x - other.center.x)
     .filter((_, index) => split !== undefined && (index === 0 || index === processes.length - 1))
@@ -181,8 +170,8 @@ function sidePiece(count: string, says: string): Piece {
   return { kind: '', width: x + spanOf(`· ${says}`, typefaces.small), height: 16, content };
 }
 
-/** With more dots than this, labels only appear on pointing. */
-const labelsMax = 8;
+/** With more dots, their labels are only their types, and then appear only on pointing. */
+const labelsMax = { phrase: 4, type: 8 };
 
 /** The messages at this beat, and their ways. */
 function messageElements(picture: InFlightPicture, surface: Surface) {
@@ -199,12 +188,19 @@ function messageElements(picture: InFlightPicture, surface: Surface) {
     beat === 'cause' || (isRunning && beat === undefined) || step.taken?.action.kind === 'partition'
       ? []
       : step.cutOff.flatMap((message) => looseDot(picture, message, surface) ?? []);
-  const isLabeled = !isRunning && shown.length <= labelsMax;
+  const room = picture.layout.seats[0]?.isCompact === true ? 2 * shown.length : shown.length;
+  const labeled =
+    isRunning || shown.length > labelsMax.type
+      ? undefined
+      : room > labelsMax.phrase
+        ? 'type'
+        : 'phrase';
+  surface.lines?.push(...shown.map(({ way }) => [way.start, pointOn(way, 0.5), way.end]));
   const dots = [...shown, ...lost].map((one) => {
     const isMoving = beat !== undefined && (isSent(one) || lost.includes(one));
     const kind = isRunning && one.way.isBlocked ? 'fades' : '';
     const from = isMoving ? one.way.start : undefined;
-    return flightElement(one, surface, { from, kind, isLabeled });
+    return flightElement(one, surface, { from, kind, labeled });
   });
   if (cause !== undefined) dots.push(travelerElement(picture, cause, surface));
   const ways = new Map(
@@ -215,18 +211,18 @@ function messageElements(picture: InFlightPicture, surface: Surface) {
 
 /** The message that causes a step: it goes on to its receiver, or is lost where it is. */
 function travelerElement(picture: InFlightPicture, one: PlacedEnvelope, surface: Surface) {
-  const isLabeled = picture.details.isRunning !== true;
+  const labeled = picture.details.isRunning === true ? undefined : 'phrase';
   const own = { ...one, messages: [] };
   if (picture.step.taken?.action.kind === 'drop') {
     const d = `M${pathPoint(centerOf(one))}m-11-11l22 22m0-22l-22 22`;
     return element('g', {}, [
-      flightElement(own, surface, { kind: 'traveler fades', isLabeled }),
+      flightElement(own, surface, { kind: 'traveler fades', labeled }),
       element('path', { class: 'spark', d }),
     ]);
   }
   const { bend, end } = one.way;
-  const arrived = { ...own, ...boxAround(toward(end, bend, 6), one), behind: bend };
-  return flightElement(arrived, surface, { from: centerOf(one), kind: 'traveler', isLabeled });
+  const arrived = { ...own, ...boxAround(toward(end, bend, 8), one), behind: bend };
+  return flightElement(arrived, surface, { from: centerOf(one), kind: 'traveler', labeled });
 }
 
 /** A message that has bounced and is no longer in flight. */
@@ -254,7 +250,7 @@ function refusalElements(picture: InFlightPicture, surface: Surface): readonly S
     picture.processes.find((one) => one.id === id),
   );
   if (message === undefined || !receiver?.refusal) return [];
-  const tag = tagPiece(`refused: ${receiver.refusal}`, surface.width - 8, 'kept');
+  const tag = tagPieces(`refused: ${receiver.refusal}`, 'kept');
   if (sender === undefined || sender === receiver) return [tagBeside(surface, receiver.boxes, tag)];
   const line = lineBetween(sender, receiver, picture.things, picture.layout.kind);
   const [bend, tip] = line.slice(-2) as [Point, Point];
@@ -270,7 +266,6 @@ function refusalElements(picture: InFlightPicture, surface: Surface): readonly S
     element('path', { class: 'barrier', d: `M${one}L${other}` }),
     flightElement(dot, surface, {
       from: beat === undefined ? undefined : dot.way.end,
-      isLabeled: false,
     }),
     tagBeside(surface, [dot], tag),
   ];
@@ -282,7 +277,7 @@ function wordElements(picture: InFlightPicture, surface: Surface): readonly SvgE
   const { beat, words, isRunning } = picture.details;
   const said = (id: string, text: string, icon?: 'clock') => {
     const process = processes.find((one) => one.id === id);
-    const tag = tagPiece(withNames(text, looks), surface.width - 8, '', icon);
+    const tag = tagPieces(withNames(text, looks), '', icon);
     return process === undefined ? [] : [tagBeside(surface, process.boxes, tag, true)];
   };
   const action = step.taken?.action;
@@ -292,14 +287,22 @@ function wordElements(picture: InFlightPicture, surface: Surface): readonly SvgE
   }
   const cause = action && stepCause(action);
   if (!action || !cause || 'message' in action || !('process' in action)) return [];
-  if (action.kind !== 'timeout') return said(action.process, onOneLine(cause.type));
+  if (action.kind !== 'timeout')
+    return said(action.process, onOneLine(step.taken?.says ?? cause.type));
   // While time passes, the ring that has run down says it.
   return isRunning === true ? [] : said(action.process, 'timeout', 'clock');
 }
 
 /** @param isMoving - Whether it travels towards the boxes. */
-function tagBeside(surface: Surface, boxes: readonly Box[], tag: Piece, isMoving = false) {
-  const place = takeBeside(surface, around(boxes), tag);
+function tagBeside(
+  surface: Surface,
+  boxes: readonly Box[],
+  tags: readonly Piece[],
+  isMoving = false,
+) {
+  const { piece: tag, place } = takeBeside(surface, around(boxes), tags) ?? {};
+  // On a full plate, the caption of the step says it.
+  if (tag === undefined || place === undefined) return element('g');
   if (!isMoving) return pieceAt(tag, place);
   const [own, target] = [centerOf(place), centerOf(around(boxes))];
   const start = toward(own, target, -18);

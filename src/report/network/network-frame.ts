@@ -28,6 +28,8 @@ interface Frame {
   readonly layout: ProcessLayout;
   /** The plate of the logs. */
   readonly gridBox: Box | undefined;
+  /** The pairs of roles that talk to each other, each sorted and joined. */
+  readonly partners: ReadonlySet<string>;
 }
 
 const usualArea: DrawingArea = { width: 768, height: 480, isTouched: false };
@@ -35,21 +37,32 @@ const usualArea: DrawingArea = { width: 768, height: 480, isTouched: false };
 /** The frames of a run or a model, which take longer to find than all the rest of a picture. */
 const frames = new WeakMap<object, Map<string, Frame>>();
 
-/** Finds places at which the things have room for all that they show in the course of a run. */
-export function frameOf(step: Step, options: FrameOptions): Frame {
+/**
+ * Finds places at which the things have room for all that they show in the course of a run.
+ *
+ * @param isOutgrown - Whether the step needs more room than was foreseen.
+ */
+export function frameOf(step: Step, options: FrameOptions, isOutgrown = false): Frame {
   const { room = usualArea, run, looksAt = ({ looks }) => looks, logs } = options;
   const start = run?.[0] ?? step.path[0] ?? step;
   const drawnAt = (one: Step) => drawingOf(one, looksAt(one)).things;
   const first = drawnAt(start);
   const known = frames.get(run ?? step.model) ?? new Map<string, Frame>();
   frames.set(run ?? step.model, known);
-  const key = JSON.stringify([room.width, room.height, logs, first]);
+  const key = JSON.stringify([room.width, room.height, logs, first, isOutgrown && drawnAt(step)]);
   const found = known.get(key);
   if (found !== undefined) return found;
   // Around a ring of discs, notes point outwards and get in nobody's way.
   const isRing = first.length > 2 && first.every(({ shape }) => shape === 'disc');
-  const steps = run ?? [start, ...(isRing ? [] : sampleRun(step.model))];
-  const all = steps.map((one) => shownThings(one, drawnAt(one), looksAt(one), logs));
+  const steps = run ?? [
+    start,
+    ...(isRing ? [] : sampleRun(step.model)),
+    ...(isOutgrown ? [step] : []),
+  ];
+  const drawings = steps.map((one) => drawingOf(one, looksAt(one)));
+  const all = steps.map((one, at) =>
+    shownThings(one, drawings[at]?.things ?? [], looksAt(one), logs),
+  );
   const members = (all[0] ?? []).map((thing) => {
     const peers = all.flat().filter(({ role }) => role === thing.role);
     const own = peers.map((peer) => ({ ...peer, id: thing.id, name: thing.name, hue: 0 }));
@@ -63,7 +76,12 @@ export function frameOf(step: Step, options: FrameOptions): Frame {
   });
   const hasEntries = (one: Step) => drawnAt(one).some((thing) => logOf(thing)?.items[0]);
   const hasGrid = logs === 'grid' && (run?.some(hasEntries) ?? true);
-  const frame = framed(members, room, hasGrid ? peersWithLogs(first).length : 0);
+  const roleOf = (id: string) => first.find((thing) => thing.id === id)?.role;
+  const pairs = steps.flatMap((one, at) => [...one.state.messages, ...(drawings[at]?.links ?? [])]);
+  const frame = {
+    ...framed(members, room, hasGrid ? peersWithLogs(first).length : 0),
+    partners: new Set(pairs.map(({ from, to }) => [from, to].map(roleOf).sort().join())),
+  };
   // A window that is resized asks for many.
   if (known.size > 8) known.clear();
   known.set(key, frame);
@@ -80,7 +98,7 @@ function framed(members: Parameters<typeof processLayout>[0], room: DrawingArea,
     x: left,
     y: isBeside ? 0 : layout.height + 10,
     width: room.width / layout.scale - left,
-    height: isBeside ? Math.max(layout.height, 90 + 26 * rows) : 80 + 30 * rows,
+    height: isBeside ? Math.max(layout.height, 90 + 30 * rows) : 88 + 30 * rows,
   };
   return { layout, gridBox: rows === 0 ? undefined : gridBox };
 }
@@ -128,7 +146,9 @@ export function shownThings(
 }
 
 function hasPrimitives(look: ProcessLook = {}): boolean {
-  return ['shape', 'fill', 'bar', 'cells', 'value', 'links'].some((primitive) => primitive in look);
+  return ['shape', 'group', 'fill', 'bar', 'cells', 'value', 'links'].some(
+    (primitive) => primitive in look,
+  );
 }
 
 function timersText({ timers = [], ticks }: Partial<ProcessRecord> = {}): string {

@@ -41,6 +41,8 @@ interface Plan extends Dimensions {
   readonly margin: number;
   /** Further space between things. They are only drawn large if they have it. */
   readonly air: number;
+  /** Whether things can't get smaller. */
+  readonly isLast: boolean;
 }
 
 /** The places of the members of a row or a column, by their indices. */
@@ -53,19 +55,13 @@ type Band = readonly number[];
 export function processLayout(members: readonly Member[], area: DrawingArea): ProcessLayout {
   const isCompact = area.width < compactBelow;
   const bands = bandsOf(members);
-  const starts = members.map(([start]) => start);
-  const hasQueue = members.flat().some(({ cells }) => cells.some(({ kind }) => kind === 'queue'));
-  const hasFile = starts.some(({ shape }) => shape === 'sheet');
-  // Loops go around a row.
-  const hasQuorums = bands?.length === 2 && isOfDiscs(bands[1], starts) && !hasFile;
-  const isLine = hasFile || members.length < 3;
-  const inBands = isLine && !hasQueue ? [inColumns, inRows] : [inRows, inColumns];
-  const ways = bands === undefined ? [onRing] : hasQueue || hasQuorums ? [inRows] : inBands;
+  const ways = waysFor(members, bands, isCompact);
   const tried = (scale: number, height: number) => {
     const plan = {
       members,
       isCompact,
       air: scale > 1.05 ? 30 : 0,
+      isLast: scale === scaleMin,
       margin: isCompact ? 8 : 18,
       width: area.width / scale,
     };
@@ -75,20 +71,40 @@ export function processLayout(members: readonly Member[], area: DrawingArea): Pr
     }
     return undefined;
   };
+  const natural = members.length === 1 ? [280, 260] : [bands === undefined ? 720 : 620, 360];
   const scaleMax = Math.max(
     1,
-    Math.min(area.width / (bands === undefined ? 720 : 620), area.height / 360),
+    Math.min(area.width / (natural[0] ?? 1), area.height / (natural[1] ?? 1)),
   );
   for (let scale = scaleMax; scale > scaleMin; scale *= 0.94) {
     const layout = tried(scale, area.height);
     if (layout !== undefined) return layout;
   }
-  for (let height = area.height; ; height += 16) {
+  for (let more = 0; ; more += 16) {
     // In a very narrow area, even two columns of peers would touch.
-    if (height > area.height + 100 * members.length) ways[0] = inRows;
-    const layout = tried(scaleMin, height);
+    if (more > 100 * members.length && ways[0] !== inRows) [ways[0], more] = [inRows, 0];
+    const layout = tried(scaleMin, area.height + more);
     if (layout !== undefined) return layout;
   }
+}
+
+type Way = (plan: Plan, bands: readonly Band[]) => Placing;
+
+/** The arrangements that suit some members, the best one first. */
+function waysFor(
+  members: readonly Member[],
+  bands: readonly Band[] | undefined,
+  isCompact: boolean,
+): Way[] {
+  if (bands === undefined) return [onRing];
+  const starts = members.map(([start]) => start);
+  if (isCluster(bands.at(-1), starts)) return [besideRing];
+  const hasFile = starts.some(({ shape }) => shape === 'sheet');
+  const hasGroup = isCompact && starts.some(({ leader }) => leader !== undefined);
+  // Loops go around a row.
+  const hasQuorums = bands.length === 2 && isOfDiscs(bands[1], starts) && !hasFile;
+  if (members.some(isQueue) || hasQuorums || hasGroup) return [inRows];
+  return hasFile || members.length < 3 ? [inColumns, inRows] : [inRows, inColumns];
 }
 
 /** The members by role, in at most three bands. Undefined if they belong on a ring. */
@@ -97,14 +113,14 @@ function bandsOf(members: readonly Member[]): readonly Band[] | undefined {
   if (starts.length < 3) return starts.map((_, index) => [index]);
   const hasFile = starts.some(({ shape }) => shape === 'sheet');
   const roles = [...new Set(starts.map(({ role }) => role))];
-  // Servers with logs talk to each other.
-  if (roles.length === 1 || (!hasFile && peersWithLogs(starts).length > 2)) return undefined;
+  const logs = peersWithLogs(starts).length;
+  if (roles.length === 1) return undefined;
   const [store, other] = [...starts.keys()].filter((index) => starts[index]?.shape === 'drum');
   // All others talk to the one store.
-  if (store !== undefined && other === undefined && !hasFile && starts.length < 6) {
+  if (store !== undefined && other === undefined && !hasFile && logs === 0 && starts.length < 6) {
     return [[store], [...starts.keys()].filter((index) => index !== store)];
   }
-  if (roles.length === starts.length && !hasFile) return undefined;
+  if (roles.length === starts.length && logs === 0 && !hasFile) return undefined;
   // Clients stand between their servers and their file.
   const rankOf = ([first = 0]: Band) =>
     hasFile ? ['tile', 'sheet'].indexOf(starts[first]?.shape ?? '') : 0;
@@ -112,6 +128,10 @@ function bandsOf(members: readonly Member[]): readonly Band[] | undefined {
     .map((role) => [...starts.keys()].filter((index) => starts[index]?.role === role))
     .sort((one, other) => rankOf(one) - rankOf(other));
   const [first = [], middle = [], last] = bands;
+  // Servers with logs talk to each other, so they come last, and get a ring.
+  const ring = bands.filter((band) => isCluster(band, starts));
+  if (ring.length === 1 && bands.length < 4)
+    return [...bands.filter((band) => band !== ring[0]), ...ring];
   // Those who talk to the same servers share a row.
   if (bands.length === 3 && last && !hasFile && isOfDiscs(middle, starts)) {
     return [[...first, ...last], middle];
@@ -124,20 +144,45 @@ function bandsOf(members: readonly Member[]): readonly Band[] | undefined {
   return bands;
 }
 
+function isCluster(band: Band = [], starts: readonly ShownThing[]): boolean {
+  return (
+    isOfDiscs(band, starts) && peersWithLogs(band.flatMap((at) => starts[at] ?? [])).length > 2
+  );
+}
+
+function isQueue(member: readonly ShownThing[] = []): boolean {
+  return member.some(({ cells }) =>
+    cells.some(({ kind, items }) => kind === 'queue' && items.length > 0),
+  );
+}
+
 function isOfDiscs(band: Band = [], starts: readonly ShownThing[]): boolean {
   return band.length > 2 && band.every((index) => starts[index]?.shape === 'disc');
 }
 
-const reaches = new WeakMap<Member, Map<string, Box>>();
+/** A slot with the largest size of a member's shape, and the space around its center that the member then needs. */
+interface Fit {
+  readonly slot: Slot;
+  readonly reach: Box;
+}
 
-/** The space around its center that a member needs in a slot. */
-function reachIn(member: Member, slot: Slot): Box {
-  const known = reaches.get(member) ?? new Map<string, Box>();
-  reaches.set(member, known);
+const fits = new WeakMap<Member, Map<string, Fit>>();
+
+function fitIn(member: Member, slot: Slot): Fit {
+  const known = fits.get(member) ?? new Map<string, Fit>();
+  fits.set(member, known);
   const key = JSON.stringify(slot);
-  const reach = known.get(key) ?? around(member.map((thing) => reachOf(figureOf(thing, slot))));
-  known.set(key, reach);
-  return reach;
+  const found = known.get(key);
+  if (found !== undefined) return found;
+  const figures = member.map((thing) => figureOf(thing, slot));
+  const size = around(figures.map(({ shape }) => shape));
+  const reaches = figures.map((figure) => {
+    const [reach, more] = [reachOf(figure), size.height - figure.shape.height];
+    return { ...reach, y: reach.y - more / 2, height: reach.height + more };
+  });
+  const own = { slot: { ...slot, size }, reach: around(reaches) };
+  known.set(key, own);
+  return own;
 }
 
 type Placing = Omit<ProcessLayout, 'scale'> | undefined;
@@ -155,6 +200,10 @@ function spread(lengths: readonly number[], room: number, gapMax: number) {
 function inRows(plan: Plan, bands: readonly Band[]): Placing {
   const { members, width, height, margin, isCompact } = plan;
   const room = width - 2 * margin;
+  const hasLoops = isOfDiscs(
+    bands[1],
+    members.map(([start]) => start),
+  );
   const all = bands.length === 0 ? [[...members.keys()]] : bands;
   const rows = all.flatMap((band) => {
     const least = band.every((index) => members[index]?.[0].shape === 'disc') ? 72 : 118;
@@ -162,24 +211,33 @@ function inRows(plan: Plan, bands: readonly Band[]): Placing {
     const length = Math.ceil(band.length / count);
     return Array.from({ length: count }, (_, at) => band.slice(at * length, (at + 1) * length));
   });
+  if (isCompact && !plan.isLast && rows.length > all.length) return undefined;
   const lines = rows.map((row) => {
     const pitch = Math.floor(Math.min(room / row.length, row.length === 1 ? room : 270));
-    const slot = { side: 'below', widthMax: pitch - 8, isCompact, isOnRing: false } as const;
-    const reach = around(row.map((index) => reachIn(members[index] as Member, slot)));
-    return { row, pitch, slot, reach };
+    const slot = { side: 'below', widthMax: pitch - 10, isCompact, isOnRing: false } as const;
+    const own = row.map((index) =>
+      fitIn(members[index] as Member, {
+        ...slot,
+        hasLoops: hasLoops && bands[1]?.includes(index) === true,
+      }),
+    );
+    return { row, pitch, own, reach: around(own.map(({ reach }) => reach)) };
   });
-  const heights = lines.map(({ reach }) => reach.height);
-  const { starts, gap } = spread(heights, height - 2 * margin, 130);
-  const hasLoops = isOfDiscs(
-    bands[1],
-    members.map(([start]) => start),
+  // The lines from a queue to its owners need room.
+  const heights = lines.map(
+    ({ row, reach }) => reach.height + (row.some((index) => isQueue(members[index])) ? 26 : 0),
   );
+  const { starts, gap } = spread(heights, height - 2 * margin, 130);
   if (gap < (isCompact ? 26 : 34) + (hasLoops ? 44 : 0) + plan.air) return undefined;
   const seats: Seat[] = [];
-  for (const [line, { row, pitch, slot, reach }] of lines.entries()) {
+  for (const [line, { row, pitch, own, reach }] of lines.entries()) {
     const y = margin + (starts[line] ?? 0) - reach.y;
     for (const [at, index] of row.entries()) {
-      seats[index] = { ...slot, x: width / 2 + (at - (row.length - 1) / 2) * pitch, y };
+      seats[index] = {
+        ...(own[at] as Fit).slot,
+        x: width / 2 + (at - (row.length - 1) / 2) * pitch,
+        y,
+      };
     }
   }
   return { kind: 'rows', width, height, seats };
@@ -199,23 +257,53 @@ function inColumns(plan: Plan, bands: readonly Band[]): Placing {
       isCompact,
       isOnRing: false,
     };
-    const own = band.map((index) => reachIn(members[index] as Member, slot));
-    const heights = own.map((reach) => reach.height);
-    return { band, slot, own, reach: around(own), ...spread(heights, height - 2 * margin, 110) };
+    const own = band.map((index) => fitIn(members[index] as Member, slot));
+    const reaches = own.map(({ reach }) => reach);
+    const heights = reaches.map((reach) => reach.height);
+    return { band, own, reach: around(reaches), ...spread(heights, height - 2 * margin, 110) };
   });
   const widths = columns.map(({ reach }) => reach.width);
   const across = spread(widths, width - 2 * margin, 240);
   if (across.gap < gapMin - 24 + plan.air || columns.some(({ gap }) => gap < 6 + plan.air / 2))
     return undefined;
   const seats: Seat[] = [];
-  for (const [column, { band, slot, own, reach, starts }] of columns.entries()) {
+  for (const [column, { band, own, reach, starts }] of columns.entries()) {
     const x = margin + (across.starts[column] ?? 0) - reach.x;
+    const ys = own.map((one, at) => margin + (starts[at] ?? 0) - one.reach.y);
+    // Notes come and go, so the shapes are centered, as far as there is room.
+    const [free = 0, off] = [starts[0], (height - (ys[0] ?? 0) - (ys.at(-1) ?? 0)) / 2];
+    const shift = Math.max(-free, Math.min(free, off));
     for (const [at, index] of band.entries()) {
-      const y = band.length === 1 ? height / 2 : margin + (starts[at] ?? 0) - (own[at]?.y ?? 0);
-      seats[index] = { ...slot, x, y };
+      seats[index] = { ...(own[at] as Fit).slot, x, y: (ys[at] ?? 0) + shift };
     }
   }
   return { kind: 'columns', width, height, seats };
+}
+
+/** The last band on a ring, and the others to its left or, on a phone, above it. */
+function besideRing(plan: Plan, bands: readonly Band[]): Placing {
+  const { members, width, height, isCompact } = plan;
+  const [others, band = []] = [bands.slice(0, -1), bands.at(-1)];
+  for (const share of [0.2, 0.25, 0.3, 0.35, 0.4, 0.45, 0.5, 0.55]) {
+    const [x, y] = isCompact ? [0, share * height] : [share * width, 0];
+    const rest = isCompact
+      ? inRows({ ...plan, height: y }, others)
+      : inColumns({ ...plan, width: x }, others);
+    if (rest === undefined) continue;
+    const own = band.map((index) => members[index] as Member);
+    const ring = onRing({ ...plan, members: own, width: width - x, height: height - y });
+    if (ring === undefined) return undefined;
+    const moved = <Place extends Point>(place: Place) => ({
+      ...place,
+      x: place.x + x,
+      y: place.y + y,
+    });
+    const seats = members.map(
+      (_, at) => rest.seats[at] ?? moved(ring.seats[band.indexOf(at)] as Seat),
+    );
+    return { kind: 'ring', width, height, seats, orbit: ring.orbit && moved(ring.orbit) };
+  }
+  return undefined;
 }
 
 /** The roundest ring on which nothing touches. The least round one consists of two columns. */
@@ -231,15 +319,18 @@ function onRing(plan: Plan): Placing {
       const y = roundness === 1 ? sin : (2 * Math.asin(sin)) / Math.PI;
       const widthMax = isCompact ? (hasDiscs ? 104 : 140) : 170;
       const slot = { side: sideAt(cos, sin, isCompact), widthMax, isCompact, isOnRing: true };
-      return { x, y, slot, reach: reachIn(member, slot) };
+      return { x, y, ...fitIn(member, slot) };
     });
+    const isRound = hasDiscs && roundness === 1;
+    // The orbit stays on the plate, too.
+    const ends = (isRound ? [-1, 1] : []).map((at) => [at, -8, 16] as const);
     const down = fit(
-      points.map(({ y, reach }) => [y, reach.y, reach.height]),
+      [...ends, ...points.map(({ y, reach }) => [y, reach.y, reach.height] as const)],
       height - 2 * margin - (hasDiscs && !isCompact ? 36 : 0),
       width * 0.7,
     );
     const across = fit(
-      points.map(({ x, reach }) => [x, reach.x, reach.width]),
+      [...ends, ...points.map(({ x, reach }) => [x, reach.x, reach.width] as const)],
       width - 2 * margin,
       down.radius *
         (hasDiscs && members.length < 8 && !isCompact ? 1.22 : members.length < 5 ? 1.6 : 2.2),
@@ -250,12 +341,14 @@ function onRing(plan: Plan): Placing {
     });
     const boxes = points.map(({ reach }, at) => {
       const { x, y } = seats[at] as Seat;
-      return withMargin({ ...reach, x: x + reach.x, y: y + reach.y }, members.length < 7 ? 14 : 4);
+      return withMargin(
+        { ...reach, x: x + reach.x, y: y + reach.y },
+        members.length < 4 ? 26 : members.length < 7 ? 14 : 4,
+      );
     });
     if (boxes.some((box, at) => boxes.slice(at + 1).some((one) => overlaps(box, one)))) continue;
     const size = { width: 2 * across.radius, height: 2 * down.radius };
     const orbit = { x: center.x - across.radius, y: center.y - down.radius, ...size };
-    const isRound = hasDiscs && roundness === 1;
     return { kind: 'ring', width, height, seats, orbit: isRound ? orbit : undefined };
   }
   return undefined;

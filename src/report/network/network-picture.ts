@@ -2,11 +2,12 @@ import { separates, type Partition } from '../../protocol/faults.ts';
 import type { Envelope } from '../../protocol/role.ts';
 import type { StateLooks, Step } from '../../traces/simulation/step.ts';
 import { eventText } from '../../engine/system/action.ts';
-import type { Box, Point } from '../geometry.ts';
+import { around, overlaps, type Box, type Point } from '../geometry.ts';
 import type { SvgElement } from '../svg.ts';
 import { onOneLine } from '../text-layout.ts';
 import { cracksOf, type Crack } from './crack.ts';
 import type { OwnedCell } from './data-pieces.ts';
+import { linkElements, loopElements } from './links.ts';
 import { logGrid, peersWithLogs } from './log-grid.ts';
 import { placeDot, wayOf, type PlacedEnvelope, type Terrain } from './message-dots.ts';
 import { frameOf, shownThings, type FrameOptions } from './network-frame.ts';
@@ -18,7 +19,15 @@ import {
   type Beat,
   type UserWords,
 } from './network-step.ts';
-import { keptOn, type Dimensions, type Piece, type Surface } from './pieces.ts';
+import {
+  keptOn,
+  pieceAt,
+  tagPieces,
+  takeBeside,
+  type Dimensions,
+  type Piece,
+  type Surface,
+} from './pieces.ts';
 import { figureOf, reachOf, type ShownThing } from './primitives.ts';
 import { drawingOf, drawnMessage, type Drawing } from './process-look.ts';
 
@@ -66,8 +75,14 @@ export interface InFlightPicture extends Dimensions, Terrain, Omit<Drawing, 'thi
   readonly channels: readonly PlacedChannel[];
   /** The message that causes the step, while it travels. */
   readonly cause: PlacedEnvelope | undefined;
-  /** What processes, cracks and messages cover. */
+  /** The pairs of roles that talk to each other, each sorted and joined. */
+  readonly partners: ReadonlySet<string>;
+  /** The loops and links. */
+  readonly ties: readonly SvgElement[];
+  readonly harms: readonly SvgElement[];
+  /** What all these cover. */
   readonly taken: readonly Box[];
+  readonly lines: readonly (readonly Point[])[];
   /** The logs, and the plate on which they lie. */
   readonly grid: { readonly piece: Piece; readonly box: Box } | undefined;
 }
@@ -79,17 +94,43 @@ export function inFlightPicture(step: Step, details: InFlightDetails = {}): InFl
   const { partition } = shown;
   const looks = looksAt(shown);
   const { things: drawn, ...drawing } = drawingOf(shown, looks);
-  const { layout, gridBox } = frameOf(step, details);
   const marked = beat === 'cause' ? new Set() : violatorsIn(step, violated);
-  const things = shownThings(shown, drawn, looks, details.logs).flatMap((thing, index) => {
-    const seat = layout.seats[index];
-    return seat ? placedAt({ ...thing, isMarked: marked.has(thing.id) }, seat, layout) : [];
+  const all = shownThings(shown, drawn, looks, details.logs);
+  const seatedIn = (frame: ReturnType<typeof frameOf>) => ({
+    ...frame,
+    things: all.flatMap((thing, index) => {
+      const seat = frame.layout.seats[index];
+      return seat ? placedAt({ ...thing, isMarked: marked.has(thing.id) }, seat, frame.layout) : [];
+    }),
   });
+  const usual = seatedIn(frameOf(step, details));
+  const { layout, gridBox, partners, things } = isCrowded(usual.things)
+    ? seatedIn(frameOf(shown, details, true))
+    : usual;
   const processes = things.filter(({ role }) => role !== undefined);
   const cracks = cracksOf(partition, processes, layout);
   const terrain = { processes, partition, cracks };
   const taken = [...things.flatMap(({ boxes }) => boxes), ...cracks.flatMap(crackBoxes)];
-  const surface = { ...layout, taken };
+  const lines: (readonly Point[])[] = [];
+  const surface = { ...layout, taken, lines };
+  // What stays doesn't give way to what passes.
+  const { from, to } = (shown === step && stepMessage(step)) || {};
+  const isRefused = things.some(({ id, refusal }) => id === to && refusal !== '');
+  const links = drawing.links.filter((link) => !isRefused || link.from !== from || link.to !== to);
+  const ties = [
+    ...loopElements(drawing.loops, things, surface),
+    ...linkElements(links, things, surface),
+  ];
+  const harms = things
+    .filter(({ harm }) => harm !== '')
+    .map(({ harm, boxes }) => {
+      const tags = tagPieces(harm, 'harm', 'cross');
+      const [tag, box] = [tags.at(-1) as Piece, around(boxes)];
+      // On a full plate, the harm matters more than what it covers.
+      const { piece = tag, place = keptOn(layout, { ...box, ...tag }) } =
+        takeBeside(surface, box, tags) ?? {};
+      return pieceAt(piece, place);
+    });
   // A finger needs 44 pixels.
   const size = details.room?.isTouched === true ? 44 / layout.scale : 26;
   const channels = channelsOf(shown.state.messages, omittedAt?.(shown)).flatMap((channel) =>
@@ -109,9 +150,18 @@ export function inFlightPicture(step: Step, details: InFlightDetails = {}): InFl
     things,
     channels: shown === step ? channels : renumbered(channels, step, cause),
     cause,
+    partners,
+    ties,
+    harms,
     taken,
+    lines,
     grid,
   };
+}
+
+function isCrowded(things: readonly PlacedProcess[]): boolean {
+  const wholes = things.map(({ boxes }) => around(boxes));
+  return wholes.some((one, at) => wholes.slice(at + 1).some((other) => overlaps(one, other)));
 }
 
 /** The space between the logs and the border of their plate. */

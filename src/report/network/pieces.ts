@@ -1,4 +1,4 @@
-import { around, fitted, isInside, overlaps, textWidth } from '../geometry.ts';
+import { fitted, isInside, overlaps, textWidth, wrapped } from '../geometry.ts';
 import type { Box, Face, Point } from '../geometry.ts';
 import { element, numberText, type SvgElement } from '../svg.ts';
 import { iconPaths, type IconName } from '../theme.ts';
@@ -83,6 +83,27 @@ export function textPiece(text: string, face: Face, kind = ''): Piece {
   return { kind: '', width: spanOf(text, face), height: 16, content };
 }
 
+/** A text in lines of at most a width, which are about equally long. */
+export function linesIn(text: string, width: number, face: Face): readonly string[] {
+  const [lines = [], ...narrower] = [1, 0.85, 0.7].map((part) =>
+    wrapped(text, (part * width) / widening, face),
+  );
+  const isAsGood = (other: readonly string[]) =>
+    other.length === lines.length && other.join(' ') === lines.join(' ');
+  return narrower.findLast(isAsGood) ?? lines;
+}
+
+/** The label of a line or a message, in centered lines. */
+export function labelPiece(text: string, widthMax: number): Piece {
+  const face = typefaces.small;
+  const lines = linesIn(text, widthMax, face);
+  const width = Math.max(0, ...lines.map((line) => spanOf(line, face)));
+  const content = lines.map((line, at) =>
+    textAt(line, { x: width / 2, y: 8 + 16 * at }, face, 'clear mid soft'),
+  );
+  return { kind: '', width, height: 16 * lines.length, content };
+}
+
 /** A badge: a pill in a hue. */
 export function badgePiece(whole: string, hue: Hue, widthMax: number): Piece {
   const text = cutTo(whole, widthMax - 18, typefaces.strong);
@@ -95,18 +116,21 @@ export function badgePiece(whole: string, hue: Hue, widthMax: number): Piece {
 }
 
 /**
- * A label on a solid ground.
+ * A label on a solid ground, in at most three lines.
  *
  * @param kind - `frozen`, `kept` and `harm` have colors; others are ink.
  */
 export function tagPiece(whole: string, widthMax: number, kind = '', icon?: IconName): Piece {
   const indent = icon === undefined ? 10 : 28;
-  const text = cutTo(whole, widthMax - indent - 10, typefaces.strong);
-  const [width, height] = [indent + spanOf(text, typefaces.strong) + 10, 26];
+  const [face, room] = [typefaces.strong, widthMax - indent - 10];
+  const all = linesIn(whole, room, face);
+  const lines = all.length > 3 ? [cutTo(whole, room, face)] : all;
+  const width = indent + Math.max(0, ...lines.map((line) => spanOf(line, face))) + 10;
+  const height = 10 + 16 * lines.length;
   const content = [
     element('rect', { width, height, rx: 7 }),
     ...(icon === undefined ? [] : [iconAt(icon, { x: 15, y: 13 }, 16, 'inverse')]),
-    textAt(text, { x: indent, y: 13 }, typefaces.strong, 'inverse'),
+    ...lines.map((line, at) => textAt(line, { x: indent, y: 13 + 16 * at }, face, 'inverse')),
   ];
   return { kind: `says ${kind}`.trim(), width, height, content };
 }
@@ -141,35 +165,88 @@ export function toward(from: Point, to: Point, ahead: number, aside = 0): Point 
 /** The plate, and what already lies on it. */
 export interface Surface extends Dimensions {
   readonly taken: Box[];
+  /** Links and the ways of messages, which labels keep clear of. */
+  readonly lines?: (readonly Point[])[];
 }
 
 /** Takes the first of some places that is on the plate and free; undefined if none is. */
-export function takeFree(surface: Surface, places: readonly Box[]): Box | undefined {
+export function takeFree(
+  surface: Surface,
+  places: readonly Box[],
+  isGood = (_place: Box) => true,
+): Box | undefined {
   const plate = { x: 4, y: 4, width: surface.width - 8, height: surface.height - 8 };
   const free = places.find(
-    (place) => isInside(place, plate) && !surface.taken.some((box) => overlaps(box, place)),
+    (place) =>
+      isInside(place, plate) && !surface.taken.some((box) => overlaps(box, place)) && isGood(place),
   );
   if (free !== undefined) surface.taken.push(free);
   return free;
 }
 
-/** Takes a free place beside a box or, if there is none, the one on the plate that covers the least. */
-export function takeBeside(surface: Surface, box: Box, size: Dimensions): Box {
-  const places = [6, 20, 36, 60, 90].flatMap((gap) => placesBeside(box, size, gap, surface));
-  const covered = (place: Box) =>
-    surface.taken.reduce((sum, one) => {
-      const both = around([one, place]);
-      const [width, height] = [
-        one.width + place.width - both.width,
-        one.height + place.height - both.height,
-      ];
-      return sum + Math.max(0, width) * Math.max(0, height);
-    }, 0);
-  const [best = box] = places
-    .map((place) => keptOn(surface, place))
-    .sort((one, other) => covered(one) - covered(other));
-  surface.taken.push(best);
-  return best;
+/** Whether a line through some points crosses one of some boxes. */
+export function crosses(line: readonly Point[], boxes: readonly Box[]): boolean {
+  return line.slice(1).some((to, index) => {
+    const from = line[index] as Point;
+    const count = Math.ceil(apart(from, to) / 12);
+    return Array.from({ length: count }, (_, at) => between(from, to, at / count)).some((point) =>
+      boxes.some((box) => overlaps(box, boxAround(point, { width: 8, height: 8 }))),
+    );
+  });
+}
+
+/** Puts the first of some labels that has at most three lines, and a free place clear of some lines; undefined if none has. */
+export function takeClear(
+  surface: Surface,
+  labels: readonly Piece[],
+  lines: readonly (readonly Point[])[],
+  placesOf: (label: Piece) => readonly Box[],
+) {
+  for (const piece of labels.filter(({ height }) => height < 60)) {
+    const isClear = (place: Box) => !lines.some((line) => crosses(line, [place]));
+    const place = takeFree(surface, placesOf(piece), isClear);
+    if (place !== undefined) return { piece, place };
+  }
+  return undefined;
+}
+
+/** Takes the free place that is nearest to a wanted one; undefined on a full plate. */
+export function takeNearest(surface: Surface, wanted: Box): Box | undefined {
+  const steps = (room: number) =>
+    Array.from({ length: Math.max(0, (room - 2) / 6) }, (_, at) => 4 + 6 * at);
+  const places = steps(surface.width - wanted.width)
+    .flatMap((x) => steps(surface.height - wanted.height).map((y) => ({ ...wanted, x, y })))
+    .map((place) => ({ place, far: apart(place, wanted) }))
+    .sort((one, other) => one.far - other.far)
+    .map(({ place }) => place);
+  return takeFree(surface, places);
+}
+
+/**
+ * Puts the first of some pieces that has room beside a box. If none has, one takes the nearest free place.
+ * On a full plate, it returns undefined.
+ *
+ * @param pieces - The same text, in ever more lines.
+ */
+export function takeBeside(surface: Surface, box: Box, pieces: readonly Piece[]) {
+  const placesOf = (piece: Piece) =>
+    [6, 18].flatMap((gap) => placesBeside(box, piece, gap, surface));
+  const beside =
+    takeClear(surface, pieces, surface.lines ?? [], placesOf) ??
+    takeClear(surface, pieces, [], placesOf);
+  if (beside !== undefined) return beside;
+  for (const piece of pieces.toReversed()) {
+    const place = takeNearest(surface, boxAround(centerOf(box), piece));
+    if (place !== undefined) return { piece, place };
+  }
+  return undefined;
+}
+
+/** A tag for {@link takeBeside}: in one line, and in narrower forms. */
+export function tagPieces(text: string, kind = '', icon?: IconName): readonly Piece[] {
+  const widths = [320, 170, 136, 112];
+  const isWhole = (piece: Piece, at: number) => at === 0 || piece.height > 26;
+  return widths.map((width) => tagPiece(text, width, kind, icon)).filter(isWhole);
 }
 
 /** The places around a box, those towards the middle of the plate first. */

@@ -13,6 +13,7 @@ import {
   textAt,
   textPiece,
   typefaces,
+  type Dimensions,
   type Piece,
 } from './pieces.ts';
 import { thingSays, type DrawnThing } from './process-look.ts';
@@ -26,8 +27,11 @@ export interface Slot {
   readonly widthMax: number;
   /** Whether the picture is narrow, as on a phone. */
   readonly isCompact: boolean;
-  /** Whether it stands on a ring. In a row, there is room for loops around a disc. */
   readonly isOnRing: boolean;
+  /** Whether it needs room for loops around its shape. */
+  readonly hasLoops?: boolean;
+  /** The size that its shape has at least, so that peers are alike, and nothing grows and shrinks in a run. */
+  readonly size?: Dimensions;
 }
 
 /** A thing with what the run adds to its look. */
@@ -57,19 +61,19 @@ const origin = { x: 0, y: 0 };
 /** Draws a process or a resource with its six primitives, and with its faults. */
 export function figureOf(thing: ShownThing, slot: Slot): Figure {
   const { shape, isUp, isFilled, isFrozen, isMarked, harm } = thing;
-  const body = shape === 'disc' ? discBody(thing, slot) : boxBody(thing, slot);
+  const body = (thing.leader === undefined ? (shape === 'disc' ? discBody : boxBody) : groupBody)(
+    thing,
+    slot,
+  );
   const rim = isFrozen ? 10 : 3;
   const outer = withMargin(body.box, rim);
   const { above, beside } = notesOf(thing, slot);
   const side = shape === 'disc' ? slot.side : 'below';
-  const gap = shape === 'disc' && !slot.isOnRing ? 18 : isFrozen && side === 'below' ? 12 : 5;
+  const gap = isFrozen && side === 'below' ? 16 : slot.hasLoops === true ? 18 : 5;
   const notes =
     side === 'above'
       ? stacked([...above, ...beside], outer, side, gap)
-      : [
-          ...stacked(above, outer, 'above', isFrozen ? -9 : 4),
-          ...stacked(beside, outer, side, gap),
-        ];
+      : [...stacked(above, outer, 'above', 3), ...stacked(beside, outer, side, gap)];
   const kinds = [
     thing.role === undefined ? 'resource' : 'process',
     ...(isUp ? (isFilled ? ['solid'] : []) : ['down']),
@@ -121,10 +125,11 @@ function notesOf(thing: ShownThing, slot: Slot) {
   const isBent = isDisc && bar?.isRing === true;
   const barWidth = Math.min(widthMax, 140);
   const beside: readonly Note[] = [
-    ...(isDisc ? [...discWords(thing, slot), ...badges, ...valuePieces(values, widthMax)] : []),
+    ...(isDisc ? [...discWords(thing, slot), ...badges] : []),
+    ...(isDisc || thing.leader !== undefined ? valuePieces(values, widthMax) : []),
     ...(bar === undefined || isBent ? [] : [barPiece(bar, barWidth)]),
     ...cells.flatMap((row) =>
-      row.items.length === 0
+      row.items.length === 0 || (row.kind === 'log' && thing.leader !== undefined)
         ? []
         : cellsPiece(row, isDisc && row.kind === 'votes' ? 116 : slot.widthMax),
     ),
@@ -270,12 +275,12 @@ function discBody(thing: DrawnThing, slot: Slot): Body {
 /** The least size of each shape with its content inside, and the space above and below that content. */
 const boxes = {
   tile: { width: 140, height: 64, top: 12, bottom: 12 },
-  drum: { width: 116, height: 92, top: 31, bottom: 15 },
-  sheet: { width: 156, height: 116, top: 12, bottom: 10 },
+  drum: { width: 108, height: 68, top: 31, bottom: 15 },
+  sheet: { width: 156, height: 104, top: 12, bottom: 10 },
 };
 
 /** A tile, a drum or a sheet, with its name, its state and its values inside. */
-function boxBody(thing: DrawnThing, { widthMax: slotWidth, isCompact }: Slot): Body {
+function boxBody(thing: DrawnThing, { widthMax: slotWidth, isCompact, size }: Slot): Body {
   const shape = thing.shape === 'disc' ? 'tile' : thing.shape;
   const least = boxes[shape];
   const widthMax = Math.min(slotWidth, 250);
@@ -293,14 +298,16 @@ function boxBody(thing: DrawnThing, { widthMax: slotWidth, isCompact }: Slot): B
   const valuesIn = (width?: number) =>
     valuePieces(thing.values, widthMax - 2 * padding, { width, ink, isLeft: shape === 'sheet' });
   const needed = Math.max(words + indent + 8, ...valuesIn().map((one) => one.width)) + 2 * padding;
-  const width = 2 * Math.ceil(Math.min(widthMax, Math.max(least.width, needed)) / 2);
+  const width =
+    2 * Math.ceil(Math.min(widthMax, Math.max(least.width, size?.width ?? 0, needed)) / 2);
   const { badge } = thing;
   const stamp = shape === 'sheet' && badge ? [badgePiece(badge.text, badge.hue, width - 20)] : [];
   const values = [...valuesIn(width - 2 * padding), ...stamp];
   const head = 20 + 17 * lines.length;
   const inner = values.reduce((sum, one) => sum + one.height + 3, values.length ? head + 2 : head);
   const [whole, lower] = [least.top + inner + least.bottom, isCompact ? 8 : 0];
-  const height = 2 * Math.ceil(Math.max(least.height - lower, whole - lower) / 2);
+  const height =
+    2 * Math.ceil(Math.max(least.height - lower, size?.height ?? 0, whole - lower) / 2);
   const box = boxAround(origin, { width, height });
   const top = box.y + least.top + (shape === 'sheet' ? 0 : (height - whole) / 2);
   const isLeft = shape === 'sheet' || indent > 0;
@@ -322,6 +329,50 @@ function boxBody(thing: DrawnThing, { widthMax: slotWidth, isCompact }: Slot): B
       ),
     ],
   };
+}
+
+/**
+ * A group of replicas around its log. Three discs stand for any number of them. The group outlives its leader, so a crash
+ * only strikes that disc.
+ */
+function groupBody(thing: DrawnThing, { widthMax, size }: Slot): Body {
+  const { hue, isUp, leader = 0, cells } = thing;
+  const room = Math.min(widthMax, 280) - 20;
+  const log = cells.find(({ kind, items }) => kind === 'log' && items.length > 0);
+  const small = (text: string) =>
+    textPiece(cutTo(text, room, typefaces.small), typefaces.small, 'soft');
+  const rows = [
+    textPiece(nameIn(thing.name, room, typefaces.name), typefaces.name),
+    small(isUp ? thing.state : 'leader crashed'),
+    log === undefined ? small('empty log') : cellsPiece(log, room, 'large'),
+    ...(log === undefined || log.label === 'log' ? [] : [small(log.label)]),
+  ];
+  const width =
+    Math.min(room, Math.max(196, (size?.width ?? 0) - 20, ...rows.map((one) => one.width))) + 20;
+  const box = boxAround(origin, { width, height: 164 });
+  const pitch = Math.min(62, (width - 48) / 2);
+  const replicas = [0, 1, 2].map((index) => {
+    const at = { x: (index - 1) * pitch, y: -8 };
+    const leads = leader > 0 && leader % 3 === index;
+    const kind = !leads
+      ? `${hue === 0 ? 'f' : 'w'}${hue} s${hue}`
+      : isUp
+        ? `f${hue || 1} s${hue || 1}`
+        : 'w0 s0 dashed';
+    return element('g', {}, [
+      element('circle', { class: `shape ${kind}`, cx: at.x, cy: at.y, r: 19 }),
+      ...(leads ? [isUp ? iconAt('crown', at, 22, 'on') : iconAt('cross', at, 20, 'bad')] : []),
+    ]);
+  });
+  const content = [
+    element('rect', { class: `shape w0 s${hue}`, ...box, rx: 24 }),
+    element('path', { class: `seam s${hue}`, d: `M${-pitch} -8H${pitch}` }),
+    ...replicas,
+    ...rows.map((row, at) =>
+      pieceAt(row, { x: -row.width / 2, y: ([-63, -44, 36, 65][at] ?? 0) - row.height / 2 }),
+    ),
+  ];
+  return { box, content };
 }
 
 function outlineElements(thing: DrawnThing, box: Box): readonly SvgElement[] {

@@ -41,6 +41,8 @@ export interface DrawnThing {
   readonly isFrozen: boolean;
   readonly hue: Hue;
   readonly shape: LookShape;
+  /** The number of its leader if it stands for a group of replicas: from 1 on, or 0 for none. */
+  readonly leader: number | undefined;
   /** Whether the shape is solid. It then has an icon. */
   readonly isFilled: boolean;
   readonly icon: LookIcon | undefined;
@@ -57,7 +59,7 @@ export interface DrawnThing {
 /** A bar, or a ring around the shape. */
 export interface DrawnBar {
   readonly label: string;
-  /** The part that is left, from 0 to 1. A timer that can fire at any moment has 1. */
+  /** The part that is left, from 0 to 1. A timer that can fire at any moment has three quarters, as a sign that it runs. */
   readonly left: number;
   /** `20 of 30 ms` or `ran out`; empty for a timer that can fire at any moment. */
   readonly text: string;
@@ -212,7 +214,8 @@ function thingOf(cast: Cast, process: ProcessRecord): DrawnThing {
     isUp: alive,
     isFrozen: process.paused === true,
     hue: hueOf(cast, undefined, id),
-    shape,
+    shape: look.group === undefined ? shape : 'tile',
+    leader: look.group?.leader,
     isFilled: fill !== undefined,
     icon: fill ?? look.icon,
     badge: text === '' ? undefined : { text: onOneLine(text), hue: hueOf(cast, color, id) },
@@ -257,7 +260,7 @@ function barOf(
   const timer = timers.find((name) => isTimerCalled(name, bar.timer));
   if (timer === undefined) return undefined;
   const left = ticks?.[timer];
-  if (left === undefined) return { ...drawn, left: 1, text: '', timer };
+  if (left === undefined) return { ...drawn, left: 0.75, text: '', timer };
   const { tick = 1 } = cast.step.model.time;
   const of = ticksAtStart(cast.step, id, timer);
   return { ...drawn, ...amountOf({ left: left * tick, of: of * tick, unit: 'ms' }), timer };
@@ -318,6 +321,8 @@ export interface DrawnMessage {
   readonly isReply: boolean;
   /** What it says: `server3 confirms entry 1`, or else its type and fields. */
   readonly label: string;
+  /** Whether the label is a phrase of the protocol. */
+  readonly isPhrase: boolean;
 }
 
 /** The fields of messages that say to which processes they belong, as in "the leader of term 2". */
@@ -349,10 +354,11 @@ export function drawnMessage(
     hue: isNumbered && number !== undefined ? numberHue(number) : ownHue,
     isReply: isReply(step, envelope),
     label: onOneLine(says === undefined ? eventText(message) : withNames(says, declared)),
+    isPhrase: says !== undefined,
   };
 }
 
-/** Whether a message goes back to the sender of the request that caused it. What answers a reply is a new request. */
+/** Whether a message goes back to the sender of the request that caused it. What answers a reply, or goes to several, is a new request. */
 function isReply(last: Step, envelope: Envelope): boolean {
   let [wanted, answers] = [envelope, 0];
   const textOf = (one: Envelope) => `${one.from} ${one.to} ${eventText({ ...one })}`;
@@ -363,7 +369,8 @@ function isReply(last: Step, envelope: Envelope): boolean {
     if (!sent.some((one) => one.type === type && textOf(one) === textOf(wanted))) continue;
     // The network repeats what a process has sent earlier.
     if (action.kind !== 'deliver' && 'message' in action) continue;
-    if (action.kind !== 'deliver' || action.from !== wanted.to) break;
+    const isToAll = sent.filter((one) => one.type === type).length > 1;
+    if (action.kind !== 'deliver' || action.from !== wanted.to || isToAll) break;
     wanted = { ...action.message, from: action.from, to: action.process };
     answers += 1;
   }
@@ -388,6 +395,7 @@ export function thingSays(thing: DrawnThing): string {
   const said = [
     state === '' ? name : `${name} is ${state}`,
     isFrozen ? 'frozen' : '',
+    thing.leader === undefined ? '' : 'a group of replicas',
     badge?.text ?? '',
     bar === undefined ? '' : `${bar.label}: ${bar.text || 'running'}`,
     ...rows,

@@ -64,6 +64,7 @@ const bareThing = {
   isUp: true,
   isFrozen: false,
   isMarked: false,
+  leader: undefined,
   icon: undefined,
   badge: undefined,
   bar: undefined,
