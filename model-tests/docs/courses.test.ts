@@ -2,9 +2,11 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { everyLesson } from '../support/every-lesson.ts';
 import { courses, linkOfStep } from '../../src/lessons/courses.ts';
-import { stageStart, stepsOfStage } from '../../src/lessons/follow-lesson.ts';
+import { followEndings, stageStart, stepsOfStage } from '../../src/lessons/follow-lesson.ts';
 import { looksInLesson } from '../../src/lessons/lesson-looks.ts';
+import { headlineMax, headlineOf, partsOf } from '../../src/lessons/lesson.ts';
 import { modelOf } from '../../src/protocol/model.ts';
+import { endingPicture } from '../../src/report/network/ending-picture.ts';
 import { drawingOf } from '../../src/report/network/process-look.ts';
 import { clockLabel, clockRun } from '../../src/report/spacetime/clock-events.ts';
 import { branchOf } from '../../src/traces/simulation/run.ts';
@@ -40,6 +42,14 @@ describe.each(courses)('the course $title', ({ id, steps }) => {
     ).toEqual(steps);
   });
 
+  it('has headlines that fit into one line', () => {
+    const headlines = everyLesson
+      .filter(({ lesson }) => steps.some((step) => step.lesson === lesson.id))
+      .flatMap(({ lesson }) => lesson.stages)
+      .flatMap((stage) => [stage, ...partsOf(stage)].map(({ say }) => headlineOf(say, stage.kind)));
+    expect(headlines.filter(({ headline }) => headline.length > headlineMax)).toEqual([]);
+  });
+
   it('has a plan with the same steps, and an answer under each question', () => {
     const plan = readFileSync(new URL(`../../docs/learn/${id}.md`, import.meta.url), 'utf8');
     for (const [index, step] of steps.entries()) {
@@ -60,7 +70,15 @@ describe('the diagram of clocks', () => {
   };
 
   it('begins with the four clocks of the example', () => {
-    expect(clocksIn('a-clock-at-every-event', 0)).toBe('[1,0,0] [0,1,0] [2,0,0] [2,2,0]');
+    const { lesson, end } = solved('a-clock-at-every-event', 0);
+    const start = end.path[stageStart(lesson, 0).steps.length]!;
+    const { events } = clockRun(start, lesson, lesson.stages[0]?.picks);
+    expect(events.map(({ clock, relation }) => `${clockLabel(clock)} ${relation}`)).toEqual([
+      '[1,0,0] past',
+      '[0,1,0] concurrent',
+      '[2,0,0] picked',
+      '[2,2,0] future',
+    ]);
   });
 
   it('finds from the messages what the vector clocks say, whichever event is picked', () => {
@@ -106,6 +124,21 @@ describe('the picture of a lesson', () => {
       values,
     );
     expect(stores.map(({ harm }) => harm).filter(Boolean)).toEqual(harms);
+  });
+
+  it.each([
+    ['two-candidates', 7, /server2 is leader, log: b/, /server2 is follower, log: a/],
+    ['a-lock-that-breaks', 2, /eggs \(lost\)/, /eggs \(client2\), refused: 1 < 2/],
+    ['two-phase-commit-blocks', 4, /\$100\..*\$100\./, /\$0\..*\$100\./],
+    ['undo-the-first-step', 3, /room \(booked\)/, /room \(canceled\)/],
+  ])('compares harm with its repair: %s, stage %i', (id, stage, harm, repair) => {
+    const { protocol, lesson } = everyLesson.find((one) => one.lesson.id === id)!;
+    const room = { width: 540, height: 200, isTouched: false };
+    const endings = followEndings(protocol, lesson, stage);
+    expect(endings.map((one) => [one.isHarm, endingPicture(one, room).description])).toEqual([
+      [true, expect.stringMatching(harm)],
+      [false, expect.stringMatching(repair)],
+    ]);
   });
 
   it('shows fencing tokens only once they have been explained', () => {

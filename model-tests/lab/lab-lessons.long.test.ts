@@ -3,6 +3,7 @@ import type { Lesson, Protocol } from '#faultline';
 import type { Browser, BrowserContext, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { courses, placeInCourse } from '../../src/lessons/courses.ts';
+import { partsOf } from '../../src/lessons/lesson.ts';
 import { faultsIn } from '../support/axe.ts';
 import { busyTimeout, hasBrowser, launched } from '../support/browser.ts';
 import { everyLesson, titleOnCard } from '../support/every-lesson.ts';
@@ -49,7 +50,8 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
       await page.locator('#lesson-title').waitFor();
       expect(await isSeen(page, '#lesson-title')).toBe(true);
       for (const stage of lesson.stages) {
-        expect(await page.locator('.go-on').count()).toBe(0);
+        const isOnlyShown = stage.kind === 'tell' && stage.parts.length === 0;
+        expect(await page.locator('.go-on').count()).toBe(Number(isOnlyShown));
         await explainWords(page);
         await solve(page, stage);
         expect(await page.locator('.reached').textContent()).toContain(stage.because);
@@ -155,6 +157,30 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
     // The coordinator has committed and one participant has aborted. The other has not decided.
     expect(marks).toBe(2);
   });
+
+  it.each([1280, 390])(
+    'compare harm with its repair after a task, %i pixels wide',
+    async (width) => {
+      const page = await opened('#redis-lock?n=a-lock-that-breaks.2');
+      await page.setViewportSize({ width, height: 844 });
+      expect(await page.locator('.ending').count()).toBe(0);
+      await page.getByRole('button', { name: 'Show me' }).click();
+      await page.keyboard.press('End');
+      const [harm, repair] = ['.ending.harmful', '.ending:not(.harmful)'].map((one) =>
+        page.locator(one),
+      );
+      await harm?.locator('svg text', { hasText: /^lost$/ }).waitFor();
+      await repair?.locator('svg text', { hasText: 'refused: 1 < 2' }).waitFor();
+      expect(await page.locator('.ending [data-thing]').count()).toBe(4);
+      for (const part of ['.headline', '#network .process', '#scrub', '.reached', '.go-on']) {
+        await expect.poll(async () => [part, await isSeen(page, part)]).toEqual([part, true]);
+      }
+      expect(await faultsIn(page)).toEqual([]);
+      await page.getByRole('button', { name: 'Undo' }).click();
+      await page.locator('.action').first().waitFor();
+      expect(await page.locator('.ending').count()).toBe(0);
+    },
+  );
 
   it('can be reopened by address, at the same stage and with the steps taken', async () => {
     const { lesson, protocol } = first();
@@ -304,7 +330,7 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
     };
     for (const member of [1, 2, 3]) await tick(member, 'A');
     for (const member of [2, 3, 4]) await tick(member, 'B');
-    const words = page.locator('.stage > p[role=status]');
+    const words = page.locator('.move > p[role=status]');
     expect(await words.textContent()).toBe(
       'quorum A has 3 of 5, quorum B 3. They share acceptor2 and acceptor3.',
     );
@@ -401,14 +427,14 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
 
   it('are told by keys in the presenter view, and continue with the next stage', async () => {
     const page = await opened('#three-phase-commit?n=never-blocked.0&v=stage');
-    const sentence = page.locator('.presenter .sentence');
+    const sentence = page.locator('.presenter .told');
     await sentence.filter({ hasText: 'Bank A is sending' }).waitFor();
     for (const said of ['Both vote yes', 'the coordinator crashes']) {
       await page.keyboard.press('PageDown');
       await sentence.filter({ hasText: said }).waitFor();
     }
     await page.keyboard.press('End');
-    await page.locator('.learned', { hasText: 'the story ends here' }).waitFor();
+    await page.locator('.presenter .reached', { hasText: 'the story ends here' }).waitFor();
     await page.keyboard.press('PageDown');
     await page.locator('.presenter #lesson', { hasText: '2 of 6' }).waitFor();
   });
@@ -420,16 +446,16 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
       await page.keyboard.press('End');
       await page.locator('.place', { hasText: `${sentence} of 8` }).waitFor();
     }
-    await page.locator('.learned').waitFor();
+    await page.locator('.presenter .reached').waitFor();
     await page.keyboard.press('PageDown');
     const end = page.locator('.presenter #lesson', { hasText: 'Next: Two leaders' });
     await end.waitFor();
     await page.keyboard.press('PageUp');
-    await page.locator('.learned').waitFor();
+    await page.locator('.presenter .reached').waitFor();
     await page.keyboard.press('PageDown');
     await end.waitFor();
     await page.keyboard.press('PageDown');
-    await page.locator('.presenter .sentence', { hasText: 'Three servers store' }).waitFor();
+    await page.locator('.presenter .told', { hasText: 'Three servers store' }).waitFor();
   });
 
   it('show only what they need, until the reader wants the whole lab', async () => {
@@ -535,7 +561,7 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
 
   it('show the lists of two phones below the story', async () => {
     const page = await opened('#vector-clocks?n=who-has-seen-what.0');
-    for (let part = 0; part < 4; part += 1) await page.locator('button.tell').click();
+    for (let part = 0; part < 2; part += 1) await page.locator('button.tell').click();
     await page.getByRole('radio', { name: 'phone B: [2,2], eggs, milk' }).waitFor();
     const [picture, story] = await Promise.all(
       ['#network', '#lesson'].map((id) => page.locator(id).boundingBox()),
@@ -598,7 +624,7 @@ async function isSeen(page: Page, selector: string): Promise<boolean> {
 
 /** Clicks each explained term, and expects the definition from the glossary. */
 async function explainWords(page: Page): Promise<void> {
-  for (const word of await page.locator('#lesson .word').all()) {
+  for (const word of await page.locator(':is(#lesson, .explanation) .word').all()) {
     await word.click();
     const said = (await page.locator('.meaning').textContent()) ?? '';
     expect(glossary).toContain(` | ${said.slice(said.indexOf(': ') + 2)} |`);
@@ -675,7 +701,8 @@ async function press(page: Page, text: string, from?: string): Promise<void> {
 }
 
 function slideCount({ stages }: Lesson): number {
-  return stages.reduce((sum, one) => sum + 2 + (one.kind === 'tell' ? one.parts.length : 0), 1);
+  const counts = stages.map((one) => 2 + partsOf(one).length + (one.comparison ? 2 : 0));
+  return counts.reduce((sum, count) => sum + count, 1);
 }
 
 /** The number of pages in a PDF. */

@@ -4,7 +4,14 @@ import { defineProtocol } from '../protocol/protocol.ts';
 import { role } from '../protocol/role.ts';
 import { followLesson, stageStart, storyProgress } from './follow-lesson.ts';
 import { fitsLabel } from '../traces/simulation/script.ts';
-import { violates, type DoStage, type Lesson, type Moment, type Stage } from './lesson.ts';
+import {
+  headlineOf,
+  violates,
+  type DoStage,
+  type Lesson,
+  type Moment,
+  type Stage,
+} from './lesson.ts';
 
 /** A lamp that is switched on and off, and can break, except with a mutation. */
 const lamp = defineProtocol({
@@ -105,11 +112,47 @@ describe('the progress of a story', () => {
     expect(progressAt(...whole)).toEqual({ parts: 2, current: whole, next: undefined });
   });
 
+  it('leads to the start of the story from an earlier step', () => {
+    expect(progressAt()).toEqual({ parts: 0, current: [press], next: [press] });
+  });
+
   it('is undefined after other steps, and in a stage without a story', () => {
-    expect(progressAt()).toBeUndefined();
     expect(progressAt(press, hit)).toBeUndefined();
     expect(progressAt(press, press, press, hit, mend)).toBeUndefined();
     expect(storyProgress(lessonOf(never), 0, [press])).toBeUndefined();
+  });
+});
+
+describe('a headline', () => {
+  const [long, short] = ['This sentence says what the reader has to know first.', 'Press it.'];
+
+  it('is the end of a task and the beginning of a story', () => {
+    const text = `${long} Look. ${short} ${long}`;
+    expect(headlineOf(`${long} Look. ${short}`, 'do')).toEqual({
+      headline: `Look. ${short}`,
+      rest: long,
+    });
+    expect(headlineOf(text, 'tell')).toEqual({
+      headline: `${long} Look.`,
+      rest: `${short} ${long}`,
+    });
+  });
+
+  it('is a whole sentence, however long, with its quotations', () => {
+    const text = `The reply "Yes, please!" makes no sense before the question "Coffee?" has arrived.`;
+    expect(headlineOf(text, 'tell')).toEqual({ headline: text, rest: '' });
+  });
+});
+
+describe('a comparison', () => {
+  it('must name a property, or every ending would look safe', () => {
+    const ending = { title: '', says: '', steps: [press] };
+    const endings = [ending, ending] as const;
+    const comparison = { title: '', property: 'misspelled', shows: [], endings };
+    const lesson = lessonOf({ ...never, comparison });
+    expect(() => followLesson(lamp, lesson)).toThrow(
+      /FL505.*"misspelled", which is not a property/,
+    );
   });
 });
 

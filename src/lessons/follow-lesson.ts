@@ -4,13 +4,16 @@ import { modelOf } from '../protocol/model.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import type {
   AskStage,
+  Comparison,
   DoStage,
+  Ending,
   Lesson,
   LessonParameters,
   Moment,
   Stage,
   TellStage,
 } from './lesson.ts';
+import { looksOfStage } from './lesson-looks.ts';
 import { branchOf } from '../traces/simulation/run.ts';
 import { fitsLabel, runOfScript, type Script } from '../traces/simulation/script.ts';
 import type { Step } from '../traces/simulation/step.ts';
@@ -37,11 +40,49 @@ export function followLesson(protocol: Protocol, lesson: Lesson): readonly Follo
   return lesson.stages.flatMap((stage, index) => {
     const start = stageStart(lesson, index);
     const path = play({ ...start, steps: [...start.steps, ...stepsOfStage(stage)] });
+    followEndings(protocol, lesson, index);
     if (stage.kind !== 'ask') return [followedStage(stage, path.slice(start.steps.length))];
     for (const { size = start.model.size, steps } of Object.values(stage.refutations ?? {})) {
       play({ model: { ...start.model, size }, steps });
     }
     return [];
+  });
+}
+
+/** An ending of a comparison, with its run. */
+export interface FollowedEnding extends Omit<Ending, 'looks'>, Pick<Comparison, 'shows'> {
+  readonly looks: NonNullable<Lesson['looks']>;
+  /** The last step. */
+  readonly end: Step;
+  /** Whether the run violates the property of the comparison. */
+  readonly isHarm: boolean;
+}
+
+/**
+ * Takes the steps of each ending that a stage compares.
+ *
+ * @throws FaultlineError `FL505` if a step isn't enabled, or the protocol doesn't have the property.
+ */
+export function followEndings(
+  protocol: Protocol,
+  lesson: Lesson,
+  stage: number,
+): readonly FollowedEnding[] {
+  const { endings = [], property = '', shows = [] } = lesson.stages[stage]?.comparison ?? {};
+  const { model } = stageStart(lesson, stage);
+  const play = scriptPlayer(protocol);
+  return endings.map((ending) => {
+    const { size = model.size, parameters = model.parameters, mutate = model.mutation } = ending;
+    const own = { ...model, size, parameters, mutation: mutate ?? undefined };
+    const path = play({ model: own, steps: ending.steps });
+    const end = path.at(-1) as Step;
+    const known = Object.keys(end.model.properties);
+    if (!known.includes(property)) {
+      const problem = `The lesson compares two runs by "${property}", which is not a property.`;
+      throw new FaultlineError('FL505', problem, `use one of: ${known.join(', ')}.`);
+    }
+    const isHarm = path.some(({ violated }) => violated.includes(property));
+    return { ...ending, looks: ending.looks ?? looksOfStage(lesson, stage), shows, end, isHarm };
   });
 }
 
@@ -90,7 +131,9 @@ function followedStage(stage: Exclude<Stage, AskStage>, path: readonly Step[]): 
       const [isReachedAtOnce, isReached] = [path[0] as Step, end].map((step) =>
         isGoalReached(stage, momentOf(step)),
       ) as [boolean, boolean];
-      return { isReachedAtOnce, isReached, length };
+      // A story without parts ends where it starts.
+      const hasSteps = stage.kind === 'do' || stage.parts.length > 0;
+      return { isReachedAtOnce: isReachedAtOnce && hasSteps, isReached, length };
     }
     case 'foresee': {
       const isReached = end.view.process(stage.process).matches(stage.answer);
@@ -159,6 +202,14 @@ export function stageStart(lesson: Lesson, stage: number): StageStart {
   return { model: { size, parameters, mutation, faults }, steps, cycleStart };
 }
 
+/** The length of the run if the learner follows a lesson from a stage on, until it starts again. */
+export function stepsPlanned(lesson: Lesson, stage: number): number {
+  const again = lesson.stages.findIndex((one, index) => index > stage && startsAgain(one));
+  const last = (again < 0 ? lesson.stages.length : again) - 1;
+  const own = lesson.stages[last];
+  return stageStart(lesson, last).steps.length + (own ? stepsOfStage(own).length : 0);
+}
+
 /** Whether a stage restarts the protocol instead of continuing from the previous stage. */
 export function startsAgain(stage: Stage): boolean {
   const { size, parameters, mutate, afresh = false, start } = stage;
@@ -194,15 +245,10 @@ export function storyProgress(
   if (story?.kind !== 'tell') return undefined;
   const start = stageStart(lesson, stage).steps;
   const whole = [...start, ...stepsOfStage(story)];
-  if (
-    labels.length < start.length ||
-    !labels.every((label, index) => fitsLabel(whole[index], label))
-  ) {
-    return undefined;
-  }
+  if (!labels.every((label, index) => fitsLabel(whole[index], label))) return undefined;
   let end = start.length;
   const ends = story.parts.map(({ steps }) => (end += steps.length));
-  const next = ends.find((one) => one > labels.length);
+  const next = [start.length, ...ends].find((one) => one > labels.length);
   const parts = [start.length, ...ends].filter((begin) => begin < labels.length).length;
   return {
     parts,

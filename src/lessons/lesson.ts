@@ -39,7 +39,10 @@ export interface Claim {
 
 /** The fields of every stage. */
 interface AnyStage {
-  /** The task or question, in a few sentences. */
+  /**
+   * The task or question, in a few sentences. The last one is the headline, and the others explain it. In a story, the
+   * headline is the first one. Short sentences share a headline.
+   */
   readonly say: string;
   /** Changes the size from this stage on and restarts the protocol. */
   readonly size?: string;
@@ -65,8 +68,31 @@ interface AnyStage {
   /** Replaces the `looks` of the lesson from this stage on, for example to show a badge once it has been explained. */
   readonly looks?: Readonly<Record<string, LessonLook<View>>>;
   readonly claims?: readonly Claim[];
+  /** Two small pictures that appear beside the main one once the stage is solved: the harm, and its repair. */
+  readonly comparison?: Comparison;
   /** The panes of the lab that are shown from this stage on, in addition to earlier ones. Those of `foresee` don't stay. */
   readonly panes?: readonly LessonPaneName[];
+}
+
+/** Two ways in which a run can end, each shown as a picture of its last state. */
+export interface Comparison {
+  /** What the main picture shows, in a few words. */
+  readonly title: string;
+  /** The property at stake. An ending is marked as harm if its run violates it, and as safe otherwise. */
+  readonly property: string;
+  /** The ids of the processes to draw. Two fit best. */
+  readonly shows: readonly string[];
+  readonly endings: readonly [Ending, Ending];
+}
+
+/** A run of a {@link Comparison}. Its size, parameters, mutation and looks are those of the stage by default. */
+export interface Ending extends Pick<AnyStage, 'size' | 'parameters' | 'mutate' | 'looks'> {
+  /** What happens, in a few words. */
+  readonly title: string;
+  /** The result, in a few words. */
+  readonly says: string;
+  /** The labels of the steps, from the initial state on. `*` stands for any text. */
+  readonly steps: readonly string[];
 }
 
 /** Parameters of the protocol that differ from those of the size, by name. */
@@ -90,9 +116,9 @@ export type LessonPaneName =
 /** A stage in which the lab takes the steps and tells what happens. The learner continues after each sentence. */
 export interface TellStage<SeenView = View> extends AnyStage {
   readonly kind: 'tell';
-  /** What happens after `say`. At least one. */
+  /** What happens after `say`. Without any, the learner only looks at the state in which the stage starts. */
   readonly parts: readonly StoryPart[];
-  /** What is true at the end, but not at the start. Tests verify it. */
+  /** What is true at the end, but not before the first part. Tests verify it. */
   readonly goal: Goal<SeenView>;
 }
 
@@ -102,6 +128,8 @@ export interface StoryPart {
   readonly say: string;
   /** The labels of the steps. At least one. `*` stands for any text: `deliver vote* server2 → server1`. */
   readonly steps: readonly string[];
+  /** Replaces the `picks` of the stage, once the steps have been taken. */
+  readonly picks?: number;
   /** What a user, who is not part of the protocol, has asked of a process. The picture shows it beside the process. */
   readonly request?: { readonly to: string; readonly text: string };
   /** What a process then tells a user. The picture shows it leaving the process, in place of a request. */
@@ -252,6 +280,29 @@ export function isLesson(value: unknown): value is Lesson {
 /** The title of a lesson with its number, if it has one: `3. A lock that breaks`. */
 export function numberedTitle({ number, title }: Pick<Lesson, 'number' | 'title'>): string {
   return number === undefined ? title : `${number}. ${title}`;
+}
+
+/** The parts of a story. None for other stages. */
+export function partsOf(stage: Stage | undefined): readonly StoryPart[] {
+  return stage?.kind === 'tell' ? stage.parts : [];
+}
+
+/** The most characters that fit into one line of a headline. */
+export const headlineMax = 62;
+
+/**
+ * Divides a text of a stage into a headline and its explanation. The headline has as many sentences as fit into a line,
+ * and at least one: the first ones in a story, and the last ones in a task or question.
+ */
+export function headlineOf(text: string, kind: Stage['kind']): { headline: string; rest: string } {
+  const sentences = text.split(/(?<=[.!?]) |(?<=[.!?]") (?=[A-Z])/);
+  const split = (count: number) => {
+    const at = kind === 'tell' ? count : -count;
+    const [head, tail] = [sentences.slice(0, at).join(' '), sentences.slice(at).join(' ')];
+    return kind === 'tell' ? { headline: head, rest: tail } : { headline: tail, rest: head };
+  };
+  const splits = sentences.map((_, index) => split(index + 1));
+  return splits.findLast(({ headline }) => headline.length <= headlineMax) ?? split(1);
 }
 
 /** A lesson, or an entry for it in a list, which has only the number of its stages. */

@@ -13,10 +13,10 @@ export const replyFirst = lesson<typeof roles>({
   stages: [
     {
       kind: 'tell',
-      say: 'A, B and C are chatting. "Yes, please!" makes no sense before "Coffee?", but the network can deliver messages in any order.',
+      say: 'A, B and C are chatting, and messages can overtake. But "Yes, please!" makes no sense before "Coffee?"',
       parts: [
         {
-          say: 'A asks everyone: "Coffee?" Here, clocks count only messages sent. This is A\'s first: [1,0,0].',
+          say: 'A asks everyone: "Coffee?" Clocks in this chat count only the messages sent, and this is A\'s first: [1,0,0].',
           steps: ['stimulus broadcast at process1'],
         },
         {
@@ -26,17 +26,17 @@ export const replyFirst = lesson<typeof roles>({
           ],
         },
         {
-          say: 'B replies "Yes, please!" with [1,1,0]: one message from A, and one of its own.',
+          say: 'B replies: "Yes, please!" Its clock is [1,1,0]: one message from A, and one of its own.',
           steps: ['stimulus broadcast at process2'],
         },
         {
-          say: 'The reply reaches C first. C is at [0,0,0], so it knows that a message from A is missing. It holds the reply back.',
+          say: 'The reply reaches C first, and C holds it back. C is at [0,0,0], so it knows that a message from A is missing.',
           steps: [
             'deliver message(clock={"process1":1,"process2":1,"process3":0}) process2 → process3',
           ],
         },
         {
-          say: 'Now the question arrives, and C shows both messages, in the right order.',
+          say: 'The question arrives, and C shows both in the right order.',
           steps: [
             'deliver message(clock={"process1":1,"process2":0,"process3":0}) process1 → process3',
           ],

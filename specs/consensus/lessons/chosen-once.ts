@@ -30,7 +30,7 @@ export const chosenOnce = lesson<typeof roles>({
       kind: 'do',
       aim: 'break',
       panes: ['actions'],
-      say: 'This version has a bug: the servers can choose another value for a slot. v1 is in the first slot. Put v2 there.',
+      say: 'This version has a bug: the servers can choose another value for a slot. Replace v1 with v2 in the first slot.',
       mutate: 'chooses-again',
       start: ['stimulus choose(values=["v1",null]) at log'],
       goal: violates('stability'),

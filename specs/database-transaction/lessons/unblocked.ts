@@ -24,7 +24,7 @@ export const unblocked = lesson<typeof roles>({
   stages: [
     {
       kind: 'tell',
-      say: 'Bank A is sending $100 to bank B once more, now as two shards of one database. What if the coordinator crashes at the worst moment?',
+      say: 'Bank A is sending $100 to bank B once more. Now they are two shards of one database. What if the coordinator crashes at the worst moment?',
       parts: [
         {
           say: 'The coordinator asks both banks. Each locks its account and promises to commit if told to.',
@@ -38,7 +38,7 @@ export const unblocked = lesson<typeof roles>({
           ],
         },
         {
-          say: 'The coordinator writes its decision to its log: commit. Then it crashes before it can tell anyone.',
+          say: "The coordinator decides to commit, and crashes. It has written the decision to its log, but hasn't told anyone.",
           steps: [
             'crash coordinator1 during timeout logging at coordinator1, nothing sent, 1 write made',
           ],
@@ -48,7 +48,7 @@ export const unblocked = lesson<typeof roles>({
           steps: ['timeout decisionTimeout at shard1'],
         },
         {
-          say: 'But this coordinator led a group of servers, and a majority has its log. The next leader finds the decision there and tells the banks.',
+          say: 'A new leader finds the decision and tells the banks. The coordinator led a group of servers, and a majority has its log.',
           steps: [
             'restart coordinator1',
             'deliver commit coordinator1 → shard1',

@@ -21,18 +21,18 @@ export const twoHoldersOneWriter = lesson<typeof roles>({
   stages: [
     {
       kind: 'tell',
-      say: 'This time the lock and the file are both in etcd, a database that runs Raft. Can two clients still hold the lock at once?',
+      say: 'Can two clients hold a lock in etcd at once? etcd is a database that runs Raft. This time it stores both the lock and the file.',
       parts: [
         {
-          say: 'client1 creates a key in etcd, which numbers every change: this is revision 2. No key is older, so it holds the lock.',
+          say: 'client1 creates the first key, so it holds the lock. etcd numbers every change: this one is revision 2.',
           steps: stepsOfLock('client1'),
         },
         {
-          say: 'The key has a lease, in case its client crashes. client1 is merely slow, but its lease expires anyway, and etcd deletes its key.',
+          say: 'client1 is slow, its lease expires, and etcd deletes its key. The lease is there in case a client crashes.',
           steps: [expired],
         },
         {
-          say: "client2 creates a key and gets the lock. But client1 doesn't know that yet. Now both believe that they hold it!",
+          say: "client2 creates a key and gets the lock, too. client1 hasn't heard the news, so both believe that they hold it!",
           steps: stepsOfLock('client2'),
         },
       ],
@@ -81,7 +81,7 @@ export const twoHoldersOneWriter = lesson<typeof roles>({
     {
       kind: 'ask',
       aim: 'repair',
-      say: "Now move the file to another server, which knows nothing about etcd's keys. How do you protect it?",
+      say: "Now move the file to another server, which knows nothing about etcd's keys. How do you protect the file there?",
       choices: [
         'Each client asks etcd right before it writes whether its key still exists',
         "Each write carries its key's revision, and the file refuses any revision lower than one it has seen",

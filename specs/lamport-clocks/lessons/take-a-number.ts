@@ -22,14 +22,11 @@ export const takeNumber = lesson<typeof roles>({
   stages: [
     {
       kind: 'tell',
-      say: 'A and B share a printer, and have no clock in common. Who asked first? Lamport clocks settle it.',
+      say: 'A and B share a printer, and A wants to print. They have no clock in common. So A counts to 1 and sends a request with this Lamport clock.',
+      start: ['stimulus want at process1'],
       parts: [
         {
-          say: 'A wants to print. It counts to 1 and sends a request with this number.',
-          steps: ['stimulus want at process1'],
-        },
-        {
-          say: 'B receives the request, counts on to 2, and acknowledges it.',
+          say: 'B receives the request, counts to 2, and acknowledges it.',
           steps: ['deliver request(clock=1) process1 → process2'],
         },
         {
@@ -37,7 +34,7 @@ export const takeNumber = lesson<typeof roles>({
           steps: ['stimulus want at process2'],
         },
         {
-          say: "A gets the acknowledgment. So B knows of A's request, and all its later numbers are higher. A prints.",
+          say: "A gets the acknowledgment and prints. B knows of A's request, so any request of B's has a higher number.",
           steps: ['deliver acknowledgement(clock=2) process2 → process1'],
         },
       ],
@@ -65,7 +62,7 @@ export const takeNumber = lesson<typeof roles>({
     },
     {
       kind: 'do',
-      say: 'What if both ask at once? Give both requests the number 1 and see who prints.',
+      say: 'What if both ask at once? Give both requests the number 1, and see who prints.',
       afresh: true,
       goal: ({ view }) =>
         view

@@ -56,7 +56,7 @@ export const newLeader = lesson<typeof roles>({
     {
       kind: 'do',
       panes: ['actions'],
-      say: 'This time, replica1 has crashed, and its messages with command a are slow. Make replica2 the leader before they arrive and send it a command. What happens to command a?',
+      say: 'This time, replica1 has crashed, and its messages with command a are slow. Act before they arrive, and see what happens to command a. Make replica2 the leader and send it a command.',
       keeps: ['accept(*) replica1 → *'],
       start: [
         'stimulus lead at replica1',

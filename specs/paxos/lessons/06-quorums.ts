@@ -76,7 +76,7 @@ export const quorums = lesson<typeof roles>({
     },
     {
       kind: 'sets',
-      say: 'Now there are four acceptors. Are two of them enough for a quorum? Show the problem: build two quorums that share no acceptor.',
+      say: 'Now there are four acceptors. Are two of them enough for a quorum? Build two quorums that share no acceptor.',
       members: acceptors(4),
       names: ['quorum A', 'quorum B'],
       goal: (one, other) => one.length >= 2 && other.length >= 2 && sharedBy(one, other) === 0,
@@ -92,7 +92,7 @@ export const quorums = lesson<typeof roles>({
       kind: 'do',
       aim: 'break',
       panes: ['actions'],
-      say: "This version has a bug: a proposer needs only one promise. With acceptor1's promise, proposer1 got v1 chosen. Now get v2 chosen, too, proposer2's value.",
+      say: "This version has a bug: a proposer needs only one promise. With acceptor1's promise, proposer1 got v1 chosen. Get proposer2's value v2 chosen, too.",
       size: 'tiny',
       mutate: 'minority-promise',
       start: v1Chosen,
@@ -123,7 +123,7 @@ export const quorums = lesson<typeof roles>({
     {
       kind: 'ask',
       aim: 'repair',
-      say: 'Two of three acceptors can choose a value. How many of them must a proposer ask, so that at least one knows this value?',
+      say: 'Two of three acceptors can choose a value. A proposer must hear of this value from at least one of them. How many acceptors must the proposer ask?',
       choices: ['One', 'Two', 'Three'],
       answer: 1,
       refutations: {

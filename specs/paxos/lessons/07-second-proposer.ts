@@ -94,7 +94,7 @@ export const secondProposer = lesson<typeof roles>({
     },
     {
       kind: 'do',
-      say: 'Now without the bug. acceptor3 has promised ballot 2 to proposer2 and knows nothing of v1. Get a second promise from any acceptor and see what proposer2 proposes.',
+      say: 'Now without the bug. acceptor3 has promised ballot 2 to proposer2 and knows nothing of v1. Get a second promise, and see what proposer2 proposes.',
       mutate: null,
       start: [...v1Chosen, ...firstPromise],
       goal: ({ view }) =>
@@ -111,7 +111,7 @@ export const secondProposer = lesson<typeof roles>({
     },
     {
       kind: 'ask',
-      say: "Now suppose that only acceptor1 has accepted v1, so v1 is not chosen. proposer2 has heard of v1 from acceptor1, and acceptor3's promise is on its way. May it then propose v2?",
+      say: "Now suppose that only acceptor1 has accepted v1, so v1 is not chosen. proposer2 has heard of v1 from acceptor1, and acceptor3's promise is on its way. May proposer2 then propose v2?",
       keeps: ['promise* acceptor3 → proposer2'],
       start: [...v1Chosen.slice(0, -1), ...othersAsked.slice(v1Chosen.length, -1)],
       choices: [
@@ -135,7 +135,7 @@ export const secondProposer = lesson<typeof roles>({
     },
     {
       kind: 'do',
-      say: 'This is safe, but does it always finish? proposer1 has two promises, and its accept messages are on their way. Let proposer2 get in between, so that every acceptor refuses them.',
+      say: 'This is safe, but does it always finish? proposer1 has two promises, and its accept messages are on their way. Let proposer2 cut in, so that every acceptor refuses them.',
       keeps: ['accept(*) proposer1 → *'],
       start: v1Proposed,
       goal: ({ view }) => isDuel(view),

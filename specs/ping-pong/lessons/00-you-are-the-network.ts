@@ -23,7 +23,7 @@ export const youAreTheNetwork = lesson<typeof roles>({
   stages: [
     {
       kind: 'do',
-      say: 'Is ponger1 up? The pinger sends a ping to find out. But you are the network: start a round, then deliver the ping and its reply, the pong.',
+      say: 'Is ponger1 up? The pinger sends a ping to find out, and expects a pong in reply. But you are the network. Start a round, then deliver the ping and the pong.',
       goal: ({ view }) => view.process('pinger').context.over >= 1,
       hints: [
         'First, let the pinger start a round.',
@@ -85,7 +85,7 @@ export const youAreTheNetwork = lesson<typeof roles>({
     {
       kind: 'do',
       aim: 'break',
-      say: 'This version has a bug: the pinger ignores the round number of a pong. Make it finish round 2 although ponger1 has never received the ping of round 2.',
+      say: 'This version has a bug: the pinger ignores the round number of a pong. Finish round 2, although its ping never reaches ponger1.',
       mutate: 'any-pong-counts',
       goal: violates('answered'),
       hints: [

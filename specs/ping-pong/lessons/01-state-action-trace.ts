@@ -40,7 +40,7 @@ export const stateActionTrace = lesson<typeof roles>({
     },
     {
       kind: 'ask',
-      say: 'The strip at the bottom is your trace: all actions so far, in order. Suppose you go back to step 1 and choose a different action. What happens to the steps after it?',
+      say: 'The strip at the bottom is your trace: all actions so far, in order. Suppose you go back to step 1 and choose a different action. What happens to the steps after step 1?',
       choices: [
         'They are lost',
         'They are kept as a branch',
@@ -94,7 +94,7 @@ export const stateActionTrace = lesson<typeof roles>({
     {
       kind: 'do',
       aim: 'shorten',
-      say: 'Now find a shortest trace yourself. The pinger gives up when its second ping is not answered in time, and then suspects a crash. Lead it to this state.',
+      say: 'The pinger gives up when its second ping is not answered in time. Find a shortest trace in which the pinger suspects a crash.',
       afresh: true,
       stepsMax: 3,
       goal: ({ view }) => view.process('pinger').matches('suspecting'),
@@ -114,7 +114,7 @@ export const stateActionTrace = lesson<typeof roles>({
     {
       kind: 'ask',
       panes: ['check'],
-      say: 'There are two rounds with two attempts each, and one message can be lost. How many different states does that make?',
+      say: 'There are two rounds with two attempts each, and one message can be lost. How many different states does this model have?',
       choices: ['About ten', 'About a hundred', 'About a million'],
       answer: 1,
       refutations: {

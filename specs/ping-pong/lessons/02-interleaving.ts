@@ -13,7 +13,7 @@ export const interleaving = lesson<typeof roles>({
   stages: [
     {
       kind: 'do',
-      say: 'Some bugs need messages to arrive in one particular order. Start a round. Deliver the ping to ponger1 first, then the one to ponger2.',
+      say: 'Some bugs need messages to arrive in one particular order. Start a round first. Deliver the ping to ponger1, then the one to ponger2.',
       goal: ({ steps }) =>
         steps.length === 3 && isPingTo(steps[1], 'ponger1') && isPingTo(steps[2], 'ponger2'),
       hints: ['Start a round. Then deliver the two pings in this order.'],
@@ -28,7 +28,7 @@ export const interleaving = lesson<typeof roles>({
     {
       kind: 'do',
       aim: 'swap',
-      say: 'Reach exactly the same state but deliver the ping to ponger2 first.',
+      say: 'Reach the same state, but deliver the ping to ponger2 first.',
       afresh: true,
       stepsMax: 3,
       goal: ({ steps }) =>
@@ -63,7 +63,7 @@ export const interleaving = lesson<typeof roles>({
     },
     {
       kind: 'ask',
-      say: 'How many different states do these 6 traces visit, from "no ping has arrived" to "all pings have arrived"?',
+      say: 'There are 6 traces from "no ping has arrived" to "all pings have arrived". How many different states do these 6 traces visit?',
       choices: ['6', '8', '24'],
       answer: 1,
       refutations: {

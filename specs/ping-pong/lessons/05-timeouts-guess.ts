@@ -24,7 +24,7 @@ export const timeoutsGuess = lesson<typeof roles>({
   stages: [
     {
       kind: 'do',
-      say: 'No reply: has ponger1 crashed, or is it just slow? The pinger has to guess, so it suspects a crash when it times out. First, make it guess right.',
+      say: 'No reply: has ponger1 crashed, or is it just slow? The pinger has to guess, so it suspects a crash when it times out. First, make the pinger guess right.',
       goal: ({ view }) => view.process('pinger').matches('suspecting') && view.faults.crashes > 0,
       hints: ['Start a round, crash ponger1, and let the pinger time out.'],
       because: 'The pinger suspects ponger1, and ponger1 is really down.',
@@ -33,7 +33,7 @@ export const timeoutsGuess = lesson<typeof roles>({
     {
       kind: 'do',
       aim: 'break',
-      say: 'Now make it guess wrong: the pinger suspects ponger1, although ponger1 is up and has even replied.',
+      say: 'The pinger should suspect ponger1, although ponger1 is up and has even replied. Now make the pinger guess wrong.',
       afresh: true,
       goal: ({ view }) =>
         view.process('pinger').matches('suspecting') &&
@@ -99,7 +99,7 @@ export const timeoutsGuess = lesson<typeof roles>({
     },
     {
       kind: 'do',
-      say: 'This network has such a bound, so the timer fires only if ponger1 has crashed. Try to make the pinger guess wrong. When you give up, finish the round.',
+      say: 'This network has such a bound, so the timer fires only if ponger1 has crashed. Try to fool the pinger. When you give up, finish the round.',
       size: 'accurate',
       goal: ({ view }) => view.process('pinger').hasTag('end'),
       hints: ["While ponger1 is up, the timer can't fire. Deliver the messages instead."],

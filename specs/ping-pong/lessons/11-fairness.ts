@@ -24,7 +24,7 @@ export const fairness = lesson<typeof roles>({
   stages: [
     {
       kind: 'do',
-      say: 'This pinger never gives up. It sends its ping until it gets a reply. Can you keep it waiting forever? Lose a message and return to a state that you have visited before.',
+      say: 'This pinger never gives up. It sends its ping until it gets a reply. Can you keep it waiting forever? Lose a message and return to an earlier state.',
       goal: ({ view, steps, isAgain }) =>
         isAgain &&
         view.process('pinger').matches('waiting') &&
@@ -40,7 +40,7 @@ export const fairness = lesson<typeof roles>({
     {
       kind: 'ask',
       aim: 'judge',
-      say: 'Is it fair to lose every ping? Weak fairness says: an action that stays enabled is eventually taken. Does that rule out this lasso?',
+      say: 'Is it fair to lose every ping? Weak fairness says: an action that stays enabled is eventually taken. Does weak fairness rule out this lasso?',
       start: repeatedLoss,
       cycleStart: 1,
       choices: ['Yes', 'No'],
@@ -58,7 +58,7 @@ export const fairness = lesson<typeof roles>({
     {
       kind: 'ask',
       aim: 'judge',
-      say: 'Strong fairness: an action that is enabled again and again is eventually taken. Does it rule out the same lasso?',
+      say: 'Strong fairness: an action that is enabled again and again is eventually taken. Does strong fairness rule out the same lasso?',
       start: repeatedLoss,
       cycleStart: 1,
       choices: ['Yes', 'No'],

@@ -17,7 +17,7 @@ export const stateExplosion = lesson<typeof roles>({
     {
       kind: 'ask',
       aim: 'judge',
-      say: 'Three pongers, one ping each, no failures: 91 states. How many with two pongers, two rounds of two attempts, two lost messages and one crash?',
+      say: 'Three pongers, one ping each, no failures: 91 states. Now take two pongers, two rounds of two attempts, two lost messages and one crash. How many states does that make?',
       choices: ['About 50', 'About 500', 'About 12,000'],
       answer: 2,
       because:
@@ -29,7 +29,7 @@ export const stateExplosion = lesson<typeof roles>({
     },
     {
       kind: 'do',
-      say: 'But not every state is worth a visit. Start the round and deliver the ping to one ponger of your choice.',
+      say: 'But not every state is worth a visit. Start the round and deliver the ping to any one ponger.',
       goal: ({ view }) =>
         view.inFlight('ping').length === 2 &&
         view.all('ponger').filter(({ context }) => context.last === 1).length === 1,
@@ -40,7 +40,7 @@ export const stateExplosion = lesson<typeof roles>({
     },
     {
       kind: 'ask',
-      say: 'While the three pings arrive, there are 8 states, because each ping has arrived or has not. How many are left if you merge states that differ only in the names of the pongers?',
+      say: 'While the three pings arrive, there are 8 states, because each ping has arrived or has not. Merge the states that differ only in the names of the pongers. How many of the 8 states are left?',
       choices: ['8', '4', '3'],
       answer: 1,
       refutations: {
@@ -59,7 +59,7 @@ export const stateExplosion = lesson<typeof roles>({
     {
       kind: 'ask',
       aim: 'judge',
-      say: "Suppose the pinger waits only for ponger1's pong and ignores the others. Can you still merge this state with the one in which ponger2 has received the ping?",
+      say: "Suppose the pinger waits only for ponger1's pong and ignores the others. Compare this state with the one in which ponger2 has received the ping. Can you still merge the two states?",
       choices: ['Yes', 'No'],
       answer: 1,
       because:
@@ -68,7 +68,7 @@ export const stateExplosion = lesson<typeof roles>({
     {
       kind: 'ask',
       aim: 'judge',
-      say: 'This is the model with two pongers, lost messages and a crash. A property holds in all its 12,495 states. What do you know?',
+      say: 'This is the model with two pongers, lost messages and a crash. A property holds in all its 12,495 states. What do you know about the property?',
       size: 'small',
       choices: [
         'It holds for any number of pongers',

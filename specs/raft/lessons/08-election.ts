@@ -16,6 +16,23 @@ const commandsForBoth = [
   'stimulus clientRequest(command=v2) at server2',
 ];
 
+/** Both candidates of term 1 ask server3, and server1 gets its vote. */
+const firstVote = [
+  'timeout electionTimeout at server1',
+  'timeout electionTimeout at server2',
+  'deliver requestVote(term=1, lastLogIndex=0, lastLogTerm=0) server1 → server3',
+  'deliver vote(term=1, voteGranted=true) server3 → server1',
+];
+/** server2 gets server3's vote, too. */
+const secondVote = [
+  'deliver requestVote(term=1, lastLogIndex=0, lastLogTerm=0) server2 → server3',
+  'deliver vote(term=1, voteGranted=true) server3 → server2',
+];
+
+/** In a small picture, the crown, the hue and the log say enough. */
+const plain = { badge: undefined, bar: undefined };
+const closeUp = { server1: plain, server2: plain };
+
 /** How a leader is elected, what a split vote is, and why a stale leader does no harm. */
 export const election = lesson<typeof roles>({
   id: 'two-candidates',
@@ -57,7 +74,7 @@ export const election = lesson<typeof roles>({
     },
     {
       kind: 'ask',
-      say: 'Both ask server3 for its vote. Can it vote for both?',
+      say: 'Both candidates have asked for its vote. Can server3 vote for server1 and for server2?',
       keeps: ['requestVote* → server3'],
       choices: ['Yes', 'No: a server has one vote per term', 'Yes, if it crashes in between'],
       answer: 1,
@@ -129,7 +146,7 @@ export const election = lesson<typeof roles>({
     },
     {
       kind: 'ask',
-      say: 'Now there are two leaders. A client sends a command to each of them. Which leader can get its command stored by a majority?',
+      say: 'Now there are two leaders, and a client sends a command to each. Which leader can get a majority to store its command?',
       choices: ['Both', 'Only server1', 'Only server2'],
       answer: 2,
       refutations: {
@@ -167,18 +184,40 @@ export const election = lesson<typeof roles>({
       ],
       endsBadly: true,
       because:
-        'Now both leaders can find a majority for different commands, and the servers no longer agree. So all of Raft relies on this rule: one vote per term.',
+        'Two leaders of one term can write different commands to the same place. So all of Raft relies on this rule: one vote per term.',
       claims: [
         { property: 'electionSafety', verdict: 'violated', mutation: 'vote-twice', steps: 6 },
       ],
-      solution: [
-        'timeout electionTimeout at server1',
-        'timeout electionTimeout at server2',
-        'deliver requestVote(term=1, lastLogIndex=0, lastLogTerm=0) server1 → server3',
-        'deliver requestVote(term=1, lastLogIndex=0, lastLogTerm=0) server2 → server3',
-        'deliver vote(term=1, voteGranted=true) server3 → server1',
-        'deliver vote(term=1, voteGranted=true) server3 → server2',
-      ],
+      solution: [...firstVote, ...secondVote],
+      comparison: {
+        title: 'A server has voted twice',
+        property: 'logMatching',
+        shows: ['server1', 'server2'],
+        endings: [
+          {
+            title: 'Each leader takes a command',
+            says: 'The logs disagree',
+            looks: closeUp,
+            steps: [
+              ...firstVote,
+              ...secondVote,
+              'stimulus clientRequest(command=v1) at server1',
+              'stimulus clientRequest(command=v2) at server2',
+            ],
+          },
+          {
+            title: 'With one vote per term',
+            says: 'One leader, one log',
+            looks: closeUp,
+            mutate: null,
+            steps: [
+              ...firstVote,
+              'stimulus clientRequest(command=v1) at server1',
+              'deliver appendEntries*v1* server1 → server2',
+            ],
+          },
+        ],
+      },
     },
   ],
 });

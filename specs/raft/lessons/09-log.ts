@@ -104,7 +104,7 @@ export const log = lesson<typeof roles>({
     },
     {
       kind: 'do',
-      say: 'This version trusts a majority in any term. server1 has entry a from term 1, and now leads term 3. Let it copy that entry to server3.',
+      say: 'This version trusts a majority in any term. server1 has entry a from term 1, and now leads term 3. Let server1 copy entry a to server3.',
       mutate: 'figure-8',
       start: [...v1AtServer1, ...v2AtServer2, ...server1Again],
       goal: ({ view }) => view.process('server1').context.commitIndex === 1,
@@ -118,7 +118,7 @@ export const log = lesson<typeof roles>({
     },
     {
       kind: 'ask',
-      say: 'server2 only has entry b, from term 2. Can it still be elected?',
+      say: 'server2 has only entry b, from term 2. The others have entry a, from term 1. Can server2 still be elected?',
       choices: [
         'No: the others have an entry that it lacks',
         'Yes: its last entry has a higher term than theirs',
@@ -141,7 +141,7 @@ export const log = lesson<typeof roles>({
     {
       kind: 'do',
       aim: 'break',
-      say: 'Do it: make server2 the leader of term 4, although it lacks entry a.',
+      say: 'Make server2 the leader of term 4, although it lacks entry a.',
       goal: violates('leaderCompleteness'),
       hints: [
         "server2 has to hear of term 3 first: deliver server1's request for its vote.",
@@ -155,7 +155,7 @@ export const log = lesson<typeof roles>({
     {
       kind: 'ask',
       aim: 'repair',
-      say: 'How does Raft prevent this?',
+      say: 'How does Raft keep a committed entry from being lost?',
       choices: [
         'An entry is committed only when all servers have stored it',
         'A leader commits an older entry only together with an entry of its own term',

@@ -12,10 +12,10 @@ export const commandSurvives = lesson<typeof roles>({
   stages: [
     {
       kind: 'tell',
-      say: 'Three servers keep the same list of commands, the log. If one of them is lost, the others still have it.',
+      say: 'Three servers keep the same list of commands, the log. If one server is lost, the others still have it.',
       parts: [
         {
-          say: 'First, they elect a leader. server1 asks for votes, and server2 votes for it: that is a majority.',
+          say: "First, they elect a leader. server1 asks for votes and gets server2's. With its own, that is a majority.",
           steps: [
             'timeout electionTimeout at server1',
             'deliver requestVote* server1 → server2',
@@ -28,11 +28,11 @@ export const commandSurvives = lesson<typeof roles>({
           request: { to: 'server1', text: 'from a client: a' },
         },
         {
-          say: 'The leader sends entry a to the others, its followers. server2 writes it into its log, too.',
+          say: 'The leader sends entry a to its followers. It reaches server2, which writes it into its own log.',
           steps: ['deliver appendEntries*v1* server1 → server2'],
         },
         {
-          say: 'The leader hears that server2 has it. Two of three servers are a majority, so entry a is committed: it must never be lost. Now the client gets its reply.',
+          say: 'server2 confirms, so entry a is committed. Two of three servers are a majority. The entry must never be lost, and the client gets its reply.',
           steps: ['deliver appended* server2 → server1'],
           reply: { from: 'server1', text: 'to the client: a is committed' },
         },
@@ -41,7 +41,7 @@ export const commandSurvives = lesson<typeof roles>({
           steps: ['crash server1'],
         },
         {
-          say: 'server2 hears nothing from it, so it asks for votes. server3 votes for it.',
+          say: "server2 hears nothing, calls an election and wins. It gets server3's vote.",
           steps: [
             'timeout electionTimeout at server2',
             'deliver requestVote* server2 → server3',
@@ -49,7 +49,7 @@ export const commandSurvives = lesson<typeof roles>({
           ],
         },
         {
-          say: 'The new leader has entry a. It notices that server3 lacks it and sends it there.',
+          say: 'The new leader has entry a, and passes it on. It has noticed that server3 lacks it.',
           steps: [
             'deliver appendEntries* server2 → server3',
             'deliver appended* server3 → server2',

@@ -17,11 +17,11 @@ export const leaderCutOff = lesson<typeof roles>({
   stages: [
     {
       kind: 'tell',
-      say: 'server1 leads. It commits a new command once a majority of the servers has logged it.',
+      say: 'server1 leads, and all is well. It commits a new command once a majority of the servers has logged it.',
       keeps: ['appendEntries*v1* server1 → *'],
       parts: [
         {
-          say: 'The network splits: no message gets from server1 to the others, or back.',
+          say: 'The network splits and cuts the leader off. No message gets from server1 to the others, or back.',
           steps: ['partition server1 | server2 server3'],
         },
         {
@@ -30,7 +30,7 @@ export const leaderCutOff = lesson<typeof roles>({
           request: { to: 'server1', text: 'from a client: a' },
         },
         {
-          say: 'The others stop hearing from the leader. They are a majority, so they elect server2.',
+          say: 'The other two elect server2. They no longer hear from the leader, and they are a majority.',
           steps: [
             'timeout electionTimeout at server2',
             'deliver requestVote* server2 → server3',
@@ -38,7 +38,7 @@ export const leaderCutOff = lesson<typeof roles>({
           ],
         },
         {
-          say: 'Another client sends server2 a command, entry b. server3 stores it, too, so it is committed.',
+          say: 'server2 gets a command, entry b, and commits it. server3 stores it, too, and that makes a majority.',
           steps: [
             'stimulus clientRequest* at server2',
             'deliver appendEntries*v2* server2 → server3',
@@ -48,7 +48,7 @@ export const leaderCutOff = lesson<typeof roles>({
         },
         { say: 'The network heals.', steps: ['heal*'] },
         {
-          say: 'server1 hears of the newer term. It steps down and replaces entry a with entry b.',
+          say: 'server1 hears of the newer term and steps down. It replaces entry a with entry b.',
           steps: ['deliver appendEntries*v2*leaderCommit=1) server2 → server1'],
         },
       ],

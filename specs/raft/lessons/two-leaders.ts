@@ -16,18 +16,18 @@ export const twoLeaders = lesson<typeof roles>({
       keeps: ['appendEntries* server1 → *'],
       parts: [
         {
-          say: 'server1 wants to lead. It starts an election and asks for votes. Elections are numbered, and each number is a term.',
+          say: 'server1 starts an election and asks for votes. Elections are numbered, and each number is a term.',
           steps: ['timeout electionTimeout at server1'],
         },
         {
-          say: 'server2 votes for it. Two of three votes are enough: server1 leads.',
+          say: 'server2 votes for server1, which now leads. Two of three votes are enough.',
           steps: [
             'deliver requestVote(term=1, lastLogIndex=0, lastLogTerm=0) server1 → server2',
             'deliver vote(term=1, voteGranted=true) server2 → server1',
           ],
         },
         {
-          say: 'But its messages are slow. So server2 starts an election in term 2.',
+          say: "But the leader's messages are slow. server2 tires of waiting and starts an election in term 2.",
           steps: ['timeout electionTimeout at server2'],
         },
         {

@@ -17,8 +17,24 @@ const client2Acquires = [
   `deliver set(${token2}) client2 → server`,
   `deliver ok(${token2}, fence=2) server → client2`,
 ];
-/** The key expires while client1 is paused, and client2 acquires the lock. */
+/** The key expires while client1 is frozen, and client2 acquires the lock. */
 const bothHold = ['pause client1', ...expired, ...client2Acquires];
+
+/** client2 writes, and then client1 does. */
+const lateWrite = [
+  'stimulus work at client2',
+  'deliver write(fence=2) client2 → resource',
+  'resume client1',
+  'stimulus work at client1',
+  'deliver write(fence=1) client1 → resource',
+];
+
+/** client1 in a close-up of its write. */
+const writer = {
+  state: () => 'writing',
+  bar: undefined,
+  links: [{ to: 'resource', label: 'write tea', isArrow: true }],
+};
 
 /** What an invariant is, and how a lock violates one. */
 export const invariants = lesson<typeof roles>({
@@ -28,9 +44,9 @@ export const invariants = lesson<typeof roles>({
   about:
     'An invariant is true in every state. Find a state in which the invariant of a lock is false.',
   outcome: 'disprove an invariant with one counterexample, and protect a file with fencing tokens',
-  panes: ['network', 'actions', 'failures'],
+  panes: ['network', 'actions'],
   size: 'small',
-  // With a second pause, a student who pauses the wrong client isn't stuck.
+  // With a second pause, a student who freezes the wrong client isn't stuck.
   parameters: { crashes: 0, pauses: 2 },
   looks: noTokens,
   stages: [
@@ -45,7 +61,7 @@ export const invariants = lesson<typeof roles>({
     },
     {
       kind: 'ask',
-      say: '"At most one client believes that it holds the lock." A rule for every state is called an invariant. Does this one hold if a client can freeze?',
+      say: 'A rule for every state is called an invariant. Ours says that at most one client believes that it holds the lock. Does the invariant hold if a client can freeze?',
       choices: [
         'Yes: Redis grants the key to only one client',
         'Yes: client1 checks its clock',
@@ -72,7 +88,8 @@ export const invariants = lesson<typeof roles>({
     {
       kind: 'do',
       aim: 'break',
-      say: 'Freeze client1 until both clients hold the lock.',
+      panes: ['failures'],
+      say: 'Freeze client1 until client2 holds the lock, too.',
       goal: violates('mutualExclusion'),
       hints: [
         "Freeze client1. It still believes that it holds the lock, and its timer can't fire.",
@@ -81,13 +98,33 @@ export const invariants = lesson<typeof roles>({
       ],
       endsBadly: true,
       because:
-        'The steps to this state are a counterexample. One is enough to disprove an invariant. To prove it, you have to check all states.',
+        'You broke it: two clients hold the lock. One counterexample is enough to disprove an invariant.',
       solution: bothHold,
+      comparison: {
+        title: "client1 doesn't notice that the lock has moved on",
+        property: 'fencingSafety',
+        shows: ['client1', 'resource'],
+        endings: [
+          {
+            title: 'It wakes up and writes last',
+            says: "client2's change is lost",
+            mutate: 'no-fence-under-pause',
+            looks: { ...noTokens, client1: { ...noTokens.client1, ...writer } },
+            steps: [...client1Holds, ...bothHold, ...lateWrite],
+          },
+          {
+            title: 'The same, with fencing tokens',
+            says: 'The change is safe',
+            looks: { client1: writer },
+            steps: [...client1Holds, ...bothHold, ...lateWrite],
+          },
+        ],
+      },
     },
     {
       kind: 'ask',
       aim: 'repair',
-      say: 'Now both can write to the file. How do you protect it, however long a client freezes?',
+      say: 'Both clients can write, and either can freeze for any length of time. What protects the file?',
       choices: [
         'The key should live longer',
         'The client should check its clock before each write',
@@ -128,7 +165,7 @@ export const invariants = lesson<typeof roles>({
     },
     {
       kind: 'do',
-      say: 'Both hold the lock again, now with tokens. Let client2 write. Then wake client1 and deliver its write, too.',
+      say: 'Both clients hold the lock again, now with fencing tokens. Let client2 write. Then wake client1 and let it write, too.',
       looks: {},
       start: [...client1Holds, ...bothHold],
       goal: ({ view }) => view.inFlight('stale').length > 0,
@@ -138,13 +175,7 @@ export const invariants = lesson<typeof roles>({
       ],
       because:
         'The file has seen token 2, so it refuses token 1. Both clients believe that they hold the lock, but the file is safe.',
-      solution: [
-        'stimulus work at client2',
-        'deliver write(fence=2) client2 → resource',
-        'resume client1',
-        'stimulus work at client1',
-        'deliver write(fence=1) client1 → resource',
-      ],
+      solution: lateWrite,
     },
   ],
 });

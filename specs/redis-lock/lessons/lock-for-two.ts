@@ -11,10 +11,10 @@ export const lockForTwo = lesson<typeof roles>({
   stages: [
     {
       kind: 'tell',
-      say: "Only the holder of the lock may change the file. Redis's lock has no numbers of its own, so we add a counter that numbers the holders.",
+      say: "Only the holder of the lock may change the file. Redis doesn't number the holders, so we add a counter that does.",
       parts: [
         {
-          say: 'client1 gets the lock. Our counter gives it the number 1: its fencing token.',
+          say: 'client1 gets the lock, and with it the number 1. That number is its fencing token.',
           steps: [
             'stimulus acquire at client1',
             'deliver set(token={"client":"client1","attempt":1}) client1 → server',
@@ -26,11 +26,11 @@ export const lockForTwo = lesson<typeof roles>({
           steps: ['pause client1'],
         },
         {
-          say: 'After 30 ms, its key expires. It has to, or a crashed client would keep the lock forever.',
+          say: "Time passes, and client1's key runs out. It has to, or a crashed client would keep the lock forever.",
           steps: ['tick', 'tick', 'tick', 'timeout ttl at server'],
         },
         {
-          say: 'client2 gets the lock, with token 2. Now both believe that they hold it!',
+          say: 'client2 gets the lock, too, with token 2. Now both believe that they hold it!',
           steps: [
             'stimulus acquire at client2',
             'deliver set(token={"client":"client2","attempt":1}) client2 → server',
@@ -42,7 +42,7 @@ export const lockForTwo = lesson<typeof roles>({
           steps: ['stimulus work at client2', 'deliver write(fence=2) client2 → resource'],
         },
         {
-          say: 'client1 wakes up and writes, too. But the file has seen token 2, so it refuses token 1.',
+          say: 'client1 wakes up and writes, but the file refuses. It has seen token 2, and client1 only has token 1.',
           steps: [
             'resume client1',
             'stimulus work at client1',

@@ -28,16 +28,16 @@ export const wrongLock = lesson<typeof roles>({
     {
       kind: 'tell',
       mutate: 'plain-del',
-      say: 'The lock is a key on Redis. To give it back, a client simply deletes the key. What could go wrong?',
+      say: 'To give the lock back, a client deletes its key in Redis. What could go wrong?',
       parts: [
         { say: 'client1 sets the key and holds the lock.', steps: acquires('client1') },
         {
-          say: "client1 freezes. After 30 ms its key expires, so that a dead client can't keep the lock.",
+          say: "client1 freezes, and its key runs out. Keys expire after 30 ms, so that a dead client can't keep the lock.",
           steps: expires,
         },
         { say: 'client2 sets the key. The lock is now its own.', steps: acquires('client2') },
         {
-          say: "client1 wakes up, finishes, and deletes the key. But that was client2's key!",
+          say: "client1 wakes up and deletes the key. But it was client2's!",
           steps: [...releases, 'deliver del client1 → server'],
         },
         { say: 'client3 finds no key and walks right in.', steps: acquires('client3') },
@@ -52,14 +52,14 @@ export const wrongLock = lesson<typeof roles>({
       kind: 'tell',
       mutate: null,
       start: [...acquires('client1'), ...expires, ...acquires('client2')],
-      say: 'Go back to the moment before client1 wakes up. This time, each client has stored a value of its own in the key.',
+      say: 'Go back to the moment before client1 wakes up. This time, Redis checks whose key it is before it deletes it.',
       parts: [
         {
-          say: 'client1 wakes up and asks Redis: delete the key, but only if it still has my value.',
+          say: "client1 wakes up and gives the lock back. It tells Redis: delete the key, but only if it's still mine.",
           steps: releases,
         },
         {
-          say: "Redis compares. The value is client2's, so the key stays.",
+          say: "Redis compares: the key is client2's, so it stays.",
           steps: ['deliver compareAndDelete* client1 → server'],
         },
         {

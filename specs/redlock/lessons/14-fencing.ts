@@ -23,22 +23,22 @@ export const redlockAndFencing = lesson<typeof roles>({
   stages: [
     {
       kind: 'tell',
-      say: 'One Redis server can go down. So Redlock keeps the lock for our file on three of them.',
+      say: 'Redlock keeps the lock on three Redis servers. A single one could go down.',
       parts: [
         {
-          say: 'client1 asks all three servers and gets a key from each. A majority would be enough: client1 holds the lock.',
+          say: 'client1 gets a key from each server and holds the lock. A majority would have been enough.',
           steps: client1Asks,
         },
         {
-          say: 'But before it can write, client1 freezes, say for garbage collection.',
+          say: 'But before it can write, client1 freezes. Garbage collection is enough to do that.',
           steps: ['pause client1'],
         },
         {
-          say: 'Its keys expire. They have to, or a crashed client would keep them forever.',
+          say: 'Time passes, and two of its three keys expire. Keys have to, or a crashed client would keep them forever.',
           steps: expired,
         },
         {
-          say: 'client2 asks for the lock. Two of three servers have already forgotten client1, and agree. Now both clients hold the lock!',
+          say: 'client2 gets a majority. Now both hold the lock! Two of the three servers had already forgotten client1.',
           steps: client2Asks,
         },
       ],
@@ -84,7 +84,7 @@ export const redlockAndFencing = lesson<typeof roles>({
     },
     {
       kind: 'do',
-      say: 'Now each server counts its grants, and a client takes the highest count as its token. Both hold the lock again. Let client2 write, then client1.',
+      say: 'Now each server counts its grants, and a client takes the highest count as its token. Both clients hold the lock again. Let client2 write. Then wake client1 and let it write, too.',
       parameters: { pauses: 1, writes: true, fenced: true },
       start: bothHold,
       goal: ({ view }) => view.inFlight('stale').length > 0,
@@ -105,7 +105,7 @@ export const redlockAndFencing = lesson<typeof roles>({
     {
       kind: 'ask',
       aim: 'judge',
-      say: 'Redlock itself has no fencing tokens: we added a counter to each server. Does each new holder always get a higher token than all before it?',
+      say: 'Redlock itself has no fencing tokens: we added a counter to each server. Does each new holder always get the highest token so far?',
       choices: [
         'Yes: it takes the highest count of a majority',
         'No: two majorities may share only one server, and its count may be too low',

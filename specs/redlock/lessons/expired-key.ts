@@ -11,7 +11,7 @@ export const expiredKey = lesson({
       kind: 'do',
       aim: 'break',
       mutate: 'ignore-validity',
-      say: 'Here, a client that holds the lock never checks its clock. Let its key expire and give the lock to the other client.',
+      say: 'Here, a client that holds the lock never checks its clock. Let its key expire, and give the other client the lock.',
       goal: violates('mutualExclusion'),
       hints: ['Each tick brings the keys closer to expiry. A message may take a tick to arrive.'],
       because:

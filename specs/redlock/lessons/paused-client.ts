@@ -11,7 +11,7 @@ export const pausedClient = lesson({
     {
       kind: 'do',
       aim: 'break',
-      say: 'Garbage collection or a closed laptop can freeze a client for minutes. Make two clients believe that they hold the lock at the same time.',
+      say: 'Garbage collection or a closed laptop can freeze a client for minutes. Make two clients believe that they hold the lock.',
       goal: violates('mutualExclusion'),
       hints: [
         'Let client1 get a majority and freeze it. Then let time pass until its keys expire and let client2 acquire the lock.',

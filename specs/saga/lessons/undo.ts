@@ -9,6 +9,16 @@ const flightBooked = [
   'deliver ok service1 → orchestrator1',
 ];
 
+/** The orchestrator gives up and cancels both bookings. Only then does the request for the room arrive. */
+const overtaken = [
+  'timeout stepTimeout at orchestrator1',
+  'deliver comp orchestrator1 → service2',
+  'deliver compOk service2 → orchestrator1',
+  'deliver comp orchestrator1 → service1',
+  'deliver compOk service1 → orchestrator1',
+  'deliver exec orchestrator1 → service2',
+];
+
 /** A saga takes back what it has done. */
 export const undoTrip = lesson<typeof roles>({
   id: 'undo-the-first-step',
@@ -65,7 +75,7 @@ export const undoTrip = lesson<typeof roles>({
     },
     {
       kind: 'ask',
-      say: "Another trip. The flight is booked, but the hotel doesn't reply, so the orchestrator gives up and cancels the flight. Must it cancel the room, too?",
+      say: "On another trip, the flight is booked, but the hotel doesn't reply. The orchestrator gives up and cancels the flight. Must the orchestrator cancel the room, too?",
       start: flightBooked,
       choices: ['No: without a reply, there is no booking', 'Yes: the room may be booked'],
       answer: 1,
@@ -86,7 +96,7 @@ export const undoTrip = lesson<typeof roles>({
       kind: 'do',
       aim: 'break',
       panes: ['actions'],
-      say: "So the hotel may be asked to cancel a room it hasn't booked yet. Here, it says OK and forgets. Show the bug: undo the whole trip, yet end up with a room.",
+      say: "So the hotel may be asked to cancel a room that it hasn't booked yet. This version has a bug: the hotel says OK and forgets. Undo the whole trip, yet end up with a room.",
       mutate: 'no-tombstone',
       start: flightBooked,
       goal: violates('sagaAtomicity'),
@@ -95,14 +105,7 @@ export const undoTrip = lesson<typeof roles>({
         'Let the orchestrator give up on the step. Then deliver each cancellation and each reply.',
         'The trip is undone. Now deliver the booking request.',
       ],
-      solution: [
-        'timeout stepTimeout at orchestrator1',
-        'deliver comp orchestrator1 → service2',
-        'deliver compOk service2 → orchestrator1',
-        'deliver comp orchestrator1 → service1',
-        'deliver compOk service1 → orchestrator1',
-        'deliver exec orchestrator1 → service2',
-      ],
+      solution: overtaken,
       endsBadly: true,
       because:
         'The request for the room was so slow that its cancellation overtook it. The orchestrator is done, so this room stays booked.',
@@ -110,7 +113,7 @@ export const undoTrip = lesson<typeof roles>({
     {
       kind: 'ask',
       aim: 'repair',
-      say: 'How would you fix it?',
+      say: 'How do you keep the late request from booking the room?',
       choices: [
         'The orchestrator waits longer before it gives up',
         'The orchestrator cancels the room twice',
@@ -121,11 +124,29 @@ export const undoTrip = lesson<typeof roles>({
         'service2 remembers the cancellation, and refuses the booking when it arrives',
       ],
       because:
-        'The request can outlast any timeout and any number of cancellations. Only the hotel sees it arrive. The note that it keeps is called a tombstone.',
+        'The request can outlast any timeout and any number of cancellations. Only the hotel sees it arrive, so it keeps a note: a tombstone.',
       claims: [
         { property: 'sagaAtomicity', verdict: 'holds' },
         { property: 'sagaAtomicity', verdict: 'violated', mutation: 'no-tombstone' },
       ],
+      comparison: {
+        title: 'The cancellation has overtaken the request',
+        property: 'sagaAtomicity',
+        shows: ['service1', 'service2'],
+        endings: [
+          {
+            title: 'The hotel forgets it',
+            says: 'A room, but no flight',
+            steps: [...flightBooked, ...overtaken],
+          },
+          {
+            title: 'The same, with a tombstone',
+            says: 'Nothing is booked',
+            mutate: null,
+            steps: [...flightBooked, ...overtaken],
+          },
+        ],
+      },
     },
   ],
 });

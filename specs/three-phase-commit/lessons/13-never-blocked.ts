@@ -43,11 +43,11 @@ export const neverBlocked = lesson<typeof roles>({
       say: 'Bank A is sending $100 to bank B again. In two-phase commit, one crash left both waiting. Watch the same crash here.',
       parts: [
         {
-          say: 'The coordinator asks both banks whether they can commit. Both vote yes, so they are prepared.',
+          say: 'The coordinator asks both banks. Both vote yes. Now they are prepared.',
           steps: bothVoted,
         },
         {
-          say: 'Now the coordinator crashes. Neither bank knows what it decided.',
+          say: 'Now the coordinator crashes. Neither bank knows whether it had decided.',
           steps: ['crash coordinator'],
         },
       ],
@@ -78,7 +78,7 @@ export const neverBlocked = lesson<typeof roles>({
     },
     {
       kind: 'ask',
-      say: "Both aborted without asking the coordinator. How do they know it hadn't committed before it crashed?",
+      say: "Both banks aborted without asking the coordinator. How do they know that it hadn't committed?",
       choices: [
         'A coordinator that crashes has never decided',
         'They can change their votes',
@@ -133,7 +133,7 @@ export const neverBlocked = lesson<typeof roles>({
     },
     {
       kind: 'do',
-      say: 'In this version, every decision needs a majority. Partition the network again. Let the larger side commit and let bank B try to take over.',
+      say: 'In this version, every decision needs a majority. Partition the network again. Let the larger side commit, and let bank B try to take over.',
       size: 'quorum',
       start: votesCounted,
       goal: ({ view }) =>
@@ -162,7 +162,7 @@ export const neverBlocked = lesson<typeof roles>({
     {
       kind: 'ask',
       aim: 'repair',
-      say: 'The network heals, and then the coordinator crashes. Another process takes over with a majority. What must it do before it decides anything?',
+      say: 'Suppose the network heals, and then the coordinator crashes. Another process takes over with a majority. What must the new coordinator do before it decides?',
       choices: [
         'Ask a majority what they have accepted',
         'Ask all processes',

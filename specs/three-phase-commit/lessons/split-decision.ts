@@ -13,7 +13,7 @@ export const splitDecision = lesson({
     {
       kind: 'do',
       aim: 'break',
-      say: "Three-phase commit never blocks, because it treats a process that doesn't answer as crashed. Partition the network and make the two sides decide differently.",
+      say: "Three-phase commit never blocks, because it treats a process that doesn't answer as crashed. Split the network and make the two sides decide differently.",
       goal: violates('agreement'),
       hints: ['Partition the network when one bank has received preCommit and the other has not.'],
       endsBadly: true,

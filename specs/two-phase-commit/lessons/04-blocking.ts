@@ -10,6 +10,15 @@ const bothAsked = [
   'deliver prepare coordinator → participant2',
 ];
 
+/** The coordinator has decided to commit, and bank A has timed out before it heard. */
+const timedOut = [
+  'deliver yes participant1 → coordinator',
+  'deliver yes participant2 → coordinator',
+  'timeout decisionTimeout at participant1',
+];
+const bothVoted = [...bothAsked, 'stimulus chooseYes at participant2'];
+const bankBPaid = [...bothVoted, ...timedOut, 'deliver commit coordinator → participant2'];
+
 /** When two-phase commit has to wait, and why there is no way around it. */
 export const blocking = lesson<typeof roles>({
   id: 'two-phase-commit-blocks',
@@ -42,7 +51,7 @@ export const blocking = lesson<typeof roles>({
     },
     {
       kind: 'ask',
-      say: 'Suppose the coordinator crashes now. Can bank A decide on its own?',
+      say: 'If the coordinator crashes now, can bank A decide on its own?',
       choices: ['Yes: abort', 'Yes: commit, because it voted yes', 'No: it has to wait'],
       answer: 2,
       refutations: {
@@ -73,7 +82,7 @@ export const blocking = lesson<typeof roles>({
     {
       kind: 'do',
       panes: ['failures'],
-      say: 'Now the worst case: get both yes votes, then crash the coordinator.',
+      say: 'Get both yes votes. Then crash the coordinator.',
       goal: ({ view }) =>
         !view.process('coordinator').alive &&
         view.all('participant').every((participant) => participant.matches('prepared')),
@@ -94,7 +103,7 @@ export const blocking = lesson<typeof roles>({
     {
       kind: 'foresee',
       panes: ['charts'],
-      say: 'Bank A times out waiting for the decision. Which state will it be in?',
+      say: 'Bank A times out while it waits for the decision. Which state will bank A be in?',
       process: 'participant1',
       then: ['timeout decisionTimeout at participant1'],
       answer: 'prepared',
@@ -104,19 +113,18 @@ export const blocking = lesson<typeof roles>({
     {
       kind: 'do',
       aim: 'break',
-      say: 'This version never blocks: a prepared bank aborts when it times out. That is worse. Make two processes decide differently.',
+      say: 'This version never blocks: a prepared bank aborts when it times out. That sounds better, but it is worse. Make two processes decide differently.',
       mutate: 'unilateral-abort-after-yes',
       // The chart of this bug has a picture only without other changes.
       parameters: {},
-      start: [...bothAsked, 'stimulus chooseYes at participant2'],
+      start: bothVoted,
       goal: violates('agreement'),
       hints: [
         'The coordinator commits when it has received both votes.',
         'Let bank A time out before the commit reaches it.',
       ],
       endsBadly: true,
-      because:
-        "Bank A broke its promise and keeps its $100, while bank B is paid $100. Blocking is bad, but books that don't add up are worse.",
+      because: "Bank A broke its promise. Blocking is bad, but books that don't add up are worse.",
       claims: [
         {
           property: 'agreement',
@@ -126,11 +134,21 @@ export const blocking = lesson<typeof roles>({
         },
         { property: 'agreement', verdict: 'holds' },
       ],
-      solution: [
-        'deliver yes participant1 → coordinator',
-        'deliver yes participant2 → coordinator',
-        'timeout decisionTimeout at participant1',
-      ],
+      solution: timedOut,
+      comparison: {
+        title: 'A bank gives up while the commit is on its way',
+        property: 'agreement',
+        shows: ['participant1', 'participant2'],
+        endings: [
+          { title: 'The other bank commits', says: 'Total: $200, not $100', steps: bankBPaid },
+          {
+            title: 'The same, but both wait',
+            says: 'Total: $100',
+            mutate: null,
+            steps: [...bankBPaid, 'deliver commit coordinator → participant1'],
+          },
+        ],
+      },
     },
   ],
 });

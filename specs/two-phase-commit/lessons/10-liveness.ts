@@ -33,7 +33,7 @@ export const liveness = lesson<typeof roles>({
     {
       kind: 'ask',
       aim: 'judge',
-      say: 'Both banks voted yes, and the coordinator is down. We want two things: no two processes decide differently, and every process eventually decides. Which is violated in this state?',
+      say: 'Both banks voted yes, and the coordinator is down. We want two things: no two processes decide differently, and every process eventually decides. Which of the two is violated in this state?',
       start: waiting,
       choices: ['The first', 'The second', 'Neither'],
       answer: 2,
@@ -68,7 +68,7 @@ export const liveness = lesson<typeof roles>({
     {
       kind: 'do',
       aim: 'break',
-      say: 'To violate liveness, the good thing must never happen. Find a way to wait forever: keep the coordinator down and return to a state you have seen.',
+      say: 'To violate liveness, the good thing must never happen. So find a way to wait forever. Keep the coordinator down and return to an earlier state.',
       start: waiting,
       goal: ({ view, isAgain }) =>
         isAgain &&
@@ -88,7 +88,7 @@ export const liveness = lesson<typeof roles>({
     {
       kind: 'ask',
       aim: 'judge',
-      say: 'Here, both banks ask forever. "decides" says that everyone eventually decides, if crashed processes restart. "neverBlocks" says that live processes decide, even if others stay down. Which is violated?',
+      say: 'Here, both banks ask forever. "decides" says that everyone eventually decides, if crashed processes restart. "neverBlocks" says that live processes decide, even if others stay down. Which of the two properties is violated?',
       start: bothAskAgain,
       cycleStart: waiting.length + bothAsk.length,
       choices: ['Both', 'Only neverBlocks', 'Only decides'],
@@ -103,7 +103,7 @@ export const liveness = lesson<typeof roles>({
     {
       kind: 'ask',
       panes: ['check'],
-      say: 'This behavior never ends: both banks keep asking. How can a model checker find it?',
+      say: 'Both banks keep asking. How can a model checker find a behavior that never ends?',
       choices: [
         'It follows very long traces and gives up at some point',
         'It looks for a way back to an earlier state',

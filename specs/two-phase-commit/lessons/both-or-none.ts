@@ -17,7 +17,7 @@ export const bothOrNone = lesson<typeof roles>({
       say: 'Bank A is sending $100 to bank B. If only one of them changed its books, money would appear or vanish.',
       parts: [
         {
-          say: 'First phase: the coordinator asks whether they can commit.',
+          say: 'First phase: the coordinator asks if both can commit.',
           steps: [
             'stimulus begin at coordinator',
             'deliver prepare coordinator → participant1',
@@ -33,7 +33,7 @@ export const bothOrNone = lesson<typeof roles>({
           ],
         },
         {
-          say: 'Second phase: the coordinator has every vote, so it decides to commit and tells them.',
+          say: 'Second phase: the coordinator tells both to commit. It has every vote, and all of them are yes.',
           steps: [
             'deliver yes participant2 → coordinator',
             'deliver commit coordinator → participant1',

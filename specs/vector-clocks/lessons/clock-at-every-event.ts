@@ -1,8 +1,11 @@
-import { lesson } from '#faultline';
+import { lesson, type Goal, type ViewOf } from '#faultline';
 import type { roles } from '../spec.ts';
 import { events, namesAbc, numbersOf } from '../three-processes.ts';
 
 const { a1, a2, a3, a4, b1, b2, b3, b4, c1, c2, c3, c4 } = events;
+
+const hasHeardAll: Goal<ViewOf<typeof roles>> = ({ view }) =>
+  numbersOf(view, 'process1').join() === '4,3,4';
 
 /** The rules of vector clocks, and how to read the past and the future of an event from them. */
 export const clockAtEveryEvent = lesson<typeof roles>({
@@ -18,35 +21,43 @@ export const clockAtEveryEvent = lesson<typeof roles>({
   stages: [
     {
       kind: 'tell',
-      say: 'A, B and C share no clock. Each counts the events it knows of at A, B and C.',
+      say: 'A, B and C share no clock, so they count events. [2,0,0] means: I know of two events at A, none at B and none at C.',
+      start: [a1, b1, a2, b2],
+      picks: 3,
       parts: [
-        { say: 'Something happens at A. A adds one to its own count: [1,0,0].', steps: [a1] },
-        { say: 'Something happens at B: [0,1,0]. B knows nothing about A yet.', steps: [b1] },
-        { say: 'A sends B a message, with its clock. Sending counts, too: [2,0,0].', steps: [a2] },
         {
-          say: 'B receives it. B keeps the greater number in each place, then counts this event: [2,2,0].',
-          steps: [b2],
+          say: 'At each event, a process adds one to its own count. Something happens at C: [0,0,1]. C knows nothing about the others yet.',
+          steps: [c1],
+          picks: 5,
         },
+        {
+          say: 'A and C carry on, each on its own. A reaches [3,0,0], and C reaches [0,0,2].',
+          steps: [a3, c2],
+          picks: 7,
+        },
+        {
+          say: 'B sends C a message, and its clock with it. Sending is an event, too: [2,3,0].',
+          steps: [b3],
+          picks: 8,
+        },
+        {
+          say: 'C receives it and learns all that B knew. It keeps the greater number in each place, then counts this event: [2,3,3].',
+          steps: [c3],
+          picks: 9,
+        },
+        { say: 'C tells A, and A catches up: [4,3,4].', steps: [b4, c4, a4], picks: 12 },
       ],
-      goal: ({ view }) => numbersOf(view, 'process2').join() === '2,2,0',
-      because:
-        '[2,2,0] means: I know of two events at A, two at B and none at C. This list is a vector clock.',
+      goal: hasHeardAll,
+      because: 'This list, with one count for each process, is a vector clock.',
     },
     {
       kind: 'tell',
-      say: 'Watch [2,2,0]. Which events could it cause?',
+      say: 'Pick an event. What could have caused it?',
       picks: 4,
-      parts: [
-        { say: 'C and A carry on. Neither has heard from B.', steps: [c1, a3, c2] },
-        {
-          say: 'B writes to C. Now C knows all that B knew.',
-          steps: [b3, c3],
-        },
-        { say: 'C tells A. Now pick any event: what led to it?', steps: [b4, c4, a4] },
-      ],
-      goal: ({ view }) => numbersOf(view, 'process1').join() === '4,3,4',
+      parts: [],
+      goal: hasHeardAll,
       because:
-        'Lines and arrows lead to an event from its past, and from it to its future. Every other event is concurrent with it.',
+        'Lines and arrows lead to an event from its past, and on to its future. Every other event is concurrent with it.',
     },
     {
       kind: 'ask',
@@ -69,7 +80,7 @@ export const clockAtEveryEvent = lesson<typeof roles>({
     {
       kind: 'do',
       panes: ['actions'],
-      say: 'Your turn. Let C learn of an event at A, without any message from A to C.',
+      say: 'Let C learn of an event at A, without a message from A.',
       afresh: true,
       goal: ({ view }) => {
         const { clock, log } = view.process('process3').context;

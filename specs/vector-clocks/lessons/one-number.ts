@@ -21,14 +21,14 @@ export const oneNumber = lesson<typeof roles>({
     {
       kind: 'tell',
       mutate: 'lamport-clock',
-      say: 'A vector clock needs a number for every process. Would one number do? Here is the same run again.',
+      say: 'Would one number do? Here is the same run again. Each process adds one at each of its events, so A and B both count 1.',
+      start: [a1, b1],
       parts: [
-        {
-          say: 'Each process adds one at each of its events. A and B both count 1.',
-          steps: [a1, b1],
-        },
         { say: 'A sends B a message, with its number: 2.', steps: [a2] },
-        { say: 'B keeps the greater of its own 1 and that 2, then adds one: 3.', steps: [b2] },
+        {
+          say: 'B receives the 2 and counts on to 3. It keeps the greater of its own 1 and that 2, then adds one.',
+          steps: [b2],
+        },
         { say: 'B sends C a 4, so C jumps from 2 to 5.', steps: [c1, a3, c2, b3, c3] },
         { say: 'C sends A a 6, so A jumps from 3 to 7.', steps: [b4, c4, a4] },
       ],
@@ -39,7 +39,7 @@ export const oneNumber = lesson<typeof roles>({
     {
       kind: 'ask',
       aim: 'judge',
-      say: 'One event has the number 2, and another has 3. What do the numbers alone tell you?',
+      say: 'One event has the Lamport clock 2, and another has 3. What do the numbers 2 and 3 alone tell you?',
       picks: 4,
       choices: [
         'The 2 happened before the 3',
@@ -57,7 +57,7 @@ export const oneNumber = lesson<typeof roles>({
     {
       kind: 'do',
       panes: ['actions'],
-      say: "Fool the numbers. Let something happen at A. Then push C's number above A's, without telling C anything.",
+      say: "Fool the numbers. Let something happen at A first. Push C's number above A's, without telling C anything.",
       afresh: true,
       goal: ({ view }) => {
         const [a = 0, c = 0] = ['process1', 'process3'].map((id) => numbersOf(view, id)[0]);

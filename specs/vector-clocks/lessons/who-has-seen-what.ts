@@ -34,18 +34,11 @@ export const whoHasSeenWhat = lesson<typeof roles>({
   stages: [
     {
       kind: 'tell',
-      say: "Two phones change one shopping list offline. Which version is newer? The time of day can't tell you, because their clocks differ.",
+      say: "Two phones have changed one list. Which is newer? The time of day can't tell you, because their clocks differ. So each phone counts the events it knows of: first phone A's, then phone B's.",
+      start: ['stimulus act at process1', 'stimulus act at process2'],
       parts: [
         {
-          say: "So each phone counts the events it knows of: first phone A's, then phone B's. Phone A adds milk: [1,0].",
-          steps: ['stimulus act at process1'],
-        },
-        {
-          say: "Phone B adds eggs: [0,1]. Neither has seen the other's change. That is a conflict, so both changes must be kept.",
-          steps: ['stimulus act at process2'],
-        },
-        {
-          say: 'Phone A sends its list, and its clock with it: [2,0], because sending is an event, too.',
+          say: 'Neither is newer, so phone A sends its list over. [1,0] and [0,1] are a conflict: both changes must be kept. Sending counts, too: [2,0].',
           steps: ['stimulus send at process1'],
         },
         {
@@ -60,7 +53,7 @@ export const whoHasSeenWhat = lesson<typeof roles>({
     {
       kind: 'do',
       panes: ['actions'],
-      say: "Let one phone get the other's list. Then make a new conflict: give each a change that the other hasn't seen.",
+      say: "In a conflict, each phone has a change that the other hasn't seen. Let the phones sync once. Then make a new conflict.",
       afresh: true,
       goal: ({ view }) => {
         const one = view.process('process1');
@@ -83,7 +76,7 @@ export const whoHasSeenWhat = lesson<typeof roles>({
     },
     {
       kind: 'do',
-      say: "Would a Lamport clock do? Here, each phone has just one number, shown twice. Make one list look newer, although it lacks one of the other's changes.",
+      say: 'Would a Lamport clock do? Here, each phone has just one number, shown twice. Make one list look newer, although it lacks a change.',
       mutate: 'lamport-clock',
       goal: ({ view }) => {
         const one = view.process('process1');

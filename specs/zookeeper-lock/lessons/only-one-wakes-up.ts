@@ -79,7 +79,7 @@ export const onlyOneWakesUp = lesson<typeof roles>({
       kind: 'do',
       aim: 'break',
       panes: ['actions', 'failures'],
-      say: 'Here, the clients are hasty: when the node before its own is deleted, a client takes the lock without looking at the queue. Make two clients hold the lock at once. You can crash one client.',
+      say: 'Here, the clients are hasty: when the node before its own is deleted, a client takes the lock without looking at the queue. You can crash one client. Make two clients hold the lock at once.',
       mutate: 'no-recheck',
       start: queued,
       goal: violates('mutualExclusion'),

@@ -146,7 +146,7 @@ export function playOrStop(): void {
 export function advance(): void {
   const told = toldStage.value;
   const [lesson] = nextLessons.value;
-  if (told !== undefined) nextStage(told, false);
+  if (told !== undefined) nextStage(told);
   else if (storyNow.value !== undefined) continueStory();
   else if (lesson !== undefined && isAtLastStep.value) location.hash = inSameView(lesson.link);
   else goTo({ by: 1 });

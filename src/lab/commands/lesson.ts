@@ -49,6 +49,9 @@ const labelsHere = computed(() => {
   return selectedNode(session).path.flatMap(({ taken }) => taken?.label ?? []);
 });
 
+/** The stage of the lesson; undefined without a lesson, and after its last stage. */
+export const stageNow = computed(() => lessonPlace.value?.lesson.stages[lessonPlace.value.stage]);
+
 /** Whether the selected state reaches the goal of the stage. */
 export const isReached = computed(() => {
   const shown = open.value;
@@ -79,8 +82,7 @@ export interface StoryNow {
 
 /** The story that the lesson tells; undefined if it tells none, or if the reader has taken other steps. */
 export const storyNow = computed<StoryNow | undefined>(() => {
-  const place = lessonPlace.value;
-  const stage = place?.lesson.stages[place.stage];
+  const [place, stage] = [lessonPlace.value, stageNow.value];
   if (place === undefined || stage?.kind !== 'tell') return undefined;
   const progress = storyProgress(place.lesson, place.stage, labelsHere.value);
   if (progress === undefined) return undefined;
@@ -139,8 +141,7 @@ const leftovers = memoizeLast(leftoverMessages);
 
 /** The messages that don't matter to a lesson, by their indices in the state; undefined without a lesson. */
 export function omittedInLesson(step: Step): ReadonlySet<number> | undefined {
-  const place = lessonPlace.value;
-  const stage = place?.lesson.stages[place.stage];
+  const [place, stage] = [lessonPlace.value, stageNow.value];
   const { messages } = step.state;
   if (place === undefined || stage === undefined) return undefined;
   if (stage.kind === 'tell' && storyNow.value !== undefined) {
@@ -158,8 +159,7 @@ export const listedChoices = computed<readonly number[]>(() => {
   const order = shownOrder(shown);
   if (!isGuided.value && !isSimple.value) return order;
   const { enabled, stepper } = selectedNode(shown.session);
-  const place = lessonPlace.value;
-  const stage = place?.lesson.stages[place.stage];
+  const [place, stage] = [lessonPlace.value, stageNow.value];
   const left = place && leftovers(place, stepper);
   const hasFailures = !isGuided.value || !hidden.value.has('failures');
   return order.filter((choice) => {
@@ -171,12 +171,9 @@ export const listedChoices = computed<readonly number[]>(() => {
 });
 
 /** Whether the page lists no actions, because the stage is a question, its task is solved, or the lesson is over. */
-export const hasNoActions = computed(() => {
-  const place = lessonPlace.value;
-  if (place === undefined || !isGuided.value) return false;
-  const kind = place.lesson.stages[place.stage]?.kind;
-  return kind === undefined || kind === 'ask' || kind === 'foresee' || isReached.value;
-});
+export const hasNoActions = computed(
+  () => isGuided.value && (stageNow.value === undefined || isQuestion.value || isReached.value),
+);
 
 /** A sentence about a step, with the names of the picture and the words of the open lesson. */
 export function inWordsOfLesson(text: string): string {
@@ -186,7 +183,7 @@ export function inWordsOfLesson(text: string): string {
 
 /** Continues the story: plays the steps up to its next sentence. */
 export function continueStory(): void {
-  stopStory();
+  isStoryPlaying.value = false;
   tellNext();
 }
 
@@ -209,9 +206,8 @@ function tellNext(): void {
 
 /** Returns to the previous sentence of the story. */
 export function goBackInStory(): void {
-  stopStory();
-  const place = lessonPlace.value;
-  const stage = place?.lesson.stages[place.stage];
+  isStoryPlaying.value = false;
+  const [place, stage] = [lessonPlace.value, stageNow.value];
   const now = storyNow.value;
   if (place === undefined || stage?.kind !== 'tell' || now === undefined) return;
   const start = stageStart(place.lesson, place.stage).steps.length;
@@ -226,34 +222,19 @@ export function beginStage(lesson: Lesson, stage: number): void {
 }
 
 /** Counts a start of a task. A question is counted when it is answered. */
-function recordAttempt({ lesson, stage }: LessonPlace): void {
-  const kind = lesson.stages[stage]?.kind;
-  if (kind !== 'do' && kind !== 'sets') return;
-  record({ lesson, stage }, (work) => ({ ...work, attempts: work.attempts + 1 }));
+function recordAttempt(place: LessonPlace): void {
+  const kind = place.lesson.stages[place.stage]?.kind;
+  if (kind === 'do' || kind === 'sets') record(place, (work) => ({ attempts: work.attempts + 1 }));
 }
 
-/** Records what the reader does. */
-function record({ lesson, stage }: LessonPlace, change: (work: StageWork) => StageWork): void {
-  recordWork(lesson.id, stage, change);
+/** Records what the reader does, for homework. */
+export function record(place: LessonPlace, change: (work: StageWork) => Partial<StageWork>): void {
+  recordWork(place.lesson.id, place.stage, (work) => ({ ...work, ...change(work) }));
 }
 
-/** Counts a hint that the reader has asked for. */
-export function recordHint(place: LessonPlace): void {
-  record(place, (work) => ({ ...work, hints: work.hints + 1 }));
-}
-
-/** Records two sets that reach the goal. */
-export function recordSets(
-  place: LessonPlace,
-  sets: readonly (readonly string[])[],
-  isShown: boolean,
-): void {
-  record(place, (work) => ({
-    ...work,
-    attempts: Math.max(1, work.attempts),
-    isShown: work.isShown || isShown,
-    sets,
-  }));
+/** Records the steps or the sets that complete a task. */
+export function recordSolution(place: LessonPlace, solution: Partial<StageWork>): void {
+  record(place, ({ attempts }) => ({ ...solution, attempts: Math.max(1, attempts) }));
 }
 
 // Records the steps that complete a task.
@@ -262,14 +243,9 @@ effect(() => {
   if (!isReached.value || place === undefined) return;
   untracked(() => {
     const shown = open.value;
-    if (shown === undefined) return;
-    const { entry, settings } = shown;
-    if (!isModelOfStage(settings, { spec: entry.name, ...place })) return;
-    record(place, (work) => ({
-      ...work,
-      attempts: Math.max(1, work.attempts),
-      steps: labelsHere.value,
-    }));
+    if (shown && isModelOfStage(shown.settings, { spec: shown.entry.name, ...place })) {
+      recordSolution(place, { steps: labelsHere.value });
+    }
   });
 });
 
@@ -285,12 +261,10 @@ function openStage(lesson: Lesson, stage: number): void {
   });
 }
 
-/**
- * Moves to the next stage. It continues from the current state unless it has its own start.
- *
- * @param isAside - Whether the current state comes from a demonstration instead of the lesson.
- */
-export function nextStage({ lesson, stage }: LessonPlace, isAside: boolean): void {
+/** Moves to the next stage. It continues from the current state unless it has its own start. */
+export function nextStage({ lesson, stage }: LessonPlace): void {
+  // The state of a refutation is not that of the lesson.
+  const isAside = refutation.value !== undefined;
   // The next stage begins where the steps end, not in the middle.
   if (playing.value !== 'no') goTo({ step: Infinity });
   const next = lesson.stages[stage + 1];
@@ -306,82 +280,37 @@ export function nextStage({ lesson, stage }: LessonPlace, isAside: boolean): voi
   writeAddress('place');
 }
 
-/** Plays the stored solution of the stage. */
-export function showSolution({ lesson, stage }: LessonPlace): void {
-  const own = lesson.stages[stage];
-  if (own?.kind !== 'do') return;
-  record({ lesson, stage }, (work) => ({ ...work, isShown: true }));
+/** Starts a stage again, and plays the steps of its stored solution. */
+export function playSolution({ lesson, stage }: LessonPlace): void {
   openStage(lesson, stage);
-  playLabels(own.solution);
+  const [shown, own] = [open.value, lesson.stages[stage]];
+  if (shown === undefined || own === undefined) return;
+  showPlay({ ...shown, session: follow(shown.session, { steps: stepsOfStage(own) }).session });
+  playSteps(selectedNode(shown.session).depth);
 }
 
-/** Takes steps from the selected state, and plays them. */
-function playLabels(labels: readonly string[]): void {
-  const shown = open.value;
-  if (shown === undefined) return;
-  const { depth } = selectedNode(shown.session);
-  const { session } = follow(shown.session, { steps: labels });
-  showPlay({ ...shown, session });
-  playSteps(depth);
-}
-
-/** The time to read a sentence of a story, in milliseconds. */
-function readingMs(sentence: string): number {
-  const perWordMs = 240;
-  return 1000 + sentence.split(' ').length * perWordMs;
-}
-
-/** Whether the lab tells the story by itself. */
+/** Whether the lab tells the story by itself, with time to read, and starts over at its end. */
 export const isStoryPlaying = signal(false);
 
-let storyTimer: ReturnType<typeof setTimeout> | undefined;
-
-/** Tells the story of the open lesson without the reader, with time to read, and starts over at its end; or stops. */
+/** Lets the lab tell the story, or stops it. */
 export function playStory(): void {
-  if (isStoryPlaying.value) {
-    stopStory();
-    return;
-  }
-  isStoryPlaying.value = true;
-  const waitToRead = () => {
-    storyTimer = setTimeout(goOn, readingMs(storyNow.value?.said ?? ''));
-  };
-  const goOn = () => {
-    const place = lessonPlace.value;
-    const now = storyNow.value;
-    if (place === undefined || now === undefined) {
-      stopStory();
-      return;
-    }
-    // The steps are still being played.
-    if (playing.value !== 'no') {
-      storyTimer = setTimeout(goOn, 200);
-      return;
-    }
-    if (now.isOver) {
-      storyTimer = setTimeout(startOver, readingMs(now.because));
-      return;
-    }
-    tellNext();
-    waitToRead();
-  };
-  const startOver = () => {
-    const place = lessonPlace.value;
-    if (place === undefined || storyNow.value?.isOver !== true) {
-      stopStory();
-      return;
-    }
-    openStage(place.lesson, place.stage);
-    waitToRead();
-  };
-  waitToRead();
+  isStoryPlaying.value = !isStoryPlaying.value;
 }
 
-/** Lets the reader continue the story. */
-export function stopStory(): void {
-  clearTimeout(storyTimer);
-  isStoryPlaying.value = false;
-}
+effect(() => {
+  if (!isStoryPlaying.value || playing.value !== 'no') return undefined;
+  const [place, now] = [lessonPlace.value, storyNow.value];
+  if (place === undefined || now === undefined) {
+    isStoryPlaying.value = false;
+    return undefined;
+  }
+  // Half of a sentence is read while its steps are played.
+  const wordMs = now.told === 0 || now.isOver ? 240 : 120;
+  const readingMs = 1000 + (now.isOver ? now.because : now.said).split(' ').length * wordMs;
+  const startOver = () => openStage(place.lesson, place.stage);
+  const timer = setTimeout(now.isOver ? startOver : tellNext, readingMs);
+  return () => clearTimeout(timer);
+});
 
 /** Moves to a stage, and shows the panes that it needs unless they are the same as before. */
 function moveTo(place: LessonPlace): void {
@@ -404,50 +333,41 @@ export function leaveLesson(): void {
   writeAddress('place');
 }
 
-/** The answer to a stage. */
-export interface LessonAnswer {
-  /** The chosen text, or the path of the chosen state. */
-  readonly text: string;
-  /** Whether the lab gave the answer. */
-  readonly isShown: boolean;
-}
+/** The last answer: the chosen text or the path of the chosen state, and whether the lab gave it. */
+const given = signal({ at: '', text: '', isShown: false });
 
-const given = signal<LessonAnswer & { readonly at: string }>({ at: '', text: '', isShown: false });
+/** The answer to the stage; undefined before there is one. */
+export const stageAnswer = computed(() => {
+  const place = lessonPlace.value;
+  return place && given.value.at === stageKey(place) ? given.value : undefined;
+});
 
-/** The answer to a stage; undefined before there is one. */
-export function stageAnswer(place: LessonPlace): LessonAnswer | undefined {
-  return given.value.at === nameOf(place) ? given.value : undefined;
-}
+/** The demonstration that the chosen answer is wrong; undefined if it is right or there is no demonstration. */
+export const refutation = computed(() => {
+  const [stage, text] = [stageNow.value, stageAnswer.value?.text];
+  if (stage?.kind !== 'ask' || text === undefined) return undefined;
+  return stage.refutations?.[stage.choices.indexOf(text)];
+});
 
-/** Answers a stage. */
-export function answerStage(place: LessonPlace, text: string, isShown = false): void {
-  given.value = { at: nameOf(place), text, isShown };
+/** Answers the question. The lab then plays the predicted steps, or those that refute a wrong answer. */
+export function answerQuestion(text: string, isShown = false): void {
+  const place = lessonPlace.value;
+  if (place === undefined) return;
+  // A previous demonstration has left the state that the question is about.
+  if (refutation.value !== undefined) openStage(place.lesson, place.stage);
+  given.value = { at: stageKey(place), text, isShown };
   record(place, (work) => ({
-    ...work,
     attempts: isShown ? work.attempts : work.attempts + 1,
     isShown: work.isShown || isShown,
     answers: [...(work.answers ?? []), text],
   }));
+  if (stageNow.value?.kind === 'foresee') playSolution(place);
+  else if (refutation.value !== undefined) playRefutation(refutation.value);
 }
 
-/** The demonstration that the chosen answer is wrong; undefined if it is right or there is no demonstration. */
-export function refutationIn(place: LessonPlace): Refutation | undefined {
-  const stage = place.lesson.stages[place.stage];
-  const text = stageAnswer(place)?.text;
-  if (stage?.kind !== 'ask' || text === undefined) return undefined;
-  return stage.refutations?.[stage.choices.indexOf(text)];
-}
-
-/** Answers a question, and plays the demonstration if the answer is wrong. */
-export function answerQuestion(place: LessonPlace, text: string): void {
-  const wasRefuted = refutationIn(place) !== undefined;
-  answerStage(place, text);
-  // A previous demonstration has left the state that the question is about.
-  if (wasRefuted) openStage(place.lesson, place.stage);
-  const refutation = refutationIn(place);
+function playRefutation({ size, steps }: Refutation): void {
   const shown = open.value;
-  if (refutation === undefined || shown === undefined) return;
-  const { size, steps } = refutation;
+  if (shown === undefined) return;
   const play = size === undefined ? shown : inOtherModel(shown, { size }, false).play;
   const { session } = follow(select(play.session, 0), { steps });
   // Play what differs from the state of the question.
@@ -457,38 +377,25 @@ export function answerQuestion(place: LessonPlace, text: string): void {
   playSteps(shared < 0 ? 0 : shared);
 }
 
-/** The process whose next state the lesson asks for; undefined if it asks for none. */
-export const askedProcess = computed(() => {
-  const place = lessonPlace.value;
-  const stage = place?.lesson.stages[place.stage];
-  return isQuestionOpen.value && stage?.kind === 'foresee' ? stage.process : undefined;
-});
+/** Whether the stage is a question. */
+export const isQuestion = computed(() => ['ask', 'foresee'].includes(stageNow.value?.kind ?? ''));
 
 /** Whether a question has no answer yet. The lab then hides what each action would do. */
-export const isQuestionOpen = computed(() => {
-  const place = lessonPlace.value;
-  const stage = place?.lesson.stages[place.stage];
-  if (place === undefined || (stage?.kind !== 'ask' && stage?.kind !== 'foresee')) return false;
-  return stageAnswer(place) === undefined;
+export const isQuestionOpen = computed(() => isQuestion.value && stageAnswer.value === undefined);
+
+/** The process whose next state the lesson asks for; undefined if it asks for none. */
+export const askedProcess = computed(() => {
+  const stage = stageNow.value;
+  return isQuestionOpen.value && stage?.kind === 'foresee' ? stage.process : undefined;
 });
 
 /** Whether the lesson asks the reader to judge the trace. Until there is an answer, the lab hides its own verdict. */
 export const isToJudge = computed(() => {
-  const place = lessonPlace.value;
-  const stage = place?.lesson.stages[place.stage];
+  const stage = stageNow.value;
   return isQuestionOpen.value && stage?.kind === 'ask' && stage.aim === 'judge';
 });
 
-/** Answers which state a process will be in, and plays the steps that show it. */
-export function predict(path: string, isShown = false): void {
-  const place = lessonPlace.value;
-  const stage = place?.lesson.stages[place.stage];
-  if (place === undefined || stage?.kind !== 'foresee') return;
-  openStage(place.lesson, place.stage);
-  answerStage(place, path, isShown);
-  playLabels(stage.then);
-}
-
-function nameOf({ lesson, stage }: LessonPlace): string {
+/** Tells stages apart, for what the page remembers about one of them. */
+export function stageKey({ lesson, stage }: LessonPlace): string {
   return `${lesson.id} ${stage}`;
 }

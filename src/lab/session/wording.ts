@@ -287,7 +287,8 @@ function textsBefore({ stages }: Lesson, text: string): readonly string[] {
     const parts = stage.kind === 'tell' ? stage.parts.map(({ say }) => say) : [];
     return [stage.say, ...parts, stage.because];
   });
-  return texts.slice(0, Math.max(0, texts.indexOf(text)));
+  const index = texts.findIndex((one) => one.startsWith(text) || one.endsWith(text));
+  return texts.slice(0, Math.max(0, index));
 }
 
 function wordsIn(text: string): readonly string[] {

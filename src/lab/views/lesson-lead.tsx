@@ -1,16 +1,17 @@
 import type { ComponentChildren } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import { placeInCourse, teachersPage } from '../../lessons/courses.ts';
-import type { Stage } from '../../lessons/lesson.ts';
+import { headlineOf } from '../../lessons/lesson.ts';
 import {
   beginStage,
   continueStory,
   goBackInStory,
-  isReached,
+  isQuestion,
   leaveLesson,
   nextLessons,
+  nextStage,
   showAllPanes,
-  stageAnswer,
+  stageNow,
   storyNow,
 } from '../commands/lesson.ts';
 import type { LessonPlace } from '../state/lab.ts';
@@ -20,34 +21,70 @@ import { sitePath } from '../state/page.ts';
 import { Icon } from './header.tsx';
 import { headlineSize } from './headline.tsx';
 import { lessonHeading, PrintButtons } from './lesson-sheet.tsx';
-import { GlossaryText, NextStageButton, StageOutcome, StageText } from './lesson-text.tsx';
-import { setsAt } from './sets-picture.tsx';
+import { comparisonNow, GlossaryText, hasFoot, isStageOver, StageOutcome } from './lesson-text.tsx';
 
 interface PlaceProps {
   readonly place: LessonPlace;
 }
 
-/** The top of a lesson: where the reader is, the sentence, and the way on. Its children are the menu. */
+/** The top of a lesson: where the reader is, the headline, and the way on. Its children are the menu. */
 export function LessonLead({ place, children }: PlaceProps & { children?: ComponentChildren }) {
-  const { lesson } = place;
-  const stage = lesson.stages[place.stage];
-  const course = placeInCourse(lesson.id)?.course;
+  const course = placeInCourse(place.lesson.id)?.course;
+  const { headline, rest } = textsNow(place);
+  const isStory = stageNow.value?.kind === 'tell';
   return (
-    <section class={`lead ${stage?.kind ?? 'end'}-lead`} id="lesson" aria-labelledby="lesson-title">
+    <section class={isStory ? 'lead story' : 'lead'} id="lesson" aria-labelledby="lesson-title">
       <div class="crumb">
         {course !== undefined && <span class="course-title">{course.title} /</span>}
         <h1 id="lesson-title" tabIndex={-1}>
-          {lessonHeading(lesson)}
+          {course === undefined ? lessonHeading(place.lesson) : place.lesson.title}
         </h1>
         <Progress place={place} />
       </div>
-      <Sentence place={place} stage={stage} />
+      <div class="told" role="status">
+        <p class={`headline ${headlineSize(headline)}`}>
+          <GlossaryText text={headline} />
+        </p>{' '}
+        {!hasFoot.value && isStory && <GlossaryText text={rest} />}
+        {!hasFoot.value && (isStory || comparisonNow.value !== undefined) && <StageOutcome />}
+      </div>
       <div class="lead-buttons">
-        <WayOn place={place} stage={stage} />
+        {!hasFoot.value && <WayOn place={place} />}
         {children}
       </div>
     </section>
   );
+}
+
+/** On a phone, the feedback and the way on. The feedback on an answer stays with the choices. */
+export function LessonFoot({ place }: PlaceProps) {
+  const hasOutcome =
+    hasFoot.value && isStageOver.value && (!isQuestion.value || comparisonNow.value !== undefined);
+  useEffect(() => {
+    // The reader may have scrolled down to the actions, which are gone now.
+    if (hasOutcome) scrollTo(0, 0);
+  }, [hasOutcome]);
+  if (!hasFoot.value) return null;
+  return (
+    <div class="foot">
+      {storyNow.value !== undefined && (
+        <p role="status">
+          <GlossaryText text={textsNow(place).rest} />
+        </p>
+      )}
+      {hasOutcome && <StageOutcome />}
+      <WayOn place={place} />
+    </div>
+  );
+}
+
+function textsNow({ lesson: { title, outcome } }: LessonPlace) {
+  const stage = stageNow.value;
+  if (stage?.kind === 'tell') {
+    return headlineOf(storyNow.value?.said ?? 'You have left the story.', stage.kind);
+  }
+  const end = outcome === undefined ? `You have finished “${title}”.` : `You can now ${outcome}.`;
+  return stage === undefined ? { headline: end, rest: '' } : headlineOf(stage.say, stage.kind);
 }
 
 /** A bar for each stage or, if the lesson is only a story, for each sentence. */
@@ -69,101 +106,61 @@ function Progress({ place: { lesson, stage } }: PlaceProps) {
   );
 }
 
-interface StageProps extends PlaceProps {
-  /** Undefined after the last one. */
-  readonly stage: Stage | undefined;
-}
-
-function Sentence({ place, stage }: StageProps) {
-  if (stage === undefined) {
-    const { title, outcome } = place.lesson;
-    const text =
-      outcome === undefined ? `You have finished “${title}”.` : `You can now ${outcome}.`;
-    return <p class={`headline ${headlineSize(text)}`}>{text}</p>;
-  }
-  if (stage.kind !== 'tell') {
-    const size = headlineSize(`Question. ${stage.say}`);
-    return <StageText stage={stage} place={place} class={`headline ${size}`} />;
-  }
-  const story = storyNow.value;
-  // All sentences of a story have the same size.
-  const [longest = ''] = [stage, ...stage.parts]
-    .map(({ say }) => say)
-    .sort((one, other) => other.length - one.length);
-  return (
-    <div class="story">
-      <p class={`told headline ${headlineSize(longest)}`} role="status">
-        <GlossaryText text={story?.said ?? 'You have left the story.'} place={place} />
-      </p>
-      {story?.isOver === true && <StageOutcome place={place} stage={stage} />}
-    </div>
-  );
-}
-
 /** The main button, once there is a way on. */
-function WayOn({ place, stage }: StageProps) {
-  switch (stage?.kind) {
-    case undefined:
-      return <NextLesson />;
-    case 'tell':
-      return <StoryButtons place={place} />;
-    case 'ask':
-    case 'foresee':
-      return stageAnswer(place) === undefined ? null : <NextStageButton place={place} />;
-    case 'do':
-    case 'sets':
-      if (!(stage.kind === 'do' ? isReached.value : stage.goal(...setsAt(place)))) return null;
-      return (
-        <>
-          <span class="solved good">
-            <Icon name="check" />
-            Solved
-          </span>
-          <NextStageButton place={place} />
-        </>
-      );
-  }
-}
-
-function NextLesson() {
-  const [next] = nextLessons.value;
-  return (
-    <a class="btn main way-on" href={next === undefined ? catalogLink : inSameView(next.link)}>
-      {next === undefined ? 'Choose another lesson' : `Next: ${next.title}`}
-      <Icon name="next" />
-    </a>
-  );
-}
-
-function StoryButtons({ place }: PlaceProps) {
-  const story = storyNow.value;
-  const button = useRef<HTMLButtonElement>(null);
-  useEffect(() => {
-    // A reader who opens a link can go on with Enter.
-    if (document.activeElement === document.body) button.current?.focus({ preventScroll: true });
-  }, []);
-  if (story === undefined) {
-    const restart = () => beginStage(place.lesson, place.stage);
+function WayOn({ place }: PlaceProps) {
+  const [stage, story, [next]] = [stageNow.value, storyNow.value, nextLessons.value];
+  if (stage === undefined) {
     return (
-      <button type="button" class="btn main way-on" onClick={restart}>
-        Start the story again
-      </button>
+      <a class="btn main way-on" href={next === undefined ? catalogLink : inSameView(next.link)}>
+        {next === undefined ? 'Choose another lesson' : `Next: ${next.title}`}
+        <Icon name="next" />
+      </a>
     );
   }
+  if (stage.kind !== 'tell' && !isStageOver.value) return null;
   return (
     <>
-      <button type="button" class="btn quiet" disabled={story.told === 0} onClick={goBackInStory}>
-        Back
-      </button>
-      {story.isOver ? (
-        <NextStageButton place={place} />
-      ) : (
-        <button type="button" class="btn main way-on tell" ref={button} onClick={continueStory}>
-          Continue
-          <Icon name="next" />
+      {story !== undefined && story.told > 0 && (
+        <button type="button" class="btn quiet" onClick={goBackInStory}>
+          Back
         </button>
       )}
+      {stage.kind !== 'tell' && !isQuestion.value && (
+        <span class="solved good">
+          <Icon name="check" />
+          Solved
+        </span>
+      )}
+      <ContinueButton key={place.stage} place={place} />
     </>
+  );
+}
+
+/** Goes on to the next sentence of a story, or to the next stage. A story that was left starts again. */
+export function ContinueButton({ place }: PlaceProps) {
+  const button = useRef<HTMLButtonElement>(null);
+  useEffect(() => {
+    // Enter goes on after a link was opened, and after the action that solved a task has gone with the focus.
+    if (document.activeElement === document.body) button.current?.focus({ preventScroll: true });
+  }, []);
+  const leave = () => {
+    if (isStageOver.value) nextStage(place);
+    else beginStage(place.lesson, place.stage);
+    // This button disappears, and an answer may have pushed the headline up.
+    document.getElementById('lesson-title')?.focus({ preventScroll: true });
+    scrollTo(0, 0);
+  };
+  const isTelling = storyNow.value?.isOver === false;
+  return (
+    <button
+      ref={button}
+      type="button"
+      class={`btn main way-on ${isTelling ? 'tell' : 'go-on'}`}
+      onClick={isTelling ? continueStory : leave}
+    >
+      {isTelling || isStageOver.value ? 'Continue' : 'Start the story again'}
+      <Icon name="next" />
+    </button>
   );
 }
 

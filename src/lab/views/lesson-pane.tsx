@@ -1,24 +1,20 @@
+import { signal } from '@preact/signals';
 import { placeInCourse } from '../../lessons/courses.ts';
-import {
-  numberedTitle,
-  type AskStage,
-  type DoStage,
-  type ForeseeStage,
-  type Lesson,
-  type SetsStage,
-} from '../../lessons/lesson.ts';
+import { rightAnswer } from '../../lessons/grade-lesson.ts';
+import { headlineOf, numberedTitle, type Lesson, type Stage } from '../../lessons/lesson.ts';
 import { briefOutline } from '../../report/chart/brief.ts';
 import { selectedNode } from '../../traces/simulation/run.ts';
 import {
-  answerStage,
-  stageAnswer,
-  beginStage,
   answerQuestion,
-  isReached,
+  beginStage,
+  isQuestion,
   nextLessons,
-  predict,
-  recordSets,
-  showSolution,
+  playSolution,
+  record,
+  recordSolution,
+  stageAnswer,
+  stageKey,
+  stageNow,
 } from '../commands/lesson.ts';
 import { isTask } from '../session/lessons.ts';
 import { lessonWork } from '../state/homework.ts';
@@ -27,7 +23,8 @@ import { inSameView } from '../state/layout.ts';
 import { doneLessons } from '../state/page.ts';
 import { CourseSteps } from './courses.tsx';
 import { Icon } from './header.tsx';
-import { AnswerFeedback, Hints, NextStageButton, StageOutcome, StageText } from './lesson-text.tsx';
+import { ContinueButton } from './lesson-lead.tsx';
+import { GlossaryText, hasFoot, isStageOver, StageOutcome } from './lesson-text.tsx';
 import { Pane } from './pane.tsx';
 import { SaveAnswers } from './save-answers.tsx';
 import { arrangeSets, setsAt, setsText } from './sets-picture.tsx';
@@ -59,30 +56,33 @@ export function TaskPane() {
   if (lessonPlace.value !== undefined || place === undefined || stage?.kind !== 'do') return null;
   return (
     <Pane id="adversary" title={place.lesson.title}>
-      <StageText place={place} stage={stage} />
-      <Doing place={place} stage={stage} />
-      {isReached.value && <NextStageButton place={place} />}
+      <p>
+        <GlossaryText text={stage.say} />
+      </p>
+      <Task place={place} stage={stage} />
+      <StageOutcome />
+      {isStageOver.value && <ContinueButton place={place} />}
     </Pane>
   );
 }
 
-/** What a stage has beside the picture: its choices, hints and outcome. Or the end of the lesson. */
+/** What a stage has beside the picture: its explanation, choices, hints and outcome. Or the end of the lesson. */
 export function LessonSide({ place }: { readonly place: LessonPlace }) {
-  const stage = place.lesson.stages[place.stage];
-  switch (stage?.kind) {
-    case undefined:
-      return <LessonEnd lesson={place.lesson} />;
-    case 'tell':
-      return null;
-    case 'do':
-      return <Doing place={place} stage={stage} />;
-    case 'ask':
-      return <Asking place={place} stage={stage} />;
-    case 'foresee':
-      return <Foreseeing place={place} stage={stage} />;
-    case 'sets':
-      return <Sorting place={place} stage={stage} />;
-  }
+  const stage = stageNow.value;
+  if (stage === undefined) return <LessonEnd lesson={place.lesson} />;
+  if (stage.kind === 'tell') return null;
+  const { rest } = headlineOf(stage.say, stage.kind);
+  return (
+    <>
+      {rest !== '' && (isQuestion.value || !isStageOver.value) && (
+        <p class="explanation">
+          <GlossaryText text={rest} />
+        </p>
+      )}
+      {'answer' in stage ? <Question stage={stage} /> : <Task place={place} stage={stage} />}
+      {(isQuestion.value || !hasFoot.value) && <StageOutcome />}
+    </>
+  );
 }
 
 /** The end of a lesson: the steps of its course, and another way on than the main one. */
@@ -108,105 +108,39 @@ function LessonEnd({ lesson }: { readonly lesson: Lesson }) {
   );
 }
 
-interface ChoiceProps {
-  readonly text: string;
-  readonly right: string;
-  /** The reader's answer; undefined before there is one. */
-  readonly given: string | undefined;
-  readonly choose: () => void;
-  readonly children: string;
-}
-
-/** A possible answer. Once there is an answer, the right one is green, and a wrong one that was chosen is red. */
-function Choice({ text, right, given, choose, children }: ChoiceProps) {
-  const tone = given === undefined ? '' : text === right ? 'right' : text === given ? 'wrong' : '';
+/** The choices. Once there is an answer, the right one is green, and a wrong one that was chosen is red. */
+function Question({ stage }: { readonly stage: Extract<Stage, { kind: 'ask' | 'foresee' }> }) {
+  const [given, right] = [stageAnswer.value?.text, rightAnswer(stage)];
+  const isAsked = stage.kind === 'ask';
   return (
-    <li>
-      <button type="button" class={tone} aria-pressed={given === text} onClick={choose}>
-        {children}
-        {tone !== '' && (
-          <span role="img" aria-label={tone}>
-            <Icon name={tone === 'right' ? 'check' : 'cross'} />
-          </span>
-        )}
-      </button>
-    </li>
-  );
-}
-
-interface AskingProps {
-  readonly place: LessonPlace;
-  readonly stage: AskStage;
-}
-
-/** A stage with a multiple-choice question. */
-function Asking({ place, stage }: AskingProps) {
-  const given = stageAnswer(place);
-  const right = stage.choices[stage.answer] ?? '';
-  return (
-    <div class="stage">
-      <ul class="choices">
-        {stage.choices.map((text) => (
-          <Choice
-            key={text}
-            {...{ text, right }}
-            given={given?.text}
-            choose={() => answerQuestion(place, text)}
-          >
-            {text}
-          </Choice>
-        ))}
+    <>
+      {!isAsked && <p>Click a state in the chart, or choose one here.</p>}
+      <ul class={isAsked ? 'choices' : 'choices states'}>
+        {(isAsked ? stage.choices : statesOf(stage.process)).map((text) => {
+          const tone = given && text === right ? 'right' : text === given ? 'wrong' : '';
+          const choose = () => answerQuestion(text);
+          return (
+            <li key={text}>
+              <button type="button" class={tone} aria-pressed={given === text} onClick={choose}>
+                {isAsked ? text : text.slice(text.lastIndexOf('.') + 1)}
+                {tone !== '' && (
+                  <span role="img" aria-label={tone}>
+                    <Icon name={tone === 'right' ? 'check' : 'cross'} />
+                  </span>
+                )}
+              </button>
+            </li>
+          );
+        })}
       </ul>
-      {given === undefined ? (
-        <p class="buttons">
-          <button type="button" onClick={() => answerStage(place, right, true)}>
+      {given === undefined && (
+        <p class="buttons help">
+          <button type="button" onClick={() => answerQuestion(right, true)}>
             Show me
           </button>
         </p>
-      ) : (
-        <AnswerFeedback place={place} answer={given} right={right} because={stage.because} />
       )}
-    </div>
-  );
-}
-
-interface ForeseeingProps {
-  readonly place: LessonPlace;
-  readonly stage: ForeseeStage;
-}
-
-/** A stage that asks for the next state of a process. The reader clicks it in the chart or in a list. */
-function Foreseeing({ place, stage }: ForeseeingProps) {
-  const given = stageAnswer(place);
-  const { process, answer: right, because } = stage;
-  return (
-    <div class="stage">
-      <p class="how">
-        Click a state in the chart of {process}, or choose one here. The steps are then played.
-      </p>
-      <ul class="choices states">
-        {statesOf(process).map((path) => (
-          <Choice
-            key={path}
-            text={path}
-            right={right}
-            given={given?.text}
-            choose={() => predict(path)}
-          >
-            {path.slice(path.lastIndexOf('.') + 1)}
-          </Choice>
-        ))}
-      </ul>
-      {given === undefined ? (
-        <p class="buttons">
-          <button type="button" onClick={() => predict(right, true)}>
-            Show me
-          </button>
-        </p>
-      ) : (
-        <AnswerFeedback place={place} answer={given} right={right} because={because} />
-      )}
-    </div>
+    </>
   );
 }
 
@@ -219,77 +153,71 @@ function statesOf(process: string): readonly string[] {
   return states.filter(({ kind }) => kind === 'atomic' || kind === 'final').map(({ path }) => path);
 }
 
-interface DoingProps {
+interface TaskProps {
   readonly place: LessonPlace;
-  readonly stage: DoStage;
+  readonly stage: Extract<Stage, { kind: 'do' | 'sets' }>;
 }
 
-/** A stage with a goal to reach. */
-function Doing({ place, stage }: DoingProps) {
-  return (
-    <div class="stage">
-      <Allowed stage={stage} />
-      {isReached.value ? (
-        <StageOutcome place={place} stage={stage} />
-      ) : (
-        <Helping place={place} stage={stage} />
-      )}
-    </div>
-  );
-}
-
-/** The number of steps, and its limit. */
-function Allowed({ stage }: { readonly stage: DoStage }) {
-  const session = open.value?.session;
-  if (stage.stepsMax === undefined || session === undefined) return null;
-  const { depth } = selectedNode(session);
-  const isOver = depth > stage.stepsMax;
-  return (
-    <p class={isOver ? 'bad' : 'quiet'}>
-      {isOver ? '✗ ' : ''}
-      {depth} of at most {stage.stepsMax} steps
-      {isOver ? ': undo some steps, or restart' : ''}
-    </p>
-  );
-}
-
-function Helping({ place, stage }: DoingProps) {
-  const longer = isTask(place.lesson) ? place.lesson.next : undefined;
+/** How far the reader is with a task, and help until it is solved. */
+function Task({ place, stage }: TaskProps) {
+  const depth = open.value === undefined ? 0 : selectedNode(open.value.session).depth;
+  const max = stage.kind === 'do' ? stage.stepsMax : undefined;
   return (
     <>
-      <Hints place={place} hints={stage.hints} show={() => showSolution(place)}>
-        <button type="button" onClick={() => beginStage(place.lesson, place.stage)}>
-          Restart
-        </button>
-      </Hints>
-      {longer !== undefined && (
-        <p>
-          The lesson <a href={longer.link}>{longer.title}</a> explains this run step by step.
+      {stage.kind === 'sets' && <p role="status">{setsText(stage, setsAt(place))}</p>}
+      {max !== undefined && (
+        <p class={depth > max ? 'bad' : 'quiet'}>
+          {depth} of at most {max} steps{depth > max && ': undo some steps, or restart'}
         </p>
       )}
+      {!isStageOver.value && <Help place={place} stage={stage} />}
     </>
   );
 }
 
-interface SortingProps {
-  readonly place: LessonPlace;
-  readonly stage: SetsStage;
-}
+/** The number of visible hints, and their stage. */
+const shownHints = signal({ at: '', count: 0 });
 
-/** A stage that sorts members into two sets. They are in place of the picture. */
-function Sorting({ place, stage }: SortingProps) {
-  const sets = setsAt(place);
+/** Hints, shown one at a time, and the solution. */
+function Help({ place, stage }: TaskProps) {
+  const count = shownHints.value.at === stageKey(place) ? shownHints.value.count : 0;
+  const longer = isTask(place.lesson) ? place.lesson.next : undefined;
+  const hint = () => {
+    shownHints.value = { at: stageKey(place), count: count + 1 };
+    record(place, ({ hints }) => ({ hints: hints + 1 }));
+  };
   const show = () => {
+    record(place, () => ({ isShown: true }));
+    if (stage.kind === 'do') return playSolution(place);
     arrangeSets(place, stage.solution);
-    recordSets(place, stage.solution, true);
+    recordSolution(place, { sets: stage.solution });
   };
   return (
-    <div class="stage">
-      <p role="status">{setsText(stage, sets)}</p>
-      {stage.goal(...sets) ? (
-        <StageOutcome place={place} stage={stage} />
-      ) : (
-        <Hints place={place} hints={stage.hints} show={show} />
+    <div class="help">
+      {stage.hints.slice(0, count).map((text) => (
+        <p key={text} class="hint" role="status">
+          Hint: {text}
+        </p>
+      ))}
+      <p class="buttons">
+        {count < stage.hints.length && (
+          <button type="button" onClick={hint}>
+            Hint
+          </button>
+        )}
+        {stage.kind === 'do' && (
+          <button type="button" onClick={() => beginStage(place.lesson, place.stage)}>
+            Restart
+          </button>
+        )}
+        <button type="button" onClick={show}>
+          Show me
+        </button>
+      </p>
+      {longer !== undefined && (
+        <p class="quiet">
+          The lesson <a href={longer.link}>{longer.title}</a> explains this run step by step.
+        </p>
       )}
     </div>
   );

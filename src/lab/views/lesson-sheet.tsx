@@ -1,34 +1,35 @@
 import { signal } from '@preact/signals';
-import { useMemo } from 'preact/hooks';
 import { placeInCourse } from '../../lessons/courses.ts';
-import { stepsOfStage } from '../../lessons/follow-lesson.ts';
-import type { Lesson, Stage } from '../../lessons/lesson.ts';
+import { followEndings, stepsOfStage, stepsPlanned } from '../../lessons/follow-lesson.ts';
+import { headlineOf, partsOf, type Lesson, type Stage } from '../../lessons/lesson.ts';
 import { rightAnswer } from '../../lessons/grade-lesson.ts';
 import { looksInLesson } from '../../lessons/lesson-looks.ts';
 import { pngOf, downloadFile } from '../commands/export.ts';
 import { inWordsOfLesson } from '../commands/lesson.ts';
 import { indicesAmong, leftoverMessages, playOfStage } from '../session/lessons.ts';
-import { sheetPicture, slidePicture, titleSlide, type HandoutOptions } from '../session/stage.ts';
+import { deliveredMessages } from '../session/stage.ts';
 import { alarmsAt, lessonPlace, open, type LessonPlace, type OpenProtocol } from '../state/lab.ts';
 import { isPrinted } from '../state/layout.ts';
 import { notices, problemOf, specs, storedValue, storeValue } from '../state/page.ts';
 import { addressOf, loadSpec } from '../state/spec-files.ts';
-import { taskHeading } from './lesson-text.tsx';
 import { branchOf, selectedNode } from '../../traces/simulation/run.ts';
 import { follow } from '../../traces/simulation/script.ts';
+import { endingPicture } from '../../report/network/ending-picture.ts';
+import { drawInFlight } from '../../report/network/network-drawing.ts';
+import type { DrawingArea } from '../../report/network/network-layout.ts';
+import { inFlightPicture } from '../../report/network/network-picture.ts';
 import { unusedMessages } from '../../report/network/network-step.ts';
 import { clockRun } from '../../report/spacetime/clock-events.ts';
+import { clockPicture } from '../../report/spacetime/clock-picture.ts';
+import { slideOf, type SlideText } from '../../report/slide.ts';
+import { pictureText } from '../../report/svg.ts';
 import { briefActionSentence } from '../../report/step-words.ts';
 import type { Step } from '../../traces/simulation/step.ts';
 
 type OpenSpec = Pick<OpenProtocol, 'entry' | 'loaded'>;
 
-/** What a lesson can be printed as. */
-type Handout = 'sheet' | 'key' | 'slides';
-
-const handout = signal<Handout>('sheet');
-/** The slides that were made last, as SVG documents. */
-const deck = signal<readonly string[]>([]);
+/** What a lesson is printed as: a sheet for students, an answer key, or these slides, which are SVG documents. */
+const handout = signal<'sheet' | 'key' | readonly string[]>('sheet');
 /** Whether the page is about to be printed. */
 const isPrepared = signal(false);
 
@@ -44,38 +45,32 @@ const studentAddress = signal(
   site ?? storedValue('address') ?? (isPrivate ? '' : location.origin + location.pathname),
 );
 
-/** Changes the address on the sheets for students. */
-function setStudentAddress(url: string): void {
-  studentAddress.value = url.trim();
-  storeValue('address', studentAddress.value);
+function printAs(wanted: typeof handout.value): void {
+  handout.value = wanted;
+  isPrepared.value = true;
+  // The pictures have to be on the page before the browser prints it.
+  setTimeout(() => {
+    print();
+    isPrepared.value = false;
+  }, 100);
 }
+
+const prints = {
+  Sheet: () => printAs('sheet'),
+  'Answer key': () => printAs('key'),
+  Slides: () => void loadDeck().then(printAs, report),
+  'Slides as pictures': () => void saveSlides().catch(report),
+};
 
 /** Buttons that print the lesson as a sheet for students, an answer key, or slides. */
 export function PrintButtons() {
-  const printAs = async (kind: Handout) => {
-    if (kind === 'slides') deck.value = await loadDeck();
-    handout.value = kind;
-    isPrepared.value = true;
-    // The pictures have to be on the page before the browser prints it.
-    setTimeout(() => {
-      print();
-      isPrepared.value = false;
-    }, 100);
-  };
   return (
     <>
-      <button type="button" onClick={() => void printAs('sheet').catch(report)}>
-        Sheet
-      </button>
-      <button type="button" onClick={() => void printAs('key').catch(report)}>
-        Answer key
-      </button>
-      <button type="button" onClick={() => void printAs('slides').catch(report)}>
-        Slides
-      </button>
-      <button type="button" onClick={() => void saveSlides().catch(report)}>
-        Slides as pictures
-      </button>
+      {Object.entries(prints).map(([name, onClick]) => (
+        <button type="button" key={name} onClick={onClick}>
+          {name}
+        </button>
+      ))}
       {isPrivate && site === undefined && (
         <label>
           Address of the lab for students:{' '}
@@ -83,7 +78,9 @@ export function PrintButtons() {
             type="url"
             placeholder="https://…"
             value={studentAddress.value}
-            onChange={({ currentTarget }) => setStudentAddress(currentTarget.value)}
+            onChange={({ currentTarget: { value } }) =>
+              storeValue('address', (studentAddress.value = value.trim()))
+            }
           />
         </label>
       )}
@@ -97,45 +94,44 @@ export function lessonHeading({ number, title }: Lesson): string {
 }
 
 /** The number of lines on a sheet for the steps of a solution, or for the reason for a choice. */
-const answerLines = { tell: 0, do: 4, ask: 1, foresee: 2, sets: 2 } satisfies Record<
-  Stage['kind'],
-  number
->;
+const answerLines = { tell: 0, do: 4, ask: 1, foresee: 2, sets: 2 };
 
-/** The whole lesson, for printing only. */
+/** The whole lesson, for printing only. A slide is a page in the format 16:9. */
 export function LessonSheet() {
-  const lesson = lessonPlace.value?.lesson;
-  const shown = open.value;
+  const [lesson, shown, kind] = [lessonPlace.value?.lesson, open.value, handout.value];
   // The pictures take a while, so they are drawn only for printing.
   const isDrawn = isPrepared.value || isPrinted.value;
-  const entry = shown?.entry;
-  const pictures = useMemo(
-    () =>
-      lesson === undefined || shown === undefined || !isDrawn
-        ? []
-        : lesson.stages.map((own, stage) => pictureOfStage(shown, { lesson, stage }, own)),
-    [lesson, entry, isDrawn],
-  );
   if (lesson === undefined || shown === undefined) return null;
-  if (handout.value === 'slides') return isDrawn ? <Slides /> : null;
+  if (typeof kind !== 'string') {
+    return (
+      <article class="sheet slides" aria-hidden="true">
+        {isDrawn && kind.map((svg, index) => <img key={index} src={imageOf(svg)} alt="" />)}
+      </article>
+    );
+  }
   return (
     <article class="sheet" aria-hidden="true">
       <h1>{lessonHeading(lesson)}</h1>
-      <p class="name">{handout.value === 'key' ? 'Answer key' : 'Name:'}</p>
+      <p class="name">{kind === 'key' ? 'Answer key' : 'Name:'}</p>
       <p>{lesson.about}</p>
       <ol>
         {lesson.stages.map((stage, index) => (
-          <li key={stage.say} class={stage.kind}>
-            {pictures[index] !== undefined && <img src={pictures[index]} alt="" />}
-            <strong>{taskHeading(stage)}</strong> {textOf(stage)}
-            {stage.kind === 'ask' && (
-              <span>{stage.choices.map((one) => `☐ ${one}`).join('\n')}</span>
+          <li key={index}>
+            {isDrawn && stage.kind !== 'sets' && (
+              <img src={pictureOfStage(shown, { lesson, stage: index }, stage)} alt="" />
             )}
-            {stage.kind === 'sets' && <span> {stage.members.join(' · ')}</span>}
-            {handout.value === 'sheet' &&
-              Array.from({ length: answerLines[stage.kind] }, (_, line) => <hr key={line} />)}
-            {handout.value === 'key' && (
-              <Answer stage={stage} path={pathOf(shown, { lesson, stage: index }, stage)} />
+            <p>{[stage, ...partsOf(stage)].map(({ say }) => say).join(' ')}</p>
+            {stage.kind === 'ask' &&
+              stage.choices.map((one) => (
+                <p class="choice" key={one}>
+                  ☐ {one}
+                </p>
+              ))}
+            {stage.kind === 'sets' && <p>{stage.members.join(' · ')}</p>}
+            {kind === 'sheet' ? (
+              Array.from({ length: answerLines[stage.kind] }, (_, line) => <hr key={line} />)
+            ) : (
+              <p class="answer">{answerOf(shown, { lesson, stage: index }, stage)}</p>
             )}
           </li>
         ))}
@@ -149,62 +145,51 @@ export function LessonSheet() {
   );
 }
 
-/** The text of a stage; of a story, all of its sentences. */
-function textOf(stage: Stage): string {
-  if (stage.kind !== 'tell') return stage.say;
-  return [stage.say, ...stage.parts.map(({ say }) => say)].join(' ');
+/** The answer to a stage, and in a second line why it is right. */
+function answerOf(shown: OpenSpec, place: LessonPlace, stage: Stage): string {
+  if (stage.kind === 'tell') return stage.because;
+  if ('answer' in stage) return `✓ ${rightAnswer(stage)}\n${stage.because}`;
+  const said = ({ taken }: Step) => taken && inWordsOfLesson(briefActionSentence(taken));
+  const parts =
+    stage.kind === 'do'
+      ? pathOf(shown, place, stage).slice(1).map(said)
+      : stage.solution.map((set) => set.join(', '));
+  return `✓ ${parts.join(' · ')}\n${stage.because}`;
 }
 
-/** The answer to a stage, and why it is right. */
-function Answer({ stage, path }: { readonly stage: Stage; readonly path: readonly Step[] }) {
-  return (
-    <div class="answer">
-      {(stage.kind === 'ask' || stage.kind === 'foresee') && <p>✓ {rightAnswer(stage)}</p>}
-      {stage.kind === 'do' && (
-        <p>
-          ✓{' '}
-          {path
-            .slice(1)
-            .map(({ taken }) => taken && inWordsOfLesson(briefActionSentence(taken)))
-            .join(' · ')}
-        </p>
-      )}
-      {stage.kind === 'sets' && <p>✓ {stage.solution.map((set) => set.join(', ')).join(' | ')}</p>}
-      <p>{stage.because}</p>
-    </div>
-  );
-}
-
-/** The state in which a task starts, or in which a story ends. Sets need no picture. */
-function pictureOfStage(shown: OpenSpec, place: LessonPlace, stage: Stage): string | undefined {
-  if (stage.kind === 'sets') return undefined;
+/** The state in which a task starts, or in which a story ends. */
+function pictureOfStage(shown: OpenSpec, place: LessonPlace, stage: Stage): string {
   const path = pathOf(shown, place, stage).slice(stage.kind === 'tell' ? -1 : 0);
-  return imageOf(sheetPicture(path[0] as Step, handoutOptions(shown, place, path)));
+  const room = { width: 640, height: 380, isTouched: false };
+  return imageOf(pictureText(drawingOf(place, path)(room), { theme: 'light' }));
 }
 
 /**
- * Says how to draw a state as the lesson shows it.
+ * Makes a function that draws a state as the lesson shows it.
  *
  * @param path - The state, and the rest of the stage.
  */
-function handoutOptions(
-  { entry }: OpenSpec,
-  place: LessonPlace,
-  path: readonly Step[],
-): HandoutOptions {
-  const step = path[0] as Step;
-  const stage = place.lesson.stages[place.stage];
-  const rest = path.slice(1).flatMap(({ taken }) => taken?.action ?? []);
-  const left = leftoverMessages(place, step.stepper);
-  return {
-    title: entry.title,
-    violated: alarmsAt(step, place),
-    looks: looksInLesson(place.lesson, step, place.stage),
-    clocks: place.lesson.diagram && clockRun(step, place.lesson, stage?.picks),
-    omittedOf: (messages) =>
+function drawingOf(place: LessonPlace, path: readonly Step[], picks?: number) {
+  const [{ lesson }, step] = [place, path[0] as Step];
+  const stage = lesson.stages[place.stage];
+  return (room: DrawingArea) => {
+    if (lesson.diagram !== undefined) {
+      const steps = stepsPlanned(lesson, place.stage);
+      return clockPicture(clockRun(step, lesson, picks ?? stage?.picks), { ...room, steps });
+    }
+    const rest = path.slice(1).flatMap(({ taken }) => taken?.action ?? []);
+    const omitted =
       stage?.kind === 'tell'
-        ? unusedMessages(messages, rest, stage.keeps)
-        : indicesAmong(messages, left),
+        ? unusedMessages(step.state.messages, rest, stage.keeps)
+        : indicesAmong(step.state.messages, leftoverMessages(place, step.stepper));
+    const picture = inFlightPicture(step, {
+      room,
+      violated: alarmsAt(step, place),
+      logs: room.width > 1000 ? 'grid' : 'beside',
+      looksAt: (one) => looksInLesson(lesson, one, place.stage),
+      omittedAt: () => new Set([...deliveredMessages(step), ...omitted]),
+    });
+    return drawInFlight(picture, lesson.title);
   };
 }
 
@@ -219,17 +204,6 @@ function imageOf(svg: string): string {
   return `data:image/svg+xml,${encodeURIComponent(svg)}`;
 }
 
-/** A page in the format 16:9 for each title, each sentence of a story, each task or question, and each answer. */
-function Slides() {
-  return (
-    <article class="sheet slides" aria-hidden="true">
-      {deck.value.map((svg, index) => (
-        <img key={index} src={imageOf(svg)} alt="" />
-      ))}
-    </article>
-  );
-}
-
 /** The slides of the whole course that the open lesson is in, or else of the lesson alone. */
 async function loadDeck(): Promise<readonly string[]> {
   const lesson = lessonPlace.value?.lesson;
@@ -237,7 +211,7 @@ async function loadDeck(): Promise<readonly string[]> {
   if (lesson === undefined || shown === undefined) return [];
   const course = placeInCourse(lesson.id)?.course;
   if (course === undefined) return slidesOf(shown, lesson);
-  const slides = [titleSlide(course.title, course.about)];
+  const slides = [slideOf({ heading: course.topic, headline: course.title, rest: course.about })];
   for (const step of course.steps) {
     const entry = specs.value.find(({ name }) => name === step.protocol);
     const loaded = entry && (await loadSpec(addressOf(entry.module), entry.protocol));
@@ -265,36 +239,34 @@ function report(error: unknown): void {
   notices.value = [problemOf(error)];
 }
 
-/** The slides of a lesson, as SVG documents. */
+/** The slides of a lesson, as SVG documents: its title, each sentence, task or question, each answer and each ending. */
 function slidesOf(shown: OpenSpec, lesson: Lesson): readonly string[] {
+  const slides = lesson.stages.flatMap((stage, index) => {
+    const [place, heading] = [{ lesson, stage: index }, lesson.title];
+    const path = pathOf(shown, place, stage);
+    const slide = (text: Omit<SlideText, 'heading'>, steps: number, picks?: number) =>
+      slideOf({ ...text, heading }, drawingOf(place, path.slice(steps), picks));
+    const choices = stage.kind === 'ask' ? stage.choices : [];
+    const answer = 'answer' in stage && {
+      headline: `✓ ${rightAnswer(stage)}`,
+      rest: stage.because,
+    };
+    let told = 0;
+    return [
+      slide({ ...headlineOf(stage.say, stage.kind), choices }, 0),
+      ...partsOf(stage).map(({ say, steps, picks }) =>
+        slide(headlineOf(say, 'tell'), (told += steps.length), picks),
+      ),
+      slide(answer || headlineOf(stage.because, 'tell'), -1, partsOf(stage).at(-1)?.picks),
+      ...followEndings(shown.loaded.protocol, lesson, index).map((one) =>
+        slideOf({ heading, headline: one.title, rest: one.says }, (room) =>
+          endingPicture(one, room),
+        ),
+      ),
+    ];
+  });
   return [
-    titleSlide(lessonHeading(lesson), lesson.about),
-    ...lesson.stages.flatMap((stage, index) =>
-      slidesOfStage(shown, { lesson, stage: index }, stage),
-    ),
-  ];
-}
-
-function slidesOfStage(shown: OpenSpec, place: LessonPlace, stage: Stage): readonly string[] {
-  const { lesson } = place;
-  const path = pathOf(shown, place, stage);
-  const count = lesson.stages.length > 1 ? ` (${place.stage + 1} of ${lesson.stages.length})` : '';
-  const heading = `${lessonHeading(lesson)}${count}`;
-  const draw = (steps: number, text: string) =>
-    slidePicture(path[steps] as Step, {
-      ...handoutOptions(shown, place, path.slice(steps)),
-      heading,
-      text,
-    });
-  const choices = stage.kind === 'ask' ? stage.choices.map((one) => `\n☐ ${one}`).join('') : '';
-  const answer =
-    stage.kind === 'ask' || stage.kind === 'foresee' ? `✓ ${rightAnswer(stage)}\n` : '';
-  let told = 0;
-  return [
-    draw(0, `${stage.say}${choices}`),
-    ...(stage.kind === 'tell' ? stage.parts : []).map(({ say, steps }) =>
-      draw((told += steps.length), say),
-    ),
-    draw(path.length - 1, `${answer}${stage.because}`),
+    slideOf({ heading: shown.entry.title, headline: lesson.title, rest: lesson.about }),
+    ...slides,
   ];
 }

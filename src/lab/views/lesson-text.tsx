@@ -1,41 +1,60 @@
-import { signal } from '@preact/signals';
+import { computed, signal } from '@preact/signals';
 import type { ComponentChildren } from 'preact';
-import { useEffect, useRef } from 'preact/hooks';
-import { unreachable } from '../../errors.ts';
-import type { Stage } from '../../lessons/lesson.ts';
+import { isRightAnswer, rightAnswer } from '../../lessons/grade-lesson.ts';
 import { looksInLesson } from '../../lessons/lesson-looks.ts';
 import { huesOfNames, splitAtNames } from '../../report/network/colored-names.ts';
 import { selectedNode } from '../../traces/simulation/run.ts';
-import { nextStage, recordHint, refutationIn, type LessonAnswer } from '../commands/lesson.ts';
+import { isReached, refutation, stageAnswer, stageNow, storyNow } from '../commands/lesson.ts';
 import { withGlossaryWords } from '../session/wording.ts';
 import { loadMeanings, meanings } from '../state/glossary.ts';
-import { lessonPlace, open, type LessonPlace } from '../state/lab.ts';
+import { currentPlace, lessonPlace, open } from '../state/lab.ts';
+import { isGuided, isNarrow, isPresented } from '../state/layout.ts';
 import { Icon } from './header.tsx';
 import { GoalReached } from './pane.tsx';
+import { setsAt } from './sets-picture.tsx';
 
-interface SayingProps {
-  readonly place: LessonPlace;
-  readonly stage: Stage;
-}
+/** Whether the story is told, the task solved or the question answered. */
+export const isStageOver = computed(() => {
+  const [place, stage] = [lessonPlace.value, stageNow.value];
+  if (place !== undefined && stage?.kind === 'sets') return stage.goal(...setsAt(place));
+  return storyNow.value?.isOver ?? (isReached.value || stageAnswer.value !== undefined);
+});
 
-/** The task or question of a stage. */
-export function StageText({ place, stage, ...rest }: SayingProps & { readonly class?: string }) {
+const isAnswerWrong = computed(() => {
+  const [stage, answer] = [stageNow.value, stageAnswer.value];
+  return stage !== undefined && answer !== undefined && !isRightAnswer(stage, answer.text);
+});
+
+/** The comparison that has taken the place of the actions or choices. */
+export const comparisonNow = computed(() =>
+  isGuided.value && isStageOver.value && !isAnswerWrong.value
+    ? stageNow.value?.comparison
+    : undefined,
+);
+
+/** Whether the main button and the feedback are at the thumb, below the timeline. */
+export const hasFoot = computed(() => isNarrow.value && !isPresented.value);
+
+/** What a stage has shown, once it is over. It is red for harm and for a wrong answer. */
+export function StageOutcome() {
+  const place = currentPlace.value;
+  const stage = place?.lesson.stages[place.stage];
+  if (stage === undefined || !isStageOver.value) return null;
+  const isWrong = isAnswerWrong.value || stage.endsBadly === true;
+  const verdict = isAnswerWrong.value ? 'Not quite' : 'Right';
   return (
-    <p {...rest}>
-      <span class="ask">{taskHeading(stage)}</span> <GlossaryText text={stage.say} place={place} />
-    </p>
-  );
-}
-
-/** What a story or a solved task has shown. It is red if it is harm. */
-export function StageOutcome({ place, stage }: SayingProps) {
-  const isBad = stage.endsBadly === true;
-  return (
-    <GoalReached isWrong={isBad}>
+    <GoalReached isWrong={isWrong}>
       <p>
-        <Icon name={isBad ? 'cross' : 'check'} />
-        <GlossaryText text={stage.because} place={place} />
+        {stage.kind === 'ask' || stage.kind === 'foresee' ? (
+          <strong>
+            {stageAnswer.value?.isShown ? `The answer is: ${rightAnswer(stage)}` : verdict}.{' '}
+          </strong>
+        ) : (
+          storyNow.value?.parts !== 0 && <Icon name={isWrong ? 'cross' : 'check'} />
+        )}
+        <GlossaryText text={stage.because} />
       </p>
+      {refutation.value !== undefined && <p class="refutation">{refutation.value.says}</p>}
     </GoalReached>
   );
 }
@@ -46,13 +65,10 @@ const punctuation = /^[.,:;!?)"]+/;
 /** The word whose definition is open, and its text. */
 const explained = signal({ text: '', word: '' });
 
-interface GlossedProps {
-  readonly place: LessonPlace;
-  readonly text: string;
-}
-
 /** A text of a lesson. A click on a new term shows its definition. */
-export function GlossaryText({ place, text }: GlossedProps) {
+export function GlossaryText({ text }: { readonly text: string }) {
+  const place = currentPlace.value;
+  if (place === undefined) return null;
   const word = explained.value.text === text ? explained.value.word : '';
   return (
     <>
@@ -96,133 +112,5 @@ function withNamesInColor(text: string): ComponentChildren {
   const looks = looksInLesson(lessonPlace.value?.lesson, step, lessonPlace.value?.stage);
   return splitAtNames(text, huesOfNames(step, looks)).map((piece) =>
     piece.hue === undefined ? piece.text : <span class={`who h${piece.hue}`}>{piece.text}</span>,
-  );
-}
-
-const aimWords = {
-  reach: 'Try it.',
-  avoid: 'Keep it safe.',
-  break: 'Break it.',
-  shorten: 'Use fewer steps.',
-  swap: 'Swap the order.',
-  predict: 'Predict.',
-  judge: 'Question.',
-  repair: 'Fix it.',
-} as const;
-
-/** The heading for the kind of task. */
-export function taskHeading(stage: Stage): string {
-  switch (stage.kind) {
-    case 'tell':
-      return 'Watch.';
-    case 'do':
-      return aimWords[stage.aim ?? 'reach'];
-    case 'ask':
-      return aimWords[stage.aim ?? 'predict'];
-    case 'foresee':
-      return aimWords.predict;
-    case 'sets':
-      return aimWords.reach;
-    default:
-      return unreachable(stage);
-  }
-}
-
-/** The number of visible hints, and their stage. */
-const shownHints = signal({ at: '', count: 0 });
-
-interface HintsProps {
-  readonly place: LessonPlace;
-  readonly hints: readonly string[];
-  /** Shows the solution. */
-  readonly show: () => void;
-  /** More buttons. */
-  readonly children?: ComponentChildren;
-}
-
-/** Hints, shown one at a time, and the solution. */
-export function Hints({ place, hints, show, children }: HintsProps) {
-  const at = `${place.lesson.id} ${place.stage}`;
-  const count = shownHints.value.at === at ? shownHints.value.count : 0;
-  return (
-    <>
-      {hints.slice(0, count).map((hint) => (
-        <p key={hint} class="hint" role="status">
-          Hint: {hint}
-        </p>
-      ))}
-      <p class="buttons">
-        {count < hints.length && (
-          <button
-            type="button"
-            onClick={() => {
-              shownHints.value = { at, count: count + 1 };
-              recordHint(place);
-            }}
-          >
-            Hint
-          </button>
-        )}
-        {children}
-        <button type="button" onClick={show}>
-          Show me
-        </button>
-      </p>
-    </>
-  );
-}
-
-interface AnsweredProps {
-  readonly place: LessonPlace;
-  readonly answer: LessonAnswer;
-  /** The right answer, as shown to the reader. */
-  readonly right: string;
-  readonly because: string;
-}
-
-/** Tells whether the answer was right, and why. */
-export function AnswerFeedback({ place, answer, right, because }: AnsweredProps) {
-  const isRight = answer.text === right;
-  const verdict = answer.isShown
-    ? `The answer is: ${right}. `
-    : isRight
-      ? 'Right. '
-      : 'Not quite. ';
-  const refutation = refutationIn(place);
-  return (
-    <GoalReached isWrong={!isRight}>
-      <p>
-        <strong>{verdict}</strong>
-        <GlossaryText text={because} place={place} />
-      </p>
-      {refutation !== undefined && <p class="refutation">{refutation.says}</p>}
-    </GoalReached>
-  );
-}
-
-/** Moves to the next stage. */
-export function NextStageButton({ place }: { readonly place: LessonPlace }) {
-  const button = useRef<HTMLButtonElement>(null);
-  useEffect(() => {
-    // The action that solved the task is gone, and the focus with it.
-    if (document.activeElement === document.body) button.current?.focus({ preventScroll: true });
-  }, []);
-  return (
-    <button
-      ref={button}
-      type="button"
-      class="btn main way-on go-on"
-      onClick={() => {
-        nextStage(place, refutationIn(place) !== undefined);
-        // This button disappears, so move the focus to the title of the lesson.
-        const title = document.getElementById('lesson-title');
-        title?.focus({ preventScroll: true });
-        // The new stage begins with its sentence, which an answer may have pushed up.
-        scrollTo(0, 0);
-      }}
-    >
-      Continue
-      <Icon name="next" />
-    </button>
   );
 }

@@ -7,7 +7,7 @@ import { chartPicture } from '../../report/chart/picture.ts';
 import { around } from '../../report/geometry.ts';
 import { element, pictureText, type SvgElement } from '../../report/svg.ts';
 import type { ChartOutline, OutlineArrow } from '../../engine/statechart/chart-outline.ts';
-import { askedProcess, predict } from '../commands/lesson.ts';
+import { answerQuestion, askedProcess } from '../commands/lesson.ts';
 import { goTo } from '../commands/steps.ts';
 import { stepsEntering } from '../session/charts.ts';
 import type { OpenProtocol } from '../state/lab.ts';
@@ -176,7 +176,7 @@ function setTitle(part: Element, text: string | undefined): void {
 function answeredBy({ outline }: ChartNow, target: EventTarget | null): boolean {
   const path = partAt(target, 'data-state');
   if (path === undefined || !canRest(outline, path)) return false;
-  predict(path);
+  answerQuestion(path);
   return true;
 }
 

@@ -28,6 +28,8 @@ import { memoized } from './deferred-render.tsx';
 import { EditorPlace } from './editor-button.tsx';
 import { FailuresPane } from './failures-pane.tsx';
 import { GraphPane } from './graph-pane.tsx';
+import { ComparisonPanels } from './lesson-comparison.tsx';
+import { comparisonNow } from './lesson-text.tsx';
 import { LessonList, LessonSide, TaskPane } from './lesson-pane.tsx';
 import { ModelPane } from './model-pane.tsx';
 import { NetworkPane } from './network-pane.tsx';
@@ -121,6 +123,8 @@ export function Panes({ shown }: ShownProps) {
 /** What the reader can do now: answer, cause a failure, or take a step. There is no list while time passes. */
 export function YourMove({ shown }: ShownProps) {
   const place = lessonPlace.value;
+  const comparison = comparisonNow.value;
+  if (comparison !== undefined) return <ComparisonPanels {...{ shown, comparison }} />;
   if (storyNow.value !== undefined && isGuided.value) return null;
   return (
     <div class="plate move">

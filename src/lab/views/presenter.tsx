@@ -3,9 +3,8 @@ import { branchOf, selectedNode } from '../../traces/simulation/run.ts';
 import { advance, goBack, isAtLastStep, present } from '../commands/keyboard.ts';
 import {
   inWordsOfLesson,
+  isStoryPlaying,
   nextLessons,
-  playStory,
-  stopStory,
   storyNow,
   toldStage,
 } from '../commands/lesson.ts';
@@ -56,26 +55,17 @@ function LiveCluster({ shown }: { readonly shown: OpenProtocol }) {
 function Presentation({ shown }: { readonly shown: OpenProtocol }) {
   const { session, entry } = shown;
   const node = selectedNode(session);
-  const { depth, taken } = node;
+  const { depth } = node;
   const end = branchOf(session).length - 1;
-  const story = storyNow.value;
-  const task = story === undefined ? lessonPlace.value : undefined;
-  const isOver =
-    story === undefined
-      ? isAtLastStep.value && nextLessons.value.length === 0
-      : story.isOver && toldStage.value === undefined;
+  const place = lessonPlace.value;
   useEffect(() => {
-    if (!isFigure || noMotion.matches) return undefined;
-    if (storyNow.value === undefined) {
-      if (depth < end) playSteps(depth);
-      return undefined;
-    }
-    playStory();
-    return stopStory;
+    if (!isFigure || noMotion.matches) return;
+    if (storyNow.value !== undefined) isStoryPlaying.value = true;
+    else if (depth < end) playSteps(depth);
   }, []);
   return (
     <main class={`lab presenter${isFigure ? ' figure' : ''}`}>
-      {task === undefined && <h1 class="unseen">{entry.title}</h1>}
+      {place === undefined && <h1 class="unseen">{entry.title}</h1>}
       <Notices />
       <div class="presented">
         <Picture shown={shown} />
@@ -83,16 +73,16 @@ function Presentation({ shown }: { readonly shown: OpenProtocol }) {
       <Beside shown={shown} />
       <div class="caption">
         <ViolationText shown={shown} />
-        {task !== undefined && <LessonLead place={task} />}
-        <p class="sentence">
-          {story?.said ??
-            (taken === undefined
+        {place !== undefined && <LessonLead place={place} />}
+        {storyNow.value === undefined && (
+          <p class="sentence">
+            {depth === 0
               ? 'The initial state.'
-              : withCode(`${depth}. ${inWordsOfLesson(captionOf(node))}`))}
-        </p>
-        {story?.isOver === true && <p class="learned">{story.because}</p>}
+              : withCode(`${depth}. ${inWordsOfLesson(captionOf(node))}`)}
+          </p>
+        )}
       </div>
-      <PresenterControls depth={depth} end={end} isOver={isOver} />
+      <PresenterControls depth={depth} end={end} />
     </main>
   );
 }
@@ -114,23 +104,23 @@ function Beside({ shown }: { readonly shown: OpenProtocol }) {
   if (!isTask && !hasScene) return null;
   return (
     <div class="beside">
-      {hasScene && <ScenePane shown={shown} />}
+      {hasScene && (
+        <div class="plate move">
+          <ScenePane shown={shown} />
+        </div>
+      )}
       {isTask && <YourMove shown={shown} />}
     </div>
   );
 }
 
-interface ControlsProps {
-  readonly depth: number;
-  readonly end: number;
-  /** Whether there is no next step or sentence. */
-  readonly isOver: boolean;
-}
-
 /** The controls for those without a keyboard. They are visible in figures, and while the mouse is on them. */
-function PresenterControls({ depth, end, isOver }: ControlsProps) {
+function PresenterControls({ depth, end }: { readonly depth: number; readonly end: number }) {
   const story = storyNow.value;
   const isStory = story !== undefined;
+  const isOver = isStory
+    ? story.isOver && toldStage.value === undefined
+    : isAtLastStep.value && nextLessons.value.length === 0;
   return (
     <p class="buttons">
       <PlayButton />

@@ -2,7 +2,7 @@ import { signal } from '@preact/signals';
 import type { SetsStage } from '../../lessons/lesson.ts';
 import { setHues, setsDrawing } from '../../report/network/sets-drawing.ts';
 import { pictureElement } from '../../report/svg.ts';
-import { recordSets } from '../commands/lesson.ts';
+import { recordSolution, stageKey } from '../commands/lesson.ts';
 import type { LessonPlace } from '../state/lab.ts';
 import { FittedPicture, PictureView } from './picture.tsx';
 
@@ -19,13 +19,13 @@ const places = [
 ] as const;
 
 /** The sets as the reader has arranged them. */
-export function setsAt({ lesson, stage }: LessonPlace): Sets {
-  return sorted.value.at === `${lesson.id} ${stage}` ? sorted.value.sets : [[], []];
+export function setsAt(place: LessonPlace): Sets {
+  return sorted.value.at === stageKey(place) ? sorted.value.sets : [[], []];
 }
 
 /** Arranges the sets of a stage. */
-export function arrangeSets({ lesson, stage }: LessonPlace, sets: Sets): void {
-  sorted.value = { at: `${lesson.id} ${stage}`, sets };
+export function arrangeSets(place: LessonPlace, sets: Sets): void {
+  sorted.value = { at: stageKey(place), sets };
 }
 
 interface SetsPictureProps {
@@ -44,7 +44,7 @@ export function SetsPicture({ place, stage }: SetsPictureProps) {
     );
     const next: Sets = [one ?? [], other ?? []];
     arrangeSets(place, next);
-    if (stage.goal(...next)) recordSets(place, next, false);
+    if (stage.goal(...next)) recordSolution(place, { sets: next });
   };
   const isIn = (member: string) => sets.map((set) => set.includes(member));
   const named = stage.names.map((name, index) => ({ name, members: sets[index] ?? [] }));

@@ -1,6 +1,7 @@
 import { h, type ComponentChild } from 'preact';
 import { useState } from 'preact/hooks';
-import { stageStart, startsAgain, stepsOfStage } from '../../lessons/follow-lesson.ts';
+import { stepsPlanned } from '../../lessons/follow-lesson.ts';
+import { partsOf } from '../../lessons/lesson.ts';
 import {
   clockLabel,
   clockRun,
@@ -12,19 +13,20 @@ import {
 import { clockPicture } from '../../report/spacetime/clock-picture.ts';
 import { pictureElement, type SvgChild } from '../../report/svg.ts';
 import { selectedNode } from '../../traces/simulation/run.ts';
-import { lessonPlace, type LessonPlace, type OpenProtocol } from '../state/lab.ts';
+import { stageNow, storyNow } from '../commands/lesson.ts';
+import { lessonPlace, type OpenProtocol } from '../state/lab.ts';
 import { FittedPicture } from './picture.tsx';
 
 /** The main picture of a lesson about clocks. The learner picks an event, and sees its past and its future. */
 export function ClockDiagram({ shown }: { readonly shown: OpenProtocol }) {
-  const place = lessonPlace.value;
-  // Each stage starts with its own pick.
-  return place && <Clocks key={`${place.lesson.id} ${place.stage}`} {...{ shown, place }} />;
-}
-
-function Clocks({ shown, place }: { readonly shown: OpenProtocol; readonly place: LessonPlace }) {
-  const [picked, pick] = useState(place.lesson.stages[place.stage]?.picks);
+  const [place, stage] = [lessonPlace.value, stageNow.value];
+  const part = partsOf(stage)[(storyNow.value?.told ?? 0) - 1];
+  const [chosen, choose] = useState({ at: part ?? stage, step: 0 });
+  // Each stage and each part of a story starts with its own pick.
+  const picked = (chosen.at === (part ?? stage) && chosen.step) || (part?.picks ?? stage?.picks);
+  const pick = (step = picked ?? 0) => choose({ at: part ?? stage, step });
   const [pointed, point] = useState<number | undefined>(undefined);
+  if (place === undefined) return null;
   const run = clockRun(selectedNode(shown.session), place.lesson, picked);
   const onKeyDown = (event: KeyboardEvent) => {
     const from = run.events.findIndex(({ step }) => step === eventAt(event.target));
@@ -38,14 +40,14 @@ function Clocks({ shown, place }: { readonly shown: OpenProtocol; readonly place
   return (
     <div class="clocks">
       <div
-        class="clocks-plate"
-        onClick={({ target }) => pick(eventAt(target) ?? picked)}
+        class="plate clocks-plate"
+        onClick={({ target }) => pick(eventAt(target))}
         onPointerOver={({ target }) => point(eventAt(target))}
         onKeyDown={onKeyDown}
       >
         <FittedPicture>
           {(width, height) => {
-            const room = { width, steps: stepsPlanned(place), ...(height > 0 && { height }) };
+            const room = { width, height, steps: stepsPlanned(place.lesson, place.stage) };
             return nodeOf(pictureElement(clockPicture(run, room), { id: 'lab-clocks' }));
           }}
         </FittedPicture>
@@ -77,14 +79,6 @@ function eventAt(target: EventTarget | null): number | undefined {
   return drawn === null ? undefined : Number(drawn.dataset.event);
 }
 
-/** The length of the run if the learner follows the lesson until it starts again. */
-function stepsPlanned({ lesson, stage }: LessonPlace): number {
-  const again = lesson.stages.findIndex((one, index) => index > stage && startsAgain(one));
-  const last = (again < 0 ? lesson.stages.length : again) - 1;
-  const own = lesson.stages[last];
-  return stageStart(lesson, last).steps.length + (own ? stepsOfStage(own).length : 0);
-}
-
 /** Preact updates these elements in place, so an event keeps the focus when its shape changes. */
 function nodeOf(child: SvgChild): ComponentChild {
   if (typeof child === 'string') return child;
@@ -106,14 +100,14 @@ interface RelationCardProps {
 /** Compares the clock of one event with that of the picked one, number by number. */
 function RelationCard({ relation, run: { picked, lanes }, example }: RelationCardProps) {
   const { title, means } = cards[relation];
-
   return (
-    <li class={relation}>
+    <li class={`plate ${relation}`}>
       <p>
         <strong>{title}</strong>
-        {picked && example
-          ? `${comparisonText(example.clock, picked.clock)} ${means}`
-          : 'No event so far.'}
+        <span>
+          {picked && example ? comparisonText(example.clock, picked.clock) : 'None so far.'}{' '}
+          {example && means}
+        </span>
       </p>
       {picked && example && (
         <div

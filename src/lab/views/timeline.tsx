@@ -8,6 +8,7 @@ import { playing, speed, speeds } from '../commands/player.ts';
 import { goTo } from '../commands/steps.ts';
 import { alarmsAt, lessonPlace, type OpenProtocol } from '../state/lab.ts';
 import { Icon } from './header.tsx';
+import { LessonFoot } from './lesson-lead.tsx';
 import { FittedPicture } from './picture.tsx';
 
 /** The play button, and the run as a thin strip with a few named marks. */
@@ -47,6 +48,7 @@ export function Timeline({ shown }: { readonly shown: OpenProtocol }) {
         <Icon name="back" />
       </button>
       <SpeedChooser />
+      {lessonPlace.value && <LessonFoot place={lessonPlace.value} />}
     </footer>
   );
 }

@@ -21,6 +21,8 @@ export interface FrameOptions {
   readonly logs?: 'grid' | 'beside' | 'elsewhere' | undefined;
   /** All steps that will be pictured, if they are known. Then everything has exactly the room that it needs. */
   readonly run?: readonly Step[] | undefined;
+  /** The ids of the things to draw, for a close-up. All by default. */
+  readonly only?: readonly string[] | undefined;
 }
 
 /** The places that are the same in all pictures of a run. */
@@ -49,7 +51,14 @@ export function frameOf(step: Step, options: FrameOptions, isOutgrown = false): 
   const first = drawnAt(start);
   const known = frames.get(run ?? step.model) ?? new Map<string, Frame>();
   frames.set(run ?? step.model, known);
-  const key = JSON.stringify([room.width, room.height, logs, first, isOutgrown && drawnAt(step)]);
+  const key = JSON.stringify([
+    room.width,
+    room.height,
+    logs,
+    options.only,
+    first,
+    isOutgrown && drawnAt(step),
+  ]);
   const found = known.get(key);
   if (found !== undefined) return found;
   // Around a ring of discs, notes point outwards and get in nobody's way.
@@ -61,7 +70,7 @@ export function frameOf(step: Step, options: FrameOptions, isOutgrown = false): 
   ];
   const drawings = steps.map((one) => drawingOf(one, looksAt(one)));
   const all = steps.map((one, at) =>
-    shownThings(one, drawings[at]?.things ?? [], looksAt(one), logs),
+    shownThings(one, drawings[at]?.things ?? [], looksAt(one), options),
   );
   const members = (all[0] ?? []).map((thing) => {
     const peers = all.flat().filter(({ role }) => role === thing.role);
@@ -132,10 +141,10 @@ export function shownThings(
   { state }: Step,
   things: readonly DrawnThing[],
   { processes }: StateLooks,
-  logs: FrameOptions['logs'] = 'beside',
+  { logs = 'beside', only }: FrameOptions,
 ): readonly ShownThing[] {
   const hasLogs = logs === 'beside' || peersWithLogs(things).length === 0;
-  return things.map((thing, index) => ({
+  const all = things.map((thing, index) => ({
     ...thing,
     cells: thing.cells.map((row) =>
       hasLogs || row !== logOf(thing) ? row : { ...row, items: [] },
@@ -143,6 +152,7 @@ export function shownThings(
     isMarked: false,
     timers: hasPrimitives(processes[thing.id]) ? '' : timersText(state.processes[index]),
   }));
+  return all.filter(({ id }) => only?.includes(id) ?? true);
 }
 
 function hasPrimitives(look: ProcessLook = {}): boolean {

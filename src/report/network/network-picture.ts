@@ -95,7 +95,7 @@ export function inFlightPicture(step: Step, details: InFlightDetails = {}): InFl
   const looks = looksAt(shown);
   const { things: drawn, ...drawing } = drawingOf(shown, looks);
   const marked = beat === 'cause' ? new Set() : violatorsIn(step, violated);
-  const all = shownThings(shown, drawn, looks, details.logs);
+  const all = shownThings(shown, drawn, looks, details);
   const seatedIn = (frame: ReturnType<typeof frameOf>) => ({
     ...frame,
     things: all.flatMap((thing, index) => {

@@ -16,7 +16,7 @@ import { clockLabel, type ClockEvent, type ClockMessage, type ClockRun } from '.
 export interface ClockRoom {
   /** In pixels. */
   readonly width: number;
-  /** In pixels. It is ignored where time runs downward. */
+  /** In pixels. Where time runs downward, the events may need more. */
   readonly height?: number;
   /** The number of steps to leave room for, so that events keep their places while a story goes on. */
   readonly steps?: number;
@@ -68,7 +68,7 @@ interface Frame {
   readonly length: number;
   /** Its size across them. */
   readonly breadth: number;
-  /** The distance between two steps. */
+  /** The least distance between two events of a lane. */
   readonly pace: number;
   /** The size of the type of a clock. */
   readonly clockSize: number;
@@ -84,23 +84,36 @@ interface Frame {
 /** With less room between two events of a lane, their clocks would touch. */
 const spacingMin = 60;
 
-/** The fewest steps between two events of a lane, up to 2. */
-function closestIn(events: readonly ClockEvent[]): number {
-  return events.some(({ lane }, index) => events[index - 1]?.lane === lane) ? 1 : 2;
+/** How much later an event is than the one before it, if that is on another lane and hasn't caused it. */
+const lag = 0.3;
+
+/**
+ * The time of each event, by its step. It is one unit after the previous event of its lane and after the sending of its
+ * message. Concurrent events are closer than that, but keep the order of the run.
+ */
+function timesOf({ events, messages }: ClockRun): ReadonlyMap<number, number> {
+  const times = new Map<number, number>();
+  const timeOf = (event: ClockEvent | undefined) => times.get(event?.step ?? 0) ?? 0;
+  for (const [index, event] of events.entries()) {
+    const onLane = events.slice(0, index).findLast(({ lane }) => lane === event.lane);
+    const sending = messages.find(({ to }) => to === event)?.from;
+    const causes = Math.max(timeOf(onLane), timeOf(sending));
+    times.set(event.step, Math.max(causes + 1, timeOf(events[index - 1]) + lag));
+  }
+  return times;
 }
 
-function frameOf(
-  { lanes, events }: ClockRun,
-  { width, height = 440, steps = 0 }: ClockRoom,
-): Frame {
-  const count = Math.max(steps, events.at(-1)?.step ?? 0, 4);
+function frameOf(run: ClockRun, { width, height = 440, steps = 0 }: ClockRoom): Frame {
+  const { lanes } = run;
+  const times = timesOf(run);
+  // About one of two steps is concurrent with the one before it.
+  const duration = Math.max((steps * (1 + lag)) / 2, ...times.values(), 3.5);
   const head = Math.max(...lanes.map(headWidth));
-  const isUpright =
-    (closestIn(events) * (width - head - 64)) / (count + 0.5) < spacingMin || width < 520;
-  const start = isUpright ? 70 : head + 24;
-  const length = isUpright ? start + (count + 0.5) * (count > 8 ? 34 : 44) + 40 : width;
+  const isUpright = (width - head - 64) / duration < spacingMin || width < 520;
+  const start = isUpright ? 60 : head + 24;
+  const length = isUpright ? Math.max(height, start + duration * 36 + 40) : width;
   const breadth = isUpright ? width : height;
-  const pace = (length - start - 40) / (count + 0.5);
+  const pace = (length - start - 40) / duration;
   const gap = breadth / (lanes.length + (isUpright ? 0.85 : 1));
   return {
     isUpright,
@@ -108,10 +121,10 @@ function frameOf(
     length,
     breadth,
     pace,
-    clockSize: isUpright ? 13 : Math.min(17, Math.floor((closestIn(events) * pace) / 4.6)),
+    clockSize: isUpright ? 13 : Math.max(12, Math.min(17, Math.floor(pace / 5.6))),
     gap,
     start,
-    along: (step) => start + step * pace,
+    along: (step) => start + ((times.get(step) ?? 0) - 0.25) * pace,
     across: (lane) => breadth / 2 + (lane - (lanes.length - 1) / 2) * gap,
     point: (along, across) => (isUpright ? { x: across, y: along } : { x: along, y: across }),
   };
@@ -165,7 +178,7 @@ function edgesOf(run: ClockRun, picked: ClockEvent, frame: Frame, direction: Dir
     );
     const nearest = inside.at(direction < 0 ? -1 : 0);
     if (nearest === undefined) return beyond(frame, direction);
-    return frame.along(nearest.step) - direction * Math.min(0.55 * frame.pace, 64);
+    return frame.along(nearest.step) - direction * Math.min(0.5 * frame.pace, 64);
   });
 }
 
@@ -263,7 +276,7 @@ function messageElement({ from, to, lane }: ClockMessage, frame: Frame): SvgElem
   const short = lane - Math.sign(lane - from.lane) * 0.35;
   const end = to
     ? centerOf(to, frame)
-    : frame.point(frame.along(from.step + 0.5), frame.across(short));
+    : frame.point(frame.along(from.step) + frame.pace / 2, frame.across(short));
   const far = Math.hypot(end.x - start.x, end.y - start.y);
   const at = (distance: number) => ({
     x: start.x + ((end.x - start.x) * distance) / far,
@@ -361,7 +374,7 @@ const rules: StyleRules = {
   text: `font-family: ${fonts.sans}; fill: var(--ink)`,
   'g text': 'dominant-baseline: central',
   // For the text of a slide around the diagram.
-  '.mid': 'text-anchor: middle',
+  '.b': 'font-weight: 650',
   '.soft': 'fill: var(--ink-2)',
   '.hatch': 'stroke: var(--edge); opacity: 0.2',
   '.cone.past': 'fill: var(--hue-1-wash); stroke: var(--hue-1-line)',

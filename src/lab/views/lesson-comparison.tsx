@@ -1,0 +1,45 @@
+import { useMemo } from 'preact/hooks';
+import { followEndings } from '../../lessons/follow-lesson.ts';
+import type { Comparison } from '../../lessons/lesson.ts';
+import { endingPicture } from '../../report/network/ending-picture.ts';
+import { pictureElement } from '../../report/svg.ts';
+import { lessonPlace, type OpenProtocol } from '../state/lab.ts';
+import { Icon } from './header.tsx';
+import { FittedPicture, PictureView } from './picture.tsx';
+
+interface ComparisonProps {
+  readonly shown: OpenProtocol;
+  readonly comparison: Comparison;
+}
+
+/** Two ways in which the run of the main picture can end: with harm, and with its repair. */
+export function ComparisonPanels({ shown: { loaded }, comparison }: ComparisonProps) {
+  const place = lessonPlace.value;
+  const endings = useMemo(
+    () => (place === undefined ? [] : followEndings(loaded.protocol, place.lesson, place.stage)),
+    [comparison],
+  );
+  return (
+    <>
+      <h2 class="first-picture">
+        <span class="n">1</span> {comparison.title}
+      </h2>
+      {endings.map((ending, index) => (
+        <section key={index} class={`plate ending${ending.isHarm ? ' harmful' : ''}`}>
+          <h2>
+            <span class="n">{index === 0 ? 2 : 'or'}</span> {ending.title}
+            <span class={`result ${ending.isHarm ? 'bad' : 'good'}`}>
+              <Icon name={ending.isHarm ? 'cross' : 'check'} /> {ending.says}
+            </span>
+          </h2>
+          <FittedPicture>
+            {(width, height) => {
+              const picture = endingPicture(ending, { width, height, isTouched: false });
+              return <PictureView picture={pictureElement(picture, { id: `ending-${index}` })} />;
+            }}
+          </FittedPicture>
+        </section>
+      ))}
+    </>
+  );
+}
