@@ -49,7 +49,7 @@ function wordsIn(page: Page): Promise<unknown> {
         ...all('.tree [aria-current=true]', chart).map((box) => box.dataset.path).sort(),
       ]),
       messages: all('#network .messages > li').map((row) => text(row, 'code').split('(')[0] + ' ' + text(row, '.route')).sort(),
-      next: all('.action').map((one) => one.dataset.label).sort(),
+      next: [...new Set(all('.action').map((one) => one.dataset.label))].sort(),
       steps: all('.steps button').slice(1).map((one) => Number(one.dataset.depth)),
     };
   })()`);
