@@ -1,4 +1,5 @@
-import * as z from 'zod';
+import * as z from 'zod/mini';
+import english from 'zod/v4/locales/en.js';
 import { FaultlineError } from '../../errors.ts';
 import { faultKindsOn, type Faults, type Network, type Time } from '../../protocol/faults.ts';
 import type { PropertyKind } from '../../protocol/property.ts';
@@ -16,29 +17,39 @@ import {
   type ItfValue,
 } from './trace-file.ts';
 
-const budget = z.union([z.int().nonnegative(), z.literal('unbounded')]).meta({ id: 'budget' });
+// The lab loads this file, and zod's functions are a third of the size of its methods, which a bundler can't leave out.
+const inEnglish = { error: english().localeError };
+
+function described<Schema extends z.ZodMiniType>(schema: Schema, description: string): Schema {
+  return schema.check(z.describe(description));
+}
+
+const count = z.int().check(z.nonnegative());
+const ordinal = z.int().check(z.positive());
+
+const budget = z.union([count, z.literal('unbounded')]).check(z.meta({ id: 'budget' }));
 
 const scope = {
-  roles: z.array(z.string()).exactOptional(),
-  processes: z.array(z.string()).exactOptional(),
+  roles: z.exactOptional(z.array(z.string())),
+  processes: z.exactOptional(z.array(z.string())),
 };
-const budgeted = { ...scope, max: budget, maxEach: z.int().nonnegative().exactOptional() };
+const budgeted = { ...scope, max: budget, maxEach: z.exactOptional(count) };
 
-const network: z.ZodType<Network> = z.object({
+const network: z.ZodMiniType<Network> = z.object({
   order: z.enum(['unordered', 'fifo', 'set']),
-  delivery: z.enum(['consumes', 'keeps']).exactOptional(),
-  ignored: z.enum(['consumed', 'deferred']).exactOptional(),
-  loss: z.object(budgeted).exactOptional(),
-  duplication: z.object(budgeted).exactOptional(),
-  reordering: z.object(budgeted).exactOptional(),
-} satisfies Record<keyof Network, z.ZodType>);
+  delivery: z.exactOptional(z.enum(['consumes', 'keeps'])),
+  ignored: z.exactOptional(z.enum(['consumed', 'deferred'])),
+  loss: z.exactOptional(z.object(budgeted)),
+  duplication: z.exactOptional(z.object(budgeted)),
+  reordering: z.exactOptional(z.object(budgeted)),
+} satisfies Record<keyof Network, z.ZodMiniType>);
 
 const crash = z.object({
   ...budgeted,
-  atOnce: z.int().nonnegative().exactOptional(),
-  restart: z.boolean().exactOptional(),
-  amnesia: budget.exactOptional(),
-  cutsBroadcast: z.boolean().exactOptional(),
+  atOnce: z.exactOptional(count),
+  restart: z.exactOptional(z.boolean()),
+  amnesia: z.exactOptional(budget),
+  cutsBroadcast: z.exactOptional(z.boolean()),
 });
 
 const groups = z.array(z.array(z.string()));
@@ -46,57 +57,57 @@ const groups = z.array(z.array(z.string()));
 const partition = z.object({
   ...scope,
   max: budget,
-  shapes: z
-    .array(z.union([z.enum(['isolated', 'halves', 'oneWay', 'bridge']), groups]))
-    .exactOptional(),
-  messages: z.enum(['held', 'dropped']).exactOptional(),
-  heal: z.boolean().exactOptional(),
+  shapes: z.exactOptional(
+    z.array(z.union([z.enum(['isolated', 'halves', 'oneWay', 'bridge']), groups])),
+  ),
+  messages: z.exactOptional(z.enum(['held', 'dropped'])),
+  heal: z.exactOptional(z.boolean()),
 });
 
 const drift = z.object({
   ...scope,
-  ticks: z.int().nonnegative(),
-  max: budget.exactOptional(),
+  ticks: count,
+  max: z.exactOptional(budget),
 });
 
-const faults: z.ZodType<Faults> = z.object({
-  crash: crash.exactOptional(),
-  pause: z.object(budgeted).exactOptional(),
-  partition: partition.exactOptional(),
-  drift: drift.exactOptional(),
-  total: z.int().nonnegative().exactOptional(),
-} satisfies Record<keyof Faults, z.ZodType>);
+const faults: z.ZodMiniType<Faults> = z.object({
+  crash: z.exactOptional(crash),
+  pause: z.exactOptional(z.object(budgeted)),
+  partition: z.exactOptional(partition),
+  drift: z.exactOptional(drift),
+  total: z.exactOptional(count),
+} satisfies Record<keyof Faults, z.ZodMiniType>);
 
-const time: z.ZodType<Time> = z.object({
+const time: z.ZodMiniType<Time> = z.object({
   timeouts: z.enum(['nondeterministic', 'accurate', 'timed']),
-  tick: z.number().positive().exactOptional(),
-  delayMax: z.int().nonnegative().exactOptional(),
+  tick: z.exactOptional(z.number().check(z.positive())),
+  delayMax: z.exactOptional(count),
 });
 
-const event = z.looseObject({ type: z.string() }).meta({ id: 'event' });
+const event = z.looseObject({ type: z.string() }).check(z.meta({ id: 'event' }));
 const envelope = z
   .looseObject({ type: z.string(), from: z.string(), to: z.string() })
-  .meta({ id: 'message' });
+  .check(z.meta({ id: 'message' }));
 
 const delivery = {
   process: z.string(),
   from: z.string(),
   message: event,
-  place: z.int().positive().exactOptional(),
+  place: z.exactOptional(ordinal),
 };
 const timeout = z.object({ kind: z.literal('timeout'), process: z.string(), timer: z.string() });
 const stimulus = z.object({ kind: z.literal('stimulus'), process: z.string(), event });
 const answer = z.object({
   kind: z.literal('answer'),
   process: z.string(),
-  actor: z.string().describe('The promise, observable or callback that answers.'),
+  actor: described(z.string(), 'The promise, observable or callback that answers.'),
   outcome: z.enum(['done', 'error', 'next', 'sends', 'receives']),
-  value: z.unknown().optional(),
+  value: z.optional(z.unknown()),
 });
 const restart = z.object({
   kind: z.literal('restart'),
   process: z.string(),
-  amnesia: z.literal(true).exactOptional(),
+  amnesia: z.exactOptional(z.literal(true)),
 });
 
 const cutStep = z.object({
@@ -107,14 +118,12 @@ const cutStep = z.object({
     answer,
     restart,
   ]),
-  sent: z.array(z.int().positive()).describe('Which messages of the step have left, from 1.'),
-  writes: z.int().nonnegative().describe('How often the durable context had changed.'),
-  heard: z
-    .array(z.string())
-    .exactOptional()
-    .describe(
-      'The types of the observations that monitors had heard; left out for the fewest that go with the rest.',
-    ),
+  sent: described(z.array(ordinal), 'Which messages of the step have left, from 1.'),
+  writes: described(count, 'How often the durable context had changed.'),
+  heard: described(
+    z.exactOptional(z.array(z.string())),
+    'The types of the observations that monitors had heard; left out for the fewest that go with the rest.',
+  ),
 });
 
 const driftedBy = z.union([z.literal(1), z.literal(-1)]);
@@ -129,26 +138,27 @@ const action = z
     z.object({
       kind: z.literal('crash'),
       process: z.string(),
-      during: cutStep.exactOptional(),
+      during: z.exactOptional(cutStep),
     }),
     z.object({ kind: z.enum(['pause', 'resume']), process: z.string() }),
-    z
-      .object({ kind: z.literal('drift'), process: z.string(), ticks: driftedBy })
-      .describe('Only in traces of earlier versions. Now a tick says which clocks drift.'),
+    described(
+      z.object({ kind: z.literal('drift'), process: z.string(), ticks: driftedBy }),
+      'Only in traces of earlier versions. Now a tick says which clocks drift.',
+    ),
     z.object({ kind: z.literal('partition'), groups, oneWay: z.boolean() }),
     z.object({ kind: z.literal('heal') }),
     z.object({
       kind: z.literal('tick'),
-      drift: z
-        .record(z.string(), driftedBy)
-        .exactOptional()
-        .describe('The clocks that moved by two ticks (1) or by none (-1).'),
+      drift: described(
+        z.exactOptional(z.record(z.string(), driftedBy)),
+        'The clocks that moved by two ticks (1) or by none (-1).',
+      ),
     }),
   ])
-  .meta({ id: 'action' });
+  .check(z.meta({ id: 'action' }));
 
-const processChange = z
-  .object({
+const processChange = z.pipe(
+  z.object({
     kind: z.literal('process'),
     process: z.string(),
     field: z.union([
@@ -157,12 +167,13 @@ const processChange = z
     ]),
     // A context key that is added or removed has no value on one side, and JSON can't express
     // undefined.
-    before: z.unknown().optional(),
-    after: z.unknown().optional(),
-  })
-  .transform(({ before, after, ...rest }) => ({ ...rest, before, after }));
+    before: z.optional(z.unknown()),
+    after: z.optional(z.unknown()),
+  }),
+  z.transform(({ before, after, ...rest }) => ({ ...rest, before, after })),
+);
 
-const change: z.ZodType<Change> = z
+const change: z.ZodMiniType<Change> = z
   .discriminatedUnion('kind', [
     processChange,
     z.object({ kind: z.enum(['sent', 'gone']), message: envelope }),
@@ -173,10 +184,10 @@ const change: z.ZodType<Change> = z
       after: z.unknown(),
     }),
   ])
-  .meta({ id: 'change' });
+  .check(z.meta({ id: 'change' }));
 
 /** The structure of a state. */
-export const stateRecordSchema: z.ZodType<StateRecord> = z.object({
+export const stateRecordSchema: z.ZodMiniType<StateRecord> = z.object({
   processes: z.array(
     z.object({
       id: z.string(),
@@ -185,40 +196,41 @@ export const stateRecordSchema: z.ZodType<StateRecord> = z.object({
       state: z.unknown(),
       context: z.record(z.string(), z.unknown()),
       timers: z.array(z.string()),
-      ticks: z
-        .record(z.string(), z.int())
-        .exactOptional()
-        .describe('In how many ticks each fires.'),
-      paused: z.literal(true).exactOptional(),
-      ahead: z.int().exactOptional().describe('By how many ticks its clock is ahead of time.'),
+      ticks: described(
+        z.exactOptional(z.record(z.string(), z.int())),
+        'In how many ticks each fires.',
+      ),
+      paused: z.exactOptional(z.literal(true)),
+      ahead: described(z.exactOptional(z.int()), 'By how many ticks its clock is ahead of time.'),
     }),
   ),
   messages: z.array(envelope),
-  due: z.array(z.int()).exactOptional().describe('In how many ticks each message is due.'),
-  monitors: z
-    .array(z.object({ id: z.string(), state: z.unknown(), context: z.unknown() }))
-    .exactOptional(),
-  partition: z.string().exactOptional().describe('Who is cut off from whom, as text.'),
+  due: described(z.exactOptional(z.array(z.int())), 'In how many ticks each message is due.'),
+  monitors: z.exactOptional(
+    z.array(z.object({ id: z.string(), state: z.unknown(), context: z.unknown() })),
+  ),
+  partition: described(z.exactOptional(z.string()), 'Who is cut off from whom, as text.'),
 });
 
 const step = z.object({
-  label: z.string().describe('The action in one line, for people.'),
+  label: described(z.string(), 'The action in one line, for people.'),
   action,
-  changes: z
-    .array(change)
-    .describe('Processes in order, then messages that have gone, then those that were sent.'),
+  changes: described(
+    z.array(change),
+    'Processes in order, then messages that have gone, then those that were sent.',
+  ),
 });
 
-const abstractTrace: z.ZodType<AbstractTrace> = z.object({
-  protocol: z.string().describe('The title of the abstract protocol.'),
-  start: stateRecordSchema.nullable(),
+const abstractTrace: z.ZodMiniType<AbstractTrace> = z.object({
+  protocol: described(z.string(), 'The title of the abstract protocol.'),
+  start: z.nullable(stateRecordSchema),
   isStart: z.boolean(),
   steps: z.array(
     z.object({
       kind: z.enum(['steps', 'stutters', 'breaks']),
-      label: z.string().nullable(),
+      label: z.nullable(z.string()),
       changes: z.array(change),
-      state: stateRecordSchema.nullable(),
+      state: z.nullable(stateRecordSchema),
     }),
   ),
   allowed: z.array(z.string()),
@@ -227,46 +239,51 @@ const abstractTrace: z.ZodType<AbstractTrace> = z.object({
 const property = z.object({
   name: z.string(),
   kind: z.enum(Object.keys(propertyKinds) as [PropertyKind, ...PropertyKind[]]),
-  says: z.string().describe('The property as a sentence.'),
+  says: described(z.string(), 'The property as a sentence.'),
 });
 
 const traceFile = z
   .object({
     format: z.literal('faultline-trace'),
-    version: z
-      .literal(traceFormatVersions)
-      .describe('2 for a trace with an answer of an actor, undefined or -0.'),
-    protocol: z.string().describe('The id of the protocol.'),
-    spec: z.string().describe('Where the protocol is found: a name or the path of a file.'),
+    version: described(
+      z.literal(traceFormatVersions),
+      '2 for a trace with an answer of an actor, undefined or -0.',
+    ),
+    protocol: described(z.string(), 'The id of the protocol.'),
+    spec: described(z.string(), 'Where the protocol is found: a name or the path of a file.'),
     parameters: z.record(z.string(), z.union([z.number(), z.boolean(), z.string()])),
-    mutation: z.string().optional(),
+    mutation: z.optional(z.string()),
     network,
     faults,
-    time: time.optional().describe('Left out where timers may fire at any moment.'),
-    property: property
-      .nullable()
-      .describe('What the trace shows; null for a trace that leads to an error in the spec.'),
-    verdict: z
-      .enum(['holds', 'holds in bounds', 'violated', 'unknown', 'no violation found'])
-      .nullable(),
-    initial: z.int().nonnegative().describe('Which initial state the trace begins in, from 0.'),
-    start: stateRecordSchema.describe('The initial state itself.'),
-    steps: z.array(step).transform(withDriftInTicks),
-    cycleStart: z
-      .int()
-      .nonnegative()
-      .optional()
-      .describe('The number of steps before the cycle, which repeats forever.'),
-    abstract: abstractTrace
-      .optional()
-      .describe(
-        'Of a counterexample to a refinement: the steps as the abstract protocol sees them.',
-      ),
+    time: described(z.optional(time), 'Left out where timers may fire at any moment.'),
+    property: described(
+      z.nullable(property),
+      'What the trace shows; null for a trace that leads to an error in the spec.',
+    ),
+    verdict: z.nullable(
+      z.enum(['holds', 'holds in bounds', 'violated', 'unknown', 'no violation found']),
+    ),
+    initial: described(count, 'Which initial state the trace begins in, from 0.'),
+    start: described(stateRecordSchema, 'The initial state itself.'),
+    steps: z.pipe(
+      z.array(step),
+      z.transform((steps) => withDriftInTicks(steps)),
+    ),
+    cycleStart: described(
+      z.optional(count),
+      'The number of steps before the cycle, which repeats forever.',
+    ),
+    abstract: described(
+      z.optional(abstractTrace),
+      'Of a counterexample to a refinement: the steps as the abstract protocol sees them.',
+    ),
   })
-  .meta({
-    title: 'Faultline trace',
-    description: 'A behavior of a protocol, which `faultline replay` takes again.',
-  });
+  .check(
+    z.meta({
+      title: 'Faultline trace',
+      description: 'A behavior of a protocol, which `faultline replay` takes again.',
+    }),
+  );
 
 /** A trace as JSON. It contains the complete model and all actions, so that the trace can be replayed. */
 export type TraceFile = Readonly<z.output<typeof traceFile>>;
@@ -294,14 +311,14 @@ export function requireTraceFile(
   placeIn: (path: readonly PropertyKey[]) => readonly PropertyKey[] = (path) => path,
 ): TraceFile {
   requireVersion(json);
-  const { data, error } = traceFile.safeParse(json);
+  const { data, error } = traceFile.safeParse(json, inEnglish);
   if (error === undefined) return data;
   throw wrongShape(error, placeIn);
 }
 
 /** The error for a wrong structure, with the first position. */
 export function wrongShape(
-  { issues: [issue] }: z.ZodError,
+  { issues: [issue] }: z.core.$ZodError,
   placeIn: (path: readonly PropertyKey[]) => readonly PropertyKey[] = (path) => path,
 ): FaultlineError {
   return notTrace(`At ${placeOf(placeIn(issue?.path ?? []))} ${problemOf(issue)}`);
@@ -379,21 +396,21 @@ function notTrace(problem: string): FaultlineError {
   );
 }
 
-const value: z.ZodType<ItfValue> = z.lazy(() =>
+const value: z.ZodMiniType<ItfValue> = z.lazy(() =>
   z.union([z.string(), z.boolean(), z.int(), z.array(value), special, z.record(recordKey, value)]),
 );
 
-const recordKey = z.string().regex(/^(?!#)/);
+const recordKey = z.string().check(z.regex(/^(?!#)/));
 
 const special = z.union([
-  z.strictObject({ '#bigint': z.string().regex(/^-?\d+$/) }),
+  z.strictObject({ '#bigint': z.string().check(z.regex(/^-?\d+$/)) }),
   z.strictObject({ '#tup': z.array(value) }),
   z.strictObject({ '#set': z.array(value) }),
   z.strictObject({ '#map': z.array(z.tuple([value, value])) }),
   z.strictObject({ '#unserializable': z.string() }),
 ]);
 
-const meta = z.record(z.string(), z.unknown()).optional();
+const meta = z.optional(z.record(z.string(), z.unknown()));
 
 /**
  * The structure of an ITF trace.
@@ -402,10 +419,10 @@ const meta = z.record(z.string(), z.unknown()).optional();
  */
 const itfTrace = z.looseObject({
   '#meta': meta,
-  params: z.array(z.string()).optional(),
+  params: z.optional(z.array(z.string())),
   vars: z.array(z.string()),
-  states: z.array(z.object({ '#meta': meta }).catchall(value)).min(1),
-  loop: z.int().nonnegative().optional(),
+  states: z.array(z.catchall(z.object({ '#meta': meta }), value)).check(z.minLength(1)),
+  loop: z.optional(count),
 });
 
 /** The implementation of `anyTraceFromJson`. */
@@ -413,7 +430,7 @@ export function parseAnyTrace(text: string): TraceFile | ItfTrace {
   const json = parseJson(text);
   const isItf = typeof json === 'object' && json !== null && 'states' in json && 'vars' in json;
   if (!isItf) return requireTraceFile(json);
-  const { data, error } = itfTrace.safeParse(json);
+  const { data, error } = itfTrace.safeParse(json, inEnglish);
   if (error !== undefined) throw wrongShape(error);
   const about = data['#meta']?.faultline;
   return about === undefined ? data : traceFileOf(data, about);
@@ -455,7 +472,7 @@ function recordOf(vars: readonly string[], state: ItfState, index: number): Stat
     ...(monitors !== undefined && { monitors }),
     ...(partition !== undefined && partition !== '' && { partition }),
   };
-  const { error } = stateRecordSchema.safeParse(record);
+  const { error } = stateRecordSchema.safeParse(record, inEnglish);
   if (error === undefined) return record as StateRecord;
   throw wrongShape(error, ([list, at, ...path]) =>
     list === 'messages'
