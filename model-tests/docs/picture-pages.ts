@@ -1,5 +1,10 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { warmFaultline } from '../cli/support/warm.ts';
+import { codeBlocksIn } from './code-blocks.ts';
 import type { GeneratedPage } from './generated-page.ts';
+import { readPage } from './page-files.ts';
 
 /** The pictures in the README and the guides, each with the command that draws it. */
 const commands = {
@@ -14,7 +19,23 @@ const commands = {
 } as const;
 
 /** A file for each picture. */
-export const picturePages = Object.entries(commands).map(([name, command]): GeneratedPage => ({
-  path: `docs/pictures/${name}.svg`,
-  render: async () => (await warmFaultline(command.split(' '))).stdout,
-}));
+export const picturePages: readonly GeneratedPage[] = [
+  ...Object.entries(commands).map(([name, command]) => ({
+    path: `docs/pictures/${name}.svg`,
+    render: async () => (await warmFaultline(command.split(' '))).stdout,
+  })),
+  { path: 'docs/pictures/order.svg', render: drawOrder },
+];
+
+/** Draws the machine that the guide to drawing prints. */
+async function drawOrder(): Promise<string> {
+  const blocks = codeBlocksIn(readPage('docs/guide/draw.md'));
+  const folder = mkdtempSync(join(tmpdir(), 'faultline-order-'));
+  const file = join(folder, 'order.ts');
+  try {
+    writeFileSync(file, blocks.find(({ name }) => name === 'order.ts')?.text ?? '');
+    return (await warmFaultline(['draw', file])).stdout;
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}

@@ -38,6 +38,7 @@ it('The TypeScript in the README and the guides has no type errors', () => {
     'login.ts',
     'lost-ping.test.ts',
     'lost-ping.ts',
+    'order.ts',
     'outbox.ts',
     'pages.ts',
     'payment.test.ts',

@@ -2,7 +2,7 @@ import type { Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
 import { clean, doIt, linkOf, opened, placeIn, shot } from '../support/lab-browser.ts';
 
-/** A click on a state shows what it does and when it was entered. The arrow keys move between states. */
+/** A click on a state shows what it does and when it was entered. The keyboard reaches states in the list. */
 async function tellsOfBoxes(page: Page): Promise<void> {
   const chart = page.locator('[data-chart=coordinator]');
   const details = chart.locator('.box-details');
@@ -14,12 +14,9 @@ async function tellsOfBoxes(page: Page): Promise<void> {
   await details.getByRole('button', { name: 'in step 1' }).press('Enter');
   expect(await placeIn(page)).toBe('step 1 of 2');
   expect(await details.textContent()).toContain('active now');
-  await chart.locator('.picture').focus();
-  for (const reached of ['the whole chart', 'starting', 'init']) {
-    await page.keyboard.press('ArrowDown');
-    expect(await page.locator('#said').textContent()).toBe(reached);
-  }
-  await page.keyboard.press('Enter');
+  await chart.getByText('As a list').press('Enter');
+  await chart.getByRole('button', { name: 'init', exact: true }).press('Enter');
+  expect(await page.locator('#said').textContent()).toContain('About init of coordinator');
   expect(await details.textContent()).toContain('Entered in the initial state');
   await page.keyboard.press('End');
 }
@@ -48,14 +45,9 @@ export function testCharts(): void {
       const page = await opened('#two-phase-commit/tiny');
       const coordinator = page.locator('[data-chart=coordinator]');
       await coordinator.locator('.state.active[data-state=init]').waitFor();
-      // Events are large enough to touch, unless the chart is fitted to the pane.
+      // Events are large enough to touch.
       const begin = coordinator.locator('.pill.can', { hasText: 'begin' });
-      const height = async () => (await begin.locator('rect').first().boundingBox())?.height ?? 0;
-      expect(await height()).toBeGreaterThanOrEqual(24);
-      const before = await height();
-      await page.getByRole('button', { name: 'Fit' }).click();
-      expect(await height()).toBeLessThan(before);
-      await page.getByRole('button', { name: 'Fit' }).click();
+      expect((await begin.locator('rect').boundingBox())?.height).toBeGreaterThanOrEqual(24);
       await begin.click();
       expect(await placeIn(page)).toBe('step 1 of 1');
       await coordinator.locator('.state.active[data-state=waiting]').waitFor();
@@ -101,10 +93,11 @@ function testShared(): void {
     const charts = page.locator('[data-chart]');
     const ids = async () =>
       Promise.all((await charts.all()).map((one) => one.getAttribute('data-chart')));
-    await page.locator('[data-chart=proposer2] .chips').waitFor();
+    await page.locator('[data-chart=proposer2] svg').waitFor();
     expect(await ids()).toEqual(['proposer2', 'acceptor1', 'learner1']);
-    expect(await page.locator('.chips .chip text').allTextContents()).toHaveLength(5);
-    await page.locator('.chip[data-chip=proposer1]').click();
+    const buttons = page.getByRole('group', { name: 'Whose chart' }).getByRole('button');
+    expect(await buttons.count()).toBe(5);
+    await buttons.getByText('proposer1: idle').click();
     expect(await ids()).toEqual(['proposer1', 'acceptor1', 'learner1']);
     // An event that changes no state is shown as a line in the box of its state.
     await page.locator('.inner-arrow.can[data-arrow="listening.on.prepare"]').click();

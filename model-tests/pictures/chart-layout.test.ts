@@ -1,7 +1,9 @@
 import {
   chartLayout,
   chartOutline,
+  chartPicture,
   modelOf,
+  pictureText,
   type ChartLayout,
   type ChartOutline,
   type LayoutEngine,
@@ -10,6 +12,7 @@ import { fc, it as property } from '@fast-check/vitest';
 import Elk from 'elkjs/lib/elk.bundled.js';
 import { describe, expect, it } from 'vitest';
 import { createMachine, type AnyStateMachine } from 'xstate';
+import { faces } from '../../src/report/chart/labels.ts';
 import { everySpec } from '../support/every-spec.ts';
 import { layoutFaults } from '../support/layout-faults.ts';
 
@@ -142,6 +145,53 @@ describe('the picture of a chart', () => {
   });
 });
 
+describe('a small chart', () => {
+  const config = {
+    id: 'order',
+    initial: 'cart',
+    states: {
+      cart: { on: { checkout: { guard: 'hasItems', target: 'paying' } } },
+      paying: {
+        initial: 'reserving',
+        on: { cancel: 'canceled' },
+        states: {
+          reserving: { on: { reserved: 'charging', soldOut: '#order.canceled' } },
+          charging: { on: { paid: '#order.shipped', declined: 'waiting' } },
+          waiting: { after: { 2000: 'charging' } },
+        },
+      },
+      shipped: { type: 'final' },
+      canceled: { type: 'final' },
+    },
+  } as const;
+  const noEngine: LayoutEngine = () => Promise.reject(new Error('The kernel is not needed.'));
+  const rowOf = (more: object = {}) =>
+    chartLayout(chartOutline(createMachine({ ...config, ...more })), noEngine);
+
+  it('has its main path on one level, through a compound state, and detours below it', async () => {
+    const { states, arrows, main } = await rowOf();
+    const path = arrows.filter(({ name }) => main.includes(name));
+    const [level = 0, ...others] = new Set(path.flatMap(({ points }) => points.map(({ y }) => y)));
+    expect([path.length, others]).toEqual([3, []]);
+    const below = states.filter(({ box }) => box.y > level).map(({ key }) => key);
+    expect(below).toEqual(['waiting', 'canceled']);
+  });
+
+  it('has a legend of the signs that it uses, and no text under 12 px', async () => {
+    const text = pictureText(chartPicture(await rowOf()));
+    const legend = text.slice(text.indexOf('class="legend"')).matchAll(/>([^<>]+)<\/text>/g);
+    const signs = ['main path', 'initial', 'state', 'final', 'event', '[guard]'];
+    expect([...legend].map(([, word]) => word)).toEqual(signs);
+    expect(Math.min(...Object.values(faces).map(({ size }) => size))).toBe(12);
+  });
+
+  it('is refused if its main path names no state, with the names that work', async () => {
+    const naming = (path: string) => rowOf({ meta: { faultline: { mainPath: [path] } } });
+    await expect(naming('waiting')).rejects.toThrow(/names "waiting".*paying\.waiting/s);
+    expect((await naming('paying.waiting')).main).toContain('paying.charging.on.declined');
+  });
+});
+
 describe('a large chart', () => {
   const names = Array.from({ length: 12 }, (_, at) => `step${at}`);
   const wordy = (target: string) => ({
@@ -184,7 +234,7 @@ describe('the check of pictures', () => {
     ['states on.sound.loud and on.sound.mute overlap', stateOnto('on.sound.mute', 'on.sound.loud')],
     ['states on and on.sound overlap', stateOnto('on.sound', 'off')],
     ['state off is outside of the picture', moveState('off', { x: -1000, y: 0 })],
-    ['the words of state off stick out', moveState('off', { x: 20, y: 0 })],
+    ['the words of state off stick out', moveState('off', { x: 40, y: 0 })],
     [
       'the labels of off.on.power and on.on.power overlap',
       labelOnto('off.on.power', 'on.on.power'),
@@ -197,12 +247,13 @@ describe('the check of pictures', () => {
     ],
     [
       'the line of on.on.reset runs through state on.sound.loud',
-      moveLine('on.on.reset', { x: 8, y: 8 }),
+      lineThrough('on.on.reset', 'on.sound.loud'),
     ],
     [
       'the line of on.on.power runs through the label of off.on.power',
       labelOnto('off.on.power', 'on.on.power', 100),
     ],
+    ['a line runs across the words of off.on.power', lineOntoWords('off.on.power')],
     ['arrow on.onDone has an empty label', emptyLabel('on.onDone')],
   ])('finds that %s', async (fault, broken) => {
     expect(layoutFaults(broken(await drawn))).toContain(fault);
@@ -247,6 +298,21 @@ function moveLine(name: string, by: { readonly x: number; readonly y: number }) 
     ...arrow,
     points: arrow.points.map(({ x, y }) => ({ x: x + by.x, y: y + by.y })),
   }));
+}
+
+function lineThrough(name: string, path: string) {
+  return (layout: ChartLayout): ChartLayout => {
+    const { x, y } = layout.states.find((state) => state.path === path)!.box;
+    const end = { x: x + 8, y: y + 8 };
+    return changeArrow(name, (arrow) => ({ ...arrow, points: [{ ...end, y: 0 }, end] }))(layout);
+  };
+}
+
+function lineOntoWords(name: string) {
+  return changeArrow(name, (arrow) => {
+    const { x, y, width } = arrow.content.lines[0]!;
+    return { ...arrow, points: [x, x + width].map((at) => ({ x: at, y: y - 4 })) };
+  });
 }
 
 function emptyLabel(name: string) {

@@ -69,6 +69,9 @@ function arrowFaults(layout: ChartLayout, arrow: PlacedArrow): readonly string[]
     ...(layout.arrows.filter(isOnLine).some(isNear)
       ? []
       : [`the label of ${name} is away from its line`]),
+    ...(wordsOf(content).some((box) => allWays(layout).some((way) => crosses(way, box)))
+      ? [`a line runs across the words of ${name}`]
+      : []),
     ...others
       .filter((other) => overlaps(label, other.label))
       .map((other) => `the labels of ${name} and ${other.name} overlap`),

@@ -1,8 +1,7 @@
-import Elk from 'elkjs/lib/elk.bundled.js';
 import type { LayoutEngine, LayoutNode } from '../report/chart/graph.ts';
 
-/** The layout of the Eclipse Layout Kernel, in this thread. */
+/** The layout of the Eclipse Layout Kernel, in this thread. It is slow to load, and small charts don't need it. */
 export const layoutEngine: LayoutEngine = async (graph) => {
-  const kernel = new Elk.default();
-  return (await kernel.layout(graph)) as LayoutNode;
+  const { default: Elk } = await import('elkjs/lib/elk.bundled.js');
+  return (await new Elk.default().layout(graph)) as LayoutNode;
 };

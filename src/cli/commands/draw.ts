@@ -28,6 +28,7 @@ import {
   type CommandInput,
   type CommandRun,
 } from '../options/options.ts';
+import { layoutEngine } from '../layout-engine.ts';
 import type { FoundSpec } from '../load/specs.ts';
 import { writeOut } from '../terminal.ts';
 import { printText, savedTrace, writeText } from '../trace-files.ts';
@@ -111,8 +112,6 @@ async function chartText(drawing: Drawing): Promise<Text> {
   const overlay = trace === undefined ? coverageFor(role, drawing) : wayOf(trace, role, given);
   if (format === 'mermaid') return chartMermaid(part, overlay);
   if (format === 'dot') return chartDot(part, overlay);
-  // The layout kernel takes longer to load than all the rest.
-  const { layoutEngine } = await import('../layout-engine.ts');
   if (format === 'json') {
     const layout = await chartLayout(part, layoutEngine, overlay?.notes);
     const isCounted = switchOption(given, 'coverage') === true;

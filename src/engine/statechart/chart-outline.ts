@@ -13,6 +13,8 @@ export interface ChartOutline {
   readonly states: readonly OutlineState[];
   /** In document order. */
   readonly arrows: readonly OutlineArrow[];
+  /** The paths of the states that the main path visits, from `meta.faultline.mainPath`; left out without that. */
+  readonly mainPath?: readonly string[];
 }
 
 /** A state of a chart. It may contain other states. */
@@ -89,10 +91,13 @@ export function outlineWithCode(chart: AnyStateMachine): ChartOutline {
 type ReadCode = typeof codeText;
 
 function outlineOf(chart: AnyStateMachine, read: ReadCode): ChartOutline {
+  const meta = chart.root.meta as { faultline?: { mainPath?: unknown } } | undefined;
+  const mainPath = meta?.faultline?.mainPath;
   return {
     id: `${chart.id as string | number}`,
     states: nodesOf(chart).map((node) => outlineState(node, read)),
     arrows: partsOf(chart).flatMap((part) => outlineArrow(part, read)),
+    ...(mainPath !== undefined && { mainPath: [mainPath].flat().map(String) }),
   };
 }
 

@@ -1,18 +1,7 @@
 import { signal } from '@preact/signals';
-import type { ComponentChildren } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
-import { chartName, type ChartLayout } from '../../report/chart/layout.ts';
-import { chartPicture } from '../../report/chart/picture.ts';
-import { fitted, textWidth } from '../../report/geometry.ts';
+import { chartName } from '../../report/chart/layout.ts';
 import { actionSentence } from '../../report/step-words.ts';
-import {
-  element,
-  pictureText,
-  svgText,
-  textElement,
-  type Picture,
-  type SvgElement,
-} from '../../report/svg.ts';
 import type { OutlineArrow, OutlineState } from '../../engine/statechart/chart-outline.ts';
 import { takeAction } from '../commands/steps.ts';
 import {
@@ -23,24 +12,29 @@ import {
 } from '../session/charts.ts';
 import { panesOfLesson } from '../session/lessons.ts';
 import { layoutOf, loadLayout } from '../state/chart-files.ts';
-import { checking, lessonPlace, offendersAt, type OpenProtocol } from '../state/lab.ts';
+import { lessonPlace, type OpenProtocol } from '../state/lab.ts';
 import { isGuided } from '../state/layout.ts';
 import { OnDemand } from './deferred-render.tsx';
-import { StateDetails, inspectState, areChartsFitted, ChartDrawing } from './live-chart.tsx';
+import {
+  ChartDrawing,
+  inspectState,
+  StateDetails,
+  untakenIn,
+  type ChartProps,
+} from './live-chart.tsx';
 import { Pane } from './pane.tsx';
-import { SavePicture } from './picture.tsx';
 import { outlinesIn, type ChartNow } from '../../traces/simulation/chart-now.ts';
 import { enabledHere, selectedNode } from '../../traces/simulation/run.ts';
 
 /** With more charts, processes with the same role share one. */
 const picturesMax = 5;
 
-/** The clicked transition, if several actions take it. */
-const manyWays = signal<{ readonly id: string; readonly arrow: string } | undefined>(undefined);
+/** The process in whose chart a transition was clicked that several actions take. Its list opens. */
+const manyWays = signal<string | undefined>(undefined);
 
 /** The statechart of each process, with its current state and last transition. */
 export function ChartsPane({ shown }: { readonly shown: OpenProtocol }) {
-  const { model, session } = shown;
+  const { model } = shown;
   const isBrief = areBrief();
   useEffect(() => {
     for (const outline of outlinesIn(model)) loadLayout(outline, isBrief);
@@ -53,28 +47,9 @@ export function ChartsPane({ shown }: { readonly shown: OpenProtocol }) {
   const groups = charts.length > picturesMax ? sharing(charts) : charts.map((chart) => [chart]);
   return (
     <Pane id="charts" title="Statecharts" keyName="H">
-      <p class="buttons">
-        {!isBrief && (
-          <button
-            type="button"
-            class="small"
-            aria-pressed={areChartsFitted.value}
-            onClick={() => (areChartsFitted.value = !areChartsFitted.value)}
-          >
-            Fit
-          </button>
-        )}
-        {session.nodes.length === 1 && (
-          <span class="quiet">
-            Click an event with a bold border to let it happen, or a state for details.
-          </span>
-        )}
-      </p>
-      <div class="charts">
-        {groups.map((group) => (
-          <SharedChart key={group[0]?.id} charts={group} shown={shown} />
-        ))}
-      </div>
+      {groups.map((group) => (
+        <SharedChart key={group[0]?.id} charts={group} shown={shown} />
+      ))}
     </Pane>
   );
 }
@@ -100,81 +75,41 @@ function SharedChart({ charts, shown }: SharedChartProps) {
   const acting = charts.find(({ taken }) => taken.size > 0);
   const chart = (choice.at === selected ? chosen : undefined) ?? acting ?? chosen ?? charts[0];
   if (chart === undefined) return null;
-  const look = (id: string) => choose({ id, at: selected });
+  const { id, outline, ways } = chart;
+  const layout = layoutOf(outline, areBrief());
+  const never = untakenIn(chart) ?? [];
+  const take = (arrow: string) => {
+    const [only, ...more] = ways.get(arrow) ?? [];
+    if (more.length > 0) manyWays.value = id;
+    else if (only !== undefined) takeAction(only);
+  };
   return (
-    <OneChart chart={chart} shown={shown} sharing={charts} choose={look}>
+    <section class="chart" data-chart={id} aria-label={`Statechart of ${id}`}>
+      <h3>
+        {id}
+        {!chart.isUp && <span class="bad"> ✕ down</span>}
+        {chart.lost.size > 1 && <span class="quiet">, was {[...chart.lost].at(-1)}</span>}
+      </h3>
       {charts.length > 1 && (
         <p class="buttons" role="group" aria-label="Whose chart">
-          {charts.map(({ id, active }) => (
+          {charts.map((one) => (
             <button
               type="button"
               class="small"
-              key={id}
-              aria-pressed={id === chart.id}
-              onClick={() => look(id)}
+              key={one.id}
+              aria-pressed={one === chart}
+              onClick={() => choose({ id: one.id, at: selected })}
             >
-              {id}: {[...active].at(-1) ?? 'down'}
+              {one.id}: {[...one.active].at(-1) ?? 'down'}
             </button>
           ))}
         </p>
       )}
-    </OneChart>
-  );
-}
-
-interface OneChartProps {
-  readonly chart: ChartNow;
-  readonly shown: OpenProtocol;
-  readonly sharing: readonly ChartNow[];
-  readonly choose: (id: string) => void;
-  readonly children: ComponentChildren;
-}
-
-function OneChart({ chart, shown, sharing: others, choose, children }: OneChartProps) {
-  const { id, outline, ways } = chart;
-  const layout = layoutOf(outline, areBrief());
-  const around = guardSurroundings(selectedNode(shown.session));
-  const { model, session } = shown;
-  const offenders = offendersAt(selectedNode(session));
-  const untaken = untakenIn(chart);
-  const never = new Set(untaken.map(({ name }) => name));
-  const asks = manyWays.value?.id === id ? manyWays.value.arrow : undefined;
-  const take = (arrow: string) => {
-    const [only, ...more] = ways.get(arrow) ?? [];
-    if (only !== undefined && more.length === 0) takeAction(only);
-    else if (only !== undefined) manyWays.value = { id, arrow };
-  };
-  const placeOf = (one: string) => model.processes.findIndex((other) => other.id === one);
-  return (
-    <section class="chart" data-chart={id} aria-label={`Statechart of ${id}`}>
-      <h3>
-        {id} {chart.role !== id && <span class="role">{chart.role}</span>}
-        {!chart.isUp && <span class="bad"> ✕ down</span>}
-        {chart.lost.size > 1 && <span class="role">, was {[...chart.lost].at(-1)}</span>}
-      </h3>
-      {children}
       {layout === null && <p class="quiet">Charts with custom parameters have no picture.</p>}
-      {layout !== undefined && layout !== null && (
-        <>
-          <ChartDrawing
-            chart={chart}
-            layout={layout}
-            take={take}
-            never={never}
-            offends={offenders.has(`${id} state`)}
-            tooltip={(arrow) => around.guardOf(id, arrow)?.words}
-            chips={others.length > 1 ? chipsIn(layout, others, placeOf) : ''}
-            choose={choose}
-          />
-          <SavePicture
-            name={`${shown.entry.name}-${id}`}
-            draw={(theme) => pictureText(pictureNow(chart, layout, never), { theme })}
-          />
-        </>
-      )}
-      {untaken.length > 0 && <Untaken arrows={untaken} />}
+      {layout && <ChartDrawing {...{ chart, shown, layout, take }} />}
+      <Untaken arrows={outline.arrows.filter(({ name }) => never.includes(name))} />
       <StateDetails chart={chart} shown={shown} />
-      <ChartList {...{ chart, shown, around, asks }} />
+      <ChartList chart={chart} shown={shown} />
     </section>
   );
 }
@@ -187,6 +122,7 @@ function sharing(charts: readonly ChartNow[]): readonly (readonly ChartNow[])[] 
 
 /** The transitions that are never taken, which are dashed in the picture. */
 function Untaken({ arrows }: { readonly arrows: readonly OutlineArrow[] }) {
+  if (arrows.length === 0) return null;
   return (
     <details class="untaken">
       <summary>
@@ -205,62 +141,42 @@ function Untaken({ arrows }: { readonly arrows: readonly OutlineArrow[] }) {
   );
 }
 
-/** The picture of a chart, with its active states and last transition. */
-function pictureNow(
-  { active, taken }: ChartNow,
-  layout: ChartLayout,
-  never: ReadonlySet<string>,
-): Picture {
-  // The root is always active, so marking it adds nothing.
-  const marked = new Set([...active].filter((path) => path !== ''));
-  return chartPicture(layout, { active: marked, taken, never });
-}
-
-/** A chart as a list. */
-interface ChartListProps {
-  readonly chart: ChartNow;
-  readonly shown: OpenProtocol;
-  /** The facts about the selected state. */
-  readonly around: GuardSurroundings;
-  /** The clicked transition, if several actions take it. */
-  readonly asks: string | undefined;
-}
-
 /** The chart as a nested list of states, with the transitions of the active ones. */
-function ChartList({ chart, shown, around, asks }: ChartListProps) {
+function ChartList({ chart, shown }: ChartProps) {
+  const list = () => {
+    const around = guardSurroundings(selectedNode(shown.session));
+    return <States {...{ chart, shown, around }} closed={closedArrows(chart, around)} parent="" />;
+  };
   return (
-    <OnDemand summary="As a list" isWanted={asks !== undefined}>
-      {() => (
-        <ul class="tree">
-          <States
-            {...{ chart, shown, around }}
-            closed={closedArrows(chart, around)}
-            parent={chart.outline.states[0]?.path ?? ''}
-          />
-        </ul>
-      )}
+    <OnDemand summary="As a list" isWanted={manyWays.value === chart.id}>
+      {list}
     </OnDemand>
   );
 }
 
-interface StatesProps extends Omit<ChartListProps, 'asks'> {
+interface StatesProps extends ChartProps {
+  readonly around: GuardSurroundings;
   /** The transitions from active states that are not possible now. */
   readonly closed: readonly ClosedArrow[];
   readonly parent: string;
 }
 
 function States(props: StatesProps) {
-  const { chart, parent } = props;
-  return chart.outline.states
-    .filter((state) => state.parent === parent)
-    .map((state) => <OneState key={state.path} {...props} state={state} />);
+  const states = props.chart.outline.states.filter(({ parent }) => parent === props.parent);
+  if (states.length === 0) return null;
+  return (
+    <ul class="tree">
+      {states.map((state) => (
+        <OneState key={state.path} {...props} state={state} />
+      ))}
+    </ul>
+  );
 }
 
 function OneState(props: StatesProps & { readonly state: OutlineState }) {
   const { chart, state } = props;
   const { path, key, kind } = state;
   const isActive = chart.active.has(path);
-  const hasInside = chart.outline.states.some((other) => other.parent === path);
   const arrows = isActive ? chart.outline.arrows.filter(({ source }) => source === path) : [];
   return (
     <li aria-current={isActive ? 'true' : undefined} data-path={path}>
@@ -279,11 +195,7 @@ function OneState(props: StatesProps & { readonly state: OutlineState }) {
           ))}
         </ul>
       )}
-      {hasInside && (
-        <ul class="tree">
-          <States {...props} parent={path} />
-        </ul>
-      )}
+      <States {...props} parent={path} />
     </li>
   );
 }
@@ -326,50 +238,4 @@ function Arrow({
 export function arrowText({ kind, trigger, targets }: OutlineArrow): string {
   const what = kind === 'after' ? `after ${trigger}` : trigger === '' ? kind : trigger;
   return targets.length === 0 ? what : `${what} → ${targets.join(', ')}`;
-}
-
-const face = { size: 11, bold: true };
-const height = 18;
-const gap = 3;
-
-/**
- * Marks the current state of each process in a shared chart.
- *
- * @param colourOf - The index of a process, which determines its color.
- */
-function chipsIn(
-  layout: ChartLayout,
-  charts: readonly ChartNow[],
-  colourOf: (id: string) => number,
-): string {
-  return layout.states
-    .flatMap(({ path, box }) => {
-      const here = charts.filter((chart) => leafOf(chart) === path);
-      let right = box.x + box.width + 8;
-      return here.toReversed().map(({ id }): SvgElement => {
-        const text = fitted(id, box.width, face);
-        const width = textWidth(text, face) + 14;
-        right -= width + gap;
-        const at = { x: right, y: box.y + 3 - height };
-        return element('g', { class: `chip own-${(colourOf(id) % 8) + 1}`, 'data-chip': id }, [
-          element('rect', { ...at, width, height, rx: height / 2 }),
-          textElement(text, { x: right + width / 2, y: at.y + 13, anchor: 'middle', ...face }),
-        ]);
-      });
-    })
-    .map(svgText)
-    .join('');
-}
-
-/** The innermost active state; in a parallel state, that of the last region. */
-function leafOf({ active }: ChartNow): string | undefined {
-  return [...active].at(-1);
-}
-
-/** The transitions that are never taken; empty until a complete check. */
-function untakenIn({ role, outline }: ChartNow): readonly OutlineArrow[] {
-  const known = checking.value;
-  if (known.kind !== 'done') return [];
-  const names = new Set(known.checked.untaken[role]);
-  return outline.arrows.filter(({ name }) => names.has(name));
 }

@@ -18,7 +18,7 @@ export function namesOfArrow(name: string): readonly string[] {
  * leaves out effects, transitions that change no state, and a first state that is left at once.
  */
 export function briefOutline(outline: ChartOutline): ChartOutline {
-  const { id, states, arrows } = withoutTransientStart(outline);
+  const { states, arrows } = withoutTransientStart(outline);
   const groups = new Map<string, OutlineArrow[]>();
   for (const arrow of arrows) {
     const { source, targets } = arrow;
@@ -41,8 +41,10 @@ export function briefOutline(outline: ChartOutline): ChartOutline {
   });
   const causeOf = ({ source, kind, trigger }: OutlineArrow) => [source, kind, trigger].join(' ');
   const causes = merged.map(causeOf);
+  const mainPath = outline.mainPath?.filter((path) => states.some((one) => one.path === path));
   return {
-    id,
+    id: outline.id,
+    ...(mainPath && { mainPath }),
     states: states.map(({ path, key, parent, kind, initial }) => {
       return { path, key, parent, kind, initial, tags: [], entry: [], exit: [], description: null };
     }),

@@ -7,7 +7,7 @@ describe('chartMermaid', () => {
     expect(chartMermaid(lampOutline)).toBe(`stateDiagram-v2
   s0 : lamp
   [*] --> s1
-  s1 : off<br/>tags#58; dark<br/>entry / save #34;energy#34;<br/>2. press [else] / click
+  s1 : off<br/>tags#58; dark<br/>entry / save #34;energy#34;<br/>press [else] / click
   state "on<br/>exit / cool" as s2 {
     state "colour" as s3 {
       [*] --> s4
@@ -20,7 +20,7 @@ describe('chartMermaid', () => {
   s7 : broken
   s7 --> [*]
   s0 --> s7 : fail
-  s1 --> s2 : 1. press [hasPower]<br/>/ glow, hum
+  s1 --> s2 : press [hasPower]<br/>/ glow, hum
   s2 --> s1 : after patience
   s2 --> s5 : done
   s5 --> s4
@@ -36,7 +36,7 @@ describe('chartDot', () => {
     expect(lines[0]).toBe('digraph "lamp" {');
     expect(lines).toEqual(
       expect.arrayContaining([
-        's1 [label="off\\ltags: dark\\lentry / save \\"energy\\"\\l2. press [else] / click\\l"]',
+        's1 [label="off\\ltags: dark\\lentry / save \\"energy\\"\\lpress [else] / click\\l"]',
         'subgraph cluster3 {',
         'style="rounded,dashed"',
         's5 [shape=circle label="H*"]',
@@ -44,7 +44,7 @@ describe('chartDot', () => {
         's0 -> s1',
         's5 -> s4',
         's0 -> s7 [label="fail"]',
-        's1 -> s2 [label="1. press [hasPower]\\n/ glow, hum" lhead=cluster2]',
+        's1 -> s2 [label="press [hasPower]\\n/ glow, hum" lhead=cluster2]',
         's2 -> s1 [label="after patience" ltail=cluster2]',
         's2 -> s5 [label="done"]',
       ]),

@@ -5,15 +5,8 @@ import type {
   OutlineState,
 } from '../../engine/statechart/chart-outline.ts';
 import { largest, type Point } from '../geometry.ts';
-import {
-  arrowContent,
-  emptyContent,
-  isContainer,
-  isHistory,
-  stateContent,
-  type Content,
-  type Notes,
-} from './labels.ts';
+import { arrowContent, emptyContent, stateContent, type Content } from './contents.ts';
+import { isContainer, isHistory, isWithin, type Notes } from './labels.ts';
 import { flowOf } from './main-path.ts';
 
 /** A line from a state to another, for all arrows between the two. An arrow with several targets has several. */
@@ -26,7 +19,7 @@ export interface Connection {
 }
 
 /** The radius of the dot in which a state begins. */
-export const dotRadius = 5;
+export const dotRadius = 7;
 
 const historySize = 26;
 
@@ -72,7 +65,9 @@ export function labelsOf(
   connection: Connection,
   notes: Notes,
 ): readonly Content[] {
-  const labels = connection.arrows.map((arrow) => arrowContent(arrow, arrows, notes));
+  const labels = connection.arrows.map((arrow) =>
+    arrowContent(arrow, arrows, notes, connection.arrows.length > 3),
+  );
   const width = largest(labels.map((label) => label.width));
   return labels.map((label) => ({ ...label, width }));
 }
@@ -96,8 +91,8 @@ export function isLoop({ source, target }: Connection): boolean {
 /** The state of a line that is around the one at its other end; undefined when none is. */
 export function outerEnd({ source, target }: Connection): 'source' | 'target' | undefined {
   if (source === target) return undefined;
-  if (isInside(target, source)) return 'source';
-  return isInside(source, target) ? 'target' : undefined;
+  if (isWithin(target, source)) return 'source';
+  return isWithin(source, target) ? 'target' : undefined;
 }
 
 /**
@@ -109,19 +104,15 @@ export function leadsBack(outline: ChartOutline, { source, target }: Connection)
   return (places.get(target) ?? 0) < (places.get(source) ?? 0);
 }
 
-/** The way in which a chart reads. */
-export type Direction = 'right' | 'down';
-
 /** What a graph is to be laid out in. */
 export interface Room {
   /** What states need at least, by their paths, besides what their words do. */
   readonly widths: ReadonlyMap<string, number>;
-  readonly direction: Direction;
   /** Whether to place nodes by the slower method, which keeps the main path straight. */
   readonly isThorough: boolean;
 }
 
-/** A chart as a graph of boxes, labels and lines that have sizes and no places. */
+/** A chart as a graph of boxes, labels and lines that have sizes and no places. It runs from top to bottom. */
 export function graphOf(outline: ChartOutline, notes: Notes, room: Room): LayoutNode {
   const edges = [...startEdges(outline), ...connectionEdges(outline, notes)];
   return {
@@ -150,20 +141,15 @@ function nodesIn(parent: string | null, around: Around): LayoutNode[] {
 }
 
 function nodeOf(state: OutlineState, around: Around): LayoutNode {
-  const { outline, notes, widths, direction, edges, open } = around;
+  const { outline, notes, widths, edges, open } = around;
   const id = idOf.state(state.path);
   if (isHistory(state)) return { id, width: historySize, height: historySize };
   const content = contentOf(outline, state, notes);
-  const ends = roomForEnds(id, edges);
-  const width = Math.max(
-    content.width,
-    direction === 'down' ? ends : 0,
-    widths.get(state.path) ?? 0,
-  );
-  const height = Math.max(content.height, direction === 'right' ? ends : 0);
+  const width = Math.max(content.width, roomForEnds(id, edges), widths.get(state.path) ?? 0);
+  const { height } = content;
   if (!isContainer(state)) return { id, width, height };
   const marks = marksOf(state, outline);
-  const isTurned = direction === 'down' && open.has(state.path) && open.has(state.parent ?? '');
+  const isTurned = open.has(state.path) && open.has(state.parent ?? '');
   const size = [width, height];
   return {
     id,
@@ -174,7 +160,7 @@ function nodeOf(state: OutlineState, around: Around): LayoutNode {
       'elk.separateConnectedComponents': String(
         !marks.some(({ id: mark }) => mark.startsWith(idOf.mark(''))),
       ),
-      'elk.aspectRatio': direction === 'right' ? '1' : '1.3',
+      'elk.aspectRatio': '1.3',
       'elk.padding': `[top=${content.height + innerGap},left=18,bottom=18,right=18]`,
       'elk.nodeSize.constraints': 'MINIMUM_SIZE',
       // The kernel lays out from left to right and turns the result, but not this pair of a state that is laid out
@@ -200,7 +186,7 @@ function openStates(outline: ChartOutline): ReadonlySet<string> {
 
   function openAround(inner: string, other: string): void {
     let path = parents.get(inner) ?? null;
-    while (path !== null && path !== other && !isInside(other, path)) {
+    while (path !== null && path !== other && !isWithin(other, path)) {
       open.add(path);
       path = parents.get(path) ?? null;
       if (path !== null) open.add(path);
@@ -208,7 +194,8 @@ function openStates(outline: ChartOutline): ReadonlySet<string> {
   }
 }
 
-function sizeOf(labels: readonly Content[]) {
+/** The size of labels that stand below each other. */
+export function sizeOf(labels: readonly Content[]) {
   const height = labels.reduce((sum, label) => sum + label.height, 0);
   return { width: labels[0]?.width ?? 0, height };
 }
@@ -259,7 +246,7 @@ function startEdges({ states }: ChartOutline): LayoutEdge[] {
 function connectionEdges(outline: ChartOutline, notes: Notes): LayoutEdge[] {
   const { straight } = flowOf(outline);
   const rankOf = ({ arrows }: Connection) => Number(!arrows.some(({ name }) => straight.has(name)));
-  // The kernel puts what comes first above, or to the left.
+  // The kernel puts what comes first to the left.
   const connections = connectionsOf(outline).toSorted((one, other) => rankOf(one) - rankOf(other));
   return connections.flatMap((connection): LayoutEdge[] => {
     const { id, source, target } = connection;
@@ -274,10 +261,6 @@ function connectionEdges(outline: ChartOutline, notes: Notes): LayoutEdge[] {
     const layoutOptions = rankOf(connection) === 0 ? straightOptions : {};
     return [{ id, sources: [from], targets: [to], labels: [label], layoutOptions }];
   });
-}
-
-function isInside(inner: string, outer: string): boolean {
-  return outer === '' || inner.startsWith(`${outer}.`);
 }
 
 /** A graph as the Eclipse Layout Kernel takes it, and gives it back with coordinates. */
@@ -337,22 +320,22 @@ type LayoutOptions = Record<string, string>;
 export type LayoutEngine = (graph: LayoutNode) => Promise<LayoutNode>;
 
 /** Options of a node that has others inside. */
-function containerOptions({ direction, isThorough }: Room): LayoutOptions {
+function containerOptions({ isThorough }: Room): LayoutOptions {
   return {
     'elk.algorithm': 'layered',
-    'elk.direction': direction.toUpperCase(),
+    'elk.direction': 'DOWN',
     'elk.edgeRouting': 'ORTHOGONAL',
     'elk.layered.nodePlacement.strategy': isThorough ? 'NETWORK_SIMPLEX' : 'BRANDES_KOEPF',
     'elk.layered.nodePlacement.favorStraightEdges': 'true',
-    // Above a horizontal line, and to the right of a vertical one.
+    // To the right of a vertical line.
     'elk.layered.edgeLabels.sideSelection': 'ALWAYS_UP',
     'elk.spacing.componentComponent': '24',
     'elk.spacing.nodeNode': '28',
     'elk.spacing.edgeNode': '18',
     'elk.spacing.edgeEdge': '16',
-    'elk.spacing.edgeLabel': '2',
+    'elk.spacing.edgeLabel': '3',
     'elk.spacing.nodeSelfLoop': '20',
-    'elk.layered.spacing.nodeNodeBetweenLayers': direction === 'right' ? '14' : '18',
+    'elk.layered.spacing.nodeNodeBetweenLayers': '18',
     'elk.layered.spacing.edgeNodeBetweenLayers': '16',
     'elk.layered.spacing.edgeEdgeBetweenLayers': '10',
   };

@@ -17,8 +17,8 @@ const state = (path: string) =>
 describe('arrowLines', () => {
   it('says what an arrow waits for, its guard and its effects', () => {
     expect(labelOf('on.fail')).toEqual(['fail']);
-    expect(labelOf('off.on.press[0]')).toEqual(['1. press [hasPower]', '/ glow, hum']);
-    expect(labelOf('off.on.press[1]')).toEqual(['2. press [else]', '/ click']);
+    expect(labelOf('off.on.press[0]')).toEqual(['press [hasPower]', '/ glow, hum']);
+    expect(labelOf('off.on.press[1]')).toEqual(['press [else]', '/ click']);
     expect(labelOf('on.after.patience')).toEqual(['after patience']);
     expect(labelOf('on.heat.always')).toEqual(['always [isCold]']);
     expect(labelOf('on.onDone')).toEqual(['done']);
@@ -45,7 +45,7 @@ describe('happeningLines', () => {
     const off = state('off');
     expect(off && texts(happeningLines(off, lampOutline.arrows, noNotes))).toEqual([
       'entry / save "energy"',
-      '2. press [else] / click',
+      'press [else] / click',
     ]);
   });
 });

@@ -4,22 +4,17 @@ import type {
   OutlineArrow,
   OutlineState,
 } from '../../engine/statechart/chart-outline.ts';
-import {
-  around,
-  baseline,
-  textWidth,
-  wrapped,
-  type Box,
-  type Face,
-  type Point,
-} from '../geometry.ts';
+import { textWidth, wrapped, type Face } from '../geometry.ts';
 import { onOneLine } from '../text-layout.ts';
 
 /** What an author wrote is broken into lines that are no wider. */
-const textWidthMax = 230;
+export const textWidthMax = 245;
+
+/** The same for the actions beside a line, which would push its states apart. */
+const effectsWidthMax = 150;
 
 /** The same in a state that is wide, as there are others inside. */
-const headerWidthMax = 360;
+const headerWidthMax = 480;
 
 /** Whether a state has others inside. */
 export function isContainer({ kind }: Pick<OutlineState, 'kind'>): boolean {
@@ -31,6 +26,14 @@ export function isHistory({ kind }: Pick<OutlineState, 'kind'>): boolean {
   return kind === 'shallow history' || kind === 'deep history';
 }
 
+/** Whether a chart needs no frame, because nothing belongs to it as a whole but its name. */
+export function isBare({ states: [root], arrows }: ChartOutline): boolean {
+  if (root?.kind !== 'compound' || happeningLines(root, [], noNotes).length > 0) return false;
+  const { path, tags, description } = root;
+  const isEnd = arrows.some(({ source, targets }) => source === path || targets.includes(path));
+  return !isEnd && tags.length === 0 && description === null;
+}
+
 /** The first lines of a state: its name and, where it shows nowhere else, what it is. */
 export function nameLines({ key, kind }: OutlineState): readonly Line[] {
   const lines = linesOf('name', key);
@@ -40,7 +43,9 @@ export function nameLines({ key, kind }: OutlineState): readonly Line[] {
 }
 
 /** What the author says of a state. */
-function descriptionLines({ description }: Pick<OutlineState, 'description'>): readonly Line[] {
+export function descriptionLines({
+  description,
+}: Pick<OutlineState, 'description'>): readonly Line[] {
   return (description ?? '').split(/\s*\n\s*/).flatMap((line) => linesOf('word', line));
 }
 
@@ -97,11 +102,13 @@ export const noNotes: Notes = new Map();
  * The label of an arrow: what it waits for, its guard in square brackets, its effects after a slash.
  *
  * @param all - The arrows of the chart, of which those that wait for the same are tried in order.
+ * @param isNarrow - Whether to prefer more lines to longer ones.
  */
 export function arrowLines(
   arrow: DrawnArrow,
   all: readonly OutlineArrow[],
   notes: Notes,
+  isNarrow = false,
 ): readonly Line[] {
   const { effects, name, leadsTo } = arrow;
   const [trigger, ...more] = linesOf(
@@ -114,31 +121,39 @@ export function arrowLines(
   const note = notes.get(name);
   return [
     ...whole.slice(0, -1),
-    ...withTarget(withGuard(head, guardOf(arrow, all)), leadsTo),
-    ...linesOf('effect', effects.map(onOneLine).join(', '), '/ '),
+    ...withTarget(withGuard(head, guardOf(arrow, all), isNarrow), leadsTo),
+    ...effectLines(effects, isNarrow),
     ...enteredAgain(arrow).flatMap((path) => linesOf('word', `re-enters ${keyOf(path)}`)),
     ...descriptionLines(arrow),
     ...(note === undefined ? [] : [{ runs: [run('note', note)] }]),
   ];
 }
 
+function effectLines(effects: readonly string[], isNarrow: boolean): readonly Line[] {
+  if (!isNarrow) return linesOf('effect', effects.map(onOneLine).join(', '), '/ ');
+  const each = effects.flatMap((effect, at) =>
+    linesOf('effect', at < effects.length - 1 ? `${effect},` : effect, at === 0 ? '/ ' : ''),
+  );
+  return joined(each, effectsWidthMax);
+}
+
 /** The lines with as few breaks as there is room for. */
-function joined(lines: readonly Line[], width: number): readonly Line[] {
+export function joined(lines: readonly Line[], width: number): readonly Line[] {
   const found: Line[] = [];
   for (const line of lines) {
     const last = found.at(-1);
-    const joint = { runs: [...(last?.runs ?? []), run('plain', ' '), ...line.runs] };
+    const joint = { runs: [...(last?.runs ?? []), run('effect', ' '), ...line.runs] };
     if (last !== undefined && lineWidth(joint) <= width) found[found.length - 1] = joint;
     else found.push(line);
   }
   return found;
 }
 
-function withGuard(head: readonly LabelPiece[], guard: string): readonly Line[] {
+function withGuard(head: readonly LabelPiece[], guard: string, isNarrow: boolean): readonly Line[] {
   if (guard === '') return [{ runs: head }];
   const [line = '', ...more] = linesOf('guard', guard).map(({ runs }) => runs[0]?.text ?? '');
   // A short guard stands behind what it guards.
-  if (more.length === 0 && line.length <= shortGuard) {
+  if (!isNarrow && more.length === 0 && line.length <= shortGuard) {
     return [{ runs: [...head, run('guard', ` ${line}`)] }];
   }
   return [{ runs: head }, ...[line, ...more].map((text) => ({ runs: [run('guard', text)] }))];
@@ -169,7 +184,8 @@ function keyOf(path: string): string {
   return path === '' ? 'the machine' : path.slice(path.lastIndexOf('.') + 1);
 }
 
-function isWithin(path: string, around: string): boolean {
+/** Whether a state is inside another, by their paths. */
+export function isWithin(path: string, around: string): boolean {
   return around === '' || path.startsWith(`${around}.`);
 }
 
@@ -188,11 +204,12 @@ function guardOf({ guard, ...arrow }: DrawnArrow, all: readonly DrawnArrow[]): s
   return earlier.length > 0 ? '[else]' : '';
 }
 
-/** The place among those that are tried one after the other. */
+/** The place among those that are tried one after the other. A guard and its `[else]` need none. */
 function orderRuns(arrow: OutlineArrow, all: readonly OutlineArrow[]): readonly LabelPiece[] {
   const rivals = rivalsOf(arrow, all);
   const place = rivals.findIndex(({ name }) => name === arrow.name) + 1;
-  return rivals.length > 1 ? [run('effect', `${place}. `)] : [];
+  const isEitherOr = rivals.length === 2 && rivals[0]!.guard !== null && rivals[1]!.guard === null;
+  return rivals.length > 1 && !isEitherOr ? [run('effect', `${place}. `)] : [];
 }
 
 /** The arrows of the same state that wait for the same. */
@@ -239,20 +256,20 @@ function run(face: FaceName, text: string): LabelPiece {
 /** How a piece of text of a chart is set. */
 export const faces = {
   /** The name of a state. */
-  name: { size: 14, bold: true },
+  name: { size: 16, bold: true },
   /** What an arrow waits for. */
-  trigger: { size: 12, isMono: true },
-  guard: { size: 12, isMono: true },
+  trigger: { size: 13, isMono: true },
+  guard: { size: 13, isMono: true },
   /** The actions of an arrow, and its place among its alternatives. */
-  effect: { size: 12, isMono: true },
+  effect: { size: 13, isMono: true },
   plain: { size: 12 },
   /** The state to which an arrow without a line leads. */
   target: { size: 12, bold: true },
   /** A word that is the same in every chart, such as `entry`. */
   word: { size: 12 },
-  tag: { size: 11 },
+  tag: { size: 12 },
   /** What was counted. */
-  note: { size: 11 },
+  note: { size: 12 },
 } as const satisfies Readonly<Record<string, Face>>;
 
 /** The name of a way to set text. */
@@ -280,160 +297,9 @@ export interface Subchart {
   readonly name: string;
 }
 
-/** A line of text in its place, in units of the picture. */
-export interface PlacedLine extends Line {
-  readonly x: number;
-  /** Of the baseline. */
-  readonly y: number;
-  readonly width: number;
-}
-
-/** A tag in its place. */
-export interface PlacedTag {
-  readonly text: string;
-  readonly box: Box;
-}
-
-/** What a line, or a row of tags, takes from top to bottom. */
-const lineHeight = 16;
-
-const tagPadding = 6;
-const tagGap = 5;
-
 /** The width of a line. */
-function lineWidth({ runs }: Line): number {
+export function lineWidth({ runs }: Line): number {
   return runs.reduce((width, { text, face }) => width + textWidth(text, faces[face]), 0);
-}
-
-/** Lines below each other. */
-function placedLines(lines: readonly Line[], x: number, top: number): readonly PlacedLine[] {
-  return lines.map((line, index) => ({
-    ...line,
-    x,
-    y: top + index * lineHeight + baseline(lineHeight, faces.plain),
-    width: lineWidth(line),
-  }));
-}
-
-/** Tags in rows of at most a width; a tag that is wider has a row of its own. */
-function placedTags(
-  tags: readonly string[],
-  { x, y, width: widthMax }: Omit<Box, 'height'>,
-): readonly PlacedTag[] {
-  const placed: PlacedTag[] = [];
-  let left = x;
-  let top = y;
-  for (const text of tags.map(onOneLine)) {
-    const width = textWidth(text, faces.tag) + 2 * tagPadding;
-    if (left > x && left + width > x + widthMax) {
-      left = x;
-      top += lineHeight + 3;
-    }
-    placed.push({ text, box: { x: left, y: top, width, height: lineHeight } });
-    left += width + tagGap;
-  }
-  return placed;
-}
-
-/** Where the text of a tag begins. */
-export function tagText({ box }: PlacedTag): { readonly x: number; readonly y: number } {
-  return { x: box.x + tagPadding, y: box.y + baseline(lineHeight, faces.tag) };
-}
-
-/** What stands in a box, relative to its upper left corner, and the room that it takes. */
-export interface Content {
-  readonly width: number;
-  readonly height: number;
-  readonly lines: readonly PlacedLine[];
-  readonly tags: readonly PlacedTag[];
-  /** How far down lines divide the box. */
-  readonly rules: readonly number[];
-}
-
-const padding = { x: 14, y: 10 };
-const gap = 5;
-
-/** Of the further lines of a transition inside a state. */
-const indent = 14;
-
-/**
- * What stands in a state, or above the states inside it.
- *
- * @param all - The arrows of the chart.
- */
-export function stateContent(
-  state: OutlineState,
-  all: readonly OutlineArrow[],
-  notes: Notes,
-): Content {
-  const heading = below(padding.y, nameLines(state));
-  const tags = placedTags(state.tags, { ...padding, y: heading.bottom + 2, width: textWidthMax });
-  const tagsBottom = Math.max(heading.bottom, ...tags.map(({ box }) => box.y + box.height + 2));
-  const note = notes.get(state.path);
-  const notedLines: readonly Line[] =
-    note === undefined ? [] : [{ runs: [{ text: note, face: 'note' }] }];
-  const said = below(tagsBottom, [...descriptionLines(state), ...notedLines]);
-  const happenings = happeningLines(state, all, notes);
-  // A few words stand below the name. More are a list of their own.
-  const isList = happenings.length > 2 || happenings.some(({ arrow }) => arrow !== undefined);
-  const rule = said.bottom + gap;
-  const last = below(isList ? rule + gap : said.bottom, happenings);
-  const listed = last.lines.map((line, index) => {
-    const goesOn = line.arrow !== undefined && line.arrow === last.lines[index - 1]?.arrow;
-    return goesOn ? { ...line, x: line.x + indent } : line;
-  });
-  const lines = [...heading.lines, ...said.lines, ...listed];
-  const width = widthAround(lines, tags);
-  const isCentered = !isContainer(state) && !isList && tags.length === 0;
-  return {
-    width,
-    height: last.bottom + padding.y,
-    lines: isCentered ? lines.map((line) => ({ ...line, x: (width - line.width) / 2 })) : lines,
-    tags,
-    rules: isList ? [rule] : [],
-  };
-}
-
-/** A square without words. */
-export function emptyContent(size: number): Content {
-  return { width: size, height: size, lines: [], tags: [], rules: [] };
-}
-
-/** What stands in the label of an arrow. */
-export function arrowContent(
-  arrow: OutlineArrow,
-  all: readonly OutlineArrow[],
-  notes: Notes,
-): Content {
-  const { lines, bottom } = below(3, arrowLines(arrow, all, notes), 4);
-  return { width: widthAround(lines, [], 4), height: bottom + 3, lines, tags: [], rules: [] };
-}
-
-/** The same content when the corner of its box is at this place. */
-export function contentAt({ lines, tags, rules, ...size }: Content, { x, y }: Point): Content {
-  return {
-    ...size,
-    lines: lines.map((line) => ({ ...line, x: line.x + x, y: line.y + y })),
-    tags: tags.map(({ text, box }) => ({ text, box: { ...box, x: box.x + x, y: box.y + y } })),
-    rules: rules.map((rule) => rule + y),
-  };
-}
-
-function below(top: number, lines: readonly Line[], x = padding.x) {
-  return { lines: placedLines(lines, x, top), bottom: top + lines.length * lineHeight };
-}
-
-function widthAround(
-  lines: readonly PlacedLine[],
-  tags: readonly PlacedTag[],
-  margin = padding.x,
-): number {
-  const boxes = [
-    ...lines.map(({ x, width }) => ({ x, y: 0, width, height: 0 })),
-    ...tags.map(({ box }) => box),
-  ];
-  const { x, width } = around(boxes);
-  return Math.ceil(x + width + margin);
 }
 
 /** A chart with what was counted in it. */

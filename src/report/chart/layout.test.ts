@@ -3,22 +3,22 @@ import { setup } from 'xstate';
 import { FaultlineError } from '../../errors.ts';
 import { chartOutline } from '../../engine/statechart/chart-outline.ts';
 import { lampOutline, plainEngine } from '../samples.fixture.ts';
-import { chartLayout, headerPlace, rowsPassed } from './layout.ts';
+import { columnLayout, headerPlace, rowsPassed } from './layout.ts';
 
-describe('chartLayout', () => {
+describe('columnLayout', () => {
   it('has each state in the place that the engine gives it, the words within', async () => {
-    const { states, width, height } = await chartLayout(lampOutline, plainEngine);
+    const { states, width, height } = await columnLayout(lampOutline, plainEngine);
     expect([width, height]).toEqual([1001, 600]);
     expect(states.map(({ path }) => path)).toEqual(lampOutline.states.map(({ path }) => path));
     // The picture, the chart, the dot in which it begins, the mark of the arrow into it, and then this one.
     const off = states.find(({ path }) => path === 'off');
     expect(off?.box).toMatchObject({ x: 400, y: 200 });
-    expect(off?.content.lines[0]).toMatchObject({ x: 424, runs: [{ text: 'off' }] });
-    expect(off?.content.tags[0]).toMatchObject({ text: 'dark', box: { x: 424 } });
+    expect(off?.content.lines[0]).toMatchObject({ x: 414, runs: [{ text: 'off' }] });
+    expect(off?.content.tags[0]).toMatchObject({ text: 'dark', box: { x: 414 } });
   });
 
   it('knows what holds others, and what is active together', async () => {
-    const { states } = await chartLayout(lampOutline, plainEngine);
+    const { states } = await columnLayout(lampOutline, plainEngine);
     const holding = states.filter(({ header }) => header !== undefined);
     expect(holding.map(({ path }) => path)).toEqual(['', 'on', 'on.colour']);
     const regions = states.filter(({ isRegion }) => isRegion);
@@ -26,7 +26,7 @@ describe('chartLayout', () => {
   });
 
   it('has lines from where a state begins, with a dot but for history', async () => {
-    const { starts } = await chartLayout(lampOutline, plainEngine);
+    const { starts } = await columnLayout(lampOutline, plainEngine);
     expect(starts.map(({ path, dot }) => [path, dot !== undefined])).toEqual([
       ['', true],
       ['on.colour', true],
@@ -36,7 +36,7 @@ describe('chartLayout', () => {
 
   it('has every arrow that leads somewhere, from its source to its target', async () => {
     const entersAgain = lampOutline.arrows.map((arrow) => ({ ...arrow, reenters: true }));
-    const { arrows, states } = await chartLayout(
+    const { arrows, states } = await columnLayout(
       { ...lampOutline, arrows: entersAgain },
       plainEngine,
     );
@@ -53,12 +53,15 @@ describe('chartLayout', () => {
     };
     // The graph for the engine has this one the other way round: it leads back.
     expect(arrows[2]?.points).toEqual([corner('on'), corner('off')]);
-    expect(arrows[1]).toMatchObject({ label: { x: 7, y: 8 }, content: { lines: [{ x: 11 }, {}] } });
+    expect(arrows[1]).toMatchObject({
+      label: { x: 7, y: 8 },
+      content: { lines: [{ x: 11 }, {}, {}] },
+    });
     expect(arrows[3]?.points).toEqual([corner('on.heat'), corner('on.heat')]);
   });
 
   it('lists an arrow to its own state in the state if it is not entered again', async () => {
-    const { arrows, states } = await chartLayout(lampOutline, plainEngine);
+    const { arrows, states } = await columnLayout(lampOutline, plainEngine);
     expect(arrows.map(({ name }) => name)).not.toContain('on.heat.always');
     const heat = states.find(({ path }) => path === 'on.heat');
     expect(heat?.content.lines.at(-1)).toMatchObject({ arrow: 'on.heat.always' });
@@ -67,7 +70,7 @@ describe('chartLayout', () => {
   it('has one line for all arrows between two states, with a label for each', async () => {
     const [fail] = lampOutline.arrows;
     const both = { ...lampOutline, arrows: [fail, { ...fail, name: 'on.jam', trigger: 'jammed' }] };
-    const { arrows } = await chartLayout(both as typeof lampOutline, plainEngine);
+    const { arrows } = await columnLayout(both as typeof lampOutline, plainEngine);
     const [one, other] = arrows;
     expect(other?.points).toEqual(one?.points);
     expect(other?.label.width).toBe(one?.label.width);
@@ -75,7 +78,7 @@ describe('chartLayout', () => {
   });
 
   it('reports an engine that leaves something out', async () => {
-    const lost = chartLayout(lampOutline, (graph) => Promise.resolve({ id: graph.id }));
+    const lost = columnLayout(lampOutline, (graph) => Promise.resolve({ id: graph.id }));
     await expect(lost).rejects.toThrow(FaultlineError);
     await expect(lost).rejects.toThrow('FL901');
   });

@@ -5,7 +5,7 @@ import type {
   OutlineState,
 } from '../../engine/statechart/chart-outline.ts';
 import { checkDigits } from '../../traces/files/check-digits.ts';
-import { largest, type Box, type Point } from '../geometry.ts';
+import { around, largest, type Box, type Point } from '../geometry.ts';
 import {
   contentOf,
   dotRadius,
@@ -16,14 +16,15 @@ import {
   labelsOf,
   leadsBack,
   outerEnd,
-  type Direction,
-  type LayoutEdge,
   type LayoutEngine,
   type LayoutNode,
 } from './graph.ts';
-import { contentAt, isContainer, noNotes, type Content, type Notes } from './labels.ts';
+import { contentAt, labelAt, type Content } from './contents.ts';
+import { isBare, isContainer, noNotes, type Notes } from './labels.ts';
 import { grouped } from '../text-layout.ts';
 import { flowOf } from './main-path.ts';
+import { splitGap, type Route } from './routes.ts';
+import { rowPlacement, type Placement } from './row-layout.ts';
 import { drawnOutline, withShortLabels } from './simplify.ts';
 import { descendantsOf, straightened } from './straighten.ts';
 
@@ -49,8 +50,10 @@ export interface PlacedState extends Pick<OutlineState, 'path' | 'key' | 'kind'>
   readonly content: Content;
   /** How far down its words end and the states inside it begin; undefined when there are none. */
   readonly header: number | undefined;
-  /** Whether it is active together with its neighbours. */
+  /** Whether it is active together with its neighbors. */
   readonly isRegion: boolean;
+  /** Whether it is the whole chart and needs no frame. */
+  readonly isBare: boolean;
 }
 
 /** The way into a state that has others inside. */
@@ -71,15 +74,16 @@ export interface PlacedArrow extends Pick<OutlineArrow, 'name' | 'kind' | 'sourc
 }
 
 /**
- * Finds a place for every state and arrow of a chart: from left to right if that fits a page, otherwise from top to
- * bottom. A large chart gets shorter labels, but loses no arrow.
+ * Finds a place for every state and arrow of a chart. The main path runs from left to right if that fits a page.
+ * Otherwise the layout kernel arranges the chart from top to bottom. A large chart gets shorter labels, but loses no
+ * arrow.
  *
  * @param engine - The `layout` of the Eclipse Layout Kernel, as the package elkjs has it.
  * @param notes - What was counted: a line of small print for an arrow, by its name, or for a state, by its
  * path.
- * @param place - A pane of the lab is narrow, scrolls, and has no tables beside it: there, a chart runs down and keeps its details.
+ * @param place - A pane of the lab scrolls, and has no tables beside it: there, a chart keeps its details.
  *
- * Cost: two to five runs of the kernel, which takes 0.2-0.5 s for its first graph and some 20 ms for each one after it.
+ * Cost: up to five runs of the kernel, which takes 0.2-0.5 s for its first graph and some 20 ms for each one after it.
  */
 export async function chartLayout(
   outline: ChartOutline,
@@ -89,20 +93,26 @@ export async function chartLayout(
 ): Promise<ChartLayout> {
   requireDrawable(outline);
   const whole = drawnOutline(outline);
+  const row = rowPlacement(whole, notes, page.width);
+  return row === undefined
+    ? columnLayout(outline, engine, notes, place)
+    : read(row, whole, notes).layout;
+}
+
+/** Lays out a chart from top to bottom, with the layout kernel. The parameters are those of {@link chartLayout}. */
+export async function columnLayout(
+  outline: ChartOutline,
+  engine: LayoutEngine,
+  notes: Notes = noNotes,
+  place: 'page' | 'pane' = 'page',
+): Promise<ChartLayout> {
+  const whole = drawnOutline(outline);
   const short = withShortLabels(whole);
   const canBeShorter = JSON.stringify(short) !== JSON.stringify(whole);
   const isLarge = rowsPassed(whole) > thoroughRowsMax;
   const sketch = async (drawn: ChartOutline): Promise<Sketch> => {
-    const toward = async (direction: Direction) => {
-      const graph = graphOf(drawn, notes, { direction, isThorough: false, widths: new Map() });
-      return { drawn, direction, placed: await engine(graph) };
-    };
-    if (isLarge || place === 'pane' || largest(rowsOf(drawn).rows) > columnsMax)
-      return toward('down');
-    const across = await toward('right');
-    if (excessOf(across) <= 1) return across;
-    const down = await toward('down');
-    return excessOf(across) < excessOf(down) ? across : down;
+    const graph = graphOf(drawn, notes, { isThorough: false, widths: new Map() });
+    return { drawn, placed: await engine(graph) };
   };
   let best = await sketch(isLarge ? short : whole);
   if (!isLarge && place === 'page' && canBeShorter && excessOf(best) > excessMax) {
@@ -116,20 +126,16 @@ export async function chartLayout(
 /** A quick layout, which shows how large a picture will be. */
 interface Sketch {
   readonly drawn: ChartOutline;
-  readonly direction: Direction;
   readonly placed: LayoutNode;
 }
 
 /** The largest picture that a page shows well. A reader can scroll down, but a wider one is scaled. */
-const page = { width: 1250, height: 1500 };
+const page = { width: 1350, height: 1700 };
 
 /** How many times too large a picture is for a page. */
 function excessOf({ placed: { width = 0, height = 0 } }: Sketch): number {
   return Math.max(width / page.width, height / page.height);
 }
-
-/** More states than this in a row never fit the width of a page. */
-const columnsMax = 7;
 
 /** A larger picture gets short labels. */
 const excessMax = 1.15;
@@ -139,19 +145,19 @@ const thoroughRowsMax = 600;
 
 /** Lays out a sketch again, with a straight main path, until no line runs behind words. */
 async function finished(
-  { drawn, direction, placed: sketched }: Sketch,
+  { drawn, placed: sketched }: Sketch,
   { engine, notes, isThorough }: { engine: LayoutEngine; notes: Notes; isThorough: boolean },
 ): Promise<ChartLayout> {
   const widths = new Map<string, number>();
   const place = () => {
-    const graph = graphOf(drawn, notes, { direction, isThorough, widths });
+    const graph = graphOf(drawn, notes, { isThorough, widths });
     if (!isThorough) return engine(graph);
     // The kernel fails on a few graphs with fixed ends. Their path is then less straight.
-    return engine(straightened(graph, sketched, direction)).catch(() => engine(graph));
+    return engine(straightened(graph, sketched)).catch(() => engine(graph));
   };
   for (let attempt = 1; ; attempt += 1) {
     const placed = attempt === 1 && !isThorough ? sketched : await place();
-    const { layout, cramped } = read(placed, drawn, notes, direction);
+    const { layout, cramped } = read(placementOf(placed, drawn, notes), drawn, notes);
     if (cramped.size === 0 || attempt === attemptsMax) return layout;
     for (const [path, width] of cramped) widths.set(path, width);
   }
@@ -166,65 +172,81 @@ interface Reading {
   readonly cramped: ReadonlyMap<string, number>;
 }
 
-/** Reads from the graph where everything is. */
-function read(
-  placed: LayoutNode,
-  outline: ChartOutline,
-  notes: Notes,
-  direction: Direction,
-): Reading {
-  const nodes = new Map(descendantsOf(placed).map((node) => [node.id, boxOf(node)]));
-  const edges = new Map((placed.edges ?? []).map((edge) => [edge.id, edge]));
-  const boxes: Boxes = (id) => nodes.get(id) ?? missing(id);
+/** Reads from the kernel's graph where everything is. */
+function placementOf(placed: LayoutNode, outline: ChartOutline, notes: Notes): Placement {
+  const boxes = new Map(descendantsOf(placed).map((node) => [node.id, boxOf(node)]));
+  const connections = new Map(connectionsOf(outline).map((one) => [one.id, one]));
+  const routes = (placed.edges ?? []).map(({ id, sections, labels }): [string, Route] => {
+    const { startPoint, bendPoints = [], endPoint } = sections?.[0] ?? missing(id);
+    const points = [startPoint, ...bendPoints, endPoint].map(({ x, y }) => ({ x, y }));
+    const connection = connections.get(id);
+    const outer = connection && outerEnd(connection);
+    const state = outer && outline.states.find(({ path }) => path === connection[outer]);
+    // A line from the state around its other end begins below the words of that state.
+    if (state !== undefined)
+      points[0]!.y = boxes.get(idOf.state(state.path))!.y + contentOf(outline, state, notes).height;
+    if (connection !== undefined && leadsBack(outline, connection)) points.reverse();
+    const label = labels?.[0] === undefined ? around([]) : boxOf(labels[0]);
+    return [id, { points, label, align: 0, isSplit: false }];
+  });
+  const { width = missing('width'), height = missing('height') } = placed;
+  return { width: Math.ceil(width), height: Math.ceil(height), boxes, routes: new Map(routes) };
+}
+
+/** Puts the words of a chart in their places. */
+function read(placement: Placement, outline: ChartOutline, notes: Notes): Reading {
+  const { width, height, boxes, routes } = placement;
   const starts = outline.states
     .filter(({ initial }) => initial !== null)
-    .map((state) => placedStart(state, edges, boxes));
-  const arrows = placedArrows(outline, { notes, edges, boxes, direction });
+    .map(({ path }): PlacedStart => {
+      const dot = boxes.get(idOf.dot(path));
+      const { points } = routes.get(idOf.start(path)) ?? missing(path);
+      return { path, dot: dot && { x: dot.x + dotRadius, y: dot.y + dotRadius }, points };
+    });
+  const arrows = connectionsOf(outline).flatMap((connection) => {
+    const { id, source, target } = connection;
+    const { points, label: all, align, isSplit } = routes.get(id) ?? missing(id);
+    let { y } = all;
+    return labelsOf(outline, connection, notes).map((words, index): PlacedArrow => {
+      const { name, kind } = connection.arrows[index] as OutlineArrow;
+      const content = labelAt(words, { x: all.x, y }, align, isSplit ? splitGap : 0);
+      const label = { x: all.x, y, width: content.width, height: content.height };
+      y += label.height;
+      return { name, kind, source, target, label, content, points };
+    });
+  });
   const ways = [...starts, ...arrows].map(({ points }) => points);
   const cramped = new Map<string, number>();
   const states = outline.states.map((state) => {
-    const { needed, ...found } = placedState(outline, state, { notes, boxes, ways });
+    const box = boxes.get(idOf.state(state.path)) ?? missing(state.path);
+    const { needed, ...found } = placedState(outline, state, { notes, box, ways });
     if (needed > 0) cramped.set(state.path, needed);
     return found;
   });
-  const width = Math.ceil(placed.width ?? missing('width'));
-  const height = Math.ceil(placed.height ?? missing('height'));
+  const { id } = outline;
   const main = [...flowOf(outline).main];
-  const layout = {
-    id: outline.id,
-    width,
-    height,
-    states,
-    starts,
-    arrows,
-    main,
-    isShortened: false,
-  };
+  const layout = { id, width, height, states, starts, arrows, main, isShortened: false };
   return { layout, cramped };
 }
 
-type Boxes = (id: string) => Box;
-
 interface PlacedParts {
   readonly notes: Notes;
-  readonly boxes: Boxes;
+  readonly box: Box;
   readonly ways: readonly (readonly Point[])[];
 }
 
 function placedState(
   outline: ChartOutline,
   state: OutlineState,
-  { notes, boxes, ways }: PlacedParts,
+  { notes, box, ways }: PlacedParts,
 ): PlacedState & Pick<HeaderPlace, 'needed'> {
   const { path, key, kind, parent } = state;
-  const box = boxes(idOf.state(path));
   const words = contentOf(outline, state, notes);
   const band = { ...box, height: words.height };
   const { shift, needed } = isContainer(state)
     ? headerPlace(band, words.width, ways)
     : { shift: (box.width - words.width) / 2, needed: 0 };
   const drop = isContainer(state) || words.rules.length > 0 ? 0 : (box.height - words.height) / 2;
-  const around = outline.states.find((other) => other.path === parent);
   return {
     path,
     key,
@@ -232,65 +254,10 @@ function placedState(
     box,
     content: contentAt(words, { x: box.x + shift, y: box.y + drop }),
     header: isContainer(state) ? box.y + words.height : undefined,
-    isRegion: around?.kind === 'parallel',
+    isRegion: outline.states.find((other) => other.path === parent)?.kind === 'parallel',
+    isBare: parent === null && isBare(outline),
     needed,
   };
-}
-
-function placedStart(
-  state: OutlineState,
-  edges: ReadonlyMap<string, LayoutEdge>,
-  boxes: Boxes,
-): PlacedStart {
-  const { path } = state;
-  const edge = edges.get(idOf.start(path)) ?? missing(path);
-  const dot = isContainer(state) ? middle(boxes(idOf.dot(path))) : undefined;
-  return { path, dot, points: pointsOf(edge) };
-}
-
-interface PlacedGraph extends Pick<PlacedParts, 'notes' | 'boxes'> {
-  readonly edges: ReadonlyMap<string, LayoutEdge>;
-  readonly direction: Direction;
-}
-
-function placedArrows(
-  outline: ChartOutline,
-  { notes, edges, boxes, direction }: PlacedGraph,
-): readonly PlacedArrow[] {
-  /** Lets a line begin at the left border of the state around it, or below its words. */
-  const fromBorder = (path: string, [first, ...rest]: readonly Point[]): readonly Point[] => {
-    const state = outline.states.find((other) => other.path === path) ?? missing(path);
-    const { x, y } = boxes(idOf.state(path));
-    const border =
-      direction === 'right' ? { x } : { y: y + contentOf(outline, state, notes).height };
-    return [{ ...(first ?? missing(path)), ...border }, ...rest];
-  };
-  return connectionsOf(outline).flatMap((connection) => {
-    const { id, source, target } = connection;
-    const edge = edges.get(id) ?? missing(id);
-    const label = boxOf(edge.labels?.[0] ?? missing(id));
-    const way = pointsOf(edge);
-    const outer = outerEnd(connection);
-    const points =
-      outer === undefined ? way : fromBorder(outer === 'source' ? source : target, way);
-    const line = leadsBack(outline, connection) ? points.toReversed() : points;
-    let y = label.y;
-    return labelsOf(outline, connection, notes).map((content, index): PlacedArrow => {
-      const { name, kind } = connection.arrows[index] as OutlineArrow;
-      const { width, height } = content;
-      const box = { x: label.x, y, width, height };
-      y += height;
-      return {
-        name,
-        kind,
-        source,
-        target,
-        label: box,
-        content: contentAt(content, box),
-        points: line,
-      };
-    });
-  });
 }
 
 function boxOf({ id, x, y, width, height }: Partial<Box> & { readonly id: string }): Box {
@@ -300,18 +267,6 @@ function boxOf({ id, x, y, width, height }: Partial<Box> & { readonly id: string
     width: width ?? missing(id),
     height: height ?? missing(id),
   };
-}
-
-function pointsOf({ id, sections }: LayoutEdge): readonly Point[] {
-  const section = sections?.[0] ?? missing(id);
-  return [section.startPoint, ...(section.bendPoints ?? []), section.endPoint].map(({ x, y }) => ({
-    x,
-    y,
-  }));
-}
-
-function middle({ x, y }: Box): Point {
-  return { x: x + dotRadius, y: y + dotRadius };
 }
 
 function missing(what: string): never {
@@ -412,12 +367,23 @@ export function isDrawable(outline: ChartOutline): boolean {
 }
 
 /**
- * Refuses a chart whose layout would take minutes, or all memory.
+ * Refuses a chart whose layout would take minutes or all memory, or whose main path names an unknown state.
  *
  * @throws FaultlineError `FL601`.
  */
 export function requireDrawable(outline: ChartOutline): void {
   const excess = excessText(outline);
+  const paths = outline.states.map(({ path }) => path);
+  // The inside of a state has only some of the states.
+  const unknown =
+    paths[0] === '' ? outline.mainPath?.find((one) => !paths.includes(one)) : undefined;
+  if (unknown !== undefined) {
+    throw new FaultlineError(
+      'FL601',
+      `The main path of the chart "${outline.id}" names "${unknown}", which is not a state.`,
+      `in meta.faultline.mainPath, use some of ${paths.slice(1).join(', ')}.`,
+    );
+  }
   if (excess === undefined) return;
   throw new FaultlineError(
     'FL601',

@@ -3,8 +3,11 @@ import { expect, it } from 'vitest';
 import { chartOutline } from '../../engine/statechart/chart-outline.ts';
 import { flowOf } from './main-path.ts';
 
-const flowIn = (states: object) =>
-  flowOf(chartOutline(createMachine({ id: 'm', initial: 'start', states } as never)));
+const flowIn = (states: object, mainPath?: readonly string[]) => {
+  const config = { id: 'm', initial: 'start', meta: { faultline: { mainPath } }, states };
+  return flowOf(chartOutline(createMachine(config as never)));
+};
+const statesOf = (main: ReadonlySet<string>) => [...main].filter((name) => !name.includes('.'));
 const final = { type: 'final' };
 
 it('leads to the farthest final state, also through a state with others inside', () => {
@@ -33,19 +36,41 @@ it('takes the first arrows rather than a shortcut, and no error if it can', () =
     failed: final,
     sent: final,
   });
-  expect([...main].filter((name) => !name.includes('.'))).toEqual([
-    'start',
-    'form',
-    'review',
-    'sent',
-  ]);
+  expect(statesOf(main)).toEqual(['start', 'form', 'review', 'sent']);
 });
 
-it('is missing without a final state, and states are in the order of their arrows', () => {
+it('leads to the farthest state without a final one, and states are in the order of their arrows', () => {
   const { main, places } = flowIn({
     a: { on: { go: 'start' } },
     b: { on: { go: 'a' } },
     start: { on: { go: 'b' } },
   });
-  expect([[...main], [...places.keys()]]).toEqual([[], ['', 'start', 'b', 'a']]);
+  expect(statesOf(main)).toEqual(['start', 'b', 'a']);
+  expect([...places.keys()]).toEqual(['', 'start', 'b', 'a']);
+});
+
+it('is missing if no arrow leaves the first state', () => {
+  expect(flowIn({ start: {}, a: { on: { go: 'start' } } }).main.size).toBe(0);
+});
+
+it('avoids the ways of a restart, and the state to which a timeout leads', () => {
+  const { main } = flowIn({
+    start: { always: [{ guard: 'hasLogged', target: 'committed' }, { target: 'waiting' }] },
+    waiting: { on: { no: 'aborted', yes: 'committed' }, after: { 5: 'aborted' } },
+    aborted: {},
+    committed: {},
+  });
+  expect(statesOf(main)).toEqual(['start', 'waiting', 'committed']);
+});
+
+it('visits the states that the chart names, and ends at the last', () => {
+  const states = {
+    start: { on: { go: 'far', turn: 'near' } },
+    far: { on: { go: 'end' } },
+    near: { on: { go: 'back' } },
+    back: { on: { go: 'end' } },
+    end: final,
+  };
+  expect(statesOf(flowIn(states, ['near', 'end']).main)).toEqual(['start', 'near', 'back', 'end']);
+  expect(statesOf(flowIn(states, ['far']).main)).toEqual(['start', 'far']);
 });

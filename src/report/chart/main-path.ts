@@ -8,9 +8,9 @@ import type {
 export interface Flow {
   /** The place of each state, by path. An arrow leads to a later state, unless it closes a cycle. */
   readonly places: ReadonlyMap<string, number>;
-  /** The arrows to draw straight, by name: in each state, those to its end or to its farthest state. */
+  /** The states and arrows to draw in a straight line: in each state, the way to its end or to its farthest state. */
   readonly straight: ReadonlySet<string>;
-  /** The paths of the states and the names of the arrows on the way to a final state. Empty if there is none. */
+  /** The paths of the states and the names of the arrows on the main path. Empty if it has no arrow. */
   readonly main: ReadonlySet<string>;
 }
 
@@ -20,13 +20,16 @@ interface Link {
   readonly target: string;
   readonly from: string;
   readonly to: string;
+  /** How unusual it is. */
+  readonly rank: number;
 }
 
 const flows = new WeakMap<ChartOutline, Flow>();
 
 /**
- * Finds the main path of a chart. It leads to the farthest final state, if possible without errors and timeouts, and takes
- * the first arrow of each state that gets there. The shortest path is often that of a cancellation.
+ * Finds the main path of a chart. It visits the states that the chart names. Otherwise it leads to the farthest final
+ * state, because the nearest is often a cancellation; without one, to the farthest dead end, or else the farthest state.
+ * It avoids errors and timeouts, and takes the first arrow of each state that gets there.
  *
  * Cost: linear in states and arrows, times their depth.
  */
@@ -46,8 +49,15 @@ class FlowFinder {
   readonly #parents: ReadonlyMap<string, string | null>;
   /** By the child in which they start. */
   readonly #links = new Map<string, Link[]>();
+  /** By the child in which they end. */
+  readonly #entries = new Map<string, Link[]>();
 
-  constructor({ states, arrows }: ChartOutline) {
+  readonly #named: readonly string[];
+
+  constructor(outline: ChartOutline) {
+    const { states, arrows, mainPath = [] } = outline;
+    this.#named = mainPath;
+    const rankOf = ranksIn(outline);
     this.#parents = new Map(states.map(({ path, parent }) => [path, parent]));
     for (const state of states) append(this.#children, state.parent, state);
     const starts = states.flatMap(({ path, kind, initial }) =>
@@ -58,11 +68,14 @@ class FlowFinder {
         const [sources, targets] = [this.#lineOf(arrow.source), this.#lineOf(target)];
         const depth = sources.findIndex((path, at) => path !== targets[at]);
         const [from, to] = [sources[depth], targets[depth]];
-        if (from !== undefined && to !== undefined)
-          append(this.#links, from, { arrow, target, from, to });
+        if (from === undefined || to === undefined) continue;
+        const link = { arrow, target, from, to, rank: rankOf(arrow) };
+        append(this.#links, from, link);
+        append(this.#entries, to, link);
       }
     }
     for (const root of this.#children.get(null) ?? []) this.#visit(root, { isMain: true });
+    if (!arrows.some(({ name }) => this.flow.main.has(name))) this.flow.main.clear();
   }
 
   /** A state and those around it, the outermost first. */
@@ -73,7 +86,7 @@ class FlowFinder {
 
   /** Places a state and those inside it. */
   #visit(state: OutlineState, { isMain, entry, exit }: Passage): void {
-    const { places, main } = this.flow;
+    const { places, straight, main } = this.flow;
     places.set(state.path, places.size);
     const children = this.#children.get(state.path) ?? [];
     const childAround = (path: string | null | undefined) =>
@@ -82,11 +95,20 @@ class FlowFinder {
         : this.#lineOf(path).find((one) => this.#parents.get(one) === state.path);
     const first = childAround(entry) ?? childAround(state.initial);
     if (first === undefined) {
-      for (const child of children) this.#visit(child, { isMain: false });
+      // All regions of a parallel state are active.
+      for (const child of children) {
+        if (isMain && child.kind === 'compound') main.add(child.path);
+        this.#visit(child, { isMain });
+      }
       return;
     }
-    const way = this.#wayThrough(state, { isMain, exit }, first, childAround(exit?.source));
+    const named = [...this.#named, exit?.source].flatMap((path) => childAround(path) ?? []);
+    const way = this.#wayThrough(children, first, named);
     const stops = [first, ...way.map(({ to }) => to)];
+    for (const part of [...stops, ...way.map(({ arrow }) => arrow.name)]) {
+      straight.add(part);
+      if (isMain) main.add(part);
+    }
     for (const child of this.#inOrder(children, stops)) {
       const at = stops.indexOf(child.path);
       this.#visit(child, {
@@ -97,38 +119,55 @@ class FlowFinder {
     }
   }
 
-  /** Finds and marks the way from one child of a state to another or, without that, to a final one. */
+  /** The way among the children of a state: through the named ones or, without any, to an end. */
   #wayThrough(
-    state: OutlineState,
-    { isMain, exit }: Passage,
+    children: readonly OutlineState[],
     first: string,
-    last: string | undefined,
+    named: readonly string[],
   ): readonly Link[] {
-    const { straight, main } = this.flow;
-    const needsFinal = state.parent === null || exit?.kind === 'done';
-    const finals = this.#children.get(state.path)!.filter(({ kind }) => kind === 'final');
-    const toEnd = this.#wayTo(first, last === undefined ? finals.map(({ path }) => path) : [last]);
-    const way = toEnd ?? this.#wayTo(first, 'any') ?? [];
-    const isShown = isMain && toEnd !== undefined && (needsFinal || last !== undefined);
-    if (isShown || (isMain && state.parent !== null)) main.add(first);
-    for (const { arrow, to } of way) {
-      straight.add(arrow.name);
-      if (isShown) main.add(arrow.name).add(to);
+    if (named.length > 0) {
+      const way: Link[] = [];
+      for (const stop of named) {
+        const passed = [first, ...way.map(({ to }) => to)];
+        if (!passed.includes(stop)) way.push(...(this.#wayTo(passed, [stop]) ?? []));
+      }
+      return way;
     }
-    return way;
+    const finals = children.filter(({ kind }) => kind === 'final').map(({ path }) => path);
+    const all = children.map(({ path }) => path);
+    const ends = all.filter((path) => !this.#links.has(path));
+    return (
+      this.#wayTo([first], finals) ??
+      this.#wayTo([first], ends, [0]) ??
+      this.#wayTo([first], all, [1]) ??
+      []
+    );
   }
 
-  /** The way to the farthest of some states, over the most usual kinds of arrows that lead to any. */
-  #wayTo(first: string, goals: readonly string[] | 'any'): readonly Link[] | undefined {
-    for (const rankMax of goals === 'any' ? [1] : [0, 1, 2]) {
+  /** Continues a way to the farthest of some states, over the most usual kinds of arrows that lead to any. */
+  #wayTo(
+    passed: readonly string[],
+    goals: readonly string[],
+    ranksMax = [0, 1, 2],
+  ): readonly Link[] | undefined {
+    const first = passed.at(-1)!;
+    const isGoal = new Set(goals);
+    // Of two ends that are equally far, the one with more ways into it is the cancellation.
+    const isRarer = (end: string, other: string) =>
+      !this.#links.has(end) &&
+      this.#entries.get(end)!.length < (this.#entries.get(other)?.length ?? 0);
+    for (const rankMax of ranksMax) {
       const linksFrom = (path: string) =>
-        (this.#links.get(path) ?? []).filter(({ arrow }) => rankOf(arrow) <= rankMax);
+        (this.#links.get(path) ?? [])
+          .filter(({ rank, to }) => rank <= rankMax && !passed.includes(to))
+          .sort((one, other) => one.rank - other.rank);
       // The map grows while it is visited.
       const distances = new Map([[first, 0]]);
       let goal: string | undefined;
       for (const [path, distance] of distances) {
-        const isFarther = goal === undefined || distance > distances.get(goal)!;
-        if (isFarther && (goals === 'any' || goals.includes(path))) goal = path;
+        const isFarther =
+          goal === undefined || distance > distances.get(goal)! || isRarer(path, goal);
+        if (isFarther && isGoal.has(path)) goal = path;
         for (const { to } of linksFrom(path)) distances.set(to, distances.get(to) ?? distance + 1);
       }
       if (goal === undefined) continue;
@@ -138,7 +177,11 @@ class FlowFinder {
         seen.add(path);
         for (const link of linksFrom(path)) {
           const rest = seen.has(link.to) ? undefined : search(link.to);
-          if (rest !== undefined) return [link, ...rest];
+          if (rest === undefined) continue;
+          // Of the ways out of a state with others inside, the last one has passed most of them.
+          const isLike = ({ to, rank }: Link) => to === link.to && rank === link.rank;
+          const last = linksFrom(path).findLast(isLike)!;
+          return [last.arrow.source === link.arrow.source ? link : last, ...rest];
         }
         return undefined;
       };
@@ -172,10 +215,20 @@ interface Passage {
   readonly exit?: OutlineArrow | undefined;
 }
 
-/** How unusual an arrow is: 1 for a timeout, 2 for the failure of an actor. */
-function rankOf({ name, kind }: OutlineArrow): number {
-  if (/\bonError(?:\[\d+\])?$/.test(name)) return 2;
-  return kind === 'after' ? 1 : 0;
+/**
+ * How unusual the arrows of a chart are: 1 for a timeout, and for an arrow with the same ends as one. 2 for the failure
+ * of an actor, and for the guarded choices of a first state that is left at once, which resume work after a restart.
+ */
+function ranksIn({ states, arrows }: ChartOutline): (arrow: OutlineArrow) => number {
+  const endsOf = ({ source, targets }: OutlineArrow) => JSON.stringify([source, targets]);
+  const timeouts = new Set(arrows.filter(({ kind }) => kind === 'after').map(endsOf));
+  const first = arrows.filter(({ source }) => source === states[0]?.initial);
+  const isChoice = first.every(({ kind }) => kind === 'always') && first.at(-1)?.guard === null;
+  const resumptions = new Set(isChoice ? first.slice(0, -1) : []);
+  return (arrow) => {
+    if (resumptions.has(arrow) || /\bonError(?:\[\d+\])?$/.test(arrow.name)) return 2;
+    return timeouts.has(endsOf(arrow)) ? 1 : 0;
+  };
 }
 
 /** The way from a history state to its default. */

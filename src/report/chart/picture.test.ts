@@ -3,10 +3,10 @@ import type { OutlineState } from '../../engine/statechart/chart-outline.ts';
 import type { ExploredSteps } from '../../coverage/explored-steps.ts';
 import { lampOutline, plainEngine, sampleTrace } from '../samples.fixture.ts';
 import { pictureText } from '../svg.ts';
-import { chartLayout } from './layout.ts';
+import { columnLayout } from './layout.ts';
 import { chartPicture, coverageOf, traceInChart, type ChartMarks } from './picture.ts';
 
-const layout = await chartLayout(lampOutline, plainEngine);
+const layout = await columnLayout(lampOutline, plainEngine);
 const drawn = (marks?: ChartMarks) => pictureText(chartPicture(layout, marks), { theme: 'light' });
 const groups = (text: string) => text.match(/<g class="[^"]*" data-\w+="[^"]*"/g) ?? [];
 
@@ -22,13 +22,14 @@ describe('chartPicture', () => {
 
   it('draws what a state is', () => {
     const text = drawn();
-    expect(text).toContain('<g class="state container region" data-state="on.colour"');
+    expect(text).toContain('<g class="state container region main" data-state="on.colour"');
     expect(text).toContain(
       '<tspan class="word" font-size="12">entry / </tspan><tspan class="plain" font-size="12">save &quot;energy',
     );
     expect(text.match(/class="inner"/g)).toHaveLength(1);
     expect(text.match(/>H\*</g)).toHaveLength(1);
-    expect(text.match(/<circle class="dot"/g)).toHaveLength(2);
+    // One is in the legend.
+    expect(text.match(/<circle class="dot"/g)).toHaveLength(3);
   });
 
   it('says in words what it shows', () => {
@@ -40,7 +41,7 @@ describe('chartPicture', () => {
     const outline = { ...lampOutline, id: 'a\u202eb' };
     const [root, off, ...states] = outline.states as [OutlineState, ...OutlineState[]];
     const turned = { ...off, key: 'c\u202ed', tags: ['e\u202ef'] } as OutlineState;
-    const turnedLayout = await chartLayout(
+    const turnedLayout = await columnLayout(
       { ...outline, states: [root, turned, ...states] },
       plainEngine,
     );
@@ -58,8 +59,8 @@ describe('chartPicture', () => {
     const marked = groups(drawn(marks)).filter((group) => /active|taken|never/.test(group));
     expect(marked).toEqual([
       '<g class="state container active" data-state="on"',
-      '<g class="state region active" data-state="on.heat"',
-      '<g class="state never" data-state="broken"',
+      '<g class="state region filled active" data-state="on.heat"',
+      '<g class="state final never" data-state="broken"',
       '<g class="arrow never" data-arrow="on.fail"',
       '<g class="arrow taken" data-arrow="off.on.press[0]"',
       '<g class="pill never" data-arrow="on.fail"',
@@ -124,9 +125,9 @@ describe('traceInChart', () => {
 
   it('is drawn in words and thick lines', async () => {
     const { notes, marks, caption } = traceInChart({ trace, parts, role: 'lamp' });
-    const layout = await chartLayout(lampOutline, plainEngine, notes);
+    const layout = await columnLayout(lampOutline, plainEngine, notes);
     const text = pictureText(chartPicture(layout, marks, caption));
-    expect(text).toContain('<g class="state active" data-state="on.colour.red">');
+    expect(text).toContain('<g class="state filled active" data-state="on.colour.red">');
     expect(text).toContain('<g class="arrow taken" data-arrow="off.on.press[0]">');
     expect(text).toContain('>here: lamp1</text>');
   });
@@ -164,7 +165,7 @@ describe('coverageOf', () => {
   });
 
   it('is drawn in words and lines, with what it is about below', async () => {
-    const layout = await chartLayout(lampOutline, plainEngine, notes);
+    const layout = await columnLayout(lampOutline, plainEngine, notes);
     const plain = chartPicture(layout);
     const picture = chartPicture(layout, marks, caption);
     const text = pictureText(picture);

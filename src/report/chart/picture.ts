@@ -1,10 +1,11 @@
 import { stateText } from '../../engine/statechart/chart.ts';
 import type { ExploredSteps, PartAlong } from '../../coverage/explored-steps.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
-import { wrapped, type Point } from '../geometry.ts';
+import { around, textWidth, withMargin, wrapped, type Point } from '../geometry.ts';
 import {
   arrowHead,
   element,
+  numberText,
   pointsText,
   roundedPath,
   runsElement,
@@ -14,17 +15,11 @@ import {
   type SvgElement,
 } from '../svg.ts';
 import { counted, grouped, onOneLine } from '../text-layout.ts';
-import { palette } from '../theme.ts';
+import { fonts, palette } from '../theme.ts';
+import { namesOfArrow } from './brief.ts';
 import { dotRadius } from './graph.ts';
-import {
-  faces,
-  isHistory,
-  tagText,
-  type Content,
-  type Notes,
-  type PlacedLine,
-  type Subchart,
-} from './labels.ts';
+import { rimWidth, tagText, type Content, type PlacedLine } from './contents.ts';
+import { faces, isHistory, isWithin, type Notes, type Subchart } from './labels.ts';
 import type { ChartLayout, PlacedArrow, PlacedStart, PlacedState } from './layout.ts';
 
 /** What is marked in a chart. Nothing of it moves anything: the same layout serves all. */
@@ -37,6 +32,8 @@ export interface ChartMarks {
   readonly never?: ReadonlySet<string>;
   /** Those of the main path. */
   readonly main?: ReadonlySet<string>;
+  /** The paths and names of the parts that get further classes, by class. */
+  readonly classes?: Readonly<Record<string, Pick<ReadonlySet<string>, 'has'>>>;
 }
 
 /** What is known of a chart besides what its author wrote. */
@@ -54,16 +51,19 @@ export type SubchartLinks = (subchart: Subchart) => string | undefined;
 /**
  * Draws a chart in its layout.
  *
- * @param marks - By default, the main path.
+ * @param given - Unless they show a run, the picture has the main path and a legend.
  * @param caption - A line below the chart.
  */
 export function chartPicture(
   layout: ChartLayout,
-  marks: ChartMarks = { main: new Set(layout.main) },
+  given: ChartMarks = {},
   caption?: string,
   links: SubchartLinks = () => undefined,
 ): Picture {
-  const { id, width, height, states, starts, arrows } = layout;
+  const { id, width, states, starts, arrows } = layout;
+  const marks = given.active === undefined ? { main: new Set(layout.main), ...given } : given;
+  const legend = legendOf(layout, marks);
+  const height = layout.height + legend.height;
   const hasLinks = subchartsIn(layout).some((subchart) => links(subchart) !== undefined);
   const captions = [
     ...(layout.isShortened ? ['Actions and descriptions are left out.'] : []),
@@ -72,9 +72,9 @@ export function chartPicture(
   const containers = new Set(
     states.flatMap(({ path, header }) => (header === undefined ? [] : path)),
   );
-  const isBare = isBareChart(layout);
   const isMainStart = ({ path }: PlacedStart) =>
-    (marks.main?.size ?? 0) > 0 && (path === states[0]?.path || marks.main?.has(path) === true);
+    containers.has(path) &&
+    states.some((state) => marks.main?.has(state.path) === true && isWithin(state.path, path));
   return {
     kind: 'chart',
     title: onOneLine(`Statechart ${id}`),
@@ -86,13 +86,15 @@ export function chartPicture(
     rules: hasLinks ? rulesWithLinks : rules,
     hasLinks,
     content: [
-      ...states.map((state, index) => stateBox(state, marks, links, isBare && index === 0)),
+      ...states.map((state) => stateBox(state, marks, links)),
       ...starts.map((one) => start(one, isMainStart(one))),
       // All lines lie below all labels. Of arrows that share a line, the one that says most is on top.
       ...arrows
         .toSorted((one, other) => rankOf(one, marks) - rankOf(other, marks))
         .map((arrow) => arrowLine(arrow, marks, containers.has(arrow.source))),
       ...arrows.map((arrow) => arrowLabel(arrow, marks)),
+      ...states.flatMap((state) => innerArrows(state, marks)),
+      ...legend.content,
       ...captions.map((text, index) =>
         textElement(text, {
           x: 12,
@@ -110,51 +112,99 @@ export function subchartsIn({ states }: Pick<ChartLayout, 'states'>): readonly S
   return states.flatMap(({ content }) => content.lines.flatMap(({ subchart }) => subchart ?? []));
 }
 
-/** Whether the chart as a whole needs no frame, because nothing belongs to it but its name. */
-function isBareChart({ states: [root], arrows }: ChartLayout): boolean {
-  if (root?.kind !== 'compound' || root.content.lines.length > 1) return false;
-  return !arrows.some(({ source, target }) => source === root.path || target === root.path);
+/** Explains the signs that a chart has, in rows below it. The picture of a run has a caption instead. */
+function legendOf({ width, height, states, arrows }: ChartLayout, { main }: ChartMarks) {
+  if (main === undefined || arrows.length === 0) return { height: 0, content: [] };
+  const runs = arrows.flatMap(({ content }) => content.lines.flatMap((one) => one.runs));
+  const box = (name: string, inset: number, rx: number) =>
+    element('rect', {
+      class: name,
+      ...withMargin({ x: 0, y: -9, width: 32, height: 18 }, -inset),
+      rx,
+    });
+  const arrow = line(
+    [0, 36].map((x) => ({ x, y: 0 })),
+    true,
+  );
+  const dot = element('circle', { class: 'dot', cx: 6, r: 6 });
+  const entries = [
+    ['main path', 'word', 44, main.size > 0, [element('g', { class: 'main' }, arrow)]],
+    ['initial', 'word', 20, true, [dot]],
+    ['state', 'word', 40, true, [box('box', 0, 5)]],
+    [
+      'final',
+      'word',
+      40,
+      states.some(({ kind }) => kind === 'final'),
+      [box('box', -1, 10), box('box', 3, 6)],
+    ],
+    ['event', 'trigger', 0, true, []],
+    ['[guard]', 'guard', 0, runs.some(({ face }) => face === 'guard'), []],
+    ['/ action', 'effect', 0, runs.some(({ text }) => text.startsWith('/ ')), []],
+  ] as const;
+  let [x, y] = [20, height + 24];
+  const content = entries.flatMap(([text, kind, indent, isUsed, sign]) => {
+    if (!isUsed) return [];
+    const face = { ...faces[kind], size: 13 };
+    const size = indent + textWidth(text, face);
+    if (x > 20 && x + size > width - 12) [x, y] = [20, y + 28];
+    const transform = `translate(${Math.round(x)} ${y})`;
+    x += size + 26;
+    const word = textElement(text, { x: indent, y: 4.5, kind, ...face });
+    return element('g', { class: 'legend', transform }, [...sign, word]);
+  });
+  const rule = element('line', {
+    class: 'rule',
+    x1: 20,
+    x2: width - 20,
+    y1: height + 2,
+    y2: height + 2,
+  });
+  return { height: y + 22 - height, content: [rule, ...content] };
 }
 
-function rankOf({ name }: PlacedArrow, { taken, never, main }: ChartMarks): number {
-  if (never?.has(name) === true) return 0;
-  return (taken ?? main)?.has(name) === true ? 2 : 1;
+function rankOf({ name }: Pick<PlacedArrow, 'name'>, marks: ChartMarks): number {
+  const marked = markOf(name, marks);
+  if (marked.includes('never')) return 0;
+  return marked.includes('taken') || marked.includes('main') ? 2 : 1;
 }
 
 const captionHeight = 16;
 
-const monoFamily = "Menlo, Consolas, 'DejaVu Sans Mono', 'Liberation Mono', monospace";
+const [onHue, hue] = [palette['on-hue'][0], palette['hue-1'][0]];
 
 const rules: StyleRules = {
-  '.box': 'fill: var(--surface); stroke: var(--line); stroke-width: 1.5',
-  '.container > .box': 'stroke-width: 1',
+  '.box, .inner': 'fill: var(--surface); stroke: var(--muted); stroke-width: 1.5',
+  '.container > .box':
+    'fill: var(--line); fill-opacity: 0.04; stroke: var(--line); stroke-width: 1',
   '.region > .box': 'stroke-dasharray: 6 4',
-  '.bare > .box': 'stroke: none',
-  '.band': 'fill: var(--line); fill-opacity: 0.09',
-  '.inner': 'fill: none; stroke: var(--line)',
+  '.bare > .box': 'fill: none; stroke: none',
+  '.band': 'fill: var(--line); fill-opacity: 0.11',
   '.rule': 'stroke: var(--grid)',
   '.dot': 'fill: var(--ink)',
-  '.line': 'fill: none; stroke: var(--line); stroke-width: 1.3',
+  '.line': 'fill: none; stroke: var(--line); stroke-width: 1.5',
   '.head': 'fill: var(--line)',
   '.label': 'fill: none; pointer-events: all',
-  '.word, .note, .effect': 'fill: var(--muted)',
-  '.trigger, .guard, .effect': `font-family: ${monoFamily}`,
+  '.word, .note, .effect, .bare > .name': 'fill: var(--muted)',
+  '.trigger, .guard, .effect': `font-family: ${fonts.mono}`,
+  '.trigger': 'font-weight: 600',
   '.guard': 'fill: var(--process-3); font-style: italic',
-  '.main > .box': 'fill: var(--accent-soft); stroke: var(--accent)',
-  '.main:not(.container) > .box, .main:not(.container) .tag': `fill: ${palette['hue-1'][0]}`,
-  '.main.state:not(.container) text, .main.state:not(.container) tspan': `fill: ${palette['on-hue'][0]}`,
-  '.main.container > .box': 'fill-opacity: 0.5',
-  '.main > .band': 'fill: var(--accent-soft); fill-opacity: 1',
-  '.main > .inner': `stroke: ${palette['hue-1-line'][0]}`,
-  '.main > .line': 'stroke: var(--accent); stroke-width: 3',
-  '.main > .head': 'fill: var(--accent)',
   '.tag': 'fill: var(--accent-soft); stroke: var(--accent)',
-  '.active > .box': 'fill: var(--accent-soft); stroke: var(--accent); stroke-width: 3',
-  '.taken > .box, .taken > .line': 'stroke: var(--accent); stroke-width: 3',
-  '.taken > .head': 'fill: var(--accent)',
-  '.never > .box, .never > .line': 'stroke: var(--warn); stroke-dasharray: 3 3',
+  '.main > .box, .main > .inner': 'stroke: var(--accent)',
+  '.filled > .box, .main > .inner, .filled .tag': `fill: ${hue}`,
+  '.filled.final > .box': 'fill: var(--surface)',
+  '.filled text, .filled tspan': `fill: ${onHue}`,
+  '.filled .tag, .filled > .rule': `stroke: ${onHue}; stroke-opacity: 0.35`,
+  '.main.container > .box': `fill: ${hue}; fill-opacity: 0.11`,
+  '.main > .band': `fill: ${hue}; fill-opacity: 0.25`,
+  '.main > .line, .taken > .line': 'stroke: var(--accent); stroke-width: 3.5',
+  '.main > .head, .taken > .head, .taken > .note': 'fill: var(--accent)',
+  '.active > .box, .taken > .box, .inner-arrow.taken > .label':
+    'stroke: var(--accent); stroke-width: 3',
+  '.active.container > .box': 'stroke-width: 2',
+  '.never > .box, .never > .line, .inner-arrow.never > .label':
+    'stroke: var(--warn); stroke-dasharray: 3 3',
   '.never > .head, .never > .note': 'fill: var(--warn)',
-  '.taken > .note': 'fill: var(--accent)',
 };
 
 const rulesWithLinks: StyleRules = {
@@ -162,56 +212,58 @@ const rulesWithLinks: StyleRules = {
   '.link text, .link tspan': 'fill: var(--accent); text-decoration: underline',
 };
 
-function stateBox(
-  state: PlacedState,
-  marks: ChartMarks,
-  links: SubchartLinks,
-  isBare: boolean,
-): SvgElement {
-  const { path, kind, box, content, isRegion, header } = state;
-  const classes = [
-    'state',
-    ...(header === undefined ? [] : ['container']),
-    ...(isRegion ? ['region'] : []),
-    ...(isBare ? ['bare'] : []),
-    ...markOf(path, marks),
-  ];
+function stateBox(state: PlacedState, marks: ChartMarks, links: SubchartLinks): SvgElement {
+  const { path, kind, box, content, isRegion, isBare, header } = state;
+  const marked = markOf(path, marks);
+  const isMarked = marked.includes('main') || marked.includes('active');
+  const flags = {
+    container: header !== undefined,
+    region: isRegion,
+    bare: isBare,
+    final: kind === 'final',
+    filled: isMarked && header === undefined && !marked.includes('never'),
+  };
+  const classes = Object.entries(flags).flatMap(([name, is]) => (is ? name : []));
+  const rx = flags.final ? Math.min(box.height / 2, 30) : flags.container ? frameRadius : 10;
+  const [x1, x2] = [box.x + 1, box.x + box.width - 1];
+  const inner = { class: 'inner', ...withMargin(box, -rimWidth), rx: rx - rimWidth };
   const children = isHistory(state)
     ? history(state)
     : [
-        element('rect', { class: 'box', ...box, rx: kind === 'final' ? 18 : cornerRadius }),
-        ...(kind === 'final' ? [element('rect', { class: 'inner', ...inner(state), rx: 15 })] : []),
+        element('rect', { class: 'box', ...box, rx }),
+        ...(flags.final ? [element('rect', inner)] : []),
         ...(header === undefined || isBare ? [] : [band(state, header)]),
-        ...content.rules.map((y) =>
-          element('line', {
-            class: 'rule',
-            x1: box.x + 1,
-            x2: box.x + box.width - 1,
-            y1: y,
-            y2: y,
-          }),
-        ),
+        ...content.rules.map((y) => element('line', { class: 'rule', x1, x2, y1: y, y2: y })),
         ...words(content, links),
       ];
-  return element('g', { class: classes.join(' '), 'data-state': path }, children);
+  const all = ['state', ...classes, ...marked].join(' ');
+  return element('g', { class: all, 'data-state': path }, children);
 }
 
-const cornerRadius = 9;
+/** Of the corners of a state that has others inside. */
+const frameRadius = 16;
 
 /** The ground of the words of a state that has others inside. */
-function band({ box }: PlacedState, bottom: number): SvgElement {
-  const [left, right, top] = [box.x + 1, box.x + box.width - 1, box.y + 1];
-  const corners = [
-    { x: left, y: bottom },
-    { x: left, y: top },
-    { x: right, y: top },
-    { x: right, y: bottom },
-  ];
-  return element('path', { class: 'band', d: roundedPath(corners, cornerRadius) });
+function band({ box: { x, y, width } }: PlacedState, bottom: number): SvgElement {
+  const corner = `a${frameRadius} ${frameRadius} 0 0 1 ${frameRadius}`;
+  const top = `${corner} ${-frameRadius} h${numberText(width - 2 * frameRadius)} ${corner} ${frameRadius}`;
+  const [left, low, high] = [x, bottom, y + frameRadius].map(numberText);
+  return element('path', { class: 'band', d: `M${left} ${low} V${high} ${top} V${low}` });
 }
 
-function inner({ box: { x, y, width, height } }: PlacedState) {
-  return { x: x + 3, y: y + 3, width: width - 6, height: height - 6 };
+/** Frames around the transitions that are only lines of text in a state. Only a run marks them. */
+function innerArrows({ content: { lines } }: PlacedState, marks: ChartMarks): SvgElement[] {
+  const names = marks.active === undefined ? [] : lines.flatMap(({ arrow }) => arrow ?? []);
+  return [...new Set(names)].map((name) => {
+    const own = lines.filter(({ arrow }) => arrow === name);
+    const frame = around(
+      own.map(({ x, y, width }) => ({ x: x - 4, y: y - 13, width: width + 8, height: 17 })),
+    );
+    const classes = ['inner-arrow', ...markOf(name, marks)].join(' ');
+    return element('g', { class: classes, 'data-arrow': name }, [
+      element('rect', { class: 'label', ...frame, rx: 4 }),
+    ]);
+  });
 }
 
 function history({ box, kind }: PlacedState): readonly SvgElement[] {
@@ -222,7 +274,7 @@ function history({ box, kind }: PlacedState): readonly SvgElement[] {
     element('circle', { class: 'box', cx: x, cy: y, r: radius }),
     textElement(kind === 'deep history' ? 'H*' : 'H', {
       x,
-      y: y + 4.5,
+      y: y + 5.5,
       anchor: 'middle',
       ...faces.name,
     }),
@@ -231,20 +283,21 @@ function history({ box, kind }: PlacedState): readonly SvgElement[] {
 
 function start({ dot, points }: PlacedStart, isMain: boolean): SvgElement {
   return element('g', { class: isMain ? 'start main' : 'start' }, [
+    ...line(points, isMain),
     ...(dot === undefined
       ? []
       : [element('circle', { class: 'dot', cx: dot.x, cy: dot.y, r: dotRadius })]),
-    ...line(points),
   ]);
 }
 
 /** @param hasFoot - Whether to mark its start: it begins at a border that other lines only cross. */
 function arrowLine({ name, points }: PlacedArrow, marks: ChartMarks, hasFoot: boolean): SvgElement {
   const classes = ['arrow', ...markOf(name, marks)].join(' ');
+  const isThick = rankOf({ name }, marks) === 2;
   const feet = points
     .slice(0, hasFoot ? 1 : 0)
-    .map(({ x, y }) => element('circle', { class: 'head', cx: x, cy: y, r: 3.5 }));
-  return element('g', { class: classes, 'data-arrow': name }, [...line(points), ...feet]);
+    .map(({ x, y }) => element('circle', { class: 'head', cx: x, cy: y, r: 4 }));
+  return element('g', { class: classes, 'data-arrow': name }, [...line(points, isThick), ...feet]);
 }
 
 function arrowLabel({ name, label, content }: PlacedArrow, marks: ChartMarks): SvgElement {
@@ -255,9 +308,8 @@ function arrowLabel({ name, label, content }: PlacedArrow, marks: ChartMarks): S
   ]);
 }
 
-const headLength = 9;
-
-function line(points: readonly Point[]): readonly SvgElement[] {
+function line(points: readonly Point[], isThick: boolean): readonly SvgElement[] {
+  const headLength = isThick ? 12 : 9;
   const tip = points.at(-1);
   const before = points.at(-2);
   if (tip === undefined || before === undefined) return [];
@@ -266,7 +318,7 @@ function line(points: readonly Point[]): readonly SvgElement[] {
   const back = far > headLength ? (headLength - 2) / far : 0;
   const end = { x: tip.x + (before.x - tip.x) * back, y: tip.y + (before.y - tip.y) * back };
   return [
-    element('path', { class: 'line', d: roundedPath([...points.slice(0, -1), end], 8) }),
+    element('path', { class: 'line', d: roundedPath([...points.slice(0, -1), end], 14) }),
     element('polygon', { class: 'head', points: pointsText(arrowHead(before, tip, headLength)) }),
   ];
 }
@@ -299,13 +351,14 @@ function lineText({ x, y, runs }: PlacedLine): SvgElement {
   );
 }
 
-function markOf(part: string, { active, taken, never, main }: ChartMarks): readonly string[] {
-  return [
-    ...(main?.has(part) ? ['main'] : []),
-    ...(active?.has(part) ? ['active'] : []),
-    ...(taken?.has(part) ? ['taken'] : []),
-    ...(never?.has(part) ? ['never'] : []),
-  ];
+/** The classes of a part. An arrow of a brief chart is never taken only if none of its transitions is. */
+function markOf(part: string, marks: ChartMarks): readonly string[] {
+  const { main, active, taken, never, classes } = marks;
+  const names = namesOfArrow(part);
+  return Object.entries({ main, active, taken, never, ...classes }).flatMap(([mark, parts]) => {
+    const has = (name: string) => parts?.has(name) === true;
+    return has(part) || (mark === 'never' ? names.every(has) : names.some(has)) ? mark : [];
+  });
 }
 
 /** What the picture shows, for those who cannot see it. */

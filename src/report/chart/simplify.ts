@@ -18,9 +18,10 @@ export function drawnOutline(outline: ChartOutline): ChartOutline {
 const guardLengthMax = 26;
 
 /** The chart with all its states and arrows, but without actions, descriptions and tags, and with short guards. */
-export function withShortLabels({ id, states, arrows }: ChartOutline): ChartOutline {
+export function withShortLabels(outline: ChartOutline): ChartOutline {
+  const { states, arrows } = outline;
   return {
-    id,
+    ...outline,
     states: states.map((state) => ({ ...state, tags: [], entry: [], exit: [], description: null })),
     arrows: arrows.map((arrow) => {
       const characters = [...(arrow.guard ?? '')];
@@ -45,7 +46,7 @@ export function insideOf(outline: ChartOutline, path: string): ChartOutline | un
       const names = arrow.targets.map((target) => nameOf(target, arrow.source, outline));
       return { ...arrow, targets: [], leadsTo: names.join(', ') };
     });
-  return { id: `${outline.id} ${path}`, states, arrows };
+  return { ...outline, id: `${outline.id} ${path}`, states, arrows };
 }
 
 /** Whether a transition leads to its own state without leaving it: only what is inside starts again. */

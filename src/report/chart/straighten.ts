@@ -1,12 +1,5 @@
 import { largest, type Box, type Point } from '../geometry.ts';
-import {
-  endGap,
-  isStraight,
-  type Direction,
-  type LayoutEdge,
-  type LayoutNode,
-  type LayoutPort,
-} from './graph.ts';
+import { endGap, isStraight, type LayoutEdge, type LayoutNode, type LayoutPort } from './graph.ts';
 
 type Side = 'NORTH' | 'EAST' | 'SOUTH' | 'WEST';
 
@@ -26,11 +19,7 @@ const sizeMax = 240;
  *
  * @param placed - A layout of the graph. The other ends keep the order that they have there.
  */
-export function straightened(
-  graph: LayoutNode,
-  placed: LayoutNode,
-  direction: Direction,
-): LayoutNode {
+export function straightened(graph: LayoutNode, placed: LayoutNode): LayoutNode {
   const boxes = new Map(descendantsOf(placed).map((node) => [node.id, node as Box]));
   const sections = new Map(placed.edges?.map(({ id, sections }) => [id, sections?.[0]]));
   const ends = (graph.edges ?? []).flatMap((edge): readonly End[] => {
@@ -48,7 +37,7 @@ export function straightened(
     const box = boxes.get(node.id);
     if (box === undefined || own.length < 2 || !own.some(({ edge }) => isStraight(edge)))
       return node;
-    const { ports, ...size } = portsOf(own, box, direction);
+    const { ports, ...size } = portsOf(own, box);
     if (size.width > Math.max(box.width, sizeMax) || size.height > Math.max(box.height, sizeMax))
       return node;
     for (const { id } of ports) pinned.add(id);
@@ -74,13 +63,13 @@ function portId({ edge, kind }: Pick<End, 'edge' | 'kind'>): string {
 }
 
 /** The places of the ends on a box, and the size that it needs for them. */
-function portsOf(ends: readonly End[], box: Box, direction: Direction) {
+function portsOf(ends: readonly End[], box: Box) {
   const sides = (['NORTH', 'EAST', 'SOUTH', 'WEST'] as const).map((side) => {
     const axis = side === 'NORTH' || side === 'SOUTH' ? 'x' : 'y';
     const own = ends
       .filter(({ point }) => sideOf(point, box) === side)
       .sort((one, other) => one.point[axis] - other.point[axis]);
-    const isAlongPath = axis === (direction === 'down' ? 'x' : 'y');
+    const isAlongPath = axis === 'x';
     const at = isAlongPath ? own.findIndex(({ edge }) => isStraight(edge)) : -1;
     const middle = at < 0 ? (own.length - 1) / 2 : at;
     // The ends of loops keep their distances, for which their labels were placed.
