@@ -38,7 +38,7 @@ export {
 export { Exchanges } from '../engine/symmetry/process-exchange.ts';
 export { storedSlots } from '../engine/verdict/trace.ts';
 export { messageFields, type MessageField } from '../coverage/message-fields.ts';
-export { traceJsonSchema } from '../traces/files/replay.ts';
+export { traceJsonSchema } from '../traces/files/json-schema.ts';
 export {
   chartLayout,
   type ChartLayout,

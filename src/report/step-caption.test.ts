@@ -23,7 +23,9 @@ describe('briefSentence', () => {
   const up = { state: 'up' };
 
   it('says the new state in the words of the picture, or else its name', () => {
-    expect(captionOf(want, 'on.busy')).toBe('a: event `want`. a is now on.busy.');
+    expect(captionOf(want, 'on.busy')).toBe('a: event `want`. a enters the state `on.busy`.');
+    expect(captionOf(want, 'hasLock')).toBe('a: event `want`. a enters the state `hasLock`.');
+    expect(captionOf(want, 'waiting')).toBe('a: event `want`. a is now waiting.');
     expect(captionOf(want, 'on.busy', up, { state: 'leader' })).toBe(
       'a: event `want`. a is now a leader.',
     );

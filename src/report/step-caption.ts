@@ -25,7 +25,7 @@ export function briefSentence(step: Effects, before: StateLooks, after: StateLoo
     const is = look.state ?? stateText(change.after);
     return is === '' || is === was
       ? []
-      : `${process} ${predicates.get(is) ?? `is now ${is}`}${votesText(look)}`;
+      : `${process} ${predicateOf(is, look.state !== undefined)}${votesText(look)}`;
   });
   const refusal = action.kind === 'deliver' ? after.processes[action.process]?.refusal : undefined;
   const known = harmsIn(before);
@@ -37,6 +37,13 @@ export function briefSentence(step: Effects, before: StateLooks, after: StateLoo
   ]
     .map((sentence) => `${onOneLine(withNames(sentence, after))}.`)
     .join(' ');
+}
+
+/** The name of a state in a chart can be any identifier. It is only used as a word if it is known to fit. */
+function predicateOf(state: string, isPhrase: boolean): string {
+  const fits =
+    isPhrase || /^(?:[a-z]{2,}(?:ing|[^e]ed)|idle|ready|busy|free|done|open|on|off)$/.test(state);
+  return predicates.get(state) ?? (fits ? `is now ${state}` : `enters the state \`${state}\``);
 }
 
 /** Common states that don't fit after "is now". */

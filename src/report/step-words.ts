@@ -59,7 +59,8 @@ export const actionStyles: { readonly [Kind in ActionKind]: ActionStyle<Kind> } 
     glyph: 'event',
     tint: undefined,
     mark: 'local',
-    sentence: (action) => `${answerText(action)} at ${action.process}`,
+    sentence: (action, code) =>
+      `${answerText({ ...action, actor: code(action.actor) })} at ${action.process}`,
     brief: (action) => answerText(action),
   },
   deliver: {

@@ -241,7 +241,7 @@ function Changes({ shown }: { readonly shown: OpenModel }) {
     [model],
   );
   return (
-    <details class="changes" open={!isSmallest(shown)}>
+    <details class="changes" open>
       <summary>Changes to the spec</summary>
       <ul>
         {[...parts, ...others].map((change) => (
@@ -249,7 +249,7 @@ function Changes({ shown }: { readonly shown: OpenModel }) {
         ))}
       </ul>
       {!isSmallest(shown) && lessonPlace.value === undefined && (
-        <p>
+        <p class="quiet">
           You have customized this model. It may be too small to show the bug.{' '}
           <button type="button" onClick={() => applyMutation(settings.mutation)}>
             Use the smallest model that shows it

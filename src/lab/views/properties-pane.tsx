@@ -1,7 +1,6 @@
 import type { ComponentChildren } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { notAskedIn } from '../../protocol/model.ts';
-import { withCapital } from '../../report/step-words.ts';
 import { selectedNode, tipOf } from '../../traces/simulation/run.ts';
 import { isToJudge } from '../commands/lesson.ts';
 import { goTo } from '../commands/steps.ts';
@@ -63,7 +62,7 @@ export function PropertyText({ name, says, sign, tone, children }: PropertyTextP
       <span class={`sign ${tone}`} aria-hidden="true">
         {sign}
       </span>
-      {withCapital(says)}
+      {says.replace(/^[a-z](?=[a-z]* )/, (first) => first.toUpperCase())}
       <span class="quiet">
         <code>{name}</code>: {children}
       </span>

@@ -96,13 +96,13 @@ function ownersAt({ state: { processes, monitors = [] }, derived: own }: Step): 
 function noteOf({ paused, ahead, timers, ticks }: ProcessRecord): string {
   const running = timers.map((name) => {
     const left = ticks?.[name];
-    return `timer ${name} ${left === undefined ? 'is running' : `fires in ${counted(left, 'tick')}`}`;
+    return left === undefined ? name : `${name} (${counted(left, 'tick')} left)`;
   });
   return [
     ...(paused === true ? ['frozen'] : []),
     ...(ahead === undefined ? [] : [`clock ${ahead > 0 ? '+' : ''}${ahead}`]),
-    ...running,
-  ].join(', ');
+    ...(timers.length === 0 ? [] : [`timers: ${running.join(', ')}`]),
+  ].join(' · ');
 }
 
 interface ValueProps {

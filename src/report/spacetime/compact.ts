@@ -68,7 +68,7 @@ export function compactDiagram(
   { width, shown, runs }: CompactOptions,
 ): CompactDiagram {
   const steps = stepsOf(trace);
-  const right = width < sentencesFrom ? width : Math.min(width / 2, 180 * shown.length);
+  const right = width < sentencesFrom ? width : Math.min(width / 2, 240 * shown.length);
   const gap = (right - numbersWidth) / shown.length;
   const hidden = trace.start.processes.filter(({ id }) => !shown.includes(id));
   const lanes = new Map([
@@ -249,7 +249,7 @@ const shortLabels: Readonly<Record<string, string>> = {
   crash: 'crashes',
   restart: 'restarts',
   pause: 'freezes',
-  resume: 'wakes up',
+  resume: 'wakes',
   partition: 'the network splits',
   heal: 'the network heals',
   drop: 'lost',
@@ -271,10 +271,10 @@ function labelOf({ taken }: TakenStep, looks: StateLooks): ShortLabel {
 /** The system's font may be this much wider than Helvetica, in which texts are measured. */
 const widening = 1.14;
 
-/** Places a label opposite to the incoming arrow if it fits there, or else where there is more room. */
+/** Places a label opposite to the arrows of its step if it fits there, or else where there is more room. */
 function labelElement(
   { lanes, right }: CompactDiagram,
-  { taken: { action } }: TakenStep,
+  { taken: { action, changes } }: TakenStep,
   { text, isCode, x, y }: ShortLabel & Point,
 ): SvgElement {
   const kind = `label${isCode ? ' code' : ''}`;
@@ -284,11 +284,15 @@ function labelElement(
   const face = { size: fontSize, isMono: isCode };
   const scale = isCode ? 1 : widening;
   const [toLeft, toRight] = [x - 10 - numbersWidth, right - x - 10];
-  const prefersLeft = 'from' in action && (lanes.get(action.from) as number) >= x;
+  const sent = changes.flatMap((change) => (change.kind === 'sent' ? change.message.to : []));
+  const peer = 'from' in action ? action.from : sent[0];
+  const prefersLeft = peer !== undefined && (lanes.get(peer) as number) >= x;
   const fits = textWidth(text, face) * scale <= (prefersLeft ? toLeft : toRight);
   const isLeft = fits ? prefersLeft : toLeft > toRight;
   const place = isLeft ? { x: x - 10, 'text-anchor': 'end' } : { x: x + 10 };
-  return element('text', { class: kind, y: y + 3, ...place }, [
+  // Arrows leave downward.
+  const isCrossed = sent.some((to) => (lanes.get(to) as number) < x === isLeft);
+  return element('text', { class: kind, y: isCrossed ? y - 2 : y + 4, ...place }, [
     fitted(text, (isLeft ? toLeft : toRight) / scale, face),
   ]);
 }
@@ -322,7 +326,8 @@ const compactRules: StyleRules = {
     'fill: none; stroke: var(--bad); stroke-width: 2; stroke-linecap: round',
   '.mark.pause': 'fill: none; stroke: var(--process-7); stroke-width: 3',
   '[data-cause=itself] .row': 'fill-opacity: 0.07',
-  '[data-cause=itself] text': 'fill: var(--ink); font-weight: 600; stroke: none',
+  '[data-cause=itself] text': 'fill: var(--ink); font-weight: 600',
+  '[data-cause=itself] .label': 'stroke: var(--panel)',
   '[data-cause=concurrent] text': 'fill: var(--muted)',
   '[data-cause=concurrent] .mark': 'opacity: 0.35',
 };

@@ -261,13 +261,3 @@ export async function anyTraceFromJson(text: string): Promise<TraceFile | ItfTra
   const { parseAnyTrace } = await import('./trace-schema.ts');
   return parseAnyTrace(text);
 }
-
-/**
- * The JSON Schema of trace files (draft 2020-12), for editors and other programs.
- *
- * The format can gain fields without a new version, so the schema allows unknown ones.
- */
-export async function traceJsonSchema(): Promise<Readonly<Record<string, unknown>>> {
-  const { jsonSchemaOfTraceFile } = await import('./trace-schema.ts');
-  return jsonSchemaOfTraceFile();
-}

@@ -242,7 +242,8 @@ const property = z.object({
   says: described(z.string(), 'The property as a sentence.'),
 });
 
-const traceFile = z
+/** The structure of a trace file. */
+export const traceFileSchema = z
   .object({
     format: z.literal('faultline-trace'),
     version: described(
@@ -286,15 +287,10 @@ const traceFile = z
   );
 
 /** A trace as JSON. It contains the complete model and all actions, so that the trace can be replayed. */
-export type TraceFile = Readonly<z.output<typeof traceFile>>;
+export type TraceFile = Readonly<z.output<typeof traceFileSchema>>;
 
 /** The property that a trace is about. */
 export type TraceProperty = Readonly<z.output<typeof property>>;
-
-/** The implementation of `traceJsonSchema`. */
-export function jsonSchemaOfTraceFile(): Readonly<Record<string, unknown>> {
-  return { ...z.toJSONSchema(traceFile, { io: 'input' }) };
-}
 
 /** The implementation of `traceFromJson`. */
 export function parseTraceFile(text: string): TraceFile {
@@ -311,7 +307,7 @@ export function requireTraceFile(
   placeIn: (path: readonly PropertyKey[]) => readonly PropertyKey[] = (path) => path,
 ): TraceFile {
   requireVersion(json);
-  const { data, error } = traceFile.safeParse(json, inEnglish);
+  const { data, error } = traceFileSchema.safeParse(json, inEnglish);
   if (error === undefined) return data;
   throw wrongShape(error, placeIn);
 }

@@ -1,0 +1,12 @@
+// Not in trace-schema.ts, because the lab loads that file, and this would add 5 kB to it.
+
+/**
+ * The JSON Schema of trace files (draft 2020-12), for editors and other programs.
+ *
+ * The format can gain fields without a new version, so the schema allows unknown ones.
+ */
+export async function traceJsonSchema(): Promise<Readonly<Record<string, unknown>>> {
+  const { toJSONSchema } = await import('zod/mini');
+  const { traceFileSchema } = await import('./trace-schema.ts');
+  return { ...toJSONSchema(traceFileSchema, { io: 'input' }) };
+}
