@@ -26,5 +26,5 @@ export async function measureSpec({ id, sizes }: Protocol): Promise<void> {
       },
     ]);
   }
-  await writeResults(id, Object.fromEntries(measured));
+  await writeResults(id, { sizes: Object.fromEntries(measured) });
 }

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { expect } from 'vitest';
 import { pingPong } from '../../specs/ping-pong/spec.ts';
 import { interleaving } from '../../specs/ping-pong/lessons/02-interleaving.ts';
-import { canGoWrongText, type Searched } from '../../src/lab/state/what-goes-wrong.ts';
+import { headlineOf, type Searched } from '../../src/lab/state/what-goes-wrong.ts';
 import { homeworkToJson } from '../../src/lessons/homework.ts';
 import { lampSpec, staysDark, staysUp } from './lamps.ts';
 import { jsonOf, pathOf, says, written, type Ending, type Rows } from './row.ts';
@@ -35,11 +35,17 @@ function homework(name: string, lesson: string): string {
 
 /** A check as the lab sees it. */
 function searched(protocol: Protocol, options: Parameters<typeof checkSync>[1]): Searched {
-  const { verdict, ending, distinctStates: distinct } = checkSync(protocol, options);
+  const { verdict, ending, distinctStates: distinct, properties } = checkSync(protocol, options);
+  const found = properties.map((one) => ({ ...one, trace: undefined, fairBecause: [] }));
   return {
     model: modelOf(protocol, options),
-    checked: { verdict, ending, distinct, properties: [] },
+    checked: { verdict, ending, distinct, properties: found },
   };
+}
+
+function answerTo(whole: Searched, ...others: readonly Searched[]): readonly string[] {
+  const { word, line, details } = headlineOf(whole, others);
+  return [`${word}.`, line, ...details];
 }
 
 function answers(answer: readonly string[], ...texts: readonly string[]): Ending {
@@ -123,17 +129,23 @@ export const pageRows: Rows = {
   },
   lab: {
     '*Can it go wrong?* finds no violation': () => {
-      const further = searched(pingPong, { faults: { pause: { max: 1 } }, statesMax: 2 });
+      const further = searched(pingPong, { faults: { pause: { max: 1 } } });
       return answers(
-        canGoWrongText(searched(pingPong, {}), [further]),
-        'It can’t go wrong for ',
-        'With one pause alone, it is not known: the search has reached only the first 2 states.',
+        answerTo(searched(pingPong, {}), further),
+        'No. That holds in all 7 states with 1 ponger',
+        '1 pause: ',
       );
     },
     'its search is cut off, or no property can be violated': () => {
       const bare = { ...pingPong, properties: {}, expectationsFor: () => ({}) };
-      answers(canGoWrongText(searched(bare, {}), []), 'That is not known.');
-      return answers(canGoWrongText(searched(pingPong, { statesMax: 2 }), []), 'only the first 2');
+      answers(answerTo(searched(bare, {})), 'Not known yet. The protocol has no property');
+      const further = searched(pingPong, { faults: { pause: { max: 1 } }, statesMax: 2 });
+      answers(answerTo(searched(pingPong, {}), further), 'Not known yet.', 'the first 2 states');
+      return answers(
+        answerTo(searched(pingPong, { statesMax: 2 })),
+        'Not known yet.',
+        'the first 2 states',
+      );
     },
   },
 };

@@ -112,16 +112,13 @@ export function testWaysOfAdversary(): void {
 /** Tests of the reading aids: the reasons why a transition is disabled, and maximized panes. */
 export function testReading(): void {
   describe('the panes', () => {
-    it('give the reasons why other transitions are disabled, nearest first', async () => {
+    it('give the reasons why other transitions are disabled', async () => {
       const page = await opened('#two-phase-commit/tiny');
-      await page.getByText('Why are other transitions not possible?').click();
-      const reasons = page.locator('.not-now li');
-      expect(await reasons.first().textContent()).toContain('no abort is in flight');
+      const chart = page.locator('[data-chart=coordinator]');
       await doIt(page, 'stimulus begin at coordinator');
-      expect(await reasons.first().textContent()).toContain('[allVotedYes] is false');
-      expect(await page.locator('.not-now').textContent()).toContain(
-        'no yes is in flight to coordinator',
-      );
+      await chart.locator('details summary').click();
+      await chart.getByText('[allVotedYes] is false').last().waitFor();
+      expect(await chart.textContent()).toContain('no yes is in flight to coordinator');
       await clean(page, '#actions');
     });
 

@@ -34,7 +34,9 @@ export function testBreaking(): void {
     // Without the mutation, the same model shows how much of the trace is still possible.
     await page.locator('#mutation').selectOption('');
     expect(await linkOf(page)).toContain('#two-phase-commit/-?q=participants:1,crashes:0');
-    await page.locator('[data-allow=loss]').click();
+    await page.getByText('Parameters and budgets').click();
+    await page.locator('[data-budget=loss] input').fill('1');
+    await page.keyboard.press('Enter');
     await page.locator('[data-kind=drop]', { hasText: '1 of 1 left' }).waitFor();
   });
 }

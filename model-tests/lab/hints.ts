@@ -57,9 +57,6 @@ export function testGuards(): void {
       const page = await opened('#two-phase-commit/tiny?t=0.0');
       const said =
         '[allVotedYes] is false: yes = [], participants = ["participant1","participant2"]';
-      await page.locator('.not-now summary').click();
-      await page.locator('.not-now li').first().waitFor();
-      expect(await page.locator('.not-now').textContent()).toContain(said);
       const chart = page.locator('[data-chart=coordinator]');
       await chart.locator('[data-arrow]', { hasText: 'allVotedYes' }).first().hover();
       expect(await chart.locator('[data-arrow] title').first().textContent()).toBe(said);

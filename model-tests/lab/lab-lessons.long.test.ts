@@ -212,7 +212,7 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
     expect(await page.locator('.action').count()).toBe(0);
     await fromMenu(page, 'Show all panes');
     await page.locator('.action').first().waitFor();
-    const effects = page.locator('#actions .effect');
+    const effects = page.locator('#actions .action[title]');
     expect(await effects.count()).toBe(0);
     await page.locator('.choices button').first().click();
     await effects.first().waitFor();
@@ -468,7 +468,7 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
     expect(await page.getByRole('tab', { name: 'Checker' }).count()).toBe(0);
     await fromMenu(page, 'Show all panes');
     await page.getByRole('tab', { name: 'Checker' }).click();
-    await page.locator('#failures .not-allowed').waitFor();
+    await page.locator('#tab-panel #failures').waitFor();
   });
 
   it('can save, reset and load the progress', async () => {

@@ -23,7 +23,10 @@ it('names an election and the timeout before it', () => {
 
 it('keeps six marks: the first violation, faults, the leader, and then the latest repair', () => {
   const path = pathOf(...election, ...outage, ...outage, ...outage);
-  const marks = timelineMarks(path, { isViolated: ({ depth }) => depth >= 2 });
+  const marks = timelineMarks(path, {
+    violatedAt: ({ depth }) => (depth >= 2 ? ['electionSafety'] : []),
+  });
+  expect(marks[0]?.text).toBe('Two leaders share a term');
   expect(marks.map(({ step }) => step)).toEqual([2, 3, 4, 6, 8, 9]);
   expect(marksWithRoom(marks, () => 2).map(({ step }) => step)).toEqual([2, 4, 6, 8]);
 });

@@ -7,10 +7,14 @@ export function testSimple(): void {
     it('shows the question, the picture, one tab and the moves, which go for the leader', async () => {
       const page = await openedAnew('#raft');
       const panes = "[...document.querySelectorAll('.pane')].map(({ id }) => id)";
-      expect(await page.evaluate(panes)).toEqual(['network', 'scene', 'actions']);
+      expect(await page.evaluate(panes)).toEqual(['network', 'scene']);
       const headline = page.locator('.headline');
-      expect(await headline.textContent()).toBe('Raft: can it go wrong? Not known yet. ');
+      expect(await headline.textContent()).toBe(
+        'Raft: can it go wrong? No. At most one leader is elected in a term.',
+      );
+      expect(await page.locator('.checked').textContent()).toContain('This check was recorded');
       await clean(page);
+      await page.getByRole('button', { name: 'All moves' }).click();
       await doIt(page, 'timeout electionTimeout at server2');
       for (const message of ['requestVote', 'vote']) {
         await page.locator(`.action[data-label^="deliver ${message}("]`).first().click();
@@ -19,6 +23,8 @@ export function testSimple(): void {
         await page.locator('.moves').getByRole('button', { name: move }).click();
       }
       await page.locator('.place', { hasText: 'step 6 of 6' }).waitFor();
+      // The recorded check had neither of these failures.
+      expect(await headline.textContent()).toContain('Not known yet');
       expect((await page.locator('.marks li').allTextContents()).slice(1)).toEqual(
         ['elected', 'freezes', 'wakes', 'crashes'].map((verb) => `server2 ${verb}`),
       );
@@ -28,6 +34,8 @@ export function testSimple(): void {
       const page = await openedAnew('#raft');
       const network = page.locator('#network');
       const checked = page.locator('.checked');
+      await page.keyboard.press('a');
+      await page.locator('#actions').waitFor();
       await page.locator('#run').click();
       await page.locator('#actions').waitFor({ state: 'detached' });
       await network.locator('[data-messages]').first().hover();
@@ -39,7 +47,7 @@ export function testSimple(): void {
       await leader.click();
       await page.locator('.process-card').getByRole('button', { name: 'Crash' }).click();
       await network.locator('.process.down').waitFor();
-      expect(await checked.textContent()).toContain('up to 1 crash');
+      await checked.filter({ hasText: '1 crash' }).waitFor();
       // Time passes on, and another server takes over.
       await leader.waitFor({ timeout: 60_000 });
       const { x, y, width, height } = (await leader.boundingBox())!;
@@ -48,7 +56,7 @@ export function testSimple(): void {
       await page.mouse.move(x + width / 2, y + height + 30, { steps: 3 });
       await page.mouse.up();
       await network.locator('.wall').first().waitFor();
-      expect(await checked.textContent()).toContain('up to 1 partition');
+      await checked.filter({ hasText: '1 partition' }).waitFor();
       await page.locator('#run').click();
       expect(await page.locator('#run').getAttribute('aria-label')).toBe('Play');
       // The link has the failures that the clicks have allowed.
@@ -74,14 +82,20 @@ export function testSimple(): void {
 
     it('plays a known weakness, too, instead of saying that nothing can go wrong', async () => {
       const page = await openedAnew('#two-phase-commit/tiny');
+      expect(await page.locator('.claim').textContent()).toBe('A process blocks forever.');
       // The options of the checker must not hide it.
       await page.getByRole('tab', { name: 'Checker' }).click();
       await page.locator('#search-options summary').click();
       await page.locator('#check-depth').fill('2');
-      await page.locator('#can-fail').click();
-      await page.locator('.verdict', { hasText: 'Yes.' }).waitFor();
-      const said = await page.locator('.checked', { hasText: 'known weakness' }).textContent();
-      expect(said).toContain('from the initial state, for 2 participants, with up to 1 crash.');
+      await page.getByText('What was checked').click();
+      const recorded = await page.locator('.checked details p').allTextContents();
+      await page.getByRole('button', { name: 'Repeat it here' }).click();
+      await page.getByRole('button', { name: 'Watch', exact: true }).click();
+      expect(await page.locator('.checked details p').allTextContents()).toEqual(
+        recorded.slice(0, -2),
+      );
+      expect(recorded[0]).toContain('known weakness');
+      expect(recorded[1]).toContain('All 8,041 states with 2 participants and 1 crash');
       // The shortest run has participants that vote no. The spec's own situation says more.
       await page.getByRole('tab', { name: 'Steps' }).click();
       await page.keyboard.press('Tab');
@@ -90,34 +104,50 @@ export function testSimple(): void {
     });
 
     it.each([
-      ['redlock', 'Not without failures. But one pause is enough.'],
-      ['redis-lock', 'It takes only one pause.'],
-      ['three-phase-commit/tiny', 'Not with up to 2 crashes. But one partition is enough.'],
-    ])('goes on with further failures if %s holds, and plays the run', async (spec, said) => {
-      const page = await openedAnew(`#${spec}`);
-      await page.locator('#can-fail').click();
-      await page.locator('.checked', { hasText: said }).waitFor();
-      expect(await page.locator('.verdict').textContent()).toBe('Yes.');
-      await expect.poll(() => placeIn(page), { timeout: 60_000 }).toMatch(/^step (\d+) of \1$/);
-      await shot(page, `can-go-wrong-${spec.replace('/', '-')}`);
-      const other = await opened(await linkOf(page));
-      expect(await placeIn(other)).toBe(await placeIn(page));
-      expect(await other.locator('.notices').count()).toBe(0);
-    });
+      ['redlock', 'Two clients hold the lock.', '20 steps, one pause.'],
+      ['redis-lock', 'Two clients hold the lock.', '11 steps, one pause.'],
+      // No answer is recorded for this size.
+      ['three-phase-commit/tiny', 'One commits, another aborts.', 'But one partition is enough.'],
+    ])(
+      'says that one more failure breaks %s, and plays the run when asked',
+      async (spec, harm, said) => {
+        const page = await openedAnew(`#${spec}`);
+        await page.locator('.checked', { hasText: said }).waitFor();
+        expect(await page.locator('.headline').textContent()).toContain(`Yes. ${harm}`);
+        expect(await placeIn(page)).toBe('step 0 of 0');
+        await page.locator('#speed').selectOption('8');
+        await page.getByRole('button', { name: 'Watch', exact: true }).click();
+        expect(await page.locator('.headline').textContent()).toContain(`Yes. ${harm}`);
+        await expect.poll(() => placeIn(page), { timeout: 60_000 }).toMatch(/^step (\d+) of \1$/);
+        await shot(page, `can-go-wrong-${spec.replace('/', '-')}`);
+        const other = await opened(await linkOf(page));
+        expect(await placeIn(other)).toBe(await placeIn(page));
+        expect(await other.locator('.notices').count()).toBe(0);
+      },
+    );
 
     it('answers with decision diagrams if many similar processes have too many states', async () => {
       const page = await openedAnew('#two-phase-commit-abstract/large');
-      await page.locator('#can-fail').click();
-      const answer = page.locator('.checked', { hasText: 'No violation in all 10,340,352 states' });
+      await page.getByRole('button', { name: 'Check more' }).click();
+      const answer = page.locator('.checked', { hasText: 'holds in all 10,340,352 states' });
       await answer.waitFor({ timeout: 200_000 });
     }, 240_000);
 
-    it('plays the shortest way to a violation, and says where it has looked', async () => {
-      const page = await openedAnew('#two-phase-commit/tiny?m=send-before-log');
-      await page.locator('#can-fail').click();
-      expect(await page.locator('.headline').textContent()).toContain('commit with a bug: can');
-      await page.locator('.checked', { hasText: /The shortest run .*initial state/ }).waitFor();
-      await expect.poll(() => placeIn(page), { timeout: 60_000 }).toMatch(/^step (\d+) of \1$/);
+    it('gives up a recorded No as soon as a rule is removed, and stops playing at the harm', async () => {
+      const page = await openedAnew('#raft');
+      await page.locator('#mutation').selectOption('vote-twice');
+      expect(await page.locator('.headline').textContent()).toMatch(
+        /with a bug: can it go wrong\? (Not known|Yes)/,
+      );
+      await page.getByRole('button', { name: 'Watch', exact: true }).click();
+      await page.locator('#scrub').press('End');
+      const steps = Number(await page.locator('#scrub').inputValue());
+      await page.locator('.marks .bad', { hasText: 'Two leaders share a term' }).waitFor();
+      await page.getByRole('button', { name: 'Crash' }).click();
+      await page.locator('#speed').selectOption('8');
+      await page.locator('#run').click();
+      await page.locator('#run[aria-label=Play]').waitFor();
+      expect(await placeIn(page)).toBe(`step ${steps} of ${steps + 1}`);
     });
   });
 }

@@ -55,7 +55,7 @@ export function testSituations(): void {
     const why = 'Step 2 of 4, "deliver requestVote… server1 → server2", is not possible';
     await page.locator('.notices', { hasText: why }).waitFor();
     expect(await linkOf(page)).toBe(before);
-    expect(await page.locator('[data-allow=partition]').count()).toBe(1);
+    expect(await page.locator('[data-budget=partition] input').inputValue()).toBe('0');
     // It is possible from the initial state, whatever the branch contains after that.
     await page.keyboard.press('Home');
     await situation('Isolate the leader');

@@ -35,8 +35,20 @@ export type Results = Readonly<Record<string, SizeResult>>;
  * @returns No sizes for a protocol that was never checked.
  */
 export function resultsOf(spec: string): Results {
-  if (!existsSync(fileOf(spec))) return {};
-  return (JSON.parse(readFileSync(fileOf(spec), 'utf8')) as { readonly sizes: Results }).sizes;
+  return recordOf(spec).sizes;
+}
+
+/** The content of a `results.json`. */
+interface Recorded {
+  readonly sizes: Results;
+  /** The answer with which the protocol's page in the lab opens. `npm run docs:update -- --answer` writes only this. */
+  readonly opening?: object;
+}
+
+/** Reads all of `results.json` of a protocol. */
+export function recordOf(spec: string): Recorded {
+  if (!existsSync(fileOf(spec))) return { sizes: {} };
+  return JSON.parse(readFileSync(fileOf(spec), 'utf8')) as Recorded;
 }
 
 /** What was found in one size. */
@@ -81,10 +93,10 @@ export function findingsOf({ properties, coverage }: CheckJson): Findings {
   };
 }
 
-/** Writes `results.json` of a protocol. */
-export async function writeResults(spec: string, sizes: Results): Promise<void> {
+/** Replaces parts of `results.json` of a protocol. */
+export async function writeResults(spec: string, parts: Partial<Recorded>): Promise<void> {
   const style = { parser: 'json', printWidth: 100 };
-  writeFileSync(fileOf(spec), await format(JSON.stringify({ sizes }), style));
+  writeFileSync(fileOf(spec), await format(JSON.stringify({ ...recordOf(spec), ...parts }), style));
 }
 
 function fileOf(spec: string): URL {

@@ -315,13 +315,13 @@ export const faultKinds = {
     target: 'process',
     repair: {
       action: 'resume',
-      title: 'Resume',
-      whyNot: 'no process is paused',
+      title: 'Wake',
+      whyNot: 'no process is frozen',
       isAllowed: () => true,
     },
     linkLetter: 'z',
     noun: ['pause', 'pauses'],
-    cause: { title: 'Pause', whyNot: 'every process that may pause is paused' },
+    cause: { title: 'Freeze', whyNot: 'every process that may freeze is frozen' },
     options: [{ flags: '--pauses <n>', says: 'up to n pauses of processes' }],
   },
   partition: {

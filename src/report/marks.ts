@@ -1,6 +1,7 @@
 import type { Action } from '../engine/system/action.ts';
 import type { StateLooks, Step, TakenStep } from '../traces/simulation/step.ts';
 import { drawingOf, type DrawnThing } from './network/process-look.ts';
+import { capitalized } from './text-layout.ts';
 import type { IconName } from './theme.ts';
 
 /** A named moment of a run, for its timeline. */
@@ -18,8 +19,8 @@ export interface TimelineMark {
 
 /** How a page sees the steps of a run. */
 interface MarkOptions {
-  /** Whether the page points out a violation at a step. By default, it points out none. */
-  readonly isViolated?: (step: Step) => boolean;
+  /** The violated properties that the page points out at a step. By default, it points out none. */
+  readonly violatedAt?: (step: Step) => readonly string[];
   /** By default, the looks that the protocol declares. */
   readonly looksAt?: (step: Step) => StateLooks;
 }
@@ -40,9 +41,9 @@ const marksMax = 6;
  */
 export function timelineMarks(
   path: readonly Step[],
-  { isViolated = () => false, looksAt = ({ looks }) => looks }: MarkOptions = {},
+  { violatedAt = () => [], looksAt = ({ looks }) => looks }: MarkOptions = {},
 ): readonly TimelineMark[] {
-  const violation = path.find(isViolated);
+  const violation = path.find((step) => violatedAt(step).length > 0);
   const thingsAt = (step: Step) => {
     const looks = looksAt(step);
     const things = knownThings.get(looks) ?? drawingOf(step, looks).things;
@@ -51,7 +52,9 @@ export function timelineMarks(
   };
   const marks = path.slice(1).flatMap((step) => {
     if (!step.isTaken()) return [];
-    const mark = step === violation ? violationMark : markOf(step, thingsAt);
+    const own = markOf(step, thingsAt);
+    // The picture's word for a harm is the shorter one.
+    const mark = step === violation && own?.rank !== 0 ? harmMark(step, violatedAt(step)) : own;
     return mark === undefined ? [] : { ...mark, step: step.depth };
   });
   // A timer that fires again and again is named once.
@@ -87,6 +90,13 @@ function byImportance(marks: readonly TimelineMark[]): TimelineMark[] {
 type Unplaced = Omit<TimelineMark, 'step'>;
 
 const violationMark: Unplaced = { icon: 'cross', text: 'Violation', isBad: true, rank: 0 };
+
+/** Names a violation for its harm, if a property says it in few enough letters. */
+function harmMark({ model }: Step, names: readonly string[]): Unplaced {
+  const harms = names.flatMap((name) => model.properties[name]?.harm ?? []);
+  const harm = harms.find(({ length }) => length <= 34);
+  return harm === undefined ? violationMark : { ...violationMark, text: capitalized(harm) };
+}
 
 /** `$` stands for the name of the process. */
 const actionMarks: Partial<Record<Action['kind'], Unplaced>> = {

@@ -117,7 +117,7 @@ export const actionStyles: { readonly [Kind in ActionKind]: ActionStyle<Kind> } 
     glyph: 'restart',
     tint: 'good',
     mark: 'resume',
-    sentence: ({ process }) => `${process} resumes`,
+    sentence: ({ process }) => `${process} wakes`,
     brief: ({ kind }) => kind,
   },
   heal: {
@@ -180,7 +180,7 @@ export const actionStyles: { readonly [Kind in ActionKind]: ActionStyle<Kind> } 
     glyph: 'pause',
     tint: 'bad',
     mark: 'pause',
-    sentence: ({ process }) => `${process} pauses`,
+    sentence: ({ process }) => `${process} freezes`,
     brief: ({ kind }) => kind,
   },
   partition: {

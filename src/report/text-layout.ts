@@ -362,6 +362,11 @@ export function grouped(number: number | bigint): string {
   );
 }
 
+/** A text with a capital first letter. */
+export function capitalized(text: string): string {
+  return text.charAt(0).toUpperCase() + text.slice(1);
+}
+
 /** A number with its noun: `1 state`, `2 states`. */
 export function counted(count: number | bigint, one: string, many = pluralOf(one)): string {
   return `${grouped(count)} ${Number(count) === 1 ? one : many}`;

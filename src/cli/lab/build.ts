@@ -37,6 +37,7 @@ type Counted = Readonly<Record<string, { readonly distinct: number; readonly dep
 /** The part of a protocol's `results.json` that the lab shows. */
 interface Results {
   readonly sizes: Counted;
+  readonly opening?: object;
 }
 
 /** An entry of `specs.json`. See `SpecEntry` in `src/lab`. */
@@ -46,6 +47,8 @@ export interface ListedSpec {
   readonly source?: string;
   /** The state counts of each size, from its `results.json`. */
   readonly counted?: Counted;
+  /** The recorded answer to "Can it go wrong?", from there, too. */
+  readonly opening?: object;
   readonly module: string;
   readonly protocol: string;
   /** What commands call a spec that isn't bundled: its path. */
@@ -216,7 +219,7 @@ async function listedSpecs(top: string): Promise<readonly ListedSpec[]> {
   return Promise.all(
     found.map(async ({ spec, protocol }) => {
       const results = readFileSync(join(top, 'specs', spec, 'results.json'), 'utf8');
-      const { sizes } = JSON.parse(results) as Results;
+      const { sizes, opening } = JSON.parse(results) as Results;
       return {
         name: spec,
         title: protocol.title,
@@ -225,6 +228,7 @@ async function listedSpecs(top: string): Promise<readonly ListedSpec[]> {
         counted: Object.fromEntries(
           Object.entries(sizes).map(([size, { distinct, depth }]) => [size, { distinct, depth }]),
         ),
+        ...(opening && { opening }),
         module: `specs/${spec}.js`,
         lessons: listedLessons(await lessonsOf(spec)),
       };

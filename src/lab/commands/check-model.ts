@@ -1,40 +1,31 @@
-import { suitsSymbolic } from '../../report/text/symbolic-text.ts';
-import { modelFor, type Settings } from '../../traces/files/link.ts';
-import {
-  canBeViolated,
-  faultBudgetText,
-  fewerFailures,
-  furtherFailures,
-  headlineOf,
-  isProven,
-  worstFound,
-  type Headline,
-  type Searched,
-  type Violation,
-} from '../state/what-goes-wrong.ts';
+import { linkIn, modelFor, settingsFor, type Settings } from '../../traces/files/link.ts';
+import { openLink } from '../../traces/files/trace-link.ts';
+import { tipOf } from '../../traces/simulation/run.ts';
+import { isSameModel } from '../session/faults.ts';
+import { playOf } from '../session/play.ts';
 import {
   checking,
   discardCheck,
   lessonPlace,
   open,
   verdict,
-  type OpenProtocol,
+  type OpenModel,
+  type Verdict,
 } from '../state/lab.ts';
 import { reveal } from '../state/layout.ts';
-import { announcement, notices, type Offer } from '../state/page.ts';
-import { addressOf } from '../state/spec-files.ts';
+import { announcement, type Offer } from '../state/page.ts';
+import { faultBudgetText, headlineOf, worstFound } from '../state/what-goes-wrong.ts';
 import {
   searchOptions,
-  symbolicSearch,
   usualSearch,
   verdictText,
-  type Checking,
+  type Headline,
   type LabSearchOptions,
 } from '../state/worker-messages.ts';
-import { startCheck } from './check.ts';
-import { loadFound, loadTypical } from './counterexample.ts';
-import { stopPlaying } from './player.ts';
-import { changeModel } from './steps.ts';
+import { askWorker, startCheck } from './check.ts';
+import { chooseProperty, loadFound } from './counterexample.ts';
+import { showPlay } from './open.ts';
+import { playSteps } from './player.ts';
 
 /**
  * Checks the open model, shows the checker, and plays the counterexample to an unexpected violation.
@@ -45,212 +36,126 @@ export function startChecking(changes: Partial<LabSearchOptions> = {}): void {
   reveal('check');
   const shown = open.value;
   if (shown === undefined || checking.value.kind === 'running') return;
-  void search(shown, shown.settings, { ...searchOptions.value, ...changes }).then((ended) => {
-    checking.value = ended;
-    if (ended.kind !== 'done') return;
-    const { checked } = ended;
-    announcement.value = `Check finished: ${verdictText(checked)}.`;
-    const whole = { model: shown.model, checked };
-    const worst = worstFound([whole]);
-    const found = headlineOf(whole, []);
-    // One more failure may be enough, and this check hasn't tried any.
-    verdict.value = found.word === 'No' ? { ...found, word: 'Not known yet', claim: '' } : found;
-    // The reader may have taken steps in the meantime, and a lesson has its own.
-    const isFree = open.value?.session === shown.session && lessonPlace.value === undefined;
-    if (worst?.isKnown === false && isFree) loadFound(worst.property);
-  });
+  const options = { ...searchOptions.value, ...changes };
+  discardCheck(() =>
+    startCheck(shown, { kind: 'check', options }, (now) => {
+      checking.value = now;
+      if (now.kind !== 'done') return;
+      announcement.value = `Check finished: ${verdictText(now.checked)}.`;
+      const searched = { model: shown.model, checked: now.checked };
+      const worst = worstFound([searched]);
+      // A model that holds is no answer yet: one more failure may be enough.
+      if (worst === undefined) return;
+      const take = () => loadFound(worst.property);
+      stopLooking();
+      verdict.value = {
+        ...headlineOf(searched, []),
+        model: shown.model,
+        offer: { word: 'Watch', take },
+      };
+      // The reader may have taken steps in the meantime, and a lesson has its own.
+      const isFree = open.value?.session === shown.session && lessonPlace.value === undefined;
+      if (!worst.isKnown && isFree) take();
+    }),
+  );
 }
 
-/**
- * Checks whether the protocol could ever go wrong, and plays a shortest way there: from its initial state, within the
- * chosen size, and with the failures that this model allows. If it has too many states, fewer failures are tried, too.
- * If it holds, further failures are tried.
- */
-export function tellWhatCanGoWrong(): void {
-  const shown = open.value;
-  if (shown !== undefined) void lookForViolation(shown, usualSearch, []);
+/** A check that starts by itself ends within seconds. */
+const quickStatesMax = 100_000;
+/** The milliseconds before it starts, so that the page is drawn first, and a reader can change the model again. */
+const restMs = 600;
+
+let stopLooking = () => {};
+
+/** The answer for a model: that of its check, or else the one that is recorded for an unchanged bundled protocol. */
+export function verdictFor(shown: OpenModel): Verdict | undefined {
+  const { entry, model } = shown;
+  if (verdict.value?.model === model) return verdict.value;
+  if (entry.opening === undefined) return undefined;
+  const { headline, size } = entry.opening;
+  const [usual, recorded] = [settingsFor(entry.name, undefined), settingsFor(entry.name, size)];
+  const isOpen = (settings: Settings) => isSameModel(model, modelFor(model.protocol, settings));
+  if (!isOpen(usual) && !isOpen(recorded)) return undefined;
+  const isSmaller = !isOpen(recorded);
+  const line =
+    headline.line + (isSmaller && headline.word === 'No' ? ' This page shows a larger model.' : '');
+  const note = `This check${isSmaller ? ` of the size “${size}”` : ''} was recorded, and Faultline’s tests repeat it.`;
+  const repeat = () => lookForAnswer(usualSearch.statesMax, recorded);
+  return { ...withWatch(shown, headline), line, details: [...headline.details, note], repeat };
 }
 
-/** @param known - The searches with fewer failures that have already ended. */
-async function lookForViolation(
-  shown: OpenProtocol,
-  options: LabSearchOptions,
-  known: readonly Searched[],
-): Promise<void> {
-  stopPlaying();
-  const { model, settings } = shown;
-  const ended = await search(shown, settings, options, { failures: faultBudgetText(model) });
-  if (ended.kind !== 'done') {
-    checking.value = ended;
-    verdict.value = undefined;
-    notices.value = [ended.problem];
-    return;
-  }
-  const whole = { model, checked: ended.checked };
-  // A lesson decides which failures its tasks allow.
-  const isFree = lessonPlace.value === undefined && canBeViolated(model);
-  if (isFree && isProven(whole) && !isHarm(worstFound([whole]))) {
-    await lookFurther(shown, ended);
-    return;
-  }
-  const isOpen = (searches: readonly Searched[]) =>
-    ended.checked.ending !== 'complete' && worstFound(searches)?.isKnown !== false;
-  const smaller = known.length === 0 && isOpen([whole]) ? await searchSmaller(shown) : known;
-  const isLarge = known.length === 0 && isOpen([whole, ...smaller]) && suitsSymbolic(model);
-  if (isLarge && (await answerSymbolically(shown, headlineOf(whole, smaller)))) return;
-  // The checker shows only results about the model that is open.
-  checking.value = ended;
-  const take = () => void lookForViolation(shown, { ...options, statesMax: undefined }, smaller);
-  const hasMore = isOpen([whole, ...smaller]) && ended.checked.ending === 'statesMax';
-  answer(whole, smaller, hasMore ? { word: 'Check all states', take } : undefined);
-}
-
-/** Shows the answer, and plays the run that goes wrong. */
-function answer(whole: Searched, others: readonly Searched[], offer?: Offer): void {
-  const worst = worstFound([whole, ...others]);
-  if (worst !== undefined && (isHarm(worst) || !loadTypical(worst.property.name))) {
-    loadFound(worst.property);
-  }
-  const headline = headlineOf(whole, others);
-  verdict.value = { ...headline, ...(offer && { offer }) };
-  announcement.value = `${headline.word}. ${headline.claim} ${headline.line}`;
-}
-
-/** Whether there is a violation that a finite run shows. */
-function isHarm(found: Violation | undefined): boolean {
-  return found !== undefined && found.property.trace?.cycleStart === undefined;
-}
-
-/**
- * Checks a model that has too many states with decision diagrams. Returns whether that has answered the question.
- *
- * @param soFar - The answer until then, which stays on the screen.
- */
-async function answerSymbolically(shown: OpenProtocol, soFar: Headline): Promise<boolean> {
-  const { model, settings } = shown;
-  const ended = await search(shown, settings, symbolicSearch, {
-    failures: faultBudgetText(model),
-    soFar,
-  });
-  if (ended.kind === 'done' && !['complete', 'stopped'].includes(ended.checked.ending))
-    return false;
-  checking.value = ended;
-  if (ended.kind === 'failed') {
-    verdict.value = soFar;
-    notices.value = [ended.problem];
-    return true;
-  }
-  answer({ model, checked: ended.checked }, []);
-  return true;
-}
-
-/** Tries further failures on a model that is safe, and opens the model in which one leads to a violation. */
-async function lookFurther(shown: OpenProtocol, proven: Done): Promise<void> {
-  const whole = { model: shown.model, checked: proven.checked };
-  const searches: SearchedWith[] = [];
-  for (const budgets of furtherFailures(shown.model)) {
-    searches.push(...(await searchWith(shown, budgets)));
-    // After an infinite counterexample, the next failure may still have a finite one.
-    if (searches.some((one) => isHarm(worstFound([one])))) break;
-  }
-  // Harm comes before starvation, and starvation in the open model before that in another.
-  const harmful = searches.filter((one) => isHarm(worstFound([one])));
-  const others = harmful.length > 0 || worstFound([whole]) !== undefined ? harmful : searches;
-  const worst = worstFound([whole, ...others]);
-  const broken = others.find(({ model }) => model === worst?.model);
-  if (broken !== undefined) changeModel(broken.settings, false);
-  checking.value = broken?.ended ?? proven;
-  answer(whole, others);
-}
-
-/** Checks the model with fewer and fewer failures, until one has a result. */
-async function searchSmaller(shown: OpenProtocol): Promise<readonly Searched[]> {
-  const searches: Searched[] = [];
-  for (const round of fewerFailures(shown.model)) {
-    for (const budgets of round) searches.push(...(await searchWith(shown, budgets)));
-    if (searches.some(isProven) || worstFound(searches)?.isKnown === false) break;
-  }
-  return searches;
-}
-
-type Done = Extract<Checking, { kind: 'done' }>;
-
-/** A search of the open model with other budgets. */
-interface SearchedWith extends Searched {
-  readonly settings: Settings;
-  readonly ended: Done;
-}
-
-/** Checks the model with other budgets. There is no result if the protocol doesn't allow them, or if the check fails. */
-async function searchWith(
-  shown: OpenProtocol,
-  budgets: Settings['budgets'],
-): Promise<readonly SearchedWith[]> {
-  const settings = { ...shown.settings, budgets: { ...shown.settings.budgets, ...budgets } };
-  const model = possibleModel(shown, settings);
-  if (model === undefined) return [];
-  const ended = await search(shown, settings, usualSearch, { failures: faultBudgetText(model) });
-  return ended.kind === 'done' ? [{ model, checked: ended.checked, settings, ended }] : [];
-}
-
-/** Undefined if the protocol has failures that depend on one that is left out. */
-function possibleModel({ model }: OpenProtocol, settings: Settings) {
-  try {
-    return modelFor(model.protocol, settings);
-  } catch {
-    return undefined;
-  }
-}
-
-/**
- * Replaces the last check by a new one, and shows its progress.
- *
- * @param told - Given if the headline should tell the progress, too.
- * @returns How it has ended. It never settles if the check is discarded.
- */
-function search(
-  { entry }: OpenProtocol,
-  settings: Settings,
-  options: LabSearchOptions,
-  told?: ToldProgress,
-): Promise<Extract<Checking, { kind: 'done' | 'failed' }>> {
-  const order = { module: addressOf(entry.module), protocol: entry.protocol, settings, options };
-  return new Promise((resolve) => {
-    discardCheck(() =>
-      startCheck(order, (news) => {
-        if (news.kind === 'done' || news.kind === 'failed') resolve(news);
-        else checking.value = news;
-        if (told !== undefined) tellProgress(news, told);
-      }),
-    );
-  });
-}
-
-/** What the headline says besides the progress. */
-interface ToldProgress {
-  /** The failures in words. */
-  readonly failures: string;
-  /** The answer until now. */
-  readonly soFar?: Headline;
-}
-
-function tellProgress(news: Checking, { failures, soFar }: ToldProgress): void {
-  if (news.kind !== 'running' && news.kind !== 'stopped') return;
-  const { distinct, liveness } = news.counters;
-  const states = `${distinct.toLocaleString('en')} states`;
-  const cycles = liveness === undefined ? '' : ', and now their cycles';
-  verdict.value = {
-    word: soFar?.word ?? 'Not known yet',
-    claim: soFar?.claim ?? '',
-    details: soFar === undefined ? [] : [soFar.line, ...soFar.details],
-    ...(news.kind === 'stopped'
-      ? {
-          line: `Stopped without an answer, after ${states} ${failures}.`,
-          offer: { word: 'Continue', take: news.resume },
-        }
-      : {
-          line: `Checking ${failures}: ${states}${cycles}…`,
-          offer: { word: 'Stop', take: news.stop },
-        }),
+/** Starts a quick check of a model that has no answer yet. Returns a function that ends the search for its answer. */
+export function lookUnasked(shown: OpenModel): () => void {
+  const start = () => {
+    if (verdictFor(shown) === undefined) lookForAnswer(quickStatesMax, shown.settings);
   };
+  const timer = setTimeout(start, restMs);
+  return () => {
+    clearTimeout(timer);
+    stopLooking();
+    if (verdict.value?.word === 'Not known yet') verdict.value = undefined;
+  };
+}
+
+/** What the headline says until there is an answer. */
+export function unanswered(
+  { model }: OpenModel,
+  line = `Checking ${faultBudgetText(model)}…`,
+): Verdict {
+  return { model, word: 'Not known yet', claim: '', line, details: [] };
+}
+
+/** Checks whether a model can go wrong, and tells the progress in the headline. The picture stays as it is. */
+function lookForAnswer(statesMax: number | undefined, settings: Settings): void {
+  const shown = open.value;
+  if (shown === undefined) return;
+  const again = (word: string, limit?: number) => ({
+    word,
+    take: () => lookForAnswer(limit, settings),
+  });
+  const tell = (line?: string, offer?: Offer, details: readonly string[] = []) => {
+    verdict.value = { ...unanswered(shown, line), details, offer };
+  };
+  const take = () => {
+    stopLooking();
+    tell('Stopped without an answer.', again('Check again', statesMax));
+  };
+  const isQuick = statesMax === quickStatesMax;
+  const stop = isQuick ? undefined : { word: 'Stop', take };
+  const { unmodeled = [] } = shown.entry.opening ?? {};
+  stopLooking();
+  tell(undefined, stop);
+  stopLooking = askWorker(
+    { ...shown, settings },
+    { kind: 'answer', statesMax, unmodeled },
+    (news) => {
+      if (news.kind === 'looking') tell(news.line, stop);
+      if (news.kind === 'failed')
+        tell('The check has ended with an error.', undefined, [news.problem]);
+      if (news.kind !== 'answer') return;
+      const { word, claim, line, hasMore } = news.headline;
+      const offer = again('Check more', isQuick ? usualSearch.statesMax : undefined);
+      verdict.value = { ...withWatch(shown, news.headline), ...(hasMore === true && { offer }) };
+      // A screen reader should not be interrupted by an answer that nobody has asked for.
+      if (!isQuick) announcement.value = `${word}. ${claim} ${line}`;
+    },
+  );
+}
+
+/** An answer with the button that plays its run, in the model that allows the failures of the run. */
+function withWatch({ model }: OpenModel, headline: Headline): Verdict {
+  const link = linkIn(headline.run?.link ?? '');
+  if (link === undefined) return { ...headline, model };
+  const take = () => {
+    const { settings, session, problems } = openLink(model.protocol, { ...link, selected: 0 });
+    const [play, known] = [playOf(settings, session), open.value && verdictFor(open.value)];
+    verdict.value = known && { ...known, model: play.model };
+    showPlay(
+      play,
+      problems.map(({ problem }) => problem),
+    );
+    chooseProperty(headline.run?.property ?? '');
+    playSteps(0, tipOf(session).depth);
+  };
+  return { ...headline, model, offer: { word: 'Watch', take } };
 }

@@ -1,6 +1,7 @@
 import { signal } from '@preact/signals';
 import type { NearestViolation } from '../../traces/simulation/nearest-violation.ts';
 import type { Model } from '../../protocol/model.ts';
+import { counted } from '../../report/text-layout.ts';
 import { currentPlace, open, type OpenProtocol } from '../state/lab.ts';
 import { announcement } from '../state/page.ts';
 import { addressOf, newWorker } from '../state/spec-files.ts';
@@ -9,226 +10,153 @@ import type {
   CheckNews,
   ContinueOrder,
   SearchCounters,
-  HintOrder,
-  ShortenOrder,
-  FullCheckOrder,
+  Task,
 } from '../state/worker-messages.ts';
 import { branchOf, isSameState, selectedNode } from '../../traces/simulation/run.ts';
 import { choicesTo, follow } from '../../traces/simulation/script.ts';
 
-const nothingYet: SearchCounters = {
-  distinct: 0,
-  generated: 0,
-  frontier: 0,
-  depth: 0,
-  bytes: 0,
-  liveness: undefined,
-};
+/** A model, and where its code is. */
+type Subject = Pick<OpenProtocol, 'entry' | 'settings'>;
 
 /**
- * Starts a check in its own worker.
+ * Gives a task to a worker of its own, which ends with the result.
+ *
+ * @param tell - Receives the progress and the result. A check goes on when `resume` is called.
+ * @returns Ends the worker, without another message.
+ */
+export function askWorker(
+  { entry, settings }: Subject,
+  task: Task,
+  tell: (news: CheckNews, resume: () => void) => void,
+): () => void {
+  const worker = newWorker();
+  let isOver = false;
+  const end = () => {
+    isOver = true;
+    worker.terminate();
+  };
+  const receive = (news: CheckNews) => {
+    if (isOver) return;
+    if (news.kind !== 'progress' && news.kind !== 'looking') end();
+    tell(news, () => worker.postMessage('continue' satisfies ContinueOrder));
+  };
+  worker.addEventListener('message', ({ data }: MessageEvent<CheckNews>) => receive(data));
+  worker.addEventListener('error', ({ message }) => {
+    receive({ kind: 'failed', problem: `The checker could not run: ${message}`, trace: undefined });
+  });
+  worker.postMessage({
+    ...task,
+    module: addressOf(entry.module),
+    protocol: entry.protocol,
+    settings,
+  });
+  return end;
+}
+
+/**
+ * Starts a check.
  *
  * @param tell - Receives the current status, now and after every update.
  * @returns Ends the worker, without another update. A check that is only stopped keeps its worker and its memory.
  */
-export function startCheck(order: FullCheckOrder, tell: (checking: Checking) => void): () => void {
-  const worker = newWorker();
-  let counters = nothingYet;
+export function startCheck(
+  subject: Subject,
+  task: Extract<Task, { kind: 'check' }>,
+  tell: (checking: Checking) => void,
+): () => void {
+  let counters: SearchCounters = { distinct: 0, generated: 0, frontier: 0, depth: 0, bytes: 0 };
   let startedAt = performance.now();
   let stoppedAt: number | undefined;
-  let isWaiting = false;
-  const secondsSoFar = () => ((stoppedAt ?? performance.now()) - startedAt) / 1000;
-  let isOver = false;
-  const update = (checking: Checking) => {
-    if (!isOver) tell(checking);
-  };
-  const discard = () => {
-    isOver = true;
-    worker.terminate();
-  };
-  const end = (checking: Checking) => {
-    update(checking);
-    discard();
-  };
+  let goOn = () => {};
+  const seconds = () => ((stoppedAt ?? performance.now()) - startedAt) / 1000;
   const stop = () => {
     stoppedAt ??= performance.now();
-    update({ kind: 'stopped', counters, seconds: secondsSoFar(), resume });
+    tell({ kind: 'stopped', counters, seconds: seconds(), resume });
   };
   const resume = () => {
     if (stoppedAt !== undefined) startedAt += performance.now() - stoppedAt;
     stoppedAt = undefined;
-    if (isWaiting) worker.postMessage('continue' satisfies ContinueOrder);
-    isWaiting = false;
-    update({ kind: 'running', counters, seconds: secondsSoFar(), stop });
+    goOn();
+    tell({ kind: 'running', counters, seconds: seconds(), stop });
   };
-  worker.addEventListener('message', ({ data }: MessageEvent<CheckNews>) => {
-    switch (data.kind) {
-      case 'progress':
-        counters = data.counters;
-        isWaiting = true;
-        if (stoppedAt === undefined) resume();
-        break;
-      case 'result': {
-        end({ kind: 'done', checked: data.checked, seconds: secondsSoFar() });
-        break;
-      }
-      case 'failed':
-        end(data);
-        break;
-      case 'hint':
-      case 'shortened':
-        // This worker is never asked for one.
-        break;
-    }
+  const end = askWorker(subject, task, (news, next) => {
+    if (news.kind === 'result') tell({ kind: 'done', checked: news.checked, seconds: seconds() });
+    if (news.kind === 'failed') tell(news);
+    if (news.kind !== 'progress') return;
+    [counters, goOn] = [news.counters, next];
+    if (stoppedAt === undefined) resume();
   });
-  worker.addEventListener('error', ({ message }) => {
-    end({ kind: 'failed', problem: `The checker could not run: ${message}`, trace: undefined });
-  });
-  worker.postMessage(order);
   resume();
-  return discard;
+  return end;
 }
 
-/** The result of a search for a hint. */
-export type HintResult = NearestViolation | { readonly kind: 'failed'; readonly problem: string };
-
-/**
- * Searches for a hint in its own worker.
- *
- * @param tell - Called once, unless the search is stopped first.
- * @returns Stops the search.
- */
-export function startHint(order: HintOrder, tell: (found: HintResult) => void): () => void {
-  return askWorker(order, (news) => {
-    if (news.kind === 'hint') tell(news.hint);
-    else if (news.kind === 'failed') tell({ kind: 'failed', problem: news.problem });
-  });
-}
-
-/**
- * Sends a worker a request that has a single answer.
- *
- * @param tell - Called once, unless the work is stopped first.
- * @returns Stops the work.
- */
-export function askWorker(
-  order: HintOrder | ShortenOrder,
-  tell: (news: CheckNews) => void,
-): () => void {
-  const worker = newWorker();
-  const end = (news: CheckNews) => {
-    worker.terminate();
-    tell(news);
-  };
-  worker.addEventListener('message', ({ data }: MessageEvent<CheckNews>) => {
-    end(data);
-  });
-  worker.addEventListener('error', ({ message }) => {
-    end({ kind: 'failed', problem: `The worker could not run: ${message}`, trace: undefined });
-  });
-  worker.postMessage(order);
-  return () => {
-    worker.terminate();
-  };
-}
-
-/** Hints explore fewer states than checks, because the reader is waiting. */
-export const hintStatesMax = 50_000;
-
-/** The path to the violation: for each state, the label of the next step. */
-interface HintWay {
+/** The search for the nearest violation in a model. */
+interface Hint {
   readonly model: Model;
-  readonly property: string;
-  readonly steps: readonly { readonly slots: Int32Array; readonly label: string }[];
+  /** Stops the search; undefined once it has ended. */
+  readonly stop?: () => void;
+  /** Its result or, off its path, what to do. */
+  readonly words: string;
+  /** For each state on the path to the violation, the label of the next step, and how far it is. */
+  readonly steps?: readonly {
+    readonly slots: Int32Array;
+    readonly label: string;
+    readonly words: string;
+  }[];
 }
 
-/** The status of the search for a hint. */
-export type HintStatus =
-  | { readonly kind: 'none' }
-  | { readonly kind: 'running'; readonly model: Model; readonly stop: () => void }
-  | { readonly kind: 'found'; readonly way: HintWay }
-  | { readonly kind: 'nothing'; readonly model: Model; readonly words: string };
+const hint = signal<Hint | undefined>(undefined);
 
-/** The status of the search for a hint. */
-export const hint = signal<HintStatus>({ kind: 'none' });
-
-/** Searches for the nearest violation from the selected state. */
-export function askForHint(): void {
-  const shown = open.value;
-  if (shown === undefined || hint.value.kind === 'running') return;
-  const { entry, settings, session, model } = shown;
-  const order = {
-    module: addressOf(entry.module),
-    protocol: entry.protocol,
-    settings,
-    statesMax: hintStatesMax,
-    from: choicesTo(selectedNode(session)),
-    property: taskProperty(),
-  };
-  const stop = startHint(order, (found) => {
-    hint.value = hintOf(shown, found);
-    const now = hint.value;
-    announcement.value =
-      now.kind === 'found'
-        ? `Found ${goalText(shown, now.way.property)} in ${now.way.steps.length} steps.`
-        : now.kind === 'nothing'
-          ? now.words
-          : '';
-  });
-  hint.value = {
-    kind: 'running',
-    model,
-    stop: () => {
-      stop();
-      hint.value = { kind: 'none' };
-    },
-  };
-}
-
-/** The property that the current task is about; undefined if it is about none. */
-function taskProperty(): string | undefined {
-  const place = currentPlace.value;
-  const stage = place?.lesson.stages[place.stage];
-  return stage?.kind === 'do' ? stage.goal.property : undefined;
-}
-
-/** Names what a hint leads to: a violation or, for a `reachable` property, a state that it describes. */
-function goalText({ model }: Pick<OpenProtocol, 'model'>, property: string): string {
-  const isWitness = model.properties[property]?.kind === 'reachable';
-  return isWitness ? `a state for ${property}` : `a violation of ${property}`;
-}
-
-/** The next step of the hint, where it leads, and the number of steps left; undefined off the path. */
+/** What the hint says in the selected state, with its next step if the state is on its path. */
 export function hintHere({ model, session }: OpenProtocol) {
-  const now = hint.value;
-  if (now.kind !== 'found' || now.way.model !== model) return undefined;
-  const { steps, property } = now.way;
-  const at = steps.findIndex((step) => isSameState(step, selectedNode(session)));
-  const next = steps[at];
-  if (next === undefined) return undefined;
-  return { to: goalText({ model }, property), label: next.label, count: steps.length - at };
+  const { stop, words = '', steps = [] } = hint.value?.model === model ? hint.value : {};
+  const next = steps.find((step) => isSameState(step, selectedNode(session)));
+  return { stop, words: next?.words ?? words, label: next?.label };
 }
 
-function hintOf({ model, session }: OpenProtocol, found: HintResult): HintStatus {
-  if (found.kind === 'failed') return { kind: 'nothing', model, words: found.problem };
-  if (found.kind === 'none') return { kind: 'nothing', model, words: nothingText(found) };
-  if (found.actions.length === 0) {
-    const words = `You have already reached ${goalText({ model }, found.property)}.`;
-    return { kind: 'nothing', model, words };
+/** Searches for the nearest violation from the selected state: that of the current task, if there is one. */
+export function askForHint(): void {
+  const [shown, place] = [open.value, currentPlace.value];
+  if (shown === undefined) return;
+  const { model, session } = shown;
+  const stage = place?.lesson.stages[place.stage];
+  const property = stage?.kind === 'do' ? stage.goal.property : undefined;
+  hint.value?.stop?.();
+  const end = askWorker(
+    shown,
+    { kind: 'hint', from: choicesTo(selectedNode(session)), property },
+    (news) => {
+      if (news.kind === 'hint') hint.value = hintOf(shown, news.hint);
+      if (news.kind === 'failed') hint.value = { model, words: news.problem };
+      announcement.value = hintHere(shown).words;
+    },
+  );
+  const stop = () => {
+    end();
+    hint.value = undefined;
+  };
+  hint.value = { model, stop, words: 'Searching from this state.' };
+}
+
+function hintOf({ model, session }: OpenProtocol, found: NearestViolation): Hint {
+  if (found.kind === 'none') {
+    const states = `${found.distinct.toLocaleString('en')} ${found.distinct === 1 ? 'state' : 'states'}`;
+    const words = found.isAll
+      ? `No invariant can be violated from here: all ${states} were checked.`
+      : `No violation in the nearest ${states} from here. There may be one further away.`;
+    return { model, words };
   }
-  const { depth } = selectedNode(session);
-  const followed = follow(session, { steps: found.actions });
-  const nodes = branchOf(followed.session).slice(depth, depth + found.actions.length + 1);
-  const steps = nodes.slice(1).map(({ taken }, index) => ({
-    slots: nodes[index]?.slots as Int32Array,
-    label: taken?.label ?? '',
+  const { property, actions } = found;
+  const isWitness = model.properties[property]?.kind === 'reachable';
+  const goal = `${isWitness ? 'a state for' : 'a violation of'} ${property}`;
+  if (actions.length === 0) return { model, words: `You have already reached ${goal}.` };
+  const path = branchOf(follow(session, { steps: actions }).session).slice(
+    selectedNode(session).depth,
+  );
+  const steps = actions.map((_, index) => ({
+    slots: path[index]?.slots as Int32Array,
+    label: path[index + 1]?.taken?.label ?? '',
+    words: `★ leads to ${goal}: ${counted(actions.length - index, 'step')} more.`,
   }));
-  return { kind: 'found', way: { model, property: found.property, steps } };
-}
-
-function nothingText({ isAll, distinct }: Extract<HintResult, { kind: 'none' }>): string {
-  const states = `${distinct.toLocaleString('en')} ${distinct === 1 ? 'state' : 'states'}`;
-  return isAll
-    ? `No invariant can be violated from here: all ${states} were checked.`
-    : `No violation in the nearest ${states} from here. There may be one further away.`;
+  return { model, steps, words: 'You have left the path of the hint. Search again from here.' };
 }

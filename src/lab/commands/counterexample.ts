@@ -6,13 +6,11 @@ import {
   obligationsOf,
   livenessStatus,
   starvedActions,
-  typicalStarvation,
   type LivenessStatus,
   type NeverTaken,
 } from '../session/violations.ts';
 import { open, type OpenProtocol } from '../state/lab.ts';
 import { announcement, notices } from '../state/page.ts';
-import { addressOf } from '../state/spec-files.ts';
 import type { CheckedProperty } from '../state/worker-messages.ts';
 import { askWorker } from './check.ts';
 import { show } from './open.ts';
@@ -72,17 +70,6 @@ export function loadFound({ name, kind, trace, fairBecause }: CheckedProperty): 
   announcement.value = `${what} ${name}: ${trace.steps.length} steps.`;
 }
 
-/** Plays an infinite counterexample that begins with a situation of the spec. Returns whether there is one. */
-export function loadTypical(property: string): boolean {
-  const session = open.value?.session;
-  const typical = session && typicalStarvation(select(session, 0), property);
-  if (typical === undefined) return false;
-  show(typical, 'place');
-  chooseProperty(property);
-  playSteps(0, tipOf(typical).depth);
-  return true;
-}
-
 /**
  * What the branch shows: the chosen property, else the one that the mutation targets, else the first one violated.
  * Undefined if there is none.
@@ -122,33 +109,29 @@ function decidedIn({ session }: OpenProtocol): ReadonlyMap<string, Step> {
 export function shortenCounterexample({ property, node }: DecidingStep): void {
   const shown = open.value;
   if (shown === undefined) return;
-  const { entry, settings, model } = shown;
-  const order = {
-    module: addressOf(entry.module),
-    protocol: entry.protocol,
-    settings,
-    statesMax: 0,
-    from: choicesTo(node),
-    shorten: property,
-  };
-  shortening.value = askWorker(order, (news) => {
-    shortening.value = undefined;
-    // The reader may have opened another model in the meantime.
-    if (open.value?.model !== model) return;
-    if (news.kind === 'failed') notices.value = [news.problem];
-    if (news.kind !== 'shortened') return;
-    const left = news.trace.steps.length;
-    const gone = node.depth - left;
-    if (gone > 0) {
-      loadSteps(open.value, news.trace, []);
-      chooseProperty(property);
-    }
-    notices.value = [
-      gone === 0
-        ? `All ${left} steps are needed for the violation.`
-        : `${gone} of the ${node.depth} steps ${gone === 1 ? 'was' : 'were'} unnecessary. This new branch has the ${left} that are needed.`,
-    ];
-  });
+  const { model } = shown;
+  shortening.value = askWorker(
+    shown,
+    { kind: 'shorten', from: choicesTo(node), property },
+    (news) => {
+      shortening.value = undefined;
+      // The reader may have opened another model in the meantime.
+      if (open.value?.model !== model) return;
+      if (news.kind === 'failed') notices.value = [news.problem];
+      if (news.kind !== 'shortened') return;
+      const left = news.trace.steps.length;
+      const gone = node.depth - left;
+      if (gone > 0) {
+        loadSteps(open.value, news.trace, []);
+        chooseProperty(property);
+      }
+      notices.value = [
+        gone === 0
+          ? `All ${left} steps are needed for the violation.`
+          : `${gone} of the ${node.depth} steps ${gone === 1 ? 'was' : 'were'} unnecessary. This new branch has the ${left} that are needed.`,
+      ];
+    },
+  );
 }
 
 /** A violation that the reader tries to avoid or to reach in fewer steps. */

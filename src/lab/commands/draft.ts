@@ -5,7 +5,7 @@ import { lineOfProperty } from '../session/spec-text.ts';
 import type { LineMessage } from '../state/code-editor.ts';
 import { askServer, type DraftProblem } from '../state/own-file.ts';
 import { problemOf } from '../state/page.ts';
-import { addressOf, type SpecEntry } from '../state/spec-files.ts';
+import type { SpecEntry } from '../state/spec-files.ts';
 import {
   unviolatedText,
   usualSearch,
@@ -69,10 +69,17 @@ export function checkDraft(
     const answer = await askServer('draft', { text: draft.text });
     if (isOver) return undefined;
     if ('problems' in answer) return problemAt(draft, answer.problems[0]);
-    const checking = await checkModule(draft.entry, answer.module, {
-      limits,
-      started: (stop) => (stopWorker = stop),
+    const entry = { ...draft.entry, module: answer.module };
+    const options = { ...usualSearch, statesMax: limits.statesMax };
+    const checking = await new Promise<Checking>((resolve) => {
+      let limit: ReturnType<typeof setTimeout> | undefined;
+      const subject = { entry, settings: settingsFor(entry.name, undefined) };
+      stopWorker = startCheck(subject, { kind: 'check', options, isDraft: true }, (now) => {
+        if (now.kind !== 'running') resolve(now);
+        else if (limits.timeMaxMs < Infinity) limit ??= setTimeout(now.stop, limits.timeMaxMs);
+      });
     });
+    stopWorker();
     return resultOf(draft, checking, limits === whileTyping);
   };
   void run()
@@ -84,35 +91,6 @@ export function checkDraft(
     isOver = true;
     stopWorker();
   };
-}
-
-/** Checks a module until there is a result, or the time is over. */
-function checkModule(
-  { name, protocol }: SpecEntry,
-  module: string,
-  {
-    limits: { statesMax, timeMaxMs },
-    started,
-  }: { readonly limits: DraftLimits; readonly started: (stop: () => void) => void },
-): Promise<Checking> {
-  const order = {
-    module: addressOf(module),
-    protocol,
-    settings: settingsFor(name, undefined),
-    options: { ...usualSearch, statesMax },
-    isDraft: true,
-  };
-  return new Promise((resolve) => {
-    let limit: ReturnType<typeof setTimeout> | undefined;
-    const end = startCheck(order, (checking) => {
-      if (checking.kind !== 'running') {
-        clearTimeout(limit);
-        end();
-        resolve(checking);
-      } else if (timeMaxMs < Infinity) limit ??= setTimeout(checking.stop, timeMaxMs);
-    });
-    started(end);
-  });
 }
 
 async function resultOf(

@@ -24,7 +24,7 @@ import {
   toldStage,
 } from './lesson.ts';
 import { writeAddress } from './open.ts';
-import { passTime } from './pass-time.ts';
+import { canTimePass, passTime } from './pass-time.ts';
 import { play, playing } from './player.ts';
 import { goTo, takeAction } from './steps.ts';
 
@@ -135,7 +135,7 @@ export const isAtLastStep = computed(() => {
 export function playOrStop(): void {
   const session = open.value?.session;
   if (session === undefined) return;
-  const isOver = selectedNode(session).violated.length > 0 || session.cycles.has(session.tip);
+  const isOver = !canTimePass(selectedNode(session)) || session.cycles.has(session.tip);
   const isFree = lessonPlace.value === undefined && playing.value === 'no';
   if (storyNow.value !== undefined) playStory();
   else if (isFree && isAtLastStep.value && !isOver) passTime();

@@ -9,7 +9,7 @@ import { PassingTime, type Countdowns } from '../session/passing-time.ts';
 import { open } from '../state/lab.ts';
 import { notices } from '../state/page.ts';
 import { show } from './open.ts';
-import { keepOn, playing, playMs, seed, speed, stopPlaying } from './player.ts';
+import { isHarm, keepOn, playing, playMs, seed, speed, stopPlaying } from './player.ts';
 
 /** What the reader has done to a message that stays in flight: it arrives when they deliver it, or never. */
 export type Held = 'delayed' | 'dropped';
@@ -48,8 +48,15 @@ export const bounced = signal<readonly { readonly id: number; readonly message: 
 /** The number of bounces that can be in motion at once. */
 const bouncesMax = 12;
 
+let stoppedAt: Step | undefined;
+
+/** Whether time can go on from a step. After a violation, it can only if that has just stopped it. */
+export function canTimePass(step: Step): boolean {
+  return step.violated.length === 0 || step === stoppedAt;
+}
+
 /**
- * Lets time pass, also after the reader has interfered, until an unexpected violation occurs. Or stops it. When nothing
+ * Lets time pass, also after the reader has interfered, until harm is done. Or stops it. When nothing
  * more changes by itself, time waits for the reader.
  */
 export function passTime(): void {
@@ -101,10 +108,8 @@ export function passTime(): void {
     show(session);
     last = selectedNode(session);
     isNewStep = true;
-    const expected = protocol.expectationsFor(shown.model.parameters);
-    return last.violated.every(
-      (name) => expected[name] === 'violated' || here.violated.includes(name),
-    );
+    stoppedAt = isHarm(last) ? last : undefined;
+    return stoppedAt === undefined;
   };
   keepOn('time', next, () => (isNewStep ? playMs() : 0) + momentMs / speed.value);
 }

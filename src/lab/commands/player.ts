@@ -1,7 +1,8 @@
 import { effect, signal, untracked } from '@preact/signals';
 import { Random } from '../../check/walk/random-walk.ts';
+import { timelineMarks } from '../../report/marks.ts';
 import { stagedStepTo, type Beat } from '../../report/network/network-step.ts';
-import { open } from '../state/lab.ts';
+import { alarmsAt, open } from '../state/lab.ts';
 import { notices } from '../state/page.ts';
 import { show } from './open.ts';
 import {
@@ -89,7 +90,7 @@ export function play(): void {
  * Plays steps of the current branch, each in its beats. The reader stops it by choosing a step.
  *
  * @param from - The number of the state to start in.
- * @param to - The number of the last step. By default, it plays the whole branch, and repeats its cycle.
+ * @param to - The number of the last step. By default, it plays up to the next harm, and repeats a cycle.
  */
 export function playSteps(from: number, to = Infinity): void {
   const session = open.value?.session;
@@ -135,11 +136,19 @@ function toNextStep(last: number): boolean {
   const end = branchOf(session).length - 1;
   const { depth } = selectedNode(session);
   const cycle = session.cycles.get(session.tip);
-  if (depth < Math.min(end, last)) show(selectStep(session, depth + 1));
-  else if (last === Infinity && cycle !== undefined && cycle.start < end) {
-    show(selectStep(session, cycle.start));
-  } else return false;
-  return true;
+  const repeats = last === Infinity && cycle !== undefined && cycle.start < end;
+  if (depth >= Math.min(end, last) && !repeats) return false;
+  const next = selectStep(session, depth < end ? depth + 1 : (cycle?.start ?? 0));
+  show(next);
+  return last < Infinity || !isHarm(selectedNode(next));
+}
+
+/** Whether a step is the first to violate a property, or its picture shows a new harm. Playing stops there. */
+export function isHarm(step: Step): boolean {
+  const isNew = (name: string) =>
+    step.path.find(({ violated }) => violated.includes(name)) === step;
+  const marks = timelineMarks(step.path.slice(-2));
+  return alarmsAt(step).some(isNew) || marks.some(({ rank }) => rank === 0);
 }
 
 /** How a walk chooses its steps. */

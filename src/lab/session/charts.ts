@@ -59,11 +59,6 @@ function isClosed({ active, ways }: ChartNow, { source, name }: OutlineArrow): b
   return active.has(source) && !ways.has(name);
 }
 
-/** Whether a process has transitions that are not possible now. */
-export function hasClosedArrows(chart: ChartNow): boolean {
-  return chart.isUp && chart.outline.arrows.some((arrow) => isClosed(chart, arrow));
-}
-
 /** The transitions of a process that are not possible now, starting with the nearest. */
 export function closedArrows(chart: ChartNow, around: GuardSurroundings): readonly ClosedArrow[] {
   const { id, outline } = chart;
@@ -81,7 +76,7 @@ type Reason = readonly [distance: number, why: string];
 
 function whyNot(chart: ChartNow, arrow: OutlineArrow, around: GuardSurroundings): Reason {
   const process = around.record.processes.find(({ id }) => id === chart.id);
-  if (process?.paused === true) return [2, `${chart.id} is paused`];
+  if (process?.paused === true) return [2, `${chart.id} is frozen`];
   switch (arrow.kind) {
     case 'event':
       return whyNoEvent(chart, arrow, around);

@@ -170,14 +170,21 @@ function codeChanges(chart: Chart, broken: Chart): readonly string[] {
 export function sizeText(own: Model): string {
   const { protocol, parameters } = own;
   const sizes = Object.keys(protocol.sizes);
-  const textOf = (model: Model) =>
-    JSON.stringify([model.parameters, model.network, model.faults, model.time]);
   const equal = sizes.find((size) => textOf(modelOf(protocol, { size })) === textOf(own));
   if (equal !== undefined) return equal;
   const usual = modelOf(protocol, { size: sizes[0] }).parameters;
   const changed = Object.entries(parameters).filter(([name, value]) => value !== usual[name]);
   const texts = changed.map(([name, value]) => `${name} ${String(value)}`);
   return [sizes[0] ?? 'default', ...texts].join(', ');
+}
+
+/** Whether two models of a protocol have the same runs. */
+export function isSameModel(one: Model, other: Model): boolean {
+  return one.mutation === other.mutation && textOf(one) === textOf(other);
+}
+
+function textOf({ parameters, network, faults, time }: Model): string {
+  return JSON.stringify([parameters, network, faults, time]);
 }
 
 /** A picture has room for this many processes of one role. */

@@ -60,7 +60,7 @@ describe('whyNotDeliverable', () => {
     expect(why('unordered', { partition: '{a} | {b}' })).toBe('the network is partitioned');
     expect(why('fifo', { processes: [{ id: 'b', alive: false }] })).toBe('b is down');
     expect(why('fifo', { processes: [{ id: 'b', alive: true, paused: true }] })).toBe(
-      'b is paused',
+      'b is frozen',
     );
   });
 });

@@ -98,7 +98,7 @@ export function whyNotDeliverable(
   const { from, to } = message;
   const receiver = record.processes.find(({ id }) => id === to);
   if (receiver?.alive === false) return `${to} is down`;
-  if (receiver?.paused === true) return `${to} is paused`;
+  if (receiver?.paused === true) return `${to} is frozen`;
   const queue = record.messages.filter((one) => one.from === from && one.to === to);
   const [first] = queue;
   const isFirst = first === undefined || JSON.stringify(first) === JSON.stringify(message);

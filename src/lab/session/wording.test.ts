@@ -3,13 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { changesInside } from '../../report/step-text.ts';
 import type { Lesson } from '../../lessons/lesson.ts';
 import type { Change } from '../../engine/verdict/trace.ts';
-import {
-  briefEffectsOf,
-  effectsOf,
-  shortNames,
-  wholeSentence,
-  withGlossaryWords,
-} from './wording.ts';
+import { effectsOf, shortNames, wholeSentence, withGlossaryWords } from './wording.ts';
 
 const partition = { kind: 'partition', groups: [['a'], ['b']], oneWay: false } as const;
 
@@ -38,21 +32,6 @@ describe('effectsOf', () => {
     ]);
     expect(textOf([], ['b'])).toEqual(['a token: [] → ["b"]']);
     expect(textOf(0, 1)).toEqual(['a token: 0 → 1']);
-  });
-});
-
-describe('briefEffectsOf', () => {
-  const message = { type: 'vote', from: 'a', to: 'b', term: 1 };
-  const state: Change = { kind: 'process', process: 'a', field: 'state', before: 'x', after: 'y' };
-
-  it('has the new states and the types of the messages sent, or else the first change', () => {
-    const sent: Change = { kind: 'sent', message };
-    expect(briefEffectsOf(stepWith(changed(0, 1), state, sent))).toEqual([
-      'a x → y',
-      'sends vote to b',
-    ]);
-    expect(briefEffectsOf(stepWith(changed(0, 1), changed(1, 2)))).toEqual(['a token: 0 → 1']);
-    expect(briefEffectsOf({ ...stepWith(), isIdle: true })).toEqual(['changes nothing']);
   });
 });
 

@@ -23,19 +23,6 @@ export function effectsOf(step: Effects): readonly string[] {
   return texts.length === 0 && action.kind === 'deliver' ? ['ignored'] : texts;
 }
 
-/** The changed states and the types of the messages sent; without either, the first change. */
-export function briefEffectsOf(step: Effects): readonly string[] {
-  const changes = step.changes.flatMap((change): readonly Change[] => {
-    if (change.kind === 'sent') {
-      const { type, from, to } = change.message;
-      return [{ ...change, message: { type, from, to } }];
-    }
-    return change.kind === 'process' && change.field === 'state' ? [change] : [];
-  });
-  const texts = effectTexts({ action: step.action, changes }, glyphsFor(true));
-  return texts.length === 0 ? effectsOf(step).slice(0, 1) : texts;
-}
-
 /** If one value inside a record has changed, show only that value. */
 function narrowed(change: Change): Change {
   if (change.kind !== 'process' || !change.field.startsWith('context.')) return change;

@@ -4,9 +4,8 @@ import { memoizeLast } from '../../traces/simulation/memoize-last.ts';
 import { taskWith, violationsOfStage } from '../session/lessons.ts';
 import { violationCauses } from '../session/violations.ts';
 import { problemOf, type Offer } from './page.ts';
-import type { Headline } from './what-goes-wrong.ts';
 import type { LoadedSpec, SpecEntry } from './spec-files.ts';
-import type { Checking } from './worker-messages.ts';
+import type { Checking, Headline } from './worker-messages.ts';
 import { selectedNode } from '../../traces/simulation/run.ts';
 import type { ReadCauses } from '../../traces/simulation/property-reads.ts';
 import type { Step } from '../../traces/simulation/step.ts';
@@ -33,8 +32,15 @@ export const open = signal<OpenProtocol | undefined>(undefined);
 /** The status of the check of the open model. */
 export const checking = signal<Checking>({ kind: 'none' });
 
-/** The answer to "Can it go wrong?" for the open model, or its progress; undefined before the question is asked. */
-export const verdict = signal<(Headline & { readonly offer?: Offer }) | undefined>(undefined);
+/** The answer to "Can it go wrong?", or the progress of its search. It says nothing about any other model. */
+export interface Verdict extends Headline, Pick<Play, 'model'> {
+  readonly offer?: Offer | undefined;
+  /** Repeats a recorded check. */
+  readonly repeat?: () => void;
+}
+
+/** The last answer that the page has looked for. */
+export const verdict = signal<Verdict | undefined>(undefined);
 
 let endCheck = () => {};
 
@@ -46,7 +52,6 @@ let endCheck = () => {};
 export function discardCheck(start?: () => () => void): void {
   endCheck();
   checking.value = { kind: 'none' };
-  verdict.value = undefined;
   endCheck = start?.() ?? (() => {});
 }
 /** The lesson that the reader has started. */

@@ -91,6 +91,9 @@ export const isSimple = computed(
   () => !isUnfolded.value && lessonPlace.value === undefined && hidden.value.size === 0,
 );
 
+/** Whether that page lists the steps that can happen next. Their keys work without the list. */
+export const areActionsListed = signal(false);
+
 /** The tabs beside the picture. The protocol gives `Scene` its name. */
 export const tabs = ['Diagram', 'Scene', 'State', 'Charts', 'Checker', 'Steps', 'About'] as const;
 
@@ -106,8 +109,9 @@ export const chosenTab = signal<TabName | undefined>(undefined);
  * @returns Whether anything changed. The pane exists after the next render.
  */
 export function reveal(id: string): boolean {
-  const isHidden = hidden.value.has(id);
-  if (isHidden) showPane(id, true);
+  const isHidden = hidden.value.has(id) || (id === 'actions' && !areActionsListed.value);
+  if (id === 'actions') areActionsListed.value = true;
+  if (hidden.value.has(id)) showPane(id, true);
   const own = paneTable.get(id)?.tab;
   if (own === undefined || own === chosenTab.value) return isHidden;
   chosenTab.value = own;

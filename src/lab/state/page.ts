@@ -1,6 +1,5 @@
 import { signal } from '@preact/signals';
 import type { ComponentType } from 'preact';
-import { FaultlineError } from '../../errors.ts';
 import { catalogLink, themeKey } from '../../report/header.ts';
 import type { SpecEntry } from './spec-files.ts';
 
@@ -57,7 +56,6 @@ export const alarm = signal('');
 
 /** The message of an error. */
 export function problemOf(error: unknown): string {
-  if (error instanceof FaultlineError) return error.message;
   return error instanceof Error ? error.message : String(error);
 }
 

@@ -1,6 +1,7 @@
 import type { Protocol } from '../../protocol/protocol.ts';
 import { compareLessons, isLesson, type Lesson } from '../../lessons/lesson.ts';
 import type { EditorModule } from './code-editor.ts';
+import type { Headline, Question } from './worker-messages.ts';
 
 /** An entry for a lesson in `specs.json`. */
 export interface LessonEntry {
@@ -25,6 +26,11 @@ export interface SpecEntry {
   readonly counted?: Readonly<
     Record<string, { readonly distinct: number; readonly depth: number }>
   >;
+  /** The recorded answer to "Can it go wrong?"; undefined for your own protocol. */
+  readonly opening?: Pick<Question, 'unmodeled'> & {
+    readonly size?: string;
+    readonly headline: Headline;
+  };
   /** The path of the compiled spec, relative to the page. */
   readonly module: string;
   /** The id of the protocol, since a module may export several. */

@@ -8,7 +8,6 @@ import { defineProtocol } from '../../protocol/protocol.ts';
 import { role } from '../../protocol/role.ts';
 import type { CheckedProperty } from './worker-messages.ts';
 import {
-  canGoWrongText,
   fewerFailures,
   furtherFailures,
   headlineOf,
@@ -21,12 +20,22 @@ const idle = defineProtocol({
   title: 'Idle',
   parameters: { servers: integer({ min: 1, max: 3, default: 2 }) },
   roles: ({ servers }) => ({ server: role(setup({}).createMachine({}), { count: servers }) }),
-  properties: ({ invariant }) => ({ fine: invariant('all is fine', () => true) }),
+  properties: ({ invariant }) => ({
+    fine: invariant('all is fine', () => true),
+    safe: invariant('all is safe', () => true, { harm: 'a change is lost' }),
+  }),
 });
 
 function modelWith(budgets: Settings['budgets']) {
   return modelFor(idle, { ...settingsFor('idle', undefined), budgets });
 }
+
+const kept: CheckedProperty = {
+  ...violated('fine', 'holds'),
+  says: 'all is fine',
+  verdict: 'holds',
+  trace: undefined,
+};
 
 function searched(
   budgets: Settings['budgets'],
@@ -34,7 +43,13 @@ function searched(
 ): Searched {
   return {
     model: modelWith(budgets),
-    checked: { verdict: 'holds', ending: 'complete', distinct: 1200, properties: [], ...checked },
+    checked: {
+      verdict: 'holds',
+      ending: 'complete',
+      distinct: 1200,
+      properties: [kept],
+      ...checked,
+    },
   };
 }
 
@@ -44,27 +59,22 @@ function violated(
   cycleStart?: number,
 ): CheckedProperty {
   const trace = {
-    steps: Array((cycleStart ?? 1) + 1).fill({}),
+    steps: Array((cycleStart ?? 1) + 1).fill({ action: { kind: 'pause' } }),
     cycleStart,
   } as unknown as TraceFile;
   const kind = cycleStart === undefined ? 'invariant' : 'leadsTo';
   return { name, kind, says: name, verdict: 'violated', expected, trace, fairBecause: [] };
 }
 
-const answer = (whole: Searched, others: readonly Searched[]) =>
-  canGoWrongText(whole, others).join('\n');
-
 const cutOff = { verdict: 'unknown', ending: 'statesMax' } as const;
 
 describe('fewerFailures', () => {
-  it('tries one failure of each kind, then each alone, and never the same model', () => {
+  it('tries each failure once and alone, and never the same model', () => {
     expect(fewerFailures(modelWith({ crash: 2, partition: 1 }))).toEqual([
-      [{ crash: 1, partition: 1 }],
-      [
-        { crash: 1, partition: 0 },
-        { crash: 0, partition: 1 },
-      ],
+      { crash: 1, partition: 0 },
+      { crash: 0, partition: 1 },
     ]);
+    expect(fewerFailures(modelWith({ crash: 2 }))).toEqual([{ crash: 1 }]);
     expect(fewerFailures(modelWith({ crash: 1 }))).toEqual([]);
   });
 });
@@ -80,78 +90,70 @@ describe('furtherFailures', () => {
 });
 
 describe('worstFound', () => {
-  it('prefers an unexpected violation, and then a finite counterexample', () => {
+  it('prefers a finite counterexample, and then an unexpected violation', () => {
     const found = (...properties: CheckedProperty[]) =>
-      worstFound(properties.map((one) => searched({}, { properties: [one] })))?.property.name;
+      worstFound([searched({}, { properties })])?.property.name;
     const [known, endless] = [violated('known', 'violated'), violated('endless', 'holds', 1)];
-    expect(found(known, violated('longer', 'holds', 5), endless)).toBe('endless');
+    expect(found(violated('weak', 'violated', 1), endless)).toBe('endless');
+    expect(found(endless, known)).toBe('known');
     expect(found(known, endless, violated('finite', 'holds'))).toBe('finite');
   });
 });
 
-describe('answerText', () => {
-  it('names the size and the failures of a complete search', () => {
-    expect(answer(searched({ crash: 1 }), [])).toBe(
-      'It can’t go wrong for 2 servers, with up to 1 crash. No violation in all 1,200 states from the initial state.',
+describe('headlineOf', () => {
+  it('says No after a complete search, and names its bounds', () => {
+    const bounded = searched(
+      { pause: 1 },
+      { properties: [{ ...kept, verdict: 'holds in bounds' }] },
     );
-    expect(answer(searched({}, { verdict: 'holds in bounds' }), [])).toMatch(
-      /^It can’t go wrong for 2 servers, without failures within the bounds of the model\./,
-    );
+    expect(headlineOf(searched({ crash: 1 }), [bounded])).toEqual({
+      word: 'No',
+      claim: 'All is fine.',
+      line: 'That holds in all 1,200 states with 2 servers and 1 crash.',
+      details: [
+        'All 1,200 states with 2 servers and 1 crash: no violation.',
+        'All 1,200 states with 2 servers and 1 pause: no violation. Runs were followed only within the bounds of the model.',
+      ],
+    });
   });
 
   it.each([cutOff, { verdict: 'unknown' }, { verdict: 'violated' }] as const)(
-    'promises nothing after %o',
+    'promises nothing after %o, even if fewer failures are safe',
     (checked) => {
-      const smaller = [searched({ crash: 1 }, checked)];
-      expect(answer(searched({ crash: 2 }, checked), smaller)).not.toContain('can’t go wrong');
+      const { word } = headlineOf(searched({ crash: 2 }, checked), [searched({ crash: 1 })]);
+      expect(word).toBe('Not known yet');
     },
   );
 
-  it('keeps apart what is checked and what is not', () => {
-    expect(answer(searched({ crash: 2 }, cutOff), [searched({ crash: 1 })])).toBe(
-      'No violation so far, but the search has reached only the first 1,200 states from the initial state, for 2 servers, with up to 2 crashes. It can’t go wrong with up to 1 crash.',
-    );
-  });
-
-  it('names the further failure that is enough', () => {
-    const paused = searched({ pause: 1 }, { properties: [violated('fine', 'holds')] });
-    expect(canGoWrongText(searched({}), [paused])[0]).toBe(
-      'Not without failures. But one pause is enough.',
-    );
-  });
-
-  it('says how far it got with each further failure', () => {
+  it('promises nothing if the search with a further failure is cut off', () => {
     const further = [searched({ pause: 1 }), searched({ partition: 1 }, cutOff)];
-    expect(canGoWrongText(searched({}), further)[1]).toBe(
-      'With one pause alone, there is no violation in all 1,200 states. With one partition alone, it is not known: the search has reached only the first 1,200 states.',
-    );
+    expect(headlineOf(searched({}), further)).toMatchObject({
+      word: 'Not known yet',
+      line: 'No violation in the first 1,200 states with 2 servers and 1 partition.',
+    });
   });
 
   it('promises nothing about a protocol without properties', () => {
     const { model, checked } = searched({});
-    expect(answer({ model: { ...model, properties: {} }, checked }, [])).toBe(
-      'That is not known. The protocol has no property that says what must not happen.',
-    );
+    expect(headlineOf({ model: { ...model, properties: {} }, checked }, [])).toMatchObject({
+      word: 'Not known yet',
+      line: 'The protocol has no property that says what must not happen.',
+    });
+  });
+
+  it('names the harm, and the further failure that is enough', () => {
+    const paused = searched({ pause: 1 }, { properties: [violated('safe', 'holds')] });
+    const { word, claim, line, details } = headlineOf(searched({}), [paused]);
+    expect([word, claim, line]).toEqual(['Yes', 'A change is lost.', '2 steps, 2 pauses.']);
+    expect(details[0]).toMatch(/^Not without failures\. But one pause is enough\./);
   });
 
   it('names the failures with which a counterexample was found', () => {
     const smaller = searched({ loss: 1 }, { properties: [violated('fine', 'holds')] });
-    expect(answer(searched({ loss: 3 }, cutOff), [smaller])).toBe(
-      '“fine” is violated. The shortest run has 2 steps, from the initial state, for 2 servers, with up to 1 dropped message.',
-    );
-  });
-});
-
-describe('headlineOf', () => {
-  it('says No only after a complete search, and names its bounds', () => {
-    expect(headlineOf(searched({ crash: 1 }), [])).toMatchObject({
-      word: 'No',
-      line: 'No violation in all 1,200 states for 2 servers, with up to 1 crash.',
-    });
-    for (const checked of [cutOff, { verdict: 'unknown' }] as const) {
-      const { word } = headlineOf(searched({ crash: 2 }, checked), [searched({ crash: 1 })]);
-      expect(word).toBe('Not known yet');
-    }
+    expect(headlineOf(searched({ loss: 3 }, cutOff), [smaller]).details.slice(1)).toEqual([
+      'The first 1,200 states with 2 servers and 3 dropped messages: no violation.',
+      'All 1,200 states with 2 servers and 1 dropped message: a violation of fine.',
+    ]);
   });
 
   it('says No after a symbolic search, and that it has left out liveness', () => {
@@ -176,19 +178,19 @@ describe('headlineOf', () => {
     };
     expect(headline('holds')).toMatchObject({
       word: 'No',
-      line: 'No violation in all 1,200 states for 2 servers, without failures. Liveness wasn’t checked.',
+      line: 'That holds in all 1,200 states with 2 servers and no failures. Liveness and further failures weren’t checked.',
     });
     expect(headline('unknown').word).toBe('Not known yet');
   });
 
   it('says Yes to a known weakness, and never that the same model is safe', () => {
-    const weak = searched({ crash: 1 }, { properties: [violated('it ends', 'violated', 1)] });
+    const weak = searched({ crash: 1 }, { properties: [violated('fine', 'violated', 1)] });
     expect(headlineOf(weak, [])).toMatchObject({
       word: 'Yes',
-      claim: 'Broken: it ends.',
-      line: 'It happens for 2 servers, with up to 1 crash.',
+      claim: 'It is not true that all is fine.',
+      line: '2 steps, 2 pauses, and it stays that way forever.',
     });
-    const paused = searched({ pause: 1 }, { properties: [violated('fine', 'violated')] });
-    expect(headlineOf(weak, [paused]).line).toBe('It takes only one pause.');
+    const paused = searched({ pause: 1 }, { properties: [violated('safe', 'violated')] });
+    expect(headlineOf(weak, [paused]).details[0]).toMatch(/^The run violates/);
   });
 });

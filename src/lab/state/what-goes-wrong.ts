@@ -1,10 +1,11 @@
 import { linkedBudgets, type Settings } from '../../traces/files/link.ts';
+import type { Action } from '../../engine/system/action.ts';
 import { allFaultKinds, budgetOf, faultKinds } from '../../protocol/faults.ts';
 import type { Model } from '../../protocol/model.ts';
 import { isLiveness } from '../../protocol/property.ts';
 import { showsWitness } from '../../engine/verdict/property-kinds.ts';
-import { counted } from '../../report/text-layout.ts';
-import type { CheckedModel, CheckedProperty } from './worker-messages.ts';
+import { capitalized, counted } from '../../report/text-layout.ts';
+import type { CheckedModel, CheckedProperty, Headline } from './worker-messages.ts';
 
 /** A model, and what a check of it has found. */
 export interface Searched {
@@ -15,60 +16,50 @@ export interface Searched {
   >;
 }
 
-/** A violation with its counterexample. */
-export interface Violation {
-  readonly property: CheckedProperty;
-  /** The model in which it was found. */
-  readonly model: Model;
-  /** Whether the protocol declares it as a weakness. */
-  readonly isKnown: boolean;
+/** The failures that are tried if a model is safe without them. */
+const furtherKinds = ['pause', 'crash', 'partition'] as const;
+
+/** Budgets for a model that holds: one pause, one crash and one partition, each alone, unless the model has it or leaves it out. */
+export function furtherFailures(
+  model: Model,
+  unmodeled: readonly string[] = [],
+): readonly Settings['budgets'][] {
+  const allowed = linkedBudgets.filter(({ kind }) => (budgetOf(model, kind)?.max ?? 0) !== 0);
+  const none = Object.fromEntries(allowed.map(({ name }) => [name, 0]));
+  return furtherKinds
+    .filter((kind) => !(kind in none) && !unmodeled.includes(kind))
+    .map((kind) => ({ ...none, [kind]: 1 }));
 }
 
-/**
- * Budgets with fewer failures, for a model that has too many states: first one failure of each kind, then one failure
- * alone. Each round has only runs that the model has, too.
- */
-export function fewerFailures(model: Model): readonly (readonly Settings['budgets'][])[] {
+/** Budgets for a model that has too many states: each of its failures once, and alone. The model has these runs, too. */
+export function fewerFailures(model: Model): readonly Settings['budgets'][] {
   const allowed = linkedBudgets.flatMap(({ kind, name }) => {
     const max = budgetOf(model, kind)?.max;
     return typeof max === 'number' && max > 0 ? { name, max } : [];
   });
-  const withOne = (wanted: typeof allowed) =>
-    Object.fromEntries(allowed.map((one) => [one.name, Number(wanted.includes(one))]));
-  return [
-    ...(allowed.some(({ max }) => max > 1) ? [[withOne(allowed)]] : []),
-    ...(allowed.length > 1 ? [allowed.map((one) => withOne([one]))] : []),
-  ];
-}
-
-/** The failures that are tried if a model holds without them. */
-const furtherKinds = ['pause', 'crash', 'partition'] as const;
-
-/** Budgets for a model that holds: one pause, one crash and one partition, each alone, unless the model has it. */
-export function furtherFailures(model: Model): readonly Settings['budgets'][] {
-  const allowed = linkedBudgets.filter(({ kind }) => (budgetOf(model, kind)?.max ?? 0) !== 0);
-  const none = Object.fromEntries(allowed.map(({ name }) => [name, 0]));
-  return furtherKinds.filter((kind) => !(kind in none)).map((kind) => ({ ...none, [kind]: 1 }));
+  if (allowed.length === 1 && allowed[0]?.max === 1) return [];
+  return allowed.map((own) => Object.fromEntries(allowed.map((one) => [one.name, +(one === own)])));
 }
 
 /**
- * The violation to show: that which a mutation is about, else an unexpected one, else a known weakness. A finite
- * counterexample comes before an infinite one, and of those the shortest. Otherwise, the spec's order decides.
+ * The violation to show. A finite counterexample comes before an infinite one. Of each, that which a mutation is about
+ * comes first, then an unexpected one, then a known weakness. Otherwise, the order of the searches and of the spec decides.
  */
-export function worstFound(searches: readonly Searched[]): Violation | undefined {
-  const ranked = searches.flatMap(({ model, checked }) => {
-    const aimed = model.protocol.mutations[model.mutation ?? '']?.violates;
-    return checked.properties.flatMap((property) => {
+export function worstFound<One extends Searched>(searches: readonly One[]) {
+  const found = searches.flatMap((searched, order) => {
+    const { protocol, mutation = '' } = searched.model;
+    return searched.checked.properties.flatMap((property) => {
       const { name, verdict, expected, trace } = property;
       if (verdict !== 'violated' || trace === undefined) return [];
-      const isKnown = expected === 'violated' && name !== aimed;
-      const rank = name === aimed ? 0 : (isKnown ? 3 : 1) + Number(trace.cycleStart !== undefined);
-      const length = trace.cycleStart === undefined ? 0 : trace.steps.length;
-      return { rank, length, violation: { property, model, isKnown } };
+      const isAimed = name === protocol.mutations[mutation]?.violates;
+      const isKnown = expected === 'violated' && !isAimed;
+      const isEndless = trace.cycleStart !== undefined;
+      // Starvation in the model itself says more than starvation after a further failure.
+      const rank = isAimed ? 0 : isEndless ? 3 + order + Number(isKnown) / 2 : 1 + Number(isKnown);
+      return { searched, property, trace, isKnown, isEndless, rank };
     });
   });
-  return ranked.sort((one, other) => one.rank - other.rank || one.length - other.length)[0]
-    ?.violation;
+  return found.sort((one, other) => one.rank - other.rank)[0];
 }
 
 /** Whether a check has visited every state and decided every property, without an unexpected violation. */
@@ -76,164 +67,109 @@ export function isProven({ checked: { ending, verdict } }: Searched): boolean {
   return ending === 'complete' && (verdict === 'holds' || verdict === 'holds in bounds');
 }
 
-/** Whether a model has a property that a run can violate. */
-export function canBeViolated({ properties }: Model): boolean {
-  return Object.values(properties).some(({ kind }) => !showsWitness(kind));
-}
-
-/** The answer to "Can it go wrong?", as the top of the page shows it. */
-export interface Headline {
-  readonly word: 'Yes' | 'No' | 'Not known yet';
-  /** The property that holds or is broken, as a sentence; empty if it is not known. */
-  readonly claim: string;
-  /** What the answer rests on, in a line. */
-  readonly line: string;
-  /** Everything that was checked, in paragraphs. */
-  readonly details: readonly string[];
-}
-
-/** Answers whether a protocol can go wrong. The parameters are those of {@link canGoWrongText}. */
-export function headlineOf(whole: Searched, others: readonly Searched[]): Headline {
-  const details = canGoWrongText(whole, others);
-  const { model } = whole;
-  const worst = worstFound([whole, ...others]);
-  if (worst !== undefined) {
-    const line =
-      isProven(whole) && worst.model !== model
-        ? (details[0] ?? '')
-        : `It happens ${sizeOf(worst.model)}${faultBudgetText(worst.model)}.`;
-    return { word: 'Yes', claim: brokenText(worst.property.says), line, details };
-  }
-  if (!canBeViolated(model) || !(isProven(whole) || isSafe(whole))) {
-    return { word: 'Not known yet', claim: '', line: details[0] ?? '', details: details.slice(1) };
-  }
-  const line = `No violation in all ${statesText(whole)} ${sizeOf(model)}${faultBudgetText(model)}${boundsText(whole)}.`;
-  const skipped = isProven(whole) ? '' : ' Liveness wasn’t checked.';
-  return { word: 'No', claim: mainClaim(whole), line: line + skipped, details };
-}
-
-/** The headline of a model that no search has looked at. */
-export function uncheckedHeadline(model: Model): Headline {
-  const line = `No check so far. It runs ${faultBudgetText(model)}.`;
-  return { word: 'Not known yet', claim: '', line, details: [] };
-}
-
-/** A violated property as a sentence. */
-export function brokenText(says: string): string {
-  return `Broken: ${says}.`;
-}
-
-/** The property that the first mutation breaks is the one that the protocol is about. Else it is the first one. */
-function mainClaim({ model, checked }: Searched): string {
-  const kept = checked.properties.filter(
-    ({ kind, verdict }) => !showsWitness(kind) && verdict === 'holds',
-  );
-  const aimed = Object.values(model.protocol.mutations)[0]?.violates;
-  const says = (kept.find(({ name }) => name === aimed) ?? kept[0])?.says;
-  return says === undefined ? '' : `${says.charAt(0).toUpperCase()}${says.slice(1)}.`;
+/** Whether a symbolic search has confirmed everything but the liveness properties, which it can't decide. */
+function isSafe({ model, checked: { symbolic, verdict, ending, properties } }: Searched): boolean {
+  const open = properties.filter((property) => property.verdict === 'unknown');
+  const isComplete = symbolic !== undefined && ending === 'complete' && verdict === 'unknown';
+  return isComplete && open.every(({ name }) => isLiveness(model.properties[name]!));
 }
 
 /**
  * Answers whether a protocol can go wrong, and says where the searches have looked.
  *
- * @param whole - The search of the model that is open.
+ * @param whole - The search of the model itself.
  * @param others - If that one is proven, the searches with {@link furtherFailures}. Otherwise, those with fewer failures.
- * @returns The paragraphs of the answer.
  */
-export function canGoWrongText(whole: Searched, others: readonly Searched[]): readonly string[] {
-  if (!canBeViolated(whole.model)) {
-    return ['That is not known. The protocol has no property that says what must not happen.'];
-  }
-  const worst = worstFound([whole, ...others]);
-  const { ending } = whole.checked;
+export function headlineOf(whole: Searched, others: readonly Searched[]): Headline {
+  const searches = [whole, ...others];
+  const details = searches.map(searchText);
+  const worst = worstFound(searches);
   if (worst !== undefined) {
-    const found = foundText(worst);
-    if (isProven(whole) && worst.model !== whole.model) {
-      const [before, after] = [faultBudgetText(whole.model), oneFailureText(worst.model)];
-      return worstFound([whole]) === undefined
-        ? [`Not ${before}${boundsText(whole)}. But ${after} is enough.`, found]
-        : [`It takes only ${after}.`, found];
-    }
-    return worst.isKnown && ending !== 'complete'
-      ? [
-          `${found} Something else may go wrong, too: ${faultBudgetText(whole.model)}, ${uncheckedText(whole)}.`,
-        ]
-      : [found];
+    const { searched, property, trace, isKnown, isEndless } = worst;
+    const steps = trace.steps.map(({ action }) => action);
+    const headline = harmHeadline(searched.model, property.name, steps, isEndless);
+    const known = isKnown ? ' This is a known weakness of the protocol.' : '';
+    const enough = `But ${oneFailureText(searched.model)} is enough.`;
+    const isFurther = isProven(whole) && worstFound([whole]) === undefined;
+    const before = isFurther ? `Not ${faultBudgetText(whole.model)}. ${enough} ` : '';
+    return {
+      ...headline,
+      details: [`${before}The run violates “${property.says}”.${known}`, ...details],
+    };
   }
-  if (isProven(whole)) return provenText(whole, others);
-  if (isSafe(whole)) {
-    const open = whole.checked.properties.filter(({ verdict }) => verdict === 'unknown');
-    return [
-      `Nothing bad can happen ${sizeOf(whole.model)}${faultBudgetText(whole.model)}${boundsText(whole)}. No violation in all ${statesText(whole)} from the initial state.`,
-      `With so many states, the checker can’t tell whether ${list.format(open.map(({ says }) => `“${says}”`))}.`,
-    ];
+  const claim = mainClaim(whole);
+  const unknown = (line: string): Headline => ({ word: 'Not known yet', claim: '', line, details });
+  const cut = searches.find(({ checked }) => checked.ending !== 'complete');
+  if (Object.values(whole.model.properties).every(({ kind }) => showsWitness(kind))) {
+    return unknown('The protocol has no property that says what must not happen.');
   }
-  if (ending === 'complete') {
-    return [
-      `That is not known. There is no counterexample ${whereText(whole.model)}, but the checker can’t confirm every property. Checker has the details.`,
-    ];
+  if (cut !== undefined) return unknown(`No violation in ${statesText(cut)}.`);
+  if (claim === undefined || !(isProven(whole) || isSafe(whole))) {
+    return unknown(`No violation in ${statesText(whole)}, but some properties are not confirmed.`);
   }
-  const proven = others.filter(isProven).map(({ model }) => faultBudgetText(model));
-  const part = proven.length === 0 ? '' : ` It can’t go wrong ${proven.join(', or ')}.`;
-  return [`No violation so far, but ${uncheckedText(whole)} ${whereText(whole.model)}.${part}`];
+  const skipped = isProven(whole) ? '' : ' Liveness and further failures weren’t checked.';
+  const line = `That holds in ${statesText(whole)}.${skipped}`;
+  return { word: 'No', claim: `${capitalized(claim)}.`, line, details };
 }
 
-/** Whether a symbolic search has confirmed everything but the liveness properties, which it can't decide. */
-function isSafe({ model, checked: { symbolic, verdict, ending, properties } }: Searched): boolean {
-  const isDecided = ({ name, verdict: own }: CheckedProperty) =>
-    own !== 'unknown' || isLiveness(model.properties[name]!);
-  const isComplete = symbolic !== undefined && ending === 'complete';
-  const isKept = ({ kind, verdict: own }: CheckedProperty) =>
-    !showsWitness(kind) && own.startsWith('holds');
-  return (
-    isComplete && verdict === 'unknown' && properties.every(isDecided) && properties.some(isKept)
-  );
-}
-
-function foundText({ property, model, isKnown }: Violation): string {
-  const { steps = [], cycleStart } = property.trace ?? {};
-  const known = isKnown ? ' This is a known weakness of the protocol.' : '';
-  const run =
-    cycleStart === undefined
-      ? `The shortest run has ${counted(steps.length, 'step')}`
-      : 'The run never ends';
-  return `“${property.says}” is violated.${known} ${run}, ${whereText(model)}.`;
-}
-
-/** The answer for a model that holds, if no further failure has led to a violation. */
-function provenText(whole: Searched, further: readonly Searched[]): readonly string[] {
-  const { model } = whole;
-  const tried = further.map((one) => {
-    const failure = `With ${oneFailureText(one.model)} alone`;
-    if (one.checked.ending !== 'complete') {
-      return `${failure}, it is not known: ${uncheckedText(one)}.`;
-    }
-    return one.checked.properties.some(({ verdict }) => verdict === 'unknown')
-      ? `${failure}, the checker can’t confirm every property.`
-      : `${failure}, there is no violation in all ${statesText(one)}${boundsText(one)}.`;
+/** The headline for a run that violates a property: its harm, and what it takes. */
+export function harmHeadline(
+  { properties }: Model,
+  name: string,
+  steps: readonly Action[],
+  isEndless: boolean,
+): Headline {
+  const { says = name, harm = `it is not true that ${says}` } = properties[name] ?? {};
+  const failures = Object.values(faultKinds).flatMap((fault) => {
+    const { length } = steps.filter(({ kind }) => 'cause' in fault && kind === fault.action);
+    const [one, many] = fault.noun;
+    return length === 0 ? [] : length === 1 ? `one ${one}` : `${length} ${many}`;
   });
-  return [
-    `It can’t go wrong ${sizeOf(model)}${faultBudgetText(model)}${boundsText(whole)}. No violation in all ${statesText(whole)} from the initial state.`,
-    ...(tried.length === 0 ? [] : [tried.join(' ')]),
-  ];
+  const end = isEndless ? ', and it stays that way forever' : '';
+  const line = `${[counted(steps.length, 'step'), ...failures].join(', ')}${end}.`;
+  return { word: 'Yes', claim: `${capitalized(harm)}.`, line, details: [] };
 }
 
-function whereText(model: Model): string {
-  return `from the initial state, ${sizeOf(model)}${faultBudgetText(model)}`;
+/** The property that the first mutation breaks is the one that the protocol is about. Else it is the first one. */
+export function mainProperty({
+  protocol: { mutations },
+  mutation = '',
+}: Model): string | undefined {
+  return (mutations[mutation] ?? Object.values(mutations)[0])?.violates;
 }
 
-function statesText({ checked: { distinct, symbolic } }: Searched): string {
-  return `${BigInt(symbolic?.states ?? distinct).toLocaleString('en')} ${distinct === 1 ? 'state' : 'states'}`;
+function mainClaim({ model, checked }: Searched): string | undefined {
+  const kept = checked.properties.filter(
+    ({ kind, verdict }) => !showsWitness(kind) && verdict.startsWith('holds'),
+  );
+  return (kept.find(({ name }) => name === mainProperty(model)) ?? kept[0])?.says;
 }
 
-function uncheckedText(searched: Searched): string {
-  const isFull = searched.checked.ending === 'bytesMax';
-  return `${isFull ? 'the browser has memory for' : 'the search has reached'} only the first ${statesText(searched)}`;
+/** What a search has covered, and what it has found. */
+function searchText(searched: Searched): string {
+  const { properties, ending } = searched.checked;
+  const namesOf = (verdict: CheckedProperty['verdict']) =>
+    properties.flatMap((one) =>
+      one.verdict === verdict && !showsWitness(one.kind) ? one.name : [],
+    );
+  const [violated, open] = [namesOf('violated'), ending === 'complete' ? namesOf('unknown') : []];
+  const found = violated.length === 0 ? 'no violation' : `a violation of ${list.format(violated)}`;
+  const undecided = open.length === 0 ? '' : ` Undecided: ${list.format(open)}.`;
+  const bounded = properties.some(({ verdict }) => verdict === 'holds in bounds');
+  const bounds = bounded ? ' Runs were followed only within the bounds of the model.' : '';
+  return `${capitalized(statesText(searched))}: ${found}.${undecided}${bounds}`;
 }
 
-function boundsText({ checked: { properties, verdict } }: Searched): string {
-  const verdicts = [verdict, ...properties.map((property) => property.verdict)];
-  return verdicts.includes('holds in bounds') ? ' within the bounds of the model' : '';
+/** The states of a search, with the numbers that bound its model: `all 288 states with 3 servers and 1 crash`. */
+function statesText({ model, checked: { distinct, symbolic, ending } }: Searched): string {
+  const counters: readonly string[] = allFaultKinds.map((kind) => faultKinds[kind].counter);
+  const numbers = Object.entries(model.parameters).flatMap(([name, value]) =>
+    typeof value === 'number' && value > 0 && !counters.includes(name)
+      ? amountText(name, value)
+      : [],
+  );
+  const count = BigInt(symbolic?.states ?? distinct).toLocaleString('en');
+  return `${ending === 'complete' ? 'all' : 'the first'} ${count} states ${faultBudgetText(model, numbers)}`;
 }
 
 /** The failure of a model with {@link furtherFailures}, such as `one pause`. */
@@ -241,33 +177,28 @@ function oneFailureText(model: Model): string {
   return `one ${furtherKinds.find((kind) => budgetOf(model, kind)?.max === 1) ?? 'failure'}`;
 }
 
-/** The numbers that bound a model, such as `for 3 servers, 2 terms, `. Those of failures are left out. */
-function sizeOf({ parameters }: Model): string {
-  const counters: readonly string[] = allFaultKinds.map((kind) => faultKinds[kind].counter);
-  const numbers = Object.entries(parameters).flatMap(([name, value]) =>
-    typeof value === 'number' && value > 0 && !counters.includes(name)
-      ? amountText(name, value)
-      : [],
-  );
-  return numbers.length === 0 ? '' : `for ${numbers.join(', ')}, `;
-}
-
 /** A parameter with its value: `3 servers`, `1 entry`, `margin 2`. */
 export function amountText(name: string, value: number | string | boolean): string {
-  if (typeof value !== 'number' || !/^[a-z]+[^su]s$/.test(name)) return `${name} ${value}`;
-  return counted(value, name.replace(/ies$/, 'y').replace(/(?<=sh|ch)es$|s$/, ''), name);
+  const words = name.replace(/[A-Z]/g, ' $&').toLowerCase();
+  if (typeof value !== 'number' || !/[^su]s$/.test(name)) return `${words} ${value}`;
+  return counted(value, words.replace(/ies$/, 'y').replace(/(?<=sh|ch|ss)es$|s$/, ''), words);
 }
 
-/** The failures of a model, such as `with up to 1 crash and up to 2 partitions`. */
-export function faultBudgetText(model: Model): string {
+/**
+ * The most failures that a model allows, such as `with 1 crash and 2 partitions`.
+ *
+ * @param before - Other bounds, which are listed first.
+ */
+export function faultBudgetText(model: Model, before: readonly string[] = []): string {
   const failures = allFaultKinds.flatMap((kind) => {
     const max = budgetOf(model, kind)?.max;
     if (max === undefined || max === 0) return [];
     const [one, many] = faultKinds[kind].noun;
-    return max === 'unbounded' ? `any number of ${many}` : `up to ${counted(max, one, many)}`;
+    return max === 'unbounded' ? many : counted(max, one, many);
   });
-  if (model.network.delivery === 'keeps') failures.push('lost and repeated messages');
-  return failures.length === 0 ? 'without failures' : `with ${list.format(failures)}`;
+  if (model.network.delivery === 'keeps') failures.push('lost or repeated messages');
+  if (before.length + failures.length === 0) return 'without failures';
+  return `with ${list.format([...before, ...(failures.length === 0 ? ['no failures'] : failures)])}`;
 }
 
-const list = new Intl.ListFormat('en');
+const list = new Intl.ListFormat('en-GB');

@@ -9,39 +9,53 @@ import type { StateGraph } from '../../traces/simulation/state-graph.ts';
 import type { CheckResult } from '../../check/check.ts';
 import type { SearchOrder, Verdict } from '../../engine/verdict/verdict.ts';
 
-/** A request to check a model. */
-export interface FullCheckOrder extends Omit<CheckOrder, 'statesMax'> {
-  readonly options: LabSearchOptions;
-  /** Whether to check the first size, whatever the settings. The text in the editor may have others than the file. */
-  readonly isDraft?: boolean;
-}
-
-/** The answer to a report of progress. A check waits for it, so the page can stop it and continue it later. */
-export type ContinueOrder = 'continue';
-
 /** The model that a request is about. */
-export interface CheckOrder {
+export interface ModelOrder {
   /** The absolute address of the spec's code. */
   readonly module: string;
   /** The id of the protocol. */
   readonly protocol: string;
   readonly settings: Settings;
-  readonly statesMax: number;
 }
 
-/** A request for the nearest violation from a state. */
-export interface HintOrder extends CheckOrder {
-  /** The path to the state: the number of the initial state, then the indices of the actions. */
-  readonly from: { readonly initial: number; readonly choices: readonly number[] };
-  /** The property of the current task. Any property if undefined. */
-  readonly property?: string | undefined;
+/** What a worker is asked to do with a model. */
+export type Task =
+  /** For a draft, the first size is checked, because the text in the editor may have other sizes than the file. */
+  | { readonly kind: 'check'; readonly options: LabSearchOptions; readonly isDraft?: boolean }
+  | ({ readonly kind: 'answer' } & Question)
+  /** The nearest violation from a state, of any property by default. */
+  | { readonly kind: 'hint'; readonly from: Path; readonly property: string | undefined }
+  /** Removes unnecessary steps from a counterexample. */
+  | { readonly kind: 'shorten'; readonly from: Path; readonly property: string };
+
+/** The number of an initial state, then the indices of actions. */
+type Path = { readonly initial: number; readonly choices: readonly number[] };
+
+/** How far to look for an answer to "Can it go wrong?". */
+export interface Question {
+  /** The most states of each search; undefined for as many as fit into memory. */
+  readonly statesMax: number | undefined;
+  /** The failures that are not tried, because the spec doesn't say what they do to its processes. */
+  readonly unmodeled: readonly string[];
 }
 
-/** A request to remove unnecessary steps from a counterexample. */
-export interface ShortenOrder extends HintOrder {
-  /** The property that the counterexample violates. */
-  readonly shorten: string;
+/** The answer to "Can it go wrong?", as the top of the page shows it. */
+export interface Headline {
+  readonly word: 'Yes' | 'No' | 'Not known yet';
+  /** The property that holds or the harm, as a sentence; empty if it is not known. */
+  readonly claim: string;
+  /** What the answer rests on, in a line. */
+  readonly line: string;
+  /** Everything that was checked, in paragraphs. */
+  readonly details: readonly string[];
+  /** The link to a run that goes wrong, and the property that it violates. */
+  readonly run?: { readonly link: string; readonly property: string };
+  /** Whether a search with a higher limit could tell more. */
+  readonly hasMore?: boolean;
 }
+
+/** The answer to a report of progress. A check waits for it, so the page can stop it and continue it later. */
+export type ContinueOrder = 'continue';
 
 /** The progress of a check. */
 export interface SearchCounters {
@@ -52,7 +66,7 @@ export interface SearchCounters {
   /** The memory used by the stored states. */
   readonly bytes: number;
   /** The liveness property being checked, after the exploration. */
-  readonly liveness: string | undefined;
+  readonly liveness?: string | undefined;
   /** Present for a symbolic search, which knows only the number of states. */
   readonly symbolic?: object | undefined;
 }
@@ -97,6 +111,8 @@ export interface ModulePlace {
 export type CheckNews =
   | { readonly kind: 'progress'; readonly counters: SearchCounters }
   | { readonly kind: 'result'; readonly checked: CheckedModel }
+  | { readonly kind: 'looking'; readonly line: string }
+  | { readonly kind: 'answer'; readonly headline: Headline }
   | { readonly kind: 'hint'; readonly hint: NearestViolation }
   | { readonly kind: 'shortened'; readonly trace: TraceFile }
   | {
@@ -125,21 +141,11 @@ export type Checking =
       readonly resume: () => void;
     }
   | { readonly kind: 'done'; readonly checked: CheckedModel; readonly seconds: number }
-  | {
-      readonly kind: 'failed';
-      readonly problem: string;
-      readonly trace: TraceFile | undefined;
-      readonly place?: ModulePlace | undefined;
-    };
+  | Extract<CheckNews, { kind: 'failed' }>;
 
 /** A request to explore the states of a model. */
-export interface GraphOrder {
+export interface GraphOrder extends ModelOrder {
   readonly kind: 'graph';
-  /** The absolute address of the spec's code. */
-  readonly module: string;
-  /** The id of the protocol. */
-  readonly protocol: string;
-  readonly settings: Settings;
   /** The largest graph to return. */
   readonly statesMax: number;
 }
@@ -189,22 +195,15 @@ export interface LabSearchOptions {
 }
 
 /** The options of a check that the reader hasn't changed. It ends after some seconds. */
-export const usualSearch: LabSearchOptions = {
+export const usualSearch: LabSearchOptions & { readonly statesMax: number } = {
   search: 'breadth-first',
   symmetry: false,
   statesMax: 2_000_000,
   depthMax: undefined,
 };
 
-/** The options of a check with decision diagrams. */
-export const symbolicSearch: LabSearchOptions = {
-  ...usualSearch,
-  statesMax: undefined,
-  symbolic: true,
-};
-
 /** The options for the next check. */
-export const searchOptions = signal(usualSearch);
+export const searchOptions = signal<LabSearchOptions>(usualSearch);
 
 /** Changes the options, and ignores invalid values. */
 export function setSearchOptions(changes: Partial<LabSearchOptions>): void {
@@ -217,14 +216,10 @@ function isLimit(number: number | undefined): boolean {
   return number === undefined || (Number.isInteger(number) && number >= 1);
 }
 
+type Judged = { readonly verdict: Verdict };
+
 /** Describes a verdict, including expected violations, which do not change it. */
-export function verdictText({
-  verdict,
-  properties,
-}: {
-  readonly verdict: CheckedModel['verdict'];
-  readonly properties: readonly Pick<CheckedModel['properties'][number], 'verdict'>[];
-}): string {
+export function verdictText({ verdict, properties }: Judged & { properties: readonly Judged[] }) {
   const isBroken = properties.some((property) => property.verdict === 'violated');
   const but = isBroken && verdict !== 'violated' ? ', except for expected violations' : '';
   return verdict + but;

@@ -235,7 +235,7 @@ function Arrow({
 }
 
 /** The trigger and target of a transition: `commit → committed`. */
-export function arrowText({ kind, trigger, targets }: OutlineArrow): string {
+function arrowText({ kind, trigger, targets }: OutlineArrow): string {
   const what = kind === 'after' ? `after ${trigger}` : trigger === '' ? kind : trigger;
   return targets.length === 0 ? what : `${what} → ${targets.join(', ')}`;
 }

@@ -1,12 +1,13 @@
-import { useMemo } from 'preact/hooks';
+import { useEffect, useMemo } from 'preact/hooks';
 import type { ComponentChildren } from 'preact';
-import { counted } from '../../report/text-layout.ts';
 import { tipOf } from '../../traces/simulation/run.ts';
-import { tellWhatCanGoWrong } from '../commands/check-model.ts';
-import { cycleIn, decidingStepIn } from '../commands/counterexample.ts';
-import { checking, verdict, type OpenProtocol } from '../state/lab.ts';
+import { lookUnasked, unanswered, verdictFor } from '../commands/check-model.ts';
+import { chosenProperty, cycleIn, decidingStepIn } from '../commands/counterexample.ts';
+import { isUnsaved } from '../commands/editor.ts';
+import { verdict, type OpenProtocol } from '../state/lab.ts';
 import { isNarrow } from '../state/layout.ts';
-import { brokenText, uncheckedHeadline, type Headline } from '../state/what-goes-wrong.ts';
+import { harmHeadline } from '../state/what-goes-wrong.ts';
+import type { Headline } from '../state/worker-messages.ts';
 import { Icon } from './header.tsx';
 import { MutationSelect } from './model-pane.tsx';
 
@@ -25,18 +26,25 @@ const signs = {
 /** The headline: whether the protocol can go wrong, with what was checked below it. */
 export function VerdictHeadline({ shown, children }: VerdictProps) {
   const { entry, model, session } = shown;
-  const known = verdict.value;
-  const ofRun = useMemo(() => headlineOfRun(shown), [tipOf(session), session.cycles]);
-  const { word, claim, line, details } =
-    (known?.word === 'Yes' || known?.offer !== undefined ? known : (ofRun ?? known)) ??
-    uncheckedHeadline(model);
+  useEffect(() => lookUnasked(shown), [model]);
+  const saved = useMemo(() => verdictFor(shown) ?? unanswered(shown), [model, verdict.value]);
+  const isEdited = entry.isWatched === true && isUnsaved.value;
+  const known = isEdited ? unanswered(shown, 'The file has unsaved changes.') : saved;
+  const ofRun = useMemo(
+    () => headlineOfRun(shown),
+    [tipOf(session), session.cycles, chosenProperty(session)],
+  );
+  const isOfRun = ofRun !== undefined && known.offer?.word !== 'Stop';
+  const { word, claim, line } = isOfRun ? ofRun : known;
+  const { details, repeat } = known.word === word ? known : { details: [], repeat: undefined };
+  const offer = isOfRun ? undefined : known.offer;
   const sign = signs[word];
   // An answer about a mutation must not read as one about the protocol.
   const bug = model.protocol.mutations[model.mutation ?? '']?.says;
   const question = `${bug === undefined ? '' : ' with a bug'}: can it go wrong?`;
   return (
     <section class="lead" id="verdict" aria-label="Verdict">
-      <div class={`headline ${headlineSize(`${entry.title}${question} ${word} ${claim}`)}`}>
+      <div class={`headline ${headlineSize(`${entry.title}${question}${claim}`)}`}>
         <h1 class="ask">{entry.title}</h1>
         <span class="ask">{question}</span>{' '}
         <span class={`verdict ${sign?.tone ?? ''}`}>
@@ -47,7 +55,7 @@ export function VerdictHeadline({ shown, children }: VerdictProps) {
       </div>
       <div class="checked">
         {bug !== undefined && `The bug: ${bug}. `}
-        {line} {known?.word === 'Yes' && ofRun?.line}{' '}
+        {line}{' '}
         {details.length > 0 && (
           <details>
             <summary>What was checked</summary>
@@ -55,12 +63,24 @@ export function VerdictHeadline({ shown, children }: VerdictProps) {
               {details.map((text) => (
                 <p key={text}>{text}</p>
               ))}
+              {repeat && (
+                <p>
+                  <button type="button" onClick={repeat}>
+                    Repeat it here
+                  </button>
+                </p>
+              )}
             </div>
           </details>
         )}
       </div>
       <div class="lead-buttons">
-        <CheckButton isAnswered={sign !== undefined} />
+        {offer && (
+          <button type="button" id="can-fail" class="btn" onClick={offer.take}>
+            {word === 'Yes' && <Icon name="play" />}
+            {offer.word}
+          </button>
+        )}
         {!isNarrow.value && <MutationSelect shown={shown} />}
         {children}
       </div>
@@ -77,27 +97,16 @@ export function headlineSize({ length }: string): string {
 function headlineOfRun(shown: OpenProtocol): Headline | undefined {
   const found = decidingStepIn(shown);
   const isBroken = found?.node.violated.includes(found.property) === true;
-  const name = isBroken ? found.property : cycleIn(shown)?.violated[0];
-  const says = shown.model.properties[name ?? '']?.says;
-  if (says === undefined) return undefined;
-  const line = isBroken
-    ? `This run shows it in ${counted(found.node.depth, 'step')}.`
-    : 'This run shows it: it goes on like this forever.';
-  return { word: 'Yes', claim: brokenText(says), line, details: [] };
-}
-
-/** Starts the search for an answer, stops it, or lets it go on. */
-function CheckButton({ isAnswered }: { readonly isAnswered: boolean }) {
-  const offer = verdict.value?.offer;
-  if (offer === undefined && (isAnswered || checking.value.kind === 'running')) return null;
-  return (
-    <button
-      type="button"
-      id="can-fail"
-      class={`btn${offer === undefined ? ' main' : ''}`}
-      onClick={offer?.take ?? tellWhatCanGoWrong}
-    >
-      {offer?.word ?? 'Find out'}
-    </button>
+  const endless = isBroken ? [] : (cycleIn(shown)?.violated ?? []);
+  const name = isBroken
+    ? found.property
+    : (endless.find((one) => one === chosenProperty(shown.session)) ?? endless[0]);
+  if (name === undefined) return undefined;
+  const { path } = isBroken ? found.node : tipOf(shown.session);
+  return harmHeadline(
+    shown.model,
+    name,
+    path.flatMap(({ taken }) => taken?.action ?? []),
+    !isBroken,
   );
 }

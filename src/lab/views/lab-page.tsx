@@ -17,6 +17,7 @@ import {
   hidden,
   isGuided,
   isPresented,
+  isSimple,
   isUnfolded,
   showAllAtOnce,
 } from '../state/layout.ts';
@@ -53,7 +54,9 @@ export function LabPage() {
       }}
     >
       <SiteHeader current={place === undefined ? 'Lab' : 'Learn'}>
-        {hasActions && <SkipLink to="actions">Go to the actions</SkipLink>}
+        {hasActions && (
+          <SkipLink to={isSimple.value ? 'moves' : 'actions'}>Go to the actions</SkipLink>
+        )}
         <SkipLink to="timeline">Go to the timeline</SkipLink>
       </SiteHeader>
       <Notices />

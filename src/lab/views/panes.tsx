@@ -11,6 +11,7 @@ import {
   chosenTab,
   hidden,
   isGuided,
+  isSimple,
   isUnfolded,
   paneTable,
   showPane,
@@ -18,7 +19,7 @@ import {
   type PanePlace,
   type TabName,
 } from '../state/layout.ts';
-import { ActionPreview, ActionsPane } from './actions-pane.tsx';
+import { ActionsPane } from './actions-pane.tsx';
 import { Branches } from './branches.tsx';
 import { ChartsPane } from './charts-pane.tsx';
 import { CheckPane } from './check-pane.tsx';
@@ -134,7 +135,6 @@ export function YourMove({ shown }: ShownProps) {
       {isGuided.value && <FailuresPane shown={shown} />}
       {isGuided.value && <Branches shown={shown} />}
       <TaskPane />
-      {isUnfolded.value && <ActionPreview shown={shown} />}
     </div>
   );
 }
@@ -242,6 +242,7 @@ export function PaneChooser({ shown }: ShownProps) {
 function StepSentence({ shown: { session } }: ShownProps) {
   const node = selectedNode(session);
   const { depth, taken } = node;
+  if (taken === undefined && isSimple.value) return null;
   // A story has its own words.
   if (storyNow.value !== undefined || (isGuided.value && hidden.value.has('actions'))) return null;
   return (

@@ -83,7 +83,7 @@ function Marks({ shown: { session }, width }: { shown: OpenProtocol; width: numb
   const marks = useMemo(
     () =>
       timelineMarks(branchOf(session).slice(-markedMax), {
-        isViolated: (step) => !isSecret && alarmsAt(step).length > 0,
+        violatedAt: (step) => (isSecret ? [] : alarmsAt(step)),
         looksAt: (step) => (place ? looksInLesson(place.lesson, step, place.stage) : step.looks),
       }),
     [tip, place, isSecret],

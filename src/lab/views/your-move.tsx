@@ -5,9 +5,11 @@ import { actionSentence } from '../../report/step-words.ts';
 import type { IconName } from '../../report/theme.ts';
 import { selectedNode } from '../../traces/simulation/run.ts';
 import type { Step } from '../../traces/simulation/step.ts';
+import { playing, stopPlaying } from '../commands/player.ts';
 import { allowAndTake, changeModel, takeAction } from '../commands/steps.ts';
 import { processCounts } from '../session/faults.ts';
 import type { OpenProtocol } from '../state/lab.ts';
+import { areActionsListed, isSimple } from '../state/layout.ts';
 import { amountText } from '../state/what-goes-wrong.ts';
 import { Icon } from './header.tsx';
 
@@ -33,7 +35,10 @@ export function MoveButtons({ shown }: { readonly shown: OpenProtocol }) {
   return (
     <>
       <div class="move-top">
-        <h2>Your move</h2>
+        <h2 id="moves-title" tabIndex={-1}>
+          Your move
+        </h2>
+        {isSimple.value && <ListSwitch />}
         <CountChooser shown={shown} />
       </div>
       <p class="moves">
@@ -43,6 +48,20 @@ export function MoveButtons({ shown }: { readonly shown: OpenProtocol }) {
         <Move word="Heal" icon="heal" does={step(repair)} />
       </p>
     </>
+  );
+}
+
+/** Shows or hides the list of the steps that can happen next. Time stands still for it. */
+function ListSwitch() {
+  const isOpen = areActionsListed.value && playing.value !== 'time';
+  const change = () => {
+    stopPlaying();
+    areActionsListed.value = !isOpen;
+  };
+  return (
+    <button type="button" class="bare" aria-expanded={isOpen} onClick={change}>
+      All moves
+    </button>
   );
 }
 

@@ -139,8 +139,8 @@ const rooms = {
 
 /** The named marks of a run, by the numbers of its own steps. */
 function marksOf(run: readonly Step[], { looksAt, violated = [] }: Drawn) {
-  const isViolated = (step: Step) => violated.length > 0 && step === run.at(-1);
-  const marks = timelineMarks(run, { isViolated, ...(looksAt && { looksAt }) });
+  const violatedAt = (step: Step) => (step === run.at(-1) ? violated : []);
+  const marks = timelineMarks(run, { violatedAt, ...(looksAt && { looksAt }) });
   return marks.map((mark) => ({ ...mark, step: mark.step - (run[0]?.depth ?? 0) }));
 }
 

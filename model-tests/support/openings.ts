@@ -1,0 +1,34 @@
+import type { Protocol } from '#faultline';
+import { findAnswer } from '../../src/lab/answer.ts';
+import { usualSearch } from '../../src/lab/state/worker-messages.ts';
+import { settingsFor } from '../../src/traces/files/link.ts';
+
+/** With their default parameters, these protocols take too long for the tests. Their pages say which size was checked. */
+const sizes: Readonly<Record<string, string>> = {
+  'etcd-kv': 'tiny',
+  'multi-paxos': 'tiny',
+  'replicated-store': 'tiny',
+  'two-phase-commit': 'tiny',
+};
+
+/**
+ * These specs declare no crashes and no durable data, because a process stands for a whole replicated system or for what
+ * it remembers. A crash would erase it, which says nothing about the protocol.
+ */
+const withoutCrashes = [
+  'atomic-commit',
+  'consensus',
+  'etcd-watch',
+  'replicated-group',
+  'zookeeper',
+  'zookeeper-configuration',
+];
+
+/** Checks whether a bundled protocol can go wrong, as the lab does. Its page opens with this answer. */
+export async function openingOf(protocol: Protocol) {
+  const size = sizes[protocol.id];
+  const unmodeled = withoutCrashes.includes(protocol.id) ? ['crash'] : [];
+  const question = { statesMax: usualSearch.statesMax, unmodeled };
+  const headline = await findAnswer(protocol, settingsFor(protocol.id, size), question);
+  return { size, unmodeled, headline };
+}

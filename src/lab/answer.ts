@@ -1,0 +1,189 @@
+import { check, type CheckResult } from '../check/check.ts';
+import type { SliceOptions } from '../engine/verdict/slices.ts';
+import type { CheckProgress } from '../engine/verdict/verdict.ts';
+import { FaultlineError } from '../errors.ts';
+import type { Model } from '../protocol/model.ts';
+import { weak, type Property } from '../protocol/property.ts';
+import type { Protocol } from '../protocol/protocol.ts';
+import { neverText } from '../report/text/check-text.ts';
+import { suitsSymbolic } from '../report/text/symbolic-text.ts';
+import { choicesOf, linkText, modelFor, type Settings } from '../traces/files/link.ts';
+import { traceToJson } from '../traces/files/trace-file.ts';
+import { linkToRun } from '../traces/files/trace-link.ts';
+import { begin, tipOf } from '../traces/simulation/run.ts';
+import { follow } from '../traces/simulation/script.ts';
+import { ModelStepper } from '../traces/simulation/stepper.ts';
+import { typicalStarvation } from './session/violations.ts';
+import {
+  fewerFailures,
+  furtherFailures,
+  harmHeadline,
+  headlineOf,
+  isProven,
+  mainProperty,
+  worstFound,
+} from './state/what-goes-wrong.ts';
+import type {
+  CheckedModel,
+  Headline,
+  LabSearchOptions,
+  Question,
+} from './state/worker-messages.ts';
+
+/** The memory for the states of a check. A browser closes a page that needs much more. */
+const bytesMax = 2 ** 30;
+/** After a violation, a check looks for others in this many states. */
+const statesAfterViolation = 200_000;
+const plain = { search: 'breadth-first', symmetry: false, depthMax: undefined } as const;
+
+/**
+ * Checks whether a protocol can go wrong. If the model is safe, further failures are tried. If it has too many states,
+ * fewer failures are tried, and decision diagrams where they suit it.
+ *
+ * @param onProgress - Called regularly with the model that is being checked.
+ */
+export async function findAnswer(
+  protocol: Protocol,
+  own: Settings,
+  { statesMax, unmodeled }: Question,
+  onProgress?: (model: Model, progress: CheckProgress) => void,
+): Promise<Headline> {
+  const withBudgets = (budgets: Settings['budgets']) => ({
+    ...own,
+    budgets: { ...own.budgets, ...budgets },
+  });
+  const search = async (
+    of: Protocol,
+    settings: Settings,
+    options: Partial<LabSearchOptions> = {},
+  ) => {
+    const model = modelFor(protocol, settings);
+    const how = { wanted: mainProperty(model), onProgress: onProgress?.bind(undefined, model) };
+    const checked = await checkModel(of, settings, { ...plain, statesMax, ...options }, how);
+    return { settings, model, checked };
+  };
+  let whole = await search(protocol, own);
+  const others: (typeof whole)[] = [];
+  const isHarmed = () => worstFound([whole, ...others])?.isEndless === false;
+  const isCut = whole.checked.ending !== 'complete';
+  const further = isProven(whole) ? furtherFailures(whole.model, unmodeled) : [];
+  for (const settings of (isCut ? fewerFailures(whole.model) : further).map(withBudgets)) {
+    if (isHarmed() || !isPossible(protocol, settings)) continue;
+    others.push(await search(isCut ? protocol : withRepairs(protocol), settings));
+  }
+  const isThorough = (statesMax ?? Infinity) > statesAfterViolation;
+  if (isCut && isThorough && !isHarmed() && suitsSymbolic(whole.model)) {
+    const symbolic = await search(protocol, own, { symbolic: true, statesMax: undefined });
+    if (['complete', 'stopped'].includes(symbolic.checked.ending)) whole = symbolic;
+  }
+  const headline = headlineOf(whole, others);
+  const left = unmodeled.map(
+    (name) => ` A further ${name} wasn’t tried: the spec doesn’t model it.`,
+  );
+  const assumed = `A further pause or partition is assumed to end.${left.join('')}`;
+  const details = [
+    ...headline.details,
+    ...(isCut || isHarmed() || others.length === 0 ? [] : [assumed]),
+  ];
+  const worst = worstFound([whole, ...others]);
+  const hasMore = [whole, ...others].some(({ checked }) => checked.ending === 'statesMax');
+  return {
+    ...headline,
+    ...(worst === undefined ? { hasMore } : runOf(worst.searched.settings, worst)),
+    details,
+  };
+}
+
+/** The protocol under the assumption that pauses and partitions end. Otherwise, any of them would starve any protocol. */
+function withRepairs(protocol: Protocol): Protocol {
+  const properties = Object.entries(protocol.properties).map(([name, one]): [string, Property] => [
+    name,
+    'fairness' in one ? { ...one, fairness: [...one.fairness, weak('resume'), weak('heal')] } : one,
+  ]);
+  return { ...protocol, properties: Object.fromEntries(properties) };
+}
+
+/** It isn't if the protocol has failures that depend on one that is left out. */
+function isPossible(protocol: Protocol, settings: Settings): boolean {
+  try {
+    modelFor(protocol, settings);
+    return true;
+  } catch (error) {
+    if (error instanceof FaultlineError) return false;
+    throw error;
+  }
+}
+
+/** The run that shows a violation, with its headline. One that never ends begins with a situation of the spec if it can. */
+function runOf(settings: Settings, found: NonNullable<ReturnType<typeof worstFound>>): Headline {
+  const { searched, property, trace, isEndless } = found;
+  const [{ model }, { name }] = [searched, property];
+  const start = begin(new ModelStepper(model), trace.initial);
+  const script = { steps: trace.steps.map(({ action }) => action), cycleStart: trace.cycleStart };
+  const run =
+    (isEndless ? typicalStarvation(start, name) : undefined) ?? follow(start, script).session;
+  const steps = tipOf(run).path.flatMap(({ taken }) => taken?.action ?? []);
+  const link = linkText(linkToRun(settings, run));
+  return { ...harmHeadline(model, name, steps, isEndless), run: { link, property: name } };
+}
+
+/**
+ * Checks a model. After an early violation, it looks for others.
+ *
+ * @param how - With `wanted`, the violation of this property is enough.
+ */
+export async function checkModel(
+  protocol: Protocol,
+  settings: Settings,
+  options: LabSearchOptions,
+  { wanted, ...slices }: SliceOptions<CheckProgress> & { readonly wanted?: string | undefined },
+): Promise<CheckedModel> {
+  const asked = { ...choicesOf(protocol, settings), ...options, ...slices, bytesMax };
+  const first = await check(protocol, asked);
+  const statesMax = Math.min(options.statesMax ?? Infinity, statesAfterViolation);
+  const isEnough = first.properties.some(
+    (one) => one.name === wanted && one.verdict === 'violated',
+  );
+  const isEarly =
+    first.ending === 'stopped' && first.distinctStates < statesMax && options.symbolic !== true;
+  const result =
+    isEarly && !isEnough ? await check(protocol, { ...asked, statesMax, keepGoing: true }) : first;
+  return { ...checkedOf(result, settings.spec), options };
+}
+
+/** A result as plain data, which a worker can send. */
+function checkedOf(result: CheckResult, spec: string): Omit<CheckedModel, 'options'> {
+  const { verdict, ending, frontier, depth, bytes, symbolic, coverage } = result;
+  // Only a complete search knows what never happens.
+  const unexercised = coverage.items.filter(({ exercised }) => coverage.complete && !exercised);
+  const untaken = new Map<string, string[]>();
+  for (const { kind, role, name } of unexercised) {
+    if (kind === 'transition' && role !== null)
+      untaken.set(role, [...(untaken.get(role) ?? []), name]);
+  }
+  const properties = result.properties.map((property) => {
+    const { name, kind, says, verdict: own, expected, trace } = property;
+    const file = trace && traceToJson(trace, { spec, property });
+    const fairBecause = trace?.cycle?.fairBecause ?? [];
+    return { name, kind, says, verdict: own, expected, trace: file, fairBecause };
+  });
+  const vacuous = properties.flatMap(({ name, kind }) =>
+    kind !== 'reachable' && unexercised.some((one) => one.kind === 'premise' && one.name === name)
+      ? name
+      : [],
+  );
+  return {
+    verdict,
+    ending,
+    frontier,
+    depth,
+    bytes,
+    never: neverText(result, { whereRest: '' }),
+    distinct: result.distinctStates,
+    generated: result.generatedStates,
+    symbolic,
+    untaken: Object.fromEntries(untaken),
+    vacuous,
+    properties,
+  };
+}
