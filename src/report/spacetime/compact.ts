@@ -31,7 +31,7 @@ import {
 import { fontSize, type StepRow } from './diagram.ts';
 import { partitionCuts } from './frame.ts';
 import { arrowOfStep, placeOfStep } from './spacetime.ts';
-import { markElement, shortened } from './svg.ts';
+import { markElement, pointShortOf } from './svg.ts';
 
 /** How to lay out a compact diagram. */
 export interface CompactOptions {
@@ -170,7 +170,7 @@ function arrowElement(
   says: string,
 ): SvgElement {
   const [before, last] = way.slice(-2) as [Point, Point];
-  const tip = end === 'received' ? shortened(before, last, 6) : last;
+  const tip = end === 'received' ? pointShortOf(before, last, 6) : last;
   return element('g', { class: `arrow ${end} hue-${hue}` }, [
     element('title', {}, [says]),
     element('polyline', { points: pointsText([...way.slice(0, -1), tip]) }),

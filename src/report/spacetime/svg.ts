@@ -231,7 +231,7 @@ function chipElements(chip: Chip | undefined): readonly SvgElement[] {
 function arrowElement({ way, end, sender, isCopy, says }: MessageArrow): SvgElement {
   const last = way.at(-1) as Point;
   const before = way.at(-2) as Point;
-  const tip = end === 'received' ? shortened(before, last, 6) : last;
+  const tip = end === 'received' ? pointShortOf(before, last, 6) : last;
   const points = [...way.slice(0, -1), tip];
   const kind = end === 'inFlight' ? 'in-flight' : end;
   return element(
@@ -257,7 +257,7 @@ function endElements(end: MessageArrow['end'], before: Point, tip: Point): reado
 }
 
 /** The end of a line that stops short of a point. */
-export function shortened(from: Point, to: Point, by: number): Point {
+export function pointShortOf(from: Point, to: Point, by: number): Point {
   const far = Math.hypot(to.x - from.x, to.y - from.y);
   if (far === 0) return to;
   return { x: to.x - ((to.x - from.x) * by) / far, y: to.y - ((to.y - from.y) * by) / far };
