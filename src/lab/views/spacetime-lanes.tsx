@@ -22,7 +22,7 @@ export function LaneHeads({ ids, lanes: { shown, hidden }, diagram, node }: Lane
   const place = shown.indexOf(chosen);
   const isChanged = ids.some((id, index) => id !== shown[index]);
   // Names that are wider than their lanes alternate between two lines.
-  const isCrowded = things.some(({ name }) => name.length * 7 + 12 > diagram.plan.gap);
+  const isCrowded = things.some(({ name }) => name.length * 7.7 + 16 > diagram.plan.gap);
   const tool = (text: string, isPossible: boolean, use: () => void) => (
     <button type="button" class="small" key={text} disabled={!isPossible} onClick={use}>
       {text}

@@ -45,7 +45,7 @@ describe('a compact diagram', () => {
   });
 
   it('draws only the steps of a part', () => {
-    expect(drawn(390, ids, 30).steps.map(({ attributes }) => attributes['data-step'])).toEqual([
+    expect(drawn(390, ids, 40).steps.map(({ attributes }) => attributes['data-step'])).toEqual([
       1, 2,
     ]);
   });

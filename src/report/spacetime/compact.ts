@@ -84,7 +84,7 @@ export function compactDiagram(
     gap,
     runAt: runsByStep(runs),
   });
-  const rows = layOutRows(plan, 0);
+  const rows = layOutRows(plan, 8);
   const grid = { plan, lanes, rows, top: 0 };
   const height = (rows.at(-1)?.bottom ?? 0) + 6;
   return { ...grid, width, height, right, lifetimes: messageArrows(grid) };
