@@ -173,7 +173,10 @@ export default defineConfig({
       frontmatter: {
         ...frontmatter,
         hasCommands: relativePath !== 'guide/install.md' && text.includes('npx faultline'),
-        ...(relativePath.startsWith('protocols/') && { pageClass: 'protocol' }),
+        ...(relativePath.startsWith('protocols/') && {
+          pageClass: 'protocol',
+          aside: relativePath.endsWith('/report.md'),
+        }),
         ...(courses.some(({ id }) => relativePath === `learn/${id}.md`) && { pageClass: 'plan' }),
         // These begin with wide pictures.
         ...(/^learn\/(?:index|why-it-is-hard|quiz)\.md$/.test(relativePath) && { aside: false }),

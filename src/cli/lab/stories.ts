@@ -1,7 +1,7 @@
 import { linkOfStep, placeInCourse } from '../../lessons/courses.ts';
 import { looksInLesson } from '../../lessons/lesson-looks.ts';
 import { stageStart, stepsOfStage } from '../../lessons/follow-lesson.ts';
-import type { Lesson, TellStage } from '../../lessons/lesson.ts';
+import { headlineOf, type Lesson, type TellStage } from '../../lessons/lesson.ts';
 import { modelOf } from '../../protocol/model.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
 import { storyHtml } from '../../report/network/network-player.ts';
@@ -51,10 +51,10 @@ export function storyPage({ protocol, lesson, stage, path, from }: Story): strin
         : { title: 'All courses', link: '../index.html' };
   return storyHtml({
     title: lesson.title,
-    says: stage.say,
+    says: inLines(stage.say),
     parts: stage.parts.map(({ say, steps, ...words }) => ({
       ...words,
-      says: say,
+      says: inLines(say),
       steps: steps.length,
     })),
     because: stage.because,
@@ -70,4 +70,10 @@ export function storyPage({ protocol, lesson, stage, path, from }: Story): strin
       lab,
     },
   });
+}
+
+/** A text with its headline on a line of its own, as in the lab. */
+function inLines(text: string): string {
+  const { headline, rest } = headlineOf(text, 'tell');
+  return `${headline}\n${rest}`.trim();
 }

@@ -18,7 +18,7 @@ a { color: inherit }
 p .wrong .i { width: .9em; height: .9em; margin-right: .3em; vertical-align: -.1em }
 pre { max-height: 14rem; overflow: auto; margin: -8px 0 16px; color: var(--ink-2); font: var(--small)/1.45 var(--mono); white-space: pre-wrap }
 .columns { display: grid; grid-template-columns: minmax(0, 1fr); gap: 16px }
-figure svg { display: block; width: 100%; max-height: max(20rem, 100vh - 290px) }
+figure svg { display: block; width: 100%; max-height: max(20rem, 100vh - 300px) }
 figure .backdrop { display: none }
 #controls { display: flex; align-items: center; gap: 4px; height: 84px }
 #play[aria-label=Play] > :last-child, #play[aria-label=Pause] > :first-child { display: none }
@@ -32,6 +32,8 @@ figure .backdrop { display: none }
 section [role=status] { min-height: 4.5em; font-weight: 600 }
 #end { font-weight: 600 }
 .story { display: grid; grid-template-columns: minmax(0, 1fr) auto; column-gap: 32px }
+.story .headline { font-size: var(--large) }
+.headline small { margin-top: 4px; font: var(--body)/1.45 var(--sans); letter-spacing: 0 }
 .story > * { grid-column: 1 / -1 }
 .story > div[role=status] { grid-area: 2 / 1 }
 .onward { grid-area: 2 / 2; display: flex; justify-content: end; align-items: start; width: 300px; margin-top: 8px }

@@ -130,7 +130,7 @@ ${listHtml(page)}<p><a href="${escaped(course.lab)}">Open this story in the lab<
 `;
 }
 
-/** A sentence with its code and its colored names. */
+/** A text with its code and its colored names. A second line is an explanation, in smaller type. */
 function captionHtml(sentence: string, hues: NameHues): string {
   const pieces = sentence.split('`').flatMap((part, at) => {
     if (at % 2) return `<code>${escaped(part)}</code>`;
@@ -138,7 +138,7 @@ function captionHtml(sentence: string, hues: NameHues): string {
       hue === undefined ? escaped(text) : `<span class="who h${hue}">${escaped(text)}</span>`,
     );
   });
-  return pieces.join('');
+  return pieces.join('').replace(/\n(.*)/s, ' <small>$1</small>');
 }
 
 /** Only a bad outcome has a color: the end of a run is no promise. */
