@@ -252,7 +252,7 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
   it('show the request of a client in a story', async () => {
     const page = await opened('#multi-paxos?n=a-new-leader-finishes.0');
     for (let part = 0; part < 2; part += 1) await page.locator('button.tell').click();
-    await page.locator('.traveler', { hasText: 'from the client: v1' }).waitFor();
+    await page.locator('.traveler', { hasText: 'from the client: a' }).waitFor();
   });
 
   it('let a class choose actions in the presenter view', async () => {

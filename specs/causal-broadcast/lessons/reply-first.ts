@@ -1,6 +1,10 @@
-import { lesson } from '#faultline';
+import { lesson, type ProcessLook, type ViewOf } from '#faultline';
 import type { roles } from '../spec.ts';
+import { clockLine } from '../../vector-clocks/looks.ts';
 import { namesAbc } from '../../vector-clocks/three-processes.ts';
+
+/** What each process says. */
+const lines = { process1: 'Coffee?', process2: 'Yes, please!' };
 
 /** A reply overtakes the message that it replies to. */
 export const replyFirst = lesson<typeof roles>({
@@ -9,7 +13,9 @@ export const replyFirst = lesson<typeof roles>({
   about: 'A reply overtakes its question. The receiver has to notice.',
   size: 'tiny',
   panes: ['network'],
-  looks: namesAbc,
+  looks: Object.fromEntries(
+    Object.entries(namesAbc).map(([id, own]) => [id, { ...own, look: (view) => chatOf(view, id) }]),
+  ),
   stages: [
     {
       kind: 'tell',
@@ -48,3 +54,15 @@ export const replyFirst = lesson<typeof roles>({
     },
   ],
 });
+
+/** The chat that a process shows, below its clock. A message that it holds back waits outside. */
+function chatOf(view: ViewOf<typeof roles>, id: string): ProcessLook {
+  const { clock = {}, held = [] } = view.all('process').find((one) => one.id === id)?.context ?? {};
+  const shown = Object.entries(lines).filter(([from]) => clock[from] !== 0);
+  const items = held.map(() => ({ text: lines.process2 }));
+  return {
+    state: clockLine(clock),
+    value: shown.map(([by, text], index) => ({ text, by, color: index + 3 })),
+    cells: items.length === 0 ? undefined : { kind: 'queue', label: 'held back', items },
+  };
+}

@@ -28,7 +28,7 @@ export const twoHoldersOneWriter = lesson<typeof roles>({
           steps: stepsOfLock('client1'),
         },
         {
-          say: 'client1 is slow, its lease expires, and etcd deletes its key. The lease is there in case a client crashes.',
+          say: 'client1 is slow, its lease expires, and etcd deletes its key. It has to, in case the client has crashed.',
           steps: [expired],
         },
         {
@@ -60,7 +60,7 @@ export const twoHoldersOneWriter = lesson<typeof roles>({
       kind: 'do',
       aim: 'break',
       panes: ['actions'],
-      say: 'Here, etcd accepts every write, key or no key. Let client2 write, then let client1 overwrite it.',
+      say: 'Here, etcd accepts every write, key or no key. Let client2 write. Then let client1 overwrite that change.',
       mutate: 'no-revision-guard',
       start: bothHold,
       goal: violates('fencingSafety'),

@@ -52,7 +52,7 @@ export const timeoutsGuess = lesson<typeof roles>({
     },
     {
       kind: 'ask',
-      say: 'How can the pinger tell a slow ponger1 from one that has crashed?',
+      say: 'How can the pinger tell a slow ponger1 from a crashed one?',
       choices: ['By whether the ping was delivered', "It can't", 'By how long the timer ran'],
       answer: 1,
       refutations: {

@@ -59,7 +59,7 @@ export const commandSurvives = lesson<typeof roles>({
       ],
       goal: ({ view }) => view.process('server3').context.log.length === 1,
       because:
-        "server3 couldn't have been elected: a server votes only for candidates whose log is at least as up to date as its own. So each new leader has every committed command.",
+        'Each new leader has every committed command, because no server votes for a candidate whose log is behind its own.',
     },
   ],
 });

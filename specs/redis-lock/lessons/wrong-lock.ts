@@ -5,6 +5,9 @@ import { acquires, expires } from '../steps.ts';
 
 const releases = ['resume client1', 'stimulus release at client1'];
 
+/** One bar tells the time: that of the key. */
+const plain = { ...noTokens.client1, bar: undefined };
+
 /** A slow client deletes the key of the next holder, unless the server compares before it deletes. */
 export const wrongLock = lesson<typeof roles>({
   id: 'the-wrong-lock',
@@ -14,8 +17,10 @@ export const wrongLock = lesson<typeof roles>({
   panes: ['network'],
   looks: {
     ...noTokens,
+    client1: plain,
+    client3: plain,
     client2: {
-      ...noTokens.client2,
+      ...plain,
       look: (view) => {
         const isRobbed =
           view.process('client2').hasTag('holding') &&

@@ -4,7 +4,7 @@ import type { roles } from '../spec.ts';
 const client1Asks = stepsOfRequest('client1', [1, 1, 1]);
 const expired = ['tick', 'tick', 'tick', 'timeout ttl at node1', 'timeout ttl at node2'];
 const client2Asks = stepsOfRequest('client2', [2, 2, 'refused']);
-/** client1 is paused, and both clients believe that they hold the lock. */
+/** client1 is frozen, and both clients believe that they hold the lock. */
 const bothHold = [...client1Asks, 'pause client1', ...expired, ...client2Asks];
 
 /** Why a lock on several machines still doesn't protect a file, and what does. */
@@ -30,11 +30,11 @@ export const redlockAndFencing = lesson<typeof roles>({
           steps: client1Asks,
         },
         {
-          say: 'But before it can write, client1 freezes. Garbage collection is enough to do that.',
+          say: 'But before it can write, client1 freezes. A long garbage collection is enough.',
           steps: ['pause client1'],
         },
         {
-          say: 'Time passes, and two of its three keys expire. Keys have to, or a crashed client would keep them forever.',
+          say: 'Time passes, and two of its three keys expire. They have to, in case a client crashes. Frozen, client1 still counts on all three.',
           steps: expired,
         },
         {
@@ -84,7 +84,7 @@ export const redlockAndFencing = lesson<typeof roles>({
     },
     {
       kind: 'do',
-      say: 'Now each server counts its grants, and a client takes the highest count as its token. Both clients hold the lock again. Let client2 write. Then wake client1 and let it write, too.',
+      say: 'Now each server counts its grants, and a client takes the highest count as its token. Both clients hold the lock again. Let both write, with tokens: first client2, then client1.',
       parameters: { pauses: 1, writes: true, fenced: true },
       start: bothHold,
       goal: ({ view }) => view.inFlight('stale').length > 0,

@@ -3,7 +3,7 @@ import { lesson, violates } from '#faultline';
 /** Make two clients hold the lock at the same time. */
 export const pausedClient = lesson({
   id: 'redlock-pause',
-  title: 'Redlock: the paused client',
+  title: 'Redlock: the frozen client',
   about: 'Make two clients hold the lock at the same time.',
   panes: ['network', 'actions', 'failures'],
   parameters: { pauses: 1 },

@@ -75,7 +75,7 @@ export const undoTrip = lesson<typeof roles>({
     },
     {
       kind: 'ask',
-      say: "On another trip, the flight is booked, but the hotel doesn't reply. The orchestrator gives up and cancels the flight. Must the orchestrator cancel the room, too?",
+      say: "On another trip, the flight is booked, but the hotel doesn't reply. Suppose the orchestrator gives up and cancels the flight. Must the orchestrator cancel the room, too?",
       start: flightBooked,
       choices: ['No: without a reply, there is no booking', 'Yes: the room may be booked'],
       answer: 1,

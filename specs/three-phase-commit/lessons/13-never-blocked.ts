@@ -43,7 +43,7 @@ export const neverBlocked = lesson<typeof roles>({
       say: 'Bank A is sending $100 to bank B again. In two-phase commit, one crash left both waiting. Watch the same crash here.',
       parts: [
         {
-          say: 'The coordinator asks both banks. Both vote yes. Now they are prepared.',
+          say: 'The coordinator asks both banks. Both vote yes. Their votes have yet to reach it.',
           steps: bothVoted,
         },
         {

@@ -3,6 +3,7 @@ import { useEffect, useState } from 'preact/hooks';
 import { chartName } from '../../report/chart/layout.ts';
 import { actionSentence } from '../../report/step-words.ts';
 import type { OutlineArrow, OutlineState } from '../../engine/statechart/chart-outline.ts';
+import { inWordsOfLesson } from '../commands/lesson.ts';
 import { takeAction } from '../commands/steps.ts';
 import {
   guardSurroundings,
@@ -86,7 +87,7 @@ function SharedChart({ charts, shown }: SharedChartProps) {
   return (
     <section class="chart" data-chart={id} aria-label={`Statechart of ${id}`}>
       <h3>
-        {id}
+        {inWordsOfLesson(id)}
         {!chart.isUp && <span class="bad"> ✕ down</span>}
         {chart.lost.size > 1 && <span class="quiet">, was {[...chart.lost].at(-1)}</span>}
       </h3>

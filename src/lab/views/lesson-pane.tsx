@@ -95,7 +95,7 @@ function LessonEnd({ lesson }: { readonly lesson: Lesson }) {
       {course !== undefined && <CourseSteps course={course} current={lesson.id} />}
       {other !== undefined && (
         <p>
-          You can also go on with <a href={inSameView(other.link)}>{other.title}</a>.
+          Or go on with: <a href={inSameView(other.link)}>{other.title}</a>
         </p>
       )}
       {Object.keys(lessonWork.value).length > 0 && (
@@ -114,7 +114,6 @@ function Question({ stage }: { readonly stage: Extract<Stage, { kind: 'ask' | 'f
   const isAsked = stage.kind === 'ask';
   return (
     <>
-      {!isAsked && <p>Click a state in the chart, or choose one here.</p>}
       <ul class={isAsked ? 'choices' : 'choices states'}>
         {(isAsked ? stage.choices : statesOf(stage.process)).map((text) => {
           const tone = given && text === right ? 'right' : text === given ? 'wrong' : '';

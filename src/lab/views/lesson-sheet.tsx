@@ -259,7 +259,7 @@ function slidesOf(shown: OpenSpec, lesson: Lesson): readonly string[] {
       ),
       slide(answer || headlineOf(stage.because, 'tell'), -1, partsOf(stage).at(-1)?.picks),
       ...followEndings(shown.loaded.protocol, lesson, index).map((one) =>
-        slideOf({ heading, headline: one.title, rest: one.says }, (room) =>
+        slideOf({ heading, headline: one.title, rest: `${one.isHarm ? '✗' : '✓'} ${one.says}` }, (room) =>
           endingPicture(one, room),
         ),
       ),

@@ -22,7 +22,7 @@ import type { EnvelopeInFlight } from '../session/messages.ts';
 import { panesOfLesson } from '../session/lessons.ts';
 import { deliveredMessages, spentMessages, stillPicture } from '../session/stage.ts';
 import { alarmsAt, lessonPlace, type OpenProtocol } from '../state/lab.ts';
-import { isFigure, isGuided, isPresented } from '../state/layout.ts';
+import { isFigure, isGuided, isNarrow, isPresented } from '../state/layout.ts';
 import { EnvelopeActions } from './message-row.tsx';
 import { pointIn, usePartitionDrag } from './partition-drag.ts';
 import { ProcessCard } from './process-card.tsx';
@@ -192,7 +192,8 @@ function logsPlace(isOperable: boolean, { width }: DrawingArea): InFlightDetails
   const place = lessonPlace.value;
   const hasPane =
     place === undefined ? !isPresented.value : (panesOfLesson(place)?.includes('scene') ?? true);
-  if (isFigure ? isOperable : hasPane) return 'elsewhere';
+  // On a phone, the pane of a lesson is below its actions.
+  if (isFigure ? isOperable : hasPane && !(place && isNarrow.value)) return 'elsewhere';
   return place === undefined && width >= 860 ? 'grid' : 'beside';
 }
 

@@ -156,7 +156,7 @@ function regions(run: ClockRun, frame: Frame): readonly SvgElement[] {
     element('path', { class: 'hatch', d: stripes.join('') }),
     element('path', { class: 'cone past', d: conePath(past, picked, frame, -1) }),
     element('path', { class: 'cone future', d: conePath(future, picked, frame, 1) }),
-    ...regionNames(past, future, frame),
+    ...regionNames(past, future, picked, frame),
   ];
 }
 
@@ -215,18 +215,25 @@ function conePath(
 }
 
 /** Names each region at the border of the picture where it is widest. */
-function regionNames(past: readonly number[], future: readonly number[], frame: Frame) {
+function regionNames(
+  past: readonly number[],
+  future: readonly number[],
+  picked: ClockEvent,
+  frame: Frame,
+) {
   const { length, breadth, isUpright, point } = frame;
   const clamped = (along: number) => Math.min(Math.max(along, 0), length);
-  const borders = [0, -1].map((lane) => {
+  const borders = [0, past.length - 1].map((lane) => {
     const [from, to] = [past, future].map((edges) => clamped(edges.at(lane) ?? 0)) as [
       number,
       number,
     ];
-    return { isFirst: lane === 0, cuts: [0, from, to, length] };
+    return { lane, isFirst: lane === 0, cuts: [0, from, to, length] };
   });
   return ['Past', 'Concurrent', 'Future'].flatMap((name, index) => {
     const [widest] = borders
+      // Between the two cones, the picked event has its clock.
+      .filter(({ lane }) => index !== 1 || lane !== picked.lane)
       .map(({ isFirst, cuts }) => ({ isFirst, from: cuts[index] ?? 0, to: cuts[index + 1] ?? 0 }))
       .sort((one, other) => other.to - other.from - (one.to - one.from));
     if (widest === undefined || widest.to - widest.from < (isUpright ? 40 : name.length * 9 + 30)) {
