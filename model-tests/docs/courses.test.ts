@@ -4,7 +4,7 @@ import { everyLesson } from '../support/every-lesson.ts';
 import { courses, linkOfStep } from '../../src/lessons/courses.ts';
 import { followEndings, stageStart, stepsOfStage } from '../../src/lessons/follow-lesson.ts';
 import { looksInLesson } from '../../src/lessons/lesson-looks.ts';
-import { headlineMax, headlineOf, partsOf } from '../../src/lessons/lesson.ts';
+import { headlineMax, splitHeadline, storyParts } from '../../src/lessons/lesson.ts';
 import { modelOf } from '../../src/protocol/model.ts';
 import { endingPicture } from '../../src/report/network/ending-picture.ts';
 import { drawingOf } from '../../src/report/network/process-look.ts';
@@ -46,7 +46,9 @@ describe.each(courses)('the course $title', ({ id, steps }) => {
     const headlines = everyLesson
       .filter(({ lesson }) => steps.some((step) => step.lesson === lesson.id))
       .flatMap(({ lesson }) => lesson.stages)
-      .flatMap((stage) => [stage, ...partsOf(stage)].map(({ say }) => headlineOf(say, stage.kind)));
+      .flatMap((stage) =>
+        [stage, ...storyParts(stage)].map(({ say }) => splitHeadline(say, stage.kind)),
+      );
     expect(headlines.filter(({ headline }) => headline.length > headlineMax)).toEqual([]);
   });
 

@@ -3,7 +3,7 @@ import type { Lesson, Protocol } from '#faultline';
 import type { Browser, BrowserContext, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { courses, placeInCourse } from '../../src/lessons/courses.ts';
-import { partsOf } from '../../src/lessons/lesson.ts';
+import { storyParts } from '../../src/lessons/lesson.ts';
 import { faultsIn } from '../support/axe.ts';
 import { busyTimeout, hasBrowser, launched } from '../support/browser.ts';
 import { everyLesson, titleOnCard } from '../support/every-lesson.ts';
@@ -701,7 +701,7 @@ async function press(page: Page, text: string, from?: string): Promise<void> {
 }
 
 function slideCount({ stages }: Lesson): number {
-  const counts = stages.map((one) => 2 + partsOf(one).length + (one.comparison ? 2 : 0));
+  const counts = stages.map((one) => 2 + storyParts(one).length + (one.comparison ? 2 : 0));
   return counts.reduce((sum, count) => sum + count, 1);
 }
 

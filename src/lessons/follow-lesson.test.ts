@@ -5,7 +5,7 @@ import { role } from '../protocol/role.ts';
 import { followLesson, stageStart, storyProgress } from './follow-lesson.ts';
 import { fitsLabel } from '../traces/simulation/script.ts';
 import {
-  headlineOf,
+  splitHeadline,
   violates,
   type DoStage,
   type Lesson,
@@ -128,11 +128,11 @@ describe('a headline', () => {
 
   it('is the end of a task and the beginning of a story', () => {
     const text = `${long} Look. ${short} ${long}`;
-    expect(headlineOf(`${long} Look. ${short}`, 'do')).toEqual({
+    expect(splitHeadline(`${long} Look. ${short}`, 'do')).toEqual({
       headline: `Look. ${short}`,
       rest: long,
     });
-    expect(headlineOf(text, 'tell')).toEqual({
+    expect(splitHeadline(text, 'tell')).toEqual({
       headline: `${long} Look.`,
       rest: `${short} ${long}`,
     });
@@ -140,7 +140,7 @@ describe('a headline', () => {
 
   it('is a whole sentence, however long, with its quotations', () => {
     const text = `The reply "Yes, please!" makes no sense before the question "Coffee?" has arrived.`;
-    expect(headlineOf(text, 'tell')).toEqual({ headline: text, rest: '' });
+    expect(splitHeadline(text, 'tell')).toEqual({ headline: text, rest: '' });
   });
 });
 

@@ -4,9 +4,9 @@ import { modelOf } from '../protocol/model.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import type {
   AskStage,
-  Comparison,
+  StageComparison,
   DoStage,
-  Ending,
+  ComparedEnding,
   Lesson,
   LessonParameters,
   Moment,
@@ -50,7 +50,8 @@ export function followLesson(protocol: Protocol, lesson: Lesson): readonly Follo
 }
 
 /** An ending of a comparison, with its run. */
-export interface FollowedEnding extends Omit<Ending, 'looks'>, Pick<Comparison, 'shows'> {
+export interface FollowedEnding
+  extends Omit<ComparedEnding, 'looks'>, Pick<StageComparison, 'shows'> {
   readonly looks: NonNullable<Lesson['looks']>;
   /** The last step. */
   readonly end: Step;

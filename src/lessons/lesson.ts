@@ -69,24 +69,24 @@ interface AnyStage {
   readonly looks?: Readonly<Record<string, LessonLook<View>>>;
   readonly claims?: readonly Claim[];
   /** Two small pictures that appear beside the main one once the stage is solved: the harm, and its repair. */
-  readonly comparison?: Comparison;
+  readonly comparison?: StageComparison;
   /** The panes of the lab that are shown from this stage on, in addition to earlier ones. Those of `foresee` don't stay. */
   readonly panes?: readonly LessonPaneName[];
 }
 
 /** Two ways in which a run can end, each shown as a picture of its last state. */
-export interface Comparison {
+export interface StageComparison {
   /** What the main picture shows, in a few words. */
   readonly title: string;
   /** The property at stake. An ending is marked as harm if its run violates it, and as safe otherwise. */
   readonly property: string;
   /** The ids of the processes to draw. Two fit best. */
   readonly shows: readonly string[];
-  readonly endings: readonly [Ending, Ending];
+  readonly endings: readonly [ComparedEnding, ComparedEnding];
 }
 
-/** A run of a {@link Comparison}. Its size, parameters, mutation and looks are those of the stage by default. */
-export interface Ending extends Pick<AnyStage, 'size' | 'parameters' | 'mutate' | 'looks'> {
+/** A run of a {@link StageComparison}. Its size, parameters, mutation and looks are those of the stage by default. */
+export interface ComparedEnding extends Pick<AnyStage, 'size' | 'parameters' | 'mutate' | 'looks'> {
   /** What happens, in a few words. */
   readonly title: string;
   /** The result, in a few words. */
@@ -283,7 +283,7 @@ export function numberedTitle({ number, title }: Pick<Lesson, 'number' | 'title'
 }
 
 /** The parts of a story. None for other stages. */
-export function partsOf(stage: Stage | undefined): readonly StoryPart[] {
+export function storyParts(stage: Stage | undefined): readonly StoryPart[] {
   return stage?.kind === 'tell' ? stage.parts : [];
 }
 
@@ -294,7 +294,10 @@ export const headlineMax = 62;
  * Divides a text of a stage into a headline and its explanation. The headline has as many sentences as fit into a line,
  * and at least one: the first ones in a story, and the last ones in a task or question.
  */
-export function headlineOf(text: string, kind: Stage['kind']): { headline: string; rest: string } {
+export function splitHeadline(
+  text: string,
+  kind: Stage['kind'],
+): { headline: string; rest: string } {
   const sentences = text.split(/(?<=[.!?]) |(?<=[.!?]") (?=[A-Z])/);
   const split = (count: number) => {
     const at = kind === 'tell' ? count : -count;

@@ -1,6 +1,6 @@
 import { useMemo } from 'preact/hooks';
 import { followEndings } from '../../lessons/follow-lesson.ts';
-import type { Comparison } from '../../lessons/lesson.ts';
+import type { StageComparison } from '../../lessons/lesson.ts';
 import { endingPicture } from '../../report/network/ending-picture.ts';
 import { pictureElement } from '../../report/svg.ts';
 import { lessonPlace, type OpenProtocol } from '../state/lab.ts';
@@ -9,7 +9,7 @@ import { FittedPicture, PictureView } from './picture.tsx';
 
 interface ComparisonProps {
   readonly shown: OpenProtocol;
-  readonly comparison: Comparison;
+  readonly comparison: StageComparison;
 }
 
 /** Two ways in which the run of the main picture can end: with harm, and with its repair. */

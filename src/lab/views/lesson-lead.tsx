@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import { placeInCourse, teachersPage } from '../../lessons/courses.ts';
-import { headlineOf } from '../../lessons/lesson.ts';
+import { splitHeadline } from '../../lessons/lesson.ts';
 import {
   beginStage,
   continueStory,
@@ -81,10 +81,10 @@ export function LessonFoot({ place }: PlaceProps) {
 function textsNow({ lesson: { title, outcome } }: LessonPlace) {
   const stage = stageNow.value;
   if (stage?.kind === 'tell') {
-    return headlineOf(storyNow.value?.said ?? 'You have left the story.', stage.kind);
+    return splitHeadline(storyNow.value?.said ?? 'You have left the story.', stage.kind);
   }
   const end = outcome === undefined ? `You have finished “${title}”.` : `You can now ${outcome}.`;
-  return stage === undefined ? { headline: end, rest: '' } : headlineOf(stage.say, stage.kind);
+  return stage === undefined ? { headline: end, rest: '' } : splitHeadline(stage.say, stage.kind);
 }
 
 /** A bar for each stage or, if the lesson is only a story, for each sentence. */

@@ -1,7 +1,7 @@
 import { signal } from '@preact/signals';
 import { placeInCourse } from '../../lessons/courses.ts';
 import { rightAnswer } from '../../lessons/grade-lesson.ts';
-import { headlineOf, numberedTitle, type Lesson, type Stage } from '../../lessons/lesson.ts';
+import { splitHeadline, numberedTitle, type Lesson, type Stage } from '../../lessons/lesson.ts';
 import { briefOutline } from '../../report/chart/brief.ts';
 import { selectedNode } from '../../traces/simulation/run.ts';
 import {
@@ -71,7 +71,7 @@ export function LessonSide({ place }: { readonly place: LessonPlace }) {
   const stage = stageNow.value;
   if (stage === undefined) return <LessonEnd lesson={place.lesson} />;
   if (stage.kind === 'tell') return null;
-  const { rest } = headlineOf(stage.say, stage.kind);
+  const { rest } = splitHeadline(stage.say, stage.kind);
   return (
     <>
       {rest !== '' && (isQuestion.value || !isStageOver.value) && (

@@ -1,7 +1,7 @@
 import { signal } from '@preact/signals';
 import { placeInCourse } from '../../lessons/courses.ts';
 import { followEndings, stepsOfStage, stepsPlanned } from '../../lessons/follow-lesson.ts';
-import { headlineOf, partsOf, type Lesson, type Stage } from '../../lessons/lesson.ts';
+import { splitHeadline, storyParts, type Lesson, type Stage } from '../../lessons/lesson.ts';
 import { rightAnswer } from '../../lessons/grade-lesson.ts';
 import { looksInLesson } from '../../lessons/lesson-looks.ts';
 import { pngOf, downloadFile } from '../commands/export.ts';
@@ -120,7 +120,7 @@ export function LessonSheet() {
             {isDrawn && stage.kind !== 'sets' && (
               <img src={pictureOfStage(shown, { lesson, stage: index }, stage)} alt="" />
             )}
-            <p>{[stage, ...partsOf(stage)].map(({ say }) => say).join(' ')}</p>
+            <p>{[stage, ...storyParts(stage)].map(({ say }) => say).join(' ')}</p>
             {stage.kind === 'ask' &&
               stage.choices.map((one) => (
                 <p class="choice" key={one}>
@@ -253,14 +253,15 @@ function slidesOf(shown: OpenSpec, lesson: Lesson): readonly string[] {
     };
     let told = 0;
     return [
-      slide({ ...headlineOf(stage.say, stage.kind), choices }, 0),
-      ...partsOf(stage).map(({ say, steps, picks }) =>
-        slide(headlineOf(say, 'tell'), (told += steps.length), picks),
+      slide({ ...splitHeadline(stage.say, stage.kind), choices }, 0),
+      ...storyParts(stage).map(({ say, steps, picks }) =>
+        slide(splitHeadline(say, 'tell'), (told += steps.length), picks),
       ),
-      slide(answer || headlineOf(stage.because, 'tell'), -1, partsOf(stage).at(-1)?.picks),
+      slide(answer || splitHeadline(stage.because, 'tell'), -1, storyParts(stage).at(-1)?.picks),
       ...followEndings(shown.loaded.protocol, lesson, index).map((one) =>
-        slideOf({ heading, headline: one.title, rest: `${one.isHarm ? '✗' : '✓'} ${one.says}` }, (room) =>
-          endingPicture(one, room),
+        slideOf(
+          { heading, headline: one.title, rest: `${one.isHarm ? '✗' : '✓'} ${one.says}` },
+          (room) => endingPicture(one, room),
         ),
       ),
     ];

@@ -1,7 +1,7 @@
 import { h, type ComponentChild } from 'preact';
 import { useState } from 'preact/hooks';
 import { stepsPlanned } from '../../lessons/follow-lesson.ts';
-import { partsOf } from '../../lessons/lesson.ts';
+import { storyParts } from '../../lessons/lesson.ts';
 import {
   clockLabel,
   clockRun,
@@ -20,7 +20,7 @@ import { FittedPicture } from './picture.tsx';
 /** The main picture of a lesson about clocks. The learner picks an event, and sees its past and its future. */
 export function ClockDiagram({ shown }: { readonly shown: OpenProtocol }) {
   const [place, stage] = [lessonPlace.value, stageNow.value];
-  const part = partsOf(stage)[(storyNow.value?.told ?? 0) - 1];
+  const part = storyParts(stage)[(storyNow.value?.told ?? 0) - 1];
   const [chosen, choose] = useState({ at: part ?? stage, step: 0 });
   // Each stage and each part of a story starts with its own pick.
   const picked = (chosen.at === (part ?? stage) && chosen.step) || (part?.picks ?? stage?.picks);
