@@ -1,7 +1,7 @@
 import { linkOfStep, placeInCourse } from '../../lessons/courses.ts';
 import { looksInLesson } from '../../lessons/lesson-looks.ts';
 import { stageStart, stepsOfStage } from '../../lessons/follow-lesson.ts';
-import { headlineOf, type Lesson, type TellStage } from '../../lessons/lesson.ts';
+import { splitHeadline, type Lesson, type TellStage } from '../../lessons/lesson.ts';
 import { modelOf } from '../../protocol/model.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
 import { storyHtml } from '../../report/network/network-player.ts';
@@ -74,6 +74,6 @@ export function storyPage({ protocol, lesson, stage, path, from }: Story): strin
 
 /** A text with its headline on a line of its own, as in the lab. */
 function inLines(text: string): string {
-  const { headline, rest } = headlineOf(text, 'tell');
+  const { headline, rest } = splitHeadline(text, 'tell');
   return `${headline}\n${rest}`.trim();
 }
