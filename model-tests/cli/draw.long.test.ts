@@ -76,7 +76,7 @@ describe.concurrent('faultline draw', () => {
       warmFaultline([...participant, '--process', 'participant2']),
     ]);
     expect(whole).toMatchObject({ code: 0, stderr: '' });
-    expect(whole.stdout).toContain('<g class="state active taken" data-state="committed">');
+    expect(whole.stdout).toContain('<g class="state filled active taken" data-state="committed">');
     expect(whole.stdout).toContain('the way of participant1, participant2 in the trace');
     expect(begun.stdout).toContain('>here: participant2</text>');
     expect(begun.stdout).not.toContain('participant1');

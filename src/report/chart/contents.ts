@@ -7,7 +7,7 @@ import {
   faces,
   happeningLines,
   isContainer,
-  joined,
+  joinedLines,
   lineWidth,
   nameLines,
   textWidthMax,
@@ -155,7 +155,7 @@ export function arrowContent(
   isListed: boolean,
 ): Content {
   const narrow = arrowLines(arrow, all, notes, true);
-  const { lines, bottom } = below(3, isListed ? joined(narrow, textWidthMax + 40) : narrow, 4);
+  const { lines, bottom } = below(3, isListed ? joinedLines(narrow, textWidthMax + 40) : narrow, 4);
   return { width: widthAround(lines, [], 4), height: bottom + 4, lines, tags: [], rules: [] };
 }
 

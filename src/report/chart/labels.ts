@@ -68,7 +68,10 @@ export function happeningLines(
     ...invokes.flatMap((actor) => actorLines('invoke ', actor)),
     ...spawns.flatMap((actor) => actorLines('can spawn ', actor)),
     ...inside.flatMap((arrow) =>
-      joined(arrowLines(arrow, all, notes), width).map((line) => ({ ...line, arrow: arrow.name })),
+      joinedLines(arrowLines(arrow, all, notes), width).map((line) => ({
+        ...line,
+        arrow: arrow.name,
+      })),
     ),
   ];
 }
@@ -134,11 +137,11 @@ function effectLines(effects: readonly string[], isNarrow: boolean): readonly Li
   const each = effects.flatMap((effect, at) =>
     linesOf('effect', at < effects.length - 1 ? `${effect},` : effect, at === 0 ? '/ ' : ''),
   );
-  return joined(each, effectsWidthMax);
+  return joinedLines(each, effectsWidthMax);
 }
 
 /** The lines with as few breaks as there is room for. */
-export function joined(lines: readonly Line[], width: number): readonly Line[] {
+export function joinedLines(lines: readonly Line[], width: number): readonly Line[] {
   const found: Line[] = [];
   for (const line of lines) {
     const last = found.at(-1);

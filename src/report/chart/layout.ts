@@ -239,7 +239,7 @@ function placedState(
   outline: ChartOutline,
   state: OutlineState,
   { notes, box, ways }: PlacedParts,
-): PlacedState & Pick<HeaderPlace, 'needed'> {
+): PlacedState & Pick<HeaderShift, 'needed'> {
   const { path, key, kind, parent } = state;
   const words = contentOf(outline, state, notes);
   const band = { ...box, height: words.height };
@@ -276,7 +276,7 @@ function missing(what: string): never {
 const clearance = 4;
 
 /** A place for the words at the top of a state. */
-export interface HeaderPlace {
+export interface HeaderShift {
   /** How far they move to the right. */
   readonly shift: number;
   /** 0; or, when there is no free place, how wide the state should rather be. */
@@ -294,7 +294,7 @@ export function headerPlace(
   band: Box,
   width: number,
   ways: readonly (readonly Point[])[],
-): HeaderPlace {
+): HeaderShift {
   const crossings = ways.flatMap((way) => crossingsOf(band, way));
   const right = band.x + band.width;
   const isFree = (left: number) =>

@@ -69,7 +69,7 @@ interface Routed extends Route {
  *
  * Cost: quadratic in lines, with some thousand candidates for each.
  */
-export function routesOf(wires: readonly Wire[], ground: Ground) {
+export function routeWires(wires: readonly Wire[], ground: Ground) {
   const lengthOf = ({ from, to }: Wire) => distance(from.anchor, to.anchor);
   const main = wires.filter(({ isMain }) => isMain);
   let rest = wires.filter(({ isMain }) => !isMain).sort((a, b) => lengthOf(a) - lengthOf(b));
@@ -107,7 +107,7 @@ function bestRoute(wire: Wire, others: readonly Routed[], ground: Ground): Route
     if (least >= (best?.cost ?? Infinity) || triesLeft === 0) break;
     const segments = points.slice(1).map((point, at) => boxBetween(points[at]!, point));
     if (isBlocked(wire, segments, zones)) continue;
-    const cost = least + crossingCost(wire, points.at(-1)!, segments, others, ground);
+    const cost = least + crossingCost({ wire, points, segments }, others, ground);
     if (cost >= (best?.cost ?? Infinity)) continue;
     triesLeft -= 1;
     const place = labelPlace(wire, segments, lines, taken);
@@ -121,13 +121,13 @@ function bestRoute(wire: Wire, others: readonly Routed[], ground: Ground): Route
 export type Axis = 'x' | 'y';
 
 /** The other direction. */
-export const across = { x: 'y', y: 'x' } as const;
+export const otherAxis = { x: 'y', y: 'x' } as const;
 
 /** The field of a box that has its size in a direction. */
-export const extent = { x: 'width', y: 'height' } as const;
+export const sizeField = { x: 'width', y: 'height' } as const;
 
 /** Where a box ends in a direction. */
-export function endOf(box: Box, axis: Axis): number {
+export function endAlong(box: Box, axis: Axis): number {
   return axis === 'x' ? box.x + box.width : box.y + box.height;
 }
 
@@ -143,19 +143,19 @@ interface Ray {
 function raysOf(end: WireEnd, other: WireEnd, solids: readonly Box[]): readonly Ray[] {
   const { box, anchor, inset, isAround } = end;
   return (['x', 'y'] as const).flatMap((axis) => {
-    const side = across[axis];
+    const side = otherAxis[axis];
     const near = (point: Point) => [0, 1, -1, 2, -2, 3, -3].map((at) => point[side] + at * step);
     const places = [...new Set([...near(anchor), ...near(other.anchor)])].filter(
-      (place) => place >= box[side] + inset && place <= endOf(box, side) - inset,
+      (place) => place >= box[side] + inset && place <= endAlong(box, side) - inset,
     );
     return [1, -1].flatMap((outward) =>
       places.map((place): Ray => {
-        const start = outward > 0 ? endOf(box, axis) : box[axis];
+        const start = outward > 0 ? endAlong(box, axis) : box[axis];
         const sign = isAround ? -outward : outward;
-        let reach = isAround ? box[extent[axis]] - step : Infinity;
+        let reach = isAround ? box[sizeField[axis]] - step : Infinity;
         for (const solid of solids) {
-          const far = sign > 0 ? solid[axis] - start : start - endOf(solid, axis);
-          if (far >= 0 && place > solid[side] && place < endOf(solid, side))
+          const far = sign > 0 ? solid[axis] - start : start - endAlong(solid, axis);
+          if (far >= 0 && place > solid[side] && place < endAlong(solid, side))
             reach = Math.min(reach, far);
         }
         const cost = Math.min(Math.abs(place - anchor[side]), 3 * step) * 1.2;
@@ -195,7 +195,7 @@ function candidatesOf({ from, to, solids }: Wire, others: readonly Routed[]) {
 /** The ways to join two rays. */
 function bendsBetween(start: Ray, end: Ray): readonly (readonly Point[])[] {
   const { axis, point } = start;
-  const side = across[axis];
+  const side = otherAxis[axis];
   const reaches = (ray: Ray, place: number) => {
     const far = (place - ray.point[ray.axis]) * ray.sign;
     return far >= 24 && far <= ray.reach;
@@ -231,9 +231,7 @@ function isBlocked({ from, to, solids }: Wire, segments: readonly Box[], zones: 
 
 /** Infinite if the route runs along another line. */
 function crossingCost(
-  { isMain }: Wire,
-  tip: Point,
-  segments: readonly Box[],
+  { wire: { isMain }, points, segments }: Pick<Routed, 'wire' | 'points' | 'segments'>,
   others: readonly Routed[],
   { borders }: Ground,
 ): number {
@@ -244,13 +242,13 @@ function crossingCost(
       for (const line of lines) {
         if (!overlaps(near, line)) continue;
         if (axisOf(line) !== axis) cost += overlaps(segment, line) ? crossing : 0;
-        else if (!canMerge || line[across[axis]] !== segment[across[axis]]) cost = Infinity;
+        else if (!canMerge || line[otherAxis[axis]] !== segment[otherAxis[axis]]) cost = Infinity;
       }
     }
   };
   add(borders, costs.crossing, false);
-  for (const { wire, points, segments: lines } of others) {
-    const canMerge = !isMain && !wire.isMain && distance(tip, points.at(-1)!) === 0;
+  for (const { wire, points: theirs, segments: lines } of others) {
+    const canMerge = !isMain && !wire.isMain && distance(points.at(-1)!, theirs.at(-1)!) === 0;
     add(lines, wire.isMain ? costs.mainCrossing : costs.crossing, canMerge);
   }
   return cost;
@@ -266,11 +264,11 @@ function labelPlace(
   const isLoop = wire.from.box === wire.to.box;
   const places = segments.flatMap((segment, index) => {
     const axis = axisOf(segment);
-    const size = wire.label[extent[axis]];
+    const size = wire.label[sizeField[axis]];
     const cuts = lines
       .filter((line) => axisOf(line) !== axis && overlaps(withMargin(line, 1), segment))
       .map((line) => line[axis]);
-    const stops = [segment[axis], ...cuts.sort((a, b) => a - b), endOf(segment, axis)];
+    const stops = [segment[axis], ...cuts.sort((a, b) => a - b), endAlong(segment, axis)];
     return stops.slice(1).flatMap((stop, at) => {
       const spare = stop - stops[at]! - size;
       const fits = spare >= 16;

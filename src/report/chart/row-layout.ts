@@ -9,15 +9,15 @@ import {
   type Point,
 } from '../geometry.ts';
 import { connectionsOf, contentOf, dotRadius, idOf, labelsOf, sizeOf } from './graph.ts';
-import { type Content } from './contents.ts';
+import type { Content } from './contents.ts';
 import { isBare, isContainer, isHistory, isWithin, type Notes } from './labels.ts';
 import { flowOf } from './main-path.ts';
 import {
-  across,
+  otherAxis,
   boxBetween,
-  endOf,
-  extent,
-  routesOf,
+  endAlong,
+  sizeField,
+  routeWires,
   type Axis,
   type Route,
   type Wire,
@@ -44,20 +44,28 @@ export function rowPlacement(
   notes: Notes,
   widthMax: number,
 ): Placement | undefined {
-  if (outline.states.length > 24 || connectionsOf(outline).length > 28) return undefined;
+  if (outline.states.length > statesMax || connectionsOf(outline).length > linesMax)
+    return undefined;
   const chart = chartOf(outline, notes);
   const cells = cellsOf(chart.root, chart);
   let best: { readonly placement: Placement; readonly cost: number } | undefined;
-  for (const slack of [0, 30, 90, 180]) {
+  for (const slack of slacks) {
     const grid = gridOf(chart, cells, slack);
     if (slack === 0 && grid.boxes.get(chart.root)!.width > widthMax) break;
     const found = routed(chart, grid);
     const width = found?.placement.width ?? Infinity;
     if (width <= widthMax && found!.cost < (best?.cost ?? Infinity)) best = found;
+    // A little slack often saves a bend. More only helps if the lines didn't fit.
     if (slack > 0 && (best ?? found) !== undefined) break;
   }
   return best?.placement;
 }
+
+/** Larger charts hardly ever fit, and trying takes longer than the layout kernel. */
+const [statesMax, linesMax] = [24, 28];
+
+/** The extra room between columns, for each attempt. */
+const slacks = [0, 30, 90, 180];
 
 /** A state with what its layout needs. */
 interface Node extends OutlineState {
@@ -145,8 +153,8 @@ function cellsOf(node: Node, chart: Chart): Cells {
 function tangleOf(cells: Cells, { links }: Chart): number {
   const leaves = [...cells].flatMap(([node, cell]) => (isContainer(node) ? [] : [cell]));
   const nearest = (box: Box, to: Point): Point => ({
-    x: Math.min(Math.max(to.x, box.x + 0.5), endOf(box, 'x') - 0.5),
-    y: Math.min(Math.max(to.y, box.y + 0.5), endOf(box, 'y') - 0.5),
+    x: Math.min(Math.max(to.x, box.x + 0.5), endAlong(box, 'x') - 0.5),
+    y: Math.min(Math.max(to.y, box.y + 0.5), endAlong(box, 'y') - 0.5),
   });
   let cost = 0;
   for (const { from, to } of links) {
@@ -197,7 +205,7 @@ function gridOf(chart: Chart, cells: Cells, slack: number): Grid {
 /** Places the columns or the rows, each as early as the states before it and the labels between them allow. */
 function spansOf({ root, nodes, links }: Chart, cells: Cells, axis: Axis, slack: number) {
   const lineOf = (node: Node) => cells.get(node)![axis];
-  const half = ({ words }: Node) => Math.ceil(words[extent[axis]] / 2);
+  const half = ({ words }: Node) => Math.ceil(words[sizeField[axis]] / 2);
   const padding = 18 + slack;
   const lead = (node: Node) =>
     axis === 'x' && nodes.some(({ initial }) => initial === node.path) ? startLength + 4 : 0;
@@ -221,19 +229,19 @@ function spansOf({ root, nodes, links }: Chart, cells: Cells, axis: Axis, slack:
     return { start, middle, end: Math.max(start + 2 * half(node), ...ends) };
   };
   const gapBetween = (one: Node, other: Node) => {
-    const [a, b, side] = [cells.get(one)!, cells.get(other)!, across[axis]];
-    if (a[side] >= endOf(b, side) || b[side] >= endOf(a, side)) return 20 + slack;
+    const [a, b, side] = [cells.get(one)!, cells.get(other)!, otherAxis[axis]];
+    if (a[side] >= endAlong(b, side) || b[side] >= endAlong(a, side)) return 20 + slack;
     const joins = (from: Node, to: Node) => holds(one, from) && holds(other, to);
     const between = links.filter(({ from, to }) => joins(from, to) || joins(to, from));
-    return 20 + slack + largest([20, ...between.map(({ label }) => label[extent[axis]])]);
+    return 20 + slack + largest([20, ...between.map(({ label }) => label[sizeField[axis]])]);
   };
-  for (let line = 1; line < cells.get(root)![extent[axis]]; line += 1) {
+  for (let line = 1; line < cells.get(root)![sizeField[axis]]; line += 1) {
     const needs = nodes.flatMap(({ children }) =>
       children
         .filter((node) => lineOf(node) === line)
         .flatMap((node) =>
           children
-            .filter((other) => endOf(cells.get(other)!, axis) <= line)
+            .filter((other) => endAlong(cells.get(other)!, axis) <= line)
             .map(
               (other) => spanOf(other).end + gapBetween(other, node) + lead(node) + before(node),
             ),
@@ -289,11 +297,11 @@ function routed({ outline, root, nodes, links }: Chart, { boxes, anchors }: Grid
     belowHeader(boxOf(node), node.words.height),
   ]);
   const borders = [...starts.values(), ...sides.flatMap(bordersOf)];
-  const found = routesOf(wires, { borders, bands });
+  const found = routeWires(wires, { borders, bands });
   if (found === undefined) return undefined;
   const routes = new Map(found.routes);
   for (const [path, line] of starts) {
-    const points = [line, { x: endOf(line, 'x'), y: line.y }];
+    const points = [line, { x: endAlong(line, 'x'), y: line.y }];
     routes.set(idOf.start(path), { points, label: line, align: 0, isSplit: false });
   }
   const leaves = nodes.filter((node) => !isContainer(node));
@@ -313,7 +321,12 @@ function bordersOf(box: Box): readonly Box[] {
     { ...box, height: 0 },
     { ...box, width: 0 },
   ];
-  return [level, upright, { ...level, y: endOf(box, 'y') }, { ...upright, x: endOf(box, 'x') }];
+  return [
+    level,
+    upright,
+    { ...level, y: endAlong(box, 'y') },
+    { ...upright, x: endAlong(box, 'x') },
+  ];
 }
 
 function cornerOf({ x, y }: Point): Box {
@@ -347,7 +360,7 @@ function squeezed(
     for (const box of sorted) {
       const excess = box[axis] - end - gapsMax[axis];
       if (excess > 0) cuts.push({ from: box[axis], shift: cuts.at(-1)!.shift - excess });
-      end = Math.max(end, endOf(box, axis));
+      end = Math.max(end, endAlong(box, axis));
     }
     const place = (at: number) => at + cuts.findLast(({ from }) => from <= at)!.shift;
     return { place, size: Math.ceil(place(end) + margin) };
@@ -355,7 +368,7 @@ function squeezed(
   const [toX, toY] = [scaleOf('x', margin), scaleOf('y', bare?.words.height ?? margin)];
   const moved = ({ x, y }: Point) => ({ x: toX.place(x), y: toY.place(y) });
   const fitted = (box: Box) =>
-    boxBetween(moved(box), moved({ x: endOf(box, 'x'), y: endOf(box, 'y') }));
+    boxBetween(moved(box), moved({ x: endAlong(box, 'x'), y: endAlong(box, 'y') }));
   const size = { width: Math.max(toX.size, bare?.words.width ?? 0), height: toY.size };
   const placed = new Map([...boxes].map(([id, box]) => [id, fitted(box)]));
   if (bare !== undefined) placed.set(idOf.state(bare.path), { x: 0, y: 0, ...size });
