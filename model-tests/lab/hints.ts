@@ -58,8 +58,9 @@ export function testGuards(): void {
       const said =
         '[allVotedYes] is false: yes = [], participants = ["participant1","participant2"]';
       const chart = page.locator('[data-chart=coordinator]');
-      await chart.locator('[data-arrow]', { hasText: 'allVotedYes' }).first().hover();
-      expect(await chart.locator('[data-arrow] title').first().textContent()).toBe(said);
+      const label = chart.locator('.pill', { hasText: 'allVotedYes' });
+      await label.hover();
+      expect(await label.locator('title').textContent()).toBe(said);
       await chart.locator('details summary').click();
       expect(await chart.locator('[data-path=waiting]').textContent()).toContain(
         `not now, ${said}`,
