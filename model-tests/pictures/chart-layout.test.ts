@@ -175,6 +175,10 @@ describe('a small chart', () => {
     expect([path.length, others]).toEqual([3, []]);
     const below = states.filter(({ box }) => box.y > level).map(({ key }) => key);
     expect(below).toEqual(['waiting', 'canceled']);
+    const retry = arrows.filter(({ source, target }) =>
+      [source, target].includes('paying.waiting'),
+    );
+    expect(retry.map(({ points }) => points.length)).toEqual([2, 2]);
   });
 
   it('has a legend of the signs that it uses, and no text under 12 px', async () => {

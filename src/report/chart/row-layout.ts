@@ -224,7 +224,7 @@ function spansOf({ root, nodes, links }: Chart, cells: Cells, axis: Axis, slack:
     for (const { from, to, label } of axis === 'x' && node !== root ? links : []) {
       const isDown = cells.get(from)!.y < cells.get(to)!.y;
       if (isDown && from.parent === node.path && holds(node, to))
-        ends.push(middles[lineOf(from)]! + label.width + 30);
+        ends.push(middles[lineOf(from)]! + label.width + 38);
     }
     return { start, middle, end: Math.max(start + 2 * half(node), ...ends) };
   };
