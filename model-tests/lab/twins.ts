@@ -26,7 +26,10 @@ export function testTwins(): void {
         const place = (step * step * 7 - 1) % choices.length;
         const label = choices[place]?.label ?? '';
         await page.evaluate(openAll);
-        await page.locator(`.action[data-label=${JSON.stringify(label)}]`).press('Enter');
+        await page
+          .locator(`.action[data-label=${JSON.stringify(label)}]`)
+          .first()
+          .press('Enter');
         simulation.take(place);
         expect(await placeIn(page)).toBe(`step ${step} of ${step}`);
         // A list may come with its picture, which is rendered later outside the viewport.
