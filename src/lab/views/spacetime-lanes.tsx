@@ -21,8 +21,9 @@ export function LaneHeads({ ids, lanes: { shown, hidden }, diagram, node }: Lane
   const things = drawingOf(node, looksAt(node)).things.filter(({ id }) => ids.includes(id));
   const place = shown.indexOf(chosen);
   const isChanged = ids.some((id, index) => id !== shown[index]);
-  // Names that are wider than their lanes alternate between two lines.
-  const isCrowded = things.some(({ name }) => name.length * 7.7 + 16 > diagram.plan.gap);
+  // Names that are wider than their lanes take turns on several lines.
+  const widest = Math.min(160, Math.max(...things.map(({ name }) => name.length * 7.7 + 16)));
+  const lines = Math.ceil(widest / diagram.plan.gap);
   const tool = (text: string, isPossible: boolean, use: () => void) => (
     <button type="button" class="small" key={text} disabled={!isPossible} onClick={use}>
       {text}
@@ -44,15 +45,14 @@ export function LaneHeads({ ids, lanes: { shown, hidden }, diagram, node }: Lane
       <div class="lane-heads" role="group" aria-label="Lanes">
         {shown.map((id, index) => {
           const { name = id, hue = 0 } = things.find((thing) => thing.id === id) ?? {};
-          const [x, row] = [diagram.lanes.get(id), isCrowded ? 1 + (index % 2) : 1];
-          const widest = diagram.plan.gap * (isCrowded ? 2 : 1) - 2;
+          const x = Math.min(diagram.lanes.get(id) ?? 0, diagram.width + 8 - widest / 2);
           return (
             <button
               type="button"
               key={id}
               data-lane={id}
               aria-pressed={id === chosen}
-              style={`left: ${x}px; grid-row: ${row}; max-width: ${widest}px`}
+              style={`left: ${x}px; grid-row: ${1 + (index % lines)}; max-width: ${lines * diagram.plan.gap}px`}
               onClick={() => choose(id === chosen ? '' : id)}
             >
               <span class={`tag h${hue}`}>{name}</span>

@@ -312,6 +312,7 @@ const compactRules: StyleRules = {
   '.cycle': 'fill: none; stroke: var(--ink); stroke-dasharray: 4 3',
   '.arrow polyline': 'fill: none; stroke: currentColor; stroke-width: 1.25',
   '.arrow polygon': 'fill: currentColor',
+  '.arrow.inFlight': 'opacity: 0.6',
   '.arrow.inFlight polyline': 'stroke-dasharray: 3 3',
   '.row': 'fill: var(--ink); fill-opacity: 0',
   '.across': 'stroke: var(--grid)',

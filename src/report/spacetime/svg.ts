@@ -359,7 +359,7 @@ const spacetimeRules: StyleRules = {
   '.model, .muted, .note, .number': 'fill: var(--muted)',
   '.violated': 'fill: var(--bad)',
   '.witnessed': 'fill: var(--good)',
-  '.halo': 'paint-order: stroke; stroke: var(--surface); stroke-width: 3px; stroke-linejoin: round',
+  '.halo': 'paint-order: stroke; stroke: var(--surface); stroke-width: 5px; stroke-linejoin: round',
   '.halo.bad, .halo.lost': 'fill: var(--bad)',
   '.halo.inFlight': 'fill: var(--muted); font-style: italic',
   '.lane': 'stroke-width: 1.5',
@@ -374,7 +374,7 @@ const spacetimeRules: StyleRules = {
   '.timer-end': 'fill: none; stroke: var(--warn); stroke-width: 2',
   '.chip.monitor rect': 'fill: var(--warn-soft); stroke: var(--warn)',
   '.arrow polyline': 'fill: none; stroke-width: 1.5',
-  '.arrow.in-flight polyline': 'stroke-dasharray: 5 4',
+  '.arrow.in-flight polyline': 'stroke-dasharray: 5 4; stroke-width: 1; opacity: 0.6',
   '.arrow.copy polyline': 'stroke-dasharray: 9 3',
   '.arrow .open': 'fill: var(--surface)',
   ...Object.fromEntries(
