@@ -21,10 +21,10 @@ export const looks: LooksOf<typeof roles> = {
   },
 };
 
-/** `x?` reads the key x, and `x=` writes it. */
+/** `get x` or `put x`. */
 function callText(command: string): string {
   const key = /"key":"([^"]*)"/.exec(command)?.[1];
-  return key === undefined ? command : `${key}${command.includes('"value":') ? '=' : '?'}`;
+  return key === undefined ? command : `${command.includes('"value":') ? 'put' : 'get'} ${key}`;
 }
 
 /** How the steps read. */

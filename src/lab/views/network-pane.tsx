@@ -11,7 +11,7 @@ import { OnDemand } from './deferred-render.tsx';
 import { MessageCard } from './message-row.tsx';
 import { Pane } from './pane.tsx';
 import { SetsPicture } from './sets-picture.tsx';
-import { OperablePicture, OperableStage, ToldStage } from './stage.tsx';
+import { Stage, StageView } from './stage.tsx';
 import { enabledHere, selectedNode } from '../../traces/simulation/run.ts';
 
 /** The messages in flight and their actions. */
@@ -20,7 +20,7 @@ export function NetworkPane({ shown }: { readonly shown: OpenProtocol }) {
   if (storyNow.value !== undefined) {
     return (
       <Pane id="network" title="Messages in flight" keyName="N">
-        <ToldStage shown={shown} />
+        <Stage shown={shown} />
       </Pane>
     );
   }
@@ -37,7 +37,7 @@ export function NetworkPane({ shown }: { readonly shown: OpenProtocol }) {
   const flying = flyingIn(shown);
   return (
     <Pane id="network" title="Messages in flight" keyName="N">
-      <OperableStage shown={shown} flying={flying} />
+      <Stage shown={shown} flying={flying} />
       {partition !== undefined && (
         <p class={isGuided.value ? 'unseen' : 'partition'}>
           The network is partitioned: {partition}
@@ -65,7 +65,7 @@ export function NetworkPane({ shown }: { readonly shown: OpenProtocol }) {
 
 /** The picture for an audience that chooses what happens. */
 export function ActingStage({ shown }: { readonly shown: OpenProtocol }) {
-  return <OperablePicture shown={shown} flying={flyingIn(shown)} />;
+  return <StageView shown={shown} flying={flyingIn(shown)} />;
 }
 
 /** All messages, in the order of the state. */

@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import type { Point } from '../../report/geometry.ts';
+import { isInside, type Point } from '../../report/geometry.ts';
 import type { InFlightPicture } from '../../report/network/network-picture.ts';
 import type { Partition } from '../../protocol/faults.ts';
 import { partitionText } from '../../engine/system/action.ts';
@@ -40,7 +40,8 @@ const shortest = 24;
  *
  * @returns undefined if there can be no partition.
  */
-export function usePartitionDrag(shown: OpenProtocol, { processes }: InFlightPicture) {
+export function usePartitionDrag(shown: OpenProtocol, picture: InFlightPicture) {
+  const { processes } = picture;
   const [drag, setDrag] = useState<Drag | undefined>(undefined);
   const [left, setLeft] = useState<Left | undefined>(undefined);
   const { model, session } = shown;
@@ -57,10 +58,6 @@ export function usePartitionDrag(shown: OpenProtocol, { processes }: InFlightPic
       ? { kind: 'refused', because: whyNotPossible(failure) }
       : partitionsForDrag(processes, stroke, cuts));
   const added = isFree && drawn?.kind === 'unknown' ? drawn.sides : undefined;
-  const at = ({ x, y }: Point) =>
-    processes.find((box) => {
-      return x >= box.x && x <= box.x + box.width && y >= box.y && y <= box.y + box.height;
-    })?.id;
   return {
     stroke,
     walls: wallsOf(drawn, added),
@@ -70,7 +67,7 @@ export function usePartitionDrag(shown: OpenProtocol, { processes }: InFlightPic
     begin: (event: PointerEvent) => {
       const from = pointIn(event);
       if (from === undefined || event.button !== 0 || isOfMessage(event.target)) return;
-      const id = at(from);
+      const id = processAt(picture, from);
       if (id === undefined && event.pointerType === 'touch') return;
       (event.currentTarget as Element).setPointerCapture(event.pointerId);
       setLeft(undefined);
@@ -88,7 +85,7 @@ export function usePartitionDrag(shown: OpenProtocol, { processes }: InFlightPic
     move: (event: PointerEvent) => {
       const to = pointIn(event);
       if (drag !== undefined && to !== undefined)
-        setDrag({ ...drag, stroke: onTo(drag.stroke, to, at(to)) });
+        setDrag({ ...drag, stroke: onTo(drag.stroke, to, processAt(picture, to)) });
     },
     end: () => {
       setDrag(undefined);
@@ -134,6 +131,13 @@ function saysOf(drawn: DragResult, added: Sides | undefined): string {
 /** A press on a message delivers it. */
 function isOfMessage(target: EventTarget | null): boolean {
   return target instanceof Element && target.closest('.envelope, .envelope-actions') !== null;
+}
+
+/** The id of the process at a point; undefined if there is none. */
+export function processAt({ processes }: InFlightPicture, at?: Point): string | undefined {
+  return (
+    at && processes.find((box) => isInside({ x: at.x, y: at.y, width: 0, height: 0 }, box))?.id
+  );
 }
 
 /** The position of the pointer, in units of the picture. */

@@ -1,91 +1,45 @@
-import type { ComponentChildren } from 'preact';
-import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { numberText, svgText, type SvgElement, type Theme } from '../../report/svg.ts';
+import { h, type ComponentChildren } from 'preact';
+import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { svgLine, type SvgChild, type SvgElement, type Theme } from '../../report/svg.ts';
 import { pngOf, downloadFile } from '../commands/export.ts';
 import { notices, problemOf, shownTheme } from '../state/page.ts';
 
-interface DrawnProps {
-  /** A picture from Faultline, whose labels are escaped. */
-  readonly picture: SvgElement;
-}
-
 /**
- * Updates a picture in place: unchanged parts keep their elements and highlights, which is much faster than rendering
- * it again.
+ * Updates a picture in place. Unchanged parts keep their elements, and so their focus and motions. A process takes on its new
+ * look, so that its fill and its bar change smoothly.
  */
-export function PictureView({ picture }: DrawnProps) {
-  const holder = useRef<HTMLDivElement>(null);
-  useLayoutEffect(() => {
-    if (holder.current !== null) drawInto(holder.current, picture);
+export function PictureView({ picture }: { readonly picture: SvgElement }) {
+  return useMemo(() => {
+    const counts = new Map<string, number>();
+    const parts = picture.children.filter(isElement).map((part) => {
+      const id = part.attributes['data-thing'];
+      if (id !== undefined) return patchable(part, `thing ${id}`);
+      const source = svgLine(part);
+      counts.set(source, (counts.get(source) ?? 0) + 1);
+      const key = `${counts.get(source)} ${source}`;
+      return h(part.name, { ...part.attributes, ...svgMarkup(part.children), key });
+    });
+    return <div class="drawn">{h('svg', picture.attributes, parts)}</div>;
   }, [picture]);
-  return <div class="drawn" ref={holder} />;
 }
 
-/** The source text of each part. */
-const sources = new WeakMap<Element, string>();
-
-function drawInto(holder: Element, { name, attributes, children }: SvgElement): void {
-  const root = holder.firstElementChild ?? holder.appendChild(svgElement(name));
-  for (const [key, value = ''] of Object.entries(attributes)) {
-    const text = typeof value === 'number' ? numberText(value) : value;
-    if (root.getAttribute(key) !== text) root.setAttribute(key, text);
-  }
-  const left = new Map<string, Element[]>();
-  for (const part of root.children) {
-    const source = sources.get(part) ?? '';
-    left.set(source, [...(left.get(source) ?? []), part]);
-  }
-  const wanted = children.map((child) => {
-    const source = typeof child === 'string' ? child : svgText(child);
-    return { source, part: left.get(source)?.shift() };
-  });
-  const unwanted = [...left.values()].flat();
-  const fresh = svgElement(name);
-  fresh.innerHTML = wanted.flatMap(({ source, part }) => (part ? [] : source)).join('');
-  const made = [...fresh.children];
-  const parts = wanted.map(({ source, part }) => {
-    const own = part ?? patched(unwanted, made.shift() as Element);
-    sources.set(own, source);
-    return own;
-  });
-  for (const part of unwanted) if (!parts.includes(part)) part.remove();
-  let next = root.firstElementChild;
-  for (const part of parts) {
-    if (part === next) next = next.nextElementSibling;
-    else root.insertBefore(part, next);
-  }
+function patchable({ name, attributes, children }: SvgElement, key?: string): ComponentChildren {
+  return children.every(isElement)
+    ? h(
+        name,
+        { ...attributes, key },
+        children.map((child) => patchable(child)),
+      )
+    : h(name, { ...attributes, ...svgMarkup(children) });
 }
 
-/** A process keeps its element and takes on its new look, so that its fill and its bar change smoothly. */
-function patched(earlier: readonly Element[], fresh: Element): Element {
-  const id = fresh.getAttribute('data-thing');
-  const old =
-    id === null ? undefined : earlier.find((one) => one.getAttribute('data-thing') === id);
-  if (old !== undefined) patch(old, fresh);
-  return old ?? fresh;
+function isElement(child: SvgChild): child is SvgElement {
+  return typeof child !== 'string';
 }
 
-function patch(old: ChildNode, fresh: ChildNode): void {
-  if (!(old instanceof Element && fresh instanceof Element) || old.tagName !== fresh.tagName) {
-    old.replaceWith(fresh);
-    return;
-  }
-  for (const name of old.getAttributeNames()) {
-    // The lab sets the style of a ring that runs down.
-    if (!fresh.hasAttribute(name) && name !== 'style') old.removeAttribute(name);
-  }
-  for (const { name, value } of fresh.attributes) old.setAttribute(name, value);
-  const [was, is] = [[...old.childNodes], [...fresh.childNodes]];
-  for (const [at, child] of is.entries()) {
-    const own = was[at];
-    if (own === undefined) old.append(child);
-    else patch(own, child);
-  }
-  for (const child of was.slice(is.length)) child.remove();
-}
-
-function svgElement(name: string): Element {
-  return document.createElementNS('http://www.w3.org/2000/svg', name);
+/** The property that fills an element with parts of a picture. The renderer escapes all texts. */
+export function svgMarkup(children: readonly SvgChild[]) {
+  return { dangerouslySetInnerHTML: { __html: children.map(svgLine).join('') } };
 }
 
 /** Renders a picture for the available space. Scaling it down would make it hard to read and to click. */
@@ -96,20 +50,15 @@ export function FittedPicture({
   readonly children: (width: number, height: number) => ComponentChildren;
 }) {
   const room = useRef<HTMLDivElement>(null);
-  const [[width, height], setSize] = useState<readonly [number, number]>([0, 0]);
+  const [width, setWidth] = useState(0);
+  const [height, setHeight] = useState(0);
   useLayoutEffect(() => {
-    const element = room.current;
-    if (element === null) return;
+    const element = room.current as HTMLElement;
     const look = () => {
-      const { clientWidth, clientHeight } = element;
       // A hidden element has no size, so keep the last one.
-      if (clientWidth > 0) {
-        setSize((before) =>
-          before[0] === clientWidth && before[1] === clientHeight
-            ? before
-            : [clientWidth, clientHeight],
-        );
-      }
+      if (element.clientWidth === 0) return;
+      setWidth(element.clientWidth);
+      setHeight(element.clientHeight);
     };
     look();
     const observer = new ResizeObserver(look);

@@ -28,13 +28,11 @@ export function ProcessCard({ shown, picture, id }: ProcessCardProps) {
     const does = verbOf(action, id);
     return does === undefined ? [] : [{ does, says, label, action, choice }];
   });
-  const missing = faultBudgets(shown.model).flatMap(({ name, whyNot }) => {
-    const does = name === 'crash' ? 'Crash' : name === 'pause' ? 'Freeze' : undefined;
-    const isListed = possible.some((one) => one.does === does);
-    // A lesson decides which failures its tasks allow.
-    const isOver = whyNot !== undefined || isListed || lessonPlace.value !== undefined;
-    return does === undefined || isOver ? [] : [{ does, name }];
-  });
+  // A lesson decides which failures its tasks allow.
+  const mayFail = box.isUp && !box.isFrozen && lessonPlace.value === undefined;
+  const missing = faultBudgets(shown.model)
+    .filter(({ name, whyNot }) => mayFail && whyNot === undefined && name in verbs)
+    .filter(({ name }) => !possible.some(({ action }) => action.kind === name));
   return (
     <div class="envelope-actions process-card" style={placeBeside(box, picture)}>
       <p>
@@ -47,22 +45,11 @@ export function ProcessCard({ shown, picture, id }: ProcessCardProps) {
             {says === undefined ? does : inWordsOfLesson(withCapital(says, action))}
           </button>
         ))}
-        {box.isUp &&
-          !box.isFrozen &&
-          missing.map(({ does, name }) => (
-            <button
-              key={name}
-              type="button"
-              data-allows={name}
-              onClick={() =>
-                allowAndTake(name, ({ action }) => {
-                  return action.kind === name && verbOf(action, id) !== undefined;
-                })
-              }
-            >
-              {does}
-            </button>
-          ))}
+        {missing.map(({ name }) => (
+          <button key={name} type="button" data-allows={name} onClick={() => fail(name, id)}>
+            {verbs[name]}
+          </button>
+        ))}
       </p>
     </div>
   );
@@ -72,27 +59,21 @@ export function ProcessCard({ shown, picture, id }: ProcessCardProps) {
 function crashOrRestart(shown: OpenProtocol, id: string): void {
   const restart = enabledHere(shown).findIndex(({ action }) => verbOf(action, id) === 'Restart');
   if (restart >= 0) takeAction(restart);
-  else allowAndTake('crash', ({ action }) => verbOf(action, id) === 'Crash');
+  else fail('crash', id);
 }
+
+function fail(name: Parameters<typeof allowAndTake>[0], id: string): void {
+  allowAndTake(name, ({ action }) => action.kind === name && verbOf(action, id) !== undefined);
+}
+
+const verbs: Partial<Record<string, string>> = { crash: 'Crash', pause: 'Freeze', resume: 'Wake' };
 
 /** What an action does to a process, in a few words. Undefined if it is none of the card. */
 function verbOf(action: Action, id: string): string | undefined {
   if (!('process' in action) || action.process !== id) return undefined;
-  switch (action.kind) {
-    case 'stimulus':
-      return `Request: ${eventText(action.event)}`;
-    case 'timeout':
-      return `Time out: ${action.timer}`;
-    case 'crash':
-      // Crashes in the middle of a step are among the failures.
-      return action.during === undefined ? 'Crash' : undefined;
-    case 'restart':
-      return action.amnesia ? 'Restart without its data' : 'Restart';
-    case 'pause':
-      return 'Freeze';
-    case 'resume':
-      return 'Wake';
-    default:
-      return undefined;
-  }
+  if (action.kind === 'stimulus') return `Request: ${eventText(action.event)}`;
+  if (action.kind === 'timeout') return `Time out: ${action.timer}`;
+  if (action.kind === 'restart') return action.amnesia ? 'Restart without its data' : 'Restart';
+  // Crashes in the middle of a step are among the failures.
+  return action.kind === 'crash' && action.during !== undefined ? undefined : verbs[action.kind];
 }

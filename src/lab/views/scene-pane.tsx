@@ -139,17 +139,10 @@ function sceneAt({ model }: OpenProtocol, node: Step): Scene | string {
 export function AboutPane({ shown: { model } }: { readonly shown: OpenModel }) {
   const { about, source } = model.protocol;
   if (about === undefined || lessonPlace.value !== undefined) return null;
-  const [first, second, ...others] = about.split(/(?<=\.) /);
   return (
     <Pane id="about" title="About">
-      <p>
-        {first} {second}
-      </p>
-      <details>
-        <summary>More</summary>
-        <p>{others.join(' ')}</p>
-        <p class="quiet">{source}</p>
-      </details>
+      <p>{about}</p>
+      <p class="quiet">{source}</p>
     </Pane>
   );
 }

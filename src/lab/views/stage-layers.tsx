@@ -1,6 +1,5 @@
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import type { Envelope } from '../../protocol/role.ts';
-import type { Point } from '../../report/geometry.ts';
 import {
   dotElements,
   flightElement,
@@ -12,10 +11,11 @@ import {
 import type { InFlightPicture } from '../../report/network/network-picture.ts';
 import { channelText } from '../../report/network/network-step.ts';
 import { drawnMessage } from '../../report/network/process-look.ts';
-import { svgLine, type SvgElement } from '../../report/svg.ts';
+import type { SvgElement } from '../../report/svg.ts';
 import type { Step } from '../../traces/simulation/step.ts';
 import { bounced, countdowns } from '../commands/pass-time.ts';
 import { beat } from '../commands/player.ts';
+import { svgMarkup } from './picture.tsx';
 
 interface LayerProps {
   readonly picture: InFlightPicture;
@@ -66,11 +66,11 @@ function Heartbeat({ picture, message, left }: MessageProps & { readonly left: n
     x: way.start.x - way.end.x,
     y: way.start.y - way.end.y,
   });
-  const { x, y }: Point = pointOn(way, 0.96 - 0.88 * left);
+  const { x, y } = pointOn(way, 0.96 - 0.88 * left);
   return (
     <g class="heartbeat">
-      <g {...markup([wireElement(way, drawn.hue)])} />
-      <g style={{ transform: `translate(${x}px, ${y}px)` }} {...markup([tail, ...dot])} />
+      <g {...svgMarkup([wireElement(way, drawn.hue)])} />
+      <g style={{ transform: `translate(${x}px, ${y}px)` }} {...svgMarkup([tail, ...dot])} />
     </g>
   );
 }
@@ -84,28 +84,18 @@ function Bounce({ picture, message }: MessageProps) {
   const own = drawnMessage(picture.step, message, picture.looks);
   const dot = { ...own, ...placeDot(way, surface), text: '', messages: [] };
   drawn.current ??= [wireElement(way, own.hue), flightElement(dot, surface, { from: way.start })];
-  return <g class="bounce" {...markup(drawn.current)} />;
-}
-
-/** The renderer escapes all texts. */
-function markup(elements: readonly SvgElement[]) {
-  return { dangerouslySetInnerHTML: { __html: elements.map(svgLine).join('') } };
+  return <g class="bounce" {...svgMarkup(drawn.current)} />;
 }
 
 /** The last reply to the client, who is no process. */
 export function ClientReply({ node }: { readonly node: Step }) {
-  const text = lastReply(beat.value === 'cause' ? (node.before ?? node) : node);
-  return text === undefined ? null : <p class="client">To the client: {text}</p>;
+  const { path } = beat.value === 'cause' ? (node.before ?? node) : node;
+  const last = path.findLast((step) => newReply(step) !== undefined);
+  return last === undefined ? null : <p class="client">To the client: {newReply(last)}</p>;
 }
 
-function lastReply(last: Step): string | undefined {
-  for (let step: Step = last; step.before !== undefined; step = step.before) {
-    const action = step.taken?.action;
-    if (action === undefined || !('process' in action)) continue;
-    const [text, before] = [step, step.before].map(
-      ({ looks }) => looks.processes[action.process]?.client?.reply,
-    );
-    if (text !== undefined && text !== before) return text;
-  }
-  return undefined;
+function newReply({ taken, looks, before }: Step): string | undefined {
+  const id = taken !== undefined && 'process' in taken.action ? taken.action.process : '';
+  const text = looks.processes[id]?.client?.reply;
+  return text === before?.looks.processes[id]?.client?.reply ? undefined : text;
 }

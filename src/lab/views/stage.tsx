@@ -1,6 +1,6 @@
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { looksInLesson } from '../../lessons/lesson-looks.ts';
-import { isInside, withMargin } from '../../report/geometry.ts';
+import { withMargin } from '../../report/geometry.ts';
 import type { DrawingArea } from '../../report/network/network-layout.ts';
 import { crackElement, cracksOf } from '../../report/network/crack.ts';
 import { drawInFlight } from '../../report/network/network-drawing.ts';
@@ -11,7 +11,7 @@ import {
 } from '../../report/network/network-picture.ts';
 import { channelText } from '../../report/network/network-step.ts';
 import { apart } from '../../report/network/pieces.ts';
-import { pictureElement, svgLine, type SvgElement } from '../../report/svg.ts';
+import { pictureElement, type Theme } from '../../report/svg.ts';
 import { partitionText } from '../../engine/system/action.ts';
 import { hasLetterShortcuts } from '../commands/keyboard.ts';
 import { isQuestionOpen, isToJudge, omittedInLesson, storyNow } from '../commands/lesson.ts';
@@ -24,9 +24,9 @@ import { deliveredMessages, spentMessages, stillPicture } from '../session/stage
 import { alarmsAt, lessonPlace, type OpenProtocol } from '../state/lab.ts';
 import { isFigure, isGuided, isNarrow, isPresented } from '../state/layout.ts';
 import { EnvelopeActions } from './message-row.tsx';
-import { pointIn, usePartitionDrag } from './partition-drag.ts';
+import { pointIn, processAt, usePartitionDrag } from './partition-drag.ts';
 import { ProcessCard } from './process-card.tsx';
-import { FittedPicture, PictureView, SavePicture } from './picture.tsx';
+import { FittedPicture, PictureView, SavePicture, svgMarkup } from './picture.tsx';
 import { ClientReply, PassingLayer } from './stage-layers.tsx';
 import { selectedNode } from '../../traces/simulation/run.ts';
 import type { Step } from '../../traces/simulation/step.ts';
@@ -35,19 +35,24 @@ const fingers = matchMedia('(pointer: coarse)');
 
 interface StageProps {
   readonly shown: OpenProtocol;
+  /** The messages in flight, in the order of the state. Undefined for a reader who only watches. */
+  readonly flying?: readonly EnvelopeInFlight[] | undefined;
 }
 
 /** The processes and their messages. It plays each step: the cause travels, the state changes, new messages leave. */
-export function StageView({ shown }: StageProps) {
+export function StageView({ shown, flying }: StageProps) {
   return (
     <FittedPicture>
-      {(width, height) => <StillStage shown={shown} room={{ width, height, isTouched: false }} />}
+      {(width, height) => {
+        const room = { width, height, isTouched: flying !== undefined && fingers.matches };
+        return flying ? <Drawing {...{ shown, flying, room }} /> : <Still {...{ shown, room }} />;
+      }}
     </FittedPicture>
   );
 }
 
-function StillStage({ shown, room }: Omit<DrawnProps, 'flying'>) {
-  const { picture, drawn } = useDrawing({ shown, room });
+function Still(props: DrawnProps) {
+  const { picture, drawn } = useDrawing(props);
   return (
     <div class="stage-picture" {...playedIn(picture)}>
       <PictureView picture={drawn} />
@@ -55,55 +60,18 @@ function StillStage({ shown, room }: Omit<DrawnProps, 'flying'>) {
   );
 }
 
-/** The stage in a lesson that tells a story. The reader only watches. */
-export function ToldStage({ shown }: StageProps) {
+/** The picture in its pane, with the violated properties. */
+export function Stage({ shown, flying }: StageProps) {
+  const draw = (theme: Theme) => {
+    const node = selectedNode(shown.session);
+    return stillPicture(node, { title: titleAt(shown), violated: alarmsAt(node), theme });
+  };
   return (
     <div class="in-flight">
-      <StageView shown={shown} />
+      <StageView shown={shown} flying={flying} />
       <ViolationText shown={shown} />
+      {flying && <SavePicture name={`${shown.entry.name}-in-flight`} draw={draw} />}
     </div>
-  );
-}
-
-interface DrawingProps extends StageProps {
-  /** The messages in flight, in the order of the state. */
-  readonly flying: readonly EnvelopeInFlight[];
-}
-
-/** The stage, where the reader can act on messages and partition the network. */
-export function OperableStage({ shown, flying }: DrawingProps) {
-  const [isOpen, setOpen] = useState(true);
-  const { session, entry } = shown;
-  const node = selectedNode(session);
-  return (
-    <details
-      class="in-flight"
-      open={isOpen}
-      onToggle={({ currentTarget }) => setOpen(currentTarget.open)}
-    >
-      <summary>Picture</summary>
-      {isOpen && <OperablePicture shown={shown} flying={flying} />}
-      <ViolationText shown={shown} />
-      <SavePicture
-        name={`${entry.name}-in-flight`}
-        draw={(theme) => {
-          const violated = alarmsAt(node);
-          return stillPicture(node, { title: titleAt(shown), violated, theme });
-        }}
-      />
-    </details>
-  );
-}
-
-/** The picture alone, for readers and for an audience that act in it. */
-export function OperablePicture({ shown, flying }: DrawingProps) {
-  return (
-    <FittedPicture>
-      {(width, height) => {
-        const room = { width, height, isTouched: fingers.matches };
-        return <Drawing shown={shown} flying={flying} room={room} />;
-      }}
-    </FittedPicture>
   );
 }
 
@@ -128,16 +96,12 @@ function playedIn({ width, height }: InFlightPicture) {
   };
 }
 
-interface DrawnProps extends DrawingProps {
+interface DrawnProps extends StageProps {
   readonly room: DrawingArea;
 }
 
-/**
- * Draws the state for the current beat.
- *
- * @param flying - The messages on which the reader can act. Undefined for a reader who only watches.
- */
-function useDrawing({ shown, flying, room }: Partial<DrawnProps> & Omit<DrawnProps, 'flying'>) {
+/** Draws the state for the current beat. */
+function useDrawing({ shown, flying, room }: DrawnProps) {
   const { model, session, entry } = shown;
   const node = selectedNode(session);
   const now = beat.value;
@@ -208,16 +172,12 @@ function titleAt({ session, entry }: OpenProtocol): string {
   return `${entry.title}, ${depth === 0 ? 'the initial state' : `step ${depth}`}`;
 }
 
-function Drawing(props: DrawnProps) {
+function Drawing(props: DrawnProps & { readonly flying: readonly EnvelopeInFlight[] }) {
   const { shown, flying, room } = props;
-  const node = selectedNode(shown.session);
   const { drawn, picture } = useDrawing(props);
   const drag = usePartitionDrag(shown, picture);
   const isDragged = drag?.stroke !== undefined;
-  const { holder, pointed, process, close, ...operating } = useEnvelopes(node, flying, {
-    drawn,
-    picture,
-  });
+  const { holder, pointed, process, close, ...operating } = useEnvelopes(flying, picture);
   const isChoosing = isDragged || pointed !== undefined || process !== undefined;
   useEffect(() => {
     if (!isChoosing) return undefined;
@@ -249,7 +209,7 @@ function Drawing(props: DrawnProps) {
         <div class="stage-picture" {...playedIn(picture)}>
           <PictureView picture={drawn} />
           <PassingLayer picture={picture} />
-          {!isFigure && <ClientReply node={node} />}
+          {!isFigure && <ClientReply node={picture.step} />}
           {isDragged && <DrawnCut {...{ picture, drag }} />}
           {!isDragged && pointed !== undefined && (
             <EnvelopeActions
@@ -270,11 +230,7 @@ function Drawing(props: DrawnProps) {
 }
 
 /** Handles pointer and keyboard input on messages, and clicks on processes. */
-function useEnvelopes(
-  node: Step,
-  flying: readonly EnvelopeInFlight[],
-  { drawn, picture }: { readonly drawn: SvgElement; readonly picture: InFlightPicture },
-) {
+function useEnvelopes(flying: readonly EnvelopeInFlight[], picture: InFlightPicture) {
   const [process, choose] = useState<string | undefined>(undefined);
   const holder = useRef<HTMLDivElement>(null);
   const [pointed, point] = useState<number | undefined>(undefined);
@@ -282,15 +238,16 @@ function useEnvelopes(
   const isFinger = useRef(false);
   const rested = useRef('');
   const pressed = useRef({ x: 0, y: 0 });
-  useLayoutEffect(() => {
+  const close = () => {
     point(undefined);
     choose(undefined);
-  }, [node]);
+  };
+  useLayoutEffect(close, [picture.step]);
   useLayoutEffect(() => {
     if (holder.current === null) return;
     makeOperable(holder.current, flying, focused.current);
     focused.current = undefined;
-  }, [drawn, held.value]);
+  }, [picture, held.value]);
   const doTo = (
     index: number,
     isWanted: (action: EnvelopeInFlight['actions'][number]) => boolean,
@@ -307,10 +264,6 @@ function useEnvelopes(
     if (key === 'enter' || key === ' ')
       return doTo(index, ({ step }) => step.action.kind === 'deliver');
     return hasLetterShortcuts.value && doTo(index, (action) => action.key === key);
-  };
-  const close = () => {
-    point(undefined);
-    choose(undefined);
   };
   return {
     holder,
@@ -337,7 +290,8 @@ function useEnvelopes(
       const index = messageAt(target);
       // While the pointer is captured, the target is the whole picture.
       const isDrag = apart(pressed.current, { x: event.clientX, y: event.clientY }) > 16;
-      const chosen = index === undefined && !isDrag ? processAt(event, picture) : undefined;
+      const chosen =
+        index === undefined && !isDrag ? processAt(picture, pointIn(event)) : undefined;
       choose((before) => (chosen === before ? undefined : chosen));
       // Touch has no hover, so the first tap shows the buttons.
       if (index !== undefined && isFinger.current) point(index);
@@ -370,12 +324,8 @@ function DrawnCut({ picture, drag: { stroke, walls } }: DrawnCutProps) {
     <svg class="cut faultline-in-flight" aria-hidden="true" viewBox={`0 0 ${width} ${height}`}>
       {picture.processes
         .filter(({ id }) => pulled.includes(id))
-        .map(({ id, x, y, shape, ...size }) => (
-          <rect
-            key={id}
-            {...withMargin({ x, y, width: size.width, height: size.height }, 4)}
-            rx={shape === 'disc' ? size.width : 16}
-          />
+        .map((one) => (
+          <rect key={one.id} {...withMargin(one, 4)} rx={one.shape === 'disc' ? one.width : 16} />
         ))}
       {stroke !== undefined && (
         <line
@@ -383,12 +333,7 @@ function DrawnCut({ picture, drag: { stroke, walls } }: DrawnCutProps) {
           {...{ x1: stroke.from.x, y1: stroke.from.y, x2: stroke.to.x, y2: stroke.to.y }}
         />
       )}
-      <g
-        class="wall-to-be"
-        dangerouslySetInnerHTML={{
-          __html: cracks.map((one) => svgLine(crackElement(one))).join(''),
-        }}
-      />
+      <g class="wall-to-be" {...svgMarkup(cracks.map((one) => crackElement(one)))} />
     </svg>
   );
 }
@@ -422,14 +367,6 @@ function placeOf({ clientX, clientY }: MouseEvent): string {
   return `${Math.trunc(clientX)} ${Math.trunc(clientY)}`;
 }
 
-/** The id of the process at a pointer; undefined if there is none. */
-function processAt(event: MouseEvent, { processes }: InFlightPicture): string | undefined {
-  const at = pointIn(event);
-  // The fields of a point in the page can't be spread.
-  const place = at && { x: at.x, y: at.y, width: 0, height: 0 };
-  return place && processes.find((box) => isInside(place, box))?.id;
-}
-
 /** The envelope at an event target; undefined if there is none. */
 function envelopeAt(target: EventTarget | null): SVGElement | undefined {
   if (!(target instanceof Element)) return undefined;
@@ -455,7 +392,7 @@ function makeOperable(
   const all = envelopesIn(holder);
   const at = Math.min(focused ?? 0, all.length - 1);
   // An image cannot contain buttons, so it becomes a group.
-  if (all.length > 0) holder.querySelector('svg')?.setAttribute('role', 'group');
+  holder.querySelector('svg')?.setAttribute('role', all.length > 0 ? 'group' : 'img');
   for (const [place, envelope] of all.entries()) {
     const one = flying[messageAt(envelope) ?? -1];
     if (one === undefined) continue;

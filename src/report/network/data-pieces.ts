@@ -74,6 +74,8 @@ const cellSizes = {
   votes: { width: 14, height: 14, gap: 3, padding: 8 },
   log: { width: 22, height: 22, gap: 3, padding: 8 },
   queue: { width: 84, height: 30, gap: 28, padding: 22 },
+  /** A queue that has a row of its own on a large plate. */
+  wide: { width: 104, height: 34, gap: 44, padding: 22 },
   /** The log inside a group. */
   large: { width: 42, height: 32, gap: 5, padding: 22 },
 } as const;
@@ -85,7 +87,9 @@ export function cellsPiece(
   size: keyof typeof cellSizes = kind,
 ): Piece & { readonly owned: readonly OwnedCell[] } {
   const { gap, padding, ...least } = cellSizes[size];
-  const texts = items.map(({ text, note }) => spanOf(text + note, typefaces.strong));
+  const texts = items.map(({ text, note }) =>
+    spanOf(text + note, least.height > 30 ? typefaces.name : typefaces.strong),
+  );
   const hasText = texts.some((width) => width > 0);
   const width = Math.min(
     widthMax / Math.min(2, items.length),
@@ -112,7 +116,7 @@ export function cellsPiece(
       ? []
       : [textAt(`+${first}`, { x: width / 2, y: height / 2 }, typefaces.small, 'mid soft')]),
     ...cells.flatMap(({ cell, box }) => [
-      cellElement(cell, { ...box, x: box.x + indent }, size === 'large' ? 15 : 13),
+      cellElement(cell, { ...box, x: box.x + indent }, height > 30 ? 15 : 13),
       ...(cell.watches === undefined || cell.watches < first
         ? []
         : [watchElement(box, boxOf(cell.watches), gap)]),

@@ -160,18 +160,22 @@ export function networkElement({
       .filter(({ role }) => partners.has([one.role, role].sort().join()))
       .map((other) => [one, other] as const),
   );
-  const lines = (pairs.length > 12 ? [] : pairs).flatMap(([one, other]) => {
-    const owners = one.owned.map(({ owner }) => ({ from: one.id, to: owner }));
-    const isLinked = [...links, ...owners].some(({ from, to }) =>
-      [one.id, other.id].every((id) => id === from || id === to),
-    );
-    const line = [edgeOf(one, other.center, 6), edgeOf(other, one.center, 6)] as const;
-    const others = things.flatMap((third) => (third === one || third === other ? [] : third.boxes));
-    const isCut = partition !== undefined && separates(partition, one.id, other.id);
-    return isLinked || isCut || apart(...line) < 24 || crosses(line, others)
-      ? []
-      : `M${line.map(pathPoint).join('L')}`;
-  });
+  const lines = (pairs.length > (layout.orbit === undefined ? 12 : 3) ? [] : pairs).flatMap(
+    ([one, other]) => {
+      const owners = one.owned.map(({ owner }) => ({ from: one.id, to: owner }));
+      const isLinked = [...links, ...owners].some(({ from, to }) =>
+        [one.id, other.id].every((id) => id === from || id === to),
+      );
+      const line = [edgeOf(one, other.center, 6), edgeOf(other, one.center, 6)] as const;
+      const others = things.flatMap((third) =>
+        third === one || third === other ? [] : third.boxes,
+      );
+      const isCut = partition !== undefined && separates(partition, one.id, other.id);
+      return isLinked || isCut || apart(...line) < 24 || crosses(line, others)
+        ? []
+        : `M${line.map(pathPoint).join('L')}`;
+    },
+  );
   return element('path', { class: 'orbit', d: lines.join('') });
 }
 

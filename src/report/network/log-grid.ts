@@ -35,7 +35,7 @@ export function logGrid(peers: readonly DrawnThing[], room: GridRoom): Piece {
   const sideOf = ({ id }: DrawnThing) => partitionSides(partition, id).join();
   const sides = [...new Set(peers.map(sideOf))];
   const rows = sides.flatMap((side) => peers.filter((peer) => sideOf(peer) === side));
-  const pitch = Math.floor(Math.max(30, Math.min(48, (room.height - top - 14) / rows.length)));
+  const pitch = Math.floor(Math.max(30, Math.min(52, (room.height - top - 14) / rows.length)));
   const face = pitch < 36 ? typefaces.strong : typefaces.name;
   const names = Math.min(width / 3, Math.max(...rows.map(({ name }) => spanOf(name, face))));
   const logs = rows.map((row) => logOf(row)?.items ?? []);
@@ -43,7 +43,7 @@ export function logGrid(peers: readonly DrawnThing[], room: GridRoom): Piece {
   const widest = Math.max(0, ...logs.flat().map(({ text }) => spanOf(text, typefaces.name)));
   const left = names + 30;
   const most = Math.max(1, Math.floor((width - left) / Math.max(36, Math.min(90, widest + 22))));
-  const count = Math.min(most, Math.max(6, longest));
+  const count = Math.min(most, Math.max(longest, Math.min(6, Math.floor((width - left) / 48))));
   const [first, column] = [Math.max(0, longest - count), Math.floor((width - left + 4) / count)];
   const places = Array.from({ length: count }, (_, at) => left + at * column);
   const cell = { y: 0, width: column - 5, height: pitch - 5 };

@@ -98,7 +98,7 @@ function waysFor(
 ): Way[] {
   if (bands === undefined) return [onRing];
   const starts = members.map(([start]) => start);
-  if (isCluster(bands.at(-1), starts)) return [besideRing];
+  if (bands.length === 2 && isCluster(bands[1], starts)) return [besideRing];
   const hasFile = starts.some(({ shape }) => shape === 'sheet');
   const hasGroup = isCompact && starts.some(({ leader }) => leader !== undefined);
   // Loops go around a row.
@@ -130,7 +130,7 @@ function bandsOf(members: readonly Member[]): readonly Band[] | undefined {
   const [first = [], middle = [], last] = bands;
   // Servers with logs talk to each other, so they come last, and get a ring.
   const ring = bands.filter((band) => isCluster(band, starts));
-  if (ring.length === 1 && bands.length < 4)
+  if (ring.length === 1 && bands.length === 2)
     return [...bands.filter((band) => band !== ring[0]), ...ring];
   // Those who talk to the same servers share a row.
   if (bands.length === 3 && last && !hasFile && isOfDiscs(middle, starts)) {
@@ -232,10 +232,17 @@ function inRows(plan: Plan, bands: readonly Band[]): Placing {
   const seats: Seat[] = [];
   for (const [line, { row, pitch, own, reach }] of lines.entries()) {
     const y = margin + (starts[line] ?? 0) - reach.y;
+    // On a phone, a file stands aside, so that the lines to it have room for their labels.
+    const isAside =
+      isCompact &&
+      rows[line - 1]?.length === 2 &&
+      row.length === 1 &&
+      members[row[0] ?? 0]?.[0].shape === 'sheet';
+    const middle = isAside ? width - margin - 6 - reach.width / 2 : width / 2;
     for (const [at, index] of row.entries()) {
       seats[index] = {
         ...(own[at] as Fit).slot,
-        x: width / 2 + (at - (row.length - 1) / 2) * pitch,
+        x: middle + (at - (row.length - 1) / 2) * pitch,
         y,
       };
     }
@@ -280,7 +287,7 @@ function inColumns(plan: Plan, bands: readonly Band[]): Placing {
   return { kind: 'columns', width, height, seats };
 }
 
-/** The last band on a ring, and the others to its left or, on a phone, above it. */
+/** The second band on a ring, and the first to its left or, on a phone, above it. */
 function besideRing(plan: Plan, bands: readonly Band[]): Placing {
   const { members, width, height, isCompact } = plan;
   const [others, band = []] = [bands.slice(0, -1), bands.at(-1)];

@@ -127,11 +127,15 @@ function notesOf(thing: ShownThing, slot: Slot) {
   const beside: readonly Note[] = [
     ...(isDisc ? [...discWords(thing, slot), ...badges] : []),
     ...(isDisc || thing.leader !== undefined ? valuePieces(values, widthMax) : []),
-    ...(bar === undefined || isBent ? [] : [barPiece(bar, barWidth)]),
+    ...(bar === undefined || isBent || hasBarInside(thing) ? [] : [barPiece(bar, barWidth)]),
     ...cells.flatMap((row) =>
       row.items.length === 0 || (row.kind === 'log' && thing.leader !== undefined)
         ? []
-        : cellsPiece(row, isDisc && row.kind === 'votes' ? 116 : slot.widthMax),
+        : cellsPiece(
+            row,
+            isDisc && row.kind === 'votes' ? 116 : slot.widthMax,
+            row.kind === 'queue' && slot.widthMax > 500 ? 'wide' : row.kind,
+          ),
     ),
     ...(timers === '' || !isUp ? [] : [timerPiece(timers, widthMax)]),
   ];
@@ -140,6 +144,11 @@ function notesOf(thing: ShownThing, slot: Slot) {
     above: isDisc || shape === 'sheet' ? frozen : sideBySide([...frozen, ...badges]),
     beside,
   };
+}
+
+/** A plain drum has room for its bar, and leaves the space below it to lines. */
+function hasBarInside({ shape, hue, isFilled, bar }: DrawnThing): boolean {
+  return bar !== undefined && shape === 'drum' && hue === 0 && !isFilled;
 }
 
 function sideBySide(pieces: readonly Piece[]): readonly Piece[] {
@@ -276,8 +285,15 @@ function discBody(thing: DrawnThing, slot: Slot): Body {
 const boxes = {
   tile: { width: 140, height: 64, top: 12, bottom: 12 },
   drum: { width: 108, height: 68, top: 31, bottom: 15 },
-  sheet: { width: 156, height: 104, top: 12, bottom: 10 },
+  sheet: { width: 156, height: 96, top: 12, bottom: 10 },
 };
+
+/** What is inside a shape below its values: the badge of a sheet, or the bar of a drum. */
+function insetsOf(thing: DrawnThing, width: number): readonly Piece[] {
+  const { shape, badge, bar } = thing;
+  if (shape === 'sheet' && badge !== undefined) return [badgePiece(badge.text, badge.hue, width)];
+  return bar !== undefined && hasBarInside(thing) ? [barPiece(bar, width)] : [];
+}
 
 /** A tile, a drum or a sheet, with its name, its state and its values inside. */
 function boxBody(thing: DrawnThing, { widthMax: slotWidth, isCompact, size }: Slot): Body {
@@ -297,12 +313,16 @@ function boxBody(thing: DrawnThing, { widthMax: slotWidth, isCompact, size }: Sl
   const ink = inkOf(thing);
   const valuesIn = (width?: number) =>
     valuePieces(thing.values, widthMax - 2 * padding, { width, ink, isLeft: shape === 'sheet' });
-  const needed = Math.max(words + indent + 8, ...valuesIn().map((one) => one.width)) + 2 * padding;
+  const needed =
+    Math.max(
+      words + indent + 8,
+      hasBarInside(thing) ? 124 : 0,
+      ...valuesIn().map((one) => one.width),
+    ) +
+    2 * padding;
   const width =
     2 * Math.ceil(Math.min(widthMax, Math.max(least.width, size?.width ?? 0, needed)) / 2);
-  const { badge } = thing;
-  const stamp = shape === 'sheet' && badge ? [badgePiece(badge.text, badge.hue, width - 20)] : [];
-  const values = [...valuesIn(width - 2 * padding), ...stamp];
+  const values = [...valuesIn(width - 2 * padding), ...insetsOf(thing, width - 2 * padding)];
   const head = 20 + 17 * lines.length;
   const inner = values.reduce((sum, one) => sum + one.height + 3, values.length ? head + 2 : head);
   const [whole, lower] = [least.top + inner + least.bottom, isCompact ? 8 : 0];
