@@ -34,7 +34,9 @@ export function cracksOf(
   if (partition === undefined) return [];
   const straight = straightCut(partition, things, plate);
   const lines = straight === undefined ? joined(borders(partition, things, plate)) : [straight];
-  return lines.map((line) => ({ points: jagged(line), oneWay: partition.oneWay }));
+  // On a phone, things are closer to each other.
+  const depth = plate.width < 520 ? 0.6 : 1;
+  return lines.map((line) => ({ points: jagged(line, depth), oneWay: partition.oneWay }));
 }
 
 /** The line between two sides that keeps farthest from all things. A nearly upright one counts more. */

@@ -258,6 +258,7 @@ function refusalElements(picture: InFlightPicture, surface: Surface): readonly S
   const [left, right] = [-24, 24].map((aside) => toward(end, bend, 0, aside)) as [Point, Point];
   const [one, other] = [left, right].map(pathPoint);
   surface.taken.push(around([left, right].map((at) => boxAround(at, { width: 6, height: 6 }))));
+  surface.lines?.push(line);
   const way = { start: toward(tip, bend, 70), bend: toward(tip, bend, 40), end, isBlocked: true };
   const dot = looseDot(picture, message, surface, way);
   if (dot === undefined) return [];
@@ -300,7 +301,7 @@ function tagBeside(
   tags: readonly Piece[],
   isMoving = false,
 ) {
-  const { piece: tag, place } = takeBeside(surface, around(boxes), tags) ?? {};
+  const { piece: tag, place } = takeBeside(surface, boxes, tags) ?? {};
   // On a full plate, the caption of the step says it.
   if (tag === undefined || place === undefined) return element('g');
   if (!isMoving) return pieceAt(tag, place);

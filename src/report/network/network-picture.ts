@@ -113,24 +113,7 @@ export function inFlightPicture(step: Step, details: InFlightDetails = {}): InFl
   const taken = [...things.flatMap(({ boxes }) => boxes), ...cracks.flatMap(crackBoxes)];
   const lines: (readonly Point[])[] = [];
   const surface = { ...layout, taken, lines };
-  // What stays doesn't give way to what passes.
-  const { from, to } = (shown === step && stepMessage(step)) || {};
-  const isRefused = things.some(({ id, refusal }) => id === to && refusal !== '');
-  const links = drawing.links.filter((link) => !isRefused || link.from !== from || link.to !== to);
-  const ties = [
-    ...loopElements(drawing.loops, things, surface),
-    ...linkElements(links, things, surface),
-  ];
-  const harms = things
-    .filter(({ harm }) => harm !== '')
-    .map(({ harm, boxes }) => {
-      const tags = tagPieces(harm, 'harm', 'cross');
-      const [tag, box] = [tags.at(-1) as Piece, around(boxes)];
-      // On a full plate, the harm matters more than what it covers.
-      const { piece = tag, place = keptOn(layout, { ...box, ...tag }) } =
-        takeBeside(surface, box, tags) ?? {};
-      return pieceAt(piece, place);
-    });
+  const { ties, harms } = tiesAndHarms(drawing, things, surface, shown === step ? step : undefined);
   // A finger needs 44 pixels.
   const size = details.room?.isTouched === true ? 44 / layout.scale : 26;
   const channels = channelsOf(shown.state.messages, omittedAt?.(shown)).flatMap((channel) =>
@@ -157,6 +140,34 @@ export function inFlightPicture(step: Step, details: InFlightDetails = {}): InFl
     lines,
     grid,
   };
+}
+
+/**
+ * Places what stays, before the messages that pass. The harm has the first choice of a place.
+ *
+ * @param step - The step whose refusal is drawn instead of a link.
+ */
+function tiesAndHarms(
+  drawing: Pick<Drawing, 'links' | 'loops'>,
+  things: readonly PlacedProcess[],
+  surface: Surface & ProcessLayout,
+  step: Step | undefined,
+) {
+  const { from, to } = (step && stepMessage(step)) ?? {};
+  const isRefused = things.some(({ id, refusal }) => id === to && refusal !== '');
+  const links = drawing.links.filter((link) => !isRefused || link.from !== from || link.to !== to);
+  const harmed = things.filter(({ harm }) => harm !== '');
+  // This only tells the surface where the lines are.
+  if (harmed.length > 0) linkElements(links, things, { ...surface, taken: [] });
+  const harms = harmed.map(({ harm, boxes }) => {
+    const tags = tagPieces(harm, 'harm', 'cross');
+    const [tag, box] = [tags.at(-1) as Piece, around(boxes)];
+    // On a full plate, the harm matters more than what it covers.
+    const beside = takeBeside(surface, boxes, tags);
+    return pieceAt(beside?.piece ?? tag, beside?.place ?? keptOn(surface, { ...box, ...tag }));
+  });
+  const loops = loopElements(drawing.loops, things, surface);
+  return { ties: [...loops, ...linkElements(links, things, surface)], harms };
 }
 
 function isCrowded(things: readonly PlacedProcess[]): boolean {

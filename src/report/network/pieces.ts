@@ -1,4 +1,4 @@
-import { fitted, isInside, overlaps, textWidth, wrapped } from '../geometry.ts';
+import { around, fitted, isInside, overlaps, textWidth, wrapped } from '../geometry.ts';
 import type { Box, Face, Point } from '../geometry.ts';
 import { element, numberText, type SvgElement } from '../svg.ts';
 import { iconPaths, type IconName } from '../theme.ts';
@@ -223,14 +223,27 @@ export function takeNearest(surface: Surface, wanted: Box): Box | undefined {
 }
 
 /**
- * Puts the first of some pieces that has room beside a box. If none has, one takes the nearest free place.
+ * Puts the first of some pieces that has room beside a shape and its notes. If none has, one takes the nearest free place.
  * On a full plate, it returns undefined.
  *
  * @param pieces - The same text, in ever more lines.
  */
-export function takeBeside(surface: Surface, box: Box, pieces: readonly Piece[]) {
+export function takeBeside(surface: Surface, boxes: readonly Box[], pieces: readonly Piece[]) {
+  const [box, shape = box] = [around(boxes), boxes[0]];
+  // At a corner, it could belong to a neighbor. So it slides along the sides.
   const placesOf = (piece: Piece) =>
-    [6, 18].flatMap((gap) => placesBeside(box, piece, gap, surface));
+    [6, 18, 34].flatMap((gap) => {
+      const places = placesBeside(box, piece, gap, surface).slice(0, 4);
+      const xs = [shape.x + shape.width - piece.width, shape.x];
+      const ys = [shape.y + shape.height - piece.height, shape.y];
+      return [
+        ...places,
+        ...places.slice(2).flatMap((place) => ys.map((y) => ({ ...place, y }))),
+        ...(piece.width > 2 * shape.width ? places.slice(0, 2) : []).flatMap((place) =>
+          xs.map((x) => ({ ...place, x })),
+        ),
+      ];
+    });
   const beside =
     takeClear(surface, pieces, surface.lines ?? [], placesOf) ??
     takeClear(surface, pieces, [], placesOf);
@@ -249,7 +262,7 @@ export function tagPieces(text: string, kind = '', icon?: IconName): readonly Pi
   return widths.map((width) => tagPiece(text, width, kind, icon)).filter(isWhole);
 }
 
-/** The places around a box, those towards the middle of the plate first. */
+/** The places above, below and beside a box, and then at its corners. Those towards the middle of the plate come first. */
 export function placesBeside(
   box: Box,
   size: Dimensions,
