@@ -220,6 +220,17 @@ describe('the picture of consensus', () => {
     ]);
   });
 
+  it("doesn't say that a message has arrived while it is on its way", () => {
+    const elected = [...asked, 'deliver vote* server2 → server1'];
+    const step = endOfScript(raft, {}, [...elected, 'stimulus clientRequest* at server1']);
+    expect(step.state.messages.map((message) => drawnMessage(step, message))).toContainEqual(
+      expect.objectContaining({
+        label: 'server2 gets entry 1 from server1',
+        phrase: 'entry 1 from server1',
+      }),
+    );
+  });
+
   it('tells replies from requests', () => {
     const step = endOfScript(raft, {}, asked);
     const drawn = step.state.messages.map((message) => drawnMessage(step, message));
@@ -228,7 +239,7 @@ describe('the picture of consensus', () => {
       hue: 1,
       isReply: true,
       label: 'server2 votes for server1',
-      isPhrase: true,
+      phrase: 'server2 votes for server1',
     });
     expect(drawn.filter(({ isReply }) => isReply)).toHaveLength(1);
   });

@@ -94,7 +94,7 @@ export function pointOn({ start, bend, end }: Way, part: number): Point {
 export interface PlacedEnvelope extends Box, DrawnMessage {
   /** Their indices among the messages in flight. Empty for a message that is no longer in flight. */
   readonly messages: readonly number[];
-  /** Its type, which stands beside it if its label is no phrase or has no room. */
+  /** Its type, which stands beside it if it has no phrase, or no room for it. */
   readonly text: string;
   readonly way: Way;
   /** Where it has just been. Its tail points there. */
@@ -190,10 +190,11 @@ export function flightElement(
   const center = centerOf(placed);
   const local = ({ x, y }: Point) => ({ x: x - center.x, y: y - center.y });
   const { tail, dot } = dotElements(placed, local(placed.behind));
-  const label = labeled && labelBeside(placed, surface, labeled === 'phrase' && placed.isPhrase);
+  const label =
+    labeled && labelBeside(placed, surface, labeled === 'phrase' ? placed.phrase : undefined);
   const tip = boxAround(toward(center, placed.behind, 28), { width: 2, height: 2 });
   const hasTail = kind.includes('traveler') || !surface.taken.some((box) => overlaps(box, tip));
-  const tag = tagPiece(placed.label, surface.width - 8, 'pointed');
+  const tag = tagPiece(placed.phrase ?? placed.label, surface.width - 8, 'pointed');
   const above = keptOn(surface, boxAround({ x: center.x, y: center.y - 16 - tag.height / 2 }, tag));
   const motion = from === undefined ? '' : way.isBlocked ? 'bounces' : 'moves';
   const style = from && `${offsetText('', local(from))}; ${offsetText('hit-', local(way.end))}`;
@@ -212,8 +213,8 @@ export function flightElement(
 }
 
 /** The phrase of a message where it crosses no line, or else its type. */
-function labelBeside(placed: PlacedEnvelope, surface: Surface, hasPhrase: boolean) {
-  const phrases = hasPhrase ? [170, 120, 96].map((width) => labelPiece(placed.label, width)) : [];
+function labelBeside(placed: PlacedEnvelope, surface: Surface, phrase: string | undefined) {
+  const phrases = phrase ? [170, 120, 96].map((width) => labelPiece(phrase, width)) : [];
   const type = textPiece(cutTo(placed.text, 190, typefaces.code), typefaces.code, 'soft');
   const tail = [centerOf(placed), placed.behind];
   const placesOf = (piece: Piece) =>

@@ -77,9 +77,12 @@ export function frameOf(step: Step, options: FrameOptions, isOutgrown = false): 
     const own = peers.map((peer) => ({ ...peer, id: thing.id, name: thing.name, hue: 0 }));
     const badge = thing.badge ?? { text: 'term 10', hue: 0 };
     const later = [...new Map(own.map((one) => [JSON.stringify(one), one])).values()];
+    const mayFreeze =
+      run === undefined && thing.shape === 'tile' && Number(step.model.faults.pause?.max) > 0;
     return [
       thing,
       ...later,
+      ...(mayFreeze ? later.map((one) => ({ ...one, isFrozen: true })) : []),
       ...(isRing && run === undefined ? [{ ...thing, badge }] : []),
     ] as const;
   });

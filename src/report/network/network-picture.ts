@@ -171,8 +171,9 @@ function tiesAndHarms(
 }
 
 function isCrowded(things: readonly PlacedProcess[]): boolean {
-  const wholes = things.map(({ boxes }) => around(boxes));
-  return wholes.some((one, at) => wholes.slice(at + 1).some((other) => overlaps(one, other)));
+  const touches = (one: PlacedProcess, other: PlacedProcess) =>
+    one.boxes.some((box) => other.boxes.some((its) => overlaps(box, its)));
+  return things.some((one, at) => things.slice(at + 1).some((other) => touches(one, other)));
 }
 
 /** The space between the logs and the border of their plate. */
@@ -264,6 +265,7 @@ function placedChannel({ from, to, own }: Channel, placing: Placing): readonly P
       ...drawn,
       ...placeDot(way, surface, { width: size, height: size }),
       label: drawn.label + more,
+      phrase: drawn.phrase && drawn.phrase + more,
       text: onOneLine(last.type) + more,
       messages: group.map(({ index }) => index).reverse(),
     };

@@ -321,8 +321,8 @@ export interface DrawnMessage {
   readonly isReply: boolean;
   /** What it says: `server3 confirms entry 1`, or else its type and fields. */
   readonly label: string;
-  /** Whether the label is a phrase of the protocol. */
-  readonly isPhrase: boolean;
+  /** What is true of it while it is on its way: `a heartbeat from server1`. Undefined if its sentence doesn't tell. */
+  readonly phrase: string | undefined;
 }
 
 /** The fields of messages that say to which processes they belong, as in "the leader of term 2". */
@@ -349,13 +349,26 @@ export function drawnMessage(
   const owner = [from, to].find((id) => cast.looks.get(id)?.color === id);
   const ownHue = hueOf(cast, undefined, owner ?? from) || hueOf(cast, undefined, to);
   const says = saysOf(step.model, { kind: 'deliver', process: to, from, message });
+  const label = onOneLine(says === undefined ? eventText(message) : withNames(says, declared));
   return {
     number,
     hue: isNumbered && number !== undefined ? numberHue(number) : ownHue,
     isReply: isReply(step, envelope),
-    label: onOneLine(says === undefined ? eventText(message) : withNames(says, declared)),
-    isPhrase: says !== undefined,
+    label,
+    phrase: says && phraseOf(label, withNames(from, declared), withNames(to, declared)),
   };
+}
+
+/** The sentence of a delivery without its claim that the message has arrived. */
+function phraseOf(sentence: string, sender: string, receiver: string): string | undefined {
+  const after = (...starts: readonly string[]) => {
+    const start = starts.find((one) => sentence.startsWith(one));
+    return start && sentence.slice(start.length);
+  };
+  if (after(`${sender}'s `)) return /^(.+) (?:reaches|arrives)\b/.exec(sentence)?.[1];
+  if (after(`${sender} `, `the ${sender} `)) return sentence;
+  const news = after(`${receiver} hears that `, `${receiver} learns that `);
+  return news ? `to ${receiver}: ${news}` : after(`${receiver} gets `, `${receiver} receives `);
 }
 
 /** Whether a message goes back to the sender of the request that caused it. What answers a reply, or goes to several, is a new request. */
