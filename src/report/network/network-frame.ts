@@ -77,8 +77,9 @@ export function frameOf(step: Step, options: FrameOptions, isOutgrown = false): 
     const own = peers.map((peer) => ({ ...peer, id: thing.id, name: thing.name, hue: 0 }));
     const badge = thing.badge ?? { text: 'term 10', hue: 0 };
     const later = [...new Map(own.map((one) => [JSON.stringify(one), one])).values()];
-    const mayFreeze =
-      run === undefined && thing.shape === 'tile' && Number(step.model.faults.pause?.max) > 0;
+    // On a ring, ice has room anyway.
+    const isClient = thing.shape === 'tile' && first.some(({ role }) => role !== thing.role);
+    const mayFreeze = isClient && run === undefined && Number(step.model.faults.pause?.max) > 0;
     return [
       thing,
       ...later,
