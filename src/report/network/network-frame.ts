@@ -61,32 +61,13 @@ export function frameOf(step: Step, options: FrameOptions, isOutgrown = false): 
   ]);
   const found = known.get(key);
   if (found !== undefined) return found;
-  // Around a ring of discs, notes point outwards and get in nobody's way.
-  const isRing = first.length > 2 && first.every(({ shape }) => shape === 'disc');
-  const steps = run ?? [
-    start,
-    ...(isRing ? [] : sampleRun(step.model)),
-    ...(isOutgrown ? [step] : []),
-  ];
+  const steps = run ?? [start, ...laterSteps(step, first, isOutgrown)];
   const drawings = steps.map((one) => drawingOf(one, looksAt(one)));
   const all = steps.map((one, at) =>
     shownThings(one, drawings[at]?.things ?? [], looksAt(one), options),
   );
-  const members = (all[0] ?? []).map((thing) => {
-    const peers = all.flat().filter(({ role }) => role === thing.role);
-    const own = peers.map((peer) => ({ ...peer, id: thing.id, name: thing.name, hue: 0 }));
-    const badge = thing.badge ?? { text: 'term 10', hue: 0 };
-    const later = [...new Map(own.map((one) => [JSON.stringify(one), one])).values()];
-    // On a ring, ice has room anyway.
-    const isClient = thing.shape === 'tile' && first.some(({ role }) => role !== thing.role);
-    const mayFreeze = isClient && run === undefined && Number(step.model.faults.pause?.max) > 0;
-    return [
-      thing,
-      ...later,
-      ...(mayFreeze ? later.map((one) => ({ ...one, isFrozen: true })) : []),
-      ...(isRing && run === undefined ? [{ ...thing, badge }] : []),
-    ] as const;
-  });
+  const mayFreeze = Number(step.model.faults.pause?.max) > 0;
+  const members = membersOf(all, run === undefined ? { mayFreeze } : undefined);
   const hasEntries = (one: Step) => drawnAt(one).some((thing) => logOf(thing)?.items[0]);
   const hasGrid = logs === 'grid' && (run?.some(hasEntries) ?? true);
   const roleOf = (id: string) => first.find((thing) => thing.id === id)?.role;
@@ -99,6 +80,46 @@ export function frameOf(step: Step, options: FrameOptions, isOutgrown = false): 
   if (known.size > 8) known.clear();
   known.set(key, frame);
   return frame;
+}
+
+/** Around a ring of discs, notes point outwards and get in nobody's way. */
+function isRing(things: readonly DrawnThing[]): boolean {
+  return things.length > 2 && things.every(({ shape }) => shape === 'disc');
+}
+
+/** The steps that stand for a run that isn't known. */
+function laterSteps(
+  step: Step,
+  first: readonly DrawnThing[],
+  isOutgrown: boolean,
+): readonly Step[] {
+  return [...(isRing(first) ? [] : sampleRun(step.model)), ...(isOutgrown ? [step] : [])];
+}
+
+/**
+ * Each thing as it starts, and with all looks that its role has in some steps.
+ *
+ * @param unknown - What else can happen, if the steps are only a sample.
+ */
+function membersOf(
+  steps: readonly (readonly ShownThing[])[],
+  unknown?: { readonly mayFreeze: boolean },
+) {
+  const [first = []] = steps;
+  return first.map((thing) => {
+    const peers = steps.flat().filter(({ role }) => role === thing.role);
+    const own = peers.map((peer) => ({ ...peer, id: thing.id, name: thing.name, hue: 0 }));
+    const badge = thing.badge ?? { text: 'term 10', hue: 0 };
+    const later = [...new Map(own.map((one) => [JSON.stringify(one), one])).values()];
+    // On a ring, ice has room anyway.
+    const isClient = thing.shape === 'tile' && first.some(({ role }) => role !== thing.role);
+    return [
+      thing,
+      ...later,
+      ...(isClient && unknown?.mayFreeze ? later.map((one) => ({ ...one, isFrozen: true })) : []),
+      ...(unknown && isRing(first) ? [{ ...thing, badge }] : []),
+    ] as const;
+  });
 }
 
 /** @param rows - The number of logs in the grid, which is beside the plate or, without room, below it. */

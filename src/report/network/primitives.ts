@@ -288,6 +288,11 @@ const boxes = {
   sheet: { width: 156, height: 96, top: 12, bottom: 10 },
 };
 
+/** A value and the time that is left of it say what the state of a drum would. */
+function isStateImplied({ shape, isUp, bar, values }: DrawnThing): boolean {
+  return shape === 'drum' && isUp && bar !== undefined && values.length > 0;
+}
+
 /** What is inside a shape below its values: the badge of a sheet, or the bar of a drum. */
 function insetsOf(thing: DrawnThing, width: number): readonly Piece[] {
   const { shape, badge, bar } = thing;
@@ -305,10 +310,7 @@ function boxBody(thing: DrawnThing, { widthMax: slotWidth, isCompact, size }: Sl
   const room = widthMax - 2 * padding - indent;
   const face = spanOf(thing.name, typefaces.name) <= room ? typefaces.name : typefaces.strong;
   const name = nameIn(thing.name, room, face);
-  // A value and the time that is left of it say what the state would.
-  const isSaid =
-    thing.isUp && thing.bar !== undefined && thing.values.length > 0 && shape === 'drum';
-  const lines = linesOf(isSaid ? '' : stateOf(thing), room);
+  const lines = linesOf(isStateImplied(thing) ? '' : stateOf(thing), room);
   const words = Math.max(spanOf(name, face), ...lines.map((line) => spanOf(line, typefaces.small)));
   const ink = inkOf(thing);
   const valuesIn = (width?: number) =>
