@@ -8,13 +8,14 @@ folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
 
 main() {
-  local tarball xstate warnings
+  local tarball warnings
   tarball=$(packed)
-  xstate=$(node -p "require('./package.json').devDependencies.xstate")
   cp .ci/package-test/* "$folder"
   cd "$folder"
   echo '{ "private": true, "type": "module" }' >package.json
-  warnings=$(npm install --loglevel warn --no-audit --no-fund "./$tarball" "xstate@$xstate" 2>&1 >/dev/null)
+  # As docs/guide/install.md has it: without a version, npm chooses XState by the peers of the package.
+  warnings=$(npm install --loglevel warn --no-audit --no-fund --save-dev "./$tarball" xstate 2>&1 >/dev/null) ||
+    warnings+=' It failed.'
   if [[ -n $warnings ]]; then printf 'npm warns those who install the package:\n%s\n' "$warnings"; exit 1; fi
 
   exits 0 npm publish "./$tarball" --dry-run
