@@ -58,7 +58,8 @@ const excluded = {
 };
 
 /** The parts of tests that tune a search or call the lab's code. Like tests themselves, they may import anything. */
-const testParts = '^model-tests/(green/.*-rows|support/openings|symbolic/comparison)\\.ts$';
+const testParts =
+  '^model-tests/(green/.*-rows|support/(every-lesson|openings)|symbolic/comparison)\\.ts$';
 
 const ofLayers = rows.flatMap(({ path, imports, packages }) => {
   const from = { path: pattern(path), pathNot: [tests, testParts] };

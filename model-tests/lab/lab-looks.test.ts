@@ -296,3 +296,21 @@ describe('the looks of a user', () => {
     expect(drawingOf(step).problems[0]).toBe('The look of server1 threw Error: No look.');
   });
 });
+
+it.each([
+  [
+    { looks: { server1: () => ({}) } },
+    '"looks" has the key "server1", which is no role. Fix: use server.',
+  ],
+  [
+    { sentences: { sever: {} } },
+    '"sentences" has the key "sever", which is no role. Fix: use server.',
+  ],
+  [
+    { sentences: { server: { vote: 'votes' } } },
+    'The sentence for "vote" of server is no function.',
+  ],
+])('tells the author of a declaration that is never used: %j', (declared, problem) => {
+  const [step] = walk({ ...raft, ...declared } as unknown as Protocol, 'tiny', 7);
+  expect(drawingOf(step!).problems).toEqual([expect.stringContaining(problem)]);
+});

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
-import type { Browser, Page } from 'playwright-core';
+import type { Browser, Page, Response } from 'playwright-core';
 import { siteSections } from '../../src/report/header.ts';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { faultsIn } from '../support/axe.ts';
@@ -150,7 +150,7 @@ describe.runIf(isBuilt && hasBrowser)('the site in a browser', () => {
     });
     const page = await context.newPage();
     const errors: string[] = [];
-    const loads: Promise<number>[] = [];
+    const loads: Response[] = [];
     let isLoaded = false;
     page.once('load', () => (isLoaded = true));
     page.on('pageerror', (error) => errors.push(String(error)));
@@ -160,10 +160,13 @@ describe.runIf(isBuilt && hasBrowser)('the site in a browser', () => {
       if (!response.url().startsWith(server.url)) errors.push(`strayed: ${response.url()}`);
       // A figure that plays by itself loads the lab after the page.
       if (isLoaded && response.url().includes('/lab/')) return;
-      loads.push(response.body().then((body) => gzipSync(body).length));
+      loads.push(response);
     });
     await page.goto(server.url + path, { waitUntil: 'networkidle' });
-    const bytes = async () => (await Promise.all(loads)).reduce((sum, one) => sum + one, 0);
+    const bytes = async () => {
+      const bodies = await Promise.all(loads.map((response) => response.body()));
+      return bodies.reduce((sum, body) => sum + gzipSync(body).length, 0);
+    };
     return { page, errors, bytes, close: () => context.close() };
   }
 
@@ -257,7 +260,7 @@ describe.runIf(isBuilt && hasBrowser)('the site in a browser', () => {
     await page.goto(`${server.url}learn/index.html`);
     await page.getByText('All numbered lessons').click();
     await page.getByRole('link', { name: '8 · Two candidates, no leader' }).click();
-    await page.getByRole('heading', { name: 'Lesson 8: Two candidates, no leader' }).waitFor();
+    await page.getByRole('heading', { name: 'Two candidates, no leader' }).waitFor();
     await page.close();
   });
 

@@ -6,6 +6,7 @@ import {
   type ProcessLook,
   type SharedResource,
 } from './looks.ts';
+import { chartsEver, type Model } from './model.ts';
 import type { ProcessId } from './role.ts';
 
 /**
@@ -44,6 +45,42 @@ export const validResource: Validator<SharedResource | undefined> = (where, decl
     errors,
   };
 };
+
+const declarationErrors = new WeakMap<Model, readonly FaultlineError[]>();
+
+/** The `FL108` errors for the looks and sentences that are never used: those of no role, and sentences that are no functions. */
+export function unusedDeclarations(model: Model): readonly FaultlineError[] {
+  const errors = declarationErrors.get(model) ?? [...unknownRoles(model), ...nonFunctions(model)];
+  declarationErrors.set(model, errors);
+  return errors;
+}
+
+function unknownRoles({ protocol, processes }: Model): readonly FaultlineError[] {
+  const roles = new Set(processes.map(({ role }) => role));
+  // A role may exist only for other parameters.
+  const isUnknown = (key: string) => !roles.has(key) && chartsEver(protocol, key).next().done;
+  return (['looks', 'sentences'] as const).flatMap((field) =>
+    Object.keys(protocol[field])
+      .filter(isUnknown)
+      .map((key) => {
+        const meant = processes.find(({ id }) => id === key)?.role ?? [...roles].join(', ');
+        const problem = `"${field}" has the key "${key}", which is no role.`;
+        return new FaultlineError('FL108', problem, `use ${meant}.`);
+      }),
+  );
+}
+
+function nonFunctions({ protocol }: Model): readonly FaultlineError[] {
+  const fix = 'write a function, such as ({ process }) => `${process} asks`.';
+  return Object.entries(protocol.sentences).flatMap(([role, sentences]) =>
+    Object.entries<unknown>(isRecord(sentences) ? sentences : {})
+      .filter(([, sentence]) => sentence !== undefined && typeof sentence !== 'function')
+      .map(
+        ([name]) =>
+          new FaultlineError('FL108', `The sentence for "${name}" of ${role} is no function.`, fix),
+      ),
+  );
+}
 
 function errorsOf(check: Check, value: unknown, place: Place): readonly FaultlineError[] {
   try {

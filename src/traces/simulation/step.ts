@@ -3,7 +3,12 @@ import type { Partition } from '../../protocol/faults.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { Envelope } from '../../protocol/role.ts';
 import type { PastStep, ProcessLook, RunSoFar, SharedResource } from '../../protocol/looks.ts';
-import { validLook, validResource, type Validator } from '../../protocol/valid-look.ts';
+import {
+  unusedDeclarations,
+  validLook,
+  validResource,
+  type Validator,
+} from '../../protocol/valid-look.ts';
 import type { View } from '../../protocol/view.ts';
 import type { Action } from '../../engine/system/action.ts';
 import type { StateRecord } from '../../engine/system/view.ts';
@@ -412,7 +417,7 @@ export interface StateLooks {
 function looksOf(step: Step): StateLooks {
   const { view, run } = step;
   const { looks, resource } = step.model.protocol;
-  const problems: string[] = [];
+  const problems = unusedDeclarations(step.model).map(({ message }) => message);
   const ids = view.processes.map(({ id }) => id);
   const tried = <Look>(where: string, valid: Validator<Look>, lookOf: () => unknown) => {
     try {
