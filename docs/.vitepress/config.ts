@@ -86,33 +86,43 @@ const learn: DefaultTheme.SidebarItem[] = [
   { text: 'Model checking', items: learnPages.filter(({ link = '' }) => /\/\d/.test(link)) },
 ];
 
-const guide: DefaultTheme.SidebarItem[] = [
-  { text: 'Install it', link: '/guide/install' },
-  { text: 'Find races in your code', link: '/guide/races' },
-  { text: 'Check the machine you have', link: '/guide/your-machine' },
-  { text: 'Draw it', link: '/guide/draw' },
-  { text: 'Your first protocol', link: '/guide/first-protocol' },
-  { text: 'Write a spec', link: '/guide/write-a-spec' },
-  { text: 'Model the code you have', link: '/guide/model-your-code' },
-  { text: 'Charts with actors', link: '/guide/actors' },
-  { text: 'Failures and time', link: '/guide/failures' },
-  { text: 'Read a counterexample', link: '/guide/counterexamples' },
-  { text: 'Play with it in the lab', link: '/guide/lab' },
-  { text: 'Write a lesson', link: '/guide/write-a-lesson' },
-  { text: 'Liveness', link: '/guide/liveness' },
-  { text: 'Are my properties strong enough?', link: '/guide/mutants' },
-  { text: 'When there are too many states', link: '/guide/too-many-states' },
-  { text: 'Test a protocol and your code', link: '/guide/testing' },
-  { text: 'Run it for real', link: '/guide/run' },
-  { text: 'Compare logs with it', link: '/guide/logs' },
-  { text: 'Compare a log of states', link: '/guide/state-logs' },
-  { text: 'Build on etcd, Redis or ZooKeeper', link: '/guide/services' },
-  { text: 'Document it', link: '/guide/documentation' },
-  { text: 'Use it in CI', link: '/guide/ci' },
-  { text: 'Check a trillion states', link: '/guide/large-models' },
-  { text: 'Check on several machines', link: '/guide/cluster' },
-  { text: 'Coming from another tool', link: '/guide/coming-from' },
-];
+/** The pages of the guide by their file names, in groups. */
+const guidePages = {
+  Start: {
+    install: 'Install',
+    races: 'Find races in your code',
+    'first-protocol': 'Your first protocol',
+    'coming-from': 'Coming from other tools',
+  },
+  'Your machine': { 'your-machine': 'Check it', draw: 'Draw it', actors: 'Charts with actors' },
+  'Your protocol': {
+    'write-a-spec': 'Write a spec',
+    'model-your-code': 'Model your code',
+    failures: 'Failures and time',
+    liveness: 'Liveness',
+    counterexamples: 'Read a counterexample',
+    mutants: 'Test your properties',
+  },
+  'Show it': { lab: 'The lab', 'write-a-lesson': 'Write a lesson', documentation: 'Document it' },
+  'Use it': {
+    testing: 'Test your code',
+    run: 'Run it for real',
+    logs: 'Compare logs',
+    'state-logs': 'Compare logs of states',
+    services: 'etcd, Redis, ZooKeeper',
+    ci: 'Use it in CI',
+  },
+  'Large models': {
+    'too-many-states': 'Too many states',
+    'large-models': 'A trillion states',
+    cluster: 'Several machines',
+  },
+};
+
+const guide: DefaultTheme.SidebarItem[] = Object.entries(guidePages).map(([group, pages]) => ({
+  text: group,
+  items: Object.entries(pages).map(([name, text]) => ({ text, link: `/guide/${name}` })),
+}));
 
 const howItWorks: DefaultTheme.SidebarItem[] = [
   { text: 'How it works', link: '/how-it-works/', items: pagesOf('how-it-works') },
@@ -193,7 +203,7 @@ export default defineConfig({
     sidebar: {
       '/learn/': learn,
       '/protocols/': [{ text: 'Protocols', link: '/protocols/' }, ...protocolPages()],
-      '/guide/': [{ text: 'Guide', items: guide }],
+      '/guide/': guide,
       '/reference/': [
         {
           text: 'Reference',
