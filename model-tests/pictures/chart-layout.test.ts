@@ -153,15 +153,15 @@ describe('a small chart', () => {
       cart: { on: { checkout: { guard: 'hasItems', target: 'paying' } } },
       paying: {
         initial: 'reserving',
-        on: { cancel: 'canceled' },
+        on: { cancel: 'closed' },
         states: {
-          reserving: { on: { reserved: 'charging', soldOut: '#order.canceled' } },
+          reserving: { on: { reserved: 'charging', soldOut: '#order.closed' } },
           charging: { on: { paid: '#order.shipped', declined: 'waiting' } },
           waiting: { after: { 2000: 'charging' } },
         },
       },
       shipped: { type: 'final' },
-      canceled: { type: 'final' },
+      closed: { type: 'final' },
     },
   } as const;
   const noEngine: LayoutEngine = () => Promise.reject(new Error('The kernel is not needed.'));
@@ -174,7 +174,7 @@ describe('a small chart', () => {
     const [level = 0, ...others] = new Set(path.flatMap(({ points }) => points.map(({ y }) => y)));
     expect([path.length, others]).toEqual([3, []]);
     const below = states.filter(({ box }) => box.y > level).map(({ key }) => key);
-    expect(below).toEqual(['waiting', 'canceled']);
+    expect(below).toEqual(['waiting', 'closed']);
     const retry = arrows.filter(({ source, target }) =>
       [source, target].includes('paying.waiting'),
     );

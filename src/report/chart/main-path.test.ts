@@ -56,11 +56,21 @@ it('is missing if no arrow leaves the first state', () => {
 it('avoids the ways of a restart, and the state to which a timeout leads', () => {
   const { main } = flowIn({
     start: { always: [{ guard: 'hasLogged', target: 'committed' }, { target: 'waiting' }] },
-    waiting: { on: { no: 'aborted', yes: 'committed' }, after: { 5: 'aborted' } },
-    aborted: {},
+    waiting: { on: { no: 'quit', yes: 'committed' }, after: { 5: 'quit' } },
+    quit: {},
     committed: {},
   });
   expect(statesOf(main)).toEqual(['start', 'waiting', 'committed']);
+});
+
+it('avoids a state that is named like a failure, even if it is the only end', () => {
+  const { main } = flowIn({
+    start: { on: { lock: 'holding' } },
+    holding: { on: { drop: 'lost', unlock: 'releasing' } },
+    releasing: { on: { ok: 'start' } },
+    lost: {},
+  });
+  expect(statesOf(main)).toEqual(['start', 'holding', 'releasing']);
 });
 
 it('visits the states that the chart names, and ends at the last', () => {

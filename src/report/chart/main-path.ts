@@ -217,7 +217,8 @@ interface Passage {
 
 /**
  * How unusual the arrows of a chart are: 1 for a timeout, and for an arrow with the same ends as one. 2 for the failure
- * of an actor, and for the guarded choices of a first state that is left at once, which resume work after a restart.
+ * of an actor, for an arrow to a state that is named like a failure, and for the guarded choices of a first state that is
+ * left at once, which resume work after a restart.
  */
 function ranksIn({ states, arrows }: ChartOutline): (arrow: OutlineArrow) => number {
   const endsOf = ({ source, targets }: OutlineArrow) => JSON.stringify([source, targets]);
@@ -227,9 +228,13 @@ function ranksIn({ states, arrows }: ChartOutline): (arrow: OutlineArrow) => num
   const resumptions = new Set(isChoice ? first.slice(0, -1) : []);
   return (arrow) => {
     if (resumptions.has(arrow) || /\bonError(?:\[\d+\])?$/.test(arrow.name)) return 2;
+    if (arrow.targets.some((path) => failureName.test(path))) return 2;
     return timeouts.has(endsOf(arrow)) ? 1 : 0;
   };
 }
+
+/** A wrong guess only changes which line is thick. */
+const failureName = /abort|cancel|compensat|disconnect|error|expire|fail|lost|reject|undo/i;
 
 /** The way from a history state to its default. */
 function defaultArrow(source: string, target: string): OutlineArrow {
