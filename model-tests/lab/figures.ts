@@ -75,7 +75,7 @@ export function testFigures(): void {
     expect(sizes.worker).toBeLessThanOrEqual(215_000);
     expect(sizes.editor).toBeLessThanOrEqual(180_000);
     // Protocols that others build on are parts, too, and so is the symbolic search.
-    expect(sizes['all parts']).toBeLessThanOrEqual(490_000);
+    expect(sizes['all parts']).toBeLessThanOrEqual(465_000);
     console.log('Bytes of the lab, as gzip sends them:', sizes);
   });
 

@@ -59,7 +59,9 @@ export function testSurvival(): void {
       expect(hashes).toHaveLength(everySpec.length);
       for (const [at, hash] of hashes.entries()) {
         await page.goto(new URL(hash, page.url()).href);
-        await page.getByRole('heading', { name: titles[at] as string, exact: true }).waitFor();
+        await page
+          .getByRole('heading', { name: titles[at] as string, exact: true, level: 1 })
+          .waitFor();
         const { problems, place } = await page.evaluate<{ problems: string[]; place: string }>(
           `(${clickAround})(${2014 + at})`,
         );
