@@ -122,6 +122,8 @@ export function testOwnFile(): void {
     await replaceInEditor(page, 'oneBall: = invariant(', 'oneBall: invariant(');
     await replaceInEditor(page, 'messages.length <= 1', 'messages.length < 1');
     await result.getByText('oneBall is violated.').waitFor();
+    // The answer for the saved file says nothing about this text.
+    expect(await page.locator('.verdict').textContent()).not.toBe('No.');
     await clean(page, '#editor');
     await shot(page, 'editor-violation');
     await result.getByRole('button', { name: `Line ${line}` }).click();

@@ -30,6 +30,15 @@ export function testOwnProtocol(): void {
     expect(await placeIn(broken)).toBe('step 2 of 2');
   });
 
+  it('is checked without a click, and never gets the recorded answer of its namesake', async () => {
+    const page = await opened('#ping-pong');
+    await page.locator('.verdict', { hasText: /Yes|No\./ }).waitFor();
+    expect(await page.locator('.checked').textContent()).not.toContain('recorded');
+    expect(await placeIn(page)).toBe('step 0 of 0');
+    await page.locator('#mutation').selectOption('twoBalls');
+    await page.locator('.headline', { hasText: 'Yes. It is not true that' }).waitFor();
+  });
+
   it('opens at once, and is listed before the bundled protocols', async () => {
     const page = await opened('');
     expect(await page.locator('.lab h1').textContent()).toBe('Ping-pong');
