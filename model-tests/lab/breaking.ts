@@ -3,7 +3,7 @@ import { clean, doIt, linkOf, opened } from '../support/lab-browser.ts';
 
 /** Tests of mutations in the lab. All of them share one browser. */
 export function testBreaking(): void {
-  it('applies a mutation in the smallest model that fails, lets you guess the violated property, and reports whether you avoided it', async () => {
+  it('applies a mutation in the smallest model that fails, plays its run, and reports whether you avoided it', async () => {
     const page = await opened('#two-phase-commit/tiny');
     await page.locator('#mutation').selectOption('unilateral-abort-after-yes');
     const changes = page.locator('.changes li');
@@ -13,17 +13,9 @@ export function testBreaking(): void {
       'participants: 1, not 2',
       'crashes: 0, not 1',
     ]);
-    const fall = page.locator('.fall');
-    await fall.getByRole('button', { name: 'stability' }).click();
-    expect(await fall.textContent()).toContain('by hand in 5 steps');
     await clean(page, '#model');
-    await fall.getByRole('button', { name: 'Find it' }).click();
-    await fall.getByText(/^Not quite: your guess holds\. The bug violates “.*decide/).waitFor();
-    await clean(page, '#model');
-    await page
-      .locator('[data-found=agreement]')
-      .getByRole('button', { name: 'Show the counterexample (5 steps)' })
-      .click();
+    await page.locator('.checked', { hasText: '5 steps.' }).waitFor();
+    await page.getByRole('button', { name: 'Watch', exact: true }).click();
     await page.locator('#found').getByRole('button', { name: 'Try to avoid it' }).click();
     const avoiding = page.locator('#avoiding [role=status]');
     await doIt(page, 'deliver commit coordinator → participant1');

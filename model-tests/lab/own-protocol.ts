@@ -36,7 +36,7 @@ export function testOwnProtocol(): void {
     expect(await page.locator('.checked').textContent()).not.toContain('recorded');
     expect(await placeIn(page)).toBe('step 0 of 0');
     await page.locator('#mutation').selectOption('twoBalls');
-    await page.locator('.headline', { hasText: 'Yes. It is not true that' }).waitFor();
+    await page.locator('.headline', { hasText: 'Yes. This can fail' }).waitFor();
   });
 
   it('opens at once, and is listed before the bundled protocols', async () => {

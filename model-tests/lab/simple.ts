@@ -20,10 +20,11 @@ export function testSimple(): void {
         await page.locator(`.action[data-label^="deliver ${message}("]`).first().click();
       }
       for (const move of ['Freeze', 'Heal', 'Crash']) {
+        expect(await headline.textContent()).toContain('No. At most');
         await page.locator('.moves').getByRole('button', { name: move }).click();
       }
       await page.locator('.place', { hasText: 'step 6 of 6' }).waitFor();
-      // The recorded check had neither of these failures.
+      // The recorded check had each of these failures, but not both.
       expect(await headline.textContent()).toContain('Not known yet');
       expect((await page.locator('.marks li').allTextContents()).slice(1)).toEqual(
         ['elected', 'freezes', 'wakes', 'crashes'].map((verb) => `server2 ${verb}`),

@@ -29,6 +29,10 @@ export async function openingOf(protocol: Protocol) {
   const size = sizes[protocol.id];
   const unmodeled = withoutCrashes.includes(protocol.id) ? ['crash'] : [];
   const question = { statesMax: usualSearch.statesMax, unmodeled };
-  const headline = await findAnswer(protocol, settingsFor(protocol.id, size), question);
+  // A link with the name of a size would open the task about that size, too.
+  const values = Object.entries(protocol.sizes[size ?? ''] ?? {});
+  const parameters = Object.fromEntries(values.map(([name, value]) => [name, String(value)]));
+  const settings = { ...settingsFor(protocol.id, undefined), parameters };
+  const headline = await findAnswer(protocol, settings, question);
   return { size, unmodeled, headline };
 }

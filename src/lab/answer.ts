@@ -3,7 +3,7 @@ import type { SliceOptions } from '../engine/verdict/slices.ts';
 import type { CheckProgress } from '../engine/verdict/verdict.ts';
 import { FaultlineError } from '../errors.ts';
 import type { Model } from '../protocol/model.ts';
-import { weak, type Property } from '../protocol/property.ts';
+import { isLiveness, weak, type Property } from '../protocol/property.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import { neverText } from '../report/text/check-text.ts';
 import { suitsSymbolic } from '../report/text/symbolic-text.ts';
@@ -86,10 +86,17 @@ export async function findAnswer(
     ...(isCut || isHarmed() || others.length === 0 ? [] : [assumed]),
   ];
   const worst = worstFound([whole, ...others]);
+  // A search that has assumed repairs says less about liveness than one of the same model that doesn't.
+  const covered = others.flatMap((one) => {
+    const { word, line } = headlineOf(one, []);
+    const { budgets } = one.settings;
+    const isExact = budgets.crash === 1 || !Object.values(one.model.properties).some(isLiveness);
+    return headline.word === 'No' && word === 'No' && isExact ? { budgets, line } : [];
+  });
   const hasMore = [whole, ...others].some(({ checked }) => checked.ending === 'statesMax');
   return {
     ...headline,
-    ...(worst === undefined ? { hasMore } : runOf(worst.searched.settings, worst)),
+    ...(worst === undefined ? { hasMore, covered } : runOf(worst.searched.settings, worst)),
     details,
   };
 }

@@ -75,10 +75,12 @@ export function verdictFor(shown: OpenModel): Verdict | undefined {
   const { headline, size } = entry.opening;
   const [usual, recorded] = [settingsFor(entry.name, undefined), settingsFor(entry.name, size)];
   const isOpen = (settings: Settings) => isSameModel(model, modelFor(model.protocol, settings));
-  if (!isOpen(usual) && !isOpen(recorded)) return undefined;
-  const isSmaller = !isOpen(recorded);
-  const line =
-    headline.line + (isSmaller && headline.word === 'No' ? ' This page shows a larger model.' : '');
+  const exact = [{ budgets: {}, line: headline.line }, ...(headline.covered ?? [])].find(
+    ({ budgets }) => isOpen({ ...recorded, budgets }),
+  );
+  const isSmaller = exact === undefined;
+  if (isSmaller && !isOpen(usual)) return undefined;
+  const line = exact?.line ?? `${headline.line} That is a smaller model than this one.`;
   const note = `This check${isSmaller ? ` of the size “${size}”` : ''} was recorded, and Faultline’s tests repeat it.`;
   const repeat = () => lookForAnswer(usualSearch.statesMax, recorded);
   return { ...withWatch(shown, headline), line, details: [...headline.details, note], repeat };

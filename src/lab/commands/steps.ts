@@ -157,23 +157,6 @@ export function loadSteps(
       : [`Only ${steps} of the ${actions.length} steps of the trace are possible.`];
 }
 
-/** The reader's guess which property a mutation violates. */
-const foreseen = signal<{ readonly mutation: string; readonly property: string } | undefined>(
-  undefined,
-);
-
-/** The reader's guess which property is violated; undefined if there is none. */
-export function guessedProperty({ settings }: OpenModel): string | undefined {
-  const said = foreseen.value;
-  return said?.mutation === settings.mutation ? said?.property : undefined;
-}
-
-/** Stores the reader's guess which property is violated. */
-export function guessProperty(property: string): void {
-  const mutation = open.value?.settings.mutation;
-  if (mutation !== undefined) foreseen.value = { mutation, property };
-}
-
 /**
  * Applies a mutation in the smallest model that shows the bug. Without a mutation, restores the protocol and keeps
  * the model, so that both can be compared.
@@ -181,7 +164,6 @@ export function guessProperty(property: string): void {
 export function applyMutation(mutation: string | undefined): void {
   const shown = open.value;
   if (shown === undefined) return;
-  foreseen.value = undefined;
   if (mutation !== undefined) {
     changeModel({ mutation, size: undefined, parameters: {}, budgets: {} });
     return;

@@ -152,7 +152,7 @@ describe('headlineOf', () => {
     const smaller = searched({ loss: 1 }, { properties: [violated('fine', 'holds')] });
     expect(headlineOf(searched({ loss: 3 }, cutOff), [smaller]).details.slice(1)).toEqual([
       'The first 1,200 states with 2 servers and 3 dropped messages: no violation.',
-      'All 1,200 states with 2 servers and 1 dropped message: a violation of fine.',
+      'All 1,200 states with 2 servers and 1 dropped message: this can fail: “all is fine”.',
     ]);
   });
 
@@ -187,8 +187,8 @@ describe('headlineOf', () => {
     const weak = searched({ crash: 1 }, { properties: [violated('fine', 'violated', 1)] });
     expect(headlineOf(weak, [])).toMatchObject({
       word: 'Yes',
-      claim: 'It is not true that all is fine.',
-      line: '2 steps, 2 pauses, and it stays that way forever.',
+      claim: 'This can fail: “all is fine”.',
+      line: '2 steps, 2 pauses. The run never ends.',
     });
     const paused = searched({ pause: 1 }, { properties: [violated('safe', 'violated')] });
     expect(headlineOf(weak, [paused]).details[0]).toMatch(/^The run violates/);

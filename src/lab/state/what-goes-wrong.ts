@@ -82,7 +82,11 @@ function isSafe({ model, checked: { symbolic, verdict, ending, properties } }: S
  */
 export function headlineOf(whole: Searched, others: readonly Searched[]): Headline {
   const searches = [whole, ...others];
-  const details = searches.map(searchText);
+  const options = Object.entries(whole.model.parameters).flatMap(([name, value]) =>
+    value === false || value === 0 || isCount(name, value) ? [] : `${name} = ${value}`,
+  );
+  const optionsText = options.length === 0 ? [] : [`Other parameters: ${options.join(', ')}.`];
+  const details = [...searches.map(searchText), ...optionsText];
   const worst = worstFound(searches);
   if (worst !== undefined) {
     const { searched, property, trace, isKnown, isEndless } = worst;
@@ -114,20 +118,23 @@ export function headlineOf(whole: Searched, others: readonly Searched[]): Headli
 
 /** The headline for a run that violates a property: its harm, and what it takes. */
 export function harmHeadline(
-  { properties }: Model,
+  model: Model,
   name: string,
   steps: readonly Action[],
   isEndless: boolean,
 ): Headline {
-  const { says = name, harm = `it is not true that ${says}` } = properties[name] ?? {};
   const failures = Object.values(faultKinds).flatMap((fault) => {
     const { length } = steps.filter(({ kind }) => 'cause' in fault && kind === fault.action);
     const [one, many] = fault.noun;
     return length === 0 ? [] : length === 1 ? `one ${one}` : `${length} ${many}`;
   });
-  const end = isEndless ? ', and it stays that way forever' : '';
+  const end = isEndless ? '. The run never ends' : '';
   const line = `${[counted(steps.length, 'step'), ...failures].join(', ')}${end}.`;
-  return { word: 'Yes', claim: `${capitalized(harm)}.`, line, details: [] };
+  return { word: 'Yes', claim: `${capitalized(harmOf(model, name))}.`, line, details: [] };
+}
+
+function harmOf({ properties }: Model, name: string): string {
+  return properties[name]?.harm ?? `this can fail: “${properties[name]?.says ?? name}”`;
 }
 
 /** The property that the first mutation breaks is the one that the protocol is about. Else it is the first one. */
@@ -153,7 +160,8 @@ function searchText(searched: Searched): string {
       one.verdict === verdict && !showsWitness(one.kind) ? one.name : [],
     );
   const [violated, open] = [namesOf('violated'), ending === 'complete' ? namesOf('unknown') : []];
-  const found = violated.length === 0 ? 'no violation' : `a violation of ${list.format(violated)}`;
+  const harms = new Set(violated.map((name) => harmOf(searched.model, name)));
+  const found = [...harms].join('; ') || 'no violation';
   const undecided = open.length === 0 ? '' : ` Undecided: ${list.format(open)}.`;
   const bounded = properties.some(({ verdict }) => verdict === 'holds in bounds');
   const bounds = bounded ? ' Runs were followed only within the bounds of the model.' : '';
@@ -164,9 +172,7 @@ function searchText(searched: Searched): string {
 function statesText({ model, checked: { distinct, symbolic, ending } }: Searched): string {
   const counters: readonly string[] = allFaultKinds.map((kind) => faultKinds[kind].counter);
   const numbers = Object.entries(model.parameters).flatMap(([name, value]) =>
-    typeof value === 'number' && value > 0 && !counters.includes(name)
-      ? amountText(name, value)
-      : [],
+    isCount(name, value) && value > 0 && !counters.includes(name) ? amountText(name, value) : [],
   );
   const count = BigInt(symbolic?.states ?? distinct).toLocaleString('en');
   return `${ending === 'complete' ? 'all' : 'the first'} ${count} states ${faultBudgetText(model, numbers)}`;
@@ -180,8 +186,13 @@ function oneFailureText(model: Model): string {
 /** A parameter with its value: `3 servers`, `1 entry`, `margin 2`. */
 export function amountText(name: string, value: number | string | boolean): string {
   const words = name.replace(/[A-Z]/g, ' $&').toLowerCase();
-  if (typeof value !== 'number' || !/[^su]s$/.test(name)) return `${words} ${value}`;
+  if (!isCount(name, value)) return `${words} ${value}`;
   return counted(value, words.replace(/ies$/, 'y').replace(/(?<=sh|ch|ss)es$|s$/, ''), words);
+}
+
+/** Whether a parameter is a number of things, as `servers` is and `margin` isn't. */
+function isCount(name: string, value: unknown): value is number {
+  return typeof value === 'number' && /[^su]s$/.test(name);
 }
 
 /**

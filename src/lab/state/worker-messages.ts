@@ -50,6 +50,8 @@ export interface Headline {
   readonly details: readonly string[];
   /** The link to a run that goes wrong, and the property that it violates. */
   readonly run?: { readonly link: string; readonly property: string };
+  /** For a No, the further failures that it covers, each with its own line. */
+  readonly covered?: readonly (Pick<Settings, 'budgets'> & { readonly line: string })[];
   /** Whether a search with a higher limit could tell more. */
   readonly hasMore?: boolean;
 }

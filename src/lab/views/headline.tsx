@@ -42,9 +42,14 @@ export function VerdictHeadline({ shown, children }: VerdictProps) {
   // An answer about a mutation must not read as one about the protocol.
   const bug = model.protocol.mutations[model.mutation ?? '']?.says;
   const question = `${bug === undefined ? '' : ' with a bug'}: can it go wrong?`;
+  // On a phone, the claim has a line of its own, with half the room. Elsewhere, a button may stand beside it.
+  const beside = word === 'No' ? 0 : 11;
+  const length = isNarrow.value
+    ? 2 * Math.max(claim.length, (entry.title + question).length + 5)
+    : (entry.title + question + claim).length + beside;
   return (
     <section class="lead" id="verdict" aria-label="Verdict">
-      <div class={`headline ${headlineSize(`${entry.title}${question}${claim}`)}`}>
+      <div class={`headline ${headlineSize({ length })}`}>
         <h1 class="ask">{entry.title}</h1>
         <span class="ask">{question}</span>{' '}
         <span class={`verdict ${sign?.tone ?? ''}`}>
@@ -89,7 +94,7 @@ export function VerdictHeadline({ shown, children }: VerdictProps) {
 }
 
 /** The class of a headline. The longer it is, the smaller its type, so that the picture stays in place. */
-export function headlineSize({ length }: string): string {
+export function headlineSize({ length }: { readonly length: number }): string {
   return length <= 62 ? 'short' : length <= 165 ? 'long' : 'longest';
 }
 

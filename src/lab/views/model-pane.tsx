@@ -1,16 +1,7 @@
 import { useMemo } from 'preact/hooks';
 import type { Parameter } from '../../protocol/parameters.ts';
-import type { Mutation } from '../../protocol/protocol.ts';
 import { selectedNode } from '../../traces/simulation/run.ts';
-import { startChecking } from '../commands/check-model.ts';
-import {
-  applyMutation,
-  beginIn,
-  changeModel,
-  guessProperty,
-  guessedProperty,
-  isSmallest,
-} from '../commands/steps.ts';
+import { applyMutation, beginIn, changeModel, isSmallest } from '../commands/steps.ts';
 import {
   mutationChanges,
   faultBudgets,
@@ -18,7 +9,7 @@ import {
   sizeText,
   type FaultBudget,
 } from '../session/faults.ts';
-import { checking, lessonPlace, open, type OpenModel } from '../state/lab.ts';
+import { lessonPlace, open, type OpenModel } from '../state/lab.ts';
 import { isNarrow, reveal } from '../state/layout.ts';
 import { amountText } from '../state/what-goes-wrong.ts';
 import type { CheckedModel } from '../state/worker-messages.ts';
@@ -225,8 +216,6 @@ function MutationChooser({ shown }: { readonly shown: OpenModel }) {
         <>
           <p class="broken">Deliberate bug: {broken.says}.</p>
           <Changes shown={shown} />
-          {/* A lesson asks its own questions. */}
-          {lessonPlace.value === undefined && <Fall shown={shown} mutation={broken} />}
         </>
       )}
     </>
@@ -258,91 +247,4 @@ function Changes({ shown }: { readonly shown: OpenModel }) {
       )}
     </details>
   );
-}
-
-interface FallProps {
-  readonly shown: OpenModel;
-  readonly mutation: Mutation;
-}
-
-/** Asks which property is violated, then shows the result of the checker. */
-function Fall({ shown, mutation }: FallProps) {
-  const known = checking.value;
-  if (known.kind === 'done') {
-    return <Answer shown={shown} mutation={mutation} checked={known.checked} />;
-  }
-  return (
-    <div class="fall">
-      <Question shown={shown} mutation={mutation} />
-      {mutation.steps !== undefined && isSmallest(shown) && (
-        <p>You can find it by hand in {mutation.steps} steps, or let the checker find it.</p>
-      )}
-      {known.kind !== 'running' && (
-        <button type="button" onClick={() => startChecking()}>
-          Find it
-        </button>
-      )}
-    </div>
-  );
-}
-
-function Question({ shown, mutation }: FallProps) {
-  const { model } = shown;
-  const said = guessedProperty(shown);
-  const expected = model.protocol.expectationsFor(model.parameters);
-  const asked = Object.entries(model.properties).filter(
-    ([name, { kind }]) =>
-      name === mutation.violates || (kind !== 'reachable' && expected[name] !== 'violated'),
-  );
-  return (
-    <>
-      <p id="fall-question">
-        <strong>Which property is violated?</strong> Guess before you run the checker.
-      </p>
-      <p class="actions" role="group" aria-labelledby="fall-question">
-        {asked.map(([name, { says }]) => (
-          <button
-            type="button"
-            class="guess"
-            key={name}
-            aria-pressed={said === name}
-            onClick={() => guessProperty(name)}
-          >
-            {says} <code class="quiet">{name}</code>
-          </button>
-        ))}
-      </p>
-    </>
-  );
-}
-
-function Answer({ shown, mutation, checked }: FallProps & { readonly checked: CheckedModel }) {
-  const said = guessedProperty(shown);
-  const fallen = checked.properties.filter(
-    ({ name, verdict, expected }) =>
-      verdict === 'violated' && (name === mutation.violates || expected === 'holds'),
-  );
-  const main = fallen.find(({ name }) => name === mutation.violates) ?? fallen[0];
-  if (main === undefined) return <p class="fall">{nothingText(mutation, checked)}</p>;
-  const isRight = fallen.some(({ name }) => name === said);
-  const isOpen = checked.properties.some((one) => one.name === said && one.verdict === 'unknown');
-  return (
-    <p class="fall reached" role="status">
-      {said !== undefined && (
-        <strong class={isRight ? 'good' : 'bad'}>
-          {isRight
-            ? 'You guessed right. '
-            : `Not quite: your guess ${isOpen ? 'has no known violation' : 'holds'}. `}
-        </strong>
-      )}
-      The bug violates “{main.says}”.
-    </p>
-  );
-}
-
-/** Either the model is too small to show the bug, or the counterexample is beyond the state limit. */
-function nothingText({ steps }: Mutation, { ending, distinct }: CheckedModel): string {
-  if (ending === 'complete') return 'No property is violated in this model.';
-  const needed = steps === undefined ? '' : `: it needs ${steps} steps`;
-  return `No violation was found in the first ${distinct.toLocaleString('en')} states${needed}.`;
 }
