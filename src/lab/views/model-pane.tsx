@@ -12,7 +12,6 @@ import {
 import { lessonPlace, open, type OpenModel } from '../state/lab.ts';
 import { isNarrow, reveal } from '../state/layout.ts';
 import { amountText } from '../state/what-goes-wrong.ts';
-import type { CheckedModel } from '../state/worker-messages.ts';
 import { Pane } from './pane.tsx';
 
 /** The mutation, parameters and fault budgets of the model. */
