@@ -128,7 +128,7 @@ export interface StoryPart {
   readonly say: string;
   /** The labels of the steps. At least one. `*` stands for any text: `deliver vote* server2 → server1`. */
   readonly steps: readonly string[];
-  /** Replaces the `picks` of the stage, once the steps have been taken. */
+  /** Replaces the `picks` of the stage during this part. */
   readonly picks?: number;
   /** What a user, who is not part of the protocol, has asked of a process. The picture shows it beside the process. */
   readonly request?: { readonly to: string; readonly text: string };

@@ -10,6 +10,7 @@ import {
 } from '../../lessons/follow-lesson.ts';
 import {
   compareLessons,
+  storyParts,
   type Lesson,
   type Refutation,
   type StoryPart,
@@ -128,11 +129,8 @@ export function returnToStory(): boolean {
 
 /** All actions of a story, from the initial state on. */
 const actionsOfStory = memoizeLast(({ lesson, stage }: LessonPlace, stepper: ModelStepper) => {
-  const own = lesson.stages[stage];
-  const steps = [
-    ...stageStart(lesson, stage).steps,
-    ...(own === undefined ? [] : stepsOfStage(own)),
-  ];
+  const parts = storyParts(lesson.stages[stage]);
+  const steps = [stageStart(lesson, stage), ...parts].flatMap((one) => one.steps);
   const { session } = follow(begin(stepper), { steps });
   return branchOf(session).flatMap(({ taken }) => taken?.action ?? []);
 });

@@ -1,28 +1,23 @@
 import { useMemo } from 'preact/hooks';
 import { followEndings } from '../../lessons/follow-lesson.ts';
-import type { StageComparison } from '../../lessons/lesson.ts';
 import { endingPicture } from '../../report/network/ending-picture.ts';
 import { pictureElement } from '../../report/svg.ts';
 import { lessonPlace, type OpenProtocol } from '../state/lab.ts';
 import { Icon } from './header.tsx';
+import { comparisonNow } from './lesson-text.tsx';
 import { FittedPicture, PictureView } from './picture.tsx';
 
-interface ComparisonProps {
-  readonly shown: OpenProtocol;
-  readonly comparison: StageComparison;
-}
-
 /** Two ways in which the run of the main picture can end: with harm, and with its repair. */
-export function ComparisonPanels({ shown: { loaded }, comparison }: ComparisonProps) {
+export function ComparisonPanels({ shown: { loaded } }: { readonly shown: OpenProtocol }) {
   const place = lessonPlace.value;
   const endings = useMemo(
     () => (place === undefined ? [] : followEndings(loaded.protocol, place.lesson, place.stage)),
-    [comparison],
+    [place],
   );
   return (
     <>
       <h2 class="first-picture">
-        <span class="n">1</span> {comparison.title}
+        <span class="n">1</span> {comparisonNow.value?.title}
       </h2>
       {endings.map((ending, index) => (
         <section key={index} class={`plate ending${ending.isHarm ? ' harmful' : ''}`}>

@@ -124,8 +124,7 @@ export function Panes({ shown }: ShownProps) {
 /** What the reader can do now: answer, cause a failure, or take a step. There is no list while time passes. */
 export function YourMove({ shown }: ShownProps) {
   const place = lessonPlace.value;
-  const comparison = comparisonNow.value;
-  if (comparison !== undefined) return <ComparisonPanels {...{ shown, comparison }} />;
+  if (comparisonNow.value !== undefined) return <ComparisonPanels shown={shown} />;
   if (storyNow.value !== undefined && isGuided.value) return null;
   return (
     <div class="plate move">

@@ -5,6 +5,7 @@ import { lessonWork, setStudentName, studentName } from '../state/homework.ts';
 export function SaveAnswers() {
   if (Object.keys(lessonWork.value).length === 0) return null;
   const name = studentName.value.trim();
+  const words = name.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? ['answers'];
   const text = homeworkToJson({ name, lessons: lessonWork.value });
   return (
     <p class="buttons save-answers">
@@ -18,7 +19,7 @@ export function SaveAnswers() {
       </label>
       {name !== '' && (
         <a
-          download={`${fileNameOf(name)}.json`}
+          download={`${words.join('-')}.json`}
           href={`data:application/json,${encodeURIComponent(text)}`}
         >
           Save answers
@@ -26,9 +27,4 @@ export function SaveAnswers() {
       )}
     </p>
   );
-}
-
-function fileNameOf(name: string): string {
-  const words = name.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? ['answers'];
-  return words.join('-');
 }
