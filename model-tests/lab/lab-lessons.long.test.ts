@@ -306,7 +306,7 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
     const page = await opened('#raft?n=two-candidates.2');
     await page.getByRole('button', { name: 'Show me' }).click();
     expect(await page.locator('.reached').textContent()).toMatch(
-      /^The answer is: No: a server has one vote/,
+      /^The answer is “No: a server has one vote/,
     );
     const foreseen = await opened('#raft?n=two-candidates.6');
     const states = foreseen.locator('.choices.states button');

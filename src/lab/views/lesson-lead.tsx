@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import { placeInCourse, teachersPage } from '../../lessons/courses.ts';
-import { splitHeadline } from '../../lessons/lesson.ts';
+import { splitHeadline, storyParts } from '../../lessons/lesson.ts';
 import {
   beginStage,
   continueStory,
@@ -87,12 +87,13 @@ function textsNow({ lesson: { title, outcome } }: LessonPlace) {
   return stage === undefined ? { headline: end, rest: '' } : splitHeadline(stage.say, stage.kind);
 }
 
-/** A bar for each stage or, if the lesson is only a story, for each sentence. */
+/** A bar for each stage or, if the lesson has only stories, for each sentence. */
 function Progress({ place: { lesson, stage } }: PlaceProps) {
-  const { length } = lesson.stages;
-  const story = length === 1 ? storyNow.value : undefined;
-  const [now, count] =
-    story === undefined ? [stage + 1, length] : [story.told + 1, story.parts + 1];
+  const isAllTold = lesson.stages.every(({ kind }) => kind === 'tell');
+  const bars = lesson.stages.map((one) => (isAllTold ? storyParts(one).length + 1 : 1));
+  const barsBefore = (end: number) => bars.slice(0, end).reduce((sum, one) => sum + one, 0);
+  const told = isAllTold ? (storyNow.value?.told ?? 0) : 0;
+  const [now, count] = [barsBefore(stage) + told + 1, barsBefore(bars.length)];
   if (count === 1 && now === 1) return null;
   return (
     <>

@@ -47,7 +47,7 @@ export function StageOutcome() {
       <p>
         {stage.kind === 'ask' || stage.kind === 'foresee' ? (
           <strong>
-            {stageAnswer.value?.isShown ? `The answer is: ${rightAnswer(stage)}` : verdict}.{' '}
+            {stageAnswer.value?.isShown ? `The answer is “${rightAnswer(stage)}”` : verdict}.{' '}
           </strong>
         ) : (
           storyNow.value?.parts !== 0 && <Icon name={isWrong ? 'cross' : 'check'} />
