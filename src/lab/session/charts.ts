@@ -17,8 +17,6 @@ export interface ClosedArrow {
   readonly arrow: OutlineArrow;
   /** The reason, as a phrase. */
   readonly why: string;
-  /** How far the transition is from being possible. A false guard is nearer than a message that was never sent. */
-  readonly distance: number;
 }
 
 /** The facts needed to explain why a transition is not possible. */
@@ -59,24 +57,18 @@ function isClosed({ active, ways }: ChartNow, { source, name }: OutlineArrow): b
   return active.has(source) && !ways.has(name);
 }
 
-/** The transitions of a process that are not possible now, starting with the nearest. */
+/** The transitions of a process that are not possible now. */
 export function closedArrows(chart: ChartNow, around: GuardSurroundings): readonly ClosedArrow[] {
   const { id, outline } = chart;
   if (!chart.isUp) return [];
   return outline.arrows
     .filter((arrow) => isClosed(chart, arrow))
-    .map((arrow) => {
-      const [distance, why] = whyNot(chart, arrow, around);
-      return { process: id, arrow, why, distance };
-    })
-    .sort((one, other) => one.distance - other.distance);
+    .map((arrow) => ({ process: id, arrow, why: whyNot(chart, arrow, around) }));
 }
 
-type Reason = readonly [distance: number, why: string];
-
-function whyNot(chart: ChartNow, arrow: OutlineArrow, around: GuardSurroundings): Reason {
+function whyNot(chart: ChartNow, arrow: OutlineArrow, around: GuardSurroundings): string {
   const process = around.record.processes.find(({ id }) => id === chart.id);
-  if (process?.paused === true) return [2, `${chart.id} is frozen`];
+  if (process?.paused === true) return `${chart.id} is frozen`;
   switch (arrow.kind) {
     case 'event':
       return whyNoEvent(chart, arrow, around);
@@ -85,12 +77,12 @@ function whyNot(chart: ChartNow, arrow: OutlineArrow, around: GuardSurroundings)
     case 'always':
     case 'done':
       return arrow.guard === null
-        ? [1, 'it is taken automatically']
-        : [1, guardIsFalse(arrow, chart, around)];
+        ? 'it is taken automatically'
+        : guardIsFalse(arrow, chart, around);
   }
 }
 
-function whyNoEvent(chart: ChartNow, arrow: OutlineArrow, around: GuardSurroundings): Reason {
+function whyNoEvent(chart: ChartNow, arrow: OutlineArrow, around: GuardSurroundings): string {
   const { id } = chart;
   const { trigger } = arrow;
   const comes = around.enabled.some(
@@ -101,16 +93,16 @@ function whyNoEvent(chart: ChartNow, arrow: OutlineArrow, around: GuardSurroundi
   if (comes) return rivalTakes(arrow, chart, around);
   if ((around.stimuli.get(id) ?? []).includes(trigger)) {
     return arrow.guard === null
-      ? [1, `the environment cannot send ${trigger} now`]
-      : [0, guardIsFalse(arrow, chart, around)];
+      ? `the environment cannot send ${trigger} now`
+      : guardIsFalse(arrow, chart, around);
   }
   const isSent = around.record.messages.some(({ to, type }) => to === id && type === trigger);
   return isSent
-    ? [1, `${trigger} is in flight, but cannot be delivered now`]
-    : [3, `no ${trigger} is in flight to ${id}`];
+    ? `${trigger} is in flight, but cannot be delivered now`
+    : `no ${trigger} is in flight to ${id}`;
 }
 
-function whyNoTimeout(chart: ChartNow, arrow: OutlineArrow, around: GuardSurroundings): Reason {
+function whyNoTimeout(chart: ChartNow, arrow: OutlineArrow, around: GuardSurroundings): string {
   const { id } = chart;
   const { trigger } = arrow;
   const fires = around.enabled.some(
@@ -118,17 +110,17 @@ function whyNoTimeout(chart: ChartNow, arrow: OutlineArrow, around: GuardSurroun
   );
   if (fires) return rivalTakes(arrow, chart, around);
   const process = around.record.processes.find((one) => one.id === id);
-  if (process?.timers.includes(trigger) !== true) return [2, `the timer ${trigger} is not running`];
+  if (process?.timers.includes(trigger) !== true) return `the timer ${trigger} is not running`;
   const left = process.ticks?.[trigger];
   return left === undefined || left === 0
-    ? [1, `the timer ${trigger} may not fire while the one it waits for can still answer`]
-    : [1, `the timer ${trigger} fires in ${left} ${left === 1 ? 'tick' : 'ticks'}`];
+    ? `the timer ${trigger} may not fire while the one it waits for can still answer`
+    : `the timer ${trigger} fires in ${left} ${left === 1 ? 'tick' : 'ticks'}`;
 }
 
 /** The event can arrive, but it takes another transition. */
-function rivalTakes(arrow: OutlineArrow, chart: ChartNow, around: GuardSurroundings): Reason {
-  if (arrow.guard === null) return [0, 'an earlier transition has priority'];
-  return [0, guardIsFalse(arrow, chart, around)];
+function rivalTakes(arrow: OutlineArrow, chart: ChartNow, around: GuardSurroundings): string {
+  if (arrow.guard === null) return 'an earlier transition has priority';
+  return guardIsFalse(arrow, chart, around);
 }
 
 function guardIsFalse(arrow: OutlineArrow, { id }: ChartNow, around: GuardSurroundings): string {
