@@ -39,7 +39,7 @@ export function NetworkPane({ shown }: { readonly shown: OpenProtocol }) {
     <Pane id="network" title="Messages in flight" keyName="N">
       <Stage shown={shown} flying={flying} />
       {partition !== undefined && (
-        <p class={isGuided.value ? 'unseen' : 'partition'}>
+        <p class={isGuided.value ? 'unseen' : 'quiet'}>
           The network is partitioned: {partition}
         </p>
       )}
