@@ -27,7 +27,7 @@ import type {
   CheckedModel,
   Headline,
   LabSearchOptions,
-  Question,
+  AnswerLimits,
 } from './state/worker-messages.ts';
 
 /** The memory for the states of a check. A browser closes a page that needs much more. */
@@ -45,7 +45,7 @@ const plain = { search: 'breadth-first', symmetry: false, depthMax: undefined } 
 export async function findAnswer(
   protocol: Protocol,
   own: Settings,
-  { statesMax, unmodeled }: Question,
+  { statesMax, unmodeled }: AnswerLimits,
   onProgress?: (model: Model, progress: CheckProgress) => void,
 ): Promise<Headline> {
   const withBudgets = (budgets: Settings['budgets']) => ({

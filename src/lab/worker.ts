@@ -19,7 +19,7 @@ import type {
   GraphOrder,
   ModelOrder,
   ModulePlace,
-  Task,
+  WorkerTask,
 } from './state/worker-messages.ts';
 
 const progressEveryMs = 100;
@@ -28,7 +28,7 @@ const hintStatesMax = 50_000;
 // XState builds charts recursively, so the line of the user's file is deep in the stack.
 Object.assign(Error, { stackTraceLimit: 50 });
 
-type Order = (ModelOrder & Task) | GraphOrder;
+type Order = (ModelOrder & WorkerTask) | GraphOrder;
 
 let toldAt = performance.now();
 /** A check waits until the page has answered its last report. */

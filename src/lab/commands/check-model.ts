@@ -10,7 +10,7 @@ import {
   open,
   verdict,
   type OpenModel,
-  type Verdict,
+  type ShownAnswer,
 } from '../state/lab.ts';
 import { reveal } from '../state/layout.ts';
 import { announcement, type Offer } from '../state/page.ts';
@@ -68,7 +68,7 @@ const restMs = 600;
 let stopLooking = () => {};
 
 /** The answer for a model: that of its check, or else the one that is recorded for an unchanged bundled protocol. */
-export function verdictFor(shown: OpenModel): Verdict | undefined {
+export function verdictFor(shown: OpenModel): ShownAnswer | undefined {
   const { entry, model } = shown;
   if (verdict.value?.model === model) return verdict.value;
   if (entry.opening === undefined) return undefined;
@@ -103,7 +103,7 @@ export function lookUnasked(shown: OpenModel): () => void {
 export function unanswered(
   { model }: OpenModel,
   line = `Checking ${faultBudgetText(model)}…`,
-): Verdict {
+): ShownAnswer {
   return { model, word: 'Not known yet', claim: '', line, details: [] };
 }
 
@@ -145,7 +145,7 @@ function lookForAnswer(statesMax: number | undefined, settings: Settings): void 
 }
 
 /** An answer with the button that plays its run, in the model that allows the failures of the run. */
-function withWatch({ model }: OpenModel, headline: Headline): Verdict {
+function withWatch({ model }: OpenModel, headline: Headline): ShownAnswer {
   const link = linkIn(headline.run?.link ?? '');
   if (link === undefined) return { ...headline, model };
   const take = () => {

@@ -10,7 +10,7 @@ import type {
   CheckNews,
   ContinueOrder,
   SearchCounters,
-  Task,
+  WorkerTask,
 } from '../state/worker-messages.ts';
 import { branchOf, isSameState, selectedNode } from '../../traces/simulation/run.ts';
 import { choicesTo, follow } from '../../traces/simulation/script.ts';
@@ -26,7 +26,7 @@ type Subject = Pick<OpenProtocol, 'entry' | 'settings'>;
  */
 export function askWorker(
   { entry, settings }: Subject,
-  task: Task,
+  task: WorkerTask,
   tell: (news: CheckNews, resume: () => void) => void,
 ): () => void {
   const worker = newWorker();
@@ -61,7 +61,7 @@ export function askWorker(
  */
 export function startCheck(
   subject: Subject,
-  task: Extract<Task, { kind: 'check' }>,
+  task: Extract<WorkerTask, { kind: 'check' }>,
   tell: (checking: Checking) => void,
 ): () => void {
   let counters: SearchCounters = { distinct: 0, generated: 0, frontier: 0, depth: 0, bytes: 0 };

@@ -33,14 +33,14 @@ export const open = signal<OpenProtocol | undefined>(undefined);
 export const checking = signal<Checking>({ kind: 'none' });
 
 /** The answer to "Can it go wrong?", or the progress of its search. It says nothing about any other model. */
-export interface Verdict extends Headline, Pick<Play, 'model'> {
+export interface ShownAnswer extends Headline, Pick<Play, 'model'> {
   readonly offer?: Offer | undefined;
   /** Repeats a recorded check. */
   readonly repeat?: () => void;
 }
 
 /** The last answer that the page has looked for. */
-export const verdict = signal<Verdict | undefined>(undefined);
+export const verdict = signal<ShownAnswer | undefined>(undefined);
 
 let endCheck = () => {};
 

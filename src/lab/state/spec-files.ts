@@ -1,7 +1,7 @@
 import type { Protocol } from '../../protocol/protocol.ts';
 import { compareLessons, isLesson, type Lesson } from '../../lessons/lesson.ts';
 import type { EditorModule } from './code-editor.ts';
-import type { Headline, Question } from './worker-messages.ts';
+import type { Headline, AnswerLimits } from './worker-messages.ts';
 
 /** An entry for a lesson in `specs.json`. */
 export interface LessonEntry {
@@ -27,7 +27,7 @@ export interface SpecEntry {
     Record<string, { readonly distinct: number; readonly depth: number }>
   >;
   /** The recorded answer to "Can it go wrong?"; undefined for your own protocol. */
-  readonly opening?: Pick<Question, 'unmodeled'> & {
+  readonly opening?: Pick<AnswerLimits, 'unmodeled'> & {
     readonly size?: string;
     readonly headline: Headline;
   };

@@ -19,10 +19,10 @@ export interface ModelOrder {
 }
 
 /** What a worker is asked to do with a model. */
-export type Task =
+export type WorkerTask =
   /** For a draft, the first size is checked, because the text in the editor may have other sizes than the file. */
   | { readonly kind: 'check'; readonly options: LabSearchOptions; readonly isDraft?: boolean }
-  | ({ readonly kind: 'answer' } & Question)
+  | ({ readonly kind: 'answer' } & AnswerLimits)
   /** The nearest violation from a state, of any property by default. */
   | { readonly kind: 'hint'; readonly from: Path; readonly property: string | undefined }
   /** Removes unnecessary steps from a counterexample. */
@@ -32,7 +32,7 @@ export type Task =
 type Path = { readonly initial: number; readonly choices: readonly number[] };
 
 /** How far to look for an answer to "Can it go wrong?". */
-export interface Question {
+export interface AnswerLimits {
   /** The most states of each search; undefined for as many as fit into memory. */
   readonly statesMax: number | undefined;
   /** The failures that are not tried, because the spec doesn't say what they do to its processes. */

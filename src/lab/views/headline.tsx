@@ -4,7 +4,7 @@ import { tipOf } from '../../traces/simulation/run.ts';
 import { lookUnasked, unanswered, verdictFor } from '../commands/check-model.ts';
 import { chosenProperty, cycleIn, decidingStepIn } from '../commands/counterexample.ts';
 import { isUnsaved } from '../commands/editor.ts';
-import { verdict, type OpenProtocol } from '../state/lab.ts';
+import { verdict, type OpenProtocol, type ShownAnswer } from '../state/lab.ts';
 import { isNarrow } from '../state/layout.ts';
 import { harmHeadline } from '../state/what-goes-wrong.ts';
 import type { Headline } from '../state/worker-messages.ts';
@@ -25,19 +25,8 @@ const signs = {
 
 /** The headline: whether the protocol can go wrong, with what was checked below it. */
 export function VerdictHeadline({ shown, children }: VerdictProps) {
-  const { entry, model, session } = shown;
-  useEffect(() => lookUnasked(shown), [model]);
-  const saved = useMemo(() => verdictFor(shown) ?? unanswered(shown), [model, verdict.value]);
-  const isEdited = entry.isWatched === true && isUnsaved.value;
-  const known = isEdited ? unanswered(shown, 'The file has unsaved changes.') : saved;
-  const ofRun = useMemo(
-    () => headlineOfRun(shown),
-    [tipOf(session), session.cycles, chosenProperty(session)],
-  );
-  const isOfRun = ofRun !== undefined && known.offer?.word !== 'Stop';
-  const { word, claim, line } = isOfRun ? ofRun : known;
-  const { details, repeat } = known.word === word ? known : { details: [], repeat: undefined };
-  const offer = isOfRun ? undefined : known.offer;
+  const { entry, model } = shown;
+  const { word, claim, line, details, offer, repeat } = useVerdict(shown);
   const sign = signs[word];
   // An answer about a mutation must not read as one about the protocol.
   const bug = model.protocol.mutations[model.mutation ?? '']?.says;
@@ -91,6 +80,22 @@ export function VerdictHeadline({ shown, children }: VerdictProps) {
       </div>
     </section>
   );
+}
+
+/** The answer for the open model, which is looked for if there is none. A run that goes wrong comes first. */
+function useVerdict(shown: OpenProtocol): ShownAnswer {
+  const { entry, model, session } = shown;
+  useEffect(() => lookUnasked(shown), [model]);
+  const saved = useMemo(() => verdictFor(shown) ?? unanswered(shown), [model, verdict.value]);
+  const isEdited = entry.isWatched === true && isUnsaved.value;
+  const known = isEdited ? unanswered(shown, 'The file has unsaved changes.') : saved;
+  const ofRun = useMemo(
+    () => headlineOfRun(shown),
+    [tipOf(session), session.cycles, chosenProperty(session)],
+  );
+  if (ofRun === undefined || known.offer?.word === 'Stop') return known;
+  if (known.word !== 'Yes') return { ...ofRun, model };
+  return { ...known, claim: ofRun.claim, line: ofRun.line, offer: undefined };
 }
 
 /** The class of a headline. The longer it is, the smaller its type, so that the picture stays in place. */
