@@ -199,6 +199,15 @@ describe('the drawing', () => {
     expect(svg).toMatch(/"says harm".*?>eggs are lost</s);
   });
 
+  it('has all errors in looks below the plate, with their fixes', () => {
+    const details = { ...looking(() => ({ shape: 'cube' as 'disc' })), room: phone };
+    const { problems, height, layout } = inFlightPicture(after(3), details);
+    expect(
+      problems.join(' ').match(/Fix: write one of 'disc', 'tile', 'drum', 'sheet'/g),
+    ).toHaveLength(3);
+    expect(height).toBe(layout.height + 18 * problems.length);
+  });
+
   it('aligns logs in a grid, and shows the end of long ones', () => {
     const logs = (lengths: Readonly<Record<string, number>>) => {
       const items = (length = 0) =>

@@ -145,7 +145,7 @@ function linkElement(link: DrawnLink, line: readonly Point[], surface: Surface):
   ]);
 }
 
-/** Faint lines between things whose roles talk to each other, except where a link or a crack says more. */
+/** Faint lines between things that talk to each other, except where a link or a crack says more. */
 export function networkElement({
   things,
   links,
@@ -157,7 +157,7 @@ export function networkElement({
     things
       .slice(at + 1)
       .filter(({ role }) => role !== one.role || layout.orbit === undefined)
-      .filter(({ role }) => partners.has([one.role, role].sort().join()))
+      .filter(({ id }) => partners.has([one.id, id].sort().join()))
       .map((other) => [one, other] as const),
   );
   const lines = (pairs.length > (layout.orbit === undefined ? 12 : 3) ? [] : pairs).flatMap(

@@ -14,7 +14,7 @@ import {
   wireElement,
   type PlacedEnvelope,
 } from './message-dots.ts';
-import { gridPadding, type InFlightPicture } from './network-picture.ts';
+import { gridPadding, problemHeight, type InFlightPicture } from './network-picture.ts';
 import { stepCause, stagedStepTo, stepMessage } from './network-step.ts';
 import { networkColors, networkMotion, networkRules } from './network-style.ts';
 import {
@@ -29,7 +29,6 @@ import {
   takeBeside,
   takeFree,
   textAt,
-  textPiece,
   toward,
   typefaces,
   type Dimensions,
@@ -65,6 +64,14 @@ export function drawInFlight(picture: InFlightPicture, title: string): Picture {
     ...picture.harms,
     ...words,
     ...(grid === undefined ? [] : gridElements(grid)),
+    ...picture.problems.map((line, at, { length }) =>
+      textAt(
+        line,
+        { x: 4, y: picture.height - problemHeight * (length - at - 0.5) },
+        typefaces.small,
+        'bad',
+      ),
+    ),
   ]);
 }
 
@@ -120,9 +127,9 @@ function gridElements({ box, piece }: NonNullable<InFlightPicture['grid']>): Svg
   ];
 }
 
-/** The small print in the corners: what rings mean, how large the sides of a partition are, and errors in looks. */
+/** The small print in the corners: what rings mean, and how large the sides of a partition are. */
 function legendElements(picture: InFlightPicture, surface: Surface): readonly SvgElement[] {
-  const { layout, processes, partition, cracks, problems } = picture;
+  const { layout, processes, partition, cracks } = picture;
   const { width, height } = layout;
   const at = (piece: Piece, x: number, y: number) => {
     const place = takeFree(surface, [{ ...piece, x, y }]);
@@ -144,12 +151,8 @@ function legendElements(picture: InFlightPicture, surface: Surface): readonly Sv
         ? at(piece, width - 20 - piece.width, height - 32)
         : at(piece, 20, height - 43);
     });
-  const errors = problems.slice(0, 2).map((problem, index) => {
-    const piece = textPiece(cutTo(problem, width - 32, typefaces.small), typefaces.small, 'bad');
-    return pieceAt(piece, { x: 16, y: height - 24 - 18 * index });
-  });
   const isCompact = layout.seats[0]?.isCompact ?? true;
-  return [...(ring && !isCompact ? at(ringPiece(ring.label), 20, 18) : []), ...sides, ...errors];
+  return [...(ring && !isCompact ? at(ringPiece(ring.label), 20, 18) : []), ...sides];
 }
 
 function ringPiece(label: string): Piece {

@@ -30,7 +30,7 @@ interface Frame {
   readonly layout: ProcessLayout;
   /** The plate of the logs. */
   readonly gridBox: Box | undefined;
-  /** The pairs of roles that talk to each other, each sorted and joined. */
+  /** The pairs of things that talk to each other, each sorted and joined. */
   readonly partners: ReadonlySet<string>;
 }
 
@@ -70,11 +70,10 @@ export function frameOf(step: Step, options: FrameOptions, isOutgrown = false): 
   const members = membersOf(all, run === undefined ? { mayFreeze } : undefined);
   const hasEntries = (one: Step) => drawnAt(one).some((thing) => logOf(thing)?.items[0]);
   const hasGrid = logs === 'grid' && (run?.some(hasEntries) ?? true);
-  const roleOf = (id: string) => first.find((thing) => thing.id === id)?.role;
   const pairs = steps.flatMap((one, at) => [...one.state.messages, ...(drawings[at]?.links ?? [])]);
   const frame = {
     ...framed(members, room, hasGrid ? peersWithLogs(first).length : 0),
-    partners: new Set(pairs.map(({ from, to }) => [from, to].map(roleOf).sort().join())),
+    partners: new Set(pairs.map(({ from, to }) => [from, to].sort().join())),
   };
   // A window that is resized asks for many.
   if (known.size > 8) known.clear();

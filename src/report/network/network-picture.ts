@@ -3,11 +3,11 @@ import type { Envelope } from '../../protocol/role.ts';
 import type { StateLooks, Step } from '../../traces/simulation/step.ts';
 import { eventText } from '../../engine/system/action.ts';
 import { around, overlaps, type Box, type Point } from '../geometry.ts';
-import type { SvgElement } from '../svg.ts';
+import { element, type SvgElement } from '../svg.ts';
 import { onOneLine } from '../text-layout.ts';
 import { cracksOf, type Crack } from './crack.ts';
 import type { OwnedCell } from './data-pieces.ts';
-import { linkElements, loopElements } from './links.ts';
+import { edgeOf, linkElements, loopElements } from './links.ts';
 import { logGrid, peersWithLogs } from './log-grid.ts';
 import { placeDot, wayOf, type PlacedEnvelope, type Terrain } from './message-dots.ts';
 import { frameOf, shownThings, type FrameOptions } from './network-frame.ts';
@@ -21,6 +21,10 @@ import {
 } from './network-step.ts';
 import {
   keptOn,
+  linesIn,
+  pathPoint,
+  centerOf,
+  typefaces,
   pieceAt,
   tagPieces,
   takeBeside,
@@ -75,7 +79,7 @@ export interface InFlightPicture extends Dimensions, Terrain, Omit<Drawing, 'thi
   readonly channels: readonly PlacedChannel[];
   /** The message that causes the step, while it travels. */
   readonly cause: PlacedEnvelope | undefined;
-  /** The pairs of roles that talk to each other, each sorted and joined. */
+  /** The pairs of things that talk to each other, each sorted and joined. */
   readonly partners: ReadonlySet<string>;
   /** The loops and links. */
   readonly ties: readonly SvgElement[];
@@ -121,11 +125,16 @@ export function inFlightPicture(step: Step, details: InFlightDetails = {}): InFl
   );
   const cause = shown === step ? undefined : causeAmong(channels, step);
   const grid = gridBox && { box: gridBox, piece: gridPiece(drawn, gridBox, partition) };
+  const whole = around([{ ...layout, x: 0, y: 0 }, ...(gridBox ? [gridBox] : [])]);
+  const problems = drawing.problems
+    .slice(0, problemsMax)
+    .flatMap((problem) => linesIn(problem, whole.width - 8, typefaces.small));
   return {
     ...drawing,
     ...terrain,
-    width: gridBox === undefined ? layout.width : gridBox.x + gridBox.width,
-    height: gridBox === undefined ? layout.height : gridBox.y + gridBox.height,
+    width: whole.width,
+    height: whole.height + problemHeight * problems.length,
+    problems,
     step,
     details,
     looks,
@@ -159,15 +168,23 @@ function tiesAndHarms(
   const harmed = things.filter(({ harm }) => harm !== '');
   // This only tells the surface where the lines are.
   if (harmed.length > 0) linkElements(links, things, { ...surface, taken: [] });
-  const harms = harmed.map(({ harm, boxes }) => {
+  const harms = harmed.map((thing) => {
+    const { harm, boxes } = thing;
     const tags = tagPieces(harm, 'harm', 'cross');
     const [tag, box] = [tags.at(-1) as Piece, around(boxes)];
     // On a full plate, the harm matters more than what it covers.
     const beside = takeBeside(surface, boxes, tags);
-    return pieceAt(beside?.piece ?? tag, beside?.place ?? keptOn(surface, { ...box, ...tag }));
+    const place = beside?.place ?? keptOn(surface, { ...box, ...tag });
+    // A line says whose harm it is.
+    const ends = [centerOf(place), edgeOf({ ...thing, boxes: [] }, centerOf(place), 0)];
+    const line = element('path', { class: 'spark', d: `M${ends.map(pathPoint).join('L')}` });
+    return { line, tag: pieceAt(beside?.piece ?? tag, place) };
   });
   const loops = loopElements(drawing.loops, things, surface);
-  return { ties: [...loops, ...linkElements(links, things, surface)], harms };
+  return {
+    ties: [...loops, ...linkElements(links, things, surface), ...harms.map(({ line }) => line)],
+    harms: harms.map(({ tag }) => tag),
+  };
 }
 
 function isCrowded(things: readonly PlacedProcess[]): boolean {
@@ -175,6 +192,10 @@ function isCrowded(things: readonly PlacedProcess[]): boolean {
     one.boxes.some((box) => other.boxes.some((its) => overlaps(box, its)));
   return things.some((one, at) => things.slice(at + 1).some((other) => touches(one, other)));
 }
+
+/** The height of a line of the errors in looks, which are below the plate. */
+export const problemHeight = 18;
+const problemsMax = 8;
 
 /** The space between the logs and the border of their plate. */
 export const gridPadding = 16;
@@ -265,7 +286,7 @@ function placedChannel({ from, to, own }: Channel, placing: Placing): readonly P
       ...drawn,
       ...placeDot(way, surface, { width: size, height: size }),
       label: drawn.label + more,
-      phrase: drawn.phrase && drawn.phrase + more,
+      phrase: drawn.phrase && drawn.phrase + (more && `, and ${group.length - 1} more`),
       text: onOneLine(last.type) + more,
       messages: group.map(({ index }) => index).reverse(),
     };
