@@ -73,12 +73,26 @@ export function frameOf(step: Step, options: FrameOptions, isOutgrown = false): 
   const pairs = steps.flatMap((one, at) => [...one.state.messages, ...(drawings[at]?.links ?? [])]);
   const frame = {
     ...framed(members, room, hasGrid ? peersWithLogs(first).length : 0),
-    partners: new Set(pairs.map(({ from, to }) => [from, to].sort().join())),
+    partners: partnersOf(first, pairs),
   };
   // A window that is resized asks for many.
   if (known.size > 8) known.clear();
   known.set(key, frame);
   return frame;
+}
+
+/** The pairs that some messages and links join. If one process talks to the only one of a role, so may its peers. */
+function partnersOf(
+  things: readonly DrawnThing[],
+  pairs: readonly { readonly from: string; readonly to: string }[],
+) {
+  const peersOf = (id: string) => {
+    const role = things.find((thing) => thing.id === id)?.role;
+    return things.flatMap((thing) => (thing.role === role ? thing.id : []));
+  };
+  const joined = (one: string, other: string) =>
+    (peersOf(other).length === 1 ? peersOf(one) : [one]).map((id) => [id, other].sort().join());
+  return new Set(pairs.flatMap(({ from, to }) => [...joined(from, to), ...joined(to, from)]));
 }
 
 /** Around a ring of discs, notes point outwards and get in nobody's way. */
