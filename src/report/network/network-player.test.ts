@@ -76,7 +76,7 @@ describe('traceHtml', () => {
     expect(says).toEqual([
       'Initially client is idle; server is free',
       'client: event <code>start</code>. client is now waiting.',
-      'client: event <code>start</code>. client is now silent.',
+      'client: event <code>start</code>. client enters the state <code>silent</code>.',
       'server receives <code>ask</code> from client. server is now busy.',
     ]);
     // The cause of a step travels before the state changes.
