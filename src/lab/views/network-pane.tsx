@@ -11,7 +11,7 @@ import { OnDemand } from './deferred-render.tsx';
 import { MessageCard } from './message-row.tsx';
 import { Pane } from './pane.tsx';
 import { SetsPicture } from './sets-picture.tsx';
-import { Stage, StageView } from './stage.tsx';
+import { PaneStage, StageView } from './stage.tsx';
 import { enabledHere, selectedNode } from '../../traces/simulation/run.ts';
 
 /** The messages in flight and their actions. */
@@ -20,7 +20,7 @@ export function NetworkPane({ shown }: { readonly shown: OpenProtocol }) {
   if (storyNow.value !== undefined) {
     return (
       <Pane id="network" title="Messages in flight" keyName="N">
-        <Stage shown={shown} />
+        <PaneStage shown={shown} />
       </Pane>
     );
   }
@@ -37,7 +37,7 @@ export function NetworkPane({ shown }: { readonly shown: OpenProtocol }) {
   const flying = flyingIn(shown);
   return (
     <Pane id="network" title="Messages in flight" keyName="N">
-      <Stage shown={shown} flying={flying} />
+      <PaneStage shown={shown} flying={flying} />
       {partition !== undefined && (
         <p class={isGuided.value ? 'unseen' : 'quiet'}>
           The network is partitioned: {partition}

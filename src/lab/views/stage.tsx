@@ -61,7 +61,7 @@ function Still(props: DrawnProps) {
 }
 
 /** The picture in its pane, with the violated properties. */
-export function Stage({ shown, flying }: StageProps) {
+export function PaneStage({ shown, flying }: StageProps) {
   const draw = (theme: Theme) => {
     const node = selectedNode(shown.session);
     return stillPicture(node, { title: titleAt(shown), violated: alarmsAt(node), theme });
