@@ -28,7 +28,7 @@ it.each(specs)('opens with the answer of a real check: %s', async (id, protocol)
 });
 
 it('does not say No if its limit ends the search before a further failure does harm', async () => {
-  const question = { statesMax: 5000, unmodeled: [] };
+  const question = { statesMax: 5000, unmodeled: ['crash', 'partition'] };
   const answer = await findAnswer(redlock, settingsFor('redlock', undefined), question);
   expect(answer.details[0]).toMatch(/^All 2,784 states .*: no violation\.$/);
   expect(answer).toMatchObject({ word: 'Not known yet', hasMore: true });
