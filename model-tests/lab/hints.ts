@@ -75,7 +75,7 @@ export function testGuards(): void {
         permissions: ['clipboard-read', 'clipboard-write'],
       });
       await page.locator('#state-filter').fill('pant2 vote');
-      expect(await page.locator('#state .values').allTextContents()).toEqual(['votenull']);
+      expect(await page.locator('#state .values:visible').allTextContents()).toEqual(['vote null']);
       await page.getByRole('button', { name: 'Copy as JSON' }).press('Enter');
       await page.locator('.notices', { hasText: 'The state was copied as JSON.' }).waitFor();
       const text = await page.evaluate<string>('navigator.clipboard.readText()');
