@@ -146,7 +146,7 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
       const [text, marks, steps] = [
         '.violation',
         '#network .mark',
-        '.marks li:has-text("Violation")',
+        '.marks li.bad:not(:has-text("Network splits"))',
       ].map((one) => page.locator(one).count());
       return Promise.all([text, marks, steps]);
     };
