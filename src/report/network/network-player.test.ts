@@ -8,46 +8,49 @@ import { traceHtml } from './network-player.ts';
 
 const evil = '</script><img src=x onerror=alert(1)>';
 
-/** A client asks twice, but one question is enough for the violation. */
-const asking = defineProtocol({
-  id: 'asking',
-  title: evil,
-  roles: () => ({
-    client: role(
-      setup({
-        types: { emitted: {} as Sent<{ type: 'ask'; what: string }> },
-        actions: { ask: send('server', { type: 'ask', what: evil }) },
-      }).createMachine({
-        initial: 'idle',
-        states: {
-          idle: { on: { start: { target: 'waiting', actions: 'ask' } } },
-          waiting: { on: { start: { target: 'silent', actions: 'ask' } } },
-          silent: {},
-        },
-      }),
-      { stimuli: [{ type: 'start' }] },
-    ),
-    server: role(
-      setup({
-        types: {
-          context: {} as { heard: string },
-          events: {} as Received<{ type: 'ask'; what: string }>,
-        },
-        actions: { hear: assign({ heard: ({ event }) => event.what }) },
-      }).createMachine({
-        context: { heard: '' },
-        initial: 'free',
-        states: { free: { on: { ask: { target: 'busy', actions: 'hear' } } }, busy: {} },
-      }),
-    ),
-  }),
-  properties: ({ invariant }) => ({
-    silence: invariant(`no server hears ${evil}`, (view) => {
-      const isSilent = view.process('client').matches('silent');
-      return !isSilent || view.process('server').context.heard === '';
+/** A client asks once and then some more times, but one question is enough for the violation. */
+const asking = (more: number) =>
+  defineProtocol({
+    id: 'asking',
+    title: evil,
+    roles: () => ({
+      client: role(
+        setup({
+          types: { emitted: {} as Sent<{ type: 'ask'; what: string }> },
+          actions: { ask: send('server', { type: 'ask', what: evil }) },
+        }).createMachine({
+          initial: 'idle',
+          states: {
+            idle: { on: { start: { target: 'waiting', actions: 'ask' } } },
+            waiting: {
+              on: { start: { target: 'silent', actions: Array<'ask'>(more).fill('ask') } },
+            },
+            silent: {},
+          },
+        }),
+        { stimuli: [{ type: 'start' }] },
+      ),
+      server: role(
+        setup({
+          types: {
+            context: {} as { heard: string },
+            events: {} as Received<{ type: 'ask'; what: string }>,
+          },
+          actions: { hear: assign({ heard: ({ event }) => event.what }) },
+        }).createMachine({
+          context: { heard: '' },
+          initial: 'free',
+          states: { free: { on: { ask: { target: 'busy', actions: 'hear' } } }, busy: {} },
+        }),
+      ),
     }),
-  }),
-});
+    properties: ({ invariant }) => ({
+      silence: invariant(`no server hears ${evil}`, (view) => {
+        const isSilent = view.process('client').matches('silent');
+        return !isSilent || view.process('server').context.heard === '';
+      }),
+    }),
+  });
 
 /** What the program of the page reads. */
 function dataIn(html: string) {
@@ -60,8 +63,9 @@ function dataIn(html: string) {
   };
 }
 
-describe('traceHtml', () => {
-  const [property] = checkSync(asking).properties;
+/** The page of the counterexample, and the last picture of each step. */
+function pageOf(more: number) {
+  const [property] = checkSync(asking(more)).properties;
   if (property?.trace === undefined) throw new Error('The protocol is wrong.');
   const html = traceHtml(property.trace, { spec: evil, property });
   const { parts, films, says } = dataIn(html);
@@ -71,6 +75,11 @@ describe('traceHtml', () => {
     return typeof part === 'string' ? part : part.map(textOf).join('');
   };
   const drawn = (step: number) => textOf(pictures[step]?.at(-1) ?? -1);
+  return { html, parts, says, pictures, drawn };
+}
+
+describe('traceHtml', () => {
+  const { html, parts, says, pictures, drawn } = pageOf(5);
 
   it('has pictures and a caption for every step', () => {
     expect(says).toEqual([
@@ -92,6 +101,10 @@ describe('traceHtml', () => {
     ]);
     expect(drawn(2)).not.toContain("class='mark'");
     expect(drawn(3)).toContain("class='mark'");
+  });
+
+  it('shows the messages that never arrive if they are few', () => {
+    expect(pageOf(1).drawn(3)).toContain('>ask</text>');
   });
 
   it('shows the text of a protocol as text', () => {

@@ -12,7 +12,7 @@ import { machineEventText } from '../../machine/finding-context.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
 import { drawInFlight } from './network-drawing.ts';
 import { inFlightPicture, type InFlightDetails } from './network-picture.ts';
-import { stagedStepTo, unusedMessages, type UserWords } from './network-step.ts';
+import { channelText, stagedStepTo, unusedMessages, type UserWords } from './network-step.ts';
 import { huesOfNames } from './colored-names.ts';
 import { drawingOf } from './process-look.ts';
 import type { DrawingArea } from './network-layout.ts';
@@ -54,6 +54,7 @@ export function traceHtml(trace: Trace, { spec, property }: AboutTrace): string 
   const drawn = {
     repeated: cycle === undefined ? [] : steps.slice(cycle.start).map(({ taken }) => taken.action),
     violated: property?.verdict === 'violated' ? [property.name] : [],
+    kept: lateMessages(run.at(-1)),
   };
   return playerHtml({
     title: protocol.title,
@@ -80,6 +81,16 @@ export function traceHtml(trace: Trace, { spec, property }: AboutTrace): string 
         ? undefined
         : link && `npx faultline replay ${shellWord(link)}${where}`,
   });
+}
+
+/** More undelivered messages than these would bury the picture. */
+const lateMessagesMax = 4;
+
+/** The messages that are still in flight at the end, if they are few. Their delay is often the cause of a violation. */
+function lateMessages(last: Step | undefined): readonly string[] {
+  if (last === undefined || last.model.network.delivery === 'keeps') return [];
+  const { messages } = last.state;
+  return messages.length > lateMessagesMax ? [] : messages.map(channelText);
 }
 
 function inShort(text: string): string {
