@@ -80,7 +80,11 @@ export function verdictFor(shown: OpenModel): ShownAnswer | undefined {
   );
   const isSmaller = exact === undefined;
   if (isSmaller && !isOpen(usual)) return undefined;
-  const line = exact?.line ?? `${headline.line} That is a smaller model than this one.`;
+  const caveat =
+    headline.word === 'Yes'
+      ? 'It was found in a smaller model.'
+      : 'The model on this page is larger.';
+  const line = exact?.line ?? `${headline.line} ${caveat}`;
   const note = `This check${isSmaller ? ` of the size “${size}”` : ''} was recorded, and Faultline’s tests repeat it.`;
   const repeat = () => lookForAnswer(usualSearch.statesMax, recorded);
   return { ...withWatch(shown, headline), line, details: [...headline.details, note], repeat };
