@@ -151,3 +151,10 @@ describe('the picture of a lesson', () => {
     expect(badges('a-lock-that-breaks', 4)).toContain('token 2');
   });
 });
+
+it('calls banks blocked only if the crashed coordinator alone could tell them the decision', () => {
+  const statesIn = (id: string) =>
+    drawn(id, 0).flatMap(({ name, state }) => (name.startsWith('bank') ? state : []));
+  expect(statesIn('one-crash-blocks-all')).toEqual(['blocked', 'blocked']);
+  expect(statesIn('sent-but-not-logged')).toEqual(['committed', 'aborted']);
+});

@@ -1,4 +1,4 @@
-import type { LooksOf, SentencesOf } from '#faultline';
+import type { LooksOf, SentencesOf, ViewOf } from '#faultline';
 import { votesOf } from '../consensus/looks.ts';
 import type { roles } from './spec.ts';
 
@@ -35,6 +35,7 @@ export const looks: LooksOf<typeof roles> = {
       .some(({ context }) => context.decision === 'commit');
     return {
       shape: 'drum',
+      ...(areBlocked(view) && { state: 'blocked' }),
       ...(participant.matches('working') && {
         state: participant.matches({ working: 'voting' }) ? 'voting' : 'ready',
       }),
@@ -45,6 +46,15 @@ export const looks: LooksOf<typeof roles> = {
     };
   },
 };
+
+/** Whether all participants are uncertain, and only the crashed coordinator could tell them the decision. */
+function areBlocked(view: ViewOf<typeof roles>): boolean {
+  return (
+    !view.process('coordinator').alive &&
+    view.all('participant').every((one) => one.hasTag('uncertain')) &&
+    view.inFlight('commit').length + view.inFlight('abort').length === 0
+  );
+}
 
 /** How the steps of a coordinator read, also in protocols that build on two-phase commit. */
 export const coordinatorSentences = {
