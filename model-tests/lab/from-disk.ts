@@ -9,7 +9,7 @@ export function testFromDisk(): void {
       .getByRole('link', { name: /Two-phase commit blocks/ })
       .first()
       .click();
-    await page.getByRole('heading', { name: 'Lesson 4: Two-phase commit blocks' }).waitFor();
+    await page.getByRole('heading', { name: 'Two-phase commit blocks' }).waitFor();
     await doIt(page, 'stimulus begin at coordinator');
     expect(await placeIn(page)).toBe('step 1 of 1');
     await fromMenu(page, 'Show all panes');

@@ -199,13 +199,11 @@ function done(what: () => void): true {
 
 /** Scrolls to a pane and focuses its title; shows the pane first if it is hidden. */
 export function focusPane(id: string): void {
-  if (reveal(id)) {
-    requestAnimationFrame(() => focusPane(id));
-    return;
-  }
+  const isRevealed = reveal(id);
   const heading = document.getElementById(`${id}-title`);
   heading?.focus();
-  heading?.scrollIntoView({ block: 'nearest' });
+  if (isRevealed && document.activeElement !== heading) requestAnimationFrame(() => focusPane(id));
+  else heading?.scrollIntoView({ block: 'nearest' });
 }
 
 function isTyping(target: EventTarget | null): boolean {
