@@ -35,7 +35,7 @@ describe.skipIf(!hasBrowser)('faultline run --lab (needs Chromium)', () => {
       await page.getByText('The run has ended.').waitFor();
       expect(await page.locator('.place').textContent()).toBe('step 6 of 6');
       await page.locator('#network').waitFor();
-      await page.locator('.spacetime svg [data-step="6"]').first().waitFor({ state: 'attached' });
+      await page.locator('#spacetime svg [data-step="6"]').first().waitFor({ state: 'attached' });
       run.kill('SIGINT');
       expect(await ended).toBe(1);
     } finally {
