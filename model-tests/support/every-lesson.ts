@@ -23,7 +23,10 @@ async function lessonsOf(protocol: Protocol) {
   const modules = await Promise.all(
     files.map((file): Promise<unknown> => import(new URL(file, own).href)),
   );
+  // Node lists the exports of a module by name, and Vitest in the order of the file.
   return modules
-    .flatMap((exports) => Object.values(exports as Readonly<Record<string, unknown>>))
-    .map((value) => ({ protocol, lesson: value as Lesson }));
+    .flatMap((exports) =>
+      Object.entries(exports as object).sort(([one], [other]) => (one < other ? -1 : 1)),
+    )
+    .map(([, value]) => ({ protocol, lesson: value as Lesson }));
 }

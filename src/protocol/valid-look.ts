@@ -71,7 +71,7 @@ function unknownRoles({ protocol, processes }: Model): readonly FaultlineError[]
 }
 
 function nonFunctions({ protocol }: Model): readonly FaultlineError[] {
-  const fix = 'write a function, such as ({ process }) => `${process} asks`.';
+  const fix = "write a function, such as ({ process }) => process + ' asks'.";
   return Object.entries(protocol.sentences).flatMap(([role, sentences]) =>
     Object.entries<unknown>(isRecord(sentences) ? sentences : {})
       .filter(([, sentence]) => sentence !== undefined && typeof sentence !== 'function')

@@ -1,16 +1,5 @@
-import type { StateLooks, Step } from '../../traces/simulation/step.ts';
-import { drawingOf } from './process-look.ts';
-
 /** The hues of names, in lower case. */
 export type NameHues = ReadonlyMap<string, number>;
-
-/** The names that a sentence shows in color: those of processes whose hue stands for themselves, not for a term. */
-export function huesOfNames(step: Step, looks: StateLooks): NameHues {
-  const owners = drawingOf(step, looks).things.filter(
-    ({ id }) => looks.processes[id]?.color === id,
-  );
-  return new Map(owners.map(({ name, hue }) => [name.toLowerCase(), hue]));
-}
 
 /** Splits a sentence at these names. A name may have several words, and a capital at the start of a sentence. */
 export function splitAtNames(

@@ -16,6 +16,7 @@ import type { Envelope } from '../../protocol/role.ts';
 import { validLook } from '../../protocol/valid-look.ts';
 import type { StateLooks, Step } from '../../traces/simulation/step.ts';
 import { onOneLine } from '../text-layout.ts';
+import type { NameHues } from './colored-names.ts';
 
 /** What to draw of a state, as plain data without positions. Every text is on one line, and empty if there is none. */
 export interface Drawing {
@@ -417,4 +418,12 @@ export function thingSays(thing: DrawnThing): string {
     harm,
   ];
   return said.filter((one) => one !== '').join(', ');
+}
+
+/** The names that a sentence shows in color: those of processes whose hue stands for themselves, not for a term. */
+export function huesOfNames(step: Step, looks: StateLooks): NameHues {
+  const owners = drawingOf(step, looks).things.filter(
+    ({ id }) => looks.processes[id]?.color === id,
+  );
+  return new Map(owners.map(({ name, hue }) => [name.toLowerCase(), hue]));
 }
