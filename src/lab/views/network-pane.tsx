@@ -39,9 +39,7 @@ export function NetworkPane({ shown }: { readonly shown: OpenProtocol }) {
     <Pane id="network" title="Messages in flight" keyName="N">
       <PaneStage shown={shown} flying={flying} />
       {partition !== undefined && (
-        <p class={isGuided.value ? 'unseen' : 'quiet'}>
-          The network is partitioned: {partition}
-        </p>
+        <p class={isGuided.value ? 'unseen' : 'quiet'}>The network is partitioned: {partition}</p>
       )}
       {flying.length === 0 && (
         <p class={isGuided.value ? 'unseen' : 'quiet'}>No message is in flight.</p>
