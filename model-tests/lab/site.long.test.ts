@@ -154,7 +154,11 @@ describe.runIf(isBuilt && hasBrowser)('the site in a browser', () => {
     let isLoaded = false;
     page.once('load', () => (isLoaded = true));
     page.on('pageerror', (error) => errors.push(String(error)));
-    page.on('requestfailed', (request) => errors.push(`failed: ${request.url()}`));
+    page.on('requestfailed', (request) => {
+      // Closing a figure cancels what its checker is still loading.
+      const cause = request.failure()?.errorText;
+      if (cause !== 'net::ERR_ABORTED') errors.push(`${cause}: ${request.url()}`);
+    });
     page.on('response', (response) => {
       if (response.status() >= 400) errors.push(`${response.status()} ${response.url()}`);
       if (!response.url().startsWith(server.url)) errors.push(`strayed: ${response.url()}`);
