@@ -43,9 +43,9 @@ const ofFaultline = /^(?:npm run faultline -- |npx faultline |faultline )(.+)$/;
 const commands = told.filter(([command]) => ofFaultline.test(command));
 
 /** The command line from the build. It parses a command without running it. */
-const { chosenCommand } = (await import(
+const { parseCommandLine } = (await import(
   pathToFileURL(join(dirname(program[1]), 'command-line.js')).href
-)) as { chosenCommand: (words: readonly string[]) => Promise<unknown> };
+)) as { parseCommandLine: (words: readonly string[]) => Promise<unknown> };
 
 describe('Every command in the documentation', () => {
   it.each(commands)('is accepted by Faultline: %s (%s)', async (command) => {
@@ -53,7 +53,7 @@ describe('Every command in the documentation', () => {
     const words = (given.match(/"[^"]*"|[^" ]+/g) ?? []).map((word) => word.replaceAll('"', ''));
     // A name alone mentions a command, but isn't one to run.
     const whole = words.length === 1 ? [...words, '--help'] : words;
-    expect(await chosenCommand(whole)).toHaveProperty('run');
+    expect(await parseCommandLine(whole)).toHaveProperty('run');
   });
 
   it('is a script of the repository if it runs one', () => {

@@ -57,7 +57,7 @@ function eager(options: Readonly<Record<string, unknown>>, code = 'old'): Checkp
     parameters: {},
     known: [],
     withParameters: () => given,
-    words: [],
+    argv: [],
   };
   const checkpoint = checkpointOf(given, code)!;
   let calls = 0;

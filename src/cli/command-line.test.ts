@@ -1,128 +1,128 @@
 import { describe, expect, it } from 'vitest';
 import { plainPalette } from '../report/text-layout.ts';
-import { chosenCommand } from './command-line.ts';
+import { parseCommandLine } from './command-line.ts';
 import { commands } from './command-table.ts';
 import { failureText } from './failure.ts';
 
 // model-tests/cli/bad-words.test.ts shows that such a message goes to stderr, with exit code 2.
 const refused = [
   {
-    words: 'check paxoss-with-nothing-near',
+    line: 'check paxoss-with-nothing-near',
     says: `[FL602] There is no spec "paxoss-with-nothing-near".
   Fix: see \`npx faultline list\`; for a file, write its path, such as
   ./paxoss-with-nothing-near.ts.
 `,
   },
   {
-    words: 'replay',
+    line: 'replay',
     says: `[FL601] "replay" needs a <trace>.
   Fix: write \`npx faultline replay <trace>\`, with the <trace> before the
   options; \`npx faultline check <spec> --save <folder>\` writes traces.
 `,
   },
   {
-    words: 'check two-phase-commit 4',
+    line: 'check two-phase-commit 4',
     says: `[FL601] "check" takes one <spec>, but there is also "4".
   Fix: remove it; if it is the value of an option, write --option=4.
 `,
   },
   {
-    words: 'list raft paxos',
+    line: 'list raft paxos',
     says: `[FL601] "list" takes one <spec>, but there is also "paxos".
   Fix: remove it; if it is the value of an option, write --option=paxos.
 `,
   },
   {
-    words: 'list --jsn',
+    line: 'list --jsn',
     says: `[FL601] "list" has no option "--jsn".
   Fix: did you mean "--json"? See \`npx faultline list --help\`.
 `,
   },
   {
-    words: 'check two-phase-commit --json --mermaid',
+    line: 'check two-phase-commit --json --mermaid',
     says: `[FL601] --json and --mermaid cannot be combined.
   Fix: choose one of them.
 `,
   },
   {
-    words: 'check --json=yes two-phase-commit',
+    line: 'check --json=yes two-phase-commit',
     says: `[FL601] The option "--json" takes no value, but has "yes".
   Fix: write --json.
 `,
   },
   {
-    words: 'check README.md',
+    line: 'check README.md',
     says: `[FL602] "README.md" is not a spec file.
   Fix: use a file that ends in .ts, .tsx, .mts, .cts, .js, .jsx, .mjs, .cjs,
   .json.
 `,
   },
   {
-    words: 'check two-phase-commit --watch',
+    line: 'check two-phase-commit --watch',
     says: `[FL601] --watch is for a file, but "two-phase-commit" is a bundled spec.
   Fix: leave out --watch.
 `,
   },
   {
-    words: 'check two-phase-commit --losses 1',
+    line: 'check two-phase-commit --losses 1',
     says: `[FL601] "check" has no option "--losses", and "two-phase-commit" has no
 parameter of that name.
   Fix: did you mean "--loss"? See \`npx faultline check --help\`.
 `,
   },
   {
-    words: 'check two-phase-commit --loss 1 --drops 1',
+    line: 'check two-phase-commit --loss 1 --drops 1',
     says: `[FL601] --loss and --drops are the same option.
   Fix: write only one of them.
 `,
   },
   {
-    words: 'check two-phase-commit --zzz',
+    line: 'check two-phase-commit --zzz',
     says: `[FL601] "check" has no option "--zzz", and "two-phase-commit" has no parameter
 of that name.
   Fix: see \`npx faultline check --help\`.
 `,
   },
   {
-    words: 'check two-phase-commit --participants -1',
+    line: 'check two-phase-commit --participants -1',
     says: `[FL102] The parameter "participants" is -1, which is not a whole number from 1
 to 9.
   Fix: give a whole number from 1 to 9.
 `,
   },
   {
-    words: 'check two-phase-commit --participants two',
+    line: 'check two-phase-commit --participants two',
     says: `[FL102] The parameter "participants" is "two", which is not a whole number from
 1 to 9.
   Fix: give a whole number from 1 to 9.
 `,
   },
   {
-    words: 'check two-phase-commit --participants',
+    line: 'check two-phase-commit --participants',
     says: `[FL601] The option "--participants" has no value.
   Fix: give a whole number from 1 to 9 after it.
 `,
   },
   {
-    words: 'check two-phase-commit --participants 2 --participants 3',
+    line: 'check two-phase-commit --participants 2 --participants 3',
     says: `[FL601] The option "--participants" is given more than once.
   Fix: give a whole number from 1 to 9 after it.
 `,
   },
   {
-    words: 'check two-phase-commit-abstract --crashes many',
+    line: 'check two-phase-commit-abstract --crashes many',
     says: `[FL601] The option "--crashes" has the value "many".
   Fix: give a whole number, 0 or more, or "unbounded".
 `,
   },
   {
-    words: 'check two-phase-commit --states-max 0',
+    line: 'check two-phase-commit --states-max 0',
     says: `[FL601] The option "--states-max" has the value 0.
   Fix: give a whole number, 1 or more.
 `,
   },
   {
-    words: 'graph two-phase-commit --format png',
+    line: 'graph two-phase-commit --format png',
     says: `[FL601] The option "--format" has the value "png".
   Fix: give one of dot, svg, aut, json, mermaid.
 `,
@@ -130,8 +130,8 @@ to 9.
 ];
 
 describe('an invalid command line', () => {
-  it.each(refused)('is refused: faultline $words', async ({ words, says }) => {
-    expect(`${await refusalOf(words.split(' '))}\n`).toBe(says);
+  it.each(refused)('is refused: faultline $line', async ({ line, says }) => {
+    expect(`${await refusalOf(line.split(' '))}\n`).toBe(says);
   });
 });
 
@@ -176,9 +176,9 @@ it('reports errors of the operating system as user errors', async () => {
   );
 });
 
-async function refusalOf(words: readonly string[]): Promise<string> {
+async function refusalOf(argv: readonly string[]): Promise<string> {
   try {
-    const { run } = await chosenCommand(words);
+    const { run } = await parseCommandLine(argv);
     return `exit code ${await run()}`;
   } catch (error) {
     return failureText(error, { columns: 80, unicode: true, palette: plainPalette });

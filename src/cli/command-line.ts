@@ -24,8 +24,8 @@ export interface Chosen {
  * @param words - The words after `faultline`.
  * @throws FaultlineError `FL601` for a command or an option that does not exist.
  */
-export async function chosenCommand(words: readonly string[]): Promise<Chosen> {
-  const { args, options } = parse(words);
+export async function parseCommandLine(argv: readonly string[]): Promise<Chosen> {
+  const { args, options } = parse(argv);
   const [name, ...rest] = args;
   const isWhole = isOn(options.all);
   if (name === 'help') return helpOn(await find(rest[0]), isWhole, exitCodes.holds);
@@ -39,7 +39,7 @@ export async function chosenCommand(words: readonly string[]): Promise<Chosen> {
     // A script that omits the command must not succeed, because nothing was checked.
     return isOn(options.version) ? version() : helpOn(undefined, false, exitCodes.refused);
   }
-  const given = await givenTo(command, words);
+  const given = await parseOptions(command, argv);
   return {
     run: async () => {
       try {
@@ -98,7 +98,7 @@ function refusalOf(error: unknown): FaultlineError | undefined {
   );
 }
 
-interface ParsedWords {
+interface ParsedArgv {
   readonly args: readonly string[];
   readonly options: { readonly help?: unknown; readonly version?: unknown } & Readonly<
     Record<string, unknown>
@@ -110,18 +110,18 @@ interface ParsedWords {
  *
  * @param parameters - Those of the spec. An option of the same name is then one only under its second name.
  */
-function parse(words: readonly string[], parameters: readonly string[] = []): ParsedWords {
+function parse(argv: readonly string[], parameters: readonly string[] = []): ParsedArgv {
   const cli = cac('faultline');
   const isFree = (name: string) => !parameters.includes(name);
   cli.option('-h, --help', '');
   if (isFree('version')) cli.option(isFree('v') ? '-v, --version' : '--version', '');
   if (isFree('color')) cli.option('--color', '');
   // Without help, it can only be a parameter.
-  if (words.some((word) => ['help', '--help', '-h'].includes(word))) cli.option('--all', '');
+  if (argv.some((word) => ['help', '--help', '-h'].includes(word))) cli.option('--all', '');
   for (const { name, sections } of commands) {
     const command = cli.command(name, '', { ignoreOptionDefaultValue: true });
     // Most of the time goes into options, and those of other commands have no effect.
-    if (!words.includes(name)) continue;
+    if (!argv.includes(name)) continue;
     for (const option of sections.flatMap(({ options }) => options)) {
       const value = / <.*>$/.exec(option.flags)?.[0] ?? '';
       for (const own of namesOf(option).filter((one) => one !== 'help')) {
@@ -132,7 +132,7 @@ function parse(words: readonly string[], parameters: readonly string[] = []): Pa
     }
   }
   const second = flagOf(secondName('no-'));
-  const plain = joinNegative(words).map((word) =>
+  const plain = joinNegative(argv).map((word) =>
     word.startsWith(second) ? `--no-${secondName(word.slice(second.length))}` : word,
   );
   const { options } = cli.parse(['', '', ...plain], { run: false });
@@ -147,9 +147,9 @@ function parse(words: readonly string[], parameters: readonly string[] = []): Pa
 }
 
 /** cac parses the number in `--participants -1` as an option. */
-function joinNegative(words: readonly string[]): readonly string[] {
+function joinNegative(argv: readonly string[]): readonly string[] {
   const joined: string[] = [];
-  for (const word of words) {
+  for (const word of argv) {
     const last = joined.at(-1);
     if (/^-\d/.test(word) && last?.startsWith('--') === true && !last.includes('=')) {
       joined[joined.length - 1] = `${last}=${word}`;
@@ -207,13 +207,13 @@ function print(text: () => Promise<string>, code: ExitCode): Chosen {
   };
 }
 
-async function givenTo(
+async function parseOptions(
   command: CommandDeclaration,
-  words: readonly string[],
+  argv: readonly string[],
 ): Promise<CommandInput> {
-  requireNoBlank(words);
+  requireNoBlank(argv);
   if (command.takesParameters) {
-    const given = inputOf(command, words, []);
+    const given = inputOf(command, argv, []);
     // Until the parameters are known, the value of one may look like an argument.
     if (given.arguments.length === 0) return given.withParameters([]);
     if (given.arguments.length === 1) return given;
@@ -222,7 +222,7 @@ async function givenTo(
     const argument = given.arguments.find((one) => existsSync(one) || isSpecName(one));
     return { ...given, argument: argument ?? given.argument };
   }
-  const given = inputOf(command, words, []).withParameters([]);
+  const given = inputOf(command, argv, []).withParameters([]);
   const [unknown] = Object.keys(given.parameters);
   if (unknown === undefined) return given;
   const { unknownOption } = await import('./options/unknown-option.ts');
@@ -231,10 +231,10 @@ async function givenTo(
 
 function inputOf(
   command: CommandDeclaration,
-  words: readonly string[],
+  argv: readonly string[],
   parameters: readonly string[],
 ): CommandInput {
-  const { args, options: all } = parse(words, parameters);
+  const { args, options: all } = parse(argv, parameters);
   const own = optionNames(command);
   const options: Record<string, unknown> = {};
   const others: Record<string, unknown> = {};
@@ -252,10 +252,10 @@ function inputOf(
     options,
     parameters: others,
     known: own.map((name) => (parameters.includes(name) ? secondName(name) : name)),
-    words,
+    argv,
     withParameters: (names) => {
-      const given = inputOf(command, words, names);
-      requireNoValue(words, given.arguments);
+      const given = inputOf(command, argv, names);
+      requireNoValue(argv, given.arguments);
       requireArguments(command, given.arguments);
       return given;
     },
@@ -268,11 +268,11 @@ function optionNames({ sections }: CommandDeclaration): readonly string[] {
 }
 
 /** An unset variable leaves an empty value, which cac parses as 0. */
-function requireNoBlank(words: readonly string[]): void {
-  for (const [index, word] of words.entries()) {
+function requireNoBlank(argv: readonly string[]): void {
+  for (const [index, word] of argv.entries()) {
     const given = /^(-[^=]*)=\s*$/.exec(word)?.[1] ?? '';
     if (given === '' && word.trim() !== '') continue;
-    const before = words[index - 1] ?? '';
+    const before = argv[index - 1] ?? '';
     const option = given === '' && /^-[^=]+$/.test(before) ? before : given;
     throw new FaultlineError(
       'FL601',
@@ -285,10 +285,10 @@ function requireNoBlank(words: readonly string[]): void {
 }
 
 /** cac parses the value in `--json=yes` as a separate argument, although the option has no value. */
-function requireNoValue(words: readonly string[], args: readonly string[]): void {
-  for (const word of words) {
+function requireNoValue(argv: readonly string[], args: readonly string[]): void {
+  for (const word of argv) {
     const [, option, value = ''] = /^(--[^=]+)=(.*)$/s.exec(word) ?? [];
-    if (option === undefined || words.includes(value) || !args.includes(value)) continue;
+    if (option === undefined || argv.includes(value) || !args.includes(value)) continue;
     throw new FaultlineError(
       'FL601',
       `The option "${option}" takes no value, but has "${value}".`,

@@ -2,7 +2,7 @@
 /// <reference types="node" />
 import * as nodeModule from 'node:module';
 import { setFlagsFromString } from 'node:v8';
-import { chosenCommand } from './command-line.ts';
+import { parseCommandLine } from './command-line.ts';
 import { endOnLostOutput, endWhenPrinted } from './options/options.ts';
 
 // The V8 of Node 20 optimizes a function early, and again whenever it meets other data. With a higher budget it rarely has to: a
@@ -20,7 +20,7 @@ const keepCompiled: unknown = Reflect.get(nodeModule, 'enableCompileCache');
 if (typeof keepCompiled === 'function') Reflect.apply(keepCompiled, undefined, []);
 endOnLostOutput();
 try {
-  const { run } = await chosenCommand(process.argv.slice(2));
+  const { run } = await parseCommandLine(process.argv.slice(2));
   await endWhenPrinted(await run());
 } catch (error) {
   const { reportFailure } = await import('./failure.ts');

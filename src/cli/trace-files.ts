@@ -143,21 +143,21 @@ export interface Report {
   readonly json: (() => unknown) | undefined;
   readonly text: () => string;
   /** The command line that gives the same result again. By default, the one that was typed. */
-  readonly words?: readonly string[];
+  readonly argv?: readonly string[];
 }
 
 /** Saves the traces that `--save` asks for, and prints a result with the commands that repeat its violation. */
 export async function saveAndPrint(
   result: Established,
   given: CommandInput,
-  { spec, json, text, words = given.words }: Report,
+  { spec, json, text, argv = given.argv }: Report,
 ): Promise<void> {
   const folder = textOption(given, 'save');
   // Neither the traces nor the verdict may be lost because the other cannot be written.
   try {
     await saveTraces(result, { folder, spec });
   } finally {
-    const hint = () => replayHint(result, { words, folder, spec: given.argument }) ?? [];
+    const hint = () => replayHint(result, { argv, folder, spec: given.argument }) ?? [];
     await printText(json ? jsonText(json()) : `${[text()].concat(hint()).join('\n\n')}\n`);
   }
 }
@@ -181,7 +181,7 @@ export function writing(path: string, write: () => void): void {
 export function replayHint(
   result: Established,
   given: {
-    readonly words: readonly string[];
+    readonly argv: readonly string[];
     readonly folder: string | undefined;
     readonly spec: string;
     /** Whether to offer the same command with `--format html`. */
@@ -190,7 +190,7 @@ export function replayHint(
 ): string | undefined {
   const property = worstViolation(result);
   if (property?.trace === undefined) return undefined;
-  const { words, folder, spec } = given;
+  const { argv, folder, spec } = given;
   const { parameters } = result.model.protocol;
   const violated = result.properties.filter(
     ({ verdict, trace }) => verdict === 'violated' && trace !== undefined,
@@ -200,11 +200,11 @@ export function replayHint(
     folder === undefined
       ? [
           'To replay or share it, save it:',
-          `  ${inShell([...words, flagFor('save', parameters), 'traces'])}`,
+          `  ${inShell([...argv, flagFor('save', parameters), 'traces'])}`,
           ...(given.offersPage === true
             ? [
                 'Or write one file that plays it:',
-                `  ${inShell([...words, flagFor('format', parameters), 'html'])} > bug.html`,
+                `  ${inShell([...argv, flagFor('format', parameters), 'html'])} > bug.html`,
               ]
             : []),
         ]
@@ -224,8 +224,8 @@ function replayCommands(trace: string): readonly string[] {
   ];
 }
 
-function inShell(words: readonly string[]): string {
-  return ['npx', 'faultline', ...words].map(shellWord).join(' ');
+function inShell(argv: readonly string[]): string {
+  return ['npx', 'faultline', ...argv].map(shellWord).join(' ');
 }
 
 /**

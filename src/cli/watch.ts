@@ -20,7 +20,7 @@ import { clearScreen, writeOut } from './terminal.ts';
  */
 export async function asksToWatch(typed: CommandInput): Promise<boolean> {
   if (switchOption(typed, 'watch') !== true) return false;
-  if (typed.words.includes(flagOf(secondName('watch')))) return true;
+  if (typed.argv.includes(flagOf(secondName('watch')))) return true;
   // A file with an error is watched until it has none.
   const found = await findSpec(typed.argument, {}, false).catch(() => undefined);
   return found === undefined || !Object.hasOwn(found.protocol.parameters, 'watch');
@@ -47,19 +47,19 @@ export async function watchChecks(typed: CommandInput): Promise<never> {
       'leave out --watch.',
     );
   }
-  const words = typed.words.filter((word) => word !== '--watch' && word !== '--option:watch');
+  const argv = typed.argv.filter((word) => word !== '--watch' && word !== '--option:watch');
   let checking: ChildProcess | undefined;
-  let next: ChildProcess | undefined = startCheck(words);
+  let next: ChildProcess | undefined = startCheck(argv);
   const check = () => {
     checking?.kill('SIGKILL');
     clearScreen();
     writeOut(`Checking ${argument}.\n`, process.stderr);
-    const child = next ?? startCheck(words);
+    const child = next ?? startCheck(argv);
     [checking, next] = [child, undefined];
     child.once('exit', () => {
       if (child !== checking) return;
       writeOut('\nWaiting for changes. Ctrl-C ends the command.\n', process.stderr);
-      next = startCheck(words);
+      next = startCheck(argv);
     });
     child.send('check');
   };
@@ -75,10 +75,10 @@ export async function watchChecks(typed: CommandInput): Promise<never> {
 }
 
 /** Starts a process that checks once it receives a message. */
-function startCheck(words: readonly string[]): ChildProcess {
+function startCheck(argv: readonly string[]): ChildProcess {
   const extension = extname(import.meta.url);
   const module = fileURLToPath(new URL(`./watched-check${extension}`, import.meta.url));
-  return fork(module, words, { stdio: ['ignore', 'inherit', 'inherit', 'ipc'] });
+  return fork(module, argv, { stdio: ['ignore', 'inherit', 'inherit', 'ipc'] });
 }
 
 async function watchFiles(typed: CommandInput, changed: () => void): Promise<never> {

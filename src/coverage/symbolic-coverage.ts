@@ -1,4 +1,4 @@
-import { finish } from '../engine/explore/transition-system.ts';
+import { finish } from '../engine/explore/pausable.ts';
 import { none } from '../engine/symbolic/diagrams.ts';
 import type { SymbolicMove } from '../engine/symbolic/move.ts';
 import { SetPredicate } from '../engine/symbolic/set-predicate.ts';

@@ -60,8 +60,8 @@ export async function withFigures(prose: string, sources: FigureSources): Promis
 
 async function figureOf(command: string, file: string, sources: FigureSources): Promise<string> {
   const { protocol, study, figures, keep, search } = sources;
-  const [verb, argument = '', ...words] = command.split(/\s+/);
-  if (verb === 'draw') return chartOf(words[1] ?? '', sources);
+  const [verb, argument = '', ...argv] = command.split(/\s+/);
+  if (verb === 'draw') return chartOf(argv[1] ?? '', sources);
   if (verb === 'replay') {
     const link = linkIn(argument.replaceAll(/^.*?(?=#)|['"]$/g, ''));
     if (link === undefined || !argument.includes('#')) {
@@ -73,15 +73,15 @@ async function figureOf(command: string, file: string, sources: FigureSources): 
     const { trace, violated } = traceOfLink(protocol, link);
     return traceFigure(trace, violated, { file, keep });
   }
-  const [flag, mutation] = words;
+  const [flag, mutation] = argv;
   const known = study.mutations.find((one) => one.mutation === mutation);
   const caught = known?.properties.find(
     ({ verdict, trace }) => verdict === 'violated' && trace !== null,
   );
-  if (flag === '--mutation' && words.length === 2 && known !== undefined && caught !== undefined) {
+  if (flag === '--mutation' && argv.length === 2 && known !== undefined && caught !== undefined) {
     return figures.trace(known, caught) ?? '';
   }
-  const { trace, property } = await counterexampleOf(protocol, settingsIn(protocol, words), search);
+  const { trace, property } = await counterexampleOf(protocol, settingsIn(protocol, argv), search);
   return traceFigure(trace, property, { file, keep });
 }
 
@@ -96,8 +96,8 @@ async function chartOf(name: string, { protocol, study, keep }: FigureSources) {
 }
 
 /** Reads the options of `check` that choose a model. As on the command line, a parameter wins over a kind of fault. */
-function settingsIn(protocol: Protocol, words: readonly string[]): Settings {
-  const options = ` ${words.join(' ')}`.split(' --').slice(1);
+function settingsIn(protocol: Protocol, argv: readonly string[]): Settings {
+  const options = ` ${argv.join(' ')}`.split(' --').slice(1);
   return options.reduce(
     (settings: Settings, option) => {
       const [flag = '', value = 'true'] = option.split(/[ =]/);

@@ -164,15 +164,15 @@ class Abstraction {
   allows(from: number, to: number): boolean {
     if (from === unmapped || to === unmapped) return false;
     if (from === to) return true;
-    const { firsts, ends, targets } = this.#graph;
-    return targets.subarray(firsts[from], ends[from]).includes(to);
+    const { offsets, ends, targets } = this.#graph;
+    return targets.subarray(offsets[from], ends[from]).includes(to);
   }
 
   /** The steps that leave a state, with their labels and targets. */
   stepsFrom(state: number): readonly { readonly label: string; readonly to: number }[] {
-    const { firsts, ends, targets, actions } = this.#graph;
+    const { offsets, ends, targets, actions } = this.#graph;
     const steps: { label: string; to: number }[] = [];
-    for (let at = firsts[state] as number; at < (ends[state] as number); at += 1) {
+    for (let at = offsets[state] as number; at < (ends[state] as number); at += 1) {
       const to = targets[at] as number;
       if (to === state) continue;
       steps.push({ label: labelOf(this.#system.action(actions[at] as number)), to });

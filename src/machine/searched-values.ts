@@ -1,3 +1,5 @@
+import { isPlainObject } from '../protocol/records.ts';
+
 const list = ['find', 'findIndex', 'findLast', 'some', 'every', 'filter', 'includes', 'indexOf'];
 const searches: readonly (readonly [prototype: object, names: readonly string[]])[] = [
   [Array.prototype, list],
@@ -17,7 +19,7 @@ export function searchedBy(call: () => void): readonly (string | number)[] {
   const note = (value: unknown, depth: number): void => {
     if (values.size >= valuesMax) return;
     if (typeof value === 'string' || typeof value === 'number') values.add(value);
-    if (depth === 0 || !isRecord(value)) return;
+    if (depth === 0 || !isPlainObject(value)) return;
     for (const part of Object.values(value)) note(part, depth - 1);
   };
   const originals = searches.flatMap(([prototype, names]) =>
@@ -41,9 +43,4 @@ export function searchedBy(call: () => void): readonly (string | number)[] {
     originals.forEach((restore) => restore());
   }
   return [...values];
-}
-
-function isRecord(value: unknown): value is object {
-  if (typeof value !== 'object' || value === null) return false;
-  return Object.getPrototypeOf(value) === Object.prototype;
 }

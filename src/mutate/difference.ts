@@ -1,3 +1,4 @@
+import type { Pausable } from '../engine/explore/pausable.ts';
 import { sameSlots, Successors } from '../engine/explore/transition-system.ts';
 import { isTimerCalled, type Action } from '../engine/system/action.ts';
 import { getOrMake } from '../engine/system/merging.ts';
@@ -62,7 +63,7 @@ export function* firstDifference(
   originalSystem: System,
   mutantSystem: System,
   pairsMax: number,
-): Generator<undefined, Difference | 'same' | 'cut off'> {
+): Pausable<Difference | 'same' | 'cut off'> {
   const texts = new Map<string, number>();
   const [original, mutant] = [new Side(originalSystem, texts), new Side(mutantSystem, texts)];
   const seen = new Set<string>();
@@ -128,7 +129,7 @@ function* reachableLooks(
   side: Side,
   starts: readonly Int32Array[],
   statesMax: number,
-): Generator<undefined, ReadonlySet<string> | undefined> {
+): Pausable<ReadonlySet<string> | undefined> {
   const states = new Map(starts.map((slots) => [slotKey(slots), slots]));
   const looks = new Set<string>();
   let count = 0;

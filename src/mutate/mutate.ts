@@ -1,3 +1,4 @@
+import type { Pausable } from '../engine/explore/pausable.ts';
 import { betweenSlices, type SliceOptions } from '../engine/verdict/slices.ts';
 import type { PropertyResult, SearchResult } from '../engine/verdict/verdict.ts';
 import { FaultlineError, requireKeys, requireKind, type Keys } from '../errors.ts';
@@ -12,7 +13,7 @@ import {
   type Judged,
   type MutantOutcome,
   type SearchLimits,
-  type SlicedWork,
+  type StatesFound,
 } from './original.ts';
 
 /**
@@ -202,7 +203,7 @@ class MutateRun {
     }
   }
 
-  *#firstRound(original: Original): SlicedWork<true> {
+  *#firstRound(original: Original): Pausable<true, StatesFound> {
     for (const entry of this.#counting('mutants', this.#entries)) {
       const judged = yield* original.judge(entry.result);
       note(entry, judged, entry.result, original.model);
@@ -257,7 +258,7 @@ class MutateRun {
     model: Model,
     waiting: readonly Entry[],
     retry: { size: string; tried: number; why: Retry['why'] },
-  ): SlicedWork<true> {
+  ): Pausable<true, StatesFound> {
     this.#task = { task: 'original', size: model.size, done: 0, total: waiting.length };
     const original = yield* Original.check(model, this.#options);
     try {
@@ -298,7 +299,7 @@ class MutateRun {
 
   /** Does some work in slices. Returns undefined if it was stopped before its end. */
   async #perform<Result>(
-    work: SlicedWork<Result>,
+    work: Pausable<Result, StatesFound>,
     isOver?: () => boolean,
   ): Promise<Result | undefined> {
     let states = 0;
@@ -357,7 +358,7 @@ function* retryOne(
   original: Original,
   entry: Entry,
   mutant: Mutant,
-): SlicedWork<MutantOutcome['kind']> {
+): Pausable<MutantOutcome['kind'], StatesFound> {
   const {
     outcome: { kind: before },
     allowed,

@@ -1,4 +1,5 @@
 import { featuresFor } from '../check/check-run.ts';
+import type { Pausable } from '../engine/explore/pausable.ts';
 import { nodesOf } from '../engine/statechart/chart.ts';
 import { partsOf } from '../engine/statechart/parts.ts';
 import { SharedSteps } from '../engine/system/shared-steps.ts';
@@ -46,8 +47,8 @@ export interface SearchLimits extends Pick<SearchOptions, 'statesMax' | 'bytesMa
   readonly isShortOfMemory?: (() => boolean) | undefined;
 }
 
-/** Work that pauses regularly. It yields the number of states that its search has found, if it is a search. */
-export type SlicedWork<Result> = Generator<number | undefined, Result>;
+/** The number of states that a paused search has found. Undefined if the paused computation is no search. */
+export type StatesFound = number | undefined;
 
 /** The outcome of a mutant, with what its search has found out about each property. */
 export interface Judged {
@@ -109,7 +110,7 @@ export class Original {
    *
    * @throws SpecError for an error in a chart or a property.
    */
-  static *check(model: Model, limits: SearchLimits): SlicedWork<Original> {
+  static *check(model: Model, limits: SearchLimits): Pausable<Original, StatesFound> {
     const steps = new SharedSteps(model.processes);
     let original: Original | undefined;
     try {
@@ -141,7 +142,7 @@ export class Original {
     mutant: Mutant & { readonly allowed?: string | undefined },
     properties = this.holding,
     survives?: MutantOutcome,
-  ): SlicedWork<Judged> {
+  ): Pausable<Judged, StatesFound> {
     const unsearched = { states: 0, violated: [], open: [] };
     const isPassed = this.#isPassed(mutant);
     if (!isPassed && this.#needsPassing(mutant)) {
@@ -179,7 +180,10 @@ export class Original {
   }
 
   /** Searches a mutant until its budget of states or of data is used up. */
-  *#search(model: Model, name: string): SlicedWork<{ run: SearchRun; isOutgrown: boolean }> {
+  *#search(
+    model: Model,
+    name: string,
+  ): Pausable<{ run: SearchRun; isOutgrown: boolean }, StatesFound> {
     const limits = this.#limits;
     const meter = new DataMeter(this.#largest);
     const isOutgrown = () =>
@@ -207,7 +211,11 @@ export class Original {
   }
 
   /** @param isOpen - Whether a survivor needs a property. */
-  *#compare(searched: System, isPassed: boolean, isOpen: boolean): SlicedWork<MutantOutcome> {
+  *#compare(
+    searched: System,
+    isPassed: boolean,
+    isOpen: boolean,
+  ): Pausable<MutantOutcome, StatesFound> {
     // If only one search has dropped obsolete messages, their states differ for that reason.
     const drops = ({ stateSlots }: System) => stateSlots.obsolete !== undefined;
     const [original, mutant] =
@@ -227,7 +235,7 @@ export class Original {
   }
 
   /** The milestones that a mutant misses. None unless it is known only to stop progress. */
-  *#unreachedBy(mutant: System): SlicedWork<readonly Milestone[]> {
+  *#unreachedBy(mutant: System): Pausable<readonly Milestone[], StatesFound> {
     const options = { texts: this.#texts, statesMax: this.#limits.statesMax };
     this.#progress ??= { found: yield* this.#withinMemory(progressOf(this.#system, options)) };
     const within = this.#progress.found;
@@ -236,7 +244,7 @@ export class Original {
   }
 
   /** Returns undefined if memory runs short before the work is done. */
-  *#withinMemory<Result>(work: Generator<undefined, Result>): SlicedWork<Result | undefined> {
+  *#withinMemory<Result>(work: Pausable<Result>): Pausable<Result | undefined, StatesFound> {
     for (let step = work.next(); ; step = work.next()) {
       if (step.done === true) return step.value;
       if (this.#limits.isShortOfMemory?.() === true) return undefined;
@@ -278,7 +286,7 @@ function* finish(
   run: SearchRun,
   { isShortOfMemory }: SearchLimits,
   isOutgrown?: () => boolean,
-): SlicedWork<void> {
+): Pausable<void, StatesFound> {
   while (run.advance(statesPerSlice)) {
     const isFull = isShortOfMemory?.() === true;
     if (isFull || isOutgrown?.() === true) {

@@ -1,3 +1,4 @@
+import type { Pausable } from '../engine/explore/pausable.ts';
 import type { System } from '../engine/system/system.ts';
 import { initialStates, slotKey } from '../engine/verdict/trace.ts';
 import { isRecord } from '../protocol/records.ts';
@@ -47,7 +48,7 @@ const statesPerSlice = 200;
 export function* progressOf(
   system: System,
   { texts, statesMax, within }: ProgressOptions,
-): Generator<undefined, ChartProgress | undefined> {
+): Pausable<ChartProgress | undefined> {
   const side = new Side(system, texts);
   const [steps, seen, measured] = [new Set<string>(), new Set<string>(), new Set<string>()];
   const milestones = new Map<string, Milestone>();

@@ -1,5 +1,5 @@
 import { FaultlineError } from '../errors.ts';
-import { isObject } from './records.ts';
+import { isObject, isPlainObject } from './records.ts';
 
 /**
  * Writes plain data as canonical text, and freezes the data. Two values have the same text exactly
@@ -328,7 +328,7 @@ function simpleText(value: unknown, cursor: Cursor): string {
  */
 export function isInstance(value: object): boolean {
   if (Array.isArray(value)) return Reflect.ownKeys(value).length !== value.length + 1;
-  return !isRecord(value) && !('sessionId' in value && 'send' in value);
+  return !isPlainObject(value) && !('sessionId' in value && 'send' in value);
 }
 
 /**
@@ -392,7 +392,7 @@ function lengthOf(array: readonly unknown[], cursor: Cursor): number {
 
 /** The keys of a plain record, in insertion order. Refuses other objects, hidden keys and getters. */
 function keysOf(record: object, cursor: Cursor): readonly string[] {
-  if (!isRecord(record)) throw notPlain(nameOf(record), cursor, replacementFor(record));
+  if (!isPlainObject(record)) throw notPlain(nameOf(record), cursor, replacementFor(record));
   const keys = Object.keys(record);
   if (hasHiddenKeys(record, keys)) throw notPlain('an object with hidden keys', cursor);
   for (const key of keys) {
@@ -533,12 +533,7 @@ function jsonInside(value: unknown, instances: number): unknown {
 
 /** Whether a value is an array or a record. */
 export function isPlain(value: object): value is Readonly<Record<string, unknown>> {
-  return Array.isArray(value) || isRecord(value);
-}
-
-function isRecord(value: object): value is Record<string, unknown> {
-  const prototype: unknown = Object.getPrototypeOf(value);
-  return prototype === Object.prototype || prototype === null;
+  return Array.isArray(value) || isPlainObject(value);
 }
 
 const plainData = 'use null, booleans, strings, numbers, and arrays and plain objects of these.';

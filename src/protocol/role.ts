@@ -13,6 +13,7 @@ import type {
 } from 'xstate';
 import { requireKeys, requireKind, type Keys } from '../errors.ts';
 import type { ParameterValues } from './parameters.ts';
+import { isRecord } from './records.ts';
 
 /** The context of a chart. */
 export type ContextOf<Chart extends AnyStateMachine> = Readonly<ContextFrom<Chart>>;
@@ -354,8 +355,7 @@ export function restartInput(
   input: unknown,
   recovered: Readonly<Record<string, unknown>>,
 ): unknown {
-  const isRecord = typeof input === 'object' && input !== null && !Array.isArray(input);
-  if (recovered === emptyDisk || !(isRecord || input === undefined)) return input;
+  if (recovered === emptyDisk || !(isRecord(input) || input === undefined)) return input;
   return { ...input, recovered };
 }
 

@@ -7,6 +7,7 @@ import {
   type SharedResource,
 } from './looks.ts';
 import { chartsEver, type Model } from './model.ts';
+import { isRecord } from './records.ts';
 import type { ProcessId } from './role.ts';
 
 /**
@@ -104,10 +105,6 @@ type Check = (value: unknown, place: Place) => void;
 
 function subjectOf({ where, path }: Place): string {
   return path === '' ? where : `${where} has a "${path}" that`;
-}
-
-function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 function kind(example: string, isRight: (value: unknown) => boolean): Check {

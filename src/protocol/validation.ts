@@ -17,6 +17,7 @@ import {
 } from './faults.ts';
 import { didYouMean } from './nearest.ts';
 import { resolveParameters, type ParameterRecord } from './parameters.ts';
+import { isRecord } from './records.ts';
 import type { RoleRecord } from './role.ts';
 
 /** The declared network, faults and time, and the names that they can refer to. */
@@ -356,9 +357,8 @@ export function validateProcesses(processes: readonly DeclaredProcess[], { crash
       );
     }
     const restarts = crash?.restart === true && crash.max !== 0 && isInScope(crash, process);
-    const isRecord = (input: unknown) =>
-      input === undefined || (typeof input === 'object' && input !== null && !Array.isArray(input));
-    if (restarts && durable.length > 0 && !inputs.every(isRecord)) {
+    const canHoldRecovered = (input: unknown) => input === undefined || isRecord(input);
+    if (restarts && durable.length > 0 && !inputs.every(canHoldRecovered)) {
       throw new FaultlineError(
         'FL104',
         `The declaration has a process "${id}" that restarts with durable data, and its input is no record that could hold them as "recovered".`,

@@ -102,7 +102,7 @@ function pathOf(file: string): string {
 const [ownFrame = ''] = new Error().stack?.split('\n').slice(1) ?? [];
 /** Where this module is, as source or in a package. */
 const ownFolder = dirname(positionIn(ownFrame)?.path ?? '');
-const ownFolders = [ownFolder, join(ownFolder, 'protocols'), join(dirname(ownFolder), 'testing')];
+const ownFolders = [ownFolder, join(ownFolder, 'wire'), join(dirname(ownFolder), 'testing')];
 
 function isOwn(path: string): boolean {
   return ownFolders.includes(dirname(path)) && !path.includes('.test.');

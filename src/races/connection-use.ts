@@ -2,7 +2,7 @@ import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import type { Socket } from 'node:net';
 import type { HeldConnection, Server } from './connection.ts';
 import { fewConnections, otherProcess } from './notes.ts';
-import { actingTask, type Option, type ScheduleAction, type Situation } from './options.ts';
+import { actingTask, type Candidate, type ScheduleAction, type Situation } from './choices.ts';
 import type { SearchNote } from './task.ts';
 
 /** The channel on which Node's HTTP servers announce a request. */
@@ -47,19 +47,19 @@ export class ConnectionUse {
   }
 
   /** Looks at a schedule that has come to rest. */
-  noteChoice({ tasks, connections, timers }: Situation, options: readonly Option[]): void {
+  noteChoice({ tasks, connections, timers }: Situation, candidates: readonly Candidate[]): void {
     if (connections.length === 0) return;
     const running = tasks.filter(({ state }) => state === 'running');
     for (const task of running) {
       const isAtStep =
         task.calls.length > 0 ||
-        options.some(({ action }) => actingTask(action) === task) ||
+        candidates.some(({ action }) => actingTask(action) === task) ||
         connections.some(({ queue }) => queue.some(({ step }) => step?.task === task)) ||
         timers.some((timer) => timer.task === task && timer.owner === 'user');
       if (isAtStep) continue;
       this.#waiters.set(task.name, Math.max(running.length, this.#waiters.get(task.name) ?? 0));
     }
-    this.#findRivals(options);
+    this.#findRivals(candidates);
   }
 
   /** Counts the connections that a schedule has used. */
@@ -84,8 +84,8 @@ export class ConnectionUse {
     }
   }
 
-  #findRivals(options: readonly Option[]): void {
-    const sends = options.flatMap(({ action }) =>
+  #findRivals(candidates: readonly Candidate[]): void {
+    const sends = candidates.flatMap(({ action }) =>
       action.kind === 'send' && action.connection.protocol.name === 'HTTP' ? action : [],
     );
     for (const { connection, operation } of sends) {

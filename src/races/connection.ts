@@ -3,9 +3,9 @@ import type { Activity } from './activity.ts';
 import { rawSocket, type RawSocket } from './node-internals.ts';
 import { uncaughtReset } from './notes.ts';
 import type { CallSite } from './call-sites.ts';
-import { readsServerClock } from './protocols/wire-notes.ts';
-import { appended } from './protocols/wire-protocol.ts';
-import type { Session, WireProtocol, WireRequest } from './protocols/wire-protocol.ts';
+import { readsServerClock } from './wire/wire-notes.ts';
+import { appended } from './wire/wire-protocol.ts';
+import type { Session, WireProtocol, WireRequest } from './wire/wire-protocol.ts';
 import { RequestTimeout } from './request-timeout.ts';
 import { currentHost, runIn, type TaskOperation, type Task } from './task.ts';
 

@@ -1,8 +1,8 @@
 import { glyphsFor, onOneLine, padded, widthOf, wrap } from '../report/text-layout.ts';
-import { actingTask, startLabel } from './options.ts';
+import { actingTask, startLabel } from './choices.ts';
 import { callSiteText } from './call-sites.ts';
-import { splitAtWhere } from './protocols/sql.ts';
-import { brief } from './protocols/wire-protocol.ts';
+import { splitAtWhere } from './wire/sql.ts';
+import { brief } from './wire/wire-protocol.ts';
 import type { ScheduleEvent } from './schedule.ts';
 import type { Task, TaskOperation } from './task.ts';
 

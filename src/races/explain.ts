@@ -1,7 +1,7 @@
 import { playerHtml } from '../report/network/player-page.ts';
 import { counted } from '../report/text-layout.ts';
 import { diagramOf, diagramText } from './diagram.ts';
-import type { Failures } from './options.ts';
+import type { Failures } from './choices.ts';
 import type { InterleavingResult } from './public-types.ts';
 import { callSiteText } from './call-sites.ts';
 import { HangError, type ScheduleEvent } from './schedule.ts';

@@ -1,7 +1,7 @@
 import { clearTimeout, setTimeout } from 'node:timers';
 import { realTime, type Activity } from './activity.ts';
-import { actingTask, isSoon, optionsIn } from './options.ts';
-import type { Option, ScheduleAction, Situation } from './options.ts';
+import { actingTask, isSoon, listCandidates } from './choices.ts';
+import type { Candidate, ScheduleAction, Situation } from './choices.ts';
 import { effectOf, mayConflict, randomInteger } from './search.ts';
 import { runIn, type TaskOperation } from './task.ts';
 import type { TaskTimer } from './timers.ts';
@@ -67,8 +67,8 @@ export class FreeRun {
   }
 
   /** Takes several steps at the same time, when nothing goes on by itself. */
-  goOn(options: readonly Option[]): void {
-    for (const step of this.#chosen(options)) this.#take(step);
+  goOn(candidates: readonly Candidate[]): void {
+    for (const step of this.#chosen(candidates)) this.#take(step);
   }
 
   /** Something has happened. Whatever can go on then does so before the next turn of the event loop. */
@@ -78,8 +78,8 @@ export class FreeRun {
     runIn('scheduler', () => void Promise.resolve().then(() => this.#release()));
   };
 
-  #chosen(options: readonly Option[]): readonly ScheduleAction[] {
-    const steps = plainSteps(options);
+  #chosen(candidates: readonly Candidate[]): readonly ScheduleAction[] {
+    const steps = plainSteps(candidates);
     if (this.#holdsNothing) return steps;
     const eager = steps.filter((step) => !actingTask(step).isPolling);
     const harmless = eager.filter((step) => !this.#conflicts(effectOf(step)));
@@ -104,7 +104,7 @@ export class FreeRun {
     if (!this.#holdsNothing || this.#stepCount > unheldStepsMax) return;
     const situation = this.#host?.situation();
     if (situation === undefined) return;
-    for (const step of plainSteps(optionsIn(situation))) {
+    for (const step of plainSteps(listCandidates(situation))) {
       // It would keep the event loop from turning, or the clock from jumping to the next timer.
       const mustWait = step.kind === 'begin' || (step.kind === 'send' && situation.timers[0]);
       if (mustWait && actingTask(step).isPolling) continue;
@@ -159,8 +159,8 @@ export class FreeRun {
 }
 
 /** The steps that can be taken as they are: no timers, and nothing late. The task that has waited longest comes first. */
-function plainSteps(options: readonly Option[]): readonly ScheduleAction[] {
-  const steps = options.flatMap(({ action, loop }) => {
+function plainSteps(candidates: readonly Candidate[]): readonly ScheduleAction[] {
+  const steps = candidates.flatMap(({ action, loop }) => {
     const isVariant = 'variant' in action && action.variant !== 'plain';
     return action.kind === 'fire' || isVariant || loop !== undefined ? [] : action;
   });

@@ -1,7 +1,7 @@
 // What a schedule that has come to rest keeps from happening, although it would have happened in a bare run.
 import type { HeldConnection } from './connection.ts';
-import { httpProtocol } from './protocols/http.ts';
-import { streamedRequest, timeoutOfDriver } from './protocols/wire-notes.ts';
+import { httpProtocol } from './wire/http.ts';
+import { streamedRequest, timeoutOfDriver } from './wire/wire-notes.ts';
 import type { SearchNote } from './task.ts';
 import type { VirtualTime } from './timers.ts';
 

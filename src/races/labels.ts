@@ -1,6 +1,6 @@
 import { types } from 'node:util';
-import { changedText, rowsText, sqlAccess } from './protocols/sql.ts';
-import { brief } from './protocols/wire-protocol.ts';
+import { changedText, rowsText, sqlAccess } from './wire/sql.ts';
+import { brief } from './wire/wire-protocol.ts';
 import type { Access } from './task.ts';
 
 /** Names a call by what a reader recognizes: the statement of a query, or the method and its arguments. */
@@ -9,7 +9,7 @@ export function describeCall(
   args: readonly unknown[],
 ): { readonly label: string; readonly access: Access } {
   const [first, second] = args;
-  const { text, sql, values = second } = isRecord(first) ? first : ({} as Fields);
+  const { text, sql, values = second } = hasFields(first) ? first : ({} as Fields);
   const template = Array.isArray(first) && 'raw' in first ? first.join('?') : undefined;
   const statement = [template, first, text, sql].find(
     (one): one is string => typeof one === 'string' && /\s/.test(one),
@@ -32,7 +32,7 @@ export function describeCall(
 export function resultText(value: unknown, hasFailed: boolean): string {
   if (hasFailed) return `error: ${types.isNativeError(value) ? value.message : valueText(value)}`;
   if (value === undefined || typeof value === 'function') return '';
-  if (!isRecord(value)) return brief(valueText(value), 60);
+  if (!hasFields(value)) return brief(valueText(value), 60);
   const { rows, fields, affectedRows } = value;
   if (Array.isArray(rows) && Array.isArray(fields)) {
     if (fields.length === 0)
@@ -48,12 +48,12 @@ export function resultText(value: unknown, hasFailed: boolean): string {
 
 type Fields = Readonly<Record<string, unknown>>;
 
-function isRecord(value: unknown): value is Fields {
+function hasFields(value: unknown): value is Fields {
   return typeof value === 'object' && value !== null;
 }
 
 function valueText(value: unknown): string {
-  if (!isRecord(value)) return brief(String(value), 200);
+  if (!hasFields(value)) return brief(String(value), 200);
   try {
     return brief(JSON.stringify(value) ?? '', 200);
   } catch {

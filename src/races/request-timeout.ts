@@ -1,6 +1,6 @@
 import { realTime } from './activity.ts';
-import { timeoutOnServerClock } from './protocols/wire-notes.ts';
-import type { ServerTimeout } from './protocols/wire-protocol.ts';
+import { timeoutOnServerClock } from './wire/wire-notes.ts';
+import type { ServerTimeout } from './wire/wire-protocol.ts';
 import { currentHost, type Task } from './task.ts';
 
 /** If a wait can't be interrupted, the scheduler waits at most this long for the server's own timeout. */

@@ -5,7 +5,7 @@ import { MockedHttp } from './mocked-http.ts';
 import { missingInternals } from './node-internals.ts';
 import { notAwaited, oneConnection, SetupError } from './notes.ts';
 import { TimeOver, unseenWork, unsupportedNode } from './notes.ts';
-import type { Decision, Failures, ScheduleAction } from './options.ts';
+import type { Decision, Failures, ScheduleAction } from './choices.ts';
 import { Outsiders } from './outsiders.ts';
 import { withCallSites } from './call-sites.ts';
 import { HangError, Schedule, type Choose, type ScheduleEvent } from './schedule.ts';
@@ -253,12 +253,12 @@ function actionsIn({ events }: Schedule): readonly ScheduleAction[] {
   return events.flatMap((event) => ('task' in event ? [] : event));
 }
 
-/** Makes these choices, and then takes the first option each time. */
+/** Makes these choices, and then takes the first candidate each time. */
 export function beginningWith(choices: readonly number[]): Choose {
   return (_, choice) => choices[choice] ?? 0;
 }
 
-/** The index of the option that each choice took. */
+/** The index of the candidate that each choice took. */
 export function takenIn({ choices }: ScheduleOutcome): number[] {
   return choices.map(({ taken }) => taken);
 }

@@ -6,8 +6,8 @@ import { overdueRequests, unsentParts } from './held-up.ts';
 import { resultText } from './labels.ts';
 import type { MockedHttp } from './mocked-http.ts';
 import { endlessLeftover, killedTheWrongTask, SetupError, sharedConnection } from './notes.ts';
-import { actingTask, optionsIn, startLabel } from './options.ts';
-import type { Decision, Failures, Option, ScheduleAction, Situation } from './options.ts';
+import { actingTask, listCandidates, startLabel } from './choices.ts';
+import type { Decision, Failures, Candidate, ScheduleAction, Situation } from './choices.ts';
 import type { OutsideRequest } from './outsiders.ts';
 import type { CallSite } from './call-sites.ts';
 import { settle } from './settle.ts';
@@ -43,8 +43,8 @@ export interface ScheduleSettings {
   readonly choose: Choose | FreeRun;
 }
 
-/** Chooses an option by its index. */
-export type Choose = (options: readonly Option[], choice: number) => number;
+/** Chooses a candidate by its index. */
+export type Choose = (candidates: readonly Candidate[], choice: number) => number;
 
 /** How {@link Schedule.run} runs a task. */
 export interface RunSettings {
@@ -314,35 +314,35 @@ export class Schedule implements TaskHost {
     }
     this.#turns.limit();
     const situation = this.#situation();
-    const options = optionsIn(situation);
-    if (running.length === 0 && !this.#hasLeftover(options)) return false;
+    const candidates = listCandidates(situation);
+    if (running.length === 0 && !this.#hasLeftover(candidates)) return false;
     const unsent = unsentParts(situation.connections);
     for (const note of unsent) this.note(note);
-    if (options.length === 0) {
+    if (candidates.length === 0) {
       const isHeld = this.#settings.sockets.awaitsServer;
       if (await this.#awaitChange(isHeld ? serverTimeoutMs : this.#settings.hangMs)) return true;
       throw unsent[0] === undefined ? new HangError(running) : new SetupError(unsent[0].text);
     }
     const hasGrace = this.#graceCount < this.#settings.grace.countMax;
-    if (hasGrace && (await this.#giveGrace(options))) return true;
+    if (hasGrace && (await this.#giveGrace(candidates))) return true;
     if (this.choices.length >= choicesMax) throw endless(running, `${choicesMax} steps`);
     // Otherwise the upkeep of a worker would hide that it waits forever.
     if (this.#idleCount === idleTimersMax) throw endless(running, `${idleTimersMax} timers`);
-    if (options.every(({ action }) => action.kind === 'fire')) this.#idleCount += 1;
-    this.#settings.connectionUse.noteChoice(situation, options);
-    await this.#choose(options);
+    if (candidates.every(({ action }) => action.kind === 'fire')) this.#idleCount += 1;
+    this.#settings.connectionUse.noteChoice(situation, candidates);
+    await this.#choose(candidates);
     return true;
   }
 
-  async #choose(options: readonly Option[]): Promise<void> {
+  async #choose(candidates: readonly Candidate[]): Promise<void> {
     const { choose } = this.#settings;
-    const first = (options[0] as Option).action;
-    if (typeof choose !== 'function' && first.kind !== 'fire') return choose.goOn(options);
-    const chosen = typeof choose === 'function' ? choose(options, this.choices.length) : 0;
-    const taken = chosen < options.length ? chosen : 0;
-    const { action, loop } = options[taken] as Option;
-    this.choices.push({ options, taken });
-    this.#turns.noteOptions(options);
+    const first = (candidates[0] as Candidate).action;
+    if (typeof choose !== 'function' && first.kind !== 'fire') return choose.goOn(candidates);
+    const chosen = typeof choose === 'function' ? choose(candidates, this.choices.length) : 0;
+    const taken = chosen < candidates.length ? chosen : 0;
+    const { action, loop } = candidates[taken] as Candidate;
+    this.choices.push({ candidates, taken });
+    this.#turns.noteCandidates(candidates);
     if (loop === undefined) {
       this.time.now += 1;
       await this.#take(action);
@@ -354,7 +354,7 @@ export class Schedule implements TaskHost {
 
   /** Lets something happen in a free run, while other steps are on their way. */
   #takeAtOnce(action: ScheduleAction): void {
-    this.choices.push({ options: [{ action, preemptions: 0, isFailure: false }], taken: 0 });
+    this.choices.push({ candidates: [{ action, preemptions: 0, isFailure: false }], taken: 0 });
     if (action.kind === 'fire') {
       // Its delay has really passed, also for the servers.
       const ms = Math.max(0, action.timer.dueAt - this.time.now);
@@ -434,7 +434,7 @@ export class Schedule implements TaskHost {
   }
 
   /** Whether work that the tasks have left behind is to be scheduled. */
-  #hasLeftover([first]: readonly Option[]): boolean {
+  #hasLeftover([first]: readonly Candidate[]): boolean {
     if (first === undefined) return false;
     const { steps, timers } = this.#leftover;
     if (steps < leftoverMax.steps && timers.length < leftoverMax.timers) return true;
@@ -445,8 +445,8 @@ export class Schedule implements TaskHost {
   }
 
   /** Waits a moment for tasks that are at no step. True if one went on. */
-  async #giveGrace(options: readonly Option[]): Promise<boolean> {
-    const ready = options.flatMap(({ action }) =>
+  async #giveGrace(candidates: readonly Candidate[]): Promise<boolean> {
+    const ready = candidates.flatMap(({ action }) =>
       action.kind === 'fire' ? [] : actingTask(action),
     );
     const queued = this.#settings.sockets.all.flatMap(({ queue }) =>
@@ -577,7 +577,7 @@ export class Schedule implements TaskHost {
 
   async #fire(timer: TaskTimer): Promise<void> {
     const ms = Math.max(0, timer.dueAt - this.time.now);
-    const isEarly = this.choices.at(-1)?.options.some(({ action }) => action.kind !== 'fire');
+    const isEarly = this.choices.at(-1)?.candidates.some(({ action }) => action.kind !== 'fire');
     if (isEarly === true && ms <= slownessMs) this.#earlyMs += ms;
     // A free run must not go on before the servers' data has aged.
     this.#isPassingTime = true;

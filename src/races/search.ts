@@ -1,19 +1,19 @@
-import { actingTask, type Decision, type Option, type ScheduleAction } from './options.ts';
+import { actingTask, type Decision, type Candidate, type ScheduleAction } from './choices.ts';
 import type { Access, TaskOperation } from './task.ts';
 
-/** The choices with which a schedule begins: those of an earlier one up to `at`, and there another option. */
+/** The choices with which a schedule begins: those of an earlier one up to `at`, and there another candidate. */
 interface Beginning {
   readonly earlier: readonly number[];
   readonly at: number;
-  readonly option: number;
+  readonly candidate: number;
   readonly preemptions: number;
-  /** The hash of the options that the earlier schedule had up to there. */
+  /** The hash of the candidates that the earlier schedule had up to there. */
   readonly hash: number;
-  /** The name of the loop on which the other option insists. */
+  /** The name of the loop on which the other candidate insists. */
   readonly loop?: string | undefined;
 }
 
-/** Runs one schedule with these first choices. It then takes the first option each time. */
+/** Runs one schedule with these first choices. It then takes the first candidate each time. */
 export type RunSchedule = (beginning: readonly number[]) => Promise<readonly Decision[]>;
 
 /**
@@ -31,7 +31,7 @@ export class BoundedSearch {
   pendingCount = 1;
   /** Whether a schedule was left out because it has too many preemptions. */
   isBounded = false;
-  /** Whether the same choices have always led to the same options. */
+  /** Whether the same choices have always led to the same candidates. */
   isRepeatable = true;
   readonly #preemptionsMax: number;
   readonly #run: RunSchedule;
@@ -42,7 +42,7 @@ export class BoundedSearch {
   constructor(run: RunSchedule, preemptionsMax: number) {
     this.#run = run;
     this.#preemptionsMax = preemptionsMax;
-    this.#add(0, { earlier: [], at: -1, option: 0, preemptions: 0, hash: 0 });
+    this.#add(0, { earlier: [], at: -1, candidate: 0, preemptions: 0, hash: 0 });
   }
 
   /** Runs the next schedule. There must be a pending one. */
@@ -51,12 +51,12 @@ export class BoundedSearch {
       (one) => one !== undefined && one.next < one.beginnings.length,
     );
     const queue = this.#queues[rank] ?? { next: 0, beginnings: [] };
-    const { earlier, at, option, preemptions, hash, loop } = queue.beginnings[
+    const { earlier, at, candidate, preemptions, hash, loop } = queue.beginnings[
       queue.next
     ] as Beginning;
     queue.next += 1;
     if (this.#endlessLoops.has(loop)) return void (this.pendingCount -= 1);
-    const choices = at < 0 ? [] : [...earlier.slice(0, at), option];
+    const choices = at < 0 ? [] : [...earlier.slice(0, at), candidate];
     const isRepeated = (made: readonly Decision[]) => at < 0 || hashesOf(made)[at] === hash;
     let made = await this.#run(choices);
     // A driver may have asked something of a new connection.
@@ -64,14 +64,14 @@ export class BoundedSearch {
     this.isRepeatable &&= isRepeated(made);
     this.count += 1;
     this.pendingCount -= 1;
-    const insisted = made[at]?.options[option]?.loop;
+    const insisted = made[at]?.candidates[candidate]?.loop;
     if (insisted?.state === 'endless') return void this.#endlessLoops.add(insisted.name);
     const taken = made.map((decision) => decision.taken);
     const hashes = hashesOf(made);
     const delays = new Delays(made);
     for (let index = at + 1; index < made.length; index += 1) {
-      made[index]?.options.forEach((other, option) => {
-        if (option === 0 || other.isMoot === true) return;
+      made[index]?.candidates.forEach((other, candidate) => {
+        if (candidate === 0 || other.isMoot === true) return;
         const spent = preemptions + other.preemptions;
         if (spent > this.#preemptionsMax) return void (this.isBounded = true);
         const hash = hashes[index] ?? 0;
@@ -79,7 +79,7 @@ export class BoundedSearch {
         const beginning = {
           earlier: taken,
           at: index,
-          option,
+          candidate,
           preemptions: spent,
           hash,
           loop: other.loop?.name,
@@ -104,11 +104,11 @@ class Delays {
   readonly #known = new Map<TaskOperation, number>();
 
   constructor(made: readonly Decision[]) {
-    this.#actions = made.map(({ options, taken }) => (options[taken] as Option).action);
+    this.#actions = made.map(({ candidates, taken }) => (candidates[taken] as Candidate).action);
     this.#operations = this.#actions.flatMap((action) => effectOf(action) ?? []);
   }
 
-  of({ action, preemptions, isFailure }: Option, index: number): number {
+  of({ action, preemptions, isFailure }: Candidate, index: number): number {
     if (isFailure) return 1 + preemptions;
     if (preemptions === 0) return 0;
     if (action.kind === 'send' && action.variant !== 'plain') {
@@ -160,21 +160,23 @@ function delayBetween(
   return mayMeet ? delayFor.sameRow : delayFor.sameTarget;
 }
 
-/** For each choice, a hash of whose options there were up to it. */
+/** For each choice, a hash of whose candidates there were up to it. */
 function hashesOf(made: readonly Decision[]): readonly number[] {
   let hash = 0;
-  return made.map(({ options }) => {
-    for (const { action } of options)
+  return made.map(({ candidates }) => {
+    for (const { action } of candidates)
       hash = (Math.imul(hash, 31) + actingTask(action).index + 1) | 0;
     return hash;
   });
 }
 
-/** Chooses at random, mostly the first option. The same seed leads to the same choices. */
-export function randomChoice(seed: number): (options: readonly Option[], choice: number) => number {
-  return (options, choice) => {
+/** Chooses at random, mostly the first candidate. The same seed leads to the same choices. */
+export function randomChoice(
+  seed: number,
+): (candidates: readonly Candidate[], choice: number) => number {
+  return (candidates, choice) => {
     const random = randomInteger(randomInteger(seed) + choice);
-    const count = options.at(-1)?.loop === undefined ? options.length : options.length - 1;
+    const count = candidates.at(-1)?.loop === undefined ? candidates.length : candidates.length - 1;
     return random % 2 === 0 ? 0 : (random >>> 1) % count;
   };
 }
@@ -187,15 +189,17 @@ export function randomInteger(value: number): number {
   return (hash ^ (hash >>> 16)) >>> 0;
 }
 
-/** Ends each schedule. It grows when other requests become steps, or other options come before existing ones. */
+/** Ends each schedule. It grows when other requests become steps, or other candidates come before existing ones. */
 const edition = 2;
 
 /**
- * Writes choices as pairs: the number of a choice, negative and counted from 1, and the option that is taken instead of the
+ * Writes choices as pairs: the number of a choice, negative and counted from 1, and the candidate that is taken instead of the
  * first. The edition of the numbering follows.
  */
 export function encodeSchedule(choices: readonly number[]): readonly number[] {
-  const pairs = choices.flatMap((option, index) => (option === 0 ? [] : [-1 - index, option]));
+  const pairs = choices.flatMap((candidate, index) =>
+    candidate === 0 ? [] : [-1 - index, candidate],
+  );
   return [...(pairs.length === 0 ? [-1, 0] : pairs), edition];
 }
 

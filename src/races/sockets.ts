@@ -18,11 +18,11 @@ import {
 } from './node-internals.ts';
 import { assumedBlocked, poolTransaction, unknownProtocol } from './notes.ts';
 import { callers, currentCallSite } from './call-sites.ts';
-import { httpProtocol } from './protocols/http.ts';
-import { mongodbProtocol } from './protocols/mongodb.ts';
-import { fittingProtocols, wireProtocols } from './protocols/recognize.ts';
-import { ambiguousRequest, foreignStream } from './protocols/wire-notes.ts';
-import type { WireProtocol } from './protocols/wire-protocol.ts';
+import { httpProtocol } from './wire/http.ts';
+import { mongodbProtocol } from './wire/mongodb.ts';
+import { fittingProtocols, wireProtocols } from './wire/recognize.ts';
+import { ambiguousRequest, foreignStream } from './wire/wire-notes.ts';
+import type { WireProtocol } from './wire/wire-protocol.ts';
 import {
   currentContext,
   currentHost,

@@ -59,7 +59,7 @@ export interface TaskHost {
   readonly isRunning: boolean;
   /** Whether it is numbered as before requests were steps: only the wrapped calls of running tasks are. */
   readonly isCallsOnly: boolean;
-  /** Whether a saved schedule without an edition is repeated. It has to meet the steps and options that it was saved with. */
+  /** Whether a saved schedule without an edition is repeated. It has to meet the steps and candidates that it was saved with. */
   readonly isOldNumbering: boolean;
   /** Whether a task has used a socket, so that a killed one must unwind and return its connections. */
   usesSockets: boolean;

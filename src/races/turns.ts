@@ -1,5 +1,5 @@
 import { longLoop } from './notes.ts';
-import { actingTask, type Option, type ScheduleAction } from './options.ts';
+import { actingTask, type Candidate, type ScheduleAction } from './choices.ts';
 import type { Task } from './task.ts';
 
 /** A task that takes this many steps in a row lets another one go first. It may not be polling, so that is a gap. */
@@ -13,18 +13,18 @@ export class Turns {
   isLastLate = false;
   #streak = 0;
 
-  /** Ends a turn that has lasted too long. Call it before the options are listed. */
+  /** Ends a turn that has lasted too long. Call it before the candidates are listed. */
   limit(): void {
     const { last } = this;
     if (last === undefined || last.host.isOldNumbering || last.loops.loop !== undefined) return;
     if (this.#streak >= streakMax) last.isPolling = true;
   }
 
-  /** Notes if these options put something else before the step of a task that seems to poll. */
-  noteOptions(options: readonly Option[]): void {
+  /** Notes if these candidates put something else before the step of a task that seems to poll. */
+  noteCandidates(candidates: readonly Candidate[]): void {
     const { last } = this;
     if (last?.isPolling !== true) return;
-    const at = options.findIndex(
+    const at = candidates.findIndex(
       ({ action }) => action.kind !== 'fire' && actingTask(action) === last,
     );
     if (at <= 0) return;

@@ -1,5 +1,5 @@
 import { strongComponents } from '../engine/explore/liveness/strong-components.ts';
-import { finish } from '../engine/explore/transition-system.ts';
+import { finish } from '../engine/explore/pausable.ts';
 
 /** An edge between two places, both given by number. */
 export interface GraphStep {
@@ -99,13 +99,13 @@ function componentsOf(
 ): Int32Array {
   const leaving = edgesByStart(arrows, isKept);
   const count = arrows.reduce((max, { from, to }) => Math.max(max, from + 1, to + 1), 0);
-  const firsts = new Int32Array(count + 1);
+  const offsets = new Int32Array(count + 1);
   const targets: number[] = [];
   for (let place = 0; place < count; place += 1) {
     for (const arrow of leaving.get(place) ?? []) targets.push(arrows[arrow]!.to);
-    firsts[place + 1] = targets.length;
+    offsets[place + 1] = targets.length;
   }
-  return finish(strongComponents({ firsts, targets: Int32Array.from(targets) }));
+  return finish(strongComponents({ offsets, targets: Int32Array.from(targets) }));
 }
 
 /** Shorter paths from place 0 that end with the last edge, the last two, four, eight and so on. */

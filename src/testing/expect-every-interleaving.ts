@@ -1,7 +1,7 @@
 import { realTime } from '../races/activity.ts';
 import { interleavingResult, raceText } from '../races/explain.ts';
 import { fewFreeRuns, noSteps, notRepeatable, TimeOver } from '../races/notes.ts';
-import { actingTask, type Decision, type Failures } from '../races/options.ts';
+import { actingTask, type Decision, type Failures } from '../races/choices.ts';
 import { hideOwnFrames } from '../races/call-sites.ts';
 import { beginningWith, ScheduleRunner, takenIn } from '../races/runner.ts';
 import type { ScheduleOutcome } from '../races/runner.ts';
@@ -338,7 +338,7 @@ class InterleavingSearch {
       this.#freeCount += 1;
       if (runner.usesSockets) continue;
       const order = choices
-        .flatMap(({ options }) => options.map(({ action }) => actingTask(action).index))
+        .flatMap(({ candidates }) => candidates.map(({ action }) => actingTask(action).index))
         .join();
       orders.set(order, (orders.get(order) ?? 0) + 1);
       if (orders.get(order) === equalRunsMax && orders.size <= 2) return;

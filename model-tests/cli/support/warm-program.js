@@ -4,7 +4,7 @@ import { pathToFileURL } from 'node:url';
 import { transform } from 'esbuild';
 
 const modules = pathToFileURL(`${process.argv[2]}/`);
-const { chosenCommand } = await import(new URL('command-line.js', modules).href);
+const { parseCommandLine } = await import(new URL('command-line.js', modules).href);
 const { reportFailure } = await import(new URL('failure.js', modules).href);
 
 // The process of esbuild keeps the folder in which it starts. It finds no files once a test has deleted that folder.
@@ -21,7 +21,7 @@ for (const stream of /** @type {const} */ (['stdout', 'stderr'])) {
 process.on('message', async ({ words, cwd }) => {
   process.chdir(cwd);
   printed = { stdout: '', stderr: '' };
-  const code = await chosenCommand(words)
+  const code = await parseCommandLine(words)
     .then(({ run }) => run())
     .catch(reportFailure);
   process.send({ code, signal: null, ...printed });

@@ -24,8 +24,8 @@ it('lists the steps taken, the steps that change nothing, and the other enabled 
   graph.arrive(Int32Array.of(1), 1, 32);
   graph.expand(Int32Array.of(30, 31), [40]);
   graph.arrive(Int32Array.of(3), 3, 31);
-  const { firsts, targets, actions, expandedCount } = graph.part([0, 0, 0]).graph;
-  expect([[...firsts], expandedCount]).toEqual([[0, 5, 7, 7], 2]);
+  const { offsets, targets, actions, expandedCount } = graph.part([0, 0, 0]).graph;
+  expect([[...offsets], expandedCount]).toEqual([[0, 5, 7, 7], 2]);
   expect([...targets].map((to, step) => [actions[step], to])).toEqual([
     [30, -1],
     [31, -1],

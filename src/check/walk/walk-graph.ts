@@ -65,13 +65,13 @@ export class WalkGraph {
 
   /** The graph so far. */
   part(labels: readonly number[]): WalkedPart {
-    const firsts = new Int32Array(this.states.length + 1);
+    const offsets = new Int32Array(this.states.length + 1);
     for (const [state, steps] of this.#steps.entries()) {
-      firsts[state + 1] = firsts[state]! + steps.length / 2;
+      offsets[state + 1] = offsets[state]! + steps.length / 2;
     }
     const steps = this.#steps.flat();
     const transitions = {
-      firsts,
+      offsets,
       targets: Int32Array.from(steps.filter((_, at) => at % 2 === 0)),
       actions: Int32Array.from(steps.filter((_, at) => at % 2 === 1)),
     };

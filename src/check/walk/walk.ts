@@ -1,3 +1,4 @@
+import { finish } from '../../engine/explore/pausable.ts';
 import { FaultlineError, requireKeys, type Keys } from '../../errors.ts';
 import {
   RandomWalk,
@@ -7,7 +8,7 @@ import {
   type WalkProgress,
 } from './random-walk.ts';
 import { anyBehavior } from '../../engine/explore/liveness/find-lasso.ts';
-import { finish, type Walked } from '../../engine/explore/transition-system.ts';
+import type { Walked } from '../../engine/explore/transition-system.ts';
 import { choiceKeys, modelOf, type Model, type ModelChoices } from '../../protocol/model.ts';
 import { isLiveness, type LivenessProperty, type Property } from '../../protocol/property.ts';
 import type { Protocol } from '../../protocol/protocol.ts';

@@ -117,12 +117,12 @@ export const checkCommand: CommandRun = async (typed) => {
       const { spec, machineImport } = found;
       await print(result, { given, output, seconds, spec, machineImport, hint, skipped });
     }
-    if (hint !== undefined) writeLine(forPeople(output), hint);
+    if (hint !== undefined) writeLine(reportStream(output), hint);
   }
   const saves = savedBy(checkpoint, cluster);
   if (output.format !== 'json' || saves === 'cluster')
-    sayHowToContinue(result, saves, forPeople(output));
-  if (output.format !== 'json') sayWhatElseMayFinish(result, chosen, forPeople(output));
+    sayHowToContinue(result, saves, reportStream(output));
+  if (output.format !== 'json') sayWhatElseMayFinish(result, chosen, reportStream(output));
   return exitCodeOf(result);
 };
 
@@ -136,7 +136,7 @@ function savedBy(checkpoint: unknown, cluster: unknown): 'checkpoint' | 'cluster
 function sayHowToContinue(
   result: CheckResult,
   saves: 'checkpoint' | 'cluster' | 'none',
-  stream: ReturnType<typeof forPeople>,
+  stream: ReturnType<typeof reportStream>,
 ): void {
   const { ending, search, symmetry, obsolete } = result;
   const howToContinue = saves === 'checkpoint' ? continuation(result) : undefined;
@@ -163,7 +163,7 @@ const largeStatesMin = 10_000;
 function sayWhatElseMayFinish(
   { isExplored, ending, distinctStates, model }: CheckResult,
   { alone }: SearchChoice,
-  stream: ReturnType<typeof forPeople>,
+  stream: ReturnType<typeof reportStream>,
 ): void {
   const isCutShort = !isExplored && ending !== 'stopped' && distinctStates >= largeStatesMin;
   if (!isCutShort || alone.length === 0 || model.processes.length < 2) return;
@@ -312,7 +312,7 @@ async function print(
     await printText(jsonText(withSkipped(checkJson(result, { seconds, spec }), skipped)));
     return;
   }
-  const stream = forPeople(output);
+  const stream = reportStream(output);
   const worst = worstViolation(result);
   const linesAfter = hint?.split('\n').length ?? 0;
   const options = {
@@ -348,7 +348,7 @@ function skippedLines(skipped: readonly string[], { columns, palette }: TextOpti
 }
 
 /** A trace in a format is for a file or the next program, the verdict for people. */
-function forPeople({ format }: Output): NodeJS.WriteStream {
+function reportStream({ format }: Output): NodeJS.WriteStream {
   return isExchangeFormat(format) ? process.stderr : process.stdout;
 }
 
@@ -359,7 +359,7 @@ function nextStepText(
   output: Output,
 ): string | undefined {
   if (output.format === 'json') return undefined;
-  const { columns } = textOptions(given, forPeople(output));
+  const { columns } = textOptions(given, reportStream(output));
   const isShort = isBrief(result, given);
   if (isShort && result.verdict !== 'violated') {
     const next = howToBreak(result, given);
@@ -375,13 +375,13 @@ function nextStepText(
     flagFor(name, result.model.protocol.parameters),
   );
   // The suggested commands write something else.
-  const words = given.words
+  const argv = given.argv
     .filter(
       (word, at, all) => !flags.some((flag) => [word.split('=')[0], all[at - 1]].includes(flag)),
     )
     .map(withoutPassword);
   const hint = replayHint(shown, {
-    words,
+    argv,
     folder,
     spec: given.argument,
     offersPage: format === 'text',
@@ -394,7 +394,7 @@ function howToBreak({ verdict, model }: CheckResult, given: CommandInput): strin
   const [mutation] = Object.keys(model.protocol.mutations);
   const isWhole = verdict === 'holds' && model.mutation === undefined;
   if (!isWhole || mutation === undefined) return undefined;
-  const isStart = process.env.npm_lifecycle_event === 'start' && given.words.length <= 2;
+  const isStart = process.env.npm_lifecycle_event === 'start' && given.argv.length <= 2;
   const command = isStart ? 'npm start --' : `npx faultline check ${given.argument}`;
   return `${command} --mutation ${mutation}`;
 }

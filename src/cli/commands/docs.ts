@@ -24,7 +24,7 @@ import { progressLine, withProgress } from '../progress.ts';
 import { guarded, guardProcess, unguarded } from '../load/guard.ts';
 import type { FoundSpec } from '../load/specs.ts';
 import { withCharts } from '../project/chart-sections.ts';
-import { checkApart, wordsFor } from '../project/check-project.ts';
+import { checkApart, argvFor } from '../project/check-project.ts';
 import { docsSources, isOneProtocol, sameId, type DocsSources } from '../project/docs-sources.ts';
 import {
   documentMachines,
@@ -166,12 +166,12 @@ async function machinePages(
 }
 
 function withFindings(pages: readonly PlannedPage[], given: CommandInput) {
-  const words = wordsFor(given, ['events', 'statesMax', 'memoryMax']);
+  const argv = argvFor(given, ['events', 'statesMax', 'memoryMax']);
   return Promise.all(
     inTurns(pages, async (page) => {
       if (page.spec === undefined)
         return { ...page, check: { problem: 'Its file does not export it.' } };
-      const { check, problem = '' } = await checkApart(page.spec, words);
+      const { check, problem = '' } = await checkApart(page.spec, argv);
       return { ...page, check: check ?? { problem } };
     }),
   );
@@ -316,8 +316,8 @@ function relativeTo(path: string): string {
   return path.startsWith(here) ? path.slice(here.length) : path;
 }
 
-function again({ words }: CommandInput): string {
-  return ['npx', 'faultline', ...words.filter((word) => word !== '--check')]
+function again({ argv }: CommandInput): string {
+  return ['npx', 'faultline', ...argv.filter((word) => word !== '--check')]
     .map(shellWord)
     .join(' ');
 }

@@ -74,10 +74,10 @@ function hintLines(result: MutateResult, given: CommandInput, columns: number): 
   const survivor = firstUnnoticed(result);
   if (survivor === undefined) return [];
   const flag = flagFor('mutant', result.model.protocol.parameters);
-  const words = [...given.words, flag, survivor.name].map(shellWord);
+  const argv = [...given.argv, flag, survivor.name].map(shellWord);
   const advice =
     'Add a property that such a run violates, or give the reason to allow it in "survivors". To check one mutant, and print it as an entry for "mutations":';
-  return ['', ...wrap(advice, columns), `  npx faultline ${words.join(' ')}`];
+  return ['', ...wrap(advice, columns), `  npx faultline ${argv.join(' ')}`];
 }
 
 function exitCodeFor(result: MutateResult): ExitCode {

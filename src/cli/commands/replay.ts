@@ -172,7 +172,7 @@ function isConstant({ states }: ItfTrace): boolean {
 /** Rejects options that the trace already determines. */
 async function refuseChoices(given: CommandInput): Promise<void> {
   const plain = given.withParameters([]);
-  const { options, parameters, words } = plain;
+  const { options, parameters, argv } = plain;
   const [unknown] = Object.keys(parameters);
   if (unknown !== undefined) {
     const { unknownOption } = await import('../options/unknown-option.ts');
@@ -182,7 +182,7 @@ async function refuseChoices(given: CommandInput): Promise<void> {
   if (chosen === undefined) return;
   throw new FaultlineError(
     'FL601',
-    `The trace already defines its model; "${writtenOption(words, chosen)}" is only for traces from other tools.`,
+    `The trace already defines its model; "${writtenOption(argv, chosen)}" is only for traces from other tools.`,
     'remove it, or run `faultline check` with it.',
   );
 }

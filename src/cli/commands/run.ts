@@ -265,7 +265,7 @@ async function report(
     );
     return exitCodes.violated;
   }
-  const hint = replayHint(result, { words: given.words, folder, spec });
+  const hint = replayHint(result, { argv: given.argv, folder, spec });
   if (hint !== undefined) await printText(`\n${hint}\n`);
   return exitCodes.violated;
 }

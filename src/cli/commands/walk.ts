@@ -40,7 +40,7 @@ export const walkCommand: CommandRun = async (typed) => {
     spec,
     json: isJson ? () => walkJson(result, { seconds, spec }) : undefined,
     text: () => walkText(result, { ...textOptions(given), seconds }),
-    words: given.options.seed === undefined ? [...given.words, ...seed] : given.words,
+    argv: given.options.seed === undefined ? [...given.argv, ...seed] : given.argv,
   });
   return exitCodeOf(result);
 };

@@ -3,6 +3,7 @@ import { basename, extname } from 'node:path';
 import { FaultlineError } from '../../errors.ts';
 import type { MachineNotes } from '../../protocol/machine.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
+import { isObject } from '../../protocol/records.ts';
 import { decodeText } from '../../report/decode-text.ts';
 import { machineFromConfig } from '../../machine/json.ts';
 import { machineMadeBy, machineMethodOf, makesMachine } from '../../machine/made-machine.ts';
@@ -115,17 +116,13 @@ export function hasMachine(module: Exports, path: string): boolean {
 /** A CommonJS module has all its exports in one value. */
 function allExports(module: Exports): Exports {
   const { default: whole, [hiddenMachines]: _, [unloadedExport]: __, ...named } = module;
-  const isNamespace = isRecord(whole) && !isMachine(whole) && !isProtocol(whole);
+  const isNamespace = isObject(whole) && !isMachine(whole) && !isProtocol(whole);
   return { ...(isNamespace && whole), default: whole, ...named };
 }
 
 /** The machines that a file makes and doesn't export. */
 export function hiddenIn({ [hiddenMachines]: hidden }: Exports): Exports {
-  return isRecord(hidden) ? hidden : {};
-}
-
-function isRecord(value: unknown): value is Exports {
-  return typeof value === 'object' && value !== null;
+  return isObject(hidden) ? hidden : {};
 }
 
 function protocolsIn(exports: Exports): readonly Protocol[] {
@@ -134,7 +131,7 @@ function protocolsIn(exports: Exports): readonly Protocol[] {
 
 /** Whether an export of a module is a protocol. */
 export function isProtocol(value: unknown): value is Protocol {
-  return isRecord(value) && value.kind === 'protocol';
+  return isObject(value) && value.kind === 'protocol';
 }
 
 /** A machine, and the name of its export or variable. */

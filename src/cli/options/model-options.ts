@@ -168,7 +168,7 @@ function requireEffect(given: CommandInput, model: Model): void {
     for (const name of names.map((one) => givenName(given, one))) {
       const value = given.options[name];
       if (value === undefined || value === false || value === 0 || isMet(model)) continue;
-      const option = writtenOption(given.words, name);
+      const option = writtenOption(given.argv, name);
       throw new FaultlineError('FL601', `${option} has no effect, because ${why}.`, fix);
     }
   }
@@ -257,9 +257,9 @@ function wholeOption(given: CommandInput, name: string): number | undefined {
 function wordOption<Word extends string>(
   given: CommandInput,
   name: string,
-  words: readonly [Word, ...Word[]],
+  choices: readonly [Word, ...Word[]],
 ): Word | undefined {
-  return given.options[name] === undefined ? undefined : choiceOption(given, name, words);
+  return given.options[name] === undefined ? undefined : choiceOption(given, name, choices);
 }
 
 const shapes: readonly PartitionShape[] = ['isolated', 'halves', 'oneWay', 'bridge'];

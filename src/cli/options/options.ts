@@ -20,7 +20,7 @@ export interface CommandInput {
   /** The names of the command's own options, in camelCase. */
   readonly known: readonly string[];
   /** All arguments of `faultline`, as typed. */
-  readonly words: readonly string[];
+  readonly argv: readonly string[];
   /**
    * Reads the words again for a spec with these parameters, each of which wins over an option of the same name.
    *
@@ -56,9 +56,9 @@ export function flagFor(name: string, parameters: object): string {
  * @param words - The command line.
  * @param name - The name as parsed by cac.
  */
-export function writtenOption(words: readonly string[], name: string): string {
+export function writtenOption(argv: readonly string[], name: string): string {
   const plain = (word: string) => word.toLowerCase().replaceAll('-', '').replace(/=.*/s, '');
-  const written = words.find((word) => word.startsWith('-') && plain(word) === plain(name));
+  const written = argv.find((word) => word.startsWith('-') && plain(word) === plain(name));
   return written?.replace(/=.*/s, '') ?? (name.length === 1 ? `-${name}` : flagOf(name));
 }
 

@@ -10,11 +10,11 @@ import { flagOf, writtenOption, type CommandInput } from './options.ts';
  * @param protocol - Omit it if the command accepts no parameters.
  */
 export function unknownOption(
-  { command, words, known }: CommandInput,
+  { command, argv, known }: CommandInput,
   name: string,
   protocol?: Protocol,
 ): FaultlineError {
-  const written = writtenOption(words, name);
+  const written = writtenOption(argv, name);
   const valid = [...Object.keys(protocol?.parameters ?? {}), ...known].map(flagOf);
   const parameters = protocol ? `, and "${protocol.id}" has no parameter of that name` : '';
   return new FaultlineError(

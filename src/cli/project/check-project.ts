@@ -82,7 +82,7 @@ export async function checkProject(given: CommandInput): Promise<ExitCode> {
   const checks = inTurns(tasks, ({ spec, omitted }) =>
     checkApart(
       spec,
-      wordsFor(
+      argvFor(
         // People get the search that they get for a single file.
         { ...given, options: { search: isJson ? undefined : 'auto', ...given.options } },
         sharedOptions.filter((name) => name !== omitted),
@@ -101,7 +101,7 @@ export async function checkProject(given: CommandInput): Promise<ExitCode> {
 }
 
 /** Some options of a command as words for another. */
-export function wordsFor({ options }: CommandInput, names: readonly string[]): readonly string[] {
+export function argvFor({ options }: CommandInput, names: readonly string[]): readonly string[] {
   return names.flatMap((name) => {
     const value = options[name] as string | number | boolean | undefined;
     const flag = `--option:${name.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
@@ -111,12 +111,12 @@ export function wordsFor({ options }: CommandInput, names: readonly string[]): r
 }
 
 /** Runs `faultline check` in a process of its own, so that the result is the same as that of the command. It changes nothing. */
-export async function checkApart(spec: string, words: readonly string[]): Promise<Line> {
+export async function checkApart(spec: string, argv: readonly string[]): Promise<Line> {
   const { code, stdout, stderr } = await runModule('./check-worker', [
     'check',
     spec,
     '--option:json',
-    ...words,
+    ...argv,
   ]);
   const isDecided =
     code === exitCodes.holds || code === exitCodes.violated || code === exitCodes.unknown;

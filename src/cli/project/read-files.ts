@@ -61,12 +61,12 @@ export const attemptsFd = 4;
  */
 export function runModule(
   module: string,
-  words: readonly string[],
+  argv: readonly string[],
   timeout?: number,
 ): Promise<ProcessOutput> {
   const file = fileURLToPath(new URL(module + extname(import.meta.url), import.meta.url));
   const child = unguarded(() =>
-    fork(file, words, {
+    fork(file, argv, {
       stdio: ['ignore', 'pipe', 'pipe', 'ipc', 'pipe'],
       killSignal: 'SIGKILL',
       timeout,

@@ -5,6 +5,7 @@ import { batchSuccessorsMin, Expander, type ExpanderOptions } from './expander.t
 import type { Explored } from './explored.ts';
 import { Levels } from './levels.ts';
 import { pathTo, withFewestFaults, type SearchedLevels } from './paths.ts';
+import { finish, type Pausable } from './pausable.ts';
 import type { RemainingStates } from './remaining-states.ts';
 import type { SavedSearch, SearchSnapshot } from './saved-search.ts';
 import { SearchRounds } from './search-rounds.ts';
@@ -12,7 +13,7 @@ import { Snapshots, type BatchStart } from './snapshots.ts';
 import type { StateStore } from './state-store.ts';
 import { nothingInside, StoredChecks } from './stored-checks.ts';
 import type { Questions } from './test-table.ts';
-import { finish, slotsAt } from './transition-system.ts';
+import { slotsAt } from './transition-system.ts';
 import type { Workers } from './workers.ts';
 
 /** The limits that can end a search early. */
@@ -97,7 +98,7 @@ export class BreadthFirst {
   /** False before the first call of `advance`, and after one that threw an error. */
   #isBetweenBatches = false;
   /** The rest of a batch that has paused. */
-  #batch: Generator<undefined, void> | undefined;
+  #batch: Pausable<void> | undefined;
   #isPauseDue: (() => boolean) | undefined;
   readonly #snapshots = new Snapshots();
   /** The counters before the present batch. If a limit ends the search in it, a later one repeats the batch. */
@@ -220,7 +221,7 @@ export class BreadthFirst {
   }
 
   /** Expands the next states into the buffer, stores those that are new, and checks them. */
-  *#expandBatch(): Generator<undefined, void> {
+  *#expandBatch(): Pausable<void> {
     this.#beforeBatch = this.#batchNow();
     const { store } = this;
     const { sink } = this.#expander;
@@ -244,7 +245,7 @@ export class BreadthFirst {
    *
    * @param known - The number of successors that the batch already has.
    */
-  *#fillBatch(known: number): Generator<undefined, number> {
+  *#fillBatch(known: number): Pausable<number> {
     const { store } = this;
     const expander = this.#expander;
     const { sink, system, recent } = expander;
@@ -388,7 +389,7 @@ export class BreadthFirst {
    * @param end - The state after those that were expanded.
    * @returns The same, or the state in which the search has ended.
    */
-  *#insertAll(end: number): Generator<undefined, number, undefined> {
+  *#insertAll(end: number): Pausable<number> {
     const { store } = this;
     const { sink } = this.#expander;
     let last = end;
@@ -442,7 +443,7 @@ export class BreadthFirst {
   }
 
   /** Checks the states that were added since the last call. */
-  *#checkNew(): Generator<undefined, void, undefined> {
+  *#checkNew(): Pausable<void> {
     const { store } = this;
     for (let index = this.#checked; ; index += 1) {
       if (this.#checks.open.state.length === 0 || this.ending === 'stopped') break;

@@ -282,30 +282,6 @@ export function longer(array: Int32Array<ArrayBuffer>, needed: number): Int32Arr
   return copy;
 }
 
-/**
- * A computation in parts, so that it can be paused or abandoned.
- *
- * After each part it yields its memory use in bytes, including the next allocation.
- */
-export type Work<Result> = Generator<number, Result, undefined>;
-
-/** Runs a computation to its end. */
-export function finish<Result>(work: Generator<unknown, Result>): Result {
-  for (;;) {
-    const part = work.next();
-    if (part.done === true) return part.value;
-  }
-}
-
-/** Adds a fixed number of bytes to the memory use of a computation. */
-export function* besides<Result>(bytes: number, work: Work<Result>): Work<Result> {
-  for (;;) {
-    const part = work.next();
-    if (part.done === true) return part.value;
-    yield bytes + part.value;
-  }
-}
-
 /** The maximum number of deadlocked states to cache. */
 const knownMax = 2 ** 16;
 

@@ -1,7 +1,7 @@
+import type { Pausable } from '../explore/pausable.ts';
 import { none, type Diagrams } from './diagrams.ts';
 import { NodeDraft } from './draft.ts';
 import { keyOffsets, type Relation, type Relations } from './relation.ts';
-import type { Pausable } from './universe.ts';
 
 /**
  * Follows known moves as far as they lead inside a set, backward or forward. Like `Saturation`, it closes each node from the

@@ -1,4 +1,5 @@
 import { acceptingCycles } from '../explore/liveness/fair-components.ts';
+import type { Pausable } from '../explore/pausable.ts';
 import { getOrMake } from '../system/merging.ts';
 import { ActionClasses, type ProcessFairness } from '../verdict/fairness.ts';
 import { needsTime, tickClasses } from '../verdict/time.ts';
@@ -8,7 +9,6 @@ import type { SymbolicMove } from './move.ts';
 import { anyState } from './relation.ts';
 import { SetProduct } from './set-product.ts';
 import type { StateSpace } from './state-space.ts';
-import type { Pausable } from './universe.ts';
 import { movesOnCycles } from './value-graph.ts';
 
 /** What a cycle may do and must do, besides being fair. */

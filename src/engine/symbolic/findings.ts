@@ -1,6 +1,7 @@
 import { FaultlineError } from '../../errors.ts';
 import type { SafetyProperty } from '../../protocol/property.ts';
 import type { View } from '../../protocol/view.ts';
+import type { Pausable } from '../explore/pausable.ts';
 import { judges, refinementStep } from '../refinement.ts';
 import { getOrMake } from '../system/merging.ts';
 import { compileStatePredicate, examinerOf } from '../system/predicate.ts';
@@ -10,7 +11,6 @@ import { none } from './diagrams.ts';
 import { SetPredicate, type Selected } from './set-predicate.ts';
 import { disagreement, ShortestPaths } from './shortest-path.ts';
 import type { StateSpace } from './state-space.ts';
-import type { Pausable } from './universe.ts';
 
 /** What to look for: the states or steps for which a function has a result. */
 interface Wanted {

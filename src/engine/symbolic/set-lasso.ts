@@ -1,6 +1,7 @@
 import { FairnessJudge } from '../explore/liveness/fairness.ts';
 import { withoutLoops } from '../explore/liveness/find-lasso.ts';
 import { listedGraph } from '../explore/liveness/stored-graph.ts';
+import type { Pausable } from '../explore/pausable.ts';
 import { idleTest } from '../system/environment-moves.ts';
 import type { CompiledLiveness, SlotLasso } from '../verdict/liveness.ts';
 import { packedState, slotKey, stepsFrom, type SystemStep } from '../verdict/trace.ts';
@@ -8,7 +9,6 @@ import { none } from './diagrams.ts';
 import type { CycleRule, FairCycles } from './fair-cycles.ts';
 import type { SetProduct, Visit } from './set-product.ts';
 import { disagreement, type ShortestPaths } from './shortest-path.ts';
-import type { Pausable } from './universe.ts';
 
 /** What the search for a lasso works with. */
 export interface SetLassoQuestion {
@@ -147,14 +147,15 @@ function shortened(
   const numbers = new Map([...distinct.keys()].map((key, number) => [key, number]));
   const states = [...distinct.values()];
   const enabled = states.map((slots) => stepsFrom(system, slots).map(({ id }) => id));
-  const firsts = new Int32Array(states.length + 1);
-  for (const [state, { length }] of enabled.entries()) firsts[state + 1] = firsts[state]! + length;
+  const offsets = new Int32Array(states.length + 1);
+  for (const [state, { length }] of enabled.entries())
+    offsets[state + 1] = offsets[state]! + length;
   const actions = Int32Array.from(enabled.flat());
   const counts = { expandedCount: states.length, initialCount: 1 };
   const isIdle = idleTest(stateSlots);
   const lasso = withoutLoops(
     {
-      graph: listedGraph({ firsts, actions, targets: actions.map(() => -1) }, counts),
+      graph: listedGraph({ offsets, actions, targets: actions.map(() => -1) }, counts),
       automaton: property.violations,
       labels: Int32Array.from(states, (slots) => property.read(packedState(system, slots), 0)),
       fair: fair.classes,

@@ -1,5 +1,6 @@
 import type { AlwaysReachable, LivenessProperty } from '../../protocol/property.ts';
 import { sureStates } from '../explore/liveness/find-lasso.ts';
+import type { Pausable } from '../explore/pausable.ts';
 import { getOrMake } from '../system/merging.ts';
 import {
   counterexampleAlong,
@@ -17,7 +18,6 @@ import { findSetTrap } from './set-traps.ts';
 import { lassoInto } from './set-lasso.ts';
 import { SetProduct, type Visit } from './set-product.ts';
 import type { StateSpace } from './state-space.ts';
-import type { Pausable } from './universe.ts';
 
 /** What is known about a liveness property. It holds if it has neither a trace nor a reason. */
 export interface LivenessFinding {

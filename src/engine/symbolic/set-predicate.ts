@@ -1,4 +1,5 @@
 import { FaultlineError } from '../../errors.ts';
+import type { Pausable } from '../explore/pausable.ts';
 import type { Asked, Counting, Examine, SlotQuestion } from '../system/decision-tree.ts';
 import { getOrMake } from '../system/merging.ts';
 import type { KeyOrder } from '../system/property-values.ts';
@@ -10,7 +11,7 @@ import type { SymbolicMove } from './move.ts';
 import { Quotient, type Reading, type Sum } from './quotient.ts';
 import type { Relation } from './relation.ts';
 import { mayDefineWriter, mayWriteOutside } from './side-effects.ts';
-import type { Pausable, Universe } from './universe.ts';
+import type { Universe } from './universe.ts';
 import type { Variable } from './variables.ts';
 
 /** The states in which a predicate has the wanted result, and those in which it throws an error. */

@@ -1,11 +1,11 @@
 import type { Buchi } from '../explore/liveness/buchi.ts';
 import { anyBehavior } from '../explore/liveness/find-lasso.ts';
+import type { Pausable } from '../explore/pausable.ts';
 import { stepsFrom, type SystemStep } from '../verdict/trace.ts';
 import { none } from './diagrams.ts';
 import type { MoveSet } from './move-set.ts';
 import { anyState } from './relation.ts';
 import type { StateSpace } from './state-space.ts';
-import type { Pausable } from './universe.ts';
 
 /** A single pair, as a set and as the slots of its state. */
 export interface Visit {

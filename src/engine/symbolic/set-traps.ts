@@ -1,4 +1,5 @@
 import type { AlwaysReachable } from '../../protocol/property.ts';
+import type { Pausable } from '../explore/pausable.ts';
 import { System } from '../system/system.ts';
 import {
   expansionsMax,
@@ -11,7 +12,6 @@ import { initialStates, retraceActions, traceAlong, type Trace } from '../verdic
 import { none } from './diagrams.ts';
 import type { ShortestPaths } from './shortest-path.ts';
 import type { StateSpace } from './state-space.ts';
-import type { Pausable } from './universe.ts';
 
 /** An `alwaysReachable` property in a state space that has been explored. */
 export interface SetTrapQuestion {

@@ -1,8 +1,8 @@
 import { FaultlineError } from '../../errors.ts';
+import type { Pausable } from '../explore/pausable.ts';
 import { none, unit } from './diagrams.ts';
 import { SetProduct, type Visit } from './set-product.ts';
 import type { StateSpace } from './state-space.ts';
-import type { Pausable } from './universe.ts';
 import { ValueGraph } from './value-graph.ts';
 
 /** The place of a pair lies above the first variable. */

@@ -1,4 +1,5 @@
 import type { FaultlineError } from '../../errors.ts';
+import type { Pausable } from '../explore/pausable.ts';
 import type { Action } from '../system/action.ts';
 import { getOrMake } from '../system/merging.ts';
 import { examinerOf } from '../system/predicate.ts';
@@ -10,7 +11,7 @@ import { MoveSet } from './move-set.ts';
 import { anyState, type Relation } from './relation.ts';
 import { Saturation } from './saturation.ts';
 import { SetPredicate } from './set-predicate.ts';
-import type { Pausable, Universe } from './universe.ts';
+import type { Universe } from './universe.ts';
 import { movesOnCycles } from './value-graph.ts';
 import type { Variable } from './variables.ts';
 

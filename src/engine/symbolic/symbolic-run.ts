@@ -1,5 +1,6 @@
 import { FaultlineError } from '../../errors.ts';
 import { isLiveness } from '../../protocol/property.ts';
+import type { Pausable } from '../explore/pausable.ts';
 import { isOutOfMemory, safetyOf, showsWitness } from '../verdict/property-kinds.ts';
 import { resultOf } from '../verdict/search-result.ts';
 import type { SearchRun } from '../verdict/search-run.ts';
@@ -19,7 +20,7 @@ import { Encoding, OtherVariables } from './encoding.ts';
 import { Findings } from './findings.ts';
 import { SetLiveness } from './set-liveness.ts';
 import { StateSpace } from './state-space.ts';
-import { Universe, type Pausable } from './universe.ts';
+import { Universe } from './universe.ts';
 import { tooManyVariables, type Reorder } from './variables.ts';
 
 /** Changes how a symbolic search works, but never its result. For tests. */

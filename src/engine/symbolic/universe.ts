@@ -3,9 +3,6 @@ import { Diagrams, none, unit, type DiagramLimits } from './diagrams.ts';
 import type { Encoding } from './encoding.ts';
 import { Relations } from './relation.ts';
 
-/** A computation that pauses regularly, so that its caller can report progress or abandon it. */
-export type Pausable<Result> = Generator<undefined, Result, undefined>;
-
 /** The diagrams for one choice of variables. Sets of different universes can't be combined. */
 export class Universe {
   readonly encoding: Encoding;

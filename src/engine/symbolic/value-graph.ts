@@ -1,5 +1,5 @@
 import { strongComponents } from '../explore/liveness/strong-components.ts';
-import { finish } from '../explore/transition-system.ts';
+import { finish } from '../explore/pausable.ts';
 import { getOrMake } from '../system/merging.ts';
 import type { SymbolicMove, VariableOperator } from './move.ts';
 import type { Variable } from './variables.ts';
@@ -46,14 +46,14 @@ export class ValueGraph {
 
   /** For each value, the number of its strongly connected component. */
   components(): Int32Array {
-    const firsts = new Int32Array(this.#count + 1);
+    const offsets = new Int32Array(this.#count + 1);
     const targets: number[] = [];
     for (let value = 0; value < this.#count; value += 1) {
       for (const to of this.#owned[value] ?? []) targets.push(to);
       for (const to of this.#applied[value] ?? []) targets.push(to);
-      firsts[value + 1] = targets.length;
+      offsets[value + 1] = targets.length;
     }
-    return finish(strongComponents({ firsts, targets: Int32Array.from(targets) }));
+    return finish(strongComponents({ offsets, targets: Int32Array.from(targets) }));
   }
 }
 

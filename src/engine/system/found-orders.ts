@@ -1,4 +1,5 @@
 import { objectsIn } from '../../protocol/plain-data.ts';
+import type { Pausable } from '../explore/pausable.ts';
 import { longer } from '../explore/transition-system.ts';
 import { getOrMake, type Comparison } from './merging.ts';
 import type { PropertyValues } from './property-values.ts';
@@ -67,7 +68,7 @@ export class OrderTrials {
   }
 
   /** Tries the combinations, with pauses. Returns whether the order of keys in a record changes a result. */
-  *compare(found: FoundOrders, comparesAll: boolean): Generator<undefined, boolean> {
+  *compare(found: FoundOrders, comparesAll: boolean): Pausable<boolean> {
     if (this.#runCount === 0) return false;
     const basis = `${this.#runCount} ${found.formCount}`;
     const isWhole = this.comparison.made >= this.comparison.needed;
@@ -100,7 +101,7 @@ export class OrderTrials {
   }
 
   /** Returns whether the order of keys changes the result for these states. */
-  *#compareRun(run: RepeatedRun): Generator<undefined, boolean> {
+  *#compareRun(run: RepeatedRun): Pausable<boolean> {
     const { states, found, share, isSeparate } = run;
     const property = this.#property;
     const attempt = (choices: Choices) => {

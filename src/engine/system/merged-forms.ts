@@ -1,4 +1,4 @@
-import { finish } from '../explore/transition-system.ts';
+import { finish, type Pausable } from '../explore/pausable.ts';
 import type { SentMessage } from '../statechart/local-state.ts';
 import type { LocalStep } from '../statechart/local-step.ts';
 import { FoundOrders } from './found-orders.ts';
@@ -63,7 +63,7 @@ export class MergedForms {
   *compare(
     comparesAll = this.#stateSlots.merging.comparesAll,
     isPauseDue?: () => boolean,
-  ): Generator<undefined, void> {
+  ): Pausable<void> {
     this.#isPauseDue = isPauseDue;
     const { queries, merging, propertyValues, messageTable } = this.#stateSlots;
     for (const query of queries) query.askAgain();
@@ -80,7 +80,7 @@ export class MergedForms {
     }
   }
 
-  *#compareSteps(comparesAll: boolean): Generator<undefined, void> {
+  *#compareSteps(comparesAll: boolean): Pausable<void> {
     const { model } = this.#stateSlots;
     const searched = this.#stepsTaken;
     const tables = this.#tables;
@@ -137,7 +137,7 @@ export class MergedForms {
     return this.#tables.reduce((sum, { stepsComputed }) => sum + stepsComputed, 0);
   }
 
-  *#compareUpTo(limit: number): Generator<undefined, void> {
+  *#compareUpTo(limit: number): Pausable<void> {
     let pauseAt = this.#made + stepsPerSlice;
     // Each round can find new forms, and takes twice as many steps for each trial as the one before.
     for (let tries = 1, before = -1; before < this.#made; tries *= 2) {

@@ -1,6 +1,7 @@
 import { FaultlineError } from '../../errors.ts';
 import type { StateTest, StepTest } from '../explore/checks.ts';
 import type { View } from '../../protocol/view.ts';
+import type { Pausable } from '../explore/pausable.ts';
 import { DecisionTree, type Examine, type SlotQuestion } from './decision-tree.ts';
 import { OrderTrials, type FoundOrders } from './found-orders.ts';
 import type { Comparison } from './merging.ts';
@@ -225,7 +226,7 @@ class AskedProperty implements Query {
     return this.#orders.comparison;
   }
 
-  *compareOrders(found: FoundOrders, comparesAll: boolean): Generator<undefined, void> {
+  *compareOrders(found: FoundOrders, comparesAll: boolean): Pausable<void> {
     if (yield* this.#orders.compare(found, comparesAll)) throw this.#dependsOnOrder();
   }
 

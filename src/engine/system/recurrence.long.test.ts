@@ -4,12 +4,12 @@ import { setup } from 'xstate';
 import { BreadthFirst } from '../explore/breadth-first.ts';
 import { StoredGraph, StepReader } from '../explore/liveness/stored-graph.ts';
 import { strongComponents } from '../explore/liveness/strong-components.ts';
-import { finish } from '../explore/transition-system.ts';
 import type { Faults, Network } from '../../protocol/faults.ts';
 import { modelOf } from '../../protocol/model.ts';
 import { defineProtocol } from '../../protocol/protocol.ts';
 import { role, type Received, type Sent } from '../../protocol/role.ts';
 import { send } from '../../protocol/send.ts';
+import { finish } from '../explore/pausable.ts';
 import { System } from './system.ts';
 
 /** For each state from 0 to 3 and each event: the next state, and whether a message is sent. */
@@ -92,15 +92,15 @@ function compared(sketch: Sketch) {
   const { store } = search;
   const graph = new StoredGraph(search.explored);
   for (let state = 0; state < store.count; state += 1) graph.open(state);
-  const firsts = Int32Array.from([...graph.firsts, graph.ends.at(-1)!]);
+  const offsets = Int32Array.from([...graph.offsets, graph.ends.at(-1)!]);
   const { targets } = graph;
-  const components = finish(strongComponents({ firsts, targets }));
+  const components = finish(strongComponents({ offsets, targets }));
   const reader = new StepReader(search.explored, system.recurrence());
   const seen = { missed: 0, excluded: 0 };
   for (let from = 0; from < search.explored.expandedCount; from += 1) {
     reader.read(from, () => true, from + 1);
     for (let step = 0; step < reader.ends[0]!; step += 1) {
-      const to = targets[firsts[from]! + step]!;
+      const to = targets[offsets[from]! + step]!;
       const found = reader.targets[step]!;
       if (found >= 0) expect(found).toBe(to);
       if (to < 0 || found >= 0) continue;

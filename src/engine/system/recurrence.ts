@@ -1,6 +1,6 @@
 import type { Recurrence } from '../explore/liveness/stored-graph.ts';
 import { strongComponents, type Edges } from '../explore/liveness/strong-components.ts';
-import { finish } from '../explore/transition-system.ts';
+import { finish } from '../explore/pausable.ts';
 import { effectCount, moveLength, runLength, type Arena, type SlotTables } from './slot-tables.ts';
 
 /** The moves of a slot value. */
@@ -119,9 +119,9 @@ class Changes {
   #edges(): Edges {
     this.#round += 1;
     const used: OperatorSteps[] = [];
-    const firsts = new Int32Array(this.#valueCount + 1);
+    const offsets = new Int32Array(this.#valueCount + 1);
     for (const { from, effects } of this.moves) {
-      firsts[from + 1]! += 1;
+      offsets[from + 1]! += 1;
       for (const operator of effects) {
         if (operator.usedIn === this.#round) continue;
         operator.usedIn = this.#round;
@@ -129,15 +129,16 @@ class Changes {
       }
     }
     for (const { steps } of used) {
-      for (let at = 0; at < steps.length; at += 2) firsts[steps[at]! + 1]! += 1;
+      for (let at = 0; at < steps.length; at += 2) offsets[steps[at]! + 1]! += 1;
     }
-    for (let value = 0; value < this.#valueCount; value += 1) firsts[value + 1]! += firsts[value]!;
-    const targets = new Int32Array(firsts[this.#valueCount]!);
-    const free = firsts.slice();
+    for (let value = 0; value < this.#valueCount; value += 1)
+      offsets[value + 1]! += offsets[value]!;
+    const targets = new Int32Array(offsets[this.#valueCount]!);
+    const free = offsets.slice();
     for (const { from, to } of this.moves) targets[free[from]!++] = to;
     for (const { steps } of used) {
       for (let at = 0; at < steps.length; at += 2) targets[free[steps[at]!]!++] = steps[at + 1]!;
     }
-    return { firsts, targets };
+    return { offsets, targets };
   }
 }

@@ -12,6 +12,7 @@ import {
 import type { Model } from '../../protocol/model.ts';
 import type { FaultCounts } from '../../protocol/view.ts';
 import { withSender } from '../../protocol/send.ts';
+import type { Pausable } from '../explore/pausable.ts';
 import type { SentMessage } from '../statechart/local-state.ts';
 import {
   stepperOf,
@@ -91,7 +92,7 @@ export interface Query {
    *
    * @throws FaultlineError `FL302` if the order of keys in a record changes an answer.
    */
-  compareOrders(found: FoundOrders, comparesAll: boolean): Generator<undefined, void>;
+  compareOrders(found: FoundOrders, comparesAll: boolean): Pausable<void>;
   /** How many combinations of these orders it has been asked about. */
   readonly comparison: Comparison;
   /** The roles and monitors whose Sets or Maps it reads in order, and whose states were found in several forms. */

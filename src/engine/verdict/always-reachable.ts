@@ -3,7 +3,8 @@ import type { BreadthFirst } from '../explore/breadth-first.ts';
 import { statesLeadingTo } from '../explore/liveness/cut-off.ts';
 import type { Labels } from '../explore/liveness/product.ts';
 import { StoredGraph } from '../explore/liveness/stored-graph.ts';
-import { besides, Successors, type Work } from '../explore/transition-system.ts';
+import { besides, type Bytes, type Pausable } from '../explore/pausable.ts';
+import { Successors } from '../explore/transition-system.ts';
 import { compileStatePredicate } from '../system/predicate.ts';
 import { System } from '../system/system.ts';
 import { GoalSearch, goalStatesMax, type GoalOutcome } from './goal-search.ts';
@@ -46,7 +47,7 @@ export interface GoalQuestion {
  * Source: Clarke, Emerson & Sistla, "Automatic verification of finite-state concurrent systems using temporal logic
  * specifications", TOPLAS 8(2), 1986, §3.
  */
-export function* findGoalTrap(question: GoalQuestion): Work<TrapFinding> {
+export function* findGoalTrap(question: GoalQuestion): Pausable<TrapFinding, Bytes> {
   const { search, labels } = question;
   const leads = yield* statesLeadingTo(search.explored, (state) => labels[state] !== 0);
   const first = leads.indexOf(0);
@@ -65,7 +66,10 @@ export function goalSearchOf(system: System, name: string, { holds }: AlwaysReac
 export const expansionsMax = 100_000;
 
 /** @param leads - For each state, 1 if it is known to lead to the goal. */
-function* findBeyondBounds(question: GoalQuestion, leads: Uint8Array): Work<TrapFinding> {
+function* findBeyondBounds(
+  question: GoalQuestion,
+  leads: Uint8Array,
+): Pausable<TrapFinding, Bytes> {
   const beyond = new BeyondBounds(question, leads);
   // Most steps lead to later states, so going backward needs few searches. Once one fails, the nearest trap is wanted.
   let last = leads.length - 1;
@@ -125,7 +129,7 @@ class BeyondBounds {
     return this.#goalSearch.expanded + this.#slots.size;
   }
 
-  *outcomeOf(state: number): Work<GoalOutcome> {
+  *outcomeOf(state: number): Pausable<GoalOutcome, Bytes> {
     const [graph, leads] = [this.#graph, this.#leads];
     if (state % 512 === 0) yield graph.bytes;
     const isKnown = leads[state] === 1 || this.#targetsOf(state).some((next) => leads[next] === 1);
@@ -139,7 +143,7 @@ class BeyondBounds {
   }
 
   /** The first state from which neither the goal nor the border can be reached, or -1. */
-  *firstTrapInBounds(): Work<number> {
+  *firstTrapInBounds(): Pausable<number, Bytes> {
     const { explored } = this.#question.search;
     const isOpen = (state: number) =>
       this.#leads[state] === 1 ||
@@ -151,7 +155,7 @@ class BeyondBounds {
   #targetsOf(state: number): Int32Array {
     const graph = this.#graph;
     graph.open(state);
-    return graph.targets.subarray(graph.firsts[state], graph.ends[state]);
+    return graph.targets.subarray(graph.offsets[state], graph.ends[state]);
   }
 
   /** Takes the actions on the path to a stored state. */
@@ -161,7 +165,7 @@ class BeyondBounds {
     for (const [at, state] of path.entries()) {
       if (this.#slots.has(state)) continue;
       const parent = path[at - 1]!;
-      const edge = this.#targetsOf(parent).indexOf(state) + this.#graph.firsts[parent]!;
+      const edge = this.#targetsOf(parent).indexOf(state) + this.#graph.offsets[parent]!;
       const steps = stepsFrom(this.#system, this.#slots.get(parent)!, this.#sink);
       this.#slots.set(state, stepWith(steps, system.action(this.#graph.actions[edge]!))!.slots);
     }

@@ -1,5 +1,6 @@
 import { FaultlineError } from '../../errors.ts';
-import { Successors, type Work } from '../explore/transition-system.ts';
+import type { Bytes, Pausable } from '../explore/pausable.ts';
+import { Successors } from '../explore/transition-system.ts';
 import type { System } from '../system/system.ts';
 import { slotKey, successorsOf, type SystemStep } from './trace.ts';
 
@@ -46,7 +47,7 @@ export class GoalSearch {
   }
 
   /** Whether the goal can be reached from a state. */
-  *from(start: Int32Array): Work<GoalOutcome> {
+  *from(start: Int32Array): Pausable<GoalOutcome, Bytes> {
     const frontier = new Frontier(start);
     const end = this.expanded + goalStatesMax;
     let hasFailed = false;

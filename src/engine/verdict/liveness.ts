@@ -19,7 +19,8 @@ import {
 import type { Labels, LassoQuestion } from '../explore/liveness/product.ts';
 import type { FairClasses } from '../explore/liveness/fairness.ts';
 import { StoredGraph } from '../explore/liveness/stored-graph.ts';
-import { besides, type Work, sameSlots } from '../explore/transition-system.ts';
+import { besides, type Bytes, type Pausable } from '../explore/pausable.ts';
+import { sameSlots } from '../explore/transition-system.ts';
 import type { Action } from '../system/action.ts';
 import { idleTest } from '../system/environment-moves.ts';
 import type { System } from '../system/system.ts';
@@ -59,7 +60,7 @@ export class LivenessCheck {
   readonly #search: BreadthFirst;
   readonly #properties: ReadonlyMap<string, CompiledLiveness>;
   #isPauseDue: (() => boolean) | undefined;
-  readonly #work: Work<void>;
+  readonly #work: Pausable<void, Bytes>;
 
   /** @param properties - The properties by name. */
   constructor(
@@ -99,7 +100,7 @@ export class LivenessCheck {
     return 'more';
   }
 
-  *#decideAll(): Work<void> {
+  *#decideAll(): Pausable<void, Bytes> {
     const open: OpenProperty[] = [];
     let labelBytes = 0;
     for (const [name, property] of this.#properties) {
@@ -122,7 +123,7 @@ export class LivenessCheck {
     this.current = undefined;
   }
 
-  *#decideGoal(name: string, property: AlwaysReachable, labels: Labels): Work<void> {
+  *#decideGoal(name: string, property: AlwaysReachable, labels: Labels): Pausable<void, Bytes> {
     const question = { system: this.#system, search: this.#search, name, property, labels };
     const { trace, why, suspect } = yield* findGoalTrap(question);
     if (suspect !== undefined) this.cutOff.set(name, { trace: suspect, stepsToBounds: undefined });
@@ -131,7 +132,7 @@ export class LivenessCheck {
   }
 
   /** Decides the properties that cycles could violate. */
-  *#decide(open: readonly OpenProperty[]): Work<void> {
+  *#decide(open: readonly OpenProperty[]): Pausable<void, Bytes> {
     const { graph, cycles, fairness } = yield* this.#structure(open);
     for (const [at, { name, property, labels, isKept }] of open.entries()) {
       this.current = name;
@@ -147,7 +148,7 @@ export class LivenessCheck {
   }
 
   /** Decides a property that no behavior within the bounds violates, and finds out what the bounds hide. */
-  *#decideInBounds(name: string, question: LassoQuestion): Work<void> {
+  *#decideInBounds(name: string, question: LassoQuestion): Pausable<void, Bytes> {
     const isMeaningful = yield* this.#isMeaningful(question);
     const waits = yield* findCutOffWaits(this.#search.explored, question);
     if (waits !== undefined) {
@@ -167,7 +168,7 @@ export class LivenessCheck {
    * Finds a fair behavior that violates the property. In a bounded search, also a path that violates it
    * however it continues.
    */
-  *#violation(question: LassoQuestion): Work<Lasso | Prefix | undefined> {
+  *#violation(question: LassoQuestion): Pausable<Lasso | Prefix | undefined, Bytes> {
     const lasso = yield* this.#lasso(question);
     if (lasso !== undefined) return lasso;
     if (!this.#isBounded) return undefined;
@@ -178,17 +179,17 @@ export class LivenessCheck {
    * Whether "no violation found" is meaningful in a bounded search: a fair behavior stays within the bounds,
    * or behaviors that leave them can't violate the property anymore.
    */
-  *#isMeaningful(question: LassoQuestion): Work<boolean> {
+  *#isMeaningful(question: LassoQuestion): Pausable<boolean, Bytes> {
     if (!(yield* isLeftOpen(question))) return true;
     return (yield* this.#lasso({ ...question, automaton: anyBehavior })) !== undefined;
   }
 
-  #lasso(question: LassoQuestion): Work<Lasso | undefined> {
+  #lasso(question: LassoQuestion): Pausable<Lasso | undefined, Bytes> {
     return lassoInTime(this.#system, question, (state) => storedSlots(this.#search.store, state));
   }
 
   /** Prepares what the properties share. */
-  *#structure(open: readonly OpenProperty[]): Work<Structure> {
+  *#structure(open: readonly OpenProperty[]): Pausable<Structure, Bytes> {
     const system = this.#system;
     const found = this.#search.explored;
     for (;;) {
@@ -223,7 +224,7 @@ export class LivenessCheck {
   }
 
   /** Evaluates the propositions of a property in each state. Most properties have few. */
-  *#labels({ read, violations }: CompiledLiveness): Work<Labels> {
+  *#labels({ read, violations }: CompiledLiveness): Pausable<Labels, Bytes> {
     const { store } = this.#search;
     const bits = violations.edges.flat().map(({ requires, forbids }) => requires | forbids);
     const isSmall = bits.every((each) => (each & 0xff) === each);

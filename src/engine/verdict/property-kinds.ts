@@ -1,6 +1,7 @@
 import type { Check } from '../explore/checks.ts';
 import { buchiOf, type Buchi } from '../explore/liveness/buchi.ts';
-import { Deadlocks, finish, sameSlots } from '../explore/transition-system.ts';
+import { finish } from '../explore/pausable.ts';
+import { Deadlocks, sameSlots } from '../explore/transition-system.ts';
 import { atomsOf, ltlText, mapAtoms, type LtlFormula } from '../../protocol/ltl.ts';
 import type { Model } from '../../protocol/model.ts';
 import {

@@ -1,6 +1,7 @@
 import { FaultlineError } from '../../errors.ts';
 import { BreadthFirst } from '../explore/breadth-first.ts';
 import type { Check, Finding } from '../explore/checks.ts';
+import type { Pausable } from '../explore/pausable.ts';
 import { OutdatedSearch } from '../explore/saved-search.ts';
 import type { Model } from '../../protocol/model.ts';
 import { isLiveness, type Property } from '../../protocol/property.ts';
@@ -64,7 +65,7 @@ export class SearchRun {
   #ending: SearchResult['ending'] | undefined;
   #current: Search;
   /** The rest of the check. */
-  #work: Generator<undefined, void>;
+  #work: Pausable<void>;
   /** The number of states to expand before the next pause. */
   #slice = 0;
   /** Whether merged states are being compared. */
@@ -177,7 +178,7 @@ export class SearchRun {
   }
 
   /** The parts of the check in their order, with a pause after each slice. */
-  *#decide(): Generator<undefined, void> {
+  *#decide(): Pausable<void> {
     const { search, liveness } = this.#current;
     if (search.progress().depth === 0) this.#probeInitialStates();
     while (yield* this.#expandSlice()) yield;
@@ -195,7 +196,7 @@ export class SearchRun {
   }
 
   /** Expands the states of one slice, however often the search pauses. Returns whether there are more. */
-  *#expandSlice(): Generator<undefined, boolean> {
+  *#expandSlice(): Pausable<boolean> {
     const { search } = this.#current;
     const until = search.explored.expandedCount + this.#slice;
     const left = () => until - search.explored.expandedCount;
@@ -214,7 +215,7 @@ export class SearchRun {
   }
 
   /** Compares merged states. A restart abandons this generator. */
-  *#compare(comparesAll?: boolean): Generator<undefined, void> {
+  *#compare(comparesAll?: boolean): Pausable<void> {
     this.#isComparing = true;
     yield* this.#current.forms.compare(comparesAll, this.#options.isPauseDue);
     this.#isComparing = false;

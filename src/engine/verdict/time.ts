@@ -3,7 +3,7 @@ import { findLasso, withoutLoops, type Lasso } from '../explore/liveness/find-la
 import { findTrap } from '../explore/liveness/find-trap.ts';
 import type { Explored } from '../explore/explored.ts';
 import type { LassoQuestion } from '../explore/liveness/product.ts';
-import type { Work } from '../explore/transition-system.ts';
+import type { Bytes, Pausable } from '../explore/pausable.ts';
 import { roleOf, type Action } from '../system/action.ts';
 import { idleTest } from '../system/environment-moves.ts';
 import type { System } from '../system/system.ts';
@@ -73,7 +73,7 @@ export function* lassoInTime(
   system: System,
   untimed: LassoQuestion,
   slotsOf: (state: number) => Int32Array,
-): Work<Lasso | undefined> {
+): Pausable<Lasso | undefined, Bytes> {
   const { fair, cycles } = untimed;
   const ticks = tickClasses(system, fair);
   if (ticks.length === 0) return yield* shortLasso(untimed);
@@ -96,7 +96,7 @@ export function* lassoInTime(
   return yield* shortLasso({ ...question, excluded, cycles: { ...cycles, targets } });
 }
 
-function* shortLasso(question: LassoQuestion): Work<Lasso | undefined> {
+function* shortLasso(question: LassoQuestion): Pausable<Lasso | undefined, Bytes> {
   const lasso = yield* findLasso(question);
   return lasso && withoutLoops(question, lasso);
 }

@@ -96,12 +96,12 @@ interface Hint {
   /** Stops the search; undefined once it has ended. */
   readonly stop?: () => void;
   /** Its result or, off its path, what to do. */
-  readonly words: string;
+  readonly text: string;
   /** For each state on the path to the violation, the label of the next step, and how far it is. */
   readonly steps?: readonly {
     readonly slots: Int32Array;
     readonly label: string;
-    readonly words: string;
+    readonly text: string;
   }[];
 }
 
@@ -109,9 +109,9 @@ const hint = signal<Hint | undefined>(undefined);
 
 /** What the hint says in the selected state, with its next step if the state is on its path. */
 export function hintHere({ model, session }: OpenProtocol) {
-  const { stop, words = '', steps = [] } = hint.value?.model === model ? hint.value : {};
+  const { stop, text = '', steps = [] } = hint.value?.model === model ? hint.value : {};
   const next = steps.find((step) => isSameState(step, selectedNode(session)));
-  return { stop, words: next?.words ?? words, label: next?.label };
+  return { stop, text: next?.text ?? text, label: next?.label };
 }
 
 /** Searches for the nearest violation from the selected state: that of the current task, if there is one. */
@@ -127,36 +127,36 @@ export function askForHint(): void {
     { kind: 'hint', from: choicesTo(selectedNode(session)), property },
     (news) => {
       if (news.kind === 'hint') hint.value = hintOf(shown, news.hint);
-      if (news.kind === 'failed') hint.value = { model, words: news.problem };
-      announcement.value = hintHere(shown).words;
+      if (news.kind === 'failed') hint.value = { model, text: news.problem };
+      announcement.value = hintHere(shown).text;
     },
   );
   const stop = () => {
     end();
     hint.value = undefined;
   };
-  hint.value = { model, stop, words: 'Searching from this state.' };
+  hint.value = { model, stop, text: 'Searching from this state.' };
 }
 
 function hintOf({ model, session }: OpenProtocol, found: NearestViolation): Hint {
   if (found.kind === 'none') {
     const states = `${found.distinct.toLocaleString('en')} ${found.distinct === 1 ? 'state' : 'states'}`;
-    const words = found.isAll
+    const text = found.isAll
       ? `No invariant can be violated from here: all ${states} were checked.`
       : `No violation in the nearest ${states} from here. There may be one further away.`;
-    return { model, words };
+    return { model, text };
   }
   const { property, actions } = found;
   const isWitness = model.properties[property]?.kind === 'reachable';
   const goal = `${isWitness ? 'a state for' : 'a violation of'} ${property}`;
-  if (actions.length === 0) return { model, words: `You have already reached ${goal}.` };
+  if (actions.length === 0) return { model, text: `You have already reached ${goal}.` };
   const path = branchOf(follow(session, { steps: actions }).session).slice(
     selectedNode(session).depth,
   );
   const steps = actions.map((_, index) => ({
     slots: path[index]?.slots as Int32Array,
     label: path[index + 1]?.taken?.label ?? '',
-    words: `★ leads to ${goal}: ${counted(actions.length - index, 'step')} more.`,
+    text: `★ leads to ${goal}: ${counted(actions.length - index, 'step')} more.`,
   }));
-  return { model, steps, words: 'You have left the path of the hint. Search again from here.' };
+  return { model, steps, text: 'You have left the path of the hint. Search again from here.' };
 }

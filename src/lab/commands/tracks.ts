@@ -85,8 +85,8 @@ function obligationTrack(
 function truthTrack(name: string, runs: Truth): readonly Track[] {
   if (runs.filter(({ value }) => value?.is !== 'no step').length < 2) return [];
   const bars = runs.map(({ from, to, value }): TrackBar => {
-    const { sign, tone, words } = judgementWords(value);
-    return { from, to, text: sign, tone, says: words };
+    const { sign, tone, text: says } = judgementWords(value);
+    return { from, to, text: sign, tone, says };
   });
   return [{ key: `truth ${name}`, bars }];
 }

@@ -39,7 +39,7 @@ export function guardSurroundings({ model, state, enabled }: Step): GuardSurroun
     guardOf: (id, arrow) => {
       const reading = guardNow(model, id, arrow, around);
       if (reading === undefined) return undefined;
-      return { is: reading.is, words: guardWords(arrow.guard ?? '', reading) };
+      return { is: reading.is, text: guardWords(arrow.guard ?? '', reading) };
     },
   };
   return around;
@@ -49,7 +49,7 @@ export function guardSurroundings({ model, state, enabled }: Step): GuardSurroun
 export interface ShownGuard {
   /** Undefined if the guard depends on an event that is not there. */
   readonly is: boolean | undefined;
-  readonly words: string;
+  readonly text: string;
 }
 
 /** Whether a transition starts in an active state and no enabled action takes it. */
@@ -125,8 +125,8 @@ function rivalTakes(arrow: OutlineArrow, chart: ChartNow, around: GuardSurroundi
 
 function guardIsFalse(arrow: OutlineArrow, { id }: ChartNow, around: GuardSurroundings): string {
   const said = around.guardOf(id, arrow);
-  if (said?.is === false) return said.words;
-  if (said?.is === true) return `${said.words}; an earlier transition has priority`;
+  if (said?.is === false) return said.text;
+  if (said?.is === true) return `${said.text}; an earlier transition has priority`;
   return `the guard [${arrow.guard}] is false, or an earlier transition has priority`;
 }
 
@@ -154,7 +154,7 @@ export function guardWords(guard: string, { is, parts }: GuardReading): string {
   const truth = is === undefined ? 'depends on the event' : is ? 'is true' : 'is false';
   // If one condition decides the result, leave out the others.
   const told = is === false && parts.length > 1 ? parts.filter((part) => part.is === false) : parts;
-  const reads = (told.length === 0 ? parts : told).map(partWords).filter((words) => words !== '');
+  const reads = (told.length === 0 ? parts : told).map(partWords).filter((text) => text !== '');
   return `[${guard}] ${truth}${reads.length === 0 ? '' : `: ${reads.join('; ')}`}`;
 
   function partWords({ text, is: own, reads: read }: GuardPart): string {

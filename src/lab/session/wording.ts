@@ -168,7 +168,7 @@ function flightText(count: number): string {
 export interface JudgementWords {
   readonly sign: '✓' | '✗' | '·' | '?';
   readonly tone: 'good' | 'bad' | 'quiet';
-  readonly words: string;
+  readonly text: string;
 }
 
 /**
@@ -177,21 +177,21 @@ export interface JudgementWords {
  * @param judgement - Undefined if the spec throws an error.
  */
 export function judgementWords(judgement: Judgement | undefined): JudgementWords {
-  if (judgement === undefined) return { sign: '?', tone: 'quiet', words: 'unknown' };
+  if (judgement === undefined) return { sign: '?', tone: 'quiet', text: 'unknown' };
   const { property, is } = judgement;
   const { kind } = property;
   if (is === 'not judged') {
-    return { sign: '?', tone: 'quiet', words: 'needs the checker' };
+    return { sign: '?', tone: 'quiet', text: 'needs the checker' };
   }
-  if (is === 'no step') return { sign: '·', tone: 'quiet', words: 'no step to judge yet' };
+  if (is === 'no step') return { sign: '·', tone: 'quiet', text: 'no step to judge yet' };
   if (kind === 'reachable') {
     return is
-      ? { sign: '✓', tone: 'good', words: 'true here' }
-      : { sign: '·', tone: 'quiet', words: 'not true here' };
+      ? { sign: '✓', tone: 'good', text: 'true here' }
+      : { sign: '·', tone: 'quiet', text: 'not true here' };
   }
-  if (is) return { sign: '✓', tone: 'good', words: 'holds here' };
-  const words = kind === 'deadlockFree' ? 'violated: deadlock' : 'violated here';
-  return { sign: '✗', tone: 'bad', words };
+  if (is) return { sign: '✓', tone: 'good', text: 'holds here' };
+  const text = kind === 'deadlockFree' ? 'violated: deadlock' : 'violated here';
+  return { sign: '✗', tone: 'bad', text };
 }
 
 /** The names of the kinds of properties. */

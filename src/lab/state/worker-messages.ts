@@ -240,7 +240,7 @@ export function commandFor(
     const max = budgets[name];
     return max === undefined ? [] : [[faultKinds[kind].counter, String(max)] as const];
   });
-  const words = [
+  const argv = [
     'npx',
     'faultline',
     'check',
@@ -252,7 +252,7 @@ export function commandFor(
     ...(symmetry ? ['--symmetry'] : []),
     ...(depthMax === undefined ? [] : [`--depth-max=${depthMax}`]),
   ];
-  return words.map(shellWord).join(' ');
+  return argv.map(shellWord).join(' ');
 }
 
 /** What a check without a violation has shown. It promises nothing about states that it hasn't reached. */

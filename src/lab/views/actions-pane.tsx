@@ -117,14 +117,14 @@ export function ActionButton({ shown, step, choice }: ActionButtonProps) {
 
 /** Searches for the nearest violation, and shows the result. */
 function HintLine({ shown }: { readonly shown: OpenProtocol }) {
-  const { stop, words } = hintHere(shown);
+  const { stop, text } = hintHere(shown);
   return (
     <div class="hint-line">
       <button type="button" onClick={stop ?? askForHint}>
         {stop === undefined ? 'Find the nearest violation' : 'Stop searching'}
       </button>{' '}
       <span class="quiet" id="hint">
-        {words}
+        {text}
       </span>
     </div>
   );

@@ -224,7 +224,7 @@ function Arrow({
           )
         );
       })}
-      {guard !== undefined && <span class="quiet"> {guard.words}</span>}
+      {guard !== undefined && <span class="quiet"> {guard.text}</span>}
       {choices.length === 0 && (
         <span class="quiet">
           {arrowText(arrow)}

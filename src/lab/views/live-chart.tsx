@@ -94,7 +94,7 @@ function pictureNow(
   const titled = (part: SvgElement) => {
     const arrow = outline.arrows.find(({ name }) => name === part.attributes['data-arrow']);
     if (arrow === undefined) return part;
-    const now = chart.active.has(arrow.source) ? guardOf(id, arrow)?.words : undefined;
+    const now = chart.active.has(arrow.source) ? guardOf(id, arrow)?.text : undefined;
     const title = never.has(arrow.name) ? 'never taken in this model' : now;
     if (title === undefined) return part;
     return { ...part, children: [...part.children, element('title', {}, [title])] };

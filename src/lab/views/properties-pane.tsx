@@ -23,11 +23,11 @@ export function PropertiesPane({ shown }: { readonly shown: OpenProtocol }) {
       <ul class="properties">
         {judged.map((judgement) => {
           const { name, property } = judgement;
-          const { sign, tone, words } = judgementWords(judgement);
+          const { sign, tone, text } = judgementWords(judgement);
           return (
             <li key={name} data-property={name} data-tone={tone}>
               <PropertyText {...{ name, sign, tone }} says={property.says}>
-                {words} · {kindWords[property.kind]}
+                {text} · {kindWords[property.kind]}
                 {property.source !== undefined && ` · ${property.source}`}
               </PropertyText>
               {tracks.get(name)?.map((track) => (

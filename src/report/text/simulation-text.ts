@@ -119,10 +119,10 @@ export function judgementsText(judgements: readonly Judgement[], options: TextOp
   const names = judgements.map(({ name }) => onOneLine(name));
   const width = Math.min(Math.max(0, ...names.map(widthOf)), Math.floor(columns / 2));
   const lines = judgements.flatMap((judgement) => {
-    const { sign, tint, words } = wordsOf(judgement);
+    const { sign, tint, text } = wordsOf(judgement);
     const name = padded(onOneLine(judgement.name), width);
     return [
-      ...hang(`  ${glyphs[sign]} `, `${name}  ${words}`, columns).map(palette[tint]),
+      ...hang(`  ${glyphs[sign]} `, `${name}  ${text}`, columns).map(palette[tint]),
       ...hang('      ', onOneLine(judgement.property.says), columns).map(palette.dim),
     ];
   });
@@ -149,33 +149,33 @@ export function isViolated({ property, is }: Judgement): boolean {
 interface Words {
   readonly sign: keyof Pick<Glyphs, 'good' | 'bad' | 'bounded' | 'unknown'>;
   readonly tint: Tint;
-  readonly words: string;
+  readonly text: string;
 }
 
 function wordsOf({ property, is }: Judgement): Words {
   const { kind } = property;
   if (is === 'not judged') {
-    return { sign: 'unknown', tint: 'dim', words: 'not judged: it depends on complete behaviors' };
+    return { sign: 'unknown', tint: 'dim', text: 'not judged: it depends on complete behaviors' };
   }
   if (is === 'no step') {
     return {
       sign: 'bounded',
       tint: 'dim',
-      words: 'not judged: no step has changed the state yet',
+      text: 'not judged: no step has changed the state yet',
     };
   }
   if (kind === 'reachable') {
     return is
-      ? { sign: 'good', tint: 'good', words: 'true here: a witness' }
-      : { sign: 'bounded', tint: 'dim', words: 'not true here' };
+      ? { sign: 'good', tint: 'good', text: 'true here: a witness' }
+      : { sign: 'bounded', tint: 'dim', text: 'not true here' };
   }
   const where = kind === 'stepInvariant' ? 'of the last step' : 'here';
   if (kind === 'deadlockFree') {
     return is
-      ? { sign: 'good', tint: 'good', words: 'true here: no deadlock' }
-      : { sign: 'bad', tint: 'bad', words: 'violated: deadlock here' };
+      ? { sign: 'good', tint: 'good', text: 'true here: no deadlock' }
+      : { sign: 'bad', tint: 'bad', text: 'violated: deadlock here' };
   }
   return is
-    ? { sign: 'good', tint: 'good', words: `true ${where}` }
-    : { sign: 'bad', tint: 'bad', words: `violated: not true ${where}` };
+    ? { sign: 'good', tint: 'good', text: `true ${where}` }
+    : { sign: 'bad', tint: 'bad', text: `violated: not true ${where}` };
 }

@@ -1,5 +1,5 @@
+import { finish } from '../../engine/explore/pausable.ts';
 import { judges } from '../../engine/refinement.ts';
-import { finish } from '../../engine/explore/transition-system.ts';
 import { System } from '../../engine/system/system.ts';
 import { goalSearchOf } from '../../engine/verdict/always-reachable.ts';
 import { safetyOf, showsWitness, testPathEnd } from '../../engine/verdict/property-kinds.ts';

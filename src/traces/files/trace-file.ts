@@ -143,8 +143,8 @@ export function itfValue(value: unknown): ItfValue {
   if (typeof value !== 'object') return value as string | boolean;
   if (Array.isArray(value)) return value.map(itfValue);
   const entries = Object.entries(value).map(([key, item]) => [key, itfValue(item)] as const);
-  const isRecord = entries.every(([key]) => !key.startsWith('#') && key !== 'tag');
-  return isRecord ? Object.fromEntries(entries) : { '#map': entries };
+  const hasPlainKeys = entries.every(([key]) => !key.startsWith('#') && key !== 'tag');
+  return hasPlainKeys ? Object.fromEntries(entries) : { '#map': entries };
 }
 
 /**

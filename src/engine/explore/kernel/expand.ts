@@ -94,7 +94,7 @@ export function expand(
       run = i32.load(runs + base + (value << 2));
       if (run === UNKNOWN) {
         forget(sink, recent, first, item);
-        return isMissing(sink, ~slotNumber, value);
+        return reportMissing(sink, ~slotNumber, value);
       }
     } else {
       const queue = valueAt(state, slots + i32.mul(feed, SLOT_BYTES));
@@ -104,7 +104,7 @@ export function expand(
       run = i32.load(cellOf(operators, directory, cells, operator, value));
       if (run === UNKNOWN) {
         forget(sink, recent, first, item);
-        return isMissing(sink, operator, value);
+        return reportMissing(sink, operator, value);
       }
     }
     if (run < 0) continue;
@@ -155,7 +155,7 @@ export function expand(
         if (after < 0) {
           if (after !== UNKNOWN) break;
           forget(sink, recent, first, item);
-          return isMissing(sink, operator, before);
+          return reportMissing(sink, operator, before);
         }
         mixed ^= i32.load(cell, 4);
         i32.store(word, old ^ ((before ^ after) << moved));
@@ -189,7 +189,7 @@ export function expand(
 }
 
 /** Notes which entry a table lacks. */
-function isMissing(sink: usize, table: i32, value: i32): i32 {
+function reportMissing(sink: usize, table: i32, value: i32): i32 {
   i32.store(sink, table, MISSING);
   i32.store(sink, value, MISSING_VALUE);
   return IS_MISSING;

@@ -1,5 +1,5 @@
 import type { Explored } from '../explored.ts';
-import { besides, type Work } from '../transition-system.ts';
+import { besides, type Bytes, type Pausable } from '../pausable.ts';
 import type { Prefix } from './find-lasso.ts';
 import { AutomatonMoves, Product, type LassoQuestion } from './product.ts';
 import { grown, StepReader, type TransitionGraph } from './stored-graph.ts';
@@ -24,7 +24,7 @@ export interface CutOffWaits {
 export function* findCutOffWaits(
   found: Explored,
   question: LassoQuestion,
-): Work<CutOffWaits | undefined> {
+): Pausable<CutOffWaits | undefined, Bytes> {
   const { automaton, labels, graph } = question;
   const moves = new AutomatonMoves(automaton);
   const marks: (Uint8Array | undefined)[] = [];
@@ -42,7 +42,7 @@ export function* findCutOffWaits(
     bytes += graph.stateCount;
   }
   const product = new Product(question);
-  function* firstPair(isWanted: (mark: number) => boolean): Work<number> {
+  function* firstPair(isWanted: (mark: number) => boolean): Pausable<number, Bytes> {
     if (!marks.some((ofPlace) => ofPlace?.some(isWanted))) return -1;
     const isWantedIn = (state: number, place: number) =>
       marks[place] !== undefined && isWanted(marks[place][state]!);
@@ -71,7 +71,7 @@ export function* findCutOffWaits(
 export function* statesLeadingTo(
   found: Explored,
   isGoal: (state: number) => boolean,
-): Work<Uint8Array> {
+): Pausable<Uint8Array, Bytes> {
   const marks = yield* markStates(found, (state) => (isGoal(state) ? reachesGoal : mayWait));
   return marks.map((mark) => Number((mark & reachesGoal) !== 0));
 }
@@ -88,7 +88,10 @@ const statesPerPart = 512;
  *
  * @param first - The mark of a state before its steps are known.
  */
-function* markStates(found: Explored, first: (state: number) => number): Work<Uint8Array> {
+function* markStates(
+  found: Explored,
+  first: (state: number) => number,
+): Pausable<Uint8Array, Bytes> {
   const { count } = found.store;
   yield 5 * count;
   const marks = new Uint8Array(count);
@@ -112,14 +115,14 @@ function* markStates(found: Explored, first: (state: number) => number): Work<Ui
 class Predecessors {
   readonly #marks: Uint8Array;
   /** For each state, the index of its first link, or 0. */
-  readonly #firsts: Int32Array;
+  readonly #heads: Int32Array;
   /** Each link is a predecessor, and the index of the next link. */
   #links = new Int32Array(16);
   #end = 2;
 
   constructor(marks: Uint8Array) {
     this.#marks = marks;
-    this.#firsts = new Int32Array(marks.length);
+    this.#heads = new Int32Array(marks.length);
   }
 
   /** The memory of the links, and what they need when they grow next. */
@@ -145,16 +148,16 @@ class Predecessors {
     if (target < 0) return;
     if (this.#end + 2 > this.#links.length) this.#links = grown(this.#links);
     this.#links[this.#end] = state;
-    this.#links[this.#end + 1] = this.#firsts[target]!;
-    this.#firsts[target] = this.#end;
+    this.#links[this.#end + 1] = this.#heads[target]!;
+    this.#heads[target] = this.#end;
     this.#end += 2;
   }
 
   #passOn(from: number): void {
-    if (this.#firsts[from] === 0) return;
+    if (this.#heads[from] === 0) return;
     const open = [from];
     for (let state = open.pop(); state !== undefined; state = open.pop()) {
-      for (let link = this.#firsts[state]!; link !== 0; link = this.#links[link + 1]!) {
+      for (let link = this.#heads[state]!; link !== 0; link = this.#links[link + 1]!) {
         const before = this.#links[link]!;
         if ((this.#marks[before]! & reachesGoal) !== 0) continue;
         this.#marks[before]! |= reachesGoal;
@@ -165,7 +168,10 @@ class Predecessors {
 }
 
 /** The fewest steps from a state until one leaves the bounds, including that one. Undefined if none does. */
-function* stepsToBounds(graph: TransitionGraph, start: number): Work<number | undefined> {
+function* stepsToBounds(
+  graph: TransitionGraph,
+  start: number,
+): Pausable<number | undefined, Bytes> {
   const isSeen = new Uint8Array(graph.stateCount);
   isSeen[start] = 1;
   for (let level = [start], steps = 1; level.length > 0; steps += 1) {
@@ -174,7 +180,7 @@ function* stepsToBounds(graph: TransitionGraph, start: number): Work<number | un
       if (at % statesPerPart === 0) yield graph.bytes + graph.stateCount;
       if (state >= graph.expandedCount) return steps;
       graph.open(state);
-      for (const target of graph.targets.subarray(graph.firsts[state], graph.ends[state])) {
+      for (const target of graph.targets.subarray(graph.offsets[state], graph.ends[state])) {
         if (target < 0) return steps;
         if (isSeen[target] === 0) next.push(target);
         isSeen[target] = 1;

@@ -1,18 +1,18 @@
-import { besides, type Work } from '../transition-system.ts';
+import { besides, type Bytes, type Pausable } from '../pausable.ts';
 import { FairnessJudge, type FairClasses } from './fairness.ts';
 import type { Explored } from '../explored.ts';
 import { grown, StepReader, type Recurrence } from './stored-graph.ts';
 import { strongComponents } from './strong-components.ts';
 
 /**
- * The part of a state graph in which fair cycles can lie. Its states have their own numbers, and a state's transitions
- * start at index `firsts[number]`.
+ * The part of a state graph in which fair cycles can lie. Its states have their own numbers, and its transitions
+ * are compressed sparse rows: see `Edges`.
  */
 export interface CycleGraph {
   /** The number of each state in the whole graph, ascending. */
   readonly states: Int32Array;
   /** The index of each state's first transition, and at the end the number of transitions. */
-  readonly firsts: Int32Array;
+  readonly offsets: Int32Array;
   /** The target of each transition, or -1 if no cycle can continue there. */
   readonly targets: Int32Array;
   /** The action number of each transition. Actions that are never fair are listed only if they have a target. */
@@ -37,7 +37,7 @@ export function* cycleGraph(
   fairness: readonly FairClasses[],
   isOpen: (state: number) => boolean,
   recurrence?: Recurrence,
-): Work<CycleGraph> {
+): Pausable<CycleGraph, Bytes> {
   const { count } = found.store;
   const judges = fairness.map((fair) => new FairnessJudge(fair));
   const reader = new StepReader(found, recurrence);
@@ -65,7 +65,7 @@ export function* cycleGraph(
 }
 
 /** Marks the states that are on a cycle with other states. */
-function* markCycles(links: CycleGraph, isOnCycle: Uint8Array): Work<void> {
+function* markCycles(links: CycleGraph, isOnCycle: Uint8Array): Pausable<void, Bytes> {
   const components = yield* strongComponents(links);
   const sizes = new Int32Array(components.length);
   for (const component of components) sizes[component]! += 1;
@@ -75,14 +75,14 @@ function* markCycles(links: CycleGraph, isOnCycle: Uint8Array): Work<void> {
 }
 
 /** The memory for a cycle graph, in bytes. */
-export function bytesOf({ states, firsts, targets, actions }: CycleGraph): number {
-  return states.byteLength + firsts.byteLength + targets.byteLength + actions.byteLength;
+export function bytesOf({ states, offsets, targets, actions }: CycleGraph): number {
+  return states.byteLength + offsets.byteLength + targets.byteLength + actions.byteLength;
 }
 
 /** The transitions of some states, in the order in which they are added. */
 class TransitionList {
   #states = new Int32Array(0);
-  #firsts = new Int32Array(0);
+  #offsets = new Int32Array(0);
   #targets = new Int32Array(0);
   #actions = new Int32Array(0);
   #stateCount = 0;
@@ -117,10 +117,10 @@ class TransitionList {
   #begin(state: number, first: number): void {
     if (this.#stateCount === this.#states.length) {
       this.#states = grown(this.#states);
-      this.#firsts = grown(this.#firsts);
+      this.#offsets = grown(this.#offsets);
     }
     this.#states[this.#stateCount] = state;
-    this.#firsts[this.#stateCount] = first;
+    this.#offsets[this.#stateCount] = first;
     this.#stateCount += 1;
   }
 
@@ -143,9 +143,9 @@ class TransitionList {
     for (let edge = 0; edge < targets.length; edge += 1) {
       if (targets[edge]! >= 0) targets[edge] = numbers[targets[edge]!]!;
     }
-    const firsts = new Int32Array(states.length + 1);
-    firsts.set(this.#firsts.subarray(0, states.length));
-    firsts[states.length] = this.#count;
-    return { states, firsts, targets, actions: this.#actions.subarray(0, this.#count) };
+    const offsets = new Int32Array(states.length + 1);
+    offsets.set(this.#offsets.subarray(0, states.length));
+    offsets[states.length] = this.#count;
+    return { states, offsets, targets, actions: this.#actions.subarray(0, this.#count) };
   }
 }

@@ -1,4 +1,4 @@
-import { besides, type Work } from '../transition-system.ts';
+import { besides, type Bytes, type Pausable } from '../pausable.ts';
 import { reachableFrom, type Buchi } from './buchi.ts';
 import { FairnessJudge } from './fairness.ts';
 import { AutomatonMoves, pairsPerPart, type LassoQuestion } from './product.ts';
@@ -17,15 +17,17 @@ import { strongComponents, type Edges } from './strong-components.ts';
  *
  * @returns The pairs of each component, numbered as in `Product`.
  */
-export function* fairComponents(question: LassoQuestion): Work<readonly (readonly number[])[]> {
+export function* fairComponents(
+  question: LassoQuestion,
+): Pausable<readonly (readonly number[])[], Bytes> {
   const { fair, required = [], servedIn } = question;
   const pairs = yield* pairGraph(question);
-  const { firsts, actions } = pairs;
+  const { offsets, actions } = pairs;
   const judge = new FairnessJudge(fair, required);
   const isPostponed = (action: number) => fair.of(action).some((one) => judge.isPostponed(one));
   const postpones = (pair: number) => {
-    const end = firsts[pair + 1]!;
-    let edge = firsts[pair]!;
+    const end = offsets[pair + 1]!;
+    let edge = offsets[pair]!;
     while (edge < end && !isPostponed(actions[edge]!)) edge += 1;
     return edge < end;
   };
@@ -59,16 +61,16 @@ export function* fairComponents(question: LassoQuestion): Work<readonly (readonl
 /** Adds the states and steps of a component to an empty judge. */
 function addAll(
   judge: FairnessJudge,
-  { firsts, targets, actions }: PairGraph,
+  { offsets, targets, actions }: PairGraph,
   component: readonly number[],
   components: Int32Array,
 ): void {
   judge.clear();
   const own = components[component[0]!];
   for (const pair of component) {
-    const end = firsts[pair + 1]!;
-    judge.addState(actions, firsts[pair], end);
-    for (let edge = firsts[pair]!; edge < end; edge += 1) {
+    const end = offsets[pair + 1]!;
+    judge.addState(actions, offsets[pair], end);
+    for (let edge = offsets[pair]!; edge < end; edge += 1) {
       const target = targets[edge]!;
       if (target >= 0 && components[target] === own) judge.addStep(actions[edge]!);
     }
@@ -76,9 +78,9 @@ function addAll(
 }
 
 /** Removes the transitions of all pairs but those that are left. */
-function removeOthers({ firsts, targets }: PairGraph, isLeft: Uint8Array): void {
+function removeOthers({ offsets, targets }: PairGraph, isLeft: Uint8Array): void {
   for (const [pair, mark] of isLeft.entries()) {
-    for (let edge = firsts[pair]!; edge < firsts[pair + 1]!; edge += 1) {
+    for (let edge = offsets[pair]!; edge < offsets[pair + 1]!; edge += 1) {
       if (mark === 0 || isLeft[targets[edge]!] !== 1) targets[edge] = -1;
     }
   }
@@ -86,7 +88,7 @@ function removeOthers({ firsts, targets }: PairGraph, isLeft: Uint8Array): void 
 
 /** The nodes of each component with a cycle. There can be millions of small ones, so they share one list. */
 function* cyclesIn(
-  { firsts, targets }: Edges,
+  { offsets, targets }: Edges,
   components: Int32Array,
 ): Generator<readonly number[], void> {
   const ends = new Int32Array(components.length + 1);
@@ -101,7 +103,7 @@ function* cyclesIn(
     const first = sorted[at]!;
     component.length = 0;
     for (const end = ends[components[first]!]!; at < end; at += 1) component.push(sorted[at]!);
-    const hasLoop = () => targets.subarray(firsts[first], firsts[first + 1]).includes(first);
+    const hasLoop = () => targets.subarray(offsets[first], offsets[first + 1]).includes(first);
     if (component.length > 1 || hasLoop()) yield component;
   }
 }
@@ -120,31 +122,31 @@ interface PairGraph extends Edges {
   readonly numberOf: (pair: number) => number;
 }
 
-function* pairGraph({ automaton, cycles, labels }: LassoQuestion): Work<PairGraph> {
+function* pairGraph({ automaton, cycles, labels }: LassoQuestion): Pausable<PairGraph, Bytes> {
   const { places, after } = acceptingCycles(automaton);
   const moves: (readonly number[])[] = [];
   const width = places.length;
   const count = width * cycles.states.length;
   yield 4 * count;
-  const firsts = new Int32Array(count + 1);
+  const offsets = new Int32Array(count + 1);
   for (let at = 0; at < cycles.states.length; at += 1) {
-    const degree = cycles.firsts[at + 1]! - cycles.firsts[at]!;
+    const degree = cycles.offsets[at + 1]! - cycles.offsets[at]!;
     const next = after(labels[cycles.states[at]!]!);
     for (let place = 0; place < width; place += 1) {
       const pair = at * width + place;
-      firsts[pair + 1] = firsts[pair]! + degree * next[place]!.length;
+      offsets[pair + 1] = offsets[pair]! + degree * next[place]!.length;
     }
   }
-  const bytes = 4 * count + 8 * firsts[count]!;
+  const bytes = 4 * count + 8 * offsets[count]!;
   yield bytes;
-  const targets = new Int32Array(firsts[count]!);
-  const actions = new Int32Array(firsts[count]!);
+  const targets = new Int32Array(offsets[count]!);
+  const actions = new Int32Array(offsets[count]!);
   let end = 0;
   for (let at = 0; at < cycles.states.length; at += 1) {
     if ((at + 1) % pairsPerPart === 0) yield bytes;
     const label = labels[cycles.states[at]!]!;
     for (const move of (moves[label] ??= after(label).flat())) {
-      for (let edge = cycles.firsts[at]!; edge < cycles.firsts[at + 1]!; edge += 1) {
+      for (let edge = cycles.offsets[at]!; edge < cycles.offsets[at + 1]!; edge += 1) {
         const target = cycles.targets[edge]!;
         targets[end] = target < 0 ? -1 : target * width + move;
         actions[end] = cycles.actions[edge]!;
@@ -153,7 +155,7 @@ function* pairGraph({ automaton, cycles, labels }: LassoQuestion): Work<PairGrap
     }
   }
   return {
-    firsts,
+    offsets,
     targets,
     actions,
     bytes,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { negatedForms } from '../../verdict/property-kinds.ts';
-import { finish } from '../transition-system.ts';
+import { finish } from '../pausable.ts';
 import {
   acceptsLasso,
   acceptsNone,
@@ -20,12 +20,12 @@ function graphOf(
   edges: readonly Edge[],
   expandedCount = stateCount,
 ): Pick<LassoQuestion, 'graph' | 'cycles'> {
-  const firsts = Int32Array.from({ length: stateCount + 1 }, (_, state) => {
+  const offsets = Int32Array.from({ length: stateCount + 1 }, (_, state) => {
     return edges.filter(([from]) => from < state).length;
   });
   const targets = Int32Array.from(edges, ([, , to]) => to);
   const actions = Int32Array.from(edges, ([, action]) => action);
-  const transitions = { firsts, targets, actions };
+  const transitions = { offsets, targets, actions };
   return {
     graph: listedGraph(transitions, { expandedCount, initialCount: 1 }),
     cycles: { ...transitions, states: Int32Array.from({ length: stateCount }, (_, at) => at) },
@@ -60,10 +60,10 @@ describe('findLasso', () => {
   it('pauses often, so that Ctrl-C ends a long check at once', () => {
     const count = 2 ** 17;
     const states = Int32Array.from({ length: count }, (_, state) => state);
-    const firsts = Int32Array.from({ length: count + 1 }, (_, state) => state);
+    const offsets = Int32Array.from({ length: count + 1 }, (_, state) => state);
     // Cycles of two states, of which none takes the fair action.
     const targets = states.map((state) => state ^ 1);
-    const transitions = { firsts, targets, actions: new Int32Array(count).fill(1) };
+    const transitions = { offsets, targets, actions: new Int32Array(count).fill(1) };
     const question = {
       graph: listedGraph(transitions, { expandedCount: count, initialCount: 1 }),
       cycles: { ...transitions, states },

@@ -1,5 +1,5 @@
 import { FaultlineError } from '../../../errors.ts';
-import { besides, finish, type Work } from '../transition-system.ts';
+import { besides, finish, type Bytes, type Pausable } from '../pausable.ts';
 import type { Buchi, BuchiEdge } from './buchi.ts';
 import { fairComponents } from './fair-components.ts';
 import { Product, type Labels, type LassoQuestion } from './product.ts';
@@ -30,7 +30,7 @@ export interface Lasso {
  * Cost: see `fairComponents`, and `Product` if there is such a state or cycle.
  * Source: Vardi & Wolper, "An automata-theoretic approach to automatic program verification", LICS 1986.
  */
-export function* findLasso(question: LassoQuestion): Work<Lasso | undefined> {
+export function* findLasso(question: LassoQuestion): Pausable<Lasso | undefined, Bytes> {
   const product = new Product(question);
   const accepts = stopTest(question);
   if (question.required === undefined && mayStop(question, accepts)) {
@@ -89,11 +89,11 @@ function mayStop({ cycles, graph, automaton, fair }: LassoQuestion, accepts: Sto
     for (let state = 0; state < graph.expandedCount; state += 1) if (canStayIn(state)) return true;
     return false;
   }
-  const { states, firsts, actions } = cycles;
+  const { states, offsets, actions } = cycles;
   for (const [number, state] of states.entries()) {
     if (state >= graph.expandedCount) break;
-    let edge = firsts[number]!;
-    const end = firsts[number + 1]!;
+    let edge = offsets[number]!;
+    const end = offsets[number + 1]!;
     while (edge < end && fair.of(actions[edge]!).length === 0) edge += 1;
     if (edge === end && canStayIn(state)) return true;
   }
@@ -112,9 +112,9 @@ export function acceptsLasso(
   cycleStart: number,
 ): boolean {
   const states = Int32Array.from(labels.keys());
-  const firsts = Int32Array.from({ length: labels.length + 1 }, (_, state) => state);
+  const offsets = Int32Array.from({ length: labels.length + 1 }, (_, state) => state);
   const targets = states.map((state) => (state + 1 < labels.length ? state + 1 : cycleStart));
-  const transitions = { firsts, targets, actions: new Int32Array(labels.length) };
+  const transitions = { offsets, targets, actions: new Int32Array(labels.length) };
   const graph = listedGraph(transitions, { expandedCount: 0, initialCount: 1 });
   const question = {
     graph,
@@ -179,7 +179,7 @@ function isFair(
   const judge = new FairnessJudge(fair, required);
   for (const state of states.slice(cycleStart)) {
     graph.open(state);
-    judge.addState(graph.actions, graph.firsts[state], graph.ends[state]);
+    judge.addState(graph.actions, graph.offsets[state], graph.ends[state]);
     judge.serve(servedIn?.(state));
   }
   for (const action of actions.slice(cycleStart)) judge.addStep(action);
@@ -213,7 +213,10 @@ interface CycleStep {
  * Source: Clarke, Grumberg, McMillan & Zhao, "Efficient generation of counterexamples and witnesses in
  * symbolic model checking", DAC 1995.
  */
-function* fairCycle(product: Product, component: FairComponent): Work<readonly CycleStep[]> {
+function* fairCycle(
+  product: Product,
+  component: FairComponent,
+): Pausable<readonly CycleStep[], Bytes> {
   const bytes = product.bytes + 4 * product.size + 16 * component.pairs.length;
   yield bytes;
   const { entry } = component;
@@ -314,7 +317,7 @@ class Walk {
       const pair = this.#queue[at]!;
       const state = product.stateOf(pair);
       graph.open(state);
-      for (let edge = graph.firsts[state]!; edge < graph.ends[state]!; edge += 1) {
+      for (let edge = graph.offsets[state]!; edge < graph.ends[state]!; edge += 1) {
         if (graph.targets[edge]! < 0 || excluded?.has(graph.actions[edge]!) === true) continue;
         for (const move of product.movesOf(pair)) {
           const next = product.pairAt(edge, move);
@@ -447,7 +450,7 @@ export interface Prefix {
  * Source: Kupferman & Vardi, "Model checking of safety properties", Formal Methods in System Design 19(3),
  * 2001 (bad prefixes).
  */
-export function* findBadPrefix(question: LassoQuestion): Work<Prefix | undefined> {
+export function* findBadPrefix(question: LassoQuestion): Pausable<Prefix | undefined, Bytes> {
   const isSure = sureStates(question.automaton);
   if (!isSure.includes(true)) return undefined;
   const product = new Product(question);
@@ -465,13 +468,13 @@ export function* findBadPrefix(question: LassoQuestion): Work<Prefix | undefined
  *
  * Cost: see `Product`.
  */
-export function* isLeftOpen(question: LassoQuestion): Work<boolean> {
+export function* isLeftOpen(question: LassoQuestion): Pausable<boolean, Bytes> {
   const { graph } = question;
   const product = new Product(question);
   const leaves = (state: number) => {
     if (state >= graph.expandedCount) return true;
     graph.open(state);
-    return graph.targets.subarray(graph.firsts[state], graph.ends[state]).includes(-1);
+    return graph.targets.subarray(graph.offsets[state], graph.ends[state]).includes(-1);
   };
   const found = yield* product.reach(
     (pair) => product.movesOf(pair).length > 0 && leaves(product.stateOf(pair)),

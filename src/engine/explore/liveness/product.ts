@@ -1,4 +1,4 @@
-import type { Work } from '../transition-system.ts';
+import type { Bytes, Pausable } from '../pausable.ts';
 import type { Buchi } from './buchi.ts';
 import type { CycleGraph } from './cycle-graph.ts';
 import type { FairClasses } from './fairness.ts';
@@ -79,7 +79,7 @@ export class Product {
   actionsIn(state: number): Int32Array {
     const { graph } = this.question;
     graph.open(state);
-    return graph.actions.subarray(graph.firsts[state], graph.ends[state]);
+    return graph.actions.subarray(graph.offsets[state], graph.ends[state]);
   }
 
   /** The possible next states of the automaton, for any transition. */
@@ -97,7 +97,7 @@ export class Product {
    *
    * @returns That pair, or -1.
    */
-  *reach(isEnough: (pair: number) => boolean): Work<number> {
+  *reach(isEnough: (pair: number) => boolean): Pausable<number, Bytes> {
     if (this.#reachedCount === 0) {
       yield this.bytes;
       this.#begin();
@@ -125,7 +125,7 @@ export class Product {
       const state = this.stateOf(path[at]!);
       const target = this.stateOf(next);
       graph.open(state);
-      let edge = graph.firsts[state]!;
+      let edge = graph.offsets[state]!;
       while (graph.targets[edge] !== target) edge += 1;
       return graph.actions[edge]!;
     });
@@ -149,7 +149,7 @@ export class Product {
     graph.open(state);
     const { targets } = graph;
     const end = graph.ends[state]!;
-    for (let edge = graph.firsts[state]!; edge < end; edge += 1) {
+    for (let edge = graph.offsets[state]!; edge < end; edge += 1) {
       const target = targets[edge]!;
       if (target < 0) continue;
       for (let at = 0; at < moves.length; at += 1)

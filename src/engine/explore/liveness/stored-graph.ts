@@ -21,7 +21,7 @@ export interface TransitionGraph {
   readonly expandedCount: number;
   readonly initialCount: number;
   /** For each open state, the index of its first transition, and the index after its last one. */
-  readonly firsts: Int32Array;
+  readonly offsets: Int32Array;
   readonly ends: Int32Array;
   /** The target of each transition, or -1 for a state outside the constraint. */
   readonly targets: Int32Array;
@@ -45,7 +45,7 @@ export class StoredGraph implements TransitionGraph {
   readonly stateCount: number;
   readonly expandedCount: number;
   readonly initialCount: number;
-  readonly firsts: Int32Array;
+  readonly offsets: Int32Array;
   /** 0 for states that aren't open: the first transition has index 1. */
   readonly ends: Int32Array;
   targets = new Int32Array(16);
@@ -58,7 +58,7 @@ export class StoredGraph implements TransitionGraph {
     this.#reader = new StepReader(found);
     this.stateCount = store.count;
     this.expandedCount = expandedCount;
-    this.firsts = new Int32Array(store.count);
+    this.offsets = new Int32Array(store.count);
     this.ends = new Int32Array(store.count);
     this.initialCount = initialCount;
   }
@@ -74,7 +74,7 @@ export class StoredGraph implements TransitionGraph {
     const to = Math.min(from + groupSize, this.stateCount);
     const expanded = Math.max(from, Math.min(to, this.expandedCount));
     this.#expand(from, expanded);
-    this.firsts.fill(this.#count, expanded, to);
+    this.offsets.fill(this.#count, expanded, to);
     this.ends.fill(this.#count, expanded, to);
   }
 
@@ -85,7 +85,7 @@ export class StoredGraph implements TransitionGraph {
       let step = 0;
       for (let at = 0; at < reader.count; at += 1) {
         const member = reader.members[at]!;
-        this.firsts[member] = this.#count;
+        this.offsets[member] = this.#count;
         for (; step < reader.ends[at]!; step += 1) {
           this.#add(reader.targets[step]!, reader.actions[step]!);
         }
@@ -236,17 +236,17 @@ export class StepReader {
 
 const noActions: readonly number[] = [];
 
-/** A graph whose transitions are all known. Those of a state start at its index in `firsts`. */
+/** A graph whose transitions are all known, from compressed sparse rows. */
 export function listedGraph(
-  { firsts, targets, actions }: Pick<TransitionGraph, 'firsts' | 'targets' | 'actions'>,
+  { offsets, targets, actions }: Pick<TransitionGraph, 'offsets' | 'targets' | 'actions'>,
   counts: Pick<TransitionGraph, 'expandedCount' | 'initialCount'>,
 ): TransitionGraph {
-  const bytes = firsts.byteLength + targets.byteLength + actions.byteLength;
+  const bytes = offsets.byteLength + targets.byteLength + actions.byteLength;
   return {
     ...counts,
-    stateCount: firsts.length - 1,
-    firsts,
-    ends: firsts.subarray(1),
+    stateCount: offsets.length - 1,
+    offsets,
+    ends: offsets.subarray(1),
     targets,
     actions,
     bytes,

@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
-import { finish } from '../transition-system.ts';
+import { finish } from '../pausable.ts';
 import { strongComponents } from './strong-components.ts';
 
 /** The components of a graph, given by the targets of each node. */
 function componentsOf(...targets: readonly (readonly number[])[]): readonly number[] {
-  const firsts = targets.map((_, node) => targets.slice(0, node).flat().length);
+  const offsets = targets.map((_, node) => targets.slice(0, node).flat().length);
   return [
     ...finish(
       strongComponents({
-        firsts: Int32Array.from([...firsts, targets.flat().length]),
+        offsets: Int32Array.from([...offsets, targets.flat().length]),
         targets: Int32Array.from(targets.flat()),
       }),
     ),
@@ -33,8 +33,8 @@ describe('strongComponents', () => {
   it('follows long paths', () => {
     const count = 100_000;
     const ring = Array.from({ length: count }, (_, node) => node);
-    const firsts = Int32Array.from([...ring, count]);
+    const offsets = Int32Array.from([...ring, count]);
     const targets = Int32Array.from(ring, (node) => (node + 1) % count);
-    expect(new Set(finish(strongComponents({ firsts, targets }))).size).toBe(1);
+    expect(new Set(finish(strongComponents({ offsets, targets }))).size).toBe(1);
   });
 });

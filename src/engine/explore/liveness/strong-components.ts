@@ -1,8 +1,8 @@
-import type { Work } from '../transition-system.ts';
+import type { Bytes, Pausable } from '../pausable.ts';
 
-/** A graph of integers. The edges of a node start at its index in `firsts`, which has an end for the last one. */
+/** A graph as compressed sparse rows: the edges of node `n` are `targets[offsets[n]]` to `targets[offsets[n + 1] - 1]`. */
 export interface Edges {
-  readonly firsts: Int32Array;
+  readonly offsets: Int32Array;
   /** The target of each edge, or -1 for none. */
   readonly targets: Int32Array;
 }
@@ -17,14 +17,14 @@ const nodesPerPart = 65_536;
  *
  * @returns For each node, the number of its component.
  */
-export function* strongComponents({ firsts, targets }: Edges): Work<Int32Array> {
-  const count = firsts.length - 1;
+export function* strongComponents({ offsets, targets }: Edges): Pausable<Int32Array, Bytes> {
+  const count = offsets.length - 1;
   yield 20 * count;
   const components = new Int32Array(count).fill(-1);
   /** For each node, the number of its visit, or 0, and the smallest visit of an open node that it reaches. */
   const visits = new Int32Array(count);
   const lows = new Int32Array(count);
-  const next = firsts.slice();
+  const next = offsets.slice();
   const path: number[] = [];
   const open: number[] = [];
   let visitCount = 0;
@@ -38,7 +38,7 @@ export function* strongComponents({ firsts, targets }: Edges): Work<Int32Array> 
         open.push(node);
         if (visitCount % nodesPerPart === 0) yield 20 * count;
       }
-      const end = firsts[node + 1]!;
+      const end = offsets[node + 1]!;
       let edge = next[node]!;
       for (; edge < end; edge += 1) {
         const target = targets[edge]!;

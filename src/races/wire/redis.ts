@@ -106,35 +106,35 @@ class RedisSession implements Session {
 
   nextRequest(bytes: Buffer): WireRequest | undefined {
     const { commands, length } = firstCommands(bytes);
-    const [words] = commands;
-    if (words === undefined) return undefined;
-    const name = commandName(words);
+    const [argv] = commands;
+    if (argv === undefined) return undefined;
+    const name = commandName(argv);
     for (const command of commands) this.#noteCommand(command);
     const labels = [...(this.#queued ?? []), ...commands.map(commandText)];
     const isQueued = (name === 'multi' && commands.length === 1) || this.#queued !== undefined;
-    this.#queued = isQueued && !endsMulti(words) ? labels : undefined;
-    let left = name.endsWith('subscribe') ? this.#subscribe(words) : commands.length;
+    this.#queued = isQueued && !endsMulti(argv) ? labels : undefined;
+    let left = name.endsWith('subscribe') ? this.#subscribe(argv) : commands.length;
     const isFree = upkeep.test(name) && !isQueued;
     return {
       length,
       label: labels.join('; '),
-      kind: this.#queued !== undefined ? 'begin' : isFree ? upkeepKind(words) : 'step',
+      kind: this.#queued !== undefined ? 'begin' : isFree ? upkeepKind(argv) : 'step',
       setting: name,
       isLast: () => (left -= 1) === 0,
-      access: commandAccess(words),
+      access: commandAccess(argv),
       isRollback: name === 'unwatch' || name.endsWith('unsubscribe'),
-      ...((name === 'wait' || timeoutArgument(words) !== undefined) && { waitsFor: 'data' }),
+      ...((name === 'wait' || timeoutArgument(argv) !== undefined) && { waitsFor: 'data' }),
       ...(isFree && { inOldNumbering: { kind: 'upkeep' } }),
     };
   }
 
-  #noteCommand(words: readonly string[]): void {
-    const name = commandName(words);
-    if (name === 'select') this.#database = words[1] ?? '0';
+  #noteCommand(argv: readonly string[]): void {
+    const name = commandName(argv);
+    if (name === 'select') this.#database = argv[1] ?? '0';
     const known = this.#server.keys;
-    for (const key of keysOf(words)) {
+    for (const key of keysOf(argv)) {
       // A script may add to the name of a key.
-      const entry = `${this.#database} ${isScript(words) ? '*' : ''}${key}`;
+      const entry = `${this.#database} ${isScript(argv) ? '*' : ''}${key}`;
       known.delete(entry);
       known.add(entry);
     }
@@ -145,9 +145,9 @@ class RedisSession implements Session {
   }
 
   /** Returns the number of replies. */
-  #subscribe(words: readonly string[]): number {
-    const [, kind = '', isLeaving] = /^([ps]??)(un)?subscribe$/.exec(commandName(words)) ?? [];
-    const named = words.slice(1).map((channel) => `${kind} ${channel}`);
+  #subscribe(argv: readonly string[]): number {
+    const [, kind = '', isLeaving] = /^([ps]??)(un)?subscribe$/.exec(commandName(argv)) ?? [];
+    const named = argv.slice(1).map((channel) => `${kind} ${channel}`);
     const all = [...this.#subscriptions].filter((entry) => entry.startsWith(`${kind} `));
     const entries = named.length > 0 ? named : all;
     for (const entry of entries) this.#subscriptions[isLeaving ? 'delete' : 'add'](entry);
@@ -162,7 +162,7 @@ class RedisSession implements Session {
   async exchange(exchange: OutgoingRequest): Promise<readonly Buffer[]> {
     const { wire } = exchange;
     const { commands } = firstCommands(exchange.bytes, 'latin1');
-    const [words = []] = commands;
+    const [argv = []] = commands;
     const passedMs = this.#link.passedMs();
     const encode = (one: readonly string[]) =>
       encodeCommand(withServerTime(one, passedMs), 'latin1');
@@ -172,7 +172,7 @@ class RedisSession implements Session {
     this.#sent.multi = wire.kind === 'begin' ? [...this.#sent.multi, bytes] : [];
     this.#renewalMs = undefined;
     if (wire.waitsFor === 'data' && wire.kind === 'step' && exchange.followsClock) {
-      return this.#awaitData(words, exchange);
+      return this.#awaitData(argv, exchange);
     }
     if (passedMs === 0 || !commands.some(mayReadClock)) return this.#link.ask(bytes, wire.isLast);
     // A script's text may be unknown, but the server counts the commands that it calls.
@@ -193,16 +193,16 @@ class RedisSession implements Session {
       : String(counts.match(/_(?:time|p?expire(?:at|time)):calls=\d+/g));
   }
 
-  #noteSent(words: readonly string[]): void {
-    const name = commandName(words);
+  #noteSent(argv: readonly string[]): void {
+    const name = commandName(argv);
     const sent = this.#sent;
     if (name === 'select') {
       this.#undo.add(name, sent.database);
-      sent.database = words[1] ?? '0';
+      sent.database = argv[1] ?? '0';
     }
-    if (name === 'unwatch' || endsMulti(words)) this.#forgetWatch();
+    if (name === 'unwatch' || endsMulti(argv)) this.#forgetWatch();
     if (name !== 'watch') return;
-    for (const key of words.slice(1)) sent.watched.add(`${sent.database} ${key}`);
+    for (const key of argv.slice(1)) sent.watched.add(`${sent.database} ${key}`);
     this.#server.watchers.add(this);
   }
 
@@ -211,21 +211,18 @@ class RedisSession implements Session {
     this.#server.watchers.delete(this);
   }
 
-  async #awaitData(
-    words: readonly string[],
-    exchange: OutgoingRequest,
-  ): Promise<readonly Buffer[]> {
-    const argument = timeoutArgument(words);
-    const ms = blockingMs(words);
+  async #awaitData(argv: readonly string[], exchange: OutgoingRequest): Promise<readonly Buffer[]> {
+    const argument = timeoutArgument(argv);
+    const ms = blockingMs(argv);
     // A read of the entries from now on would miss those that come between two tries.
-    if (argument === undefined || !(ms > 0) || words.includes('$')) {
+    if (argument === undefined || !(ms > 0) || argv.includes('$')) {
       return this.#link.ask(exchange.bytes, exchange.wire.isLast);
     }
     // A server that tells no id may be too old for timeouts below a second.
     const isAlone = this.#server.sessionCount === 1 && this.id !== undefined;
     this.#renewalMs = Math.min(ms, isAlone ? renewalMs.alone : renewalMs.usual);
     const bytes = encodeCommand(
-      words.with(argument.at, String(this.#renewalMs / argument.unitMs)),
+      argv.with(argument.at, String(this.#renewalMs / argument.unitMs)),
       'latin1',
     );
     for (;;) {
@@ -256,8 +253,8 @@ class RedisSession implements Session {
 
   needsIntroduction(bytes: Buffer): boolean {
     if (this.#isIntroduced) return false;
-    const [words] = firstCommands(bytes).commands;
-    return words !== undefined && !upkeep.test(commandName(words)) && !this.isListening;
+    const [argv] = firstCommands(bytes).commands;
+    return argv !== undefined && !upkeep.test(commandName(argv)) && !this.isListening;
   }
 
   async introduce(): Promise<void> {
@@ -360,8 +357,8 @@ class RedisSession implements Session {
     for (const command of multi) await this.#link.ask(command, () => true);
   }
 
-  async #ask(...words: readonly string[]): Promise<string> {
-    return (await this.#link.ask(encodeCommand(words), () => true)).join('');
+  async #ask(...argv: readonly string[]): Promise<string> {
+    return (await this.#link.ask(encodeCommand(argv), () => true)).join('');
   }
 }
 
@@ -371,43 +368,39 @@ function upkeepKind([name, subcommand = '']: readonly string[]): WireRequest['ki
   return settings.test(start) ? 'setting' : 'upkeep';
 }
 
-function commandAccess(words: readonly string[]): Access {
-  const name = commandName(words);
+function commandAccess(argv: readonly string[]): Access {
+  const name = commandName(argv);
   const isKnown =
-    usesOneKey.test(name) || (/^(?:del|exists|watch)$/.test(name) && words.length === 2);
-  return isKnown ? { target: words[1] ?? '', isRead: reads.test(name) } : anyData;
+    usesOneKey.test(name) || (/^(?:del|exists|watch)$/.test(name) && argv.length === 2);
+  return isKnown ? { target: argv[1] ?? '', isRead: reads.test(name) } : anyData;
 }
 
 /** How long a command waits for data. 0 if it doesn't, or does forever. */
-function blockingMs(words: readonly string[]): number {
-  const argument = timeoutArgument(words);
-  return argument === undefined ? 0 : Number(words[argument.at]) * argument.unitMs;
+function blockingMs(argv: readonly string[]): number {
+  const argument = timeoutArgument(argv);
+  return argument === undefined ? 0 : Number(argv[argument.at]) * argument.unitMs;
 }
 
-function isScript(words: readonly string[]): boolean {
-  return /^(?:eval|fcall)/.test(commandName(words));
+function isScript(argv: readonly string[]): boolean {
+  return /^(?:eval|fcall)/.test(commandName(argv));
 }
 
-function keysOf(words: readonly string[]): readonly string[] {
-  if (isScript(words)) return words.slice(3, 3 + Number(words[2]));
-  if (upkeep.test(commandName(words))) return [];
-  return /^(?:mget|exists|rename|watch)/.test(commandName(words))
-    ? words.slice(1)
-    : words.slice(1, 2);
+function keysOf(argv: readonly string[]): readonly string[] {
+  if (isScript(argv)) return argv.slice(3, 3 + Number(argv[2]));
+  if (upkeep.test(commandName(argv))) return [];
+  return /^(?:mget|exists|rename|watch)/.test(commandName(argv)) ? argv.slice(1) : argv.slice(1, 2);
 }
 
-function mayReadClock(words: readonly string[]): boolean {
-  return isScript(words) || /^(?:time|p?expiretime)$/.test(commandName(words));
+function mayReadClock(argv: readonly string[]): boolean {
+  return isScript(argv) || /^(?:time|p?expiretime)$/.test(commandName(argv));
 }
 
-function commandText(words: readonly string[]): string {
-  const [, script = ''] = words;
-  const name = commandName(words);
+function commandText(argv: readonly string[]): string {
+  const [, script = ''] = argv;
+  const name = commandName(argv);
   // A driver sends a script's text at first, and its hash from then on.
   const hash = () =>
     name.includes('sha') ? script : createHash('sha1').update(script).digest('hex');
-  const shown = name.startsWith('eval')
-    ? [`script ${hash().slice(0, 6)}`, ...words.slice(3)]
-    : words;
+  const shown = name.startsWith('eval') ? [`script ${hash().slice(0, 6)}`, ...argv.slice(3)] : argv;
   return brief(shown.map((word) => brief(word)).join(' '), 200);
 }

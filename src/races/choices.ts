@@ -37,20 +37,20 @@ export type ScheduleAction =
   | { readonly kind: 'fire'; readonly timer: TaskTimer };
 
 /** Something that can happen next. */
-export interface Option {
+export interface Candidate {
   readonly action: ScheduleAction;
   /** A preemption takes the turn from a task that could go on. */
   readonly preemptions: number;
   readonly isFailure: boolean;
   /** Whether nothing could overtake this late reply or commit. It has a number anyway, as connections differ between schedules. */
   readonly isMoot?: boolean;
-  /** If there is one, the option only decides that its task goes on with this loop, instead of letting the others go first. */
+  /** If there is one, the candidate only decides that its task goes on with this loop, instead of letting the others go first. */
   readonly loop?: Loop;
 }
 
 /** A choice that was made. */
 export interface Decision {
-  readonly options: readonly Option[];
+  readonly candidates: readonly Candidate[];
   readonly taken: number;
 }
 
@@ -85,8 +85,8 @@ type Step = Exclude<ScheduleAction, { kind: 'fire' }>;
 /** Names the first step of each task, which does nothing. */
 export const startLabel = '(start)';
 
-/** What can happen next. The first option continues the task that was let go last, if it can go on and doesn't only poll. */
-export function optionsIn(situation: Situation): readonly Option[] {
+/** What can happen next. The first candidate continues the task that was let go last, if it can go on and doesn't only poll. */
+export function listCandidates(situation: Situation): readonly Candidate[] {
   const { tasks, last, isLastLate, isCallsOnly } = situation;
   const yields = (task: Task) => !isCallsOnly && (task.isPolling || (task === last && isLastLate));
   const rank = (task: Task) => (yields(task) ? 1 + task.steppedAt : task === last ? -1 : 0);
@@ -100,48 +100,59 @@ export function optionsIn(situation: Situation): readonly Option[] {
   const continues = leader !== undefined && rank(leader) < 0;
   const steps = lanes.flatMap((lane) => {
     const isFree = lane.task === leader || (!continues && !yields(lane.task));
-    return laneOptions(lane.steps, isFree, lane.task === last && isLastLate);
+    return laneCandidates(lane.steps, isFree, lane.task === last && isLastLate);
   });
   const isStalled = leader === undefined || yields(leader);
-  const timers = timerOptions(situation, { continues, isStalled, canGoOn: leader !== undefined });
+  const timers = timerCandidates(situation, {
+    continues,
+    isStalled,
+    canGoOn: leader !== undefined,
+  });
   // Timers come first if they are free while all tasks yield. Saved schedules have them after the running task's calls.
   const timersAt = isStalled ? 0 : steps.length;
   const ownCount = continues ? (lanes[0]?.steps.length ?? 0) : 0;
-  const options = steps.toSpliced(isCallsOnly ? ownCount : timersAt, 0, ...timers);
+  const candidates = steps.toSpliced(isCallsOnly ? ownCount : timersAt, 0, ...timers);
   const lastsStep = lanes.find(({ task }) => task === last)?.steps[0];
   return [
-    ...options,
-    ...lateOptions(steps, options.length, situation),
-    ...failureOptions(steps, situation),
-    ...insistingOptions(lastsStep, options),
+    ...candidates,
+    ...lateCandidates(steps, candidates.length, situation),
+    ...failureCandidates(steps, situation),
+    ...insistingCandidates(lastsStep, candidates),
   ];
 }
 
 /**
- * The options of one task. Operations that it makes at the same time seldom depend on each other, so only the first is free,
+ * The candidates of one task. Operations that it makes at the same time seldom depend on each other, so only the first is free,
  * and the first that would overtake a late reply.
  *
  * @param isFree - Whether it may go on without a preemption.
  * @param isLate - Whether its last request was just made late.
  */
-function laneOptions(steps: readonly Step[], isFree: boolean, isLate: boolean): readonly Option[] {
+function laneCandidates(
+  steps: readonly Step[],
+  isFree: boolean,
+  isLate: boolean,
+): readonly Candidate[] {
   const overtaking = steps.find(({ kind }) => kind !== 'reply');
   const mayOvertake = isFree || (isLate && steps[0]?.kind === 'reply');
   return steps.map((action, index) => {
     const isPlain = (isFree && index === 0) || (mayOvertake && action === overtaking);
-    return option(action, isPlain ? 0 : 1);
+    return candidate(action, isPlain ? 0 : 1);
   });
 }
 
-/** The option to go on with a loop, if this step of the task that went last has lost its turn to polling. */
-function insistingOptions(step: Step | undefined, [first]: readonly Option[]): readonly Option[] {
+/** The candidate to go on with a loop, if this step of the task that went last has lost its turn to polling. */
+function insistingCandidates(
+  step: Step | undefined,
+  [first]: readonly Candidate[],
+): readonly Candidate[] {
   if (step === undefined || step === first?.action) return [];
   const { loop } = step.operation.task.loops;
-  return loop?.state === 'yields' ? [{ ...option(step, 0), loop }] : [];
+  return loop?.state === 'yields' ? [{ ...candidate(step, 0), loop }] : [];
 }
 
 /** Whether the only request may wake a listener, a blocked request or a handler, which could then overtake its reply. */
-function mayWakeOthers([first]: readonly Option[], situation: Situation): boolean {
+function mayWakeOthers([first]: readonly Candidate[], situation: Situation): boolean {
   if (first?.action.kind !== 'send') return false;
   const { protocol } = first.action.connection;
   return situation.connections.some(
@@ -152,7 +163,7 @@ function mayWakeOthers([first]: readonly Option[], situation: Situation): boolea
   );
 }
 
-function option(action: ScheduleAction, preemptions: number, isFailure = false): Option {
+function candidate(action: ScheduleAction, preemptions: number, isFailure = false): Candidate {
   return { action, preemptions, isFailure };
 }
 
@@ -185,12 +196,12 @@ function stepsOf(task: Task, connections: readonly HeldConnection[]): readonly S
 }
 
 /** Timers that are due, or else the next one if nothing else can go on or if the others may be slow. */
-function timerOptions(
+function timerCandidates(
   situation: Situation,
   { continues, isStalled, canGoOn }: Record<'continues' | 'isStalled' | 'canGoOn', boolean>,
-): readonly Option[] {
+): readonly Candidate[] {
   const { timers, now } = situation;
-  const fire = (timer: TaskTimer, cost: number) => option({ kind: 'fire', timer }, cost);
+  const fire = (timer: TaskTimer, cost: number) => candidate({ kind: 'fire', timer }, cost);
   const due = timers.filter(({ dueAt }) => dueAt <= now);
   if (due.length > 0) return due.map((timer) => fire(timer, continues ? 1 : 0));
   const [next] = timers;
@@ -209,14 +220,14 @@ export function isSoon({ dueAt, owner, node }: TaskTimer, { now, earlyMaxMs }: S
 }
 
 /** A late reply or commit uses up the preemptions, so these variants add to the schedules and don't multiply them. */
-function lateOptions(
-  steps: readonly Option[],
-  optionCount: number,
+function lateCandidates(
+  steps: readonly Candidate[],
+  candidateCount: number,
   situation: Situation,
-): readonly Option[] {
+): readonly Candidate[] {
   const { connections, timers, lateCost, isOldNumbering } = situation;
   if (connections.length === 0) return [];
-  const hasChoice = optionCount > 1 || timers.some((timer) => isSoon(timer, situation));
+  const hasChoice = candidateCount > 1 || timers.some((timer) => isSoon(timer, situation));
   if (!hasChoice && isOldNumbering) return [];
   const isMoot = !hasChoice && !mayWakeOthers(steps, situation);
   return steps.flatMap(({ action, preemptions }) => {
@@ -225,21 +236,24 @@ function lateOptions(
     const commits = action.request.wire.mayCommitLate === true && session.isInTransaction === false;
     const variants: Variant[] = commits ? ['lateCommit', 'lateReply'] : ['lateReply'];
     return variants.map((variant) => ({
-      ...option({ ...action, variant }, preemptions + lateCost),
+      ...candidate({ ...action, variant }, preemptions + lateCost),
       isMoot,
     }));
   });
 }
 
-function failureOptions(steps: readonly Option[], situation: Situation): readonly Option[] {
+function failureCandidates(
+  steps: readonly Candidate[],
+  situation: Situation,
+): readonly Candidate[] {
   const { kills, lostReplies, redeliveries, pauses } = situation.failures;
   if (kills + lostReplies + redeliveries + pauses.length === 0) return [];
-  const options = steps.flatMap(({ action, preemptions }): Option[] => {
+  const candidates = steps.flatMap(({ action, preemptions }): Candidate[] => {
     if (action.kind !== 'send' && action.kind !== 'return') return [];
     const { task, label } = action.operation;
     if (action.kind === 'return' && label === startLabel) {
       const repeats = redeliveries > 0 && situation.mayRedeliver(task);
-      return repeats ? [option({ ...action, kind: 'redeliver' }, 0, true)] : [];
+      return repeats ? [candidate({ ...action, kind: 'redeliver' }, 0, true)] : [];
     }
     const fates: ('kill' | 'loseReply')[] = [];
     if (kills > 0) fates.push('kill');
@@ -248,14 +262,17 @@ function failureOptions(steps: readonly Option[], situation: Situation): readonl
     }
     return fates.map((fate) =>
       action.kind === 'send'
-        ? option({ ...action, variant: fate }, preemptions, true)
-        : option({ kind: fate, operation: action.operation as PendingCall }, 0, true),
+        ? candidate({ ...action, variant: fate }, preemptions, true)
+        : candidate({ kind: fate, operation: action.operation as PendingCall }, 0, true),
     );
   });
   const first = steps[0]?.action;
-  if (first === undefined || first.kind === 'fire') return options;
+  if (first === undefined || first.kind === 'fire') return candidates;
   const { operation } = first;
-  return [...options, ...pauses.map((ms) => option({ kind: 'pause', operation, ms }, 0, true))];
+  return [
+    ...candidates,
+    ...pauses.map((ms) => candidate({ kind: 'pause', operation, ms }, 0, true)),
+  ];
 }
 
 /** The task whose turn an action is. */

@@ -22,47 +22,47 @@ export function firstCommands(
 }
 
 /** The name of a command, in lower case. */
-export function commandName(words: readonly string[]): string {
-  return words[0]?.toLowerCase() ?? '';
+export function commandName(argv: readonly string[]): string {
+  return argv[0]?.toLowerCase() ?? '';
 }
 
 /** Whether a command ends a transaction. */
-export function endsMulti(words: readonly string[]): boolean {
-  return ['exec', 'discard'].includes(commandName(words));
+export function endsMulti(argv: readonly string[]): boolean {
+  return ['exec', 'discard'].includes(commandName(argv));
 }
 
 /** Encodes a command. With `latin1`, each character is a byte. */
-export function encodeCommand(words: readonly string[], encoding: BufferEncoding = 'utf8'): Buffer {
-  const parts = words.map((word) => `$${Buffer.byteLength(word, encoding)}\r\n${word}\r\n`);
-  return Buffer.from(`*${words.length}\r\n${parts.join('')}`, encoding);
+export function encodeCommand(argv: readonly string[], encoding: BufferEncoding = 'utf8'): Buffer {
+  const parts = argv.map((word) => `$${Buffer.byteLength(word, encoding)}\r\n${word}\r\n`);
+  return Buffer.from(`*${argv.length}\r\n${parts.join('')}`, encoding);
 }
 
 /** Where a command that waits for data has its timeout, and in which unit. Undefined for other commands. */
 export function timeoutArgument(
-  words: readonly string[],
+  argv: readonly string[],
 ): { at: number; unitMs: number } | undefined {
-  const name = commandName(words);
+  const name = commandName(argv);
   if (/^bz?l?mpop$/.test(name)) return { at: 1, unitMs: 1000 };
-  if (/^b[lrz]?\w*(?:pop|move)\w*$/.test(name)) return { at: words.length - 1, unitMs: 1000 };
-  const at = name.startsWith('xread') ? words.findIndex((word) => /^block$/i.test(word)) : -1;
+  if (/^b[lrz]?\w*(?:pop|move)\w*$/.test(name)) return { at: argv.length - 1, unitMs: 1000 };
+  const at = name.startsWith('xread') ? argv.findIndex((word) => /^block$/i.test(word)) : -1;
   return at < 0 ? undefined : { at: at + 1, unitMs: 1 };
 }
 
 /** Converts the time at which a command lets a key expire from the tasks' clock to the server's. */
-export function withServerTime(words: readonly string[], passedMs: number): readonly string[] {
-  const name = commandName(words);
+export function withServerTime(argv: readonly string[], passedMs: number): readonly string[] {
+  const name = commandName(argv);
   const isOption = (word: string, at: number) =>
     at >= (name === 'set' ? 3 : 2) && /^[ep]xat$/i.test(word);
   const unitAt = /^p?expireat$/.test(name)
     ? 0
     : /^(?:set|getex)$/.test(name)
-      ? words.findIndex(isOption)
+      ? argv.findIndex(isOption)
       : -1;
-  if (unitAt < 0) return words;
+  if (unitAt < 0) return argv;
   const timeAt = unitAt === 0 ? 2 : unitAt + 1;
-  const ms = Number(words[timeAt]) * (/^p/i.test(words[unitAt] ?? '') ? 1 : 1000);
-  if (!Number.isInteger(ms) || ms <= passedMs) return words;
-  return words
+  const ms = Number(argv[timeAt]) * (/^p/i.test(argv[unitAt] ?? '') ? 1 : 1000);
+  if (!Number.isInteger(ms) || ms <= passedMs) return argv;
+  return argv
     .with(unitAt, unitAt === 0 ? 'pexpireat' : 'pxat')
     .with(timeAt, String(Math.round(ms - passedMs)));
 }
