@@ -468,9 +468,7 @@ export interface Move {
 /**
  * Stores all moves in one array of integers.
  *
- * A run holds the moves of one slot value: its end · the number of moves · the number of stuttering
- * steps, which are not listed · the slots that it reads or changes, plus 1 if a move makes progress · then for each move its new value · action · twice the number of effects, plus 1 if it makes
- * progress · how its new value changes the hash · bits for the slots that it reads or changes · and for each effect slot · operator.
+ * A run holds the moves of one slot value. `kernel/fields.ts` has the layout of a run, a move and an effect.
  */
 export class Arena {
   /** Replaced when it grows. */

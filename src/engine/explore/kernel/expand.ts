@@ -2,8 +2,11 @@ import {
   ACTIONS,
   CAPACITY,
   CELLS,
+  CELL_HASH,
   COUNT,
   DIRECTORY,
+  EFFECT_BYTES,
+  EFFECT_OPERATOR,
   FEED,
   GENERATED,
   HASHES,
@@ -14,9 +17,16 @@ import {
   MISSING,
   MISSING_VALUE,
   MOVES,
+  MOVE_ACTION,
+  MOVE_BYTES,
+  MOVE_COUNT,
+  MOVE_EFFECTS,
+  MOVE_HASH,
+  MOVE_TOUCHES,
   NEEDS_ROOM,
   OPERATOR_BASE,
   ORIGINS,
+  ORIGIN_HASH,
   OWNERS,
   OWNER_BYTES,
   OWNER_COUNT,
@@ -24,6 +34,8 @@ import {
   PARENTS,
   RECENT_MASK,
   RUNS,
+  RUN_BYTES,
+  RUN_TOUCHES,
   SHIFT,
   DROPPED,
   SKIPS_UNCHANGED,
@@ -31,6 +43,7 @@ import {
   SLOT_BASE,
   SLOT_BYTES,
   SOURCE_MASK,
+  STUTTER_COUNT,
   UNKNOWN,
   WORDS,
 } from './fields.ts';
@@ -110,28 +123,28 @@ export function expand(
     if (run < 0) continue;
     let move = moves + (run << 2);
     const movesEnd = moves + (i32.load(move) << 2);
-    if (item + i32.load(move, 4) > capacity) {
+    if (item + i32.load(move, MOVE_COUNT) > capacity) {
       forget(sink, recent, first, item);
       return NEEDS_ROOM;
     }
-    generated += i32.load(move, 8);
+    generated += i32.load(move, STUTTER_COUNT);
     const skipsUnchanged = i32.load(owner, SKIPS_UNCHANGED) !== 0;
     const touched = touchedBefore(origin, source, skipsUnchanged);
-    const runTouches = i32.load(move, 12);
+    const runTouches = i32.load(move, RUN_TOUCHES);
     if ((runTouches & touched) === 0) {
       progress |= runTouches;
-      droppedCount += i32.load(move, 4);
+      droppedCount += i32.load(move, MOVE_COUNT);
       continue;
     }
-    move += 16;
+    move += RUN_BYTES;
     while (move < movesEnd) {
       const own = i32.load(move);
-      const action = i32.load(move, 4);
-      const effects = i32.load(move, 8);
-      let mixed = hash ^ i32.load(move, 12);
-      const touches = i32.load(move, 16);
-      move += 20;
-      const effectsEnd = move + ((effects >> 1) << 3);
+      const action = i32.load(move, MOVE_ACTION);
+      const effects = i32.load(move, MOVE_EFFECTS);
+      let mixed = hash ^ i32.load(move, MOVE_HASH);
+      const touches = i32.load(move, MOVE_TOUCHES);
+      move += MOVE_BYTES;
+      const effectsEnd = move + i32.mul(effects >> 1, EFFECT_BYTES);
       if ((touches & touched) === 0) {
         if (isPossible(state, slots, operators, directory, cells, move, effectsEnd)) {
           progress |= effects;
@@ -144,7 +157,7 @@ export function expand(
       i32.store(next + place, i32.load(state + place) ^ ((value ^ own) << shift));
       while (move < effectsEnd) {
         const target = i32.load(move);
-        const operator = i32.load(move, 4);
+        const operator = i32.load(move, EFFECT_OPERATOR);
         const changed = slots + i32.mul(target, SLOT_BYTES);
         const word = next + i32.load(changed);
         const moved = i32.load(changed, SHIFT);
@@ -157,9 +170,9 @@ export function expand(
           forget(sink, recent, first, item);
           return reportMissing(sink, operator, before);
         }
-        mixed ^= i32.load(cell, 4);
+        mixed ^= i32.load(cell, CELL_HASH);
         i32.store(word, old ^ ((before ^ after) << moved));
-        move += 8;
+        move += EFFECT_BYTES;
       }
       if (move !== effectsEnd) {
         move = effectsEnd;
@@ -234,9 +247,9 @@ function isPossible(
   let effect = first;
   while (effect < end) {
     const before = valueAt(state, slots + i32.mul(i32.load(effect), SLOT_BYTES));
-    const operator = i32.load(effect, 4);
+    const operator = i32.load(effect, EFFECT_OPERATOR);
     if (i32.load(cellOf(operators, directory, cells, operator, before)) < 0) return false;
-    effect += 8;
+    effect += EFFECT_BYTES;
   }
   return true;
 }
@@ -283,7 +296,7 @@ export function expandAll(
   while (expanded < end && count + droppedCount < enough) {
     // A state outside the constraint is never expanded, so then no successor can be left to another state.
     const origin = originAt(store, expanded);
-    const hash = origin === 0 ? 0 : i32.load(origin, 4);
+    const hash = origin === 0 ? 0 : i32.load(origin, ORIGIN_HASH);
     const move = origin === 0 || cache === 0 ? 0 : i32.load(origin);
     const state = stateAt(store, expanded);
     let last = expand(sink, state, count, cache, hash, move);

@@ -49,9 +49,43 @@ export const SKIPS_UNCHANGED: usize = 8;
 /** The length of a source. */
 export const OWNER_BYTES = 12;
 
+/* A run: the moves of one slot value, see `Arena`. It begins with its end, and the moves follow these fields. */
+/** The number of its moves. */
+export const MOVE_COUNT: usize = 4;
+/** The number of its stuttering steps, which aren't listed. */
+export const STUTTER_COUNT: usize = 8;
+/** Bits for the slots that its moves read or change, plus 1 if a move makes progress. */
+export const RUN_TOUCHES: usize = 12;
+/** The length of these fields. */
+export const RUN_BYTES = 16;
+
+/* A move. It begins with the new value of its slot, and its effects follow these fields. */
+/** The number of its action. */
+export const MOVE_ACTION: usize = 4;
+/** Twice the number of its effects, plus 1 if it makes progress. */
+export const MOVE_EFFECTS: usize = 8;
+/** How its new value changes the hash. */
+export const MOVE_HASH: usize = 12;
+/** Bits for the slots that it reads or changes. */
+export const MOVE_TOUCHES: usize = 16;
+/** The length of these fields. */
+export const MOVE_BYTES = 20;
+
+/* An effect of a move on another slot. It begins with that slot. */
+/** The operator that is applied to the slot. */
+export const EFFECT_OPERATOR: usize = 4;
+/** The length of an effect. */
+export const EFFECT_BYTES = 8;
+
+/* A cell: the result of an operator for one value. It begins with the new value. */
+/** How the new value changes the hash. */
+export const CELL_HASH: usize = 4;
+
 /* The move that has led to a state, as far as its successors need it: its origin. 0 if that isn't known. */
 /** The bits of the move's source: 1 for the first one. The other bits are those of the slots that it reads or changes. */
 export const SOURCE_MASK = 255;
+/** In a store, the hash of the state follows its origin. */
+export const ORIGIN_HASH: usize = 4;
 
 /* A buffer of successors, see `Successors`. */
 /** Points to the states. */
