@@ -1,13 +1,136 @@
 import { FaultlineError } from '../../errors.ts';
-import type { Finding, StateTest } from './checks.ts';
+import type { Finding, StateTest, StepTest } from './checks.ts';
 import type { Expander } from './expander.ts';
+import { withFewestFaults, type SearchedLevels } from './paths.ts';
+import type { StoredChecks } from './stored-checks.ts';
 import { slotsAt, Successors } from './transition-system.ts';
 
+/** What {@link DeadlockChecks} need from their search. */
+interface DeadlockSearch {
+  readonly findings: Finding[];
+  /** Adds a finding, which may end the search. */
+  readonly report: (finding: Finding) => void;
+  /** Notes the stored state that is being tested, in case a check throws. */
+  readonly visit: (state: number) => void;
+  /** Whether the constraint has rejected a state. */
+  readonly hasRejected: () => boolean;
+  readonly levels: () => SearchedLevels;
+}
+
+/** Counts and checks the deadlocks of a breadth-first search: in the states that it expands, then at its border. */
+export class DeadlockChecks {
+  /** The number of deadlocked states that were expanded. */
+  count = 0;
+  /** Whether states beyond the bounds were tested. */
+  hasProbedBorder = false;
+
+  readonly #expander: Expander;
+  readonly #checks: StoredChecks;
+  readonly #search: DeadlockSearch;
+  /** The states before this index are counted. */
+  #countedEnd = 0;
+  /** The first deadlock of each check, by its index in the findings. Another one in the same level may need fewer faults. */
+  #newFindings: { readonly at: number; readonly finds: StepTest }[] = [];
+  /** The remaining deadlocks at the border, once all states are found. */
+  #border: Iterator<BorderState | undefined, void> | undefined;
+
+  constructor(expander: Expander, checks: StoredChecks, search: DeadlockSearch) {
+    this.#expander = expander;
+    this.#checks = checks;
+    this.#search = search;
+  }
+
+  /** Counts and checks a stored state that is deadlocked. */
+  check(index: number): void {
+    // A restarted batch expands the same states again.
+    if (index < this.#countedEnd) return;
+    this.skipTo(index + 1, 1);
+    this.#checkState({ from: index, slots: undefined });
+  }
+
+  /** Adds the deadlocks that threads or a saved search have counted in the states before `end`. */
+  skipTo(end: number, count: number): void {
+    this.#countedEnd = end;
+    this.count += count;
+  }
+
+  /** Whether {@link openBorder} was called. */
+  get isAtBorder(): boolean {
+    return this.#border !== undefined;
+  }
+
+  /** Starts to look at the border. The states from `expandedEnd` on are at the maximum depth. */
+  openBorder(expandedEnd: number): void {
+    this.#border = this.#probe(expandedEnd, this.#expander.store.count);
+  }
+
+  /** Checks the next part of the border, if it is open. Returns true once nothing is left to check there. */
+  advanceBorder(): boolean {
+    if (this.#border === undefined) return false;
+    const { done, value: state } = this.#border.next();
+    if (state !== undefined) this.#checkState(state);
+    return done === true || this.#checks.open.deadlock.length === 0;
+  }
+
+  /** Replaces each new deadlock by an earlier one outside the constraint, or by the one in its level with the fewest faults. */
+  preferSimplest(): void {
+    const { findings, levels } = this.#search;
+    for (const { at, finds } of this.#newFindings) {
+      const finding = findings[at]!;
+      const earlier = this.#findEarlier(finding.from, finds);
+      if (earlier !== undefined) {
+        findings[at] = { ...finding, ...earlier };
+        continue;
+      }
+      const from = withFewestFaults(levels(), finding.from, (state) => {
+        const isFound = this.#findsIn({ from: state, slots: undefined }, finds);
+        return isFound && isDeadlockedAtBorder(this.#expander, state);
+      });
+      findings[at] = { ...finding, from };
+    }
+    this.#newFindings = [];
+  }
+
+  #checkState(state: BorderState): void {
+    const { findings, report } = this.#search;
+    for (const { index: check, finds } of this.#checks.open.deadlock) {
+      if (!this.#findsIn(state, finds)) continue;
+      if (!state.slots) this.#newFindings.push({ at: findings.length, finds });
+      report({ check, ...state });
+    }
+  }
+
+  #findsIn({ from, slots }: BorderState, finds: StepTest): boolean {
+    const { store } = this.#expander;
+    this.#search.visit(from);
+    const words = slots ? new Int32Array(store.layout.wordCount) : store.segmentOf(from);
+    const offset = slots ? 0 : store.offsetOf(from);
+    if (slots) store.layout.pack(slots, words, 0);
+    return finds(words, offset, words, offset);
+  }
+
+  /** A deadlock outside the constraint with a shorter path than a stored state has. */
+  #findEarlier(state: number, finds: StepTest): BorderState | undefined {
+    const { levels } = this.#search.levels();
+    const end = levels[levels.findLastIndex((first) => first <= state) - 1] ?? -1;
+    for (const found of this.#probe(end, end)) {
+      if (found !== undefined && this.#findsIn(found, finds)) return found;
+    }
+    return undefined;
+  }
+
+  #probe(expandedEnd: number, end: number) {
+    this.hasProbedBorder = true;
+    const includes = this.#search.hasRejected() ? this.#checks.constraint?.includes : undefined;
+    return deadlocksAt({ includes, expandedEnd, end }, this.#expander);
+  }
+}
+
 /** A state that a search has checked but not expanded: see {@link Finding}. */
-export type BorderState = Omit<Finding, 'check'>;
+type BorderState = Omit<Finding, 'check'>;
 
 /** The border of a bounded search. */
-export interface Border {
+interface Border {
   /** The constraint, if it has rejected a state. */
   readonly includes: StateTest | undefined;
   /** Successors outside the constraint are those of the states before this index. -1 stands for the start. */
@@ -25,7 +148,7 @@ const statesPerPart = 512;
  *
  * Cost: one expansion of each of these states and, with a constraint, one more of each stored state.
  */
-export function* deadlocksAt(
+function* deadlocksAt(
   { includes, expandedEnd, end }: Border,
   expander: Expander,
 ): Generator<BorderState | undefined, void> {
@@ -54,7 +177,7 @@ export function* deadlocksAt(
 }
 
 /** Like `Expander.isDeadlocked`, for a state whose steps are beyond the bounds. An error in one of them is, too. */
-export function isDeadlockedAtBorder(expander: Expander, state: number | Int32Array): boolean {
+function isDeadlockedAtBorder(expander: Expander, state: number | Int32Array): boolean {
   try {
     return expander.isDeadlocked(state);
   } catch (error) {

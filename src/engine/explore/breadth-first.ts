@@ -1,10 +1,10 @@
 import { FaultlineError } from '../../errors.ts';
-import { deadlocksAt, isDeadlockedAtBorder, type BorderState } from './border.ts';
-import type { Check, Finding, StateTest, StepTest } from './checks.ts';
+import { DeadlockChecks } from './border.ts';
+import type { Check, Finding, StateTest } from './checks.ts';
 import { batchSuccessorsMin, Expander, type ExpanderOptions } from './expander.ts';
 import type { Explored } from './explored.ts';
 import { Levels } from './levels.ts';
-import { pathTo, withFewestFaults, type SearchedLevels } from './paths.ts';
+import { pathTo, type SearchedLevels } from './paths.ts';
 import { finish, type Pausable } from './pausable.ts';
 import type { RemainingStates } from './remaining-states.ts';
 import type { SavedSearch, SearchSnapshot } from './saved-search.ts';
@@ -65,14 +65,13 @@ export class BreadthFirst {
   constrained = 0;
   /** Whether states at the maximum depth were not expanded. */
   depthCut = false;
-  /** The number of deadlocked states. See `Deadlocks`. */
-  stuck = 0;
   ending: Ending | undefined;
 
   readonly #limits: Limits;
   readonly #stopAfter: (finding: Finding) => boolean;
   readonly #checks: StoredChecks;
   readonly #expander: Expander;
+  readonly #deadlocks: DeadlockChecks;
   /** Uses other threads, if there are any. */
   readonly #rounds: SearchRounds | undefined;
   readonly #levels = new Levels();
@@ -84,14 +83,6 @@ export class BreadthFirst {
   #checked = 0;
   /** The current state, or the one before it: see `Checker.item`. */
   #indexInHand = -1;
-  /** The index after the last deadlocked state. */
-  #deadlockEnd = 0;
-  /** The first deadlock of each check. Another one in the same level may need fewer faults. */
-  #deadlocksFound: { readonly at: number; readonly finds: StepTest }[] = [];
-  /** Whether states beyond the bounds were tested for deadlocks. The tables then have steps that the search hasn't taken. */
-  hasProbedBorder = false;
-  /** The search for deadlocks at the border, once all states are found. */
-  #border: Iterator<BorderState | undefined, void> | undefined;
   readonly #chosenParents = new Map<number, number>();
   /** The number of states on the path to the finding that ended the search. */
   #depthFound = 0;
@@ -127,6 +118,13 @@ export class BreadthFirst {
     this.#checks = new StoredChecks(system, checks, constraint, testsMin);
     this.#expander = new Expander(options);
     this.store = this.#expander.store;
+    this.#deadlocks = new DeadlockChecks(this.#expander, this.#checks, {
+      findings: this.findings,
+      report: (finding) => this.#found(finding),
+      visit: (state) => (this.#indexInHand = state),
+      hasRejected: () => this.constrained > 0,
+      levels: () => this.#searchedLevels(),
+    });
     this.#rounds = workers && new SearchRounds(workers, this.#expander, this.#checks, limits);
     if (saved !== undefined) this.#restore(saved);
   }
@@ -148,7 +146,7 @@ export class BreadthFirst {
     if (this.#levels.depth === 0) this.#begin();
     const until = this.#next + states;
     const goesOn = () =>
-      this.ending === undefined && this.#border === undefined && this.#next < until;
+      this.ending === undefined && !this.#deadlocks.isAtBorder && this.#next < until;
     while (this.#batch !== undefined || goesOn()) {
       const batch = this.#batch ?? (this.#expandRound() ? undefined : this.#expandBatch());
       this.#batch = undefined;
@@ -160,8 +158,8 @@ export class BreadthFirst {
       this.#endLevel();
       if (isPauseDue?.() === true) break;
     }
-    this.#checkBorder();
-    this.#avoidFaults();
+    if (this.ending === undefined && this.#deadlocks.advanceBorder()) this.ending ??= 'complete';
+    this.#deadlocks.preferSimplest();
     this.#isBetweenBatches = true;
     if (this.ending !== undefined) this.close();
     return this.ending === undefined;
@@ -170,6 +168,16 @@ export class BreadthFirst {
   /** The number of successors so far. */
   get generated(): number {
     return this.#expander.sink.generated;
+  }
+
+  /** The number of deadlocked states. See `Deadlocks`. */
+  get stuck(): number {
+    return this.#deadlocks.count;
+  }
+
+  /** Whether states beyond the bounds were tested for deadlocks. The tables then have steps that the search hasn't taken. */
+  get hasProbedBorder(): boolean {
+    return this.#deadlocks.hasProbedBorder;
   }
 
   /** The index of the first state in each level. */
@@ -212,8 +220,8 @@ export class BreadthFirst {
     const isInBatch = this.#batchStart < this.#next;
     const round = this.#rounds?.run(this.#next, this.#levels.end, isInBatch);
     if (round === undefined) return false;
-    this.#next = this.#deadlockEnd = round.next;
-    this.stuck += round.stuck;
+    this.#next = round.next;
+    this.#deadlocks.skipTo(round.next, round.stuck);
     this.constrained += round.constrained;
     // The threads have checked the new states.
     this.#checked = this.store.count;
@@ -288,7 +296,7 @@ export class BreadthFirst {
         sink.generated = generated;
         continue;
       }
-      if (isDeadlocked) this.#checkDeadlock(index);
+      if (isDeadlocked) this.#deadlocks.check(index);
       this.#checks.findInSteps(store, index, { sink, first: count }, (check, offset) => {
         this.#found({ check, from: index, slots: this.#slotsOf(offset) });
       });
@@ -304,83 +312,11 @@ export class BreadthFirst {
     return this.ending === undefined && this.#isPauseDue?.() === true;
   }
 
-  #checkDeadlock(index: number): void {
-    // A restarted batch expands the same states again.
-    if (index < this.#deadlockEnd) return;
-    this.#deadlockEnd = index + 1;
-    this.stuck += 1;
-    const segment = this.store.segmentOf(index);
-    const offset = this.store.offsetOf(index);
-    for (const { index: check, finds } of this.#checks.open.deadlock) {
-      if (!finds(segment, offset, segment, offset)) continue;
-      this.#deadlocksFound.push({ at: this.findings.length, finds });
-      this.#found({ check, from: index, slots: undefined });
-    }
-  }
-
   /** Ends a search that has found every state, unless a check has yet to look for deadlocks at its border. */
   #complete(): void {
     const isBounded = this.depthCut || this.constrained > 0;
-    if (isBounded && this.#checks.open.deadlock.length > 0) {
-      this.#border = this.#deadlocksBeyond(this.#next, this.store.count);
-    } else this.ending = 'complete';
-  }
-
-  #deadlocksBeyond(expandedEnd: number, end: number) {
-    this.hasProbedBorder = true;
-    const includes = this.constrained > 0 ? this.#checks.constraint?.includes : undefined;
-    return deadlocksAt({ includes, expandedEnd, end }, this.#expander);
-  }
-
-  /** Looks at the next part of the border. */
-  #checkBorder(): void {
-    if (this.#border === undefined || this.ending !== undefined) return;
-    const { done, value: state } = this.#border.next();
-    if (state !== undefined) {
-      for (const { index: check, finds } of this.#checks.open.deadlock) {
-        if (!this.#findsIn(state, finds)) continue;
-        if (!state.slots) this.#deadlocksFound.push({ at: this.findings.length, finds });
-        this.#found({ check, ...state });
-      }
-    }
-    if (done === true || this.#checks.open.deadlock.length === 0) this.ending ??= 'complete';
-  }
-
-  #findsIn({ from, slots }: BorderState, finds: StepTest): boolean {
-    const { store } = this;
-    this.#indexInHand = from;
-    const words = slots ? new Int32Array(store.layout.wordCount) : store.segmentOf(from);
-    const offset = slots ? 0 : store.offsetOf(from);
-    if (slots) store.layout.pack(slots, words, 0);
-    return finds(words, offset, words, offset);
-  }
-
-  /** A deadlock outside the constraint with a shorter path than a stored state has. */
-  #earlierDeadlock(state: number, finds: StepTest): BorderState | undefined {
-    const { levels } = this.#searchedLevels();
-    const end = levels[levels.findLastIndex((first) => first <= state) - 1] ?? -1;
-    for (const found of this.#deadlocksBeyond(end, end)) {
-      if (found !== undefined && this.#findsIn(found, finds)) return found;
-    }
-    return undefined;
-  }
-
-  /** Replaces each new deadlock by an earlier one outside the constraint, or by the one in its level with the fewest faults. */
-  #avoidFaults(): void {
-    for (const { at, finds } of this.#deadlocksFound) {
-      const finding = this.findings[at]!;
-      const earlier = this.#earlierDeadlock(finding.from, finds);
-      if (earlier !== undefined) {
-        this.findings[at] = { ...finding, ...earlier };
-        continue;
-      }
-      const from = withFewestFaults(this.#searchedLevels(), finding.from, (state) => {
-        const isFound = this.#findsIn({ from: state, slots: undefined }, finds);
-        return isFound && isDeadlockedAtBorder(this.#expander, state);
-      });
-      this.findings[at] = { ...finding, from };
-    }
-    this.#deadlocksFound = [];
+    if (isBounded && this.#checks.open.deadlock.length > 0) this.#deadlocks.openBorder(this.#next);
+    else this.ending = 'complete';
   }
 
   /**
@@ -547,7 +483,7 @@ export class BreadthFirst {
   snapshot(): SearchSnapshot | undefined {
     const { steps } = this.#expander;
     if (steps === undefined || !this.#isBetweenBatches) return undefined;
-    if (this.#border !== undefined && this.ending === undefined) return undefined;
+    if (this.#deadlocks.isAtBorder && this.ending === undefined) return undefined;
     const isInBatch = this.ending === 'statesMax' || this.#batch !== undefined;
     const at = isInBatch ? this.#beforeBatch : this.#batchNow();
     if (at === undefined || this.ending === 'stopped') return undefined;
@@ -574,7 +510,7 @@ export class BreadthFirst {
   #restore(saved: SavedSearch): void {
     const { counters } = saved;
     this.store.restore(saved);
-    this.#next = this.#deadlockEnd = counters.next;
+    this.#next = counters.next;
     this.#batchStart = counters.batchStart ?? counters.next;
     this.#checked = counters.count;
     this.#levels.depth = counters.depth;
@@ -582,7 +518,7 @@ export class BreadthFirst {
     this.#levels.end = counters.levelEnd;
     this.#expander.sink.generated = counters.generated;
     this.constrained = counters.constrained;
-    this.stuck = counters.stuck;
+    this.#deadlocks.skipTo(counters.next, counters.stuck);
     this.#checks.repeat(this.store, new Set(counters.findings.map(({ check }) => check)));
     for (const { slots, ...finding } of counters.findings) {
       this.findings.push({ ...finding, slots: slots && Int32Array.from(slots) });
