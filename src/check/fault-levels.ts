@@ -1,10 +1,10 @@
 import type { CoverageItem } from '../coverage/coverage.ts';
 import { allFaultKinds, budgetOf, limitOf } from '../protocol/faults.ts';
 import { modelOf, type Model } from '../protocol/model.ts';
+import { showsWitness } from '../protocol/property-scopes.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import { check, type AsyncCheckOptions, type CheckResult } from './check.ts';
 import { requireCompatible } from './search-modes.ts';
-import { showsWitness } from '../engine/verdict/property-kinds.ts';
 import {
   declaredOf,
   overallVerdict,

@@ -7,11 +7,13 @@ import {
   allFaultKinds,
   budgetOf,
   faultKinds,
+  isMessageFault,
   isInScope,
   limitOf,
   repairOf,
 } from '../protocol/faults.ts';
 import type { Model, ProcessDeclaration } from '../protocol/model.ts';
+import { showsWitness } from '../protocol/property-scopes.ts';
 import type { Property } from '../protocol/property.ts';
 import { guardText } from '../engine/statechart/chart-outline.ts';
 import { hasActors, matchesType, nodesOf, stateText, vocabularyOf } from '../engine/statechart/chart.ts';
@@ -22,10 +24,10 @@ import { partsOf } from '../engine/statechart/parts.ts';
 import { areSameItems } from '../engine/statechart/known-states.ts';
 import { absent, PairMap } from '../engine/explore/pair-map.ts';
 import { isOwnType, placesIn } from '../engine/statechart/xstate.ts';
-import { faultOf, isTimerCalled, type Action } from '../engine/system/action.ts';
+import { isTimerCalled, type Action } from '../engine/system/action.ts';
 import { compileStatePredicate } from '../engine/system/predicate.ts';
 import { knownMoves, type KnownMove, type System } from '../engine/system/system.ts';
-import { premisesOf, showsWitness, type Premise } from '../engine/verdict/property-kinds.ts';
+import { premisesOf, type Premise } from '../engine/verdict/property-kinds.ts';
 import { expandedAgain, type Explored } from '../engine/explore/explored.ts';
 import type { PropertyResult, SearchResult } from '../engine/verdict/verdict.ts';
 
@@ -582,7 +584,7 @@ export function marksOf(
   step: LocalStep | undefined,
 ): readonly CoverageMark[] {
   const fault = { kind: 'fault', role: null, name: action.kind } as const;
-  if (process === undefined || state === undefined || isMessageFault(action)) return [fault];
+  if (process === undefined || state === undefined || isMessageFault(action.kind)) return [fault];
   const { role } = process;
   const parts = partMarks(process, step);
   switch (action.kind) {
@@ -610,10 +612,4 @@ export function marksOf(
       return [{ ...fault, role, name }, ...parts];
     }
   }
-}
-
-/** Whether an action is a fault of the network, and not of the process that it names. */
-function isMessageFault(action: Action): boolean {
-  const kind = faultOf(action);
-  return kind !== undefined && faultKinds[kind].target === 'message';
 }

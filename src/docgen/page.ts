@@ -1,4 +1,5 @@
 import { modelOf } from '../protocol/model.ts';
+import { showsWitness } from '../protocol/property-scopes.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import type { CheckJson, CheckJsonProperty } from '../report/formats/check-json.ts';
 import { decidedTexts, turnWarnings } from '../report/text/turns-text.ts';
@@ -297,7 +298,7 @@ function witnessesSection({ sizes }: Study, figures: Figures): Part {
   const shown = sizes.flatMap((check) =>
     check.properties
       .filter(({ name, kind, trace }) => {
-        const isNew = kind === 'reachable' && trace !== null && !seen.has(name);
+        const isNew = showsWitness(kind) && trace !== null && !seen.has(name);
         if (isNew) seen.add(name);
         return isNew;
       })

@@ -2,6 +2,7 @@ import { FaultlineError } from '../errors.ts';
 import { allFaultKinds, canFail, type FaultKind } from '../protocol/faults.ts';
 import { modelOf, type Model } from '../protocol/model.ts';
 import type { ParameterValues } from '../protocol/parameters.ts';
+import { showsWitness } from '../protocol/property-scopes.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import { codes, joined, plain, type Part } from './markdown.ts';
 import type { Study } from './study.ts';
@@ -38,7 +39,7 @@ export function promisesSection(protocol: Protocol, study: Study): Part {
     const sizes = models
       .filter(({ properties }) => Object.hasOwn(properties, name))
       .map((model) => ({ model, standing: standingOf(name, model, study) }));
-    if (kind === 'reachable' || sizes.length === 0) continue;
+    if (showsWitness(kind) || sizes.length === 0) continue;
     const title = titleOf(name, sizes, models);
     if (title === titles.open) open.push(says);
     else lists.set(title, [...(lists.get(title) ?? []), says]);

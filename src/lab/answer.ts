@@ -3,7 +3,9 @@ import type { CheckResult } from '../check/check.ts';
 import type { SliceOptions } from '../engine/verdict/slices.ts';
 import type { CheckProgress } from '../engine/verdict/verdict.ts';
 import { FaultlineError } from '../errors.ts';
+import type { RepairKind } from '../protocol/faults.ts';
 import type { Model } from '../protocol/model.ts';
+import { showsWitness } from '../protocol/property-scopes.ts';
 import { isLiveness, weak, type Property } from '../protocol/property.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import { neverText } from '../report/text/check-text.ts';
@@ -142,9 +144,13 @@ async function checkFurther(
 
 /** The protocol under the assumption that pauses and partitions end. Otherwise, any of them would starve any protocol. */
 function withRepairs(protocol: Protocol): Protocol {
+  const repairs = Object.values({ resume: weak('resume'), heal: weak('heal') } satisfies Record<
+    Exclude<RepairKind, 'restart'>,
+    object
+  >);
   const properties = Object.entries(protocol.properties).map(([name, one]): [string, Property] => [
     name,
-    'fairness' in one ? { ...one, fairness: [...one.fairness, weak('resume'), weak('heal')] } : one,
+    'fairness' in one ? { ...one, fairness: [...one.fairness, ...repairs] } : one,
   ]);
   return { ...protocol, properties: Object.fromEntries(properties) };
 }
@@ -215,7 +221,7 @@ function checkedOf(result: CheckResult, spec: string): Omit<CheckedModel, 'optio
     return { name, kind, says, verdict: own, expected, trace: file, fairBecause };
   });
   const vacuous = properties.flatMap(({ name, kind }) =>
-    kind !== 'reachable' && unexercised.some((one) => one.kind === 'premise' && one.name === name)
+    !showsWitness(kind) && unexercised.some((one) => one.kind === 'premise' && one.name === name)
       ? name
       : [],
   );

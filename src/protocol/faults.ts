@@ -159,7 +159,24 @@ export interface AllowedFaults {
   readonly faults: Faults;
 }
 
-interface FaultKindEntry {
+type FaultKindEntry = FaultColumns &
+  (
+    | {
+        readonly target: 'message';
+        /** The networks in which it can occur: those with `fifo` order, or those whose delivery `consumes` messages. */
+        readonly needs: 'fifo' | 'consumes';
+      }
+    | {
+        readonly target: 'process';
+        /** Whether the process receives nothing until the repair. */
+        readonly stopsProcess: boolean;
+        /** Whether it is a variant of a repair or of a tick, and so can end a deadlock. */
+        readonly mayEndDeadlock: boolean;
+      }
+    | { readonly target: 'network' }
+  );
+
+interface FaultColumns {
   /** Where a protocol declares the fault. */
   readonly path: `network.${keyof Network}` | `faults.${keyof Faults | 'crash.amnesia'}`;
   /** Returns the budget. Undefined means that the fault can't occur. */
@@ -170,7 +187,6 @@ interface FaultKindEntry {
   readonly action: string;
   /** Its counter in `view.faults`. */
   readonly counter: keyof FaultCounts;
-  readonly target: 'message' | 'process' | 'network';
   /** The action that repairs it, and whether the declaration allows that. */
   readonly repair?: {
     readonly action: string;
@@ -223,6 +239,7 @@ export const faultKinds = {
     action: 'drop',
     counter: 'drops',
     target: 'message',
+    needs: 'consumes',
     linkLetter: 'l',
     noun: ['dropped message', 'dropped messages'],
     cause: { title: 'Drop a message', whyNot: 'no message is in flight' },
@@ -237,6 +254,7 @@ export const faultKinds = {
     action: 'duplicate',
     counter: 'duplicates',
     target: 'message',
+    needs: 'consumes',
     linkLetter: 'u',
     noun: ['duplicated message', 'duplicated messages'],
     cause: { title: 'Duplicate a message', whyNot: 'no message is in flight' },
@@ -255,6 +273,7 @@ export const faultKinds = {
     action: 'reorder',
     counter: 'reorders',
     target: 'message',
+    needs: 'fifo',
     linkLetter: 'o',
     noun: ['reordered message', 'reordered messages'],
     cause: { title: 'Reorder a message', whyNot: 'no message is queued behind another' },
@@ -273,6 +292,8 @@ export const faultKinds = {
     action: 'crash',
     counter: 'crashes',
     target: 'process',
+    stopsProcess: true,
+    mayEndDeadlock: false,
     repair: {
       action: 'restart',
       title: 'Restart',
@@ -301,6 +322,8 @@ export const faultKinds = {
     action: 'restart',
     counter: 'amnesias',
     target: 'process',
+    stopsProcess: false,
+    mayEndDeadlock: true,
     noun: ['loss of durable data', 'losses of durable data'],
     options: [
       { flags: '--amnesia <n>', alias: 'amnesias', says: 'up to n restarts lose the durable data' },
@@ -313,6 +336,8 @@ export const faultKinds = {
     action: 'pause',
     counter: 'pauses',
     target: 'process',
+    stopsProcess: true,
+    mayEndDeadlock: false,
     repair: {
       action: 'resume',
       title: 'Wake',
@@ -357,6 +382,8 @@ export const faultKinds = {
     action: 'tick',
     counter: 'drifts',
     target: 'process',
+    stopsProcess: false,
+    mayEndDeadlock: true,
     noun: ['clock error', 'clock errors'],
     options: [{ flags: '--drift <ticks>', says: 'clocks drift by up to n ticks (timed only)' }],
   },
@@ -383,6 +410,19 @@ export function faultKindsOn<Target extends FaultTarget>(
     (kind): kind is FaultKindOn<Target> => faultKinds[kind].target === target,
   );
 }
+
+/** Whether a kind of action is a fault of a message. Those have the names of their faults. */
+export function isMessageFault(kind: string): kind is FaultKindOn<'message'> {
+  return Object.hasOwn(faultKinds, kind) && faultKinds[kind as FaultKind].target === 'message';
+}
+
+/** The key under `network` that declares a fault of messages. */
+export function networkKeyOf(kind: FaultKindOn<'message'>) {
+  return faultKinds[kind].path.slice('network.'.length) as KeysUnder<'network'>;
+}
+
+/** The kinds of actions that repair faults. */
+export type RepairKind = Extract<FaultTable[FaultKind], { repair: object }>['repair']['action'];
 
 /** The action that repairs a fault, if it has one and the declaration allows it. */
 export function repairOf(declared: AllowedFaults, kind: FaultKind): string | undefined {

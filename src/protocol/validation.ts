@@ -3,14 +3,16 @@ import {
   allFaultKinds,
   budgetOf,
   faultKinds,
+  faultKindsOn,
   isInScope,
+  networkKeyOf,
   networkKeys,
   timeKeys,
   type Budget,
   type CrashFault,
   type DriftFault,
-  type Faults,
   type FaultScope,
+  type Faults,
   type Network,
   type PartitionFault,
   type Time,
@@ -58,15 +60,23 @@ export function validateFailures(declared: DeclaredFailures): void {
 
 function checkNetwork(declared: DeclaredFailures): void {
   const { network, faults, time } = declared;
-  const { order, delivery, loss, duplication, reordering } = network;
+  const { order, delivery } = network;
+  const needing = (need: 'fifo' | 'consumes') =>
+    faultKindsOn('message')
+      .filter((kind) => faultKinds[kind].needs === need)
+      .map(networkKeyOf);
+  const isDeclared = (key: keyof Network) => network[key] !== undefined;
   checkWord('network.order', order, ['unordered', 'fifo', 'set']);
   checkWord('network.delivery', delivery ?? 'consumes', ['consumes', 'keeps']);
   const keeps = delivery === 'keeps';
   if (keeps && order !== 'set') {
     refuse(`delivery "keeps" with order "${order}"`, 'use order "set" with it.');
   }
-  if (keeps && (loss !== undefined || duplication !== undefined)) {
-    refuse('loss or duplication with delivery "keeps"', 'leave them out: it has both built in.');
+  if (keeps && needing('consumes').some(isDeclared)) {
+    refuse(
+      `${needing('consumes').join(' or ')} with delivery "keeps"`,
+      'leave them out: it has both built in.',
+    );
   }
   if (keeps && faults.partition?.messages === 'dropped') {
     refuse('partitions that drop messages with delivery "keeps"', 'let them hold messages.');
@@ -75,9 +85,10 @@ function checkNetwork(declared: DeclaredFailures): void {
     refuse('time.delayMax with delivery "keeps"', 'use delivery "consumes".');
   }
   checkIgnored(declared);
-  if (reordering !== undefined && order !== 'fifo') {
+  const ofQueues = needing('fifo').find(isDeclared);
+  if (ofQueues !== undefined && order !== 'fifo') {
     refuse(
-      `reordering with order "${order}"`,
+      `${ofQueues} with order "${order}"`,
       'use order "fifo": elsewhere messages have no order to lose.',
     );
   }

@@ -1,4 +1,5 @@
 import type { Trace } from '../engine/verdict/trace.ts';
+import { isMessageFault } from '../protocol/faults.ts';
 import type { Envelope } from '../protocol/role.ts';
 import { endOf, stepsOf } from '../traces/simulation/step.ts';
 import type { TrackedMessage } from '../traces/simulation/traffic.ts';
@@ -73,18 +74,8 @@ export function directCauses(trace: Trace): Reasons {
 
 /** The processes that take part in an action. */
 function participantsOf(action: Action, all: Iterable<string>): readonly string[] {
-  switch (action.kind) {
-    case 'tick':
-      return [...all];
-    case 'drop':
-    case 'duplicate':
-    case 'reorder':
-    case 'partition':
-    case 'heal':
-      return [];
-    default:
-      return [action.process];
-  }
+  if (action.kind === 'tick') return [...all];
+  return 'process' in action && !isMessageFault(action.kind) ? [action.process] : [];
 }
 
 /** The lifetime of one message, from sending to delivery or loss. States do not record this. */

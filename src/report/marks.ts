@@ -98,6 +98,8 @@ function harmMark({ model }: Step, names: readonly string[]): Unplaced {
   return harm === undefined ? violationMark : { ...violationMark, text: capitalized(harm) };
 }
 
+type UnmarkedKind = 'deliver' | 'duplicate' | 'reorder' | 'stimulus' | 'answer' | 'tick';
+
 /** `$` stands for the name of the process. */
 const actionMarks: Partial<Record<Action['kind'], Unplaced>> = {
   crash: { icon: 'power', text: '$ crashes', isBad: true, rank: 1 },
@@ -108,7 +110,7 @@ const actionMarks: Partial<Record<Action['kind'], Unplaced>> = {
   restart: { icon: 'replay', text: '$ restarts', isBad: false, rank: 3 },
   resume: { icon: 'play', text: '$ wakes', isBad: false, rank: 3 },
   timeout: { icon: 'clock', text: '$ times out', isBad: false, rank: 5 },
-};
+} satisfies Record<Exclude<Action['kind'], UnmarkedKind>, Unplaced>;
 
 function markOf(
   step: TakenStep,

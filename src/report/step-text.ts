@@ -1,3 +1,4 @@
+import { isMessageFault } from '../protocol/faults.ts';
 import type { Envelope } from '../protocol/role.ts';
 import { stateText } from '../engine/statechart/chart.ts';
 import { eventText } from '../engine/system/action.ts';
@@ -99,7 +100,7 @@ export function effectTexts(
   { action, changes }: Pick<Choice, 'action' | 'changes'>,
   glyphs: Glyphs,
 ): readonly string[] {
-  const isOfMessage = ['drop', 'duplicate', 'reorder'].includes(action.kind);
+  const isOfMessage = isMessageFault(action.kind);
   return changeTexts(isOfMessage ? changes.filter(({ kind }) => kind !== 'sent') : changes, glyphs);
 }
 

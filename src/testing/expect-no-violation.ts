@@ -4,6 +4,7 @@ import { cannotWrite, requireKeys, type Keys } from '../errors.ts';
 import type { IRawProperty, Parameters, RunDetails } from 'fast-check';
 import type { Chooser, WalkFinding } from '../check/walk/random-walk.ts';
 import { choiceKeys, modelOf, type Model, type ModelChoices } from '../protocol/model.ts';
+import { hasScope, showsWitness } from '../protocol/property-scopes.ts';
 import { isLiveness, type Property } from '../protocol/property.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import { counted, plainPalette, shellWord } from '../report/text-layout.ts';
@@ -143,14 +144,12 @@ function requireChecked(
       `${unknown}: fast-check stopped after ${runs.taken} of ${counted(runs.asked, 'run')}.\n  Fix: raise the time limit that is configured for fast-check, or lower "runs".`,
     );
   }
-  const goals = Object.keys(properties).filter(
-    (name) => properties[name]!.kind === 'alwaysReachable',
-  );
+  const goals = Object.keys(properties).filter((name) => hasScope(properties[name], 'goal'));
   if (goals.length > 0) {
     console.warn(`In "${protocol.id}", no run can judge ${goals.join(', ')}: use expectHolds.`);
   }
   const asked = Object.entries(properties).filter(
-    ([name, { kind }]) => kind !== 'reachable' && !goals.includes(name),
+    ([name, { kind }]) => !showsWitness(kind) && !goals.includes(name),
   );
   if (asked.length === 0) {
     console.warn(`"${protocol.id}" has no property that a run can violate.`);
@@ -332,7 +331,7 @@ export class ChosenRuns {
 
   #isUnexpected(name: string): boolean {
     const { model } = this;
-    return model.properties[name]?.kind !== 'reachable' && declaredOf(model)[name] === undefined;
+    return !showsWitness(model.properties[name]?.kind) && declaredOf(model)[name] === undefined;
   }
 
   #picking(choices: readonly RunChoice[]): Chooser {

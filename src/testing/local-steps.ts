@@ -1,4 +1,6 @@
 import { Successors } from '../engine/explore/transition-system.ts';
+import { unreachable } from '../errors.ts';
+import { isMessageFault } from '../protocol/faults.ts';
 import {
   modelOf,
   type Model,
@@ -213,7 +215,7 @@ function slotsOfActions(system: System): (id: number) => number | undefined {
   return (id) => {
     if (known.has(id)) return known.get(id);
     const action = system.action(id);
-    const isOne = 'process' in action && !isOfNetwork(action);
+    const isOne = 'process' in action && !isMessageFault(action.kind);
     known.set(id, isOne ? slots.get(action.process) : undefined);
     return known.get(id);
   };
@@ -268,8 +270,19 @@ class Collector {
         if (action.amnesia) return { kind: 'start', input };
         return { kind: 'start', input: { ...(input as object), recovered: wake?.recovered ?? {} } };
       }
-      default:
+      case 'answer':
+      case 'drop':
+      case 'duplicate':
+      case 'reorder':
+      case 'crash':
+      case 'pause':
+      case 'resume':
+      case 'partition':
+      case 'heal':
+      case 'tick':
         return undefined;
+      default:
+        return unreachable(action);
     }
   }
 
@@ -371,9 +384,4 @@ function keyOf(local: ProcessState): string {
 
 function durableText({ wake }: ProcessState): string {
   return canonical(wake?.recovered ?? {}, 'what is durable');
-}
-
-/** Whether the network acts on a message on its own. */
-function isOfNetwork({ kind }: Action): boolean {
-  return ['drop', 'duplicate', 'reorder'].includes(kind);
 }

@@ -1,5 +1,6 @@
 import { finish } from '../../engine/explore/pausable.ts';
 import { FaultlineError, requireKeys, type Keys } from '../../errors.ts';
+import { showsWitness } from '../../protocol/property-scopes.ts';
 import {
   RandomWalk,
   type RandomWalkOptions,
@@ -17,12 +18,7 @@ import { compileStatePredicate } from '../../engine/system/predicate.ts';
 import { System } from '../../engine/system/system.ts';
 import { judges } from '../../engine/refinement.ts';
 import { ActionClasses } from '../../engine/verdict/fairness.ts';
-import {
-  checkOf,
-  compileLiveness,
-  showsWitness,
-  violatingCycle,
-} from '../../engine/verdict/property-kinds.ts';
+import { checkOf, compileLiveness, violatingCycle } from '../../engine/verdict/property-kinds.ts';
 import { shortenTrace } from '../../traces/simulation/shorten.ts';
 import { runInSlices, type SliceOptions } from '../../engine/verdict/slices.ts';
 import { lassoInTime } from '../../engine/verdict/time.ts';

@@ -4,6 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
 import { FaultlineError } from '../../errors.ts';
 import { threadProgram } from '../../engine/threads/thread-program.ts';
+import { hasScope } from '../../protocol/property-scopes.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
 import { checkTogether } from '../../check/cluster/cluster-check.ts';
 import { SpecError } from '../../engine/verdict/trace.ts';
@@ -106,8 +107,8 @@ export async function checkInCluster(
       });
     });
     isDecided = result.ending !== 'interrupted';
-    const isBounded = ({ kind, verdict }: CheckResult['properties'][number]) =>
-      kind === 'deadlockFree' && verdict === 'holds in bounds';
+    const isBounded = (property: CheckResult['properties'][number]) =>
+      hasScope(property, 'deadlocks') && property.verdict === 'holds in bounds';
     if (isPrinted && result.properties.some(isBounded)) {
       say(
         'States outside the constraint or at the maximum depth were not tested for deadlocks. A check on one machine tests them.',

@@ -1,3 +1,4 @@
+import { unreachable } from '../../errors.ts';
 import {
   budgetOf,
   canFail,
@@ -6,6 +7,7 @@ import {
   limitOf,
   separates,
   type FaultKind,
+  type FaultKindOn,
   type Partition,
 } from '../../protocol/faults.ts';
 import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
@@ -404,7 +406,7 @@ export interface StartedStep extends Emitted {
   readonly durable: Context;
 }
 
-type MessageAction = Action & { readonly kind: 'deliver' | 'drop' | 'duplicate' | 'reorder' };
+type MessageAction = Action & { readonly kind: 'deliver' | FaultKindOn<'message'> };
 
 /**
  * Prepares the step that an action starts: the message is removed and budgets are spent, but the
@@ -455,8 +457,17 @@ export function startedStep(
     }
     case 'restart':
       return restarted(model, state, action);
-    default:
+    case 'drop':
+    case 'reorder':
+    case 'crash':
+    case 'pause':
+    case 'resume':
+    case 'partition':
+    case 'heal':
+    case 'tick':
       return undefined;
+    default:
+      return unreachable(action);
   }
 }
 

@@ -1,7 +1,8 @@
 import { FaultlineError } from '../../errors.ts';
+import { hasScope, showsWitness } from '../../protocol/property-scopes.ts';
 import { isLiveness } from '../../protocol/property.ts';
 import type { Pausable } from '../explore/pausable.ts';
-import { isOutOfMemory, safetyOf, showsWitness } from '../verdict/property-kinds.ts';
+import { isOutOfMemory, safetyOf } from '../verdict/property-kinds.ts';
 import { resultOf } from '../verdict/search-result.ts';
 import type { SearchRun } from '../verdict/search-run.ts';
 import { stoppedTime } from '../verdict/time.ts';
@@ -221,7 +222,7 @@ export class SymbolicRun {
     this.#task = 'deadlocks';
     yield* space.findDeadlocks();
     yield* findings.requireNoErrors();
-    if (safetyOf(model).some(([, { kind }]) => kind === 'deadlockFree')) {
+    if (safetyOf(model).some(([, property]) => hasScope(property, 'deadlocks'))) {
       yield* space.findDeadlocksOutside();
     }
     attempt.timeStops = yield* space.stopsTime();

@@ -2,6 +2,7 @@ import {
   allFaultKinds,
   faultKinds,
   type FaultKind,
+  type FaultKindOn,
   type Partition,
 } from '../../protocol/faults.ts';
 import { jsonData } from '../../protocol/plain-data.ts';
@@ -17,7 +18,7 @@ export interface EventData {
 /** One atomic action that may change the state. */
 export type Action =
   | {
-      readonly kind: 'deliver' | 'drop' | 'duplicate' | 'reorder';
+      readonly kind: 'deliver' | FaultKindOn<'message'>;
       /** The receiver. */
       readonly process: ProcessId;
       readonly from: ProcessId;

@@ -1,4 +1,4 @@
-import { canFail, faultKindsOn, type FaultKindOn } from '../../protocol/faults.ts';
+import { canFail, faultKinds, faultKindsOn, type FaultKindOn } from '../../protocol/faults.ts';
 import { suspicionsAtCut } from './accurate-timeouts.ts';
 import type { ActionTable } from './action-table.ts';
 import type { ClockMove } from './clock.ts';
@@ -148,8 +148,9 @@ function tickParts(
 ): EffectParts | undefined {
   const { model, partitions, inboxes, processes } = stateSlots;
   if (model.time.delayMax === undefined) return onlyLocal;
-  const mayStop = model.processes.map(
-    (one) => canFail(model, 'crash', one) || canFail(model, 'pause', one),
+  const stopping = faultKindsOn('process').filter((kind) => faultKinds[kind].stopsProcess);
+  const mayStop = model.processes.map((process) =>
+    stopping.some((kind) => canFail(model, kind, process)),
   );
   if (partitions.length > 0 || mayStop.filter(Boolean).length > stoppingMax) return undefined;
   const aging = (mayWait: boolean): EffectParts => {

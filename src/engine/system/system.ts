@@ -10,7 +10,7 @@ import { changingVariables } from '../statechart/outer-variables.ts';
 import type { KernelMemory } from '../explore/kernel/memory.ts';
 import { NotComputed, sameSlots, Successors, type Missing } from '../explore/transition-system.ts';
 import type { Recurrence } from '../explore/liveness/stored-graph.ts';
-import { limitOf } from '../../protocol/faults.ts';
+import { budgetOf, faultKindsOn, limitOf } from '../../protocol/faults.ts';
 import type { Model } from '../../protocol/model.ts';
 import { hears } from '../statechart/chart.ts';
 import type { LocalStep, RecheckOptions } from '../statechart/local-step.ts';
@@ -362,8 +362,7 @@ export class System {
    */
   #listOwners(): readonly Owner[] {
     const { processes, environmentSlot, isTimed, partitions, channels, model } = this.stateSlots;
-    const { loss, duplication, reordering } = model.network;
-    const hasFaults = (loss ?? duplication ?? reordering) !== undefined;
+    const hasFaults = faultKindsOn('message').some((kind) => budgetOf(model, kind) !== undefined);
     const moves = environmentSlot >= 0 && (isTimed || partitions.length > 0);
     return [
       ...[...processes.keys()].map((slot) => ({ slot, feed: -1 })),

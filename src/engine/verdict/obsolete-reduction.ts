@@ -1,7 +1,8 @@
 import { FaultlineError } from '../../errors.ts';
+import { hasScope } from '../../protocol/property-scopes.ts';
 import type { BreadthFirst } from '../explore/breadth-first.ts';
 import type { Finding } from '../explore/checks.ts';
-import { isCounted, limitOf, budgetOf, type FaultKind } from '../../protocol/faults.ts';
+import { budgetOf, faultKinds, faultKindsOn, isCounted, limitOf } from '../../protocol/faults.ts';
 import type { LtlFormula } from '../../protocol/ltl.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { Property, SafetyProperty } from '../../protocol/property.ts';
@@ -71,7 +72,7 @@ export class ObsoleteReduction {
   get conditions(): readonly (readonly [name: string, condition: SafetyProperty])[] {
     if (!this.isOn) return [];
     return safetyOf(this.#model).flatMap(([name, property]) => {
-      if (property.kind !== 'stepInvariant') return [];
+      if (!hasScope(property, 'everyStep')) return [];
       const holds = (view: View) => {
         try {
           return property.holds(view, view);
@@ -125,7 +126,7 @@ export class ObsoleteReduction {
     const properties = safetyOf(this.#model);
     const isDue =
       ending === 'complete' ||
-      findings.some(({ check }) => properties[check]?.[1].kind === 'deadlockFree') ||
+      findings.some(({ check }) => hasScope(properties[check]?.[1], 'deadlocks')) ||
       (ending === undefined && store.count > roundGrowth * this.#roundStatesMax);
     if (isDue) this.#roundStatesMax = Math.max(this.#roundStatesMax, store.count);
     return isDue;
@@ -149,11 +150,11 @@ export class ObsoleteReduction {
   }
 }
 
-const messageFaults: readonly FaultKind[] = ['drop', 'duplicate'];
-
 /** Whether a fault of an obsolete message would be counted. */
 function countsMessageFaults(model: Model): boolean {
-  return messageFaults.some((kind) => limitOf(budgetOf(model, kind)) > 0 && isCounted(model, kind));
+  return faultKindsOn('message').some(
+    (kind) => limitOf(budgetOf(model, kind)) > 0 && isCounted(model, kind),
+  );
 }
 
 /** Why a message without an effect on its receiver still matters in a model. Undefined if it doesn't. */
@@ -162,15 +163,15 @@ export function needsAllMessages(model: Model): string | undefined {
   if (network.order === 'fifo') return 'in a "fifo" network they hold up the messages behind them';
   if (time.delayMax !== undefined) return 'with "delayMax" time waits for them';
   if (time.timeouts === 'accurate') return '"accurate" timeouts wait for them';
-  // These two faults can end a deadlock, so it matters whether the budget is left for them.
-  const canRescue = (['amnesia', 'drift'] as const).some((kind) => {
-    return limitOf(budgetOf(model, kind)) > 0;
-  });
+  // If a fault can end a deadlock, it matters whether the budget is left for it.
+  const canRescue = faultKindsOn('process').some(
+    (kind) => faultKinds[kind].mayEndDeadlock && limitOf(budgetOf(model, kind)) > 0,
+  );
   if (faults.total !== undefined && canRescue && countsMessageFaults(model)) {
     return 'their faults count toward the total of all faults';
   }
   const [goal] =
-    Object.entries(properties).find(([, { kind }]) => kind === 'alwaysReachable') ?? [];
+    Object.entries(properties).find(([, property]) => hasScope(property, 'goal')) ?? [];
   if (goal !== undefined && countsMessageFaults(model)) {
     return `their faults use up a budget that the goal of "${goal}" may need`;
   }
@@ -183,7 +184,7 @@ function countsSteps(property: Property): boolean {
     if ('operand' in formula) return formula.kind === 'next' || hasNext(formula.operand);
     return 'left' in formula && (hasNext(formula.left) || hasNext(formula.right));
   };
-  return property.kind === 'ltl' && hasNext(property.formula);
+  return 'formula' in property && hasNext(property.formula);
 }
 
 /** A dropped message that a property or the constraint would have seen. */

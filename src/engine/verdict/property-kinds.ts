@@ -1,3 +1,4 @@
+import { hasScope, showsWitness, type KindsIn } from '../../protocol/property-scopes.ts';
 import type { Check } from '../explore/checks.ts';
 import { buchiOf, type Buchi } from '../explore/liveness/buchi.ts';
 import { finish } from '../explore/pausable.ts';
@@ -47,8 +48,6 @@ export interface Judges {
 }
 
 interface PropertyKindEntry<Kind extends Property> {
-  /** What a trace about the property shows. */
-  readonly shows: 'violation' | 'witness';
   /** Compiles the property for a search; `name` is used in errors. */
   readonly compile: [Kind] extends [LivenessProperty]
     ? (system: System, name: string, property: Kind) => CompiledLiveness
@@ -57,10 +56,9 @@ interface PropertyKindEntry<Kind extends Property> {
   readonly premises?: ((property: Kind) => readonly Premise[]) | undefined;
 }
 
-/** Everything that differs between kinds of properties. The compiler reports a missing kind. */
+/** How a search checks each kind of property. The compiler reports a missing kind. */
 export const propertyKinds = {
   invariant: {
-    shows: 'violation',
     compile: (system, name, property) => {
       const holds = compileStatePredicate(system, name, property.holds);
       return {
@@ -72,7 +70,6 @@ export const propertyKinds = {
     premises: ({ when }) => (when === undefined ? [] : [{ part: '', holds: when }]),
   },
   stepInvariant: {
-    shows: 'violation',
     compile: (system, name, property) => {
       const holds = compileStepPredicate(system, name, property.holds);
       return {
@@ -83,7 +80,6 @@ export const propertyKinds = {
     },
   },
   reachable: {
-    shows: 'witness',
     compile: (system, name, property) => {
       const finds = compileStatePredicate(system, name, property.holds);
       return {
@@ -94,14 +90,12 @@ export const propertyKinds = {
     },
   },
   deadlockFree: {
-    shows: 'violation',
     compile: (system, name, property) => {
       const ends = compileStatePredicate(system, name, property.ends);
       return { kind: 'deadlock', finds: (words, offset) => !ends(words, offset) };
     },
   },
   refines: {
-    shows: 'violation',
     compile: (system, name, property, judges) => judges.refines(system, name, property),
   },
   eventually: livenessKind<Eventually>({
@@ -123,7 +117,6 @@ export const propertyKinds = {
     predicates: ({ holds }) => [holds],
   }),
   alwaysReachable: {
-    shows: 'violation',
     compile: (system, name, property) => {
       const isGoal = compileStatePredicate(system, name, property.holds);
       return {
@@ -153,11 +146,6 @@ export const propertyKinds = {
 
 function entryOf<Kind extends Property>({ kind }: Kind): PropertyKindEntry<Kind> {
   return propertyKinds[kind] as unknown as PropertyKindEntry<Kind>;
-}
-
-/** Whether a trace about a property of this kind is a witness, and not a counterexample. */
-export function showsWitness(kind: PropertyKind): boolean {
-  return propertyKinds[kind].shows === 'witness';
 }
 
 /** The safety properties of a model, in order. A search decides them without looking for cycles. */
@@ -209,7 +197,7 @@ export function testPathEnd(
   judges: Judges,
 ): PathEndTest {
   if (!isLiveness(property)) return testEndBySearch(system, name, property, judges);
-  if (property.kind === 'alwaysReachable') {
+  if (hasScope(property, 'goal')) {
     const search = goalSearchOf(system, name, property);
     return (path) => ['never', 'not found'].includes(finish(search.from(endOf(path))));
   }
@@ -246,10 +234,9 @@ export function violatedBy(
         ? undefined
         : violatingCycle(system, name, property, { ...way, cycleStart });
     // No check has found this path, so a goal that is only far away must not count.
-    const isAtEnd =
-      property.kind === 'alwaysReachable'
-        ? finish(goalSearchOf(system, name, property).from(endOf(way.path))) === 'never'
-        : !showsWitness(property.kind) && testPathEnd(system, name, property, judges)(way.path);
+    const isAtEnd = hasScope(property, 'goal')
+      ? finish(goalSearchOf(system, name, property).from(endOf(way.path))) === 'never'
+      : !showsWitness(property.kind) && testPathEnd(system, name, property, judges)(way.path);
     if (isAtEnd || cycle !== undefined) return { name, property, cycle };
   }
   return undefined;
@@ -287,7 +274,7 @@ function endOf(path: readonly Int32Array[]): Int32Array {
 }
 
 /** The liveness properties that must be true of every fair behavior. */
-type FairProperty = Exclude<LivenessProperty, { readonly kind: 'alwaysReachable' }>;
+type FairProperty = Exclude<LivenessProperty, { readonly kind: KindsIn<'goal'> }>;
 
 /** What differs between the kinds of liveness properties. */
 interface LivenessForm<Kind extends FairProperty> {
@@ -320,7 +307,7 @@ function livenessKind<Kind extends FairProperty>({
       fairness: fairnessByProcess(system.stateSlots.model, property.fairness),
     };
   };
-  return { shows: 'violation', compile, premises } as const;
+  return { compile, premises } as const;
 }
 
 /** The left sides of a formula's implications, if they depend on a single state. */

@@ -1,3 +1,4 @@
+import { showsWitness } from '../../protocol/property-scopes.ts';
 import type { Ending, Progress } from '../explore/breadth-first.ts';
 import type { Workers } from '../explore/workers.ts';
 import type { StoreShape } from '../explore/state-store.ts';
@@ -6,7 +7,6 @@ import type { Property, PropertyKind } from '../../protocol/property.ts';
 import type { Comparison } from '../system/merging.ts';
 import type { Checkpoint } from './checkpoint.ts';
 import type { ObsoleteUse } from './obsolete-reduction.ts';
-import { showsWitness } from './property-kinds.ts';
 import type { Trace } from './trace.ts';
 
 /**

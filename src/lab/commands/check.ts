@@ -1,4 +1,5 @@
 import { signal } from '@preact/signals';
+import { showsWitness } from '../../protocol/property-scopes.ts';
 import type { NearestViolation } from '../../traces/simulation/nearest-violation.ts';
 import type { Model } from '../../protocol/model.ts';
 import { counted } from '../../report/text-layout.ts';
@@ -147,7 +148,7 @@ function hintOf({ model, session }: OpenProtocol, found: NearestViolation): Hint
     return { model, text };
   }
   const { property, actions } = found;
-  const isWitness = model.properties[property]?.kind === 'reachable';
+  const isWitness = showsWitness(model.properties[property]?.kind);
   const goal = `${isWitness ? 'a state for' : 'a violation of'} ${property}`;
   if (actions.length === 0) return { model, text: `You have already reached ${goal}.` };
   const path = branchOf(follow(session, { steps: actions }).session).slice(

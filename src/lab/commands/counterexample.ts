@@ -1,5 +1,6 @@
 import { signal } from '@preact/signals';
 import type { LassoJudgement } from '../../engine/verdict/liveness.ts';
+import { showsWitness } from '../../protocol/property-scopes.ts';
 import type { Judgement } from '../../traces/simulation/stepper.ts';
 import {
   judgedOnCycle,
@@ -65,7 +66,7 @@ export function loadFound({ name, kind, trace, fairBecause }: CheckedProperty): 
   if (shown === undefined || trace === undefined) return;
   loadSteps(shown, trace, fairBecause);
   chooseProperty(name);
-  const what = kind === 'reachable' ? 'Witness of' : 'Counterexample to';
+  const what = showsWitness(kind) ? 'Witness of' : 'Counterexample to';
   playSteps(0, trace.steps.length);
   announcement.value = `${what} ${name}: ${trace.steps.length} steps.`;
 }
@@ -94,7 +95,7 @@ export function decidingStepIn(shown: OpenProtocol): DecidingStep | undefined {
 function decidedIn({ session }: OpenProtocol): ReadonlyMap<string, Step> {
   const asks = chosenProperty(session);
   const isDecided = ({ name, property, is }: Judgement) =>
-    property.kind === 'reachable' ? is === true && name === asks : is === false;
+    showsWitness(property.kind) ? is === true && name === asks : is === false;
   const branch = branchOf(session);
   const decided = tipOf(session).truths.flatMap((truth) => {
     const { from, value } = truth.find(({ value }) => value && isDecided(value)) ?? {};

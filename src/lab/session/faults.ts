@@ -2,9 +2,11 @@ import {
   allFaultKinds,
   budgetOf,
   faultKinds,
-  repairOf,
-  type Partition,
   isCounted,
+  isMessageFault,
+  repairOf,
+  type FaultKind,
+  type Partition,
 } from '../../protocol/faults.ts';
 import { modelOf, type Model } from '../../protocol/model.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
@@ -100,16 +102,17 @@ export function faultBudgets(model: Model): readonly FaultBudget[] {
       one,
       title: title.charAt(0).toUpperCase() + title.slice(1),
       max: declared[name] ?? 0,
-      whyNot: whyNoBudget(model, name),
+      whyNot: whyNoBudget(model, kind),
     };
   });
 }
 
-function whyNoBudget({ network: { order, delivery } }: Model, name: BudgetName) {
-  if (delivery === 'keeps' && (name === 'loss' || name === 'duplication')) {
+function whyNoBudget({ network: { order, delivery } }: Model, kind: FaultKind) {
+  const needs = isMessageFault(kind) && faultKinds[kind].needs;
+  if (delivery === 'keeps' && needs === 'consumes') {
     return 'in this model, any message may be delivered repeatedly or never';
   }
-  if (order !== 'fifo' && name === 'reordering') return 'messages are unordered in this model';
+  if (order !== 'fifo' && needs === 'fifo') return 'messages are unordered in this model';
   return undefined;
 }
 

@@ -1,3 +1,4 @@
+import type { MessageActionKind } from '../../engine/system/action-table.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { Envelope } from '../../protocol/role.ts';
 import { eventText } from '../../engine/system/action.ts';
@@ -8,12 +9,12 @@ import { trafficKey } from '../../traces/simulation/traffic.ts';
 import { faultBudgets } from './faults.ts';
 import { effectsOf } from './wording.ts';
 
-const messageActions = [
-  { kind: 'deliver', word: 'Deliver', key: undefined, budget: undefined },
-  { kind: 'drop', word: 'Drop', key: 'd', budget: 'loss' },
-  { kind: 'duplicate', word: 'Duplicate', key: 'u', budget: 'duplication' },
-  { kind: 'reorder', word: 'Reorder', key: undefined, budget: undefined },
-] as const;
+const messageActions = Object.values({
+  deliver: { kind: 'deliver', word: 'Deliver', key: undefined, budget: undefined },
+  drop: { kind: 'drop', word: 'Drop', key: 'd', budget: 'loss' },
+  duplicate: { kind: 'duplicate', word: 'Duplicate', key: 'u', budget: 'duplication' },
+  reorder: { kind: 'reorder', word: 'Reorder', key: undefined, budget: undefined },
+} as const satisfies Record<MessageActionKind, object>);
 
 /** One message in flight. */
 export interface EnvelopeInFlight {

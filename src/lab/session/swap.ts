@@ -1,4 +1,5 @@
 import { sameSlots } from '../../engine/explore/transition-system.ts';
+import { isMessageFault } from '../../protocol/faults.ts';
 import { directCauses } from '../../report/causality.ts';
 import { branchOf, select, selectStep, traceOf, type Run } from '../../traces/simulation/run.ts';
 import { follow } from '../../traces/simulation/script.ts';
@@ -45,8 +46,8 @@ export function swapped(session: Run, step: number): Swap {
 function reasonOf(first: Action, second: Action): string {
   const isHere = 'process' in first && 'process' in second && first.process === second.process;
   if (first.kind === 'tick' || second.kind === 'tick') return 'a tick affects every process';
-  const isOfNetwork = ['drop', 'duplicate', 'reorder'].includes(second.kind);
-  if (isHere && !isOfNetwork) return `both happen at ${first.process}, one after the other`;
+  if (isHere && !isMessageFault(second.kind))
+    return `both happen at ${first.process}, one after the other`;
   return 'its message was sent by the step before';
 }
 

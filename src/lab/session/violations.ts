@@ -1,3 +1,4 @@
+import { hasScope } from '../../protocol/property-scopes.ts';
 import type { Property } from '../../protocol/property.ts';
 import type { ReadCauses } from '../../traces/simulation/property-reads.ts';
 import {
@@ -48,13 +49,15 @@ export function obligationsOf(
   branch: readonly Step[],
   cycleStart: number | undefined,
 ): readonly Obligation[] | undefined {
+  if (!hasScope(property, 'behaviors')) return undefined;
   const { kind } = property;
-  if (kind !== 'eventually' && kind !== 'leadsTo' && kind !== 'alwaysEventually') return undefined;
+  if (kind === 'eventuallyAlways' || kind === 'ltl') return undefined;
+  const isAlwaysAsked = { eventually: false, alwaysEventually: true };
   const isMet = branch.map((step) => step.satisfies(property.holds));
   const isAsked =
     kind === 'leadsTo'
       ? branch.map((step) => step.satisfies(property.whenever))
-      : branch.map((_, depth) => kind === 'alwaysEventually' || depth === 0);
+      : branch.map((_, depth) => isAlwaysAsked[kind] || depth === 0);
   const obligations: Obligation[] = [];
   let from: number | undefined;
   for (const [depth, met] of isMet.entries()) {

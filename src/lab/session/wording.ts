@@ -1,3 +1,4 @@
+import { hasScope, showsWitness } from '../../protocol/property-scopes.ts';
 import type { Effects } from '../../traces/simulation/step.ts';
 import { changesInside, effectTexts, valueText } from '../../report/step-text.ts';
 import {
@@ -184,13 +185,13 @@ export function judgementWords(judgement: Judgement | undefined): JudgementWords
     return { sign: '?', tone: 'quiet', text: 'needs the checker' };
   }
   if (is === 'no step') return { sign: '·', tone: 'quiet', text: 'no step to judge yet' };
-  if (kind === 'reachable') {
+  if (showsWitness(kind)) {
     return is
       ? { sign: '✓', tone: 'good', text: 'true here' }
       : { sign: '·', tone: 'quiet', text: 'not true here' };
   }
   if (is) return { sign: '✓', tone: 'good', text: 'holds here' };
-  const text = kind === 'deadlockFree' ? 'violated: deadlock' : 'violated here';
+  const text = hasScope(property, 'deadlocks') ? 'violated: deadlock' : 'violated here';
   return { sign: '✗', tone: 'bad', text };
 }
 

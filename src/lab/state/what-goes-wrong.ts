@@ -1,9 +1,9 @@
+import { showsWitness } from '../../protocol/property-scopes.ts';
 import { linkedBudgets, type Settings } from '../../traces/files/link.ts';
 import type { Action } from '../../engine/system/action.ts';
 import { allFaultKinds, budgetOf, faultKinds } from '../../protocol/faults.ts';
 import type { Model } from '../../protocol/model.ts';
 import { isLiveness } from '../../protocol/property.ts';
-import { showsWitness } from '../../engine/verdict/property-kinds.ts';
 import { capitalized, counted } from '../../report/text-layout.ts';
 import type { CheckedModel, CheckedProperty, Headline } from './worker-messages.ts';
 

@@ -1,4 +1,5 @@
 import type { JSX } from 'preact';
+import { showsWitness } from '../../protocol/property-scopes.ts';
 import type { TraceFile } from '../../traces/files/trace-file.ts';
 import { startChecking } from '../commands/check-model.ts';
 import { loadFound } from '../commands/counterexample.ts';
@@ -176,7 +177,7 @@ function Found({ property, isVacuous }: FoundProps) {
       </PropertyText>
       {trace !== undefined && (
         <button type="button" class="small" onClick={() => loadFound(property)}>
-          {kind === 'reachable' ? 'Show the witness' : 'Show the counterexample'}
+          {showsWitness(kind) ? 'Show the witness' : 'Show the counterexample'}
           {` (${trace.steps.length} steps)`}
         </button>
       )}

@@ -1,3 +1,4 @@
+import { showsWitness } from '../../protocol/property-scopes.ts';
 import { valueText } from '../../report/step-text.ts';
 import { codedActionSentence } from '../../report/step-words.ts';
 import {
@@ -30,7 +31,7 @@ export function ViolationPane({ shown }: { readonly shown: OpenProtocol }) {
   const found = decidingStepIn(shown);
   if (found === undefined) return null;
   const { property, node, others } = found;
-  const isReached = shown.model.properties[property]?.kind === 'reachable';
+  const isReached = showsWitness(shown.model.properties[property]?.kind);
   const when = node.depth === 0 ? 'the initial state' : `step ${node.depth}`;
   return (
     <Pane id="found" title={`${isReached ? 'Reached' : 'Violated'} in ${when}`}>

@@ -1,5 +1,6 @@
 import { useLayoutEffect } from 'preact/hooks';
 import { eventText, type Action } from '../../engine/system/action.ts';
+import type { FaultKindOn, RepairKind } from '../../protocol/faults.ts';
 import type { InFlightPicture } from '../../report/network/network-picture.ts';
 import { withCapital } from '../../report/step-words.ts';
 import { enabledHere } from '../../traces/simulation/run.ts';
@@ -66,7 +67,14 @@ function fail(name: Parameters<typeof allowAndTake>[0], id: string): void {
   allowAndTake(name, ({ action }) => action.kind === name && verbOf(action, id) !== undefined);
 }
 
-const verbs: Partial<Record<string, string>> = { crash: 'Crash', pause: 'Freeze', resume: 'Wake' };
+const verbs: Partial<Record<string, string>> = {
+  crash: 'Crash',
+  pause: 'Freeze',
+  resume: 'Wake',
+} satisfies Record<
+  Exclude<FaultKindOn<'process'> | RepairKind, 'amnesia' | 'drift' | 'restart' | 'heal'>,
+  string
+>;
 
 /** What an action does to a process, in a few words. Undefined if it is none of the card. */
 function verbOf(action: Action, id: string): string | undefined {

@@ -1,5 +1,6 @@
 import { useMemo } from 'preact/hooks';
 import type { Action } from '../../engine/system/action.ts';
+import type { RepairKind } from '../../protocol/faults.ts';
 import { fillOf } from '../../report/network/process-look.ts';
 import { actionSentence } from '../../report/step-words.ts';
 import type { IconName } from '../../report/theme.ts';
@@ -13,7 +14,8 @@ import { areActionsListed, isSimple } from '../state/layout.ts';
 import { amountText } from '../state/what-goes-wrong.ts';
 import { Icon } from './header.tsx';
 
-const repairs: readonly Action['kind'][] = ['heal', 'resume', 'restart'];
+/** The repairs, in the order in which they are offered. */
+const repairs = Object.keys({ heal: 0, resume: 0, restart: 0 } satisfies Record<RepairKind, 0>);
 
 /** The four things to do to a running system. A click in the picture does them to any other process. */
 export function MoveButtons({ shown }: { readonly shown: OpenProtocol }) {

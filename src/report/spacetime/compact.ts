@@ -1,4 +1,5 @@
 import type { Trace } from '../../engine/verdict/trace.ts';
+import type { FaultKind, RepairKind } from '../../protocol/faults.ts';
 import {
   endOf,
   stepsOf,
@@ -255,7 +256,7 @@ const shortLabels: Readonly<Record<string, string>> = {
   drop: 'lost',
   duplicate: 'duplicated',
   reorder: 'overtakes',
-};
+} satisfies Record<Exclude<FaultKind, 'amnesia' | 'drift'> | RepairKind, string>;
 
 function labelOf({ taken }: TakenStep, looks: StateLooks): ShortLabel {
   const { action, says } = taken;

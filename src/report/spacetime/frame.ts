@@ -2,6 +2,7 @@ import type { Partition } from '../../protocol/faults.ts';
 import { partitionText } from '../../engine/system/action.ts';
 import type { ProcessRecord } from '../../engine/system/view.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
+import { showsWitness } from '../../protocol/property-scopes.ts';
 import { textWidth, type Box, type Point } from '../geometry.ts';
 import { changedFaultTexts, effectiveParametersText } from '../text/model-text.ts';
 import { cycleText, fairnessTexts } from '../step-text.ts';
@@ -63,7 +64,7 @@ export function diagramHeading(plan: DiagramPlan, width: number): readonly Headi
   const { trace, property } = plan;
   const old = plan.old.length;
   const { model, steps, cycle } = trace;
-  const isWitness = property?.kind === 'reachable';
+  const isWitness = showsWitness(property?.kind);
   return placeHeading(
     [
       { kind: 'title', text: traceTitle(trace) },

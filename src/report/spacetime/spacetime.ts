@@ -1,4 +1,5 @@
 import type { Action } from '../../engine/system/action.ts';
+import { isMessageFault } from '../../protocol/faults.ts';
 import type { TraceProperty } from '../../traces/files/trace-file.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
 import { stepsOf, type TakenStep } from '../../traces/simulation/step.ts';
@@ -198,15 +199,15 @@ function markOf({ kind }: Action, isOnArrow: boolean): Mark {
 
 /** The arrow on which a loss, duplication or reordering is drawn. */
 export function arrowOfStep(lifetimes: readonly LifetimeArrows[], { kind }: Action, step: number) {
-  if (kind !== 'drop' && kind !== 'reorder' && kind !== 'duplicate') return undefined;
-  const isMeant = ({ lostIn, overtookIn }: MessageLifetime) =>
-    (kind === 'drop' && lostIn === step) || (kind === 'reorder' && overtookIn.includes(step));
+  if (!isMessageFault(kind)) return undefined;
   if (kind === 'duplicate') {
     const copy = lifetimes.find(
       ({ lifetime }) => lifetime.copyOf !== undefined && lifetime.sentIn === step,
     );
     return copy && lifetimes[copy.lifetime.copyOf as number]?.arrows.at(-1);
   }
+  const isMeant = ({ lostIn, overtookIn }: MessageLifetime) =>
+    ({ drop: lostIn === step, reorder: overtookIn.includes(step) })[kind];
   return lifetimes.find(({ lifetime }) => isMeant(lifetime))?.arrows.at(-1);
 }
 

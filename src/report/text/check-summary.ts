@@ -2,6 +2,7 @@ import { allFaultKinds, budgetOf, faultKinds, limitOf } from '../../protocol/fau
 import type { Model } from '../../protocol/model.ts';
 import type { CheckResult } from '../../check/check.ts';
 import type { PropertyResult } from '../../engine/verdict/verdict.ts';
+import { showsWitness } from '../../protocol/property-scopes.ts';
 import {
   completenessText,
   failuresText,
@@ -137,8 +138,8 @@ function expectedLines(
   const fine = properties.filter((property) => !isSurprising(property));
   const isKept = ({ verdict }: PropertyResult) => verdict !== 'violated';
   const [wanted, others] = [
-    fine.filter(({ kind }) => kind === 'reachable'),
-    fine.filter(({ kind }) => kind !== 'reachable'),
+    fine.filter(({ kind }) => showsWitness(kind)),
+    fine.filter(({ kind }) => !showsWitness(kind)),
   ];
   const goals = wanted.filter(isKept).length;
   const rules = others.filter(isKept).length;

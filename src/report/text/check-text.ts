@@ -1,5 +1,6 @@
 import { unreachable } from '../../errors.ts';
 import { notAskedIn, type Model } from '../../protocol/model.ts';
+import { hasScope, showsWitness } from '../../protocol/property-scopes.ts';
 import { isLiveness } from '../../protocol/property.ts';
 import type { FaultLevel, FaultLevels } from '../../check/fault-levels.ts';
 import type { CheckResult } from '../../check/check.ts';
@@ -149,13 +150,13 @@ export function asExpected({ verdict, expected }: PropertyResult): string {
 
 /** A goal doesn't hold, it is reached. Undefined for other properties. @internal */
 export function reachedText({ kind, verdict, trace }: PropertyResult): string | undefined {
-  if (kind !== 'reachable' || trace === undefined || verdict === 'violated') return undefined;
+  if (!showsWitness(kind) || trace === undefined || verdict === 'violated') return undefined;
   return `reached in ${counted(trace.steps.length, 'step')}`;
 }
 
 /** How long the counterexample to a property is. @internal */
 export function stepsText({ kind, trace }: PropertyResult): string {
-  if (trace === undefined || kind === 'reachable') return '';
+  if (trace === undefined || showsWitness(kind)) return '';
   const steps = counted(trace.steps.length, 'step');
   if (trace.cycle !== undefined) {
     return `, shown in ${steps}${trace.cycle.start < trace.steps.length ? ' with a cycle' : ''}`;
@@ -279,7 +280,7 @@ export function emptyTexts(result: CheckResult): readonly string[] {
       : '';
   const endless =
     isExplored && endStates === 0
-      ? named((property) => property.kind === 'deadlockFree' && isHeld(property))
+      ? named((property) => hasScope(property, 'deadlocks') && isHeld(property))
       : '';
   return [
     ...(isStill && result.frontier === 0 ? ['No step is possible: nothing ever happens.'] : []),
@@ -377,7 +378,7 @@ export function holdsText(
   const violated = properties.filter((property) => property.verdict === 'violated');
   if (violated.length === 0) return `${verdict}${where}`;
   const names = onOneLine(violated.map(({ name }) => name).join(', '));
-  const hasOthers = properties.some((one) => one.kind !== 'reachable' && !violated.includes(one));
+  const hasOthers = properties.some((one) => !showsWitness(one.kind) && !violated.includes(one));
   if (!hasOthers) return `Violated, as expected: ${names}`;
   return `${verdict}${where}, but ${names} ${violated.length === 1 ? 'is' : 'are'} violated, as expected`;
 }
@@ -467,7 +468,7 @@ export function neverText(
   const { items, complete } = result.coverage;
   const never = items.filter((item) => !item.exercised);
   // That a reachable is not reached is its verdict.
-  const told = result.properties.filter(({ kind }) => kind === 'reachable');
+  const told = result.properties.filter(({ kind }) => showsWitness(kind));
   const news = never
     .filter((item) => !follows(item, never))
     .filter(({ kind, name }) => kind !== 'premise' || !told.some((known) => known.name === name))
@@ -566,7 +567,7 @@ function levelVerdictWords(
   { levels, faultsPossible }: FaultLevels,
 ): string {
   const { faults } = levels.at(-1) as FaultLevel;
-  if (property.kind === 'reachable' && property.verdict === 'unknown' && faults < faultsPossible) {
+  if (showsWitness(property.kind) && property.verdict === 'unknown' && faults < faultsPossible) {
     return `not reached ${withFaults(faults)}`;
   }
   const verdict = reachedText(property) ?? property.verdict;

@@ -1,6 +1,7 @@
 import { stateText } from '../../engine/statechart/chart.ts';
 import { eventText } from '../../engine/system/action.ts';
 import type { ProcessRecord, StateRecord } from '../../engine/system/view.ts';
+import { hasScope, showsWitness } from '../../protocol/property-scopes.ts';
 import type { Choice, Judgement } from '../../traces/simulation/stepper.ts';
 import { effectTexts } from '../step-text.ts';
 import { stepName } from '../step-words.ts';
@@ -143,7 +144,7 @@ export function violationsText(judgements: readonly Judgement[], options: TextOp
 
 /** Whether the steps so far are a counterexample to a property. */
 export function isViolated({ property, is }: Judgement): boolean {
-  return is === false && property.kind !== 'reachable';
+  return is === false && !showsWitness(property.kind);
 }
 
 interface Words {
@@ -164,13 +165,13 @@ function wordsOf({ property, is }: Judgement): Words {
       text: 'not judged: no step has changed the state yet',
     };
   }
-  if (kind === 'reachable') {
+  if (showsWitness(kind)) {
     return is
       ? { sign: 'good', tint: 'good', text: 'true here: a witness' }
       : { sign: 'bounded', tint: 'dim', text: 'not true here' };
   }
-  const where = kind === 'stepInvariant' ? 'of the last step' : 'here';
-  if (kind === 'deadlockFree') {
+  const where = hasScope(property, 'everyStep') ? 'of the last step' : 'here';
+  if (hasScope(property, 'deadlocks')) {
     return is
       ? { sign: 'good', tint: 'good', text: 'true here: no deadlock' }
       : { sign: 'bad', tint: 'bad', text: 'violated: deadlock here' };

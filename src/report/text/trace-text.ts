@@ -1,3 +1,4 @@
+import { hasScope, showsWitness } from '../../protocol/property-scopes.ts';
 import type { Envelope } from '../../protocol/role.ts';
 import { eventText } from '../../engine/system/action.ts';
 import type { StateRecord } from '../../engine/system/view.ts';
@@ -46,7 +47,9 @@ export interface TraceTextOptions extends StepTextOptions {
  */
 export function traceText(trace: Trace, options: TraceTextOptions): string {
   const { property } = options;
-  const abstract = property?.kind === 'refines' ? abstractTrace(trace, property.name) : undefined;
+  const abstract = hasScope(property, 'abstraction')
+    ? abstractTrace(trace, property.name)
+    : undefined;
   if (abstract !== undefined) {
     const lines = refinementLines(trace, abstract, options);
     return [...lines, '', ...propertyLines(trace, options)].join('\n');
@@ -124,7 +127,7 @@ function readLines(trace: Trace, options: TraceTextOptions): readonly string[] {
   if (property === undefined) return [];
   const glyphs = glyphsFor(options.unicode);
   const states = [trace.start, ...trace.steps.map(({ state }) => state)];
-  const shown = states.slice(property.kind === 'stepInvariant' ? -2 : -1);
+  const shown = states.slice(hasScope(property, 'everyStep') ? -2 : -1);
   // The list of the messages in flight lacks only their fields.
   const hasFields = ({ type, from, to, ...fields }: Envelope) => Object.keys(fields).length > 0;
   const isListed = !shown.some(({ messages }) => messages.some(hasFields));
@@ -182,8 +185,9 @@ function propertyLines({ steps, cycle }: Trace, options: TraceTextOptions): read
   const { property, columns, palette } = options;
   if (property === undefined) return [];
   const { good, bad } = glyphsFor(options.unicode);
-  const [sign, tint] =
-    property.kind === 'reachable' ? ([good, 'good'] as const) : ([bad, 'bad'] as const);
+  const [sign, tint] = showsWitness(property.kind)
+    ? ([good, 'good'] as const)
+    : ([bad, 'bad'] as const);
   return hang(`${sign} `, outcomeText(property, steps.length, cycle), columns).map(palette[tint]);
 }
 

@@ -1,6 +1,7 @@
 import type { SearchName } from '../../check/contenders.ts';
 import type { SearchReport } from '../../check/decisions.ts';
 import type { PropertyResult } from '../../engine/verdict/verdict.ts';
+import { showsWitness } from '../../protocol/property-scopes.ts';
 import { capitalized, counted, onOneLine, wrap, type TextOptions } from '../text-layout.ts';
 
 /** The searches that take turns, in a sentence. */
@@ -62,8 +63,7 @@ export function turnWarnings({ searches = [], properties }: Turns): readonly str
   const texts = (['counterexample', 'witness'] as const).flatMap((noun) => {
     const names = properties
       .filter(
-        ({ name, kind }) =>
-          longer.includes(name) && (kind === 'reachable') === (noun === 'witness'),
+        ({ name, kind }) => longer.includes(name) && showsWitness(kind) === (noun === 'witness'),
       )
       .map(({ name }) => name);
     return names.length === 0

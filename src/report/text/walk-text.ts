@@ -1,6 +1,7 @@
 import { unreachable } from '../../errors.ts';
 import { allFaultKinds, budgetOf } from '../../protocol/faults.ts';
 import type { WalkedProperty, WalkResult } from '../../check/walk/walk.ts';
+import { hasScope, showsWitness } from '../../protocol/property-scopes.ts';
 import {
   asExpected,
   headLines,
@@ -43,12 +44,12 @@ export function walkText(result: WalkResult, options: WalkTextOptions): string {
 /** The verdict in words. Walks can find violations, but cannot prove that a property always holds. */
 function verdictWords(property: WalkedProperty): string {
   const { kind, verdict, trace, behaviors } = property;
-  if (kind === 'reachable') {
+  if (showsWitness(kind)) {
     if (trace === undefined) return 'not reached';
     return `reached in ${counted(trace.steps.length, 'step')}`;
   }
   if (verdict === 'violated') return [verdict, asExpected(property), stepsText(property)].join('');
-  if (kind === 'alwaysReachable') return `${verdict}: only a check decides it`;
+  if (hasScope(property, 'goal')) return `${verdict}: only a check decides it`;
   if (behaviors === undefined) return verdict;
   return behaviors === 0
     ? `${verdict}: no walk was a fair behavior`
@@ -96,7 +97,7 @@ function gapTexts({ verdict, properties, model, faultSteps }: WalkResult): reado
     ...(mayFail && faultSteps === 0
       ? ['No walk had a fault, although the model allows some.']
       : []),
-    ...listed('Not reached', (one) => one.kind === 'reachable' && one.verdict === 'unknown'),
+    ...listed('Not reached', (one) => showsWitness(one.kind) && one.verdict === 'unknown'),
     ...listed('Not judged on any walk', (one) => one.behaviors === 0 && one.verdict === 'unknown'),
     ...listed('A violation was expected, but not found', (one) => {
       return one.expected === 'violated' && one.verdict === 'no violation found';

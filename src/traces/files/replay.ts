@@ -3,6 +3,7 @@ import { Successors } from '../../engine/explore/transition-system.ts';
 import { untimed } from '../../protocol/faults.ts';
 import { modelOf, type Model } from '../../protocol/model.ts';
 import { legacyValues } from '../../protocol/parameters.ts';
+import { showsWitness } from '../../protocol/property-scopes.ts';
 import type { Property } from '../../protocol/property.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
 import { validateFailures } from '../../protocol/validation.ts';
@@ -11,7 +12,7 @@ import { Merging } from '../../engine/system/merging.ts';
 import { System } from '../../engine/system/system.ts';
 import { stateRecord, type StateRecord } from '../../engine/system/view.ts';
 import { judges } from '../../engine/refinement.ts';
-import { showsWitness, testPathEnd, violatingCycle } from '../../engine/verdict/property-kinds.ts';
+import { testPathEnd, violatingCycle } from '../../engine/verdict/property-kinds.ts';
 import {
   changesBetween,
   initialStates,

@@ -1,3 +1,4 @@
+import { hasScope } from '../../protocol/property-scopes.ts';
 import type { Property } from '../../protocol/property.ts';
 import type { Action } from '../../engine/system/action.ts';
 import { abstractTrace } from '../../engine/refinement.ts';
@@ -39,7 +40,9 @@ export interface AboutTrace {
 export function traceToJson(trace: Trace, about: AboutTrace): TraceFile {
   const { model, initial, start, steps, cycle } = trace;
   const { property } = about;
-  const abstract = property?.kind === 'refines' ? abstractTrace(trace, property.name) : undefined;
+  const abstract = hasScope(property, 'abstraction')
+    ? abstractTrace(trace, property.name)
+    : undefined;
   const data = {
     start,
     steps: steps.map(({ label, action, changes }) => ({ label, action, changes })),

@@ -1,5 +1,6 @@
 import { FaultlineError } from '../../errors.ts';
 import type { Model } from '../../protocol/model.ts';
+import { hasScope } from '../../protocol/property-scopes.ts';
 import type { ProcessId } from '../../protocol/role.ts';
 import { nodesOf } from '../../engine/statechart/chart.ts';
 import { canonical, jsonData } from '../../protocol/plain-data.ts';
@@ -145,8 +146,8 @@ export class EventExplainer {
         const problem = `The property "${name}" gave ${String(holds)}, which is not a boolean.`;
         throw new FaultlineError('FL302', problem, 'return true or false.');
       };
-      if (property.kind === 'invariant') return unless(property.holds(view));
-      if (property.kind !== 'stepInvariant' || before === undefined) return [];
+      if (hasScope(property, 'everyState')) return unless(property.holds(view));
+      if (!hasScope(property, 'everyStep') || before === undefined) return [];
       return unless(property.holds(viewOfReference(this.model, this.#names, before), view));
     });
   }
@@ -577,6 +578,6 @@ function emissionText({ type, to, ...fields }: EventData, hasFields = false): st
 }
 
 /** Whether the steps of a log are checked against a property. */
-export function isCheckedInLogs({ kind }: Model['properties'][string]): boolean {
-  return kind === 'invariant' || kind === 'stepInvariant';
+export function isCheckedInLogs(property: Model['properties'][string]): boolean {
+  return hasScope(property, 'everyState', 'everyStep');
 }

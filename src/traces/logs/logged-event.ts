@@ -1,4 +1,10 @@
-import { limitOf, type CrashFault } from '../../protocol/faults.ts';
+import {
+  faultKindsOn,
+  limitOf,
+  networkKeyOf,
+  type CrashFault,
+  type FaultKindOn,
+} from '../../protocol/faults.ts';
 import { modelOf, type Model, type ModelChoices } from '../../protocol/model.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
 import type { ProcessId } from '../../protocol/role.ts';
@@ -39,11 +45,20 @@ export type OptionalKind = Exclude<LoggedEvent['kind'], 'started' | 'crashed'>;
  */
 export function modelForLogs(protocol: Protocol, choices: ModelChoices = {}): Model {
   const { network, faults, processes } = modelOf(protocol, choices);
-  const { duplication, reordering } = network;
   const max = 'unbounded';
   // A message that a partition drops is lost.
   const isDropped = faults.partition?.messages === 'dropped' && limitOf(faults.partition) > 0;
   const loss = network.loss ?? (isDropped ? { max } : undefined);
+  // `explain-event.ts` tries each of these faults.
+  const budgets = {
+    drop: loss,
+    duplicate: network.duplication,
+    reorder: network.reordering,
+  } satisfies Record<FaultKindOn<'message'>, unknown>;
+  const unlimited = faultKindsOn('message').flatMap((kind) => {
+    const budget = budgets[kind];
+    return budget ? [[networkKeyOf(kind), { ...withoutLimits(budget), max }] as const] : [];
+  });
   // Only a process with a single input can restart.
   const mayRestart = processes.every(({ inputs }) => inputs.length === 1);
   const { amnesia } = faults.crash ?? {};
@@ -59,9 +74,7 @@ export function modelForLogs(protocol: Protocol, choices: ModelChoices = {}): Mo
       ...choices.network,
       // A real network carries a repeated message twice.
       ...(network.order === 'set' && network.delivery !== 'keeps' && { order: 'unordered' }),
-      ...(loss && { loss: { ...withoutLimits(loss), max } }),
-      ...(duplication && { duplication: { ...withoutLimits(duplication), max } }),
-      ...(reordering && { reordering: { ...withoutLimits(reordering), max } }),
+      ...Object.fromEntries(unlimited),
     },
     faults: { ...choices.faults, ...(mayRestart && { crash }) },
   });

@@ -5,7 +5,7 @@ import type { Model } from '../../protocol/model.ts';
 import type { Action } from '../../engine/system/action.ts';
 import type { System } from '../../engine/system/system.ts';
 import { judges } from '../../engine/refinement.ts';
-import { safetyOf, showsWitness } from '../../engine/verdict/property-kinds.ts';
+import { safetyOf } from '../../engine/verdict/property-kinds.ts';
 import { prepareSearch } from '../../engine/verdict/search-result.ts';
 import {
   initialStates,
@@ -14,6 +14,7 @@ import {
   successorsOf,
   traceAlong,
 } from '../../engine/verdict/trace.ts';
+import { hasScope, showsWitness } from '../../protocol/property-scopes.ts';
 
 /** The shortest path from a state to a violation, if there is one. */
 export type NearestViolation =
@@ -37,7 +38,7 @@ export function nearestViolation(
   before: { readonly initial: number; readonly choices: readonly number[] },
   limits: { readonly statesMax: number; readonly property?: string | undefined },
 ): NearestViolation {
-  const all = safetyOf(model).filter(([, { kind }]) => kind !== 'refines');
+  const all = safetyOf(model).filter(([, property]) => !hasScope(property, 'abstraction'));
   const aimed = all.filter(([name]) => name === limits.property);
   const asked = aimed.length > 0 ? aimed : all.filter(([, { kind }]) => !showsWitness(kind));
   const { statesMax } = limits;

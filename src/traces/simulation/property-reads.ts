@@ -1,4 +1,5 @@
 import type { Model } from '../../protocol/model.ts';
+import { hasScope } from '../../protocol/property-scopes.ts';
 import type { Property } from '../../protocol/property.ts';
 import type { View } from '../../protocol/view.ts';
 import { judges } from '../../engine/refinement.ts';
@@ -30,8 +31,8 @@ export function readsOf(property: Property, after: View, before?: View): Reads |
       reads.set(path, value);
     });
   try {
-    if (property.kind === 'invariant') property.holds(watched(after, here));
-    else if (property.kind === 'stepInvariant' && before !== undefined) {
+    if (hasScope(property, 'everyState')) property.holds(watched(after, here));
+    else if (hasScope(property, 'everyStep') && before !== undefined) {
       property.holds(watched(before, there), watched(after, here));
     } else return undefined;
   } catch {
@@ -72,9 +73,9 @@ export function dataReadAtEnd(trace: Trace, name: string): readonly DataRead[] {
       system,
       name,
       // Only the last state is wanted, without a search from it.
-      property.kind === 'alwaysReachable' ? { ...property, kind: 'reachable' } : property,
+      hasScope(property, 'goal') ? { ...property, kind: 'reachable' } : property,
       judges,
-    )(path.slice(property.kind === 'stepInvariant' ? -2 : -1));
+    )(path.slice(hasScope(property, 'everyStep') ? -2 : -1));
     const questions = stateSlots.queries.slice(known).flatMap(({ asked }) => [...asked.values()]);
     const reads = questions.flatMap(({ slot, subject }): DataRead[] => {
       const of = subject?.kind === 'context' ? stateSlots.chartAt(slot)?.declaration.id : undefined;

@@ -1,6 +1,7 @@
 import { FaultlineError } from '../../errors.ts';
 import type { Partition } from '../../protocol/faults.ts';
 import type { Model } from '../../protocol/model.ts';
+import { showsWitness } from '../../protocol/property-scopes.ts';
 import type { Envelope } from '../../protocol/role.ts';
 import type { PastStep, ProcessLook, RunSoFar, SharedResource } from '../../protocol/looks.ts';
 import {
@@ -195,7 +196,7 @@ export class Step {
   /** The names of the properties that the step violates. */
   get violated(): readonly string[] {
     return this.judged
-      .filter(({ property, is }) => is === false && property.kind !== 'reachable')
+      .filter(({ property, is }) => is === false && !showsWitness(property.kind))
       .map(({ name }) => name);
   }
 

@@ -1,5 +1,6 @@
 import { Successors, sameSlots } from '../../engine/explore/transition-system.ts';
 import type { Model } from '../../protocol/model.ts';
+import { hasScope, showsWitness } from '../../protocol/property-scopes.ts';
 import { isLiveness, type Property } from '../../protocol/property.ts';
 import type { ProcessId } from '../../protocol/role.ts';
 import type { View } from '../../protocol/view.ts';
@@ -16,7 +17,6 @@ import {
 } from '../../engine/verdict/liveness.ts';
 import {
   compileLiveness,
-  showsWitness,
   testPathEnd,
   violatedBy,
   type PathEndTest,
@@ -225,6 +225,6 @@ export class ModelStepper {
     if (showsWitness(property.kind)) return shows;
     const [before, here] = [path.at(-2), path.at(-1) as Int32Array];
     const isStill = before === undefined || sameSlots(before, here);
-    return property.kind === 'stepInvariant' && isStill ? 'no step' : !shows;
+    return hasScope(property, 'everyStep') && isStill ? 'no step' : !shows;
   }
 }

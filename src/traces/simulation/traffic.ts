@@ -1,4 +1,6 @@
+import type { MessageActionKind } from '../../engine/system/action-table.ts';
 import type { Change } from '../../engine/verdict/trace.ts';
+import { unreachable } from '../../errors.ts';
 import { separates, type Partition } from '../../protocol/faults.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { Envelope } from '../../protocol/role.ts';
@@ -57,18 +59,19 @@ export function trafficOf(step: Step): Traffic {
   const lost: TrackedMessage[] = [];
   const begun = begunIn(action);
   const affected = 'from' in begun ? affectedBy(begun, inFlight) : undefined;
-  if (affected !== undefined) {
+  if ('from' in begun && affected !== undefined) {
     const place = inFlight.indexOf(affected);
-    if (begun.kind === 'reorder') {
+    const change = changeInFlight(begun.kind, step);
+    if (change === 'overtakes') {
       inFlight.unshift(...inFlight.splice(place, 1));
-    } else if (begun.kind === 'duplicate' && !step.isDelivery) {
+    } else if (change === 'copied') {
       // In a queue, the copy is directly behind the original.
       copies.push(made(affected.envelope, affected));
       inFlight.splice(place + 1, 0, ...copies);
       remove(sent, affected);
-    } else if (begun.kind === 'drop' || (begun.kind === 'deliver' && !keepsMessages(step))) {
+    } else if (change !== 'stays') {
       inFlight.splice(place, 1);
-      if (begun.kind === 'drop') lost.push(affected);
+      if (change === 'lost') lost.push(affected);
       if (!remove(gone, affected)) {
         // The receiver has sent itself the same message again.
         const keys = state.messages.map(trafficKey);
@@ -167,4 +170,20 @@ export function inFlightIfHeld(
 ): readonly Envelope[] {
   const { letters } = holding.apply(state, taken.action);
   return letters.map(({ from, to, message }) => ({ ...message, from, to }));
+}
+
+/** What happens to the message in flight that an action names. */
+function changeInFlight(kind: MessageActionKind, step: Step) {
+  switch (kind) {
+    case 'deliver':
+      return keepsMessages(step) ? 'stays' : 'consumed';
+    case 'drop':
+      return 'lost';
+    case 'duplicate':
+      return step.isDelivery ? 'stays' : 'copied';
+    case 'reorder':
+      return 'overtakes';
+    default:
+      return unreachable(kind);
+  }
 }
