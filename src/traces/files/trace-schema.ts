@@ -1,7 +1,14 @@
 import * as z from 'zod/mini';
 import english from 'zod/v4/locales/en.js';
 import { FaultlineError } from '../../errors.ts';
-import { faultKindsOn, type Faults, type Network, type Time } from '../../protocol/faults.ts';
+import {
+  faultKindsOn,
+  type Faults,
+  type Network,
+  type Time,
+  type FaultKindOn,
+  type RepairKind,
+} from '../../protocol/faults.ts';
 import type { PropertyKind } from '../../protocol/property.ts';
 import type { StateRecord } from '../../engine/system/view.ts';
 import { propertyKinds } from '../../engine/verdict/property-kinds.ts';
@@ -128,6 +135,12 @@ const cutStep = z.object({
 
 const driftedBy = z.union([z.literal(1), z.literal(-1)]);
 
+/** The faults and repairs that only name their process. The compiler reports a new one. */
+const plainProcessKinds = { pause: 'pause', resume: 'resume' } as const satisfies Record<
+  Exclude<FaultKindOn<'process'> | RepairKind, 'crash' | 'restart' | 'amnesia' | 'drift' | 'heal'>,
+  string
+>;
+
 const action = z
   .discriminatedUnion('kind', [
     z.object({ kind: z.enum(['deliver', ...faultKindsOn('message')]), ...delivery }),
@@ -140,7 +153,7 @@ const action = z
       process: z.string(),
       during: z.exactOptional(cutStep),
     }),
-    z.object({ kind: z.enum(['pause', 'resume']), process: z.string() }),
+    z.object({ kind: z.enum(plainProcessKinds), process: z.string() }),
     described(
       z.object({ kind: z.literal('drift'), process: z.string(), ticks: driftedBy }),
       'Only in traces of earlier versions. Now a tick says which clocks drift.',
