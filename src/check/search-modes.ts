@@ -17,10 +17,13 @@ export type SearchMode =
   | 'statesMax'
   | 'depthMax';
 
+/** The command-line options that choose modes. */
+type SearchFlag = 'search' | Exclude<SearchMode, 'auto' | 'plain'>;
+
 /** What a mode does, and how it combines with others. */
 export interface SearchModeRow {
   /** The name of its option on the command line, and the value that it needs. */
-  readonly flag: readonly [name: string, value?: string];
+  readonly flag: readonly [name: SearchFlag, value?: string];
   /** How to ask for it in code. Undefined if only the command has it. */
   readonly option: string | undefined;
   /** What it does. It follows "can't" in errors. */

@@ -18,7 +18,7 @@ import { role } from '../protocol/role.ts';
 import { checkSync, type CheckOptions } from '../check/check.ts';
 import type { Checkpoint, CheckSnapshot } from '../engine/verdict/checkpoint.ts';
 import { checkpointOf } from './checkpoint.ts';
-import type { CommandInput } from './options/options.ts';
+import type { CheckInput } from './commands/check-options.ts';
 
 const counter = setup({
   types: { context: {} as { readonly count: number }, events: {} as { readonly type: 'up' } },
@@ -48,17 +48,8 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 /** The checkpoint that the command line gives, saved every 2000 states. */
-function eager(options: Readonly<Record<string, unknown>>, code = 'old'): Checkpoint {
-  const given: CommandInput = {
-    command: 'check',
-    options,
-    argument: '',
-    arguments: [],
-    parameters: {},
-    known: [],
-    withParameters: () => given,
-    argv: [],
-  };
+function eager(options: Partial<CheckInput['options']>, code = 'old'): Checkpoint {
+  const given = { options } as CheckInput;
   const checkpoint = checkpointOf(given, code)!;
   let calls = 0;
   return {

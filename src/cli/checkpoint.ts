@@ -15,7 +15,7 @@ import { toolKey } from '../docgen/cache.ts';
 import { cannotWrite, FaultlineError } from '../errors.ts';
 import type { OutdatedSearch, SavedCounters, SavedList } from '../engine/explore/saved-search.ts';
 import type { Checkpoint, CheckSnapshot, ModelParts } from '../engine/verdict/checkpoint.ts';
-import { switchOption, textOption, type CommandInput } from './options/options.ts';
+import type { CheckInput } from './commands/check-options.ts';
 import { versionText, writeOut } from './terminal.ts';
 import { makeFolder } from './trace-files.ts';
 
@@ -48,9 +48,9 @@ const shareOfTime = 0.05;
  * @param code - The code of the spec. It is stored as a hash.
  * @throws FaultlineError `FL406` for an unfinished check without `--resume`, or an unreadable one.
  */
-export function checkpointOf(given: CommandInput, code?: string): Checkpoint | undefined {
-  const folder = textOption(given, 'checkpoint');
-  const resumes = switchOption(given, 'resume') === true;
+export function checkpointOf(given: CheckInput, code?: string): Checkpoint | undefined {
+  const folder = given.options.checkpoint;
+  const resumes = given.options.resume === true;
   if (folder === undefined) {
     if (!resumes) return undefined;
     const fix = 'name the folder of the checkpoint: --checkpoint <folder> --resume.';

@@ -3,6 +3,8 @@ import { plainPalette } from '../report/text-layout.ts';
 import { parseCommandLine } from './command-line.ts';
 import { commands } from './command-table.ts';
 import { failureText } from './failure.ts';
+import { listOptions } from './options/declaration.ts';
+import { flagOf } from './options/options.ts';
 
 // model-tests/cli/bad-words.test.ts shows that such a message goes to stderr, with exit code 2.
 const refused = [
@@ -137,13 +139,11 @@ describe('an invalid command line', () => {
 
 describe('an empty value, as an unset variable leaves it', () => {
   const commandsWithSpec = commands.filter(({ argument }) => argument !== undefined);
-  const options = commandsWithSpec.flatMap(({ name, sections }) =>
-    sections.flatMap((section) =>
-      section.options.map(({ flags }) => [
-        name,
-        (/--[a-z-]+/.exec(flags.replace('[no-]', '')) ?? ['--participants'])[0],
-      ]),
-    ),
+  const options = commandsWithSpec.flatMap((command) =>
+    [...listOptions(command).map(([name]) => flagOf(name)), '--participants'].map((flag) => [
+      command.name,
+      flag,
+    ]),
   );
 
   it.each(options.filter(([, option]) => option !== '--help'))(

@@ -1,17 +1,33 @@
 import { existsSync } from 'node:fs';
-import { cac } from 'cac';
 import { FaultlineError } from '../errors.ts';
-import { commands } from './command-table.ts';
-import { namesOf, type CommandDeclaration } from './options/declaration.ts';
+import { commands, type Command } from './command-table.ts';
+import {
+  listOptions,
+  type CommandDeclaration,
+  type OptionDeclaration,
+} from './options/declaration.ts';
 import {
   exitCodes,
   flagOf,
   secondName,
+  writtenOption,
   type CommandInput,
   type ExitCode,
+  type WrittenOption,
+  type WrittenValue,
 } from './options/options.ts';
+import {
+  parseArgv,
+  requireNoBlank,
+  takesNoValue,
+  withRepetition,
+  type ParsedArgv,
+} from './options/parse-argv.ts';
 import { attemptText, reportAttempts } from './load/guard.ts';
 import { chooseXState, otherXStateText } from './load/xstate-version.ts';
+
+/** The command line of any command. */
+type AnyInput = CommandInput<Record<string, unknown>>;
 
 /** The command that the user chose. */
 export interface Chosen {
@@ -21,23 +37,28 @@ export interface Chosen {
 /**
  * Reads a command line.
  *
- * @param words - The words after `faultline`.
+ * @param argv - The words after `faultline`.
  * @throws FaultlineError `FL601` for a command or an option that does not exist.
  */
 export async function parseCommandLine(argv: readonly string[]): Promise<Chosen> {
-  const { args, options } = parse(argv);
+  // A switch may come before its command, so each command that is named has to try.
+  const { args, options } =
+    commands
+      .filter(({ name }) => argv.includes(name))
+      .map((command) => ({ command, ...parseFor(command, argv) }))
+      .findLast(({ command, args }) => args[0] === command.name) ?? parseFor(undefined, argv);
   const [name, ...rest] = args;
-  const isWhole = isOn(options.all);
+  const isWhole = isOn(options.get('all'));
   if (name === 'help') return helpOn(await find(rest[0]), isWhole, exitCodes.holds);
   const command = await find(name);
-  if (isOn(options.help)) {
-    const spec = command?.argument === '<spec>' ? rest[0] : options.spec;
+  if (isOn(options.get('help'))) {
+    const spec = command?.argument === '<spec>' ? rest[0] : options.get('spec');
     const named = command?.takesParameters === true ? spec : undefined;
     return helpOn(command, isWhole, exitCodes.holds, named);
   }
   if (command === undefined) {
     // A script that omits the command must not succeed, because nothing was checked.
-    return isOn(options.version) ? version() : helpOn(undefined, false, exitCodes.refused);
+    return isOn(options.get('version')) ? version() : helpOn(undefined, false, exitCodes.refused);
   }
   const given = await parseOptions(command, argv);
   return {
@@ -59,11 +80,11 @@ export async function parseCommandLine(argv: readonly string[]): Promise<Chosen>
 }
 
 /** Ends a result with the version of XState, if it isn't that of the user's project. */
-async function sayWhichXState({ command, options }: CommandInput): Promise<void> {
+async function sayWhichXState({ command, written }: AnyInput): Promise<void> {
   const text = otherXStateText();
   if (text === undefined) return;
   const { writeOut } = await import('./terminal.ts');
-  const hasFormat = ['json', 'format', 'mermaid'].some((name) => options[name] !== undefined);
+  const hasFormat = ['json', 'format', 'mermaid'].some((name) => written[name] !== undefined);
   const isForPeople = ['check', 'walk', 'docs'].includes(command) && !hasFormat;
   writeOut(`${text}\n`, isForPeople ? process.stdout : process.stderr);
 }
@@ -98,67 +119,37 @@ function refusalOf(error: unknown): FaultlineError | undefined {
   );
 }
 
-interface ParsedArgv {
-  readonly args: readonly string[];
-  readonly options: { readonly help?: unknown; readonly version?: unknown } & Readonly<
-    Record<string, unknown>
-  >;
-}
-
 /**
- * Parses the words after `faultline`.
+ * Parses a command line as a command reads it, or as `faultline` itself does.
  *
  * @param parameters - Those of the spec. An option of the same name is then one only under its second name.
  */
-function parse(argv: readonly string[], parameters: readonly string[] = []): ParsedArgv {
-  const cli = cac('faultline');
+function parseFor(
+  command: Command | undefined,
+  argv: readonly string[],
+  parameters: readonly string[] = [],
+): ParsedArgv {
   const isFree = (name: string) => !parameters.includes(name);
-  cli.option('-h, --help', '');
-  if (isFree('version')) cli.option(isFree('v') ? '-v, --version' : '--version', '');
-  if (isFree('color')) cli.option('--color', '');
-  // Without help, it can only be a parameter.
-  if (argv.some((word) => ['help', '--help', '-h'].includes(word))) cli.option('--all', '');
-  for (const { name, sections } of commands) {
-    const command = cli.command(name, '', { ignoreOptionDefaultValue: true });
-    // Most of the time goes into options, and those of other commands have no effect.
-    if (!argv.includes(name)) continue;
-    for (const option of sections.flatMap(({ options }) => options)) {
-      const value = / <.*>$/.exec(option.flags)?.[0] ?? '';
-      for (const own of namesOf(option).filter((one) => one !== 'help')) {
-        // cac reads `--no-restart` as the switch `restart`, turned off.
-        if (isFree(own)) command.option(`${flagOf(own)}${value}`, '');
-        command.option(`${flagOf(secondName(own))}${value}`, '');
-      }
-    }
-  }
-  const second = flagOf(secondName('no-'));
-  const plain = joinNegative(argv).map((word) =>
-    word.startsWith(second) ? `--no-${secondName(word.slice(second.length))}` : word,
-  );
-  const { options } = cli.parse(['', '', ...plain], { run: false });
-  const args =
-    cli.matchedCommandName === undefined ? cli.args : [cli.matchedCommandName, ...cli.args];
-  const { '--': after, ...given } = options as Record<string, unknown>;
-  const isShort = (name: string) => name === 'h' || (name === 'v' && isFree('v'));
-  return {
-    args: [...args, ...(after as string[])],
-    options: Object.fromEntries(Object.entries(given).filter(([name]) => !isShort(name))),
-  };
+  const own = (command === undefined ? [] : listOptions(command))
+    .filter(([, { value }]) => value === undefined)
+    .flatMap(([name, option]) => namesOf(name, option));
+  // Without help, `--all` can only be a parameter.
+  const isHelp = argv.some((word) => ['help', '--help', '-h'].includes(word));
+  const switches = new Set([
+    ...(isHelp ? ['help', 'all'] : ['help']),
+    ...['version', 'color', ...own].filter(isFree),
+    ...own.map(secondName),
+  ]);
+  const letters = new Map([['h', 'help']]);
+  if (isFree('v') && isFree('version')) letters.set('v', 'version');
+  return parseArgv(argv, { switches, letters });
 }
 
-/** cac parses the number in `--participants -1` as an option. */
-function joinNegative(argv: readonly string[]): readonly string[] {
-  const joined: string[] = [];
-  for (const word of argv) {
-    const last = joined.at(-1);
-    if (/^-\d/.test(word) && last?.startsWith('--') === true && !last.includes('=')) {
-      joined[joined.length - 1] = `${last}=${word}`;
-    } else joined.push(word);
-  }
-  return joined;
+function namesOf(name: string, { alias }: OptionDeclaration): readonly string[] {
+  return alias === undefined ? [name] : [name, alias];
 }
 
-async function find(name: string | undefined): Promise<CommandDeclaration | undefined> {
+async function find(name: string | undefined): Promise<Command | undefined> {
   if (name === undefined) return undefined;
   const command = commands.find((one) => one.name === name);
   if (command !== undefined) return command;
@@ -207,10 +198,7 @@ function print(text: () => Promise<string>, code: ExitCode): Chosen {
   };
 }
 
-async function parseOptions(
-  command: CommandDeclaration,
-  argv: readonly string[],
-): Promise<CommandInput> {
+async function parseOptions(command: Command, argv: readonly string[]): Promise<AnyInput> {
   requireNoBlank(argv);
   if (command.takesParameters) {
     const given = inputOf(command, argv, []);
@@ -230,19 +218,29 @@ async function parseOptions(
 }
 
 function inputOf(
-  command: CommandDeclaration,
+  command: Command,
   argv: readonly string[],
   parameters: readonly string[],
-): CommandInput {
-  const { args, options: all } = parse(argv, parameters);
-  const own = optionNames(command);
-  const options: Record<string, unknown> = {};
-  const others: Record<string, unknown> = {};
-  for (const [name, value] of Object.entries(all)) {
-    const option = own.find((one) => name === secondName(one) || name === one);
-    if (option === undefined || (name === option && parameters.includes(name))) {
-      others[name] = value;
-    } else options[option] = option in options ? [options[option], value].flat() : value;
+): AnyInput {
+  const { args, options: all } = parseFor(command, argv, parameters);
+  const declared = listOptions(command);
+  const owners = new Map(
+    declared.flatMap(([key, option]) => namesOf(key, option).map((name) => [name, key] as const)),
+  );
+  const uses = new Map<string, WrittenOption[]>();
+  const others = new Map<string, WrittenValue>();
+  for (const [typed, value] of all) {
+    const name = typed.startsWith(secondName('')) ? typed.slice(secondName('').length) : typed;
+    const key = parameters.includes(typed) ? undefined : owners.get(name);
+    if (key === undefined) others.set(typed, value);
+    else uses.set(key, [...(uses.get(key) ?? []), { name, value }]);
+  }
+  const options = {};
+  for (const [key, option] of declared) {
+    Object.defineProperty(options, key, {
+      enumerable: true,
+      get: () => readOption(option, uses.get(key) ?? []),
+    });
   }
   const [, ...named] = args;
   return {
@@ -250,50 +248,46 @@ function inputOf(
     argument: named[0] ?? '',
     arguments: named,
     options,
-    parameters: others,
-    known: own.map((name) => (parameters.includes(name) ? secondName(name) : name)),
+    written: Object.fromEntries([...uses].map(([key, all]) => [key, joinUses(all)])),
+    parameters: Object.fromEntries(others),
+    known: [...owners.keys()].map((name) => (parameters.includes(name) ? secondName(name) : name)),
     argv,
     withParameters: (names) => {
       const given = inputOf(command, argv, names);
-      requireNoValue(argv, given.arguments);
+      requireNoValue(command, given);
       requireArguments(command, given.arguments);
       return given;
     },
   };
 }
 
-/** The names of a command's own options and their aliases, in camelCase. */
-function optionNames({ sections }: CommandDeclaration): readonly string[] {
-  return sections.flatMap(({ options }) => options).flatMap(namesOf);
+/** The value of an option, from its uses under its name, its second name and its alias. */
+function readOption(option: OptionDeclaration, uses: readonly WrittenOption[]): unknown {
+  const written = joinUses(uses);
+  if (written === undefined) return undefined;
+  const other = uses.find(({ name }) => name !== written.name);
+  if (other === undefined || option.value === undefined)
+    return option.read(written.value, written.name);
+  throw new FaultlineError(
+    'FL601',
+    `${flagOf(written.name)} and ${flagOf(other.name)} are the same option.`,
+    'write only one of them.',
+  );
 }
 
-/** An unset variable leaves an empty value, which cac parses as 0. */
-function requireNoBlank(argv: readonly string[]): void {
-  for (const [index, word] of argv.entries()) {
-    const given = /^(-[^=]*)=\s*$/.exec(word)?.[1] ?? '';
-    if (given === '' && word.trim() !== '') continue;
-    const before = argv[index - 1] ?? '';
-    const option = given === '' && /^-[^=]+$/.test(before) ? before : given;
-    throw new FaultlineError(
-      'FL601',
-      option === '' ? 'An argument is empty.' : `The option "${option}" has an empty value.`,
-      option === ''
-        ? 'leave it out, or set the variable that it comes from.'
-        : `leave ${option} out, or set the variable that its value comes from.`,
-    );
-  }
+/** The first use of an option, with all values that it has under that name. */
+function joinUses([first, ...more]: readonly WrittenOption[]): WrittenOption | undefined {
+  if (first === undefined) return undefined;
+  const repeated = more.filter(({ name }) => name === first.name).map(({ value }) => value);
+  return { name: first.name, value: repeated.reduce(withRepetition, first.value) };
 }
 
-/** cac parses the value in `--json=yes` as a separate argument, although the option has no value. */
-function requireNoValue(argv: readonly string[], args: readonly string[]): void {
-  for (const word of argv) {
-    const [, option, value = ''] = /^(--[^=]+)=(.*)$/s.exec(word) ?? [];
-    if (option === undefined || argv.includes(value) || !args.includes(value)) continue;
-    throw new FaultlineError(
-      'FL601',
-      `The option "${option}" takes no value, but has "${value}".`,
-      `write ${option}.`,
-    );
+/** Rejects `--json=yes`, even if the command never reads the switch. */
+function requireNoValue(command: Command, { written, argv }: AnyInput): void {
+  for (const [key, option] of listOptions(command)) {
+    const { name = key, value } = written[key] ?? {};
+    if (option.value !== undefined || typeof value !== 'string') continue;
+    throw takesNoValue(writtenOption(argv, name), value);
   }
 }
 

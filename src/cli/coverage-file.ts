@@ -7,7 +7,7 @@ import {
   type CoverageSource,
   type VisitedParts,
 } from '../coverage/coverage-record.ts';
-import { textOption, type CommandInput } from './options/options.ts';
+import type { CommandInput } from './options/options.ts';
 import { writing } from './trace-files.ts';
 
 /** A file with records of coverage, one on each line. */
@@ -21,8 +21,8 @@ export interface CoverageFile {
  *
  * @throws FaultlineError `FL604` if it can't be written, before a long run is wasted.
  */
-export function coverageFile(given: CommandInput): CoverageFile | undefined {
-  const path = textOption(given, 'coverage');
+export function coverageFile(given: CommandInput<{ coverage: string }>): CoverageFile | undefined {
+  const path = given.options.coverage;
   if (path === undefined) return undefined;
   const write = (text: string) => writing(path, () => appendFileSync(path, text));
   write('');

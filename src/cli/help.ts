@@ -2,8 +2,8 @@ import { wrap } from '../report/text-layout.ts';
 import { rangeOf } from '../protocol/parameters.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import { commands } from './command-table.ts';
-import { namesOf, type CommandDeclaration, type OptionDeclaration } from './options/declaration.ts';
-import { flagOf, secondName } from './options/options.ts';
+import type { CommandDeclaration, OptionDeclaration } from './options/declaration.ts';
+import { exitCodes, flagFor, flagOf } from './options/options.ts';
 
 /**
  * The help of one command, or of `faultline` itself.
@@ -52,8 +52,9 @@ function commandHelp(
   const advanced = isWhole ? [] : command.sections.filter((section) => section.isAdvanced);
   const shown = command.sections.filter((section) => !advanced.includes(section));
   const more = advanced.map(({ title }) => title.toLowerCase()).join(', ');
-  const notesEnd = advanced.length === 0 ? -1 : command.notes.indexOf('');
-  const notes = notesEnd < 0 ? command.notes : command.notes.slice(0, notesEnd);
+  const allNotes = [...command.notes, ...exitHelp(command)];
+  const notesEnd = advanced.length === 0 ? -1 : allNotes.indexOf('');
+  const notes = notesEnd < 0 ? allNotes : allNotes.slice(0, notesEnd);
   return [
     command.says,
     '',
@@ -63,7 +64,11 @@ function commandHelp(
     ...shown.flatMap(({ title, options }) => [
       '',
       title,
-      ...columns(options.map((option) => [flagsOf(option, parameters), option.says])),
+      ...columns(
+        Object.entries(options)
+          .filter(([, { isHidden }]) => isHidden !== true)
+          .map(([name, option]) => [flagsOf(name, option, parameters), option.says]),
+      ),
     ]),
     ...(more === '' ? [] : ['', ...wrap(`--help --all shows more: ${more}.`, widthMax)]),
     ...(notes.length === 0 ? [] : ['', ...notes]),
@@ -83,10 +88,22 @@ function parameterHelp({ title, parameters }: Protocol): readonly string[] {
 }
 
 /** An option as it is written for a spec: under its second name if a parameter has the first one. */
-function flagsOf(option: OptionDeclaration, parameters: object): string {
-  const [own = ''] = namesOf(option);
-  if (own === 'help' || !Object.hasOwn(parameters, own)) return option.flags;
-  return option.flags.replace('--', `--${secondName('')}`);
+function flagsOf(
+  name: string,
+  { short, prefix, value }: OptionDeclaration,
+  parameters: object,
+): string {
+  if (short !== undefined) return `-${short}, ${flagOf(name)}`;
+  const flag = flagFor(name, parameters).replace(/^--(?:\w+:)?/, `$&${prefix ?? ''}`);
+  return value === undefined ? flag : `${flag} ${value}`;
+}
+
+function exitHelp({ exits = {} }: CommandDeclaration): readonly string[] {
+  const lines = Object.entries(exitCodes).flatMap(([name, code]) => {
+    const says = exits[name as keyof typeof exitCodes]?.split('\n') ?? [];
+    return says.map((line, index) => `  ${String(index === 0 ? code : '').padEnd(5)}${line}`);
+  });
+  return lines.length === 0 ? [] : ['', 'Exit code', ...lines];
 }
 
 function usageOf({ name, argument }: CommandDeclaration): string {

@@ -1,7 +1,7 @@
 import { createRequire } from 'node:module';
 import { createColors } from 'picocolors';
 import { terminalText, type TextOptions } from '../report/text-layout.ts';
-import { switchOption, type CommandInput } from './options/options.ts';
+import type { CommandInput } from './options/options.ts';
 
 /** An output stream, which may be a terminal. */
 export type Output = Pick<NodeJS.WriteStream, 'write'> & {
@@ -29,11 +29,11 @@ export function clearScreen(): void {
 
 /** The text options for a stream: its width, its colors, and whether it supports Unicode. */
 export function textOptions(
-  given: CommandInput | undefined,
+  given: CommandInput<{ color: boolean; ascii: boolean }> | undefined,
   stream: Output = process.stdout,
 ): TextOptions {
-  const color = given === undefined ? undefined : switchOption(given, 'color');
-  const ascii = given === undefined ? undefined : switchOption(given, 'ascii');
+  const color = given?.options.color;
+  const ascii = given?.options.ascii;
   const isColored = color ?? showsColors(stream);
   if (isColored) colored.add(stream);
   const { green, red, yellow, dim, bold } = createColors(isColored);

@@ -31,13 +31,7 @@ import type { Protocol } from '../protocol/protocol.ts';
 import type { CheckResult } from '../check/check.ts';
 import { worstViolation, type PropertyResult } from '../engine/verdict/verdict.ts';
 import { labHint } from './lab/link.ts';
-import {
-  choiceOption,
-  flagFor,
-  switchOption,
-  textOption,
-  type CommandInput,
-} from './options/options.ts';
+import { flagFor, type CommandInput } from './options/options.ts';
 import { unguarded } from './load/guard.ts';
 import { isSpecName } from './load/specs.ts';
 import { writeOut } from './terminal.ts';
@@ -149,10 +143,10 @@ export interface Report {
 /** Saves the traces that `--save` asks for, and prints a result with the commands that repeat its violation. */
 export async function saveAndPrint(
   result: Established,
-  given: CommandInput,
+  given: CommandInput<{ save: string }>,
   { spec, json, text, argv = given.argv }: Report,
 ): Promise<void> {
-  const folder = textOption(given, 'save');
+  const folder = given.options.save;
   // Neither the traces nor the verdict may be lost because the other cannot be written.
   try {
     await saveTraces(result, { folder, spec });
@@ -271,13 +265,13 @@ function startOf(path: string): string {
  *
  * @throws FaultlineError `FL601` for two different formats.
  */
-export function traceFormatOf(given: CommandInput): TraceFormat {
-  const chosen = (['json', 'mermaid'] as const).filter(
-    (name) => switchOption(given, name) === true,
-  );
-  const format = choiceOption(given, 'format', traceFormatNames);
+export function traceFormatOf(
+  given: CommandInput<{ format: TraceFormat; json: boolean; mermaid: boolean }>,
+): TraceFormat {
+  const chosen = (['json', 'mermaid'] as const).filter((name) => given.options[name] === true);
+  const format = given.options.format;
   const asked = new Map<TraceFormat, string>(chosen.map((name) => [name, `--${name}`]));
-  if (given.options.format !== undefined && !asked.has(format)) {
+  if (format !== undefined && !asked.has(format)) {
     asked.set(format, `--format ${format}`);
   }
   const [only = 'text', ...more] = asked.keys();
@@ -311,9 +305,9 @@ export function tooLong(format: TraceFormat, steps: number): FaultlineError | un
  * @param format - The requested format. Only svg has a theme.
  * @throws FaultlineError `FL601` for an unknown theme, or for a theme with another format.
  */
-export function themeOf(given: CommandInput, format: string): Theme {
-  const theme = choiceOption(given, 'theme', ['auto', 'light', 'dark']);
-  if (given.options.theme === undefined || format === 'svg') return theme;
+export function themeOf(given: CommandInput<{ theme: Theme }>, format: string): Theme {
+  const theme = given.options.theme ?? 'auto';
+  if (given.written.theme === undefined || format === 'svg') return theme;
   throw new FaultlineError(
     'FL601',
     `--theme is only for pictures, but the format is ${format}.`,

@@ -2,15 +2,9 @@ import { fork, type ChildProcess } from 'node:child_process';
 import { dirname, extname, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { FaultlineError } from '../errors.ts';
+import type { CheckInput } from './commands/check-options.ts';
 import { importedFiles, stampOf } from './load/imported-files.ts';
-import {
-  exitCodes,
-  flagOf,
-  secondName,
-  switchOption,
-  textOption,
-  type CommandInput,
-} from './options/options.ts';
+import { exitCodes, flagOf, secondName } from './options/options.ts';
 import { findSpec, splitSpec } from './load/specs.ts';
 import { clearScreen, writeOut } from './terminal.ts';
 
@@ -18,12 +12,13 @@ import { clearScreen, writeOut } from './terminal.ts';
  * Whether a command line asks to watch. If the protocol has a parameter called `watch`, `--watch` is the parameter, and
  * `--option:watch` the option.
  */
-export async function asksToWatch(typed: CommandInput): Promise<boolean> {
-  if (switchOption(typed, 'watch') !== true) return false;
+export async function asksToWatch(typed: CheckInput): Promise<boolean> {
+  if (typed.written.watch === undefined || typed.written.watch.value === false) return false;
   if (typed.argv.includes(flagOf(secondName('watch')))) return true;
   // A file with an error is watched until it has none.
   const found = await findSpec(typed.argument, {}, false).catch(() => undefined);
-  return found === undefined || !Object.hasOwn(found.protocol.parameters, 'watch');
+  const isParameter = found !== undefined && Object.hasOwn(found.protocol.parameters, 'watch');
+  return !isParameter && typed.options.watch === true;
 }
 
 /** How often the files are looked at. A change counts once two looks agree: editors write in several steps. */
@@ -38,7 +33,7 @@ const lookEveryMs = 40;
  *
  * @throws FaultlineError `FL601` for a bundled spec.
  */
-export async function watchChecks(typed: CommandInput): Promise<never> {
+export async function watchChecks(typed: CheckInput): Promise<never> {
   const { argument } = typed;
   if (!/[.\\/]/.test(argument)) {
     throw new FaultlineError(
@@ -81,9 +76,9 @@ function startCheck(argv: readonly string[]): ChildProcess {
   return fork(module, argv, { stdio: ['ignore', 'inherit', 'inherit', 'ipc'] });
 }
 
-async function watchFiles(typed: CommandInput, changed: () => void): Promise<never> {
+async function watchFiles(typed: CheckInput, changed: () => void): Promise<never> {
   const file = resolve(splitSpec(typed.argument).path);
-  const events = textOption(typed, 'events');
+  const events = typed.options.events;
   const given = events === undefined ? [file] : [file, resolve(events)];
   let paths: readonly string[] = given;
   let last = stampOf(paths);

@@ -201,12 +201,6 @@ interface FaultColumns {
   readonly noun: readonly [one: string, many: string];
   /** How to cause it, and why it may be impossible at the moment. Faults without this have no steps of their own. */
   readonly cause?: { readonly title: string; readonly whyNot: string };
-  /** The command-line options that declare it, with their descriptions. `alias` is the name in earlier versions. */
-  readonly options: readonly {
-    readonly flags: string;
-    readonly says: string;
-    readonly alias?: string;
-  }[];
 }
 
 const scopeKeys: Keys<FaultScope> = { roles: true, processes: true };
@@ -228,7 +222,7 @@ const partitionKeys: Keys<PartitionFault> = {
 const driftKeys: Keys<DriftFault> = { ...scopeKeys, ticks: true, max: true };
 
 /**
- * Everything that differs between kinds of faults, except their steps, which `src/engine/system` defines. To add a kind, add
+ * Everything that differs between kinds of faults, except their steps and their command-line options. To add a kind, add
  * it to {@link FaultKind}: the compiler then reports each place that needs a decision.
  */
 export const faultKinds = {
@@ -243,9 +237,6 @@ export const faultKinds = {
     linkLetter: 'l',
     noun: ['dropped message', 'dropped messages'],
     cause: { title: 'Drop a message', whyNot: 'no message is in flight' },
-    options: [
-      { flags: '--loss <n>', alias: 'drops', says: 'up to n messages are dropped; or "unbounded"' },
-    ],
   },
   duplicate: {
     path: 'network.duplication',
@@ -258,13 +249,6 @@ export const faultKinds = {
     linkLetter: 'u',
     noun: ['duplicated message', 'duplicated messages'],
     cause: { title: 'Duplicate a message', whyNot: 'no message is in flight' },
-    options: [
-      {
-        flags: '--duplication <n>',
-        alias: 'duplicates',
-        says: 'up to n messages are duplicated; or "unbounded"',
-      },
-    ],
   },
   reorder: {
     path: 'network.reordering',
@@ -277,13 +261,6 @@ export const faultKinds = {
     linkLetter: 'o',
     noun: ['reordered message', 'reordered messages'],
     cause: { title: 'Reorder a message', whyNot: 'no message is queued behind another' },
-    options: [
-      {
-        flags: '--reordering <n>',
-        alias: 'reorders',
-        says: 'up to n messages overtake others (fifo only)',
-      },
-    ],
   },
   crash: {
     path: 'faults.crash',
@@ -303,17 +280,6 @@ export const faultKinds = {
     linkLetter: 'c',
     noun: ['crash', 'crashes'],
     cause: { title: 'Crash', whyNot: 'every process that may crash is down' },
-    options: [
-      { flags: '--crashes <n>', says: 'up to n crashes in total; or "unbounded"' },
-      { flags: '--crashes-each <n>', says: 'up to n crashes of each process' },
-      {
-        flags: '--down-max <n>',
-        alias: 'at-once',
-        says: 'up to n processes are down at the same time',
-      },
-      { flags: '--[no-]cut-broadcasts', says: 'whether a crash may interrupt a step' },
-      { flags: '--[no-]restart', says: 'whether crashed processes may restart' },
-    ],
   },
   amnesia: {
     path: 'faults.crash.amnesia',
@@ -325,9 +291,6 @@ export const faultKinds = {
     stopsProcess: false,
     mayEndDeadlock: true,
     noun: ['loss of durable data', 'losses of durable data'],
-    options: [
-      { flags: '--amnesia <n>', alias: 'amnesias', says: 'up to n restarts lose the durable data' },
-    ],
   },
   pause: {
     path: 'faults.pause',
@@ -347,7 +310,6 @@ export const faultKinds = {
     linkLetter: 'z',
     noun: ['pause', 'pauses'],
     cause: { title: 'Freeze', whyNot: 'every process that may freeze is frozen' },
-    options: [{ flags: '--pauses <n>', says: 'up to n pauses of processes' }],
   },
   partition: {
     path: 'faults.partition',
@@ -365,15 +327,6 @@ export const faultKinds = {
     linkLetter: 'p',
     noun: ['partition', 'partitions'],
     cause: { title: 'Partition', whyNot: 'the network is already partitioned' },
-    options: [
-      { flags: '--partitions <n>', says: 'up to n network partitions' },
-      { flags: '--partition-shapes <list>', says: 'any of isolated,halves,oneWay,bridge' },
-      {
-        flags: '--partition-messages <word>',
-        says: 'held or dropped: messages across a partition',
-      },
-      { flags: '--[no-]heal', says: 'whether partitions may heal' },
-    ],
   },
   drift: {
     path: 'faults.drift',
@@ -385,7 +338,6 @@ export const faultKinds = {
     stopsProcess: false,
     mayEndDeadlock: true,
     noun: ['clock error', 'clock errors'],
-    options: [{ flags: '--drift <ticks>', says: 'clocks drift by up to n ticks (timed only)' }],
   },
 } as const satisfies Readonly<Record<FaultKind, FaultKindEntry>>;
 

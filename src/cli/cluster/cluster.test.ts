@@ -1,11 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import type { Protocol } from '../../protocol/protocol.ts';
+import type { CheckInput } from '../commands/check-options.ts';
 import { clusterOf } from './cluster.ts';
 import { withoutPassword } from '../options/options.ts';
-import type { CommandInput } from '../options/options.ts';
 
-function jobOf(options: CommandInput['options'], parameters: object = {}) {
-  return clusterOf({ options } as CommandInput, { parameters } as Protocol);
+function jobOf(options: object, parameters: object = {}) {
+  const written = Object.fromEntries(
+    Object.entries(options).map(([name, value]) => [name, { name, value: String(value) }]),
+  );
+  return clusterOf({ options, written } as CheckInput, { parameters } as Protocol);
 }
 
 const cluster = 'nats://127.0.0.1:4222';

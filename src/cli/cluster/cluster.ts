@@ -9,15 +9,9 @@ import type { Protocol } from '../../protocol/protocol.ts';
 import { checkTogether } from '../../check/cluster/cluster-check.ts';
 import { SpecError } from '../../engine/verdict/trace.ts';
 import type { AsyncCheckOptions, CheckOptions, CheckResult } from '../../check/check.ts';
+import type { CheckInput } from '../commands/check-options.ts';
+import { flagOf, heapTest, refuse, refuseOption } from '../options/options.ts';
 import { connectCluster, urlOf, type Cluster, type ClusterLink } from './nats-link.ts';
-import {
-  countOption,
-  flagOf,
-  heapTest,
-  refuse,
-  textOption,
-  type CommandInput,
-} from '../options/options.ts';
 import { progressLine, progressText, withProgress } from '../progress.ts';
 import type { FoundSpec } from '../load/specs.ts';
 import { fill } from '../../report/text-layout.ts';
@@ -33,12 +27,12 @@ export interface ClusterShare extends Cluster {
 const excluded = ['stuck', 'ignored', 'restore'] as const;
 
 /** The job that `--cluster`, `--job`, `--shards` and `--workers` describe. */
-export function clusterOf(given: CommandInput, protocol: Protocol): ClusterShare | undefined {
-  const url = textOption(given, 'cluster');
-  const job = textOption(given, 'job');
+export function clusterOf(given: CheckInput, protocol: Protocol): ClusterShare | undefined {
+  const url = given.options.cluster;
+  const job = given.options.job;
   // `--shards` can be a parameter of the spec.
   const countName = Object.hasOwn(protocol.parameters, 'shards') ? 'clusterShards' : 'shards';
-  const shardCount = countOption(given, 'clusterShards') ?? countOption(given, 'shards');
+  const shardCount = given.options.clusterShards ?? given.options.shards;
   if (url === undefined) {
     if (job === undefined && shardCount === undefined) return undefined;
     throw new FaultlineError(
@@ -54,17 +48,15 @@ export function clusterOf(given: CommandInput, protocol: Protocol): ClusterShare
       'add --job <name>, with letters, digits, "-" and "_", the same on every machine.',
     );
   }
-  const option = excluded.find((name) => given.options[name] !== undefined);
-  if (option !== undefined) {
-    refuse(option, given.options[option], 'leave it out, or leave out --cluster.');
-  }
+  const [option] = excluded.flatMap((name) => given.written[name] ?? []);
+  if (option !== undefined) refuseOption(option, 'leave it out, or leave out --cluster.');
   urlOf(url);
   const total = `add ${flagOf(countName)} <n>, the number of workers on all machines together.`;
   const share = {
     url,
     job,
     shardCount: shardCount ?? 2,
-    workers: countOption(given, 'workers') ?? 1,
+    workers: given.options.workers ?? 1,
   };
   return share.workers > share.shardCount ? refuse('workers', share.workers, total) : share;
 }

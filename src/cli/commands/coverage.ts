@@ -5,34 +5,27 @@ import { compareCoverage, type CoverageOverview } from '../../coverage/compare-c
 import type { CoverageRecord } from '../../coverage/coverage-record.ts';
 import { readCoverage } from '../coverage-file.ts';
 import { modelChoices, openSpec } from '../options/model-options.ts';
-import {
-  countOption,
-  exitCodes,
-  switchOption,
-  textOption,
-  type CommandRun,
-} from '../options/options.ts';
+import { exitCodes, findOtherOption, type CommandRun } from '../options/options.ts';
 import { textOptions } from '../terminal.ts';
 import { printText } from '../trace-files.ts';
+import type { CoverageInput } from './coverage-options.ts';
 
 const statesMaxDefault = 1_000_000;
 
 /** The options that don't choose the model. */
-const otherOptions = ['spec', 'statesMax', 'events', 'json', 'ascii', 'color'];
+const otherOptions = ['spec', 'statesMax', 'events', 'json', 'ascii', 'color'] as const;
 
 /** `faultline coverage`. */
-export const coverageCommand: CommandRun = async (typed) => {
+export const coverageCommand: CommandRun<CoverageInput> = async (typed) => {
   const records = readCoverage(typed.argument);
   const openFor = (group: readonly CoverageRecord[]) => {
     // Tests know only the id of a protocol, and the others its file.
     const named = group.find(({ source }) => source !== 'tests') ?? group[0];
-    return openSpec(typed, textOption(typed, 'spec') ?? named?.spec);
+    return openSpec(typed, typed.options.spec ?? named?.spec);
   };
   const { given } = await openFor(records);
-  const statesMax = countOption(given, 'statesMax') ?? statesMaxDefault;
-  const isChosen =
-    Object.keys(given.parameters).length > 0 ||
-    Object.keys(given.options).some((name) => !otherOptions.includes(name));
+  const statesMax = given.options.statesMax ?? statesMaxDefault;
+  const isChosen = findOtherOption(given, otherOptions) !== undefined;
   const overviews: CoverageOverview[] = [];
   for (const group of grouped(records, isChosen)) {
     const [first] = group as readonly [CoverageRecord];
@@ -42,7 +35,7 @@ export const coverageCommand: CommandRun = async (typed) => {
     const choices = isChosen ? await modelChoices(open) : recorded;
     overviews.push(compareCoverage(modelOf(open.found.protocol, choices), group, statesMax));
   }
-  const isJson = switchOption(given, 'json') === true;
+  const isJson = given.options.json === true;
   await printText(
     isJson
       ? jsonText(overviews.map(overviewJson))

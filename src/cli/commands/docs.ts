@@ -8,15 +8,10 @@ import { machineNotes } from '../options/events-file.ts';
 import { notesOn } from '../../docgen/output.ts';
 import { reportFailure } from '../failure.ts';
 import {
-  countOption,
   exitCodes,
   heapTest,
   memoryLimit,
-  namesOption,
   refuse,
-  switchOption,
-  textOption,
-  type CommandInput,
   type ExitCode,
   type CommandRun,
 } from '../options/options.ts';
@@ -36,6 +31,7 @@ import {
 import { inTurns } from '../project/read-files.ts';
 import { textOptions, versionText, writeOut } from '../terminal.ts';
 import { makeFolder, writeText } from '../trace-files.ts';
+import type { DocsInput } from './docs-options.ts';
 
 /**
  * Sizes are explored up to a limit, but a mutation must be found: figure 8 of the Raft paper takes 2,569,247 states and
@@ -44,22 +40,22 @@ import { makeFolder, writeText } from '../trace-files.ts';
 const defaultLimits = { statesMax: 200_000, mutationStatesMax: 5_000_000, search: 'auto' } as const;
 
 /** `faultline docs`. */
-export const docsCommand: CommandRun = (given) => {
+export const docsCommand: CommandRun<DocsInput> = (given) => {
   if (isOneProtocol(given.arguments)) return document(given);
   // Protocols are loaded into this process. Some packages run their exit handlers without a listener of their own.
   process.prependOnceListener('exit', guardProcess);
   return guarded(() => document(given));
 };
 
-async function document(given: CommandInput): Promise<ExitCode> {
-  const folder = textOption(given, 'out') ?? 'docs';
-  const compares = switchOption(given, 'check') === true;
-  const statesMax = countOption(given, 'statesMax');
+async function document(given: DocsInput): Promise<ExitCode> {
+  const folder = given.options.out ?? 'docs';
+  const compares = given.options.check === true;
+  const statesMax = given.options.statesMax;
   const selection = {
-    sizes: namesOption(given, 'size'),
-    mutations: namesOption(given, 'mutation'),
+    sizes: given.options.size,
+    mutations: given.options.mutation,
   };
-  const notes = await machineNotes(given);
+  const notes = await machineNotes(given.options.events);
   const line = progressLine<string>(process.stderr, (text) => text);
   const sources = await docsSources(given.arguments, notes, (path) =>
     line.update(`Loading ${path}`),
@@ -73,7 +69,7 @@ async function document(given: CommandInput): Promise<ExitCode> {
     selection,
     writes: !compares,
   };
-  const into = textOption(given, 'into');
+  const into = given.options.into;
   const code =
     into === undefined
       ? await writePages(sources, wanted, given)
@@ -90,7 +86,7 @@ async function document(given: CommandInput): Promise<ExitCode> {
 async function writePages(
   sources: DocsSources,
   wanted: Wanted,
-  given: CommandInput,
+  given: DocsInput,
 ): Promise<ExitCode> {
   const { folder, writes } = wanted;
   const compares = !writes;
@@ -129,7 +125,7 @@ async function writePages(
 async function machinePages(
   { protocols, named, project, isKnown }: DocsSources,
   { folder, writes }: Wanted,
-  given: CommandInput,
+  given: DocsInput,
 ): Promise<readonly PlannedFile[]> {
   if (project === undefined && named.length === 0) return [];
   const ids = protocols.map(({ protocol }) => protocol.id);
@@ -138,7 +134,7 @@ async function machinePages(
     ...ofProject,
     ...pagesOfFiles(named, folder, [...ids, ...ofProject.map(({ name }) => name)]),
   ];
-  const hasFindings = switchOption(given, 'findings') ?? given.options.events !== undefined;
+  const hasFindings = given.options.findings ?? given.written.events !== undefined;
   const pages = hasFindings ? await withFindings(planned, given) : planned;
   const indexed = protocols.map(({ protocol: { id, title }, file }) => ({
     id,
@@ -165,7 +161,7 @@ async function machinePages(
   return files;
 }
 
-function withFindings(pages: readonly PlannedPage[], given: CommandInput) {
+function withFindings(pages: readonly PlannedPage[], given: DocsInput) {
   const argv = argvFor(given, ['events', 'statesMax', 'memoryMax']);
   return Promise.all(
     inTurns(pages, async (page) => {
@@ -316,7 +312,7 @@ function relativeTo(path: string): string {
   return path.startsWith(here) ? path.slice(here.length) : path;
 }
 
-function again({ argv }: CommandInput): string {
+function again({ argv }: DocsInput): string {
   return ['npx', 'faultline', ...argv.filter((word) => word !== '--check')]
     .map(shellWord)
     .join(' ');

@@ -18,31 +18,29 @@ import {
 import { exploredSteps, partsAlong, type ExploredSteps } from '../../coverage/explored-steps.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
 import { modelChoices, openSpec } from '../options/model-options.ts';
-import {
-  choiceOption,
-  countOption,
-  exitCodes,
-  refuse,
-  switchOption,
-  textOption,
-  type CommandInput,
-  type CommandRun,
-} from '../options/options.ts';
 import { layoutEngine } from '../layout-engine.ts';
 import type { FoundSpec } from '../load/specs.ts';
+import {
+  exitCodes,
+  findOtherOption,
+  refuse,
+  refuseOption,
+  type CommandRun,
+} from '../options/options.ts';
 import { writeOut } from '../terminal.ts';
 import { printText, savedTrace, writeText } from '../trace-files.ts';
+import type { DrawInput } from './draw-options.ts';
 
 /** `faultline draw`. */
-export const drawCommand: CommandRun = async (typed) => {
-  const takesSteps = ['trace', 'coverage', 'flow'].some(
-    (name) => typed.options[name] !== undefined,
+export const drawCommand: CommandRun<DrawInput> = async (typed) => {
+  const takesSteps = (['trace', 'coverage', 'flow'] as const).some(
+    (name) => typed.written[name] !== undefined,
   );
   const open = await openSpec(typed, typed.argument, takesSteps);
   const { found, given } = open;
-  const format = choiceOption(given, 'format', ['svg', 'mermaid', 'dot', 'json']);
-  const theme = choiceOption(given, 'theme', ['auto', 'light', 'dark']);
-  const path = textOption(given, 'out');
+  const format = given.options.format ?? 'svg';
+  const theme = given.options.theme ?? 'auto';
+  const path = given.options.out;
   if (path !== undefined && otherPictures.test(path)) {
     refuse(
       'out',
@@ -52,7 +50,7 @@ export const drawCommand: CommandRun = async (typed) => {
   }
   const trace = await traceOf(found, given);
   const choices = trace === undefined ? await modelChoices(open) : {};
-  const statesMax = countOption(given, 'statesMax');
+  const statesMax = given.options.statesMax;
   let explored: ExploredSteps | undefined;
   const drawing: Drawing = {
     found,
@@ -64,7 +62,7 @@ export const drawCommand: CommandRun = async (typed) => {
     explore: () => (explored ??= exploredSteps(found.protocol, { ...choices, statesMax })),
   };
   requireTrace(drawing);
-  const text = switchOption(given, 'flow') === true ? flowText(drawing) : await chartText(drawing);
+  const text = given.options.flow === true ? flowText(drawing) : await chartText(drawing);
   if (path === undefined) await printText(text);
   else writeText(path, text);
   if (explored?.complete === false) {
@@ -86,7 +84,7 @@ interface Drawing {
   readonly theme: Theme;
   /** Explores the model, once. */
   readonly explore: () => ExploredSteps;
-  readonly given: CommandInput;
+  readonly given: DrawInput;
 }
 
 function flowText({ format, theme, explore }: Drawing): Text {
@@ -114,7 +112,7 @@ async function chartText(drawing: Drawing): Promise<Text> {
   if (format === 'dot') return chartDot(part, overlay);
   if (format === 'json') {
     const layout = await chartLayout(part, layoutEngine, overlay?.notes);
-    const isCounted = switchOption(given, 'coverage') === true;
+    const isCounted = given.options.coverage === true;
     return jsonText({ ...layout, ...(isCounted && exploredJson(drawing.explore())) });
   }
   const pages = await chartPages({ chart: role, inside }, charts, layoutEngine, overlay);
@@ -122,8 +120,8 @@ async function chartText(drawing: Drawing): Promise<Text> {
 }
 
 /** The path of the state to draw the inside of; undefined for the whole chart. */
-function stateOf({ states }: ChartOutline, given: CommandInput): string | undefined {
-  const path = textOption(given, 'inside');
+function stateOf({ states }: ChartOutline, given: DrawInput): string | undefined {
+  const path = given.options.inside;
   if (path === undefined) return undefined;
   const containers = states.filter((state) => isContainer(state) && state.path !== '');
   const names = containers.map((state) => state.path);
@@ -132,7 +130,7 @@ function stateOf({ states }: ChartOutline, given: CommandInput): string | undefi
 }
 
 function coverageFor(role: string, { explore, given }: Drawing): ChartOverlay | undefined {
-  if (switchOption(given, 'coverage') !== true) return undefined;
+  if (given.options.coverage !== true) return undefined;
   const explored = explore();
   if (explored.model.processes.some((process) => process.role === role)) {
     return coverageOf(explored, role);
@@ -141,50 +139,55 @@ function coverageFor(role: string, { explore, given }: Drawing): ChartOverlay | 
 }
 
 /** The states of a role's processes after some steps of a trace, and the path to them. */
-function wayOf(trace: Trace, role: string, given: CommandInput): ChartOverlay {
-  const process = textOption(given, 'process');
+function wayOf(trace: Trace, role: string, given: DrawInput): ChartOverlay {
+  const process = given.options.process;
   const ids = trace.model.processes.filter((one) => one.role === role).map(({ id }) => id);
   if (ids.length === 0) return refuse('trace', role, 'choose a role; this is a monitor.');
   if (process !== undefined && !ids.includes(process)) {
     return refuse('process', process, `use one of ${ids.join(', ')}.`);
   }
-  const step = countOption(given, 'step', 0);
+  const step = given.options.step;
   const { length } = trace.steps;
   if (step !== undefined && step > length) refuse('step', step, `the trace has ${length} steps.`);
   return traceInChart({ trace, parts: partsAlong(trace), role, process, step });
 }
 
-async function traceOf({ protocol }: FoundSpec, given: CommandInput): Promise<Trace | undefined> {
-  const path = textOption(given, 'trace');
+async function traceOf({ protocol }: FoundSpec, given: DrawInput): Promise<Trace | undefined> {
+  const path = given.options.trace;
   if (path === undefined) return undefined;
-  const choice = Object.keys({ ...given.parameters, ...given.options }).find(
-    (name) => !ownOptions.includes(name),
-  );
-  if (choice !== undefined) {
-    refuse(choice, given.options[choice], 'remove it; the trace already defines the model.');
-  }
+  const choice = findOtherOption(given, ownOptions);
+  if (choice !== undefined) refuseOption(choice, 'remove it; the trace already defines the model.');
   return savedTrace(path, protocol);
 }
 
 /** The options that work with a trace. All others select a model. */
-const ownOptions = ['trace', 'step', 'process', 'chart', 'inside', 'format', 'theme', 'out'];
+const ownOptions = [
+  'trace',
+  'step',
+  'process',
+  'chart',
+  'inside',
+  'format',
+  'theme',
+  'out',
+] as const;
 
 /** Rejects options that need a trace, and a trace that has no effect. */
 function requireTrace({ trace, format, given }: Drawing): void {
-  const lone = ['step', 'process'].find((name) => given.options[name] !== undefined);
-  if (trace === undefined && lone !== undefined) refuse(lone, given.options[lone], 'add --trace.');
+  const lone = given.written.step ?? given.written.process;
+  if (trace === undefined && lone !== undefined) refuseOption(lone, 'add --trace.');
   if (trace !== undefined && (format === 'mermaid' || format === 'dot')) {
     refuse('format', format, 'use svg or json with --trace.');
   }
 }
 
 /** The chart of the requested role, or the only chart; and all others. */
-async function chartOf(model: Model, given: CommandInput): Promise<Drawn> {
+async function chartOf(model: Model, given: DrawInput): Promise<Drawn> {
   const own = new Map([
     ...model.processes.map(({ role, chart }) => [role, chart] as const),
     ...model.monitors.map(({ id, chart }) => [monitorChart(id, model), chart] as const),
   ]);
-  const name = textOption(given, 'chart');
+  const name = given.options.chart;
   const [only = '', ...more] = own.keys();
   const charts = relatedCharts(own);
   const names = [...charts.keys()];

@@ -19,9 +19,10 @@ import {
   type StageResult,
 } from '../../lessons/grade-lesson.ts';
 import { findLesson, type FoundLesson } from '../lessons.ts';
-import { exitCodes, switchOption, type CommandRun } from '../options/options.ts';
+import { exitCodes, type CommandRun } from '../options/options.ts';
 import { textOptions, writeOut } from '../terminal.ts';
 import { readText } from '../trace-files.ts';
+import type { GradeInput } from './grade-options.ts';
 
 /** The graded work of a student. */
 interface GradedStudent {
@@ -37,7 +38,7 @@ interface RejectedFile {
 }
 
 /** `faultline grade`. */
-export const gradeCommand: CommandRun = async (given) => {
+export const gradeCommand: CommandRun<GradeInput> = async (given) => {
   const [name = '', ...paths] = given.arguments;
   if (paths.length === 0) {
     throw new FaultlineError(
@@ -52,10 +53,10 @@ export const gradeCommand: CommandRun = async (given) => {
   const grades = { ...gradedFiles(found, files), notRead: listed.flatMap((one) => one.notRead) };
   const { students, rejected, unanswered } = grades;
   const { id, title } = found.lesson;
-  if (switchOption(given, 'json') === true) {
+  if (given.options.json === true) {
     const lesson = { id, title, protocol: found.protocol.id };
     writeOut(`${JSON.stringify({ lesson, ...grades }, undefined, 2)}\n`);
-  } else if (switchOption(given, 'csv') === true) {
+  } else if (given.options.csv === true) {
     writeOut(gradesCsv(students));
     const left = ungradedLines(grades, textOptions(given, process.stderr)).slice(1);
     for (const line of left) writeOut(`${line}\n`, process.stderr);

@@ -16,18 +16,10 @@ import type { Theme } from '../../report/svg.ts';
 import { stateGraph, type StateGraph } from '../../traces/simulation/state-graph.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
 import { modelChoices, openSpec } from '../options/model-options.ts';
-import {
-  choiceOption,
-  countOption,
-  exitCodes,
-  refuse,
-  switchOption,
-  textOption,
-  type CommandInput,
-  type CommandRun,
-} from '../options/options.ts';
+import { exitCodes, refuse, type CommandRun } from '../options/options.ts';
 import { printText, savedTrace, themeOf, writeText } from '../trace-files.ts';
 import { writeOut } from '../terminal.ts';
+import type { GraphInput } from './graph-options.ts';
 
 const texts = {
   dot: graphDotLines,
@@ -39,12 +31,12 @@ const texts = {
 type Format = keyof typeof texts | 'svg';
 
 /** `faultline graph`. */
-export const graphCommand: CommandRun = async (typed) => {
+export const graphCommand: CommandRun<GraphInput> = async (typed) => {
   const open = await openSpec(typed);
   const { found, given } = open;
   const format = formatOf(given);
-  const statesMax = countOption(given, 'statesMax') ?? statesMaxOf(format);
-  const path = textOption(given, 'out');
+  const statesMax = given.options.statesMax ?? statesMaxOf(format);
+  const path = given.options.out;
   const choices = await modelChoices(open);
   const drawing = await graphDrawing(given, found.protocol, format);
   const graph = stateGraph(found.protocol, { ...choices, statesMax, judge: format === 'svg' });
@@ -66,10 +58,10 @@ function statesMaxOf(format: Format): number | undefined {
   return format === 'mermaid' ? mermaidStatesMax : undefined;
 }
 
-function formatOf(given: CommandInput): Format {
-  const format = choiceOption(given, 'format', ['dot', 'svg', 'aut', 'json', 'mermaid']);
-  if (switchOption(given, 'json') !== true) return format;
-  if (format === 'json' || given.options.format === undefined) return 'json';
+function formatOf(given: GraphInput): Format {
+  const format = given.options.format ?? 'dot';
+  if (given.options.json !== true) return format;
+  if (format === 'json' || given.written.format === undefined) return 'json';
   throw new FaultlineError(
     'FL601',
     `--json and --format ${format} cannot be combined.`,
@@ -94,11 +86,11 @@ interface GraphDrawing {
  * @throws FaultlineError `FL601` for invalid options, and other codes for an invalid trace.
  */
 async function graphDrawing(
-  given: CommandInput,
+  given: GraphInput,
   protocol: Protocol,
   format: string,
 ): Promise<GraphDrawing> {
-  const [view, file] = [textOption(given, 'view'), textOption(given, 'trace')];
+  const [view, file] = [given.options.view, given.options.trace];
   const only = view !== undefined ? '--view' : '--trace';
   if (format !== 'svg' && (view ?? file) !== undefined) {
     throw new FaultlineError(

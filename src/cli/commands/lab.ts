@@ -3,33 +3,22 @@ import { join, relative, sep } from 'node:path';
 import { filesManifest, Manifest } from '../../docgen/manifest.ts';
 import { notesOn, updateFolder, type PlannedFile } from '../../docgen/output.ts';
 import { escaped } from '../../report/svg.ts';
-import { machineNotes } from '../options/events-file.ts';
 import { labPort } from '../lab/link.ts';
 import { serveLab, type OwnFiles } from '../lab/serve.ts';
 import { labSite, type LabSite } from '../lab/site.ts';
 import { watchSpec } from '../lab/watched-spec.ts';
-import {
-  countOption,
-  exitCodes,
-  refuse,
-  textOption,
-  type CommandInput,
-  type CommandRun,
-} from '../options/options.ts';
+import { exitCodes, refuse, type CommandRun } from '../options/options.ts';
 import { findSpec } from '../load/specs.ts';
 import { makeFolder } from '../trace-files.ts';
 import { writeOut } from '../terminal.ts';
+import type { LabInput } from './lab-options.ts';
 
 /** `faultline lab`. */
-export const labCommand: CommandRun = async (given) => {
+export const labCommand: CommandRun<LabInput> = async (given) => {
   const port = portOf(given);
-  const out = textOption(given, 'out');
-  const found =
-    given.argument === '' ? undefined : await findSpec(given.argument, await machineNotes(given));
-  const site = withStudentAddress(
-    await labSite(found, out === undefined),
-    textOption(given, 'site'),
-  );
+  const out = given.options.out;
+  const found = given.argument === '' ? undefined : await findSpec(given.argument, {});
+  const site = withStudentAddress(await labSite(found, out === undefined), given.options.site);
   const { folder, files, place, isOwn } = site;
   if (out !== undefined) {
     makeFolder(out);
@@ -63,8 +52,8 @@ function withStudentAddress(site: LabSite, url: string | undefined): LabSite {
   return { ...site, files: new Map([...site.files, ['index.html', told]]) };
 }
 
-function portOf(given: CommandInput): number {
-  const port = countOption(given, 'port', 0) ?? labPort;
+function portOf(given: LabInput): number {
+  const port = given.options.port ?? labPort;
   const portMax = 65_535;
   return port > portMax ? refuse('port', port, `give a whole number from 0 to ${portMax}.`) : port;
 }

@@ -2,17 +2,18 @@ import { resolveParameters, type Parameter } from '../../protocol/parameters.ts'
 import type { Protocol } from '../../protocol/protocol.ts';
 import { propertyText } from '../../report/text/check-text.ts';
 import { hang, onOneLine, type TextOptions } from '../../report/text-layout.ts';
-import { exitCodes, flagOf, switchOption, type CommandRun } from '../options/options.ts';
+import { exitCodes, flagOf, type CommandRun } from '../options/options.ts';
 import { bundledSpecs, findSpec } from '../load/specs.ts';
 import { textOptions, writeOut } from '../terminal.ts';
+import type { ListInput } from './list-options.ts';
 
 /** `faultline list`. */
-export const listCommand: CommandRun = async (given) => {
+export const listCommand: CommandRun<ListInput> = async (given) => {
   const { argument } = given;
   const found = argument === '' ? await bundledSpecs() : [await findSpec(argument, {}, false)];
   const protocols = found.map(({ protocol }) => protocol);
   const options = textOptions(given);
-  if (switchOption(given, 'json') === true) {
+  if (given.options.json === true) {
     writeOut(`${JSON.stringify(protocols.map(listed), undefined, 2)}\n`);
   } else if (argument === '') writeOut(listText(protocols, options));
   else writeOut(protocols.map((protocol) => detailsText(protocol, argument, options)).join(''));

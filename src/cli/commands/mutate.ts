@@ -9,36 +9,33 @@ import { counted, jsonText, shellWord, wrap } from '../../report/text-layout.ts'
 import { mutateText } from '../../report/text/mutate-text.ts';
 import { modelChoices, openSpec } from '../options/model-options.ts';
 import {
-  countOption,
   exitCodes,
   flagFor,
   heapTest,
   memoryLimit,
-  namesOption,
-  switchOption,
-  type CommandInput,
   type CommandRun,
   type ExitCode,
 } from '../options/options.ts';
 import { progressLine, withProgress } from '../progress.ts';
 import { textOptions } from '../terminal.ts';
 import { printText } from '../trace-files.ts';
+import type { MutateInput } from './mutate-options.ts';
 
 const retrySecondsDefault = 10;
 
 /** `faultline mutate`. */
-export const mutateCommand: CommandRun = async (typed) => {
+export const mutateCommand: CommandRun<MutateInput> = async (typed) => {
   const open = await openSpec(typed);
   const { found, given } = open;
-  const isJson = switchOption(given, 'json') === true;
-  const isVerbose = switchOption(given, 'verbose');
+  const isJson = given.options.json === true;
+  const isVerbose = given.options.verbose;
   const layout = textOptions(given);
-  const retrySeconds = countOption(given, 'retrySeconds', 0) ?? retrySecondsDefault;
+  const retrySeconds = given.options.retrySeconds ?? retrySecondsDefault;
   const { mutation: _, ...choices } = await modelChoices(open);
   const options = {
     ...choices,
-    mutants: namesOption(given, 'mutant'),
-    statesMax: countOption(given, 'statesMax'),
+    mutants: given.options.mutant,
+    statesMax: given.options.statesMax,
     bytesMax: memoryLimit(given),
     isShortOfMemory: heapTest(),
     isOutOfTime: retrySeconds === 0 ? undefined : timeLimit(retrySeconds),
@@ -70,7 +67,7 @@ function firstUnnoticed({ mutants }: MutateResult) {
 }
 
 /** What to do about a survivor. */
-function hintLines(result: MutateResult, given: CommandInput, columns: number): readonly string[] {
+function hintLines(result: MutateResult, given: MutateInput, columns: number): readonly string[] {
   const survivor = firstUnnoticed(result);
   if (survivor === undefined) return [];
   const flag = flagFor('mutant', result.model.protocol.parameters);

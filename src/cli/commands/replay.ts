@@ -16,17 +16,11 @@ import {
 import { traceOfLink } from '../../traces/files/trace-link.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
 import { modelChoices, openSpec } from '../options/model-options.ts';
-import {
-  countOption,
-  exitCodes,
-  textOption,
-  writtenOption,
-  type CommandInput,
-  type CommandRun,
-} from '../options/options.ts';
 import { findSpec, type FoundSpec } from '../load/specs.ts';
+import { exitCodes, findOtherOption, writtenOption, type CommandRun } from '../options/options.ts';
 import { textOptions, writeOut } from '../terminal.ts';
 import { aboutFile, printText, readText, themeOf, tooLong, traceFormatOf } from '../trace-files.ts';
+import type { ReplayInput } from './replay-options.ts';
 
 /** A replayed trace, and the property that it violates or witnesses. */
 interface Replayed {
@@ -41,7 +35,7 @@ interface Replayed {
 }
 
 /** `faultline replay`. */
-export const replayCommand: CommandRun = async (given) => {
+export const replayCommand: CommandRun<ReplayInput> = async (given) => {
   const format = traceFormatOf(given);
   const theme = themeOf(given, format);
   const link = linkOf(given.argument);
@@ -88,10 +82,10 @@ function linkOf(argument: string): Link | undefined {
   return at < 0 || existsSync(argument) ? undefined : linkIn(argument.slice(at));
 }
 
-async function replayLink(given: CommandInput, link: Link): Promise<Replayed> {
+async function replayLink(given: ReplayInput, link: Link): Promise<Replayed> {
   await refuseChoices(given);
   requireWhole(given.argument);
-  const { protocol, spec } = await specOf(link.settings.spec, textOption(given, 'spec'));
+  const { protocol, spec } = await specOf(link.settings.spec, given.options.spec);
   const { trace, violated } = traceOfLink(protocol, link);
   const property = violated && { ...violated, verdict: 'violated' as const };
   const run = property ? { trace, about: { spec, property }, notes: [] } : checkedRun(trace, spec);
@@ -103,7 +97,7 @@ async function replayLink(given: CommandInput, link: Link): Promise<Replayed> {
   return { ...run, notes: [...run.notes, note], isEmpty };
 }
 
-async function replayFile(given: CommandInput, format: TraceFormat): Promise<Replayed> {
+async function replayFile(given: ReplayInput, format: TraceFormat): Promise<Replayed> {
   const path = given.argument;
   const file = await aboutFile(path, () => anyTraceFromJson(readText(path)));
   requireFits(format, 'states' in file ? file.states.length - 1 : file.steps.length);
@@ -117,9 +111,9 @@ function requireWhole(argument: string): void {
 }
 
 /** Replays a trace written by Faultline, which contains its model. */
-async function replayOwn(given: CommandInput, file: TraceFile): Promise<Replayed> {
+async function replayOwn(given: ReplayInput, file: TraceFile): Promise<Replayed> {
   await refuseChoices(given);
-  const { protocol, spec } = await specOf(file.spec, textOption(given, 'spec'));
+  const { protocol, spec } = await specOf(file.spec, given.options.spec);
   const trace = await aboutFile(given.argument, () => replayTrace(protocol, file));
   const { property, verdict } = file;
   if (property === null || verdict === null) return checkedRun(trace, spec);
@@ -131,8 +125,8 @@ async function replayOwn(given: CommandInput, file: TraceFile): Promise<Replayed
 }
 
 /** Replays a trace from another tool by finding the steps between its states. */
-async function replayForeign(typed: CommandInput, itf: ItfTrace): Promise<Replayed> {
-  const named = textOption(typed, 'spec');
+async function replayForeign(typed: ReplayInput, itf: ItfTrace): Promise<Replayed> {
+  const named = typed.options.spec;
   if (named === undefined) {
     throw new FaultlineError(
       'FL601',
@@ -142,7 +136,7 @@ async function replayForeign(typed: CommandInput, itf: ItfTrace): Promise<Replay
   }
   const open = await openSpec(typed, named);
   const { found, given } = open;
-  const hiddenSteps = countOption(given, 'hiddenSteps', 0);
+  const hiddenSteps = given.options.hiddenSteps;
   const choices = await modelChoices(open);
   const { trace, violated, notCompared, comparable } = await aboutFile(given.argument, () =>
     replayItf(found.protocol, itf, { ...choices, hiddenSteps }),
@@ -170,24 +164,24 @@ function isConstant({ states }: ItfTrace): boolean {
 }
 
 /** Rejects options that the trace already determines. */
-async function refuseChoices(given: CommandInput): Promise<void> {
+async function refuseChoices(given: ReplayInput): Promise<void> {
   const plain = given.withParameters([]);
-  const { options, parameters, argv } = plain;
+  const { parameters, argv } = plain;
   const [unknown] = Object.keys(parameters);
   if (unknown !== undefined) {
     const { unknownOption } = await import('../options/unknown-option.ts');
     throw unknownOption(plain, unknown);
   }
-  const [chosen] = Object.keys(options).filter((name) => !ownOptions.includes(name));
+  const chosen = findOtherOption(plain, ownOptions);
   if (chosen === undefined) return;
   throw new FaultlineError(
     'FL601',
-    `The trace already defines its model; "${writtenOption(argv, chosen)}" is only for traces from other tools.`,
+    `The trace already defines its model; "${writtenOption(argv, chosen.name)}" is only for traces from other tools.`,
     'remove it, or run `faultline check` with it.',
   );
 }
 
-const ownOptions = ['spec', 'format', 'theme', 'json', 'mermaid', 'ascii', 'color'];
+const ownOptions = ['spec', 'format', 'theme', 'json', 'mermaid', 'ascii', 'color'] as const;
 
 async function specOf(known: string, named: string | undefined): Promise<FoundSpec> {
   try {

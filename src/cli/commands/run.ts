@@ -18,20 +18,13 @@ import { failureText } from '../failure.ts';
 import { FollowedRun } from '../followed-run.ts';
 import type { LiveRun } from '../lab/live-run.ts';
 import { modelChoices, openSpec } from '../options/model-options.ts';
-import {
-  countOption,
-  exitCodes,
-  flagFor,
-  switchOption,
-  textOption,
-  type CommandInput,
-  type CommandRun,
-} from '../options/options.ts';
+import { exitCodes, flagFor, type CommandRun } from '../options/options.ts';
 import type { ChildTask } from '../run-child.ts';
 import type { FoundSpec } from '../load/specs.ts';
 import { temporaryFolder } from '../load/temporary-folder.ts';
 import { textOptions, writeOut } from '../terminal.ts';
 import { makeFolder, printText, replayHint, saveTraces } from '../trace-files.ts';
+import type { RunInput } from './run-options.ts';
 
 const secondsDefault = 10;
 const stimuliPerSecond = 5;
@@ -39,18 +32,18 @@ const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 const extension = import.meta.url.endsWith('.ts') ? 'ts' : 'js';
 
 /** `faultline run`. */
-export const runCommand: CommandRun = async (typed) => {
+export const runCommand: CommandRun<RunInput> = async (typed) => {
   const open = await openSpec(typed);
   const { found, given } = open;
   const plan = planOf(given);
-  makeFolder(textOption(given, 'save'));
+  makeFolder(given.options.save);
   const choices = await modelChoices(open);
   const model = modelForLogs(found.protocol, choices);
   const data = temporaryFolder('faultline-run-');
   const coverage = coverageFile(given);
   const followed = new FollowedRun(model, plan.log ?? join(data, 'log.ndjson'), {
     coverage: coverage !== undefined,
-    isWatched: process.stdout.isTTY === true || switchOption(given, 'lab') === true,
+    isWatched: process.stdout.isTTY === true || given.options.lab === true,
   });
   const live = await labOf(given, found, followed);
   const screen = screenOf(followed, given, live);
@@ -126,11 +119,11 @@ export const runCommand: CommandRun = async (typed) => {
 
 /** The lab that follows the run, if `--lab` asks for one. Its code is loaded only then. */
 async function labOf(
-  given: CommandInput,
+  given: RunInput,
   found: FoundSpec,
   { model, start }: FollowedRun,
 ): Promise<LiveRun | undefined> {
-  if (switchOption(given, 'lab') !== true) return undefined;
+  if (given.options.lab !== true) return undefined;
   const { serveRun } = await import('../lab/live-run.ts');
   const live = await serveRun(found, model, start);
   writeOut(`Watch it in the lab: ${live.address}\n`);
@@ -149,15 +142,15 @@ interface Plan {
 
 const folderDefault = 'traces';
 
-function planOf(given: CommandInput): Plan {
-  const chaos = textOption(given, 'chaos');
+function planOf(given: RunInput): Plan {
+  const chaos = given.options.chaos;
   return {
-    durationMs: 1000 * (countOption(given, 'seconds') ?? secondsDefault),
-    seed: countOption(given, 'seed', 0) ?? randomInt(1, 1_000_000),
-    speed: countOption(given, 'speed') ?? 1,
+    durationMs: 1000 * (given.options.seconds ?? secondsDefault),
+    seed: given.options.seed ?? randomInt(1, 1_000_000),
+    speed: given.options.speed ?? 1,
     chaos: chaos === undefined ? new Map() : chaosCounts(chaos),
-    log: textOption(given, 'log'),
-    folder: textOption(given, 'save') ?? folderDefault,
+    log: given.options.log,
+    folder: given.options.save ?? folderDefault,
   };
 }
 
@@ -167,7 +160,7 @@ interface Screen {
 }
 
 /** Draws the run while it happens, if there is a terminal to watch. */
-function screenOf(followed: FollowedRun, given: CommandInput, live: LiveRun | undefined): Screen {
+function screenOf(followed: FollowedRun, given: RunInput, live: LiveRun | undefined): Screen {
   const options = textOptions(given);
   const { stdout } = process;
   const isWatched = stdout.isTTY === true;
@@ -210,7 +203,7 @@ interface ReportedRun {
 
 async function report(
   followed: FollowedRun,
-  given: CommandInput,
+  given: RunInput,
   { seed, folder, log, spec, breaksTiming, interruption }: Plan & ReportedRun,
 ): Promise<(typeof exitCodes)[keyof typeof exitCodes]> {
   const { model, unexplained, violated, tally } = followed;

@@ -3,24 +3,24 @@ import { FaultlineError } from '../../errors.ts';
 import { modelOf } from '../../protocol/model.ts';
 import { Simulation } from '../../traces/simulation/simulation.ts';
 import { modelChoices, openSpec } from '../options/model-options.ts';
+import type { FoundSpec } from '../load/specs.ts';
 import {
   exitCodes,
+  findOtherOption,
   flagOf,
-  textOption,
-  type CommandInput,
-  type ExitCode,
   type CommandRun,
+  type ExitCode,
 } from '../options/options.ts';
-import type { FoundSpec } from '../load/specs.ts';
 import { textOptions, writeOut } from '../terminal.ts';
 import { savedTrace } from '../trace-files.ts';
+import type { SimulateInput } from './simulate-options.ts';
 import { SimulationSession } from './simulate-session.ts';
 
 /** `faultline simulate`. */
-export const simulateCommand: CommandRun = async (typed) => {
+export const simulateCommand: CommandRun<SimulateInput> = async (typed) => {
   const open = await openSpec(typed);
   const { found, given } = open;
-  const from = textOption(given, 'from');
+  const from = given.options.from;
   const simulation =
     from === undefined
       ? new Simulation(modelOf(found.protocol, await modelChoices(open)))
@@ -36,16 +36,13 @@ export const simulateCommand: CommandRun = async (typed) => {
 async function simulationFrom(
   path: string,
   { protocol }: FoundSpec,
-  given: CommandInput,
+  given: SimulateInput,
 ): Promise<Simulation> {
-  const layout = ['from', 'ascii', 'color'];
-  const [chosen] = [...Object.keys(given.options), ...Object.keys(given.parameters)].filter(
-    (name) => !layout.includes(name),
-  );
+  const chosen = findOtherOption(given, ['from', 'ascii', 'color']);
   if (chosen !== undefined) {
     throw new FaultlineError(
       'FL601',
-      `--from and ${flagOf(chosen)} cannot be combined.`,
+      `--from and ${flagOf(chosen.name)} cannot be combined.`,
       'remove one of them; the trace already defines the model.',
     );
   }

@@ -13,18 +13,13 @@ import { coverageFile } from '../coverage-file.ts';
 import { readLogEvents, logFilesAt, overviewOf, type LogOverview } from '../event-logs.ts';
 import { LogTally } from '../log-tally.ts';
 import { modelChoices, openSpec } from '../options/model-options.ts';
-import {
-  exitCodes,
-  refuse,
-  textOption,
-  type CommandRun,
-  type ExitCode,
-} from '../options/options.ts';
+import { exitCodes, refuse, type CommandRun, type ExitCode } from '../options/options.ts';
 import { printText } from '../trace-files.ts';
+import type { ValidateInput } from './validate-options.ts';
 
 /** `faultline validate`. */
-export const validateCommand: CommandRun = async (typed) => {
-  const spec = textOption(typed, 'spec') ?? refuse('spec', true, 'give the spec: --spec raft.');
+export const validateCommand: CommandRun<ValidateInput> = async (typed) => {
+  const spec = typed.options.spec ?? refuse('spec', true, 'give the spec: --spec raft.');
   const open = await openSpec(typed, spec);
   const { found, given } = open;
   const choices = await modelChoices(open);

@@ -5,28 +5,19 @@ import { counted, grouped } from '../../report/text-layout.ts';
 import { walkText } from '../../report/text/walk-text.ts';
 import { walk, type WalkOptions } from '../../check/walk/walk.ts';
 import { modelChoices, openSpec } from '../options/model-options.ts';
-import {
-  choiceOption,
-  countOption,
-  exitCodeOf,
-  flagFor,
-  refuse,
-  switchOption,
-  textOption,
-  type CommandInput,
-  type CommandRun,
-} from '../options/options.ts';
+import { exitCodeOf, flagFor, type CommandRun } from '../options/options.ts';
 import { progressLine, withProgress } from '../progress.ts';
 import { textOptions } from '../terminal.ts';
 import { makeFolder, saveAndPrint } from '../trace-files.ts';
+import type { WalkInput } from './walk-options.ts';
 
 /** `faultline walk`. */
-export const walkCommand: CommandRun = async (typed) => {
+export const walkCommand: CommandRun<WalkInput> = async (typed) => {
   const open = await openSpec(typed);
   const { found, given } = open;
   const plan = planOf(given);
-  const isJson = switchOption(given, 'json') === true;
-  const folder = textOption(given, 'save');
+  const isJson = given.options.json === true;
+  const folder = given.options.save;
   const choices = await modelChoices(open);
   makeFolder(folder);
   const started = performance.now();
@@ -40,7 +31,7 @@ export const walkCommand: CommandRun = async (typed) => {
     spec,
     json: isJson ? () => walkJson(result, { seconds, spec }) : undefined,
     text: () => walkText(result, { ...textOptions(given), seconds }),
-    argv: given.options.seed === undefined ? [...given.argv, ...seed] : given.argv,
+    argv: given.written.seed === undefined ? [...given.argv, ...seed] : given.argv,
   });
   return exitCodeOf(result);
 };
@@ -48,23 +39,16 @@ export const walkCommand: CommandRun = async (typed) => {
 /** Short seeds are easy to type. */
 const seedEnd = 1_000_000;
 
-function planOf(given: CommandInput): WalkOptions {
+function planOf(given: WalkInput): WalkOptions {
   return {
-    seed: countOption(given, 'seed', 0) ?? randomInt(1, seedEnd),
-    walks: countOption(given, 'walks'),
-    depth: countOption(given, 'depth'),
-    faultWeight: weightOption(given, 'faultWeight'),
-    guided: choiceOption<'half' | 'all' | 'none'>(given, 'guided', ['half', 'all', 'none']),
-    keepGoing: switchOption(given, 'keepGoing'),
-    shorten: switchOption(given, 'shorten'),
+    seed: given.options.seed ?? randomInt(1, seedEnd),
+    walks: given.options.walks,
+    depth: given.options.depth,
+    faultWeight: given.options.faultWeight,
+    guided: given.options.guided ?? 'half',
+    keepGoing: given.options.keepGoing,
+    shorten: given.options.shorten,
   };
-}
-
-function weightOption({ options }: CommandInput, name: string): number | undefined {
-  const value = options[name];
-  if (value === undefined) return undefined;
-  if (typeof value === 'number' && value >= 0 && Number.isFinite(value)) return value;
-  return refuse(name, value, 'give a number, 0 or more.');
 }
 
 /** The progress line, without colors. */

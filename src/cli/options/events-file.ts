@@ -3,18 +3,16 @@ import { FaultlineError } from '../../errors.ts';
 import type { MachineEvent, MachineNotes } from '../../protocol/machine.ts';
 import { parseLenientJson } from '../../report/decode-text.ts';
 import { readTextFile } from '../read-text-file.ts';
-import { textOption, type CommandInput } from './options.ts';
 
 const example = '[{ "type": "rename", "name": "Ada" }]';
 
 /**
- * Reads the `--events` option: what to assume about the surroundings of a machine.
+ * Reads the value of `--events`: what to assume about the surroundings of a machine.
  *
  * @returns No notes if the option is missing.
  * @throws FaultlineError `FL601` if the file can't be read or doesn't contain events.
  */
-export async function machineNotes(given: CommandInput): Promise<MachineNotes> {
-  const option = textOption(given, 'events');
+export async function machineNotes(option: string | undefined): Promise<MachineNotes> {
   if (option === undefined) return {};
   const isInline = /^\s*[[{]/.test(option);
   const value = isInline ? parsed(option, 'The option "--events"') : await contentsOf(option);

@@ -2,33 +2,35 @@ import { FaultlineError } from '../../errors.ts';
 import {
   allFaultKinds,
   budgetOf,
-  faultKinds,
   faultKindsOn,
   isInScope,
   limitOf,
-  type PartitionShape,
+  networkKeyOf,
+  type Faults,
   type Time,
 } from '../../protocol/faults.ts';
 import { modelOf, type FaultChoices, type Model, type ModelChoices } from '../../protocol/model.ts';
 import { rangeOf, type Parameter } from '../../protocol/parameters.ts';
-import { faultOptions, namesOf } from './declaration.ts';
+import type { SectionValues } from './declaration.ts';
+import { findSpec, type FoundSpec } from '../load/specs.ts';
 import { machineNotes } from './events-file.ts';
 import {
-  budgetOption,
-  choiceOption,
-  flagOf,
+  asNumber,
   refuse,
-  switchOption,
-  textOption,
   writtenOption,
   type CommandInput,
+  type WrittenValue,
 } from './options.ts';
-import { findSpec, type FoundSpec } from '../load/specs.ts';
+import type { modelSections } from './shared-options.ts';
+
+/** The options that select a model. Some commands have only a part of them. */
+type ModelValues = Partial<SectionValues<typeof modelSections>>;
+type ModelInput = CommandInput<ModelValues>;
 
 /** A spec, and the command line as its parameters make it read. */
-export interface OpenSpec {
+export interface OpenSpec<Values> {
   readonly found: FoundSpec;
-  readonly given: CommandInput;
+  readonly given: CommandInput<Values>;
 }
 
 /**
@@ -40,15 +42,15 @@ export interface OpenSpec {
  * @param takesSteps - See {@link findSpec}.
  * @throws FaultlineError of {@link findSpec}, and `FL601` for a wrong number of arguments or an invalid `--events`.
  */
-export async function openSpec(
-  typed: CommandInput,
+export async function openSpec<Values extends ModelValues>(
+  typed: CommandInput<Values>,
   spec = typed.argument,
   takesSteps = true,
-): Promise<OpenSpec> {
-  const found = await findSpec(spec, () => machineNotes(typed), takesSteps);
+): Promise<OpenSpec<Values>> {
+  const found = await findSpec(spec, () => machineNotes(typed.options.events), takesSteps);
   const given = typed.withParameters(Object.keys(found.protocol.parameters));
   // A protocol declares its own events, but the file must be right all the same.
-  if (found.protocol.machine === undefined) await machineNotes(given);
+  if (found.protocol.machine === undefined) await machineNotes(given.options.events);
   return { found, given };
 }
 
@@ -58,7 +60,7 @@ export async function openSpec(
  * @throws FaultlineError `FL601` for an unknown option, `FL103` for an unknown size, `FL105` for an unknown mutation,
  * and the errors of `modelOf` for other invalid choices.
  */
-export async function modelChoices({ found, given }: OpenSpec): Promise<ModelChoices> {
+export async function modelChoices({ found, given }: OpenSpec<ModelValues>): Promise<ModelChoices> {
   const { protocol } = found;
   const { parameters } = protocol;
   const values = Object.entries(given.parameters);
@@ -86,9 +88,9 @@ async function nameIn(
   known: object,
   code: 'FL103' | 'FL105',
   option: 'size' | 'mutation',
-  given: CommandInput,
+  given: ModelInput,
 ): Promise<string | undefined> {
-  const name = textOption(given, option);
+  const name = given.options[option];
   if (name === undefined || Object.hasOwn(known, name)) return name;
   const { didYouMean } = await import('../../protocol/nearest.ts');
   const names = Object.keys(known);
@@ -104,14 +106,16 @@ async function nameIn(
 }
 
 /** Converts a value from the command line to the type of the parameter. */
-function parameterValue(name: string, parameter: Parameter, value: unknown): unknown {
+function parameterValue(name: string, parameter: Parameter, value: WrittenValue): unknown {
   const { kind } = parameter;
   if (Array.isArray(value) || (typeof value === 'boolean' && kind !== 'boolean')) {
     return refuse(name, value, `give ${rangeOf(parameter)} after it.`);
   }
-  if (kind === 'choice') return typeof value === 'number' ? String(value) : value;
+  if (kind === 'choice') {
+    return parameter.choices.find((choice) => choice === value) ?? String(asNumber(value));
+  }
   if (kind === 'boolean' && (value === 'true' || value === 'false')) return value === 'true';
-  return value;
+  return asNumber(value);
 }
 
 /** Creating a model runs the author's code, so its exceptions are errors in the spec. */
@@ -126,7 +130,7 @@ async function requireModel({ protocol, spec }: FoundSpec, choices: ModelChoices
 
 /** The options that need a fault, whether the model has it, and how to add it. */
 const needs: readonly {
-  readonly names: readonly string[];
+  readonly names: readonly (keyof ModelValues)[];
   readonly isMet: (model: Model) => boolean;
   readonly why: string;
   readonly fix: string;
@@ -163,27 +167,15 @@ const needs: readonly {
  *
  * @throws FaultlineError `FL601`.
  */
-function requireEffect(given: CommandInput, model: Model): void {
+function requireEffect({ options, written, argv }: ModelInput, model: Model): void {
   for (const { names, isMet, why, fix } of needs) {
-    for (const name of names.map((one) => givenName(given, one))) {
-      const value = given.options[name];
+    for (const name of names) {
+      const value = options[name];
       if (value === undefined || value === false || value === 0 || isMet(model)) continue;
-      const option = writtenOption(given.argv, name);
+      const option = writtenOption(argv, written[name]?.name ?? name);
       throw new FaultlineError('FL601', `${option} has no effect, because ${why}.`, fix);
     }
   }
-}
-
-/** The name by which an option was given: its own or its alias. */
-function givenName({ options }: CommandInput, name: string): string {
-  const names = faultOptions.map(namesOf).find(([own]) => own === name) ?? [name];
-  const [used = name, other] = names.filter((one) => options[one] !== undefined);
-  if (other === undefined) return used;
-  throw new FaultlineError(
-    'FL601',
-    `${flagOf(used)} and ${flagOf(other)} are the same option.`,
-    'write only one of them.',
-  );
 }
 
 /**
@@ -191,52 +183,48 @@ function givenName({ options }: CommandInput, name: string): string {
  *
  * @throws FaultlineError `FL601` for an invalid value.
  */
-function failureChoices(given: CommandInput): Pick<ModelChoices, 'network' | 'faults' | 'time'> {
+function failureChoices(given: ModelInput): Pick<ModelChoices, 'network' | 'faults' | 'time'> {
   return { network: networkChoices(given), faults: faultChoices(given), time: timeChoices(given) };
 }
 
-function networkChoices(given: CommandInput): NonNullable<ModelChoices['network']> {
+function networkChoices(given: ModelInput): NonNullable<ModelChoices['network']> {
   const budgets = faultKindsOn('message').flatMap((kind) => {
-    const name = faultKinds[kind].path.replace('network.', '');
-    const max = budgetOption(given, givenName(given, name));
+    const name = networkKeyOf(kind);
+    const max = given.options[name];
     return max === undefined ? [] : [[name, { max }] as const];
   });
   return Object.fromEntries(budgets);
 }
 
-function faultChoices(given: CommandInput): FaultChoices {
+function faultChoices(given: ModelInput): FaultChoices {
   const crash = chosen({
-    max: budgetOption(given, 'crashes'),
-    maxEach: wholeOption(given, 'crashesEach'),
-    atOnce: wholeOption(given, givenName(given, 'downMax')),
-    restart: switchOption(given, 'restart'),
-    amnesia: budgetOption(given, givenName(given, 'amnesia')),
-    cutsBroadcast: switchOption(given, 'cutBroadcasts'),
+    max: given.options.crashes,
+    maxEach: given.options.crashesEach,
+    atOnce: given.options.downMax,
+    restart: given.options.restart,
+    amnesia: given.options.amnesia,
+    cutsBroadcast: given.options.cutBroadcasts,
   });
-  const pause = chosen({ max: budgetOption(given, 'pauses') });
+  const pause = chosen({ max: given.options.pauses });
   const partition = chosen({
-    max: budgetOption(given, 'partitions'),
-    shapes: shapesOption(given),
-    messages: wordOption(given, 'partitionMessages', ['held', 'dropped']),
-    heal: switchOption(given, 'heal'),
+    max: given.options.partitions,
+    shapes: given.options.partitionShapes,
+    messages: given.options.partitionMessages,
+    heal: given.options.heal,
   });
-  const drift = chosen({ ticks: wholeOption(given, 'drift') });
-  const total = wholeOption(given, givenName(given, 'faultsMax'));
-  return {
-    ...(crash && { crash }),
-    ...(pause && { pause }),
-    ...(partition && { partition }),
-    ...(drift && { drift }),
-    ...(total !== undefined && { total }),
-  };
+  const drift = chosen({ ticks: given.options.drift });
+  const total = given.options.faultsMax;
+  return (
+    chosen({ crash, pause, partition, drift, total } satisfies Record<keyof Faults, unknown>) ?? {}
+  );
 }
 
-function timeChoices(given: CommandInput): Partial<Time> {
+function timeChoices(given: ModelInput): Partial<Time> {
   return (
     chosen({
-      timeouts: wordOption(given, 'timeouts', ['nondeterministic', 'accurate', 'timed']),
-      tick: wholeOption(given, 'tick'),
-      delayMax: wholeOption(given, 'delayMax'),
+      timeouts: given.options.timeouts,
+      tick: given.options.tick,
+      delayMax: given.options.delayMax,
     }) ?? {}
   );
 }
@@ -247,27 +235,4 @@ function chosen<Values extends object>(
 ): { [Key in keyof Values]?: NonNullable<Values[Key]> } | undefined {
   const entries = Object.entries(values).filter(([, value]) => value !== undefined);
   return entries.length === 0 ? undefined : (Object.fromEntries(entries) as never);
-}
-
-function wholeOption(given: CommandInput, name: string): number | undefined {
-  const value = budgetOption(given, name);
-  return value === 'unbounded' ? refuse(name, value, 'give a whole number, 0 or more.') : value;
-}
-
-function wordOption<Word extends string>(
-  given: CommandInput,
-  name: string,
-  choices: readonly [Word, ...Word[]],
-): Word | undefined {
-  return given.options[name] === undefined ? undefined : choiceOption(given, name, choices);
-}
-
-const shapes: readonly PartitionShape[] = ['isolated', 'halves', 'oneWay', 'bridge'];
-
-function shapesOption(given: CommandInput): readonly PartitionShape[] | undefined {
-  const text = textOption(given, 'partitionShapes');
-  return text?.split(',').map((word) => {
-    const shape = shapes.find((each) => each === word.trim());
-    return shape ?? refuse('partitionShapes', text, `give some of ${shapes.join(',')}.`);
-  });
 }

@@ -3,34 +3,52 @@ import { setImmediate } from 'node:timers/promises';
 import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8';
 import type { CheckResult } from '../../check/check.ts';
 import { FaultlineError } from '../../errors.ts';
-import type { Budget } from '../../protocol/faults.ts';
 
-/** The parsed arguments of a command. */
-export interface CommandInput {
+/**
+ * A parsed command line.
+ *
+ * @typeParam Values - The types of the options that can be read, by name in camelCase. `InputOf` derives them for a command.
+ */
+export interface CommandInput<Values = object> {
   /** The name of the command. */
   readonly command: string;
   /** The spec or the file. Empty for a command without an argument. */
   readonly argument: string;
   /** All arguments, for a command that accepts several. */
   readonly arguments: readonly string[];
-  /** The values of the command's own options, by name in camelCase. Missing options are omitted. */
-  readonly options: Readonly<Record<string, unknown>>;
+  /**
+   * The values of the command's own options. Each is checked when it is read, because until the spec is loaded, it may be
+   * meant for a parameter. Reading an invalid one throws `FL601`.
+   */
+  readonly options: { readonly [Name in keyof Values]: Values[Name] | undefined };
+  /** The command's own options that are on the command line, unchecked. */
+  readonly written: { readonly [Name in keyof Values]?: WrittenOption };
   /** The other options: parameters of the spec, or mistakes. */
-  readonly parameters: Readonly<Record<string, unknown>>;
+  readonly parameters: Readonly<Record<string, WrittenValue>>;
   /** The names of the command's own options, in camelCase. */
   readonly known: readonly string[];
   /** All arguments of `faultline`, as typed. */
   readonly argv: readonly string[];
   /**
-   * Reads the words again for a spec with these parameters, each of which wins over an option of the same name.
+   * Parses the command line again for a spec with these parameters, each of which wins over an option of the same name.
    *
    * @throws FaultlineError `FL601` for too many or too few arguments.
    */
-  readonly withParameters: (parameters: readonly string[]) => CommandInput;
+  readonly withParameters: (parameters: readonly string[]) => CommandInput<Values>;
 }
 
+/** An option on the command line. */
+export interface WrittenOption {
+  /** Its name or its alias, in camelCase. */
+  readonly name: string;
+  readonly value: WrittenValue;
+}
+
+/** The text after an option. True without one, false with `--no-`, and a list if the option is repeated. */
+export type WrittenValue = string | boolean | readonly (string | boolean)[];
+
 /** Runs a command. */
-export type CommandRun = (given: CommandInput) => Promise<ExitCode>;
+export type CommandRun<Input> = (given: Input) => Promise<ExitCode>;
 
 /** Formats an option as on the command line: `statesMax` is `--states-max`. */
 export function flagOf(name: string): string {
@@ -53,8 +71,7 @@ export function flagFor(name: string, parameters: object): string {
 /**
  * Finds an option as the user typed it: `--Participants`, `-p`.
  *
- * @param words - The command line.
- * @param name - The name as parsed by cac.
+ * @param name - The name in camelCase.
  */
 export function writtenOption(argv: readonly string[], name: string): string {
   const plain = (word: string) => word.toLowerCase().replaceAll('-', '').replace(/=.*/s, '');
@@ -69,55 +86,30 @@ export function withoutPassword(word: string): string {
   );
 }
 
-/** Whether a switch is on; `undefined` if it was not given. */
-export function switchOption({ options }: CommandInput, name: string): boolean | undefined {
-  const value = options[name];
-  if (value === undefined || typeof value === 'boolean') return value;
-  return refuse(name, value, 'write it without a value.');
+/** The number that a value spells, or else the value. */
+export function asNumber(value: WrittenValue): WrittenValue | number {
+  return typeof value === 'string' && Number.isFinite(Number(value)) ? Number(value) : value;
 }
 
-/** The text given to an option. */
-export function textOption({ options }: CommandInput, name: string): string | undefined {
-  const value = options[name];
-  if (value === undefined) return undefined;
-  if (typeof value === 'string' || typeof value === 'number') return String(value);
-  return refuse(name, value, 'give one value after it.');
+/** The first parameter on a command line, or else the first option other than these. */
+export function findOtherOption<Values>(
+  { parameters, written }: CommandInput<Values>,
+  allowed: readonly (keyof NoInfer<Values>)[],
+): WrittenOption | undefined {
+  const [parameter] = Object.entries(parameters);
+  if (parameter !== undefined) return { name: parameter[0], value: parameter[1] };
+  const names = Object.keys(written) as (keyof Values)[];
+  const other = names.find((name) => !allowed.includes(name));
+  return other === undefined ? undefined : written[other];
 }
 
-/** The comma-separated names given to an option. */
-export function namesOption(given: CommandInput, name: string): readonly string[] | undefined {
-  const text = textOption(given, name);
-  if (text === undefined) return undefined;
-  const names = text.split(',').map((one) => one.trim());
-  if (names.includes('')) return refuse(name, text, 'give names with commas between them.');
-  return names;
-}
-
-/** The whole number given to an option, `min` or more. */
-export function countOption({ options }: CommandInput, name: string, min = 1): number | undefined {
-  const value = options[name];
-  if (value === undefined) return undefined;
-  if (Number.isSafeInteger(value) && Number(value) >= min) return Number(value);
-  return refuse(name, value, `give a whole number, ${min} or more.`);
-}
-
-/** The maximum number of faults: a whole number, 0 or more, or `unbounded`. */
-export function budgetOption({ options }: CommandInput, name: string): Budget['max'] | undefined {
-  const value = options[name];
-  if (value === undefined || value === 'unbounded') return value;
-  if (Number.isSafeInteger(value) && Number(value) >= 0) return Number(value);
-  return refuse(name, value, 'give a whole number, 0 or more, or "unbounded".');
-}
-
-/** One of the allowed words for an option. */
-export function choiceOption<Choice extends string>(
-  given: CommandInput,
-  name: string,
-  choices: readonly [Choice, ...Choice[]],
-): Choice {
-  const value = textOption(given, name) ?? choices[0];
-  const choice = choices.find((one) => one === value);
-  return choice ?? refuse(name, value, `give one of ${choices.join(', ')}.`);
+/**
+ * Rejects an option as the user wrote it.
+ *
+ * @throws FaultlineError `FL601` always.
+ */
+export function refuseOption({ name, value }: WrittenOption, fix: string): never {
+  return refuse(name, asNumber(value), fix);
 }
 
 /**
@@ -227,9 +219,9 @@ export function availableMemory(): number {
 const shareOfStates = 0.6;
 
 /** The bytes that the states of a search may take: `--memory-max`, or a share of the available memory. */
-export function memoryLimit(given: CommandInput): number {
+export function memoryLimit(given: CommandInput<{ memoryMax: number }>): number {
   const mebibytes =
-    countOption(given, 'memoryMax') ?? Math.floor((shareOfStates * availableMemory()) / 2 ** 20);
+    given.options.memoryMax ?? Math.floor((shareOfStates * availableMemory()) / 2 ** 20);
   return mebibytes * 2 ** 20;
 }
 

@@ -7,7 +7,8 @@ import {
   type SearchMode,
 } from '../../check/search-modes.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
-import { choiceOption, flagFor, switchOption, type CommandInput } from './options.ts';
+import type { CheckInput } from '../commands/check-options.ts';
+import { flagFor } from './options.ts';
 
 /** The search that the flags of `check` choose. */
 export interface SearchChoice {
@@ -23,13 +24,9 @@ export interface SearchChoice {
  *
  * @throws FaultlineError `FL403` for flags that exclude each other.
  */
-export function chooseSearch(
-  given: CommandInput,
-  protocol: Protocol,
-  isJson: boolean,
-): SearchChoice {
-  const named = choiceOption(given, 'search', isJson ? ['plain', 'auto'] : ['auto', 'plain']);
-  const isLow = (switchOption(given, 'lowMemory') ?? switchOption(given, 'depthFirst')) === true;
+export function chooseSearch(given: CheckInput, protocol: Protocol, isJson: boolean): SearchChoice {
+  const named = given.options.search ?? (isJson ? 'plain' : 'auto');
+  const isLow = given.options.lowMemory === true;
   const modes = (Object.keys(searchModes) as SearchMode[]).filter((mode) => isGiven(mode, given));
   const flagOfMode = (mode: SearchMode) => modeFlag(mode, protocol.parameters);
   requireCompatible(modes, protocol, flagOfMode);
@@ -49,9 +46,9 @@ export function modeFlag(mode: SearchMode, parameters: object): string {
   return `${flagFor(name, parameters)}${value === undefined ? '' : ` ${value}`}`;
 }
 
-function isGiven(mode: SearchMode, { options }: CommandInput): boolean {
+function isGiven(mode: SearchMode, { options }: CheckInput): boolean {
   const [name, wanted] = searchModes[mode].flag;
-  const value = mode === 'lowMemory' ? (options[name] ?? options.depthFirst) : options[name];
+  const value = options[name];
   if (wanted !== undefined) return value === wanted;
   // Every search has one thread.
   return value !== undefined && value !== false && !(mode === 'workers' && value === 1);

@@ -9,14 +9,17 @@ import {
   onOneLine,
   shellWord,
 } from '../../report/text-layout.ts';
+import type { CheckInput } from '../commands/check-options.ts';
+import { blockedAttempts } from '../load/guard.ts';
 import {
   exitCodes,
-  refuse,
-  switchOption,
+  findOtherOption,
+  flagOf,
+  refuseOption,
+  secondName,
   type CommandInput,
   type ExitCode,
 } from '../options/options.ts';
-import { blockedAttempts } from '../load/guard.ts';
 import { textOptions, writeOut } from '../terminal.ts';
 import { printText } from '../trace-files.ts';
 import { inTurns, machinesOf, readFiles, runModule } from './read-files.ts';
@@ -41,15 +44,13 @@ const sharedOptions = [
   'size',
   'restore',
   'search',
-];
-const ownOptions = ['json', 'color', 'ascii', 'columns', 'verbose'];
+] as const;
+const ownOptions = ['json', 'color', 'ascii', 'verbose'] as const;
 
 /** `faultline check` for folders and globs: a line for each machine and protocol. */
-export async function checkProject(given: CommandInput): Promise<ExitCode> {
-  const [other] = Object.entries({ ...given.parameters, ...given.options }).filter(
-    ([name]) => !sharedOptions.includes(name) && !ownOptions.includes(name),
-  );
-  if (other !== undefined) refuse(...other, 'leave it out, or check a single file.');
+export async function checkProject(given: CheckInput): Promise<ExitCode> {
+  const other = findOtherOption(given, [...sharedOptions, ...ownOptions]);
+  if (other !== undefined) refuseOption(other, 'leave it out, or check a single file.');
   const paths = given.arguments.flatMap((one) =>
     isFolderOrGlob(one, []) ? sourceFiles(one).paths : [one].filter(makesCharts),
   );
@@ -77,18 +78,14 @@ export async function checkProject(given: CommandInput): Promise<ExitCode> {
     ...[...new Set(protocols.values())].map((spec) => ({ spec, omitted: 'restore' })),
   ];
   if (tasks.length + left.length === 0) throw nothingIn(given.arguments);
-  const isJson = switchOption(given, 'json') === true;
+  const isJson = given.options.json === true;
   const lines: Line[] = [];
-  const checks = inTurns(tasks, ({ spec, omitted }) =>
-    checkApart(
-      spec,
-      argvFor(
-        // People get the search that they get for a single file.
-        { ...given, options: { search: isJson ? undefined : 'auto', ...given.options } },
-        sharedOptions.filter((name) => name !== omitted),
-      ),
-    ),
-  );
+  // People get the search that they get for a single file.
+  const search = isJson || given.written.search !== undefined ? [] : ['--option:search', 'auto'];
+  const checks = inTurns(tasks, ({ spec, omitted }) => {
+    const names = sharedOptions.filter((name) => name !== omitted);
+    return checkApart(spec, [...argvFor(given, names), ...search]);
+  });
   for (const pending of [...checks, ...left]) {
     lines.push(await pending);
     if (!isJson) writeOut(lineText(lines.at(-1)!, given));
@@ -101,10 +98,13 @@ export async function checkProject(given: CommandInput): Promise<ExitCode> {
 }
 
 /** Some options of a command as words for another. */
-export function argvFor({ options }: CommandInput, names: readonly string[]): readonly string[] {
+export function argvFor<Values>(
+  { written }: CommandInput<Values>,
+  names: readonly (keyof NoInfer<Values> & string)[],
+): readonly string[] {
   return names.flatMap((name) => {
-    const value = options[name] as string | number | boolean | undefined;
-    const flag = `--option:${name.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
+    const value = written[name]?.value;
+    const flag = flagOf(secondName(name));
     if (value === undefined || value === false) return [];
     return value === true ? [flag] : [flag, String(value)];
   });
@@ -126,7 +126,7 @@ export async function checkApart(spec: string, argv: readonly string[]): Promise
   return { spec, code: exitCodes.refused, problem: problem.trim() };
 }
 
-function lineText({ spec, code, check, problem = '' }: Line, given: CommandInput): string {
+function lineText({ spec, code, check, problem = '' }: Line, given: CheckInput): string {
   const { columns, unicode, palette } = textOptions(given);
   const glyphs = glyphsFor(unicode);
   const hasWarning = check?.machine?.findings.some(({ severity }) => severity === 'warning');

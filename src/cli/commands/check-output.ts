@@ -1,0 +1,224 @@
+import type { Protocol } from '../../protocol/protocol.ts';
+import { checkJson } from '../../report/formats/check-json.ts';
+import { checkSummary } from '../../report/text/check-summary.ts';
+import { checkText } from '../../report/text/check-text.ts';
+import { profileSections } from '../../report/text/profile-text.ts';
+import type { Theme } from '../../report/svg.ts';
+import { jsonText, onOneLine, wrap, type TextOptions } from '../../report/text-layout.ts';
+import {
+  isExchangeFormat,
+  traceFormats,
+  type TraceFormat,
+} from '../../report/formats/trace-formats.ts';
+import type { CheckResult } from '../../check/check.ts';
+import { worstViolation } from '../../engine/verdict/verdict.ts';
+import { failureText } from '../failure.ts';
+import { flagFor, withoutPassword } from '../options/options.ts';
+import { modeFlag, type SearchChoice } from '../options/search-flags.ts';
+import type { FoundSpec } from '../load/specs.ts';
+import { textOptions, writeOut } from '../terminal.ts';
+import { printText, replayHint, saveTraces, tooLong } from '../trace-files.ts';
+import type { CheckInput } from './check-options.ts';
+
+/** What a command line asks to check, and in which form it wants the result. */
+export interface CheckRequest {
+  readonly given: CheckInput;
+  readonly found: FoundSpec;
+  /** The protocol of the spec, with the properties that `--only` names. */
+  readonly protocol: Protocol;
+  /** The properties that `--only` leaves out. */
+  readonly skipped: readonly string[];
+  readonly output: Output;
+}
+
+interface Output {
+  readonly format: TraceFormat;
+  readonly theme: Theme;
+  readonly folder: string | undefined;
+}
+
+/** A check that has ended. */
+export interface FinishedCheck {
+  readonly result: CheckResult;
+  /** False in a cluster, if another process prints the result. */
+  readonly isPrinted: boolean;
+  readonly seconds: number;
+  readonly chosen: SearchChoice;
+  /** What keeps its progress. */
+  readonly saves: 'checkpoint' | 'cluster' | 'none';
+}
+
+/** Saves the traces of a check, and prints its result and what to do next. */
+export async function printCheck(request: CheckRequest, finished: FinishedCheck): Promise<void> {
+  const { given, found, output } = request;
+  const { result, isPrinted, chosen, saves } = finished;
+  const stream = reportStream(output);
+  if (isPrinted) {
+    let hint: string | undefined;
+    // Neither the traces nor the verdict may be lost because the other cannot be written.
+    try {
+      await saveTraces(result, { ...output, spec: found.spec });
+      hint = nextStepText(result, given, output);
+    } finally {
+      await printResult(request, finished, hint);
+    }
+    if (hint !== undefined) writeLine(stream, hint);
+  }
+  if (output.format !== 'json' || saves === 'cluster') sayHowToContinue(result, saves, stream);
+  if (output.format !== 'json') sayWhatElseMayFinish(result, chosen, stream);
+}
+
+/** Whether to print a summary. For a machine, there is only one text. */
+function isBrief({ machine }: CheckResult, given: CheckInput): boolean {
+  return machine === undefined && given.options.verbose !== true;
+}
+
+/** @param hint - What is printed afterward. */
+async function printResult(
+  { given, found: { spec, machineImport }, output, skipped }: CheckRequest,
+  { result, seconds }: FinishedCheck,
+  hint: string | undefined,
+): Promise<void> {
+  if (output.format === 'json') {
+    await printText(jsonText(withSkipped(checkJson(result, { seconds, spec }), skipped)));
+    return;
+  }
+  const stream = reportStream(output);
+  const worst = worstViolation(result);
+  const linesAfter = hint?.split('\n').length ?? 0;
+  const options = {
+    ...textOptions(given, stream),
+    seconds,
+    worst,
+    machineImport,
+    linesAfter,
+    isBrief: given.options.verbose !== true,
+  };
+  const text = isBrief(result, given) ? checkSummary(result, options) : checkText(result, options);
+  writeLine(stream, [text, ...skippedLines(skipped, options)].join('\n'));
+  for (const lines of profileSections(result, options)) writeLine(stream, `\n${lines.join('\n')}`);
+  const { format, theme } = output;
+  if (!isExchangeFormat(format) || worst?.trace === undefined) return;
+  const error = tooLong(format, worst.trace.steps.length);
+  if (error === undefined) {
+    const about = { spec, property: worst };
+    await printText(await traceFormats[format].write(worst.trace, about, { theme }));
+  } else {
+    // The verdict stands, and so does its exit code.
+    writeLine(stream, `\n${failureText(error, textOptions(given, stream))}`);
+  }
+}
+
+/** Adds the properties that `--only` leaves out to a result in JSON. */
+export function withSkipped(json: object, skipped: readonly string[]): object {
+  return skipped.length === 0 ? json : { ...json, skipped };
+}
+
+/** Names the properties that `--only` leaves out. */
+export function skippedLines(skipped: readonly string[], { columns, palette }: TextOptions) {
+  if (skipped.length === 0) return [];
+  return wrap(onOneLine(`Left out by --only: ${skipped.join(', ')}.`), columns).map(palette.warn);
+}
+
+/** A trace in a format is for a file or the next program, the verdict for people. */
+function reportStream({ format }: Output): NodeJS.WriteStream {
+  return isExchangeFormat(format) ? process.stderr : process.stdout;
+}
+
+/** What the reader may want to do next. */
+function nextStepText(result: CheckResult, given: CheckInput, output: Output): string | undefined {
+  if (output.format === 'json') return undefined;
+  const { columns } = textOptions(given, reportStream(output));
+  const isShort = isBrief(result, given);
+  if (isShort && result.verdict !== 'violated') {
+    const next = howToBreak(result, given);
+    if (next === undefined) return undefined;
+    // The command stays on one line, to be pasted.
+    const line = `Now break it: ${next}`;
+    return line.length <= columns ? line : `Now break it:\n  ${next}`;
+  }
+  const worst = worstViolation(result);
+  const shown = isShort && worst !== undefined ? { ...result, properties: [worst] } : result;
+  const { format, folder } = output;
+  const flags = (['format', 'theme'] as const).map((name) =>
+    flagFor(name, result.model.protocol.parameters),
+  );
+  // The suggested commands write something else.
+  const argv = given.argv
+    .filter(
+      (word, at, all) => !flags.some((flag) => [word.split('=')[0], all[at - 1]].includes(flag)),
+    )
+    .map(withoutPassword);
+  const hint = replayHint(shown, {
+    argv,
+    folder,
+    spec: given.argument,
+    offersPage: format === 'text',
+  });
+  return hint && `\n${hint}`;
+}
+
+/** The command for the first mutation, if the protocol holds and has one. */
+function howToBreak({ verdict, model }: CheckResult, given: CheckInput): string | undefined {
+  const [mutation] = Object.keys(model.protocol.mutations);
+  const isWhole = verdict === 'holds' && model.mutation === undefined;
+  if (!isWhole || mutation === undefined) return undefined;
+  const isStart = process.env.npm_lifecycle_event === 'start' && given.argv.length <= 2;
+  const command = isStart ? 'npm start --' : `npx faultline check ${given.argument}`;
+  return `${command} --mutation ${mutation}`;
+}
+
+/** Tells how a check that has ended early goes on. */
+function sayHowToContinue(
+  result: CheckResult,
+  saves: FinishedCheck['saves'],
+  stream: NodeJS.WriteStream,
+): void {
+  const { ending, search, symmetry, obsolete } = result;
+  const howToContinue = saves === 'checkpoint' ? continuation(result) : undefined;
+  if (howToContinue !== undefined) {
+    writeLine(stream, `\nTo continue this check, ${howToContinue}.`);
+  } else if (saves === 'cluster' && ending === 'interrupted') {
+    writeLine(process.stderr, '\nTo continue this check, run the same command again.');
+  } else if (
+    saves === 'none' &&
+    ending === 'bytesMax' &&
+    search === 'breadth-first' &&
+    symmetry === 1 &&
+    result.symbolic === undefined &&
+    !(obsolete?.kind === 'dropped' && obsolete.isInferred === true)
+  ) {
+    writeLine(stream, '\nWith --checkpoint <folder>, a check can continue on a larger machine.');
+  }
+}
+
+/** A search with fewer states was cut short on purpose. */
+const largeStatesMin = 10_000;
+
+/** Names the flags that have kept other searches from helping one that didn't finish. */
+function sayWhatElseMayFinish(
+  { isExplored, ending, distinctStates, model }: CheckResult,
+  { alone }: SearchChoice,
+  stream: NodeJS.WriteStream,
+): void {
+  const isCutShort = !isExplored && ending !== 'stopped' && distinctStates >= largeStatesMin;
+  if (!isCutShort || alone.length === 0 || model.processes.length < 2) return;
+  const flags = alone.map((mode) =>
+    mode === 'statesMax' ? 'this limit' : modeFlag(mode, model.protocol.parameters),
+  );
+  const text = `Without ${flags.join(' and ')}, several searches take turns, and one of them may finish.`;
+  writeLine(stream, `\n${wrap(text, textOptions(undefined, stream).columns).join('\n')}`);
+}
+
+/** How to continue a check from its checkpoint. Undefined if it is decided. */
+function continuation({ ending, frontier }: CheckResult): string | undefined {
+  const repeat = 'run the same command with --resume';
+  if (ending === 'statesMax') return `${repeat} and a higher --states-max`;
+  if (ending === 'complete' && frontier > 0) return `${repeat} and a higher --depth-max`;
+  return ending === 'complete' || ending === 'stopped' ? undefined : repeat;
+}
+
+/** Prints a line. */
+export function writeLine(stream: NodeJS.WriteStream, text: string): void {
+  writeOut(`${text}\n`, stream);
+}

@@ -1,0 +1,101 @@
+import type { Budget } from '../../protocol/faults.ts';
+import type { OptionDeclaration } from './declaration.ts';
+import { asNumber, refuse, type WrittenValue } from './options.ts';
+
+/** An option without a value. `--no-` before its name turns it off. */
+export function switchOption(
+  says: string,
+  prefix?: OptionDeclaration['prefix'],
+): OptionDeclaration<boolean> {
+  return {
+    says,
+    ...(prefix && { prefix }),
+    read: (written, name) =>
+      typeof written === 'boolean' ? written : refuse(name, written, 'write it without a value.'),
+  };
+}
+
+/** An option with any text, such as a path. `value` stands for it in the help. */
+export function textOption(value: string, says: string): OptionDeclaration<string> {
+  return { value, says, read: readText };
+}
+
+/** @throws FaultlineError `FL601` unless an option has exactly one value. */
+export function readText(written: WrittenValue, name: string): string {
+  return typeof written === 'string' ? written : refuse(name, written, 'give one value after it.');
+}
+
+/** An option with comma-separated names. */
+export function namesOption(says: string): OptionDeclaration<readonly string[]> {
+  return {
+    value: '<names>',
+    says,
+    read: (written, name) => {
+      const text = readText(written, name);
+      const names = text.split(',').map((word) => word.trim());
+      return names.includes('')
+        ? refuse(name, text, 'give names with commas between them.')
+        : names;
+    },
+  };
+}
+
+/** An option with one of some words. */
+export function choiceOption<const Choice extends string>(
+  value: string,
+  choices: readonly Choice[],
+  says: string,
+): OptionDeclaration<Choice> {
+  return {
+    value,
+    says,
+    read: (written, name) => {
+      const text = readText(written, name);
+      const choice = choices.find((word) => word === text);
+      return choice ?? refuse(name, text, `give one of ${choices.join(', ')}.`);
+    },
+  };
+}
+
+/** An option with a whole number, `min` or more. */
+export function countOption(says: string, min = 1): OptionDeclaration<number> {
+  return {
+    value: '<n>',
+    says,
+    read: (written, name) => readCount(written, name, min, `give a whole number, ${min} or more.`),
+  };
+}
+
+/** An option with a whole number, 0 or more. */
+export function wholeOption(value: string, says: string): OptionDeclaration<number> {
+  return { ...countOption(says, 0), value };
+}
+
+/** An option with the maximum number of faults: a whole number, 0 or more, or `unbounded`. */
+export function budgetOption(says: string): OptionDeclaration<Budget['max']> {
+  const fix = 'give a whole number, 0 or more, or "unbounded".';
+  return {
+    value: '<n>',
+    says,
+    read: (written, name) => (written === 'unbounded' ? written : readCount(written, name, 0, fix)),
+  };
+}
+
+function readCount(written: WrittenValue, name: string, min: number, fix: string): number {
+  const value = asNumber(written);
+  const isCount = typeof value === 'number' && Number.isSafeInteger(value) && value >= min;
+  return isCount ? value : refuse(name, value, fix);
+}
+
+/** An option with any number, 0 or more. */
+export function weightOption(value: string, says: string): OptionDeclaration<number> {
+  return {
+    value,
+    says,
+    read: (written, name) => {
+      const weight = asNumber(written);
+      const isWeight = typeof weight === 'number' && weight >= 0;
+      return isWeight ? weight : refuse(name, weight, 'give a number, 0 or more.');
+    },
+  };
+}

@@ -1,0 +1,52 @@
+import { expect, expectTypeOf, it } from 'vitest';
+import { commands } from '../command-table.ts';
+import type { CheckInput } from '../commands/check-options.ts';
+import type { WalkInput } from '../commands/walk-options.ts';
+import { listOptions } from './declaration.ts';
+import { parseArgv } from './parse-argv.ts';
+
+const syntax = {
+  switches: new Set(['json', 'keepGoing', 'help']),
+  letters: new Map([['h', 'help']]),
+};
+
+it.each([
+  ['--keep-going raft', ['raft'], { keepGoing: true }],
+  ['--json false raft', ['raft'], { json: false }],
+  ['--json=yes raft', ['raft'], { json: 'yes' }],
+  ['--save 007 --job=1e3', [], { save: '007', job: '1e3' }],
+  ['--offset -1e-3 raft', ['raft'], { offset: '-1e-3' }],
+  ['-n=3 -m 4 -h raft', ['raft'], { n: '3', m: '4', help: true }],
+  ['--size --out - raft', ['raft'], { size: true, out: true }],
+  ['--no-heal raft --option:no-restart', ['raft'], { heal: false, 'option:restart': false }],
+  ['--size tiny --size=small', [], { size: ['tiny', 'small'] }],
+  ['--node2-delay 1 --constructor 2', [], { node2Delay: '1', constructor: '2' }],
+  ['--size -- --json -1', ['--json', '-1'], { size: true }],
+])('parses %s', (line, args, options) => {
+  const parsed = parseArgv(line.split(' '), syntax);
+  expect([parsed.args, [...parsed.options]]).toEqual([args, Object.entries(options)]);
+});
+
+it('rejects a value for an option that is turned off', () => {
+  expect(() => parseArgv(['--no-heal=1'], syntax)).toThrow(
+    '"--no-heal" takes no value, but has "1"',
+  );
+});
+
+it('gives no two options of a command the same name', () => {
+  for (const command of commands) {
+    const names = listOptions(command).flatMap(([name, { alias }]) => [name].concat(alias ?? []));
+    expect(names).toEqual([...new Set(names)]);
+  }
+});
+
+it('lets only the declared options of a command compile, each with its type', () => {
+  type Options = CheckInput['options'];
+  expectTypeOf<Options['keepGoing']>().toEqualTypeOf<boolean | undefined>();
+  expectTypeOf<Options['statesMax']>().toEqualTypeOf<number | undefined>();
+  expectTypeOf<Options['loss']>().toEqualTypeOf<number | 'unbounded' | undefined>();
+  expectTypeOf<Options['stuck']>().toEqualTypeOf<'warning' | 'error' | undefined>();
+  expectTypeOf<Options>().not.toHaveProperty('keepGoin');
+  expectTypeOf<CheckInput['written']>().not.toHaveProperty('keepGoin');
+  expectTypeOf<WalkInput['options']>().not.toHaveProperty('statesMax');
+});
