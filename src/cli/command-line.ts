@@ -283,11 +283,11 @@ function joinUses([first, ...more]: readonly WrittenOption[]): WrittenOption | u
 }
 
 /** Rejects `--json=yes`, even if the command never reads the switch. */
-function requireNoValue(command: Command, { written, argv }: AnyInput): void {
+function requireNoValue(command: Command, { written, known, argv }: AnyInput): void {
   for (const [key, option] of listOptions(command)) {
     const { name = key, value } = written[key] ?? {};
     if (option.value !== undefined || typeof value !== 'string') continue;
-    throw takesNoValue(writtenOption(argv, name), value);
+    throw takesNoValue(writtenOption(argv, known.includes(name) ? name : secondName(name)), value);
   }
 }
 
