@@ -171,7 +171,7 @@ function markMoves(system: System, search: BreadthFirst, log: CoverageLog): void
 function markStarts(system: System, log: CoverageLog): void {
   const { model, processes } = system.stateSlots;
   declareRoles(model, log);
-  declareParts(model, log);
+  declareParts(system, log);
   declareFaults(model, log);
   for (const start of model.starts) {
     for (const [index, process] of processes.entries()) {
@@ -533,15 +533,15 @@ export function marksIn(
 }
 
 /** Declares the parts of the charts, and the messages that each role can receive. */
-export function declareParts({ processes }: Model, log: CoverageLog): void {
-  for (const { role, chart } of processes) {
+export function declareParts({ stateSlots }: System, log: CoverageLog): void {
+  for (const { role, chart } of stateSlots.model.processes) {
     for (const { kind, name, transition } of partsOf(chart)) {
       const guard: unknown = transition?.guard;
       log.declare({ kind, role, name, ...(guard !== undefined && { guard: guardText(guard) }) });
     }
     // A stimulus of one process is not a message for the other processes of its role.
-    const alike = processes.filter((other) => other.role === role);
-    const given = new Set(alike.flatMap(({ stimuli }) => stimuli.map(({ type }) => type)));
+    const alike = stateSlots.processes.filter(({ declaration }) => declaration.role === role);
+    const given = new Set(alike.flatMap(({ stimuli }) => stimuli.map(({ event }) => event.type)));
     for (const name of given) log.declare({ kind: 'stimulus', role, name });
     const vocabulary = vocabularyOf(chart);
     const nodes = nodesOf(chart);

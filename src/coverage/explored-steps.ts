@@ -196,7 +196,7 @@ class StepCounts {
     const counts = new Map<string, number>();
     for (const { parts, count } of this.#steps) parts.forEach((part) => add(counts, part, count));
     const log = new CoverageLog();
-    declareParts(this.#system.stateSlots.model, log);
+    declareParts(this.#system, log);
     return log.items().flatMap(({ kind, role, name }) => {
       if (role === null || (kind !== 'state' && kind !== 'transition')) return [];
       return [{ role, kind, name, count: counts.get(partKey({ kind, role, name })) ?? 0 }];

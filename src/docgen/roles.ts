@@ -86,7 +86,12 @@ function roleFacts({ name, part, outline, within }: Charted<Role>, all: number):
   const processes = within.steps.flatMap(({ model }) =>
     model.processes.filter(({ role }) => role === name),
   );
-  const stimuli = new Set(processes.flatMap((process) => process.stimuli.map(({ type }) => type)));
+  // Only a search knows the stimuli that depend on the local state.
+  const found = within.sizes.flatMap(({ coverage }) => coverage?.items ?? []);
+  const stimuli = new Set([
+    ...processes.flatMap((process) => process.stimuli.map(({ type }) => type)),
+    ...found.flatMap((item) => (item.kind === 'stimulus' && item.role === name ? item.name : [])),
+  ]);
   const timers = outline.arrows.filter(({ kind }) => kind === 'after');
   const lengths = constantDelays(chart);
   const delays = [...new Set(timers.map(({ trigger }) => trigger))].map((delay) => {

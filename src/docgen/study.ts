@@ -320,7 +320,10 @@ export function allItems({
   // A stimulus in one size can be a message in another.
   const stimuli = stimuliOf(steps);
   const isStimulus = ({ kind, role, name, exercised }: CoverageItem) =>
-    kind === 'message' && !exercised && stimuli.has(JSON.stringify([role, name]));
+    kind === 'message' &&
+    !exercised &&
+    (stimuli.has(JSON.stringify([role, name])) ||
+      found.has(JSON.stringify(['stimulus', role, name])));
   return [...found.values()].filter((item) => !isStimulus(item));
 }
 

@@ -16,6 +16,7 @@ import {
   processIds,
   type ActorAnswers,
   type AwaitedBy,
+  type ChooseStimuli,
   type IsObsolete,
   type ProcessId,
   type ProcessInfo,
@@ -41,7 +42,10 @@ export interface ProcessDeclaration {
   readonly chart: AnyStateMachine;
   /** The possible inputs. Each one adds initial states. */
   readonly inputs: readonly unknown[];
+  /** Empty if they depend on the local state. `stimuliIn` gives those of a state in both cases. */
   readonly stimuli: readonly { readonly type: string }[];
+  /** The role's function `stimuli`, if it reads the local state of this process. */
+  readonly chooseStimuli?: ChooseStimuli | undefined;
   /** The declared answers of the actors that the chart invokes, by name. */
   readonly actors?: Readonly<Record<string, ActorAnswers>> | undefined;
   readonly durable: readonly string[];
@@ -300,13 +304,50 @@ function processesOf(name: string, role: Role, mutation: Mutation<RoleRecord> | 
       index,
       chart,
       inputs: inputsOf(role, name, info),
-      stimuli: role.stimuliOf(info),
+      ...declaredStimuli(role, name, info),
       ...(role.actors && { actors: role.actors }),
       durable: mutation?.durable?.[name] ?? role.durable,
       awaits: role.awaits,
       ...(role.obsolete && { obsolete: role.obsolete }),
     };
   });
+}
+
+/**
+ * Calls a role's function `stimuli` without a local state. If it doesn't ask for one, its list applies in every state.
+ *
+ * @throws FaultlineError `FL206` if the list depends on chance.
+ */
+function declaredStimuli(
+  { stimuliOf, chooseStimuli }: Role,
+  name: string,
+  info: ProcessInfo,
+): Pick<ProcessDeclaration, 'stimuli' | 'chooseStimuli'> {
+  if (chooseStimuli === undefined) return { stimuli: stimuliOf(info) };
+  let readCount = 0;
+  const get = (): never => {
+    readCount += 1;
+    throw new Error('There is no local state yet.');
+  };
+  const call = (enumerable: boolean) => {
+    const process = { ...info };
+    for (const key of ['context', 'matches', 'hasTag']) {
+      Object.defineProperty(process, key, { enumerable, get });
+    }
+    return withoutClock(() => stimuliOf(process));
+  };
+  // A function that spreads its argument into an event gets the id and the index only.
+  const { value, failure, used } = call(false);
+  if (failure !== undefined && readCount === 0) call(true);
+  if (readCount > 0) return { stimuli: [], chooseStimuli };
+  if (used?.name.startsWith('Math.random') === true) {
+    throw new FaultlineError(
+      'FL206',
+      `The function "stimuli" of role "${name}" reads ${used.name}.`,
+      'return all events that are possible: a check tries each of them.',
+    );
+  }
+  return { stimuli: used === undefined && failure === undefined ? value : stimuliOf(info) };
 }
 
 /** @throws FaultlineError `FL206` if they depend on chance. A time, as in a context that notes its start, is allowed. */

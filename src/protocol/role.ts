@@ -34,6 +34,20 @@ export interface ProcessInfo {
   readonly index: number;
 }
 
+/** A process in one of its local states, as a role's function `stimuli` sees it. */
+export interface ProcessNow<
+  Context = Readonly<Record<string, unknown>>,
+  State = unknown,
+  Tag = string,
+> extends ProcessInfo {
+  readonly context: Context;
+  readonly matches: (state: State) => boolean;
+  readonly hasTag: (tag: Tag) => boolean;
+}
+
+/** Returns the events that can arrive in a local state. Its result is checked when it is called. */
+export type ChooseStimuli = (process: ProcessNow) => unknown;
+
 type Given<Value> = Value | ((process: ProcessInfo) => Value);
 
 /** Input without `recovered`, which Faultline adds when a process restarts. */
@@ -44,8 +58,13 @@ type FirstInput<Chart extends AnyStateMachine> = Omit<InputFrom<Chart>, 'recover
 type InputOf<Chart> = Chart extends AnyStateMachine ? Given<FirstInput<Chart>> : never;
 type InputsOf<Chart> = Chart extends AnyStateMachine ? Given<readonly FirstInput<Chart>[]> : never;
 type StimuliOf<Chart> = Chart extends AnyStateMachine
-  ? Given<readonly (EventFromLogic<Chart> | BareType<EventFromLogic<Chart>>)[]>
+  ? | EventList<Chart>
+    | ((process: ProcessNow<ContextOf<Chart>, StateOf<Chart>, TagOf<Chart>>) => EventList<Chart>)
   : never;
+
+type EventList<Chart extends AnyStateMachine> = readonly (
+  EventFromLogic<Chart> | BareType<EventFromLogic<Chart>>
+)[];
 
 /** The types of the events that need no other fields. */
 type BareType<Event extends EventObject> = Event extends unknown
@@ -157,6 +176,9 @@ export interface RoleOptions<Chart extends AnyStateMachine, Count extends number
   /**
    * Events from the environment. A process can receive one whenever its chart has a transition for it. The type is enough
    * for an event without other fields: `['begin']`.
+   *
+   * A function returns the events that are possible in a local state, and must be pure like a guard:
+   * `({ context }) => context.free.map((seat) => ({ type: 'book', seat }))`.
    */
   readonly stimuli?: StimuliOf<Chart>;
   /**
@@ -191,7 +213,10 @@ export interface Role<
   readonly chart: Chart;
   readonly count: Count;
   readonly inputsOf: (process: ProcessInfo) => readonly unknown[];
+  /** The stimuli of a process that are the same in all its states. */
   readonly stimuliOf: (process: ProcessInfo) => readonly { readonly type: string }[];
+  /** The option `stimuli`, if it is a function. */
+  readonly chooseStimuli?: ChooseStimuli | undefined;
   readonly actors?: Readonly<Record<string, ActorAnswers>> | undefined;
   readonly durable: readonly string[];
   readonly awaits: Readonly<Record<string, AwaitedBy>>;
@@ -305,6 +330,7 @@ export function role<Chart extends AnyStateMachine, Count extends number | undef
       // Anything else is rejected later.
       return Array.isArray(given) ? given.map(asEvent) : (given as never);
     },
+    ...(typeof stimuli === 'function' && { chooseStimuli: stimuli }),
     ...(actors && { actors }),
     durable,
     awaits,

@@ -1,6 +1,6 @@
 import type { EventData } from '../engine/system/action.ts';
 import type { LoggedEvent } from '../traces/logs/logged-event.ts';
-import { runProcess, type RunOptions } from './run-process.ts';
+import { startProcess, type RunOptions } from './run-process.ts';
 import type { TransportFrame, Transport } from './transport.ts';
 
 /** What a process tells the program that started it. */
@@ -13,7 +13,9 @@ export type FromChild =
 /** What the program that started a process tells it. */
 export type ToChild =
   | { readonly kind: 'frame'; readonly frame: TransportFrame }
-  | { readonly kind: 'stimulus'; readonly event: EventData };
+  | { readonly kind: 'stimulus'; readonly event: EventData }
+  /** One of the stimuli that are possible when it takes the step. */
+  | { readonly kind: 'choice'; readonly fraction: number };
 
 /**
  * Runs a process in this program, which `runProtocol` has started. Its messages go to that program, which delivers them.
@@ -29,7 +31,7 @@ export async function runChildProcess(
   // The program that started this one has ended, even if it was killed.
   process.on('disconnect', () => process.exit());
   try {
-    const running = await runProcess({
+    const running = await startProcess({
       ...options,
       transport: parentTransport(tell),
       onEvent: (event) => {
@@ -39,6 +41,7 @@ export async function runChildProcess(
     process.on('message', (message: ToChild) => {
       // `ended` reports an error.
       if (message.kind === 'stimulus') running.send(message.event).catch(() => undefined);
+      if (message.kind === 'choice') running.sendChoice(message.fraction).catch(() => undefined);
     });
     tell({ kind: 'ready' });
     await running.ended;

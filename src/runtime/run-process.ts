@@ -12,6 +12,7 @@ import { hears, unnamed } from '../engine/statechart/chart.ts';
 import { LiveChart, type ChartState } from '../engine/reference/live-chart.ts';
 import { isOwnType, startType } from '../engine/statechart/xstate.ts';
 import { explain } from '../engine/statechart/sandbox.ts';
+import { stimuliIn } from '../engine/statechart/stimuli.ts';
 import type { EventData } from '../engine/system/action.ts';
 import type { LoggedEvent } from '../traces/logs/logged-event.ts';
 import { ProcessTimers } from './process-timers.ts';
@@ -99,7 +100,14 @@ const reportEveryMs = 60_000;
  * @throws FaultlineError `FL701` for an unknown process or missing storage; `FL702` for a log that can't be read or is
  * that of another process; `FL703` if the process is running already.
  */
-export async function runProcess(options: RunOptions): Promise<RunningProcess> {
+export function runProcess(options: RunOptions): Promise<RunningProcess> {
+  return startProcess(options);
+}
+
+/** Like {@link runProcess}, for a program that also plays the environment. */
+export async function startProcess(
+  options: RunOptions,
+): Promise<RunningProcess & Pick<Running, 'sendChoice'>> {
   const model = modelOf(options.protocol, options);
   const declaration = model.processes.find(({ id }) => id === options.process);
   if (declaration === undefined) {
@@ -262,8 +270,26 @@ class Running implements RunningProcess {
   }
 
   send(event: EventData): Promise<void> {
+    return this.#send(() => event);
+  }
+
+  /**
+   * Sends one of the stimuli that are possible when the step has its turn, if there are any.
+   *
+   * @param fraction - Its position in their list: at least 0, and less than 1.
+   */
+  sendChoice(fraction: number): Promise<void> {
+    return this.#send(() => {
+      const stimuli = stimuliIn(this.#declaration, this.#chart.snapshot);
+      return stimuli[Math.floor(fraction * stimuli.length)];
+    });
+  }
+
+  #send(chooseEvent: () => EventData | undefined): Promise<void> {
     return new Promise((resolve, reject) => {
       const take = (): LoggedEvent | undefined => {
+        const event = chooseEvent();
+        if (event === undefined) return undefined;
         const receiver = this.#fullReceiverOn(event);
         if (receiver !== undefined) {
           reject(this.#fullError(receiver));

@@ -199,12 +199,19 @@ class ProtocolRun {
   }
 
   #stimulate(): void {
-    const all = this.#options.model.processes.flatMap(({ id, stimuli }) =>
-      stimuli.filter(({ type }) => type !== nonceType).map((event) => ({ id, event })),
-    );
+    const all = this.#options.model.processes.flatMap(({ id, stimuli, chooseStimuli }) => {
+      // Only the process knows its local state.
+      const messages: readonly ToChild[] =
+        chooseStimuli === undefined
+          ? stimuli
+              .filter(({ type }) => type !== nonceType)
+              .map((event) => ({ kind: 'stimulus', event }))
+          : [{ kind: 'choice', fraction: this.#random.fraction() }];
+      return messages.map((message) => ({ id, message }));
+    });
     const chosen = all[Math.floor(this.#random.fraction() * all.length)];
     if (chosen === undefined) return;
-    this.#tell(chosen.id, { kind: 'stimulus', event: chosen.event });
+    this.#tell(chosen.id, chosen.message);
     this.#after(this.#options.stimulusEveryMs, () => {
       this.#stimulate();
     });

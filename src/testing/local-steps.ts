@@ -180,16 +180,17 @@ function addIgnored(
 ): void {
   const { messageTable, inboxes } = system.stateSlots;
   const process = system.stateSlots.processes[slot]!;
-  const { id, stimuli } = process.declaration;
+  const { id } = process.declaration;
   const seen = new Set<string>();
   for (const value of values) {
     const { local: number, inbox } = system.stateSlots.pair(slot, value);
     const local = process.local(number);
     if (!local.alive || local.paused) continue;
     const isNew = (event: string) => seen.size < seen.add(`${number} ${event}`).size;
-    for (const [at, event] of stimuli.entries()) {
+    for (const [at, trigger] of process.stimuliIn(number).entries()) {
       if (!isNew(`stimulus ${at}`)) continue;
-      const { step } = process.take(number, process.stimuli[at]!);
+      const { step } = process.take(number, trigger);
+      const { event } = trigger;
       if (!step.taken) collector.ignore(local, { kind: 'stimulus', process: id, event }, step);
     }
     if (model.network.delivery !== 'keeps') continue;

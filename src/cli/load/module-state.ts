@@ -12,6 +12,7 @@ import { clocksRead } from '../../engine/statechart/sandbox.ts';
 import { startType } from '../../engine/statechart/xstate.ts';
 import type { LocalState } from '../../engine/statechart/local-state.ts';
 import { stepperOf, type LocalStep, type TakeStep } from '../../engine/statechart/local-step.ts';
+import { stimuliIn } from '../../engine/statechart/stimuli.ts';
 import type { Trigger } from '../../engine/statechart/trigger.ts';
 import { canonical } from '../../protocol/plain-data.ts';
 import type { EventData } from '../../engine/system/action.ts';
@@ -137,7 +138,7 @@ export class ModuleState {
         if (
           protocol.machine !== undefined &&
           changed.length === 0 &&
-          step?.trigger.kind === 'start'
+          step?.trigger?.kind === 'start'
         ) {
           clocksRead(protocol.machine.chart)?.add('the code of the first context');
           continue;
@@ -183,15 +184,17 @@ export class ModuleState {
 
   #dependsOn(
     changed: readonly string[],
-    { process, from, event }: TakenStep,
+    { process, from, event, trigger }: TakenStep,
     when: string,
   ): FaultlineError {
     const state = from && JSON.stringify(from.snapshot.value).replaceAll('"', '');
-    const place = from === undefined ? 'starting' : `in state "${state}" on event "${event.type}"`;
+    const onEvent = trigger === undefined ? '' : ` on event "${event.type}"`;
+    const place = from === undefined ? 'starting' : `in state "${state}"${onEvent}`;
+    const subject = trigger === undefined ? 'The function "stimuli"' : 'The chart';
     const names = changed.map((name) => `"${name}"`).join(' or ');
     return new FaultlineError(
       'FL214',
-      `The chart of ${process}, ${place}, depends on ${names === '' ? 'a variable' : `the variable ${names}`} of a module: ${when} it does something else.`,
+      `${subject} of ${process}, ${place}, depends on ${names === '' ? 'a variable' : `the variable ${names}`} of a module: ${when} it does something else.`,
       'keep the value in the context; what another process knows has to arrive in a message.',
     );
   }
@@ -204,7 +207,8 @@ interface TakenStep {
   readonly from: LocalState | undefined;
   /** The event that the chart receives, or the input of a start. */
   readonly event: EventData;
-  readonly trigger: Trigger;
+  /** Undefined for a call of the role's function `stimuli`. */
+  readonly trigger: Trigger | undefined;
 }
 
 /** The steps of one process: those that start it, and those from each of its states, by its key and the action. */
@@ -252,8 +256,10 @@ function stepsOf({ system }: CheckRun, model: Model): readonly StepsOfProcess[] 
   for (const [slot, table] of stateSlots.processes.entries()) {
     const { runs, slotBase } = stateSlots.tables;
     for (let value = 0; value < system.valueCount(slot); value += 1) {
-      const { alive, state } = table.local(stateSlots.pair(slot, value).local);
-      if (alive && runs[slotBase[slot]! + value]! >= 0) found[slot]!.from.set(state.key, new Map());
+      const { local } = stateSlots.pair(slot, value);
+      const { alive, paused, state } = table.local(local);
+      if (!alive || paused || runs[slotBase[slot]! + value]! < 0) continue;
+      found[slot]!.from.set(state.key, choicesIn(table, local));
     }
   }
   for (const { slot, value, id: number, action } of knownMoves(system)) {
@@ -266,7 +272,7 @@ function stepsOf({ system }: CheckRun, model: Model): readonly StepsOfProcess[] 
       const { recovered } = local.wake!;
       starts.push(startWith(id, { ...(inputs[0] as object), recovered }));
     }
-    const isTried = action.kind === 'stimulus' && found[slot]!.stimuli.length > 0;
+    const isTried = action.kind === 'stimulus' && table.declaration.isSingle !== true;
     const step = local.alive && !isTried ? stepOn(id, table, local, action) : undefined;
     if (step === undefined) continue;
     const { key } = local.state;
@@ -274,6 +280,16 @@ function stepsOf({ system }: CheckRun, model: Model): readonly StepsOfProcess[] 
     from.set(key, ofState.set(number, step));
   }
   return found;
+}
+
+/** The call of a role's function `stimuli` in a local state, and the steps on its result. No action has a negative number. */
+function choicesIn(table: ProcessTable, local: number): Map<number, TakenStep> {
+  const { id, chooseStimuli } = table.declaration;
+  if (chooseStimuli === undefined) return new Map();
+  const { state } = table.local(local);
+  const call = { process: id, from: state, event: { type: 'stimuli' }, trigger: undefined };
+  const steps = table.stimuliIn(local).map(({ event }) => receiving(id, state, event));
+  return new Map([call, ...steps].map((step, index) => [-1 - index, step]));
 }
 
 /** Collects the steps that a monitor takes from now on. Monitors are numbered after the processes. */
@@ -395,18 +411,28 @@ function different(
   return undefined;
 }
 
-function stepsIn(model: Model, index: number): TakeStep {
+/** Repeats what a process or a monitor does in one copy of the modules. */
+interface Repeater {
+  readonly take: TakeStep;
+  /** Undefined for a monitor. */
+  readonly declaration?: ProcessDeclaration;
+}
+
+function stepsIn(model: Model, index: number): Repeater {
   const declaration = model.processes[index];
   if (declaration === undefined) {
-    return stepperOf(model.monitors[index - model.processes.length]!.chart).once;
+    return { take: stepperOf(model.monitors[index - model.processes.length]!.chart).once };
   }
   const { once, step } = stepperOf(declaration.chart).as(declaration.id, declaration);
   // Only compared steps have constants instead of what a single machine makes up anew.
-  return declaration.isSingle === true ? step : once;
+  return { take: declaration.isSingle === true ? step : once, declaration };
 }
 
-function taken(take: TakeStep, step: TakenStep, from: LocalState | undefined) {
+function taken({ take, declaration }: Repeater, step: TakenStep, from: LocalState | undefined) {
   try {
+    if (step.trigger === undefined) {
+      return { result: steadyText(stimuliIn(declaration!, from!.snapshot)), next: undefined };
+    }
     const local = take(from, step.trigger);
     return { result: resultText(local), next: local.next };
   } catch (error) {

@@ -19,6 +19,7 @@ import { publicStart, publicStep } from './public-step.ts';
 import type { LocalStep } from '../statechart/local-step.ts';
 import { partitionText, type Action, type EventData } from '../system/action.ts';
 import { passedStates } from '../statechart/passed-states.ts';
+import { stimuliIn } from '../statechart/stimuli.ts';
 import { awaitingName } from '../system/declared-names.ts';
 import { requireSilent } from '../system/monitor-table.ts';
 import type { StateRecord } from '../system/view.ts';
@@ -682,9 +683,11 @@ function stepOf(state: ReferenceState, process: ReferenceProcess, step: LocalSte
   return { state, process, step, durable: process.state.snapshot.context as Context };
 }
 
-function isStimulus({ declaration }: ReferenceProcess, event: EventData): boolean {
+function isStimulus({ declaration, state }: ReferenceProcess, event: EventData): boolean {
   // The nonces of a real process are random, so no model declares them.
   if (event.type === nonceType) return true;
   const text = canonical(event, 'a stimulus');
-  return declaration.stimuli.some((stimulus) => canonical(stimulus, 'a stimulus') === text);
+  return stimuliIn(declaration, state.snapshot).some(
+    (stimulus) => canonical(stimulus, 'a stimulus') === text,
+  );
 }

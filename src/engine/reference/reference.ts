@@ -16,6 +16,7 @@ import { transportedCopy } from '../../protocol/plain-data.ts';
 import { publicStart } from './public-step.ts';
 import type { Emission, LocalStep } from '../statechart/local-step.ts';
 import type { LocalState } from '../statechart/local-state.ts';
+import { stimuliIn } from '../statechart/stimuli.ts';
 import { cutText, labelOf, partitionText, type Action, type CutStep } from '../system/action.ts';
 import { choicesFrom, resultsInAnyOrder } from '../system/any-order.ts';
 import { monitorStart } from '../system/monitor-table.ts';
@@ -290,7 +291,9 @@ function candidatesOf(
 ): readonly Action[] {
   const byNetwork = state.letters.flatMap((queued) => choicesOf(model, state, queued));
   const byProcess = state.processes.flatMap((process): Action[] => {
-    const { id, stimuli } = process.declaration;
+    const { id } = process.declaration;
+    const stimuli =
+      process.wake === undefined ? stimuliIn(process.declaration, process.state.snapshot) : [];
     return [
       ...process.state.timers.map((timer): Action => {
         return { kind: 'timeout', process: id, timer: names.nameOf(process, timer) };

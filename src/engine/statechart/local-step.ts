@@ -134,12 +134,7 @@ export function stepperOf(
   const hasAlways = nodesOf(machine).some(({ always }) => (always?.length ?? 0) > 0);
   const assumed = assumedIn(machine);
   const unfailing = neverFailing(machine);
-  // A chart that catches errors, or writes with `Reflect`, hides that it writes to frozen data.
-  const hidesWrites = hasCode(
-    [chart.config, chart.implementations],
-    ['catch', 'finally', 'Reflect'],
-    (node) => node.type === 'TryStatement' || refersTo(node, 'Reflect'),
-  );
+  const isHiding = hidesWrites([chart.config, chart.implementations]);
   const known = new KnownStates(machine);
   const transition = transitionUnlessIgnored(machine);
   let steps = 0;
@@ -148,7 +143,7 @@ export function stepperOf(
     steps += 1;
     const onType = (stepsOnType.get(type) ?? 0) + 1;
     stepsOnType.set(type, onType);
-    if (onType <= recheckFirst / 64 || hidesWrites || noticesAllWrites()) return 'on copies';
+    if (onType <= recheckFirst / 64 || isHiding || noticesAllWrites()) return 'on copies';
     if (steps > recheckFirst && steps % recheckEvery !== 0) return undefined;
     return onType % 16 === 0 ? 'on copies' : 'on originals';
   };
@@ -215,6 +210,15 @@ export function stepperOf(
     };
   };
   return stepperAs(chart.id);
+}
+
+/** Whether a declaration has code that catches errors or writes with `Reflect`, which hides a write to frozen data. */
+export function hidesWrites(declared: unknown): boolean {
+  return hasCode(
+    declared,
+    ['catch', 'finally', 'Reflect'],
+    (node) => node.type === 'TryStatement' || refersTo(node, 'Reflect'),
+  );
 }
 
 /** The events on which single machines change their data in place, by the configuration of the machine. */

@@ -31,7 +31,12 @@ export function attempt<Value>(place: Place, compute: () => Value): Value {
   const isEndless = failure?.error instanceof FaultlineError && failure.error.code === 'FL209';
   if (used !== undefined && !isEndless && (used.kind !== 'listener' || failure === undefined)) {
     const { code, describe, fix } = refusals[used.kind];
-    throw new FaultlineError(code, `${placeText(place)} ${describe(used.name)}`, fix);
+    const isChoice = used.kind === 'clock' && place.stimuliOfRole !== undefined;
+    throw new FaultlineError(
+      code,
+      `${placeText(place)} ${describe(used.name)}`,
+      isChoice ? 'return all events that are possible: a check tries each of them.' : fix,
+    );
   }
   if (failure !== undefined) throw explain(place, failure.error);
   return value;
@@ -169,19 +174,23 @@ export function explain(place: Place, error: unknown): FaultlineError {
     return toError(
       'FL207',
       `changes its context, its input or an event in place: ${message}.`,
-      'return the new value from assign() instead: assign({ list: ({ context }) => [...context.list, item] }).',
+      place.stimuliOfRole === undefined
+        ? 'return the new value from assign() instead: assign({ list: ({ context }) => [...context.list, item] }).'
+        : 'change a copy instead: [...context.list].sort().',
     );
+  }
+  return toError('FL203', `threw an error: ${message}`, fixForThrowing(place, message));
+}
+
+function fixForThrowing({ from, stimuliOfRole }: Place, message: string): string {
+  if (stimuliOfRole !== undefined) return 'correct it; it must work in every state of the process.';
+  if (from === undefined) {
+    return 'correct the context or the entry action; to give the chart an input, write role(chart, { input: { … } }).';
   }
   const lacksEvent = /of undefined|is undefined/.test(message)
     ? " If it gets the event as its second argument, refer to it by withEvent('name')."
     : '';
-  return toError(
-    'FL203',
-    `threw an error: ${message}`,
-    place.from === undefined
-      ? 'correct the context or the entry action; to give the chart an input, write role(chart, { input: { … } }).'
-      : `correct the guard or action; it must work for every event that can arrive here.${lacksEvent}`,
-  );
+  return `correct the guard or action; it must work for every event that can arrive here.${lacksEvent}`;
 }
 
 /** An implementation of each kind that a chart can name. */
@@ -209,12 +218,17 @@ export interface Place {
   /** The local state before the step; undefined when the process starts. */
   readonly from: Pick<LocalState, 'snapshot'> | undefined;
   readonly event: EventObject;
+  /** The name of a role, if its function `stimuli` runs instead of a step. */
+  readonly stimuliOfRole?: string;
 }
 
 /** The start of an error message: `Chart "server", in state "idle" on event "request",`. */
-export function placeText({ chart, from, event }: Place): string {
+export function placeText({ chart, from, event, stimuliOfRole }: Place): string {
   if (from === undefined) return `Chart "${chart.id}", starting,`;
   const state = JSON.stringify(from.snapshot.value).replaceAll('"', '');
+  if (stimuliOfRole !== undefined) {
+    return `The function "stimuli" of role "${stimuliOfRole}", in state "${state}",`;
+  }
   return `Chart "${chart.id}", in state "${state}" on event "${event.type}",`;
 }
 

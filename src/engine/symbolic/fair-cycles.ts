@@ -1,7 +1,7 @@
 import { acceptingCycles } from '../explore/liveness/fair-components.ts';
 import type { Pausable } from '../explore/pausable.ts';
 import { getOrMake } from '../system/merging.ts';
-import { ActionClasses, type ProcessFairness } from '../verdict/fairness.ts';
+import { ActionClasses, requireFoundFields, type ProcessFairness } from '../verdict/fairness.ts';
 import { needsTime, tickClasses } from '../verdict/time.ts';
 import { none } from './diagrams.ts';
 import { MoveSet } from './move-set.ts';
@@ -44,6 +44,7 @@ export class FairCycles {
     const { moves } = space.steps;
     this.#space = space;
     this.#onRound = onRound;
+    requireFoundFields(system, fairness);
     this.classes = new ActionClasses(system, fairness);
     this.ticks = tickClasses(system, this.classes);
     this.#enabling = this.#byClass(moves, (action) => this.classes.of(action));

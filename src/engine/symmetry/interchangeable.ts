@@ -119,9 +119,12 @@ export class Interchangeability {
     if (!alive || paused) return;
     const there = processes[exchange.permutation.places[process]!]!;
     const offered = new Set(there.offersIn(exchange.local(process, local)));
+    // A function `stimuli` can write the keys of equal events in several orders.
+    const isOffered = (image: Trigger) =>
+      offered.has(image) || [...offered].some((other) => there.triggerLike(other) === image);
     for (const trigger of table.offersIn(local)) {
       const image = this.#triggerImage(process, trigger, exchange);
-      if (offered.has(image) || !mayTake(table, local, trigger)) continue;
+      if (offered.has(image) || !mayTake(table, local, trigger) || isOffered(image)) continue;
       const [own, missing] = [table.actionOn(trigger), there.actionOn(image)];
       throw notInterchangeable(
         own.kind === 'stimulus'

@@ -94,6 +94,18 @@ export function eventsIn({ config, implementations, events, root }: Chart, name:
   };
 }
 
+/** @throws FaultlineError `FL104` if the chart of a role has no transition for the type of one of its stimuli. */
+export function requireKnownStimulus(model: Model, role: string, type: string): void {
+  requireKnownName(model, {
+    name: type,
+    use: `The stimuli of "${role}" name the event`,
+    code: 'FL104',
+    role,
+    namesIn: eventsIn,
+    isMeant: matchesType,
+  });
+}
+
 /**
  * Checks the names that roles use for parts of their charts: stimuli, awaited timers and durable keys.
  *
@@ -112,10 +124,9 @@ export function requireRoleNames(model: Model, contextOf: (index: number) => obj
         requireKnownName(model, { name, use, code: 'FL104', role, namesIn, isMeant });
       }
     };
-    require(stimuli.map(({ type }) => type), `The stimuli of "${role}" name the event`, {
-      namesIn: eventsIn,
-      isMeant: matchesType,
-    });
+    for (const type of new Set(stimuli.map((event) => event.type))) {
+      requireKnownStimulus(model, role, type);
+    }
     require(Object.keys(awaits), `"awaits" of "${role}" names the timer`, {
       namesIn: timerNamesIn,
       isMeant: isTimerCalled,

@@ -32,6 +32,7 @@ import { Forms, getOrMake, Merging, type Form, type Trial } from './merging.ts';
 import type { MessageTable } from './network.ts';
 import { Interner } from './slot-tables.ts';
 import { StepTable, type KnownSteps } from './step-table.ts';
+import { StimulusTable, type Stimulus } from './stimulus-table.ts';
 
 /** The part of a global state that belongs to one process. */
 export interface ProcessState {
@@ -135,8 +136,9 @@ export class ProcessTable {
   /** For each local state, its steps, unless they follow from those of its chart at once: see {@link #isPlain}. */
   readonly #outcomes = new Map<number, Map<Trigger, NumberedStep>>();
   readonly #starts: NumberedStep[] = [];
-  /** The declared stimuli. */
-  readonly stimuli: readonly Trigger[];
+  readonly #stimuli: StimulusTable;
+  /** The number of stimuli that {@link #triggers} has. */
+  #stimuliWritten = 0;
   /** All triggers except messages, by their text. */
   readonly #triggers = new Map<string, Trigger>();
   /** Called with each step from a local state when it is first taken. */
@@ -149,13 +151,14 @@ export class ProcessTable {
     stepper: Stepper,
     model: Pick<Model, 'time' | 'faults'>,
     merging = Merging.none,
+    stimuli = new StimulusTable(declaration),
   ) {
     this.#recovered = new Forms(declaration.role, merging);
     // The inputs are created once, so a chart gets the same objects each time it starts.
     noteConstant(declaration.inputs);
     this.declaration = declaration;
-    this.stimuli = declaration.stimuli.map((event) => ({ kind: 'event', event }));
-    this.#steps = new StepTable(declaration.role, declaration.chart, merging, this.stimuli);
+    this.#stimuli = stimuli;
+    this.#steps = new StepTable(declaration.role, declaration.chart, merging, this.#stimuli);
     this.vocabulary = vocabularyOf(declaration.chart, declaration.role);
     this.#stepper = stepper;
     this.#model = model;
@@ -188,12 +191,22 @@ export class ProcessTable {
     return this.#locals.values.length;
   }
 
+  /** The stimuli that the role lists, or that its function has returned so far. */
+  get stimuli(): readonly Stimulus[] {
+    return this.#stimuli.all;
+  }
+
+  /** The stimuli that can arrive in a local state, if it is awake. The chart may ignore them. */
+  stimuliIn(local: number): readonly Stimulus[] {
+    return this.#knownFrom(local).stimuli;
+  }
+
   /** The stimuli and the answers of actors that can arrive in a local state, if it is awake. The chart may ignore them. */
   offersIn(local: number): readonly Trigger[] {
     const { answers } = this.local(local).state;
-    if (answers.length === 0) return this.stimuli;
+    if (answers.length === 0) return this.stimuliIn(local);
     return [
-      ...this.stimuli,
+      ...this.stimuliIn(local),
       ...answers.map((answer) => this.triggerLike({ kind: 'answer', answer })),
     ];
   }
@@ -218,7 +231,7 @@ export class ProcessTable {
         const step = steps.get(trigger);
         return step?.next.key === steps.state.key && step.emissions.some(sends);
       });
-    return this.declaration.stimuli[this.stimuli.findIndex(isEndless)]?.type;
+    return this.stimuli.find(isEndless)?.event.type;
   }
 
   /** The initial step for each possible input, in the order of the declaration. */
@@ -285,7 +298,8 @@ export class ProcessTable {
   /** The trigger of this process with the same data, which is always the same object. */
   triggerLike(trigger: Trigger): Trigger {
     if (trigger.kind === 'start') return trigger;
-    for (const own of trigger.kind === 'event' ? this.stimuli : []) {
+    while (trigger.kind === 'event' && this.#stimuliWritten < this.stimuli.length) {
+      const own = this.stimuli[this.#stimuliWritten++]!;
       getOrMake(this.#triggers, triggerText(own), () => own);
     }
     return getOrMake(this.#triggers, triggerText(trigger), () => trigger);
@@ -303,8 +317,10 @@ export class ProcessTable {
         return { kind: 'answer', process, ...trigger.answer };
       case 'event': {
         const event: EventData = trigger.event;
-        if (this.stimuli.includes(trigger)) return { kind: 'stimulus', process, event };
         const { from, ...message } = event;
+        // The image of a stimulus under symmetry may not have been offered yet.
+        const isStimulus = from === undefined || this.#stimuli.indexOf(trigger) !== undefined;
+        if (isStimulus) return { kind: 'stimulus', process, event };
         return { kind: 'deliver', process, from: String(from), message };
       }
     }
@@ -396,8 +412,8 @@ export class ProcessTable {
 
   /** Whether merged forms differ only in the order of keys, which the process is proved to ignore. */
   get isMergeProved(): boolean {
-    const { chart, inputs, awaits, obsolete, isSingle } = this.declaration;
-    const declared = [chart.config, chart.implementations, inputs, awaits, obsolete];
+    const { chart, inputs, awaits, obsolete, chooseStimuli, isSingle } = this.declaration;
+    const declared = [chart.config, chart.implementations, inputs, awaits, obsolete, chooseStimuli];
     return (
       isSingle !== true &&
       !hasActors(chart) &&
@@ -430,11 +446,11 @@ export class ProcessTable {
       },
       take: (state, trigger) => this.#attempt(state, trigger, this.#stepper.once),
       textOf: (step) => this.#textNow(step, surroundings),
-      // The context that a crash would leave, and the processes that the timers await.
-      restingText: ({ snapshot }) => {
-        const context = snapshot.context as Context;
+      // The context that a crash would leave, the processes that the timers await, and the stimuli.
+      restingText: (state) => {
+        const context = state.snapshot.context as Context;
         const awaited = awaits.map((of) => [...of({ ...this.declaration, context })]);
-        return `${this.#durableNow(context)} ${JSON.stringify(awaited)}`;
+        return `${this.#durableNow(context)} ${JSON.stringify(awaited)} ${this.#stimuli.textIn(state)}`;
       },
     });
     for (const durable of this.#recovered.all) {
@@ -486,14 +502,18 @@ export class ProcessTable {
 
   /** The step of the chart, which is computed if it is new. */
   #stepOn(local: number, trigger: Trigger): LocalStep {
-    while (this.#stepsFrom.length <= local) this.#stepsFrom.push(undefined);
-    const steps = (this.#stepsFrom[local] ??= this.#steps.from(this.local(local).state));
+    const steps = this.#knownFrom(local);
     const known = steps.get(trigger);
     if (known !== undefined) return known;
     const computed = this.#computed(this.#attempt(steps.state, trigger));
     const step = computed.taken ? this.#steps.shared(computed) : computed;
     steps.set(trigger, step);
     return step;
+  }
+
+  #knownFrom(local: number): KnownSteps {
+    while (this.#stepsFrom.length <= local) this.#stepsFrom.push(undefined);
+    return (this.#stepsFrom[local] ??= this.#steps.from(this.local(local).state));
   }
 
   /** Computes a step. If the process records errors, one that throws is not enabled. */

@@ -1,3 +1,4 @@
+import { ExactTexts } from '../../protocol/exact-texts.ts';
 import type { ProcessDeclaration } from '../../protocol/model.ts';
 import { ignoresEntryOrder } from '../statechart/entry-order.ts';
 import type { LocalState } from '../statechart/local-state.ts';
@@ -61,6 +62,7 @@ export class SharedSteps {
   #caching(process: ProcessDeclaration, stepper: Stepper): Stepper {
     const passed = getOrMake(this.#passed, process.role, () => new Set<readonly ChartPart[]>());
     const known = new Map<string, Map<unknown, KnownStep>>();
+    const texts = new ExactTexts();
     let count = 0;
     let ignoresOrder = ignoresEntryOrder(process.chart);
     const cached =
@@ -71,7 +73,7 @@ export class SharedSteps {
           ignoresOrder = !ignoresOrder;
           known.clear();
         }
-        const key = keyOf(process, trigger);
+        const key = keyOf(process, trigger, texts);
         const found = from && known.get(from.form)?.get(key);
         if (found !== undefined) {
           this.reused += 1;
@@ -101,14 +103,25 @@ function stepFrom(state: LocalState, { from, step }: KnownStep): LocalStep {
   return step === stillStep(from) ? stillStep(state) : { ...step, next: state };
 }
 
-const messageTexts = new WeakMap<Trigger, string>();
+const eventTexts = new WeakMap<Trigger, string>();
 
 /** What identifies a trigger in all searches. Undefined for those whose steps aren't kept. */
-function keyOf({ stimuli }: ProcessDeclaration, trigger: Trigger): unknown {
+function keyOf(
+  { stimuli, chooseStimuli }: ProcessDeclaration,
+  trigger: Trigger,
+  texts: ExactTexts,
+): unknown {
   if (trigger.kind === 'timer') return `timer ${trigger.id}`;
   if (trigger.kind !== 'event') return undefined;
   if (stimuli.includes(trigger.event)) return trigger.event;
-  const text = messageTexts.get(trigger) ?? JSON.stringify(trigger.event);
-  messageTexts.set(trigger, text);
+  let text = eventTexts.get(trigger);
+  if (text === undefined) {
+    // Unlike a message, a stimulus may contain what JSON leaves out.
+    text =
+      chooseStimuli === undefined
+        ? JSON.stringify(trigger.event)
+        : texts.ofAll([[trigger.event, 'an event']]).exact;
+    eventTexts.set(trigger, text);
+  }
   return text;
 }

@@ -42,6 +42,7 @@ import {
   type EffectParts,
   type Operator,
 } from './slot-tables.ts';
+import { StimulusTable } from './stimulus-table.ts';
 
 const noEffects: readonly Effect[] = [];
 
@@ -164,12 +165,14 @@ export class StateSlots {
     this.merging = merging;
     const steppers = new Map<unknown, Stepper>();
     this.processes = model.processes.map((declaration) => {
+      const stimuli = new StimulusTable(declaration, model);
       const shared = sharedStepper(declaration);
-      if (shared !== undefined) return new ProcessTable(declaration, shared, model, merging);
+      if (shared !== undefined)
+        return new ProcessTable(declaration, shared, model, merging, stimuli);
       const { chart, id, role } = declaration;
       const stepper = steppers.get(chart) ?? stepperOf(chart, { ...recheck, name: role });
       steppers.set(chart, stepper);
-      return new ProcessTable(declaration, stepper.as(id, declaration), model, merging);
+      return new ProcessTable(declaration, stepper.as(id, declaration), model, merging, stimuli);
     });
     this.monitors = model.monitors.map((declaration) => new MonitorTable(declaration, merging));
     this.messageTable = new MessageTable(

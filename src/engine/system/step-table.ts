@@ -6,55 +6,62 @@ import { localState, type LocalState } from '../statechart/local-state.ts';
 import { stillStep, type LocalStep } from '../statechart/local-step.ts';
 import type { Trigger } from '../statechart/trigger.ts';
 import { Forms, getOrMake, type Merging, type Trial } from './merging.ts';
+import type { Stimulus, StimulusTable } from './stimulus-table.ts';
 
 /** The steps computed so far from one state and those that are merged with it. */
 export class KnownSteps {
   readonly state: LocalState;
   /** For each trigger, or none, how many merged forms were compared: see `Trial`. */
   compared: Map<Trigger | undefined, number[]> | undefined;
-  readonly #stimuli: Stimuli;
+  readonly #table: StimulusTable | undefined;
+  #stimuli: readonly Stimulus[] | undefined;
   /** The number of stimuli that were tried in their order. Most are ignored in most states, and aren't stored. */
   #tried = 0;
-  /** The others among these: an index, then its step. A Map would take three times the memory. */
-  #offered: (number | LocalStep)[] = [];
+  /** The others among these: a trigger, then its step. A Map would take three times the memory. */
+  #offered: (Trigger | LocalStep)[] = [];
   /** All further steps. */
   #steps: Map<Trigger, LocalStep> | undefined;
 
-  constructor(state: LocalState, stimuli: Stimuli) {
+  constructor(state: LocalState, table: StimulusTable | undefined) {
     this.state = state;
-    this.#stimuli = stimuli;
+    this.#table = table;
+  }
+
+  /** The stimuli that can arrive in the state. A search tries them in this order. */
+  get stimuli(): readonly Stimulus[] {
+    return (this.#stimuli ??= this.#table?.offeredIn(this.state) ?? []);
   }
 
   /** The step on a trigger, if it is known. */
   get(trigger: Trigger): LocalStep | undefined {
     const step = this.#steps?.get(trigger);
-    if (step !== undefined) return step;
-    const index = this.#stimuli.get(trigger);
-    if (index === undefined || index >= this.#tried) return undefined;
-    const at = this.#offered.indexOf(index);
-    return at < 0 ? stillStep(this.state) : (this.#offered[at + 1] as LocalStep);
+    const stimuli = this.#stimuli;
+    if (step !== undefined || this.#tried === 0 || stimuli![this.#tried] === trigger) return step;
+    const known = this.#table!.indexOf(trigger);
+    if (known === undefined) return undefined;
+    const at = this.#offered.indexOf(trigger);
+    if (at >= 0) return this.#offered[at + 1] as LocalStep;
+    const index = stimuli === this.#table!.all ? known : stimuli!.indexOf(trigger as Stimulus);
+    return index >= 0 && index < this.#tried ? stillStep(this.state) : undefined;
   }
 
   /** Adds the step on a trigger. */
   set(trigger: Trigger, step: LocalStep): void {
-    if (this.#stimuli.get(trigger) !== this.#tried) {
+    if (this.#stimuli?.[this.#tried] !== trigger) {
       (this.#steps ??= new Map()).set(trigger, step);
       return;
     }
-    if (step.taken || step !== stillStep(this.state)) this.#offered.push(this.#tried, step);
+    if (step.taken || step !== stillStep(this.state)) this.#offered.push(trigger, step);
     this.#tried += 1;
     // A list that has grown has spare room.
-    if (this.#tried === this.#stimuli.size) this.#offered = this.#offered.slice();
+    if (this.#tried === this.#stimuli.length) this.#offered = this.#offered.slice();
   }
 
   /** The triggers of all known steps. */
   get triggers(): readonly Trigger[] {
-    return [...[...this.#stimuli.keys()].slice(0, this.#tried), ...(this.#steps?.keys() ?? [])];
+    return [...(this.#stimuli?.slice(0, this.#tried) ?? []), ...(this.#steps?.keys() ?? [])];
   }
 }
-
-/** The index of each stimulus. A search tries them in this order. */
-type Stimuli = ReadonlyMap<Trigger, number>;
 
 /** The maximum number of steps to one state that others are compared with. */
 const arrivalsMax = 8;
@@ -78,7 +85,7 @@ export class StepTable {
   readonly #chart: ProcessDeclaration['chart'];
   /** Whether the chart was known to ignore the order of entry when the search began. */
   readonly #ignoresOrder: boolean;
-  readonly #stimuli: Stimuli;
+  readonly #stimuli: StimulusTable | undefined;
   /** By the number of the state. */
   readonly #known = new Map<number, KnownSteps>();
   /** By the number of a state, some steps that lead to it without an emission. */
@@ -89,9 +96,9 @@ export class StepTable {
     owner: string,
     chart: ProcessDeclaration['chart'],
     merging: Merging,
-    stimuli: readonly Trigger[] = [],
+    stimuli?: StimulusTable,
   ) {
-    this.#stimuli = new Map(stimuli.map((trigger, index) => [trigger, index]));
+    this.#stimuli = stimuli;
     this.forms = new Forms(owner, merging);
     this.#chart = chart;
     this.#ignoresOrder = ignoresEntryOrder(chart);

@@ -102,7 +102,10 @@ export class System {
   get assumed(): readonly string[] {
     const { processes, monitors, model } = this.stateSlots;
     const tables = [...processes, ...monitors];
-    const charts = tables.map(({ declaration }) => declaration.chart);
+    const charts = [
+      ...tables.map(({ declaration }) => declaration.chart),
+      ...model.processes.map(({ chooseStimuli }) => chooseStimuli),
+    ];
     const variables = changingVariables([charts, model.properties, model.protocol.constraint]);
     const writes = variables.map((name) => `the writes to the outer variable ${name}`);
     return [...new Set([...tables.flatMap(({ assumed }) => [...assumed]), ...writes])].sort();

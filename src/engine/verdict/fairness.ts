@@ -1,6 +1,6 @@
 import { FaultlineError } from '../../errors.ts';
 import { FairnessJudge, type FairClasses } from '../explore/liveness/fairness.ts';
-import type { Model } from '../../protocol/model.ts';
+import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
 import { didYouMean } from '../../protocol/nearest.ts';
 import { isFairKind, type ActionClass, type Fairness } from '../../protocol/property.ts';
 import { hasActors, matchesType } from '../statechart/chart.ts';
@@ -42,7 +42,13 @@ export function fairnessByProcess(
     }
     if (of.kind === 'stimulus') {
       requireReceived(model, 'event', of.event);
-      requireFields(model, of);
+      // The stimuli of a function are known only after a search: see `requireFoundFields`.
+      if (model.processes.every(({ chooseStimuli }) => chooseStimuli === undefined)) {
+        requireFields(
+          model.processes.flatMap(({ stimuli }) => stimuli),
+          of,
+        );
+      }
     }
     if (of.kind === 'timeout' && of.timer !== undefined) {
       requireKnownName(model, {
@@ -89,12 +95,26 @@ function requireReceived(model: Model, what: 'message' | 'event', type: string |
   });
 }
 
-/** Requires that the stimuli of an assumption have the fields that `each` names, if the model has any such stimuli. */
-function requireFields(model: Model, { event, each }: StimulusClass): void {
+/**
+ * Checks the fields that `each` names against the stimuli that a complete search has found.
+ *
+ * @throws FaultlineError `FL303` for a field that none has.
+ */
+export function requireFoundFields(
+  { stateSlots }: System,
+  fairness: readonly ProcessFairness[],
+): void {
+  const found = stateSlots.processes.flatMap(({ stimuli }) => stimuli.map(({ event }) => event));
+  for (const { of } of fairness) if (of.kind === 'stimulus') requireFields(found, of);
+}
+
+/** Requires that the stimuli of an assumption have the fields that `each` names, if there are any such stimuli. */
+function requireFields(
+  stimuli: ProcessDeclaration['stimuli'],
+  { event, each }: StimulusClass,
+): void {
   if (typeof each !== 'object') return;
-  const meant = model.processes.flatMap(({ stimuli }) =>
-    stimuli.filter(({ type }) => isMeant(event, type)),
-  );
+  const meant = stimuli.filter(({ type }) => isMeant(event, type));
   const known = [...new Set(meant.flatMap((stimulus) => Object.keys(stimulus)))];
   const unknown = each.find((field) => !known.includes(field));
   if (unknown === undefined || meant.length === 0) return;
@@ -113,7 +133,8 @@ function requireFields(model: Model, { event, each }: StimulusClass): void {
 /** Whether a process can ever take actions of this class. */
 function mayAct(model: Model, { kind }: ActionClass, id: string): boolean {
   const process = model.processes.find((one) => one.id === id);
-  if (kind === 'stimulus') return process?.stimuli.length !== 0;
+  if (kind === 'stimulus')
+    return process?.stimuli.length !== 0 || process.chooseStimuli !== undefined;
   if (kind === 'answer') return process !== undefined && hasActors(process.chart);
   if (kind === 'resume') return model.faults.pause !== undefined;
   return kind !== 'restart' || model.faults.crash?.restart === true;

@@ -27,6 +27,7 @@ import type { System } from '../system/system.ts';
 import { findGoalTrap } from './always-reachable.ts';
 import {
   ActionClasses,
+  requireFoundFields,
   judgeCycle,
   type FairnessJudgement,
   type ProcessFairness,
@@ -192,6 +193,9 @@ export class LivenessCheck {
   *#structure(open: readonly OpenProperty[]): Pausable<Structure, Bytes> {
     const system = this.#system;
     const found = this.#search.explored;
+    if (found.expandedCount === found.store.count) {
+      for (const { property } of open) requireFoundFields(system, property.fairness);
+    }
     for (;;) {
       const { computed } = system;
       const classes = new Map<string, FairClasses>();

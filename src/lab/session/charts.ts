@@ -25,6 +25,8 @@ export interface GuardSurroundings {
   readonly enabled: readonly Enabled[];
   /** The stimuli that each process accepts, by the id of the process. */
   readonly stimuli: ReadonlyMap<string, readonly string[]>;
+  /** The ids of the processes whose stimuli depend on their local state. */
+  readonly choosers: readonly string[];
   /** The result of a transition's guard with the values it read; undefined without a guard. */
   readonly guardOf: (process: string, arrow: OutlineArrow) => ShownGuard | undefined;
 }
@@ -36,6 +38,7 @@ export function guardSurroundings({ model, state, enabled }: Step): GuardSurroun
     record: state,
     enabled,
     stimuli: new Map(processes.map(({ id, stimuli }) => [id, stimuli.map(({ type }) => type)])),
+    choosers: processes.flatMap(({ id, chooseStimuli }) => (chooseStimuli ? id : [])),
     guardOf: (id, arrow) => {
       const reading = guardNow(model, id, arrow, around);
       if (reading === undefined) return undefined;
@@ -97,9 +100,9 @@ function whyNoEvent(chart: ChartNow, arrow: OutlineArrow, around: GuardSurroundi
       : guardIsFalse(arrow, chart, around);
   }
   const isSent = around.record.messages.some(({ to, type }) => to === id && type === trigger);
-  return isSent
-    ? `${trigger} is in flight, but cannot be delivered now`
-    : `no ${trigger} is in flight to ${id}`;
+  if (isSent) return `${trigger} is in flight, but cannot be delivered now`;
+  const noChoice = around.choosers.includes(id) ? ', and the environment cannot send one now' : '';
+  return `no ${trigger} is in flight to ${id}${noChoice}`;
 }
 
 function whyNoTimeout(chart: ChartNow, arrow: OutlineArrow, around: GuardSurroundings): string {

@@ -6,6 +6,7 @@ import { nodesOf } from '../../engine/statechart/chart.ts';
 import { canonical, jsonData } from '../../protocol/plain-data.ts';
 import { publicStart, publicStep } from '../../engine/reference/public-step.ts';
 import type { LocalStep } from '../../engine/statechart/local-step.ts';
+import { stimuliIn } from '../../engine/statechart/stimuli.ts';
 import { labelOf, type Action, type EventData } from '../../engine/system/action.ts';
 import {
   channelOf,
@@ -161,7 +162,7 @@ export class EventExplainer {
     const { state, missing, unlogged } = explanation;
     const process = processIn(state, id);
     if (process.wake !== undefined || this.#unsettled(explanation, id).length > 0) return [];
-    const { stimuli } = process.declaration;
+    const stimuli = stimuliIn(process.declaration, process.state.snapshot);
     const isHidden = (kind: OptionalKind) => this.isHidden(id, kind);
     const timers = [
       ...new Set(process.state.timers.map((timer) => this.#names.nameOf(process, timer))),
@@ -359,7 +360,7 @@ export class EventExplainer {
         if (!isHandled) return { ...explanation, before: state, steps: [] };
         return (
           this.#after(explanation, [{ kind: 'stimulus', process: id, event: event.event }]) ??
-          `${id} handles ${JSON.stringify(event.event)}, which the protocol does not declare as a stimulus.`
+          `${id} handles ${JSON.stringify(event.event)}, which the protocol does not declare as a stimulus${processIn(explanation.state, id).declaration.chooseStimuli === undefined ? '' : ' in this state'}.`
         );
       }
       case 'received': {

@@ -1,0 +1,74 @@
+import { checkSync, type CheckResult, type Protocol } from '#faultline';
+import fc from 'fast-check';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { depthWithin, findingsOf } from './comparison.ts';
+import { contradictions, modes, plainCheck } from './modes.ts';
+import { naiveSearch } from './naive-search.ts';
+import { protocolFromSketch } from './protocol-from-sketch.ts';
+import { protocolSketch, type ProtocolSketch, type RuleSketch } from './protocol-sketch.ts';
+
+const statesMax = 300;
+
+/** A random protocol whose function `stimuli` offers `go` at one count only. */
+function withFunction(sketch: ProtocolSketch, count: number): Protocol {
+  const protocol = protocolFromSketch(sketch);
+  const rolesFor: Protocol['rolesFor'] = (parameters) =>
+    Object.fromEntries(
+      Object.entries(protocol.rolesFor(parameters)).map(([name, role]) => {
+        const listed = role.stimuliOf({ id: name, index: 0 });
+        const chooseStimuli = (process: object) => {
+          const { context } = process as { readonly context: { readonly count: number } };
+          return listed.filter(({ type }) => type !== 'go' || context.count === count);
+        };
+        return [name, { ...role, stimuliOf: chooseStimuli, chooseStimuli }];
+      }),
+    );
+  return { ...protocol, rolesFor };
+}
+
+/** The same protocol with a list of stimuli, and the condition in its guards. */
+function withGuards(sketch: ProtocolSketch, count: number): Protocol {
+  const guarded = (rule: RuleSketch): RuleSketch => {
+    if (rule.on !== 'go') return rule;
+    return { ...rule, when: (rule.when ?? count) === count ? count : -1 };
+  };
+  const roles = sketch.roles.map((role) => ({ ...role, rules: role.rules.map(guarded) }));
+  return protocolFromSketch({ ...sketch, roles });
+}
+
+describe('Stimuli that depend on the local state', () => {
+  const drawn = fc
+    .sample(fc.tuple(protocolSketch, fc.nat(1)), { seed: 61, numRuns: 60 })
+    .filter(([{ roles }]) => roles.some(({ rules }) => rules.some(({ on }) => on === 'go')));
+
+  it('give the states and verdicts of guards, also in the reference semantics', () => {
+    let restricted = 0;
+    for (const [sketch, count] of drawn.slice(0, 16)) {
+      const protocol = withFunction(sketch, count);
+      const options = { depthMax: depthWithin(protocol, 30), keepGoing: true };
+      const found = findingsOf(checkSync(protocol, options));
+      expect(found).toEqual(findingsOf(checkSync(withGuards(sketch, count), options)));
+      expect(found).toEqual(naiveSearch(protocol, options.depthMax));
+      const free = checkSync(protocolFromSketch(sketch), { ...options, statesMax });
+      if (free.generatedStates !== found.generated) restricted += 1;
+    }
+    expect(restricted).toBeGreaterThan(1);
+  });
+
+  describe('in each way of checking', () => {
+    const sample: (readonly [Protocol, CheckResult])[] = [];
+    beforeAll(() => {
+      for (const [sketch, count] of drawn) {
+        const plain = sample.length < 8 && plainCheck(withGuards(sketch, count), statesMax);
+        if (plain) sample.push([withFunction(sketch, count), plain]);
+      }
+    });
+
+    it.each(Object.entries(modes))('%s agrees with the plain search of guards', async (_, mode) => {
+      expect(sample).toHaveLength(8);
+      for (const [protocol, plain] of sample) {
+        expect((await contradictions(mode, protocol, plain)) ?? []).toEqual([]);
+      }
+    });
+  });
+});

@@ -1,0 +1,74 @@
+import type { EventObject } from 'xstate';
+import { FaultlineError } from '../../errors.ts';
+import type { ProcessDeclaration } from '../../protocol/model.ts';
+import { transportedCopy } from '../../protocol/plain-data.ts';
+import { isObject } from '../../protocol/records.ts';
+import type { LocalState } from './local-state.ts';
+import type { WritableCopies } from './repeated-step.ts';
+import { attempt, placeText, type Place } from './sandbox.ts';
+
+type Snapshot = LocalState['snapshot'];
+
+/**
+ * The events that the environment can send to a process in a local state. The chart may ignore them.
+ *
+ * They come from outside the chart, so they share no objects with its context.
+ *
+ * @throws FaultlineError of {@link callStimuli}.
+ */
+export function stimuliIn(process: ProcessDeclaration, snapshot: Snapshot): readonly EventObject[] {
+  if (process.chooseStimuli === undefined) return process.stimuli;
+  return callStimuli(process, snapshot).map(transportedCopy);
+}
+
+/**
+ * Calls the function `stimuli` of a role, under the same restrictions as a guard.
+ *
+ * @param copies - If given, the function reads a writable copy of the context, and must not change it.
+ * @throws FaultlineError `FL108` unless it returns a list of events, and the errors of `attempt`.
+ */
+export function callStimuli(
+  process: ProcessDeclaration,
+  snapshot: Snapshot,
+  copies?: WritableCopies,
+): readonly EventObject[] {
+  // A process in a final state ignores every event.
+  if (snapshot.status !== 'active') return [];
+  const place = placeOfStimuli(process, snapshot);
+  const own = snapshot.context as Readonly<Record<string, unknown>>;
+  const given = attempt(place, () => {
+    const events = process.chooseStimuli!({
+      id: process.id,
+      index: process.index,
+      context: copies === undefined ? own : copies.read({ context: own }).context,
+      matches: (state) => snapshot.matches(state as never),
+      hasTag: (tag) => snapshot.hasTag(tag),
+    });
+    copies?.requireUnchanged();
+    return events;
+  });
+  if (!Array.isArray(given)) throw notEvents(place, given, 'a list of events');
+  const events: EventObject[] = [];
+  for (const event of given as readonly unknown[]) {
+    if (typeof event === 'string') events.push({ type: event });
+    else if (isObject(event) && typeof event.type === 'string') events.push(event as never);
+    else throw notEvents(place, event, 'an event');
+  }
+  return events;
+}
+
+/** A call of a role's function `stimuli`, for errors. */
+export function placeOfStimuli({ chart, role }: ProcessDeclaration, snapshot: Snapshot): Place {
+  return { chart, from: { snapshot }, event: noEvent, stimuliOfRole: role };
+}
+
+const noEvent: EventObject = { type: '' };
+
+function notEvents(place: Place, given: unknown, expected: string): FaultlineError {
+  const kind = Array.isArray(given) ? 'a list' : isObject(given) ? 'an object' : String(given);
+  return new FaultlineError(
+    'FL108',
+    `${placeText(place)} gives ${kind} in place of ${expected}.`,
+    "return a flat list of events, such as [{ type: 'vote', term: 1 }], and [] if none is possible.",
+  );
+}
