@@ -109,8 +109,9 @@ const ofPackages = Object.entries(packagesOfFew).map(([name, users]) => ({
 const entries = [
   '^src/(index|exports/for-specs)\\.ts$',
   '^src/(testing|docgen|runtime)/index\\.ts$',
+  '^src/testing/\\w+-entry\\.ts$',
   '^src/(cli|docgen|runtime|lab|cli/lab)/main\\.tsx?$',
-  '^src/(lab/(editor|from-disk|protocol-lab)|cli/watched-check|cli/project/typedoc|cli/load/own-xstate)\\.ts$',
+  '^src/(lab/(editor|from-disk|player|protocol-lab)|cli/watched-check|cli/project/typedoc|cli/load/own-xstate)\\.ts$',
   '[/-](worker|thread)\\.ts$',
   tests,
 ];

@@ -4,7 +4,10 @@ import tseslint from 'typescript-eslint';
 
 const code = ['{src,specs,model-tests,.config,.ci,.scripts}/**/*.{ts,tsx}'];
 const tests = ['**/*.{test,test-d,fixture}.ts', 'model-tests/**/*.ts'];
-const core = ['src/*.ts', 'src/!(cli|docgen|races|runtime|testing|lab)/**/*.ts'];
+const core = [
+  'src/!(package-files|programs).ts',
+  'src/!(cli|docgen|races|runtime|testing|lab)/**/*.ts',
+];
 const configs = ['**/*.config.{js,ts}', 'docs/.vitepress/**'];
 
 /** The one core file that names the clock and `Math.random`: in order to forbid them. */

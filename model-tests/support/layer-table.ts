@@ -14,6 +14,7 @@ export interface Layer {
 /** The layers of `src/`, in order. `.config/dependencies.config.js` forbids all other imports. */
 export const layers: readonly Layer[] = [
   { name: 'errors.ts', job: 'every error code', packages: 'none' },
+  { name: 'programs.ts', job: 'the programs of threads and pages, as text', packages: 'any' },
   { name: 'protocol/', job: 'what you declare: roles, faults, properties', packages: 'xstate' },
   { name: 'engine/', job: 'from a model to a verdict', packages: 'xstate' },
   // Trace files come from outside, so zod checks their shape.
@@ -26,6 +27,7 @@ export const layers: readonly Layer[] = [
   { name: 'report/', job: 'results as text, pictures and file formats', packages: 'none' },
   { name: 'exports/', job: 'the names that the package exports', packages: 'none' },
   { name: 'index.ts', job: 'the main entry point', packages: 'none' },
+  { name: 'package-files.ts', job: 'where the package has its files', packages: 'any but tests' },
   {
     name: 'races/',
     job: 'runs your async code in many orders',
@@ -60,14 +62,14 @@ export const engineLayers: readonly Layer[] = [
     name: 'threads/',
     job: 'one search on several cores',
     packages: 'none',
-    importsOnly: ['errors.ts', 'engine/explore/'],
+    importsOnly: ['errors.ts', 'programs.ts', 'engine/explore/'],
   },
   { name: 'refinement.ts', job: 'compares a protocol with an abstract one', packages: 'none' },
   { name: 'symbolic/', job: 'searches sets of states as decision diagrams', packages: 'none' },
 ];
 
 /** The first layer that may use Node or the DOM. Those before it run anywhere. */
-export const firstWithHost = 'races/';
+export const firstWithHost = 'package-files.ts';
 
 /**
  * Packages restricted to a few folders. Charts are laid out only where their layouts are written to files;

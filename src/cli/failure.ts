@@ -1,5 +1,6 @@
 import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { ownFolder } from '../package-files.ts';
 import { FaultlineError } from '../errors.ts';
 import { SpecError } from '../engine/verdict/trace.ts';
 import { writtenForXState4, type OldSyntax } from '../engine/statechart/xstate4.ts';
@@ -190,8 +191,6 @@ function firstFrame(stack: string): string {
 export function errorPlace({ stack = '' }: Error): string {
   return placeIn(stack);
 }
-
-const ownFolder = fileURLToPath(new URL('../', import.meta.url));
 
 /** The first frame that is neither Node's nor a package's nor Faultline's. */
 function placeIn(stack: string): string {

@@ -1,5 +1,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { ownExtension, specsFolder } from '../package-files.ts';
 import { FaultlineError } from '../errors.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import { compareLessons, isLesson, type Lesson } from '../lessons/lesson.ts';
@@ -79,17 +81,14 @@ async function bundledLesson(id: string): Promise<FoundLesson> {
   );
 }
 
-const specs = new URL('../../specs/', import.meta.url);
-const extension = import.meta.url.endsWith('.ts') ? '.ts' : '.js';
-
 /** The lessons of a bundled spec, in order. */
 export async function lessonsOf(spec: string): Promise<readonly Lesson[]> {
-  const folder = new URL(`${spec}/lessons/`, specs);
+  const folder = join(specsFolder, spec, 'lessons');
   const files = existsSync(folder) ? readdirSync(folder) : [];
   const modules = await Promise.all(
     files
-      .filter((file) => file.endsWith(extension) && !file.endsWith(`.test${extension}`))
-      .map((file): Promise<unknown> => import(new URL(file, folder).href)),
+      .filter((file) => file.endsWith(ownExtension) && !file.endsWith(`.test${ownExtension}`))
+      .map((file): Promise<unknown> => import(pathToFileURL(join(folder, file)).href)),
   );
   return modules
     .flatMap((exports) => Object.values(exports as Readonly<Record<string, unknown>>))

@@ -1,9 +1,11 @@
 import { once } from 'node:events';
 import { setImmediate } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
+import { signalProgram } from '../programs.ts';
 import { grouped, memoryText, onOneLine } from '../report/text-layout.ts';
 import type { CheckProgress } from '../engine/verdict/verdict.ts';
 import { unguarded } from './load/guard.ts';
+import { signalFields, signalStages } from './signal-state.ts';
 import type { Output } from './terminal.ts';
 
 const redrawMs = 200;
@@ -165,35 +167,36 @@ const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
  */
 function interruption(): Interruption {
   const state = new Int32Array(new SharedArrayBuffer(3 * Int32Array.BYTES_PER_ELEMENT));
+  const { stage, heartbeats, hasInspected } = signalFields;
   let worker: Worker | undefined;
   let ended: Promise<unknown> | undefined;
   const abort = () => {
-    Atomics.store(state, 0, stages.aborted);
+    Atomics.store(state, stage, signalStages.aborted);
     void stop();
   };
   const stop = async () => {
     for (const name of signals) process.removeListener(name, abort);
     // The worker ends by itself. V8 can crash if a thread is terminated while it waits.
-    Atomics.compareExchange(state, 0, stages.running, stages.over);
-    Atomics.notify(state, 0);
-    if (Atomics.load(state, 2) === 0) return;
+    Atomics.compareExchange(state, stage, signalStages.running, signalStages.over);
+    Atomics.notify(state, stage);
+    if (Atomics.load(state, hasInspected) === 0) return;
     worker?.ref();
     await ended;
   };
   return {
     signal: {
       get aborted() {
-        const isAborted = Atomics.load(state, 0) === stages.aborted;
+        const isAborted = Atomics.load(state, stage) === signalStages.aborted;
         if (isAborted) void stop();
         return isAborted;
       },
     },
     listen: () => {
-      Atomics.add(state, 1, 1);
+      Atomics.add(state, heartbeats, 1);
       if (worker !== undefined) return;
       for (const name of signals) process.once(name, abort);
       worker = unguarded(
-        () => new Worker(watch, { eval: true, workerData: state, execArgv: [], env: {} }),
+        () => new Worker(signalProgram(), { eval: true, workerData: state, execArgv: [], env: {} }),
       );
       ended = once(worker, 'exit').catch(() => undefined);
       worker.unref();
@@ -201,50 +204,3 @@ function interruption(): Interruption {
     stop,
   };
 }
-
-/**
- * The first number that the two threads share. The second one counts the calls of `listen`. The third one is 1 once the
- * worker has used the inspector: only then is it worth the time to wait for its end.
- */
-const stages = { running: 0, aborted: 1, over: 2 } as const;
-
-/**
- * The program of the worker. SIGINT interrupts its script, and from then on exits the process.
- *
- * A worker can't receive SIGTERM and SIGHUP. If the main thread is blocked for ten seconds, they exit the process
- * again: its listeners are removed through the inspector, which can reach a busy thread. The worker never waits with an
- * open session.
- */
-const watch = `
-const { runInThisContext } = require('node:vm');
-const { workerData: state } = require('node:worker_threads');
-
-globalThis.wait = (ms) => {
-  let before;
-  while (Atomics.load(state, 0) === ${stages.running}) {
-    const calls = Atomics.load(state, 1);
-    if (calls === before) return;
-    before = calls;
-    Atomics.wait(state, 0, ${stages.running}, ms);
-  }
-};
-const watchFor = (ms) => {
-  try {
-    runInThisContext('wait(' + ms + ')', { breakOnSigint: true });
-  } catch {
-    Atomics.compareExchange(state, 0, ${stages.running}, ${stages.aborted});
-  }
-  return Atomics.load(state, 0) === ${stages.running};
-};
-if (watchFor(10_000)) {
-  Atomics.store(state, 2, 1);
-  const { Session } = require('node:inspector');
-  const session = new Session();
-  session.connectToMainThread();
-  const expression = "for (const name of ['SIGTERM', 'SIGHUP']) process.removeAllListeners(name)";
-  session.post('Runtime.evaluate', { expression }, () => {
-    session.disconnect();
-    watchFor(Infinity);
-  });
-}
-`;

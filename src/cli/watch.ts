@@ -1,6 +1,6 @@
 import { fork, type ChildProcess } from 'node:child_process';
-import { dirname, extname, resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { dirname, resolve } from 'node:path';
+import { modulePath } from '../package-files.ts';
 import { FaultlineError } from '../errors.ts';
 import type { CheckInput } from './commands/check-options.ts';
 import { importedFiles, stampOf } from './load/imported-files.ts';
@@ -71,9 +71,9 @@ export async function watchChecks(typed: CheckInput): Promise<never> {
 
 /** Starts a process that checks once it receives a message. */
 function startCheck(argv: readonly string[]): ChildProcess {
-  const extension = extname(import.meta.url);
-  const module = fileURLToPath(new URL(`./watched-check${extension}`, import.meta.url));
-  return fork(module, argv, { stdio: ['ignore', 'inherit', 'inherit', 'ipc'] });
+  return fork(modulePath('cli/watched-check'), argv, {
+    stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
+  });
 }
 
 async function watchFiles(typed: CheckInput, changed: () => void): Promise<never> {

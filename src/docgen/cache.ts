@@ -2,8 +2,8 @@ import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, extname, join, relative, resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { build, type Loader, type Plugin } from '#esbuild';
+import { ownFolder } from '../package-files.ts';
 import { FaultlineError } from '../errors.ts';
 import type { CheckJson } from '../report/formats/check-json.ts';
 import { decodeText } from '../report/decode-text.ts';
@@ -179,9 +179,6 @@ const leaveOutMissing: Plugin = {
 
 /** The folders that only present results. All other code can change them. */
 const leaves = new Set(['cli', 'docgen', 'testing', 'runtime', 'races', 'lab']);
-
-/** The folder of the running code: `src` in the repository, `dist/src` in a package. */
-const ownFolder = fileURLToPath(new URL('..', import.meta.url));
 
 /**
  * Hashes the checker's own files, because its results can change between two releases. XState is included by its

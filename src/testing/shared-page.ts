@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { specsFolder } from '../package-files.ts';
 import type { PropertyResult } from '../engine/verdict/verdict.ts';
 import { declarationStack, type Protocol } from '../protocol/protocol.ts';
 import { traceHtml } from '../report/network/network-player.ts';
@@ -17,9 +18,6 @@ export function shareTraceText(protocol: Protocol, property: PropertyResult): st
   return shareText(protocol.id, () => traceHtml(trace, { spec, property }));
 }
 
-/** The folder of the package, whose own protocols are found by their ids. */
-const ownFolder = fileURLToPath(new URL('../..', import.meta.url));
-
 /** The file that declares a protocol, as a path from the current folder. Undefined if it isn't known. */
 export function fileOf(protocol: Protocol): string | undefined {
   const places = (declarationStack(protocol) ?? '')
@@ -32,6 +30,7 @@ export function fileOf(protocol: Protocol): string | undefined {
     )
     .map((path) => (path.startsWith('file:') ? fileURLToPath(path) : path).replace(/\?.*$/, ''));
   const file = places.find((path) => existsSync(path));
-  if (file === undefined || file.startsWith(join(ownFolder, 'specs'))) return undefined;
+  // Bundled protocols are found by their ids.
+  if (file === undefined || file.startsWith(specsFolder)) return undefined;
   return `${relative('.', file)}#${protocol.id}`;
 }

@@ -1,8 +1,8 @@
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync } from 'node:fs';
-import { readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { readFileSync, renameSync, rmSync, statSync } from 'node:fs';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 /** The root folder of the repository. */
@@ -20,49 +20,28 @@ const builds = join(top, 'node_modules/.cache/faultline-cli');
  * @returns The path of the program.
  */
 export async function builtProgram(): Promise<string> {
-  const sources = ['src', 'specs'].flatMap(sourcesIn).map((path) => ({
-    path,
-    text: readFileSync(join(top, path), 'utf8'),
-  }));
-  const packageJson = readFileSync(join(top, 'package.json'), 'utf8');
-  const hash = createHash('sha256').update(JSON.stringify([packageJson, sources]));
+  const hash = createHash('sha256');
+  for (const path of sourceFiles()) hash.update(`${path}\0`).update(readFileSync(join(top, path)));
   const folder = join(builds, hash.digest('hex').slice(0, 16));
-  if (!existsSync(folder)) await build(sources, folder);
+  if (!existsSync(folder)) build(folder);
   return join(folder, 'dist/src/cli/main.js');
 }
 
-interface Source {
-  readonly path: string;
-  readonly text: string;
+function sourceFiles(): readonly string[] {
+  const modules = ['src', 'specs'].flatMap((folder) =>
+    readdirSync(join(top, folder), { recursive: true, encoding: 'utf8' })
+      .filter((path) => path.endsWith('.ts') && !/\.(test|test-d|fixture)\.ts$/.test(path))
+      .map((path) => `${folder}/${path}`),
+  );
+  return ['package.json', '.config/rolldown.config.ts', ...modules.sort()];
 }
 
-function sourcesIn(folder: string): readonly string[] {
-  return readdirSync(join(top, folder), { recursive: true, encoding: 'utf8' })
-    .filter((path) => path.endsWith('.ts') && !/\.(test|test-d|fixture)\.ts$/.test(path))
-    .filter((path) => !/^lab[\\/]/.test(path))
-    .map((path) => `${folder}/${path}`)
-    .sort();
-}
-
-async function build(sources: readonly Source[], folder: string): Promise<void> {
-  const { default: ts } = await import('typescript');
-  const compilerOptions = {
-    module: ts.ModuleKind.ESNext,
-    target: ts.ScriptTarget.ES2022,
-    rewriteRelativeImportExtensions: true,
-    verbatimModuleSyntax: true,
-  };
+function build(folder: string): void {
   mkdirSync(builds, { recursive: true });
   const unfinished = mkdtempSync(join(builds, 'unfinished-'));
-  for (const { path, text } of sources) {
-    const file = join(unfinished, 'dist', path.replace(/\.ts$/, '.js'));
-    mkdirSync(dirname(file), { recursive: true });
-    writeFileSync(file, ts.transpileModule(text, { compilerOptions }).outputText);
-  }
   cpSync(join(top, 'package.json'), join(unfinished, 'package.json'));
-  for (const step of ['write-esbuild.js', 'join-modules.js']) {
-    execFileSync(process.execPath, [join(top, '.scripts', step), join(unfinished, 'dist')]);
-  }
+  const argv = ['--import', 'tsx', '.scripts/build.ts', '--code', join(unfinished, 'dist')];
+  execFileSync(process.execPath, argv, { cwd: top });
   removeOld();
   try {
     renameSync(unfinished, folder);

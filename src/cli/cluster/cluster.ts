@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
-import { extname } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
+import { moduleUrl } from '../../package-files.ts';
 import { FaultlineError } from '../../errors.ts';
-import { threadProgram } from '../../engine/threads/thread-program.ts';
 import { hasScope } from '../../protocol/property-scopes.ts';
+import { importProgram } from '../../programs.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
 import { checkTogether } from '../../check/cluster/cluster-check.ts';
 import { SpecError } from '../../engine/verdict/trace.ts';
@@ -213,12 +213,11 @@ class ShardThreads {
   #error: Error | undefined;
 
   constructor(task: ShardTask, count: number) {
-    const file = `shard-thread${extname(import.meta.url)}`;
-    const program = threadProgram(new URL(file, import.meta.url).href);
+    const options = { eval: true, argv: [moduleUrl('cli/cluster/shard-thread')], workerData: task };
     this.#workers = Array.from(
       { length: count },
       // What the spec prints, this thread prints as well.
-      () => new Worker(program, { eval: true, workerData: task, stdout: true, stderr: true }),
+      () => new Worker(importProgram(), { ...options, stdout: true, stderr: true }),
     );
     this.#shards = Promise.all(this.#workers.map((worker) => this.#shardOf(worker)));
   }

@@ -2,7 +2,7 @@ import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { modulePath } from '../../package-files.ts';
 import { modelOf } from '../../protocol/model.ts';
 import type { Property } from '../../protocol/property.ts';
 import { stepsOf } from '../../traces/simulation/step.ts';
@@ -29,7 +29,6 @@ import type { RunInput } from './run-options.ts';
 const secondsDefault = 10;
 const stimuliPerSecond = 5;
 const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
-const extension = import.meta.url.endsWith('.ts') ? 'ts' : 'js';
 
 /** `faultline run`. */
 export const runCommand: CommandRun<RunInput> = async (typed) => {
@@ -64,7 +63,7 @@ export const runCommand: CommandRun<RunInput> = async (typed) => {
       durationMs: plan.durationMs,
       chaos,
       stimulusEveryMs: 1000 / stimuliPerSecond / plan.speed,
-      childModule: fileURLToPath(new URL(`../run-child.${extension}`, import.meta.url)),
+      childModule: modulePath('cli/run-child'),
       childArguments: (process) => {
         const { size, parameters, mutation } = choices;
         const storage = join(data, `${process}.log`);

@@ -10,7 +10,6 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { build, transform, type BuildOptions, type Plugin } from '#esbuild';
 import { kernelCode } from '../../engine/explore/kernel/code.ts';
 import { modelOf, type ModelChoices } from '../../protocol/model.ts';
@@ -29,6 +28,7 @@ import type { Lesson } from '../../lessons/lesson.ts';
 import { layoutEngine } from '../layout-engine.ts';
 import { lessonsOf } from '../lessons.ts';
 import { bundledSpecs, type FoundSpec } from '../load/specs.ts';
+import { embedPrograms } from './embed-programs.ts';
 import { chartTexts, fileText, type ChartText } from './chart-source.ts';
 import { storyOf, storyPage, type Story } from './stories.ts';
 
@@ -183,6 +183,9 @@ function specModules(top: string, forSpecs: string): Plugin {
         const contents = `export const kernelCode = Uint8Array.of(${kernelCode?.join()});`;
         return kernelCode && { contents };
       });
+      bundling.onLoad({ filter: /[\\/]src[\\/]programs\.ts$/ }, () => ({
+        contents: embedPrograms(),
+      }));
       bundling.onResolve({ filter: /^lab-spec:/ }, ({ path }) => ({
         path: path.slice('lab-spec:'.length),
         namespace: 'lab-spec',
@@ -255,15 +258,6 @@ function coloursCss(): string {
     (name) => `  --${name}: light-dark(${themes.light[name]}, ${themes.dark[name]});\n`,
   );
   return `:root {\n${declared.join('')}}\n`;
-}
-
-/** The root folder of the repository or of the package. */
-export function topFolder(): string {
-  const isSource = import.meta.url.endsWith('.ts');
-  return fileURLToPath(new URL(isSource ? '../../..' : '../../../..', import.meta.url)).replace(
-    /[\\/]$/,
-    '',
-  );
 }
 
 /**

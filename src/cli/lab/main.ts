@@ -1,5 +1,6 @@
 import { join } from 'node:path';
-import { buildLab, topFolder } from './build.ts';
+import { packageFolder } from '../../package-files.ts';
+import { buildLab } from './build.ts';
 
 // Part of `npm run build`: the package includes the lab.
-await buildLab(topFolder(), join(topFolder(), 'dist/lab'));
+await buildLab(packageFolder, join(packageFolder, 'dist/lab'));

@@ -1,7 +1,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { isSource, packageFolder } from '../../package-files.ts';
 import { bundledNames, type FoundSpec } from '../load/specs.ts';
-import { buildLab, topFolder } from './build.ts';
+import { buildLab } from './build.ts';
 import { ownFiles } from './own-spec.ts';
 import type { OwnFiles } from './serve.ts';
 
@@ -35,10 +36,9 @@ export async function labSite(found: FoundSpec | undefined, isWatched = false): 
 }
 
 async function labFolder(): Promise<string> {
-  const top = topFolder();
-  const brought = join(top, 'dist/lab');
-  if (!import.meta.url.endsWith('.ts') && existsSync(join(brought, 'index.html'))) return brought;
-  const folder = join(top, '.faultline/lab');
-  await buildLab(top, folder);
+  const brought = join(packageFolder, 'dist/lab');
+  if (!isSource && existsSync(join(brought, 'index.html'))) return brought;
+  const folder = join(packageFolder, '.faultline/lab');
+  await buildLab(packageFolder, folder);
   return folder;
 }

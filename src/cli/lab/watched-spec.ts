@@ -4,8 +4,8 @@ import { readFileSync } from 'node:fs';
 import type { ServerResponse } from 'node:http';
 import { SourceMap, type SourceMapPayload } from 'node:module';
 import { basename, dirname, relative, resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { build, type BuildFailure } from '#esbuild';
+import { modulePath } from '../../package-files.ts';
 import { FaultlineError } from '../../errors.ts';
 import { replaceFile } from '../../report/write-files.ts';
 import { importedFiles, stampOf } from '../load/imported-files.ts';
@@ -120,9 +120,7 @@ function watch(found: FoundSpec, known: string | undefined, changed: () => void)
 const rebuildMaxMs = 60_000;
 
 function startRebuild(task: RebuildTask, tell: (result: RebuildResult) => void): ChildProcess {
-  const extension = import.meta.url.endsWith('.ts') ? 'ts' : 'js';
-  const module = fileURLToPath(new URL(`./rebuild.${extension}`, import.meta.url));
-  const child = fork(module, { stdio: ['pipe', 'ignore', 'pipe', 'ipc'] });
+  const child = fork(modulePath('cli/lab/rebuild'), { stdio: ['pipe', 'ignore', 'pipe', 'ipc'] });
   // An argument holds only 128 KiB. If the child is replaced before it has read this, the error means nothing.
   child.stdin?.on('error', () => undefined).end(JSON.stringify(task));
   let result: RebuildResult | undefined;

@@ -10,6 +10,7 @@ import {
   type OnResolveResult,
   type Plugin,
 } from '#esbuild';
+import { moduleUrl, ownFolder } from '../../package-files.ts';
 import { decodeText, parseLenientJson } from '../../report/decode-text.ts';
 import { userFiles } from './user-files.ts';
 import { requireXStateOf } from './xstate-version.ts';
@@ -192,12 +193,10 @@ const missingImports = ({ broken }: Gaps): Plugin => ({
   },
 });
 
-const ownFolder = fileURLToPath(new URL('../../', import.meta.url));
-const isSource = import.meta.url.endsWith('.ts');
-const index = new URL(`../../index.${isSource ? 'ts' : 'js'}`, import.meta.url).href;
+const index = moduleUrl('index');
 
 /** The part of `index` that declares protocols. The command has loaded it already, unlike the rest. */
-const forSpecs = new URL(`../../exports/for-specs.${isSource ? 'ts' : 'js'}`, import.meta.url).href;
+const forSpecs = moduleUrl('exports/for-specs');
 
 /** Lets code import only the part of Faultline that it needs: a small check then takes a tenth less time. */
 async function withSmallLibrary(code: string): Promise<string> {

@@ -5,6 +5,7 @@ import { createRequire, isBuiltin } from 'node:module';
 import { dirname, join, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import v8 from 'node:v8';
+import { modulePath } from '../../package-files.ts';
 import { near } from '../failure.ts';
 import { unguarded } from './guard.ts';
 import { intercept, noteAttempt, type Replacement } from './guarded-calls.ts';
@@ -71,7 +72,7 @@ export function guardFiles(): void {
 
 /** Guards the methods of file handles. Node exports no class for them, so this opens one. */
 export async function guardFileHandles(): Promise<void> {
-  const handle = await fs.promises.open(fileURLToPath(import.meta.url));
+  const handle = await fs.promises.open(modulePath('index'));
   await handle.close();
   for (const name of handleMethods) {
     intercept(Object.getPrototypeOf(handle) as object, name, (given, original, { fd }) => {

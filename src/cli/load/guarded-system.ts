@@ -8,9 +8,9 @@ import nodeModule from 'node:module';
 import net from 'node:net';
 import { basename, join } from 'node:path';
 import { PassThrough } from 'node:stream';
-import { fileURLToPath } from 'node:url';
 import threads from 'node:worker_threads';
 import { transform } from '#esbuild';
+import { ownFolder } from '../../package-files.ts';
 import { standIn } from '../../machine/stand-in.ts';
 import { clocksStandStill } from '../../protocol/without-clock.ts';
 import { guarded, isInGuardedCall, unguarded } from './guard.ts';
@@ -50,7 +50,7 @@ function blocked(action: string): Error {
 function guardProcesses(): void {
   const note = (program: unknown) => noteAttempt('process', `start "${String(program)}"`);
   // `spawn`, `exec`, `execFile`, `fork` and `cluster` all come here. Node reports a missing program in the way that each expects.
-  const missing = join(fileURLToPath(new URL('.', import.meta.url)), 'blocked-by-faultline');
+  const missing = join(ownFolder, 'blocked-by-faultline');
   intercept(childProcess.ChildProcess.prototype, 'spawn', ([options], spawn) => {
     const { file, args = [] } = options as { file: string; args?: readonly string[] };
     note(args[1] === '-c' ? args[2] : file);

@@ -1,9 +1,10 @@
 import { Console } from 'node:console';
 import { rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { dirname, extname, join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { Writable } from 'node:stream';
 import { pathToFileURL, URL } from 'node:url';
+import { moduleUrl, ownFolder } from '../../package-files.ts';
 import { cannotWrite } from '../../errors.ts';
 import { addWrittenCode } from '../../engine/statechart/code-text.ts';
 import { bundleFile, bundlePartly, viteVariables, type Bundle } from './bundle-file.ts';
@@ -13,8 +14,6 @@ import { copyFolder, unlessBlocked } from './interference.ts';
 import { unloadedExport } from './spec-exports.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 import { writtenCodeIn } from './written-code.ts';
-
-const ownFolder = new URL('../../', import.meta.url).href;
 
 /** For each file that was imported, a function at its top level. */
 export const scopes = new Map<string, () => unknown>();
@@ -78,7 +77,7 @@ async function partialBundle(path: string): Promise<Bundle> {
   });
   const vite = JSON.stringify(viteVariables(dirname(path)));
   const variables = `const $env=$load.withExamples(process.env),$viteEnv=$load.withExamples(${vite});`;
-  const own = new URL(`./partial-load${extname(import.meta.url)}`, import.meta.url).href;
+  const own = moduleUrl('cli/load/partial-load');
   const start = `import{PartialLoad as $Load}from${JSON.stringify(own)};const $load=new $Load();`;
   const tried = withEachStatementTried(text.slice(bundle.prelude.length));
   const end = `export const ${unloadedExport}=$load.finish();`;
@@ -100,7 +99,10 @@ export function importedCode(): string {
 function withoutFolders(code: string, path: string): string {
   const folders: string[] = [];
   for (let at = dirname(path); at !== dirname(at); at = dirname(at)) folders.push(at);
-  const places = [ownFolder, ...folders.flatMap((at) => [pathToFileURL(at).href, at])];
+  const places = [
+    pathToFileURL(ownFolder).href,
+    ...folders.flatMap((at) => [pathToFileURL(at).href, at]),
+  ];
   return places
     .map((place) => JSON.stringify(place).slice(0, -1))
     .reduce((text, place) => text.replaceAll(place, '"'), code)

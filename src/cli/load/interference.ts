@@ -3,6 +3,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import { relative } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { ownFolder, watchingModules } from '../../package-files.ts';
 import { FaultlineError } from '../../errors.ts';
 import { refusal, refuseInSteps, refuseTakenClocks } from '../../protocol/without-clock.ts';
 import { reportFailure } from '../failure.ts';
@@ -252,12 +253,6 @@ function isOfProgram(): boolean {
   return !isOwn && (place !== '' || /[\\/]node_modules[\\/]/.test(stack));
 }
 
-const ownFolder = fileURLToPath(new URL('../../', import.meta.url));
-
-/** The modules between the user's code and the functions it calls. */
-const watchers =
-  /[\\/](?:protocol[\\/]without-clock|statechart[\\/]sandbox|load[\\/](?:interference|guard(?:ed-\w+)?))\.[jt]s$/;
-
 interface Origin {
   /** Whether the stack starts in Faultline itself. */
   readonly isOwn: boolean;
@@ -273,7 +268,7 @@ function originOf(stack: string): Origin {
     if (file === undefined || file.startsWith('node:')) continue;
     const path = file.startsWith('file:') ? fileURLToPath(file.replace(/\?.*$/, '')) : file;
     if (path.startsWith(ownFolder)) {
-      if (watchers.test(path)) continue;
+      if (watchingModules.test(path)) continue;
       return { isOwn: true, place: '' };
     }
     if (/[\\/]node_modules[\\/]/.test(path)) continue;

@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, readFileSync, statSync, type Stats } from 'node:fs';
-import { basename, extname, resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { basename, extname, join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { ownExtension, packageFolder, specsFolder } from '../../package-files.ts';
 import { FaultlineError } from '../../errors.ts';
 import type { MachineNotes } from '../../protocol/machine.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
@@ -268,35 +269,26 @@ async function importJson(path: string): Promise<Exports> {
   }
 }
 
-const folder = new URL('../../../specs/', import.meta.url);
-const file = import.meta.url.endsWith('.ts') ? 'spec.ts' : 'spec.js';
-
 /** The names of the bundled specs, in order. */
 export function bundledNames(): readonly string[] {
-  if (!existsSync(folder)) return [];
-  return readdirSync(folder, { withFileTypes: true })
-    .filter((entry) => entry.isDirectory() && existsSync(urlOf(entry.name)))
+  if (!existsSync(specsFolder)) return [];
+  return readdirSync(specsFolder, { withFileTypes: true })
+    .filter((entry) => entry.isDirectory() && existsSync(bundledFile(entry.name)))
     .map(({ name }) => name)
     .sort();
 }
 
 /** Imports a bundled spec. */
 async function importBundled(name: string): Promise<Exports> {
-  return (await import(urlOf(name).href)) as Exports;
+  return (await import(pathToFileURL(bundledFile(name)).href)) as Exports;
 }
 
 /** Absolute path of the file of a bundled spec. */
 function bundledFile(name: string): string {
-  return fileURLToPath(urlOf(name));
+  return join(specsFolder, name, `spec${ownExtension}`);
 }
 
 /** Absolute path of the README of a bundled spec. */
 function bundledReadme(name: string): string {
-  // The package has it next to the source. `dist` is one folder deeper.
-  const specs = file === 'spec.ts' ? folder : new URL('../../specs/', folder);
-  return fileURLToPath(new URL(`${name}/README.md`, specs));
-}
-
-function urlOf(name: string): URL {
-  return new URL(`${name}/${file}`, folder);
+  return join(packageFolder, 'specs', name, 'README.md');
 }

@@ -1,5 +1,6 @@
 import { createRequire } from 'node:module';
-import { extname, relative } from 'node:path';
+import { relative } from 'node:path';
+import { moduleUrl } from '../../package-files.ts';
 import { FaultlineError } from '../../errors.ts';
 import { isSupportedXState, oldestXState as oldest } from '../../engine/statechart/xstate.ts';
 
@@ -27,7 +28,7 @@ export async function chooseXState(version = xstateVersion(import.meta.url)): Pr
   }
   versions.used = isSupportedXState(version) ? version : oldest.join('.');
   if (versions.used === version) return;
-  const own = new URL(`./own-xstate${extname(import.meta.url)}`, import.meta.url).href;
+  const own = moduleUrl('cli/load/own-xstate');
   await import(own);
   // The processes that a command starts need it, too.
   if (!process.execArgv.includes(own)) process.execArgv.push('--import', own);

@@ -112,7 +112,7 @@ export function argvFor<Values>(
 
 /** Runs `faultline check` in a process of its own, so that the result is the same as that of the command. It changes nothing. */
 export async function checkApart(spec: string, argv: readonly string[]): Promise<Line> {
-  const { code, stdout, stderr } = await runModule('./check-worker', [
+  const { code, stdout, stderr } = await runModule('cli/project/check-worker', [
     'check',
     spec,
     '--option:json',

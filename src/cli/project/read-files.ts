@@ -1,9 +1,9 @@
 import { fork } from 'node:child_process';
 import { availableParallelism } from 'node:os';
-import { extname, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
-import { fileURLToPath } from 'node:url';
+import { modulePath, type AddressedModule } from '../../package-files.ts';
 import { addAttempt, unguarded, type BlockedAttempt } from '../load/guard.ts';
 import { requireXStateOf } from '../load/xstate-version.ts';
 import { endAtOnce, exitCodes } from '../options/options.ts';
@@ -27,7 +27,7 @@ async function readFile(path: string): Promise<FileContents> {
   if (/\.(?:vue|svelte|astro)$/i.test(path)) {
     return failed('A machine in a component file cannot be loaded. Move it to a .ts or .js file.');
   }
-  const { message, stderr } = await runModule('./read-worker', [path], readingMaxMs);
+  const { message, stderr } = await runModule('cli/project/read-worker', [path], readingMaxMs);
   if (message === undefined) {
     return failed(/^\[FL\d+\][^]*/m.exec(stderr)?.[0].trim() ?? 'The file never finishes loading.');
   }
@@ -56,17 +56,14 @@ export const attemptsFd = 4;
 
 /**
  * Runs a module of Faultline in another process, which ends with this one. The module imports `guarded-child.ts` first.
- *
- * @param module - Its path from this folder, without an extension.
  */
 export function runModule(
-  module: string,
+  module: AddressedModule,
   argv: readonly string[],
   timeout?: number,
 ): Promise<ProcessOutput> {
-  const file = fileURLToPath(new URL(module + extname(import.meta.url), import.meta.url));
   const child = unguarded(() =>
-    fork(file, argv, {
+    fork(modulePath(module), argv, {
       stdio: ['ignore', 'pipe', 'pipe', 'ipc', 'pipe'],
       killSignal: 'SIGKILL',
       timeout,

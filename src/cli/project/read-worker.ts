@@ -3,6 +3,7 @@ import './guarded-child.ts';
 import { readFileSync } from 'node:fs';
 import { basename, extname, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { ownFolder } from '../../package-files.ts';
 import { FaultlineError } from '../../errors.ts';
 import { unnamed } from '../../engine/statechart/chart.ts';
 import { chartName } from '../../report/chart/layout.ts';
@@ -35,7 +36,6 @@ const made = new Map<object, { readonly machine: Machine; readonly stack: readon
 /** The configurations of those that were made while the file was loaded, and so with real arguments. */
 const madeByFiles = new Set<object>();
 const sources = new Map<string, readonly WrittenMachine[]>();
-const ownFolder = fileURLToPath(new URL('../../', import.meta.url));
 const path = process.argv[2]!;
 const file = resolve(path);
 const send = process.send!.bind(process);

@@ -7,8 +7,7 @@
 
 import { execFileSync } from 'node:child_process';
 import { readFileSync, rmSync } from 'node:fs';
-import { extname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 import {
   Comment,
   Converter,
@@ -20,6 +19,7 @@ import {
   type DeclarationReflection,
   type ProjectReflection,
 } from 'typedoc';
+import { modulePath } from '../../package-files.ts';
 import { temporaryFolder } from '../load/temporary-folder.ts';
 import { chooseXState } from '../load/xstate-version.ts';
 import type { ShownFile, ShownPart } from './typedoc-worker.ts';
@@ -68,9 +68,9 @@ function addCharts(app: Application, project: ProjectReflection, found: readonly
   // TypeDoc copies the pictures when it writes its output.
   const folder = temporaryFolder('faultline-typedoc-');
   process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
-  const worker = new URL(`./typedoc-worker${extname(import.meta.url)}`, import.meta.url);
+  const worker = modulePath('cli/project/typedoc-worker');
   const files = [...new Set(found.map(({ file }) => file))];
-  execFileSync(process.execPath, [...process.execArgv, fileURLToPath(worker), folder, ...files]);
+  execFileSync(process.execPath, [...process.execArgv, worker, folder, ...files]);
   const shown = JSON.parse(
     readFileSync(join(folder, 'shown.json'), 'utf8'),
   ) as readonly ShownFile[];

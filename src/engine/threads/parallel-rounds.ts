@@ -1,6 +1,6 @@
+import { roundProgram } from '../../programs.ts';
 import { ARRIVAL_BYTES, LAST } from '../explore/kernel/fields.ts';
 import type { MemoryPart } from '../explore/kernel/memory.ts';
-import { roundProgram } from './round-program.ts';
 import { roundWorker } from './round-worker.ts';
 import {
   chunkFields,
@@ -49,7 +49,7 @@ export function searchWorkers(Worker: NodeWorker, count: number): Workers {
     shape: defaultShape,
     open: (system, store, workers) => new ParallelRounds(system, store, workers),
     start: () => {
-      const worker = new Worker(roundProgram, { eval: true, execArgv: [], env: {} });
+      const worker = new Worker(roundProgram(), { eval: true, execArgv: [], env: {} });
       // A thread that is still running must not keep the process alive, and one that fails must not end it.
       worker.unref();
       worker.on('error', () => undefined);

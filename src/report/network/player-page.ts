@@ -1,10 +1,11 @@
+import { playerProgram } from '../../programs.ts';
 import { headerHtml, type HeaderPlace } from '../header.ts';
 import type { TimelineMark } from '../marks.ts';
 import { element, escaped, pictureElement, svgLine, svgText } from '../svg.ts';
 import type { Picture, SvgChild } from '../svg.ts';
 import { faviconUrl, iconHtml } from '../theme.ts';
 import { splitAtNames, type NameHues } from './colored-names.ts';
-import { playerProgram, playerStyle } from './player-assets.ts';
+import { playerStyle } from './player-style.ts';
 
 /** One step of a run, as a page tells it. */
 export interface PlayedStep {
@@ -80,7 +81,7 @@ ${playerStyle}</style>
 </head>
 <body>
 ${course === undefined ? traceBody(page) : storyBody(page, course)}`;
-  const after = `<script>\n${playerProgram}</script>\n</body>\n</html>\n`;
+  const after = `<script>\n${playerProgram()}</script>\n</body>\n</html>\n`;
   const says = [page.start, ...steps.map((step) => step.caption ?? step.says)].map((text) =>
     captionHtml(text, page.hues ?? new Map()),
   );

@@ -1,14 +1,48 @@
 import { hasScope } from '../../protocol/property-scopes.ts';
-import type { Property } from '../../protocol/property.ts';
+import type { Faults, Network, Time } from '../../protocol/faults.ts';
+import type { Property, PropertyKind } from '../../protocol/property.ts';
 import type { Action } from '../../engine/system/action.ts';
-import { abstractTrace } from '../../engine/refinement.ts';
+import type { StateRecord } from '../../engine/system/view.ts';
+import { abstractTrace, type AbstractTrace } from '../../engine/refinement.ts';
 import type { Change, Trace, TraceStep } from '../../engine/verdict/trace.ts';
 import type { Verdict } from '../../engine/verdict/verdict.ts';
 import { jsonData } from '../../protocol/plain-data.ts';
 import { isRecord } from '../../protocol/records.ts';
-import type { TraceFile, TraceProperty } from './trace-schema.ts';
 
-export type { TraceFile, TraceProperty };
+/** A trace as JSON. It contains the complete model and all actions, so that the trace can be replayed. */
+export type TraceFile = Readonly<{
+  format: 'faultline-trace';
+  version: (typeof traceFormatVersions)[number];
+  /** The id of the protocol. */
+  protocol: string;
+  /** Where the protocol is found: a name or the path of a file. */
+  spec: string;
+  parameters: Record<string, number | boolean | string>;
+  mutation?: string | undefined;
+  network: Network;
+  faults: Faults;
+  /** Left out where timers may fire at any moment. */
+  time?: Time | undefined;
+  /** What the trace shows; null for a trace that leads to an error in the spec. */
+  property: TraceProperty | null;
+  verdict: Verdict | null;
+  /** Which initial state the trace begins in, from 0. */
+  initial: number;
+  start: StateRecord;
+  steps: readonly TraceFileStep[];
+  /** The number of steps before the cycle, which repeats forever. */
+  cycleStart?: number | undefined;
+  /** Of a counterexample to a refinement: the steps as the abstract protocol sees them. */
+  abstract?: AbstractTrace | undefined;
+}>;
+
+/** The property that a trace is about. */
+export type TraceProperty = Readonly<{
+  name: string;
+  kind: PropertyKind;
+  /** The property as a sentence. */
+  says: string;
+}>;
 
 /**
  * The versions of the trace format that this version of Faultline reads. It writes version 2 only for traces

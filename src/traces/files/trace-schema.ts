@@ -22,6 +22,7 @@ import {
   type ItfState,
   type ItfTrace,
   type ItfValue,
+  type TraceFile,
 } from './trace-file.ts';
 
 // The lab loads this file, and zod's functions are a third of the size of its methods, which a bundler can't leave out.
@@ -298,12 +299,6 @@ export const traceFileSchema = z
       description: 'A behavior of a protocol, which `faultline replay` takes again.',
     }),
   );
-
-/** A trace as JSON. It contains the complete model and all actions, so that the trace can be replayed. */
-export type TraceFile = Readonly<z.output<typeof traceFileSchema>>;
-
-/** The property that a trace is about. */
-export type TraceProperty = Readonly<z.output<typeof property>>;
 
 /** The implementation of `traceFromJson`. */
 export function parseTraceFile(text: string): TraceFile {

@@ -1,0 +1,46 @@
+/*
+ * Programs that run in another thread or in a page, as text. So they need no file of the package, even after a user's
+ * bundler has moved it. Each is an ordinary source file. A build replaces this module by one that contains the texts.
+ */
+import type * as Esbuild from '#esbuild';
+
+/** Imports of Node's modules would keep the sources from loading in a browser. */
+declare const process: {
+  getBuiltinModule: (name: 'node:module') => {
+    createRequire: (url: string) => ((id: 'esbuild') => typeof Esbuild) & {
+      resolve: (path: string) => string;
+    };
+  };
+};
+
+/** The program of a thread that takes part in the rounds of a search. */
+export const roundProgram = bundleOnce('./cli/round-thread.ts', 'node');
+
+/** The program of the thread that waits for signals. */
+export const signalProgram = bundleOnce('./cli/signal-thread.ts', 'node');
+
+/** The program of a thread that imports the module whose URL is its last argument. */
+export const importProgram = bundleOnce('./cli/cluster/import-thread.ts', 'node');
+
+/** The script of a page that plays a run. */
+export const playerProgram = bundleOnce('./lab/player.ts', 'browser');
+
+function bundleOnce(path: string, platform: 'node' | 'browser'): () => string {
+  let text: string | undefined;
+  return () => (text ??= bundle(path, platform));
+}
+
+function bundle(path: string, platform: 'node' | 'browser'): string {
+  const { createRequire } = process.getBuiltinModule('node:module');
+  const require = createRequire(import.meta.url);
+  const { outputFiles } = require('esbuild').buildSync({
+    entryPoints: [require.resolve(path)],
+    bundle: true,
+    platform,
+    format: platform === 'node' ? 'cjs' : 'iife',
+    target: 'es2022',
+    minify: platform === 'browser',
+    write: false,
+  });
+  return outputFiles[0]?.text ?? '';
+}

@@ -1,0 +1,23 @@
+import { expectEveryInterleaving, InterleavingError } from './expect-every-interleaving.ts';
+import type * as testing from './index.ts';
+
+/** `faultline/testing` in a project without XState. Tests of races work, and the rest says what to install. */
+export const racesOnly = {
+  expectEveryInterleaving,
+  InterleavingError,
+  expectCaught: requireXState('expectCaught'),
+  expectConforms: requireXState('expectConforms'),
+  expectHolds: requireXState('expectHolds'),
+  expectNever: requireXState('expectNever'),
+  expectNoViolation: requireXState('expectNoViolation'),
+  liveActor: requireXState('liveActor'),
+  processPaths: requireXState('processPaths'),
+  ViolationError: requireXState('ViolationError'),
+} satisfies Record<keyof typeof testing, unknown>;
+
+function requireXState(name: keyof typeof testing): () => never {
+  // `instanceof` and `new` refuse an arrow function.
+  return function () {
+    throw new Error(`${name} needs XState.\n  Fix: npm install --save-dev xstate`);
+  };
+}
