@@ -15,6 +15,9 @@ const entries = [
   'cli/lab/main',
 ];
 
+/** The modules that the tests of the command line call, so as not to start a process each time. */
+const testedModules = ['cli/command-line', 'cli/failure', 'cli/progress'];
+
 /** What every check loads. Node needs most of a millisecond to find and link a module, so these become two files. */
 const checkModules = ['cli/commands/check', 'exports/for-specs'];
 
@@ -57,7 +60,7 @@ export function bundles(dir: string): BuildOptions[] {
     {
       ...shared,
       input: {
-        ...withOutputNames([...entries, ...addressedModules].map(sourceFile)),
+        ...withOutputNames([...entries, ...addressedModules, ...testedModules].map(sourceFile)),
         testing: sourceFile('testing/module-entry'),
       },
       plugins: [embedCode(), forbidCycles(), writeLicenses()],
@@ -75,10 +78,10 @@ export function bundles(dir: string): BuildOptions[] {
         testing: sourceFile('testing/commonjs-entry'),
         ...withOutputNames(['testing/index', 'testing/races-only'].map(sourceFile)),
       },
-      plugins: [embedCode(), requireLazily(), declareCommonJs()],
+      plugins: [embedCode(), forbidCycles(), requireLazily(), declareCommonJs()],
       output: {
         ...output,
-        ...splitInto('cjs', chooseOwnFile),
+        ...splitInto('cjs', (file) => (isPlaced(file) ? outputName(file) : undefined)),
         format: 'cjs',
         // Jest can't import modules while a test runs.
         dynamicImportInCjs: false,
@@ -107,10 +110,14 @@ function splitInto(extension: string, choose: ChunkChoice): OutputOptions {
   };
 }
 
-/** Keeps the file of a module that stack traces must name, or that finds the others. */
+/** Whether a module finds the others by its own place. */
+function isPlaced(file: string): boolean {
+  return file === sourceFile('package-files');
+}
+
+/** Keeps the file of a module that finds the others, or that the command's stack traces must name. */
 function chooseOwnFile(file: string): string | undefined {
-  const isKept = watchingModules.test(file) || file === sourceFile('package-files');
-  return isKept ? outputName(file) : undefined;
+  return isPlaced(file) || watchingModules.test(file) ? outputName(file) : undefined;
 }
 
 function chooseChunk(): ChunkChoice {
