@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { pingPong } from './ping-pong/spec.ts';
 import { everyLesson } from '../model-tests/support/every-lesson.ts';
 
-const stepsMax = 25;
+const stepsMax = 26;
 
 it('has a unique number and id for each lesson of the curriculum', () => {
   const numbers = everyLesson.flatMap(({ lesson }) => lesson.number ?? []);

@@ -9,7 +9,6 @@ import { lessonPage } from './lesson-page.ts';
 import { ordersPage } from './orders-page.ts';
 import { picturePages } from './picture-pages.ts';
 import { protocolPage } from './protocol-page.ts';
-import { quizPage } from './quiz-page.ts';
 import { largeModelsPage } from './search-modes-page.ts';
 import { withShownOutput } from './shown-output.ts';
 import { specPages } from './spec-pages.ts';
@@ -47,7 +46,6 @@ export const generatedPages: readonly GeneratedPage[] = [
   commandPage,
   layerPage,
   lessonPage,
-  quizPage,
   protocolPage,
   ...picturePages,
   ...pagesWithCommands,

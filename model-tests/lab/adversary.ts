@@ -128,7 +128,7 @@ export function testReading(): void {
       expect(numbers).toEqual(['1', '2', '3', '4', '5', '6', '7', '8']);
       const other = await opened('#three-phase-commit/partitioned');
       const cut = other.locator('#failures .action').first();
-      expect(await cut.textContent()).toMatch(/^2the network partitions: .*participant\d$/);
+      expect(await cut.textContent()).toMatch(/^2cut off (coordinator|participant\d)$/);
     });
 
     it('never cover the timeline', async () => {

@@ -2,7 +2,7 @@ import type { Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
 import { clean, openedAnew } from '../support/lab-browser.ts';
 
-const question = '#vector-clocks?n=a-clock-at-every-event.2';
+const question = '#vector-clocks?n=a-clock-at-every-event.1';
 
 const clocksIn = (page: Page, relation: string) =>
   page.locator(`.event.${relation} .clock`).allTextContents();

@@ -159,9 +159,9 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
   });
 
   it.each([1280, 390])(
-    'compare harm with its repair after a task, %i pixels wide',
+    'compare harm with its repair after a question, %i pixels wide',
     async (width) => {
-      const page = await opened('#redis-lock?n=a-lock-that-breaks.2');
+      const page = await opened('#redis-lock?n=a-lock-that-breaks.3');
       await page.setViewportSize({ width, height: 844 });
       expect(await page.locator('.ending').count()).toBe(0);
       await page.getByRole('button', { name: 'Show me' }).click();
@@ -176,9 +176,6 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
         await expect.poll(async () => [part, await isSeen(page, part)]).toEqual([part, true]);
       }
       expect(await faultsIn(page)).toEqual([]);
-      await page.getByRole('button', { name: 'Undo' }).click();
-      await page.locator('.action').first().waitFor();
-      expect(await page.locator('.ending').count()).toBe(0);
     },
   );
 
@@ -288,6 +285,7 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
     await page.getByRole('button', { name: 'Yes, if it crashes in between' }).click();
     await page.keyboard.press('End');
     expect(await linkOf(page)).toContain('#raft/small?');
+    await page.locator('#network text', { hasText: 'ignored: voted for' }).waitFor();
     expect(await place.textContent()).toBe('step 5 of 5');
     await page.locator('.choices button').first().click();
     await page.keyboard.press('End');
@@ -399,13 +397,13 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
   });
 
   it('have slides of their own outside a course, also as pictures', async () => {
-    const page = await opened('#paxos?n=a-value-survives');
+    const page = await opened('#paxos?n=no-majority');
     await page.evaluate('window.print = () => document.body.classList.add("printed")');
     await fromMenu(page, 'For teachers');
     await page.getByRole('button', { name: 'Slides', exact: true }).click();
     await page.locator('body.printed').waitFor();
     await page.emulateMedia({ media: 'print' });
-    const { lesson } = everyLesson.find((one) => one.lesson.id === 'a-value-survives') ?? first();
+    const { lesson } = everyLesson.find((one) => one.lesson.id === 'no-majority') ?? first();
     const count = slideCount(lesson);
     await expect.poll(() => page.locator('.slides img').count()).toBe(count);
     const pdf = await page.pdf({ preferCSSPageSize: true });
@@ -416,7 +414,7 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
       page.waitForEvent('download'),
       page.getByRole('button', { name: 'Slides as pictures' }).click(),
     ]);
-    expect(download.suggestedFilename()).toBe('a-value-survives.zip');
+    expect(download.suggestedFilename()).toBe('no-majority.zip');
     const archive = readFileSync(await download.path());
     // Each picture is a PNG file of twice 1280 by 720 pixels.
     const names = [...archive.toString('latin1').matchAll(/\d{3}\.png\x89PNG/g)];

@@ -225,8 +225,8 @@ describe('the picture of consensus', () => {
     const step = endOfScript(raft, {}, [...elected, 'stimulus clientRequest* at server1']);
     expect(step.state.messages.map((message) => drawnMessage(step, message))).toContainEqual(
       expect.objectContaining({
-        label: 'server2 gets entry 1 from server1',
-        phrase: 'entry 1 from server1',
+        label: 'server2 gets entry a from server1',
+        phrase: 'entry a from server1',
       }),
     );
   });

@@ -1,6 +1,6 @@
 import type { LooksOf, ProcessLook, RunSoFar, SentencesOf, ViewOf } from '#faultline';
 import { commandNames, numberLook, outdated, votesOf } from '../consensus/looks.ts';
-import type { Server } from './state.ts';
+import type { Entry, Log, Server } from './state.ts';
 import type { roles } from './spec.ts';
 
 type View = ViewOf<typeof roles>;
@@ -33,46 +33,121 @@ export const looks: LooksOf<typeof roles> = {
     const nameOf = commandNames(
       run,
       'clientRequest',
-      (view, id) => view.all('server').find((one) => one.id === id)?.context.log,
+      (view, id) => serverIn(view, id)?.context.log,
     );
-    const texts = log.map((entry, at) =>
-      entry.members === undefined ? (nameOf(entry, at) ?? entry.command) : 'members',
-    );
+    const textOf = (entry: Entry, at: number) =>
+      entry.members === undefined ? (nameOf(entry, at) ?? entry.command) : 'members';
+    const texts = log.map(textOf);
+    const overwritten = overwrittenAt(server.id, run);
+    const replaced = log.map((_, at) => overwritten[at] && textOf(overwritten[at], at));
+    const committed = committedIn(run);
+    const lost = replaced.find((_, at) => committed.has(JSON.stringify([at, overwritten[at]])));
     const last = log[commitIndex - 1];
     // A leader replies to the requests that it has received itself.
     const isOwn = server.matches('leader') && last?.term === currentTerm && !last.members;
     return {
-      ...serverLook(server, run, texts),
+      ...serverLook(server, run, texts, replaced),
+      harm: lost && `committed entry ${lost} is overwritten`,
+      words: wordsOfLeader(server.id, run, textOf),
       client: {
         requests: ['clientRequest', 'readRequest'],
-        reply: isOwn ? `${texts[commitIndex - 1]} is stored as entry ${commitIndex}` : undefined,
+        reply: isOwn ? `entry ${texts[commitIndex - 1]} is committed` : undefined,
       },
     };
   },
 };
 
+/** The last entry that a server has overwritten at each place of its log. */
+function overwrittenAt(id: string, { steps }: RunSoFar<View>): Readonly<Record<number, Entry>> {
+  const overwritten: Record<number, Entry> = {};
+  for (const { before, after } of steps.filter(({ process }) => process === id)) {
+    const [was = [], is = []] = [before, after].map((view) => serverIn(view, id)?.context.log);
+    for (const [at, entry] of was.entries()) {
+      if (is[at] !== undefined && is[at].term !== entry.term) overwritten[at] = entry;
+    }
+  }
+  return overwritten;
+}
+
+/** The names of the entries that a server has had as a leader, and of its client's command if that was sent only once. */
+function wordsOfLeader(
+  id: string,
+  { steps }: RunSoFar<View>,
+  textOf: (entry: Entry, at: number) => string,
+): Record<string, string> {
+  const words: Record<string, string> = {};
+  const commands = new Map<string, string>();
+  for (const { event, after } of steps.filter(({ process }) => process === id)) {
+    const server = serverIn(after, id);
+    if (server?.matches('leader') !== true) continue;
+    const { log, currentTerm } = server.context;
+    for (const [at, entry] of log.entries()) {
+      if (entry.members !== undefined) continue;
+      words[entryText(at + 1, currentTerm)] = `entry ${textOf(entry, at)}`;
+      if (event?.type === 'clientRequest' && at === log.length - 1) {
+        commands.set(textOf(entry, at), entry.command);
+      }
+    }
+  }
+  for (const [name, command] of commands.size === 1 ? commands : []) words[command] = name;
+  return words;
+}
+
+/** A term has one leader, which only appends. So an index and that term identify an entry. */
+function entryText(index: number, term: number): string {
+  return `entry ${index} in term ${term}`;
+}
+
+function serverIn(view: View, id: string) {
+  return view.all('server').find((server) => server.id === id);
+}
+
+/** The part of a view that has the logs, also in protocols that build on Raft. */
+interface LogsView {
+  all(
+    role: 'server',
+  ): readonly { readonly context: { readonly log: Log; readonly commitIndex: number } }[];
+}
+
+/** The entries that any server has committed in a run, each as JSON with its place. A crash makes a server forget this. */
+function committedIn({ steps }: RunSoFar<LogsView>): ReadonlySet<string> {
+  return new Set(
+    steps
+      .flatMap(({ after }) => after.all('server'))
+      .flatMap(({ context: { log, commitIndex } }) =>
+        log.slice(0, commitIndex).map((entry, at) => JSON.stringify([at, entry])),
+      ),
+  );
+}
+
 /**
  * How a server looks, also in protocols that build on Raft.
  *
  * @param texts - The entries of its log, in a few letters each.
+ * @param replaced - The same for the entries that these have overwritten.
  */
 export function serverLook(
   server: { readonly context: Server; matches(state: 'leader' | 'candidate'): boolean },
-  run: RunSoFar<unknown>,
+  run: RunSoFar<LogsView>,
   texts: readonly string[],
+  replaced: readonly (string | undefined)[] = [],
 ): ProcessLook {
-  const { currentTerm, votesGranted, servers, log, commitIndex } = server.context;
-  const items = log.map(({ term }, at) => ({
+  const { currentTerm, votesGranted, servers, log } = server.context;
+  const committed = committedIn(run);
+  const items = log.map((entry, at) => ({
     text: texts[at],
-    note: String(term),
-    color: term,
-    isSettled: at < commitIndex,
+    note: String(entry.term),
+    color: entry.term,
+    // An entry is committed from the moment its leader commits it, even if this server hasn't heard of it.
+    isSettled: committed.has(JSON.stringify([at, entry])),
+    replaces: replaced[at],
   }));
   const votes = server.matches('candidate')
     ? [votesOf(votesGranted.length, servers.length, 'votes')]
     : [];
   const isLeader = server.matches('leader');
   const isRequest = ['requestVote', 'appendEntries'].includes(run.last?.event?.type ?? '');
+  const terms = outdated(run, 'term', currentTerm);
   return {
     shape: 'disc',
     ...numberLook('term', currentTerm),
@@ -81,7 +156,7 @@ export function serverLook(
       ? undefined
       : { label: 'election timeout', timer: 'electionTimeout', isRing: true },
     cells: [{ kind: 'log', items }, ...votes],
-    refusal: isRequest ? outdated(run, 'term', currentTerm) : undefined,
+    refusal: isRequest ? terms && `term ${terms}` : undefined,
   };
 }
 
@@ -99,13 +174,13 @@ export const raftSentences = {
   appendEntries: ({ process, event }) =>
     event.entries.length === 0
       ? `${process} gets a heartbeat from ${event.from}`
-      : `${process} gets entry ${event.prevLogIndex + 1} from ${event.from}`,
+      : `${process} gets ${entryText(event.prevLogIndex + 1, event.term)} from ${event.from}`,
   appended: ({ process, event }) =>
     !event.success
       ? `${event.from} tells ${process} that it can't append`
       : event.index === 0
         ? `${event.from} answers ${process}'s heartbeat`
-        : `${event.from} confirms entry ${event.index}`,
+        : `${event.from} confirms ${entryText(event.index, event.term)}`,
   installSnapshot: ({ process, event }) => `${process} gets a snapshot from ${event.from}`,
 } satisfies SentencesOf<typeof roles>['server'];
 

@@ -1,12 +1,12 @@
-import type { LookValue, ProcessLook } from '#faultline';
+import type { ProcessLook } from '#faultline';
 
 /** What a process has decided; `null` before it has. */
 type Decided = 'commit' | 'abort' | null;
 
 /** The balances before and after a transfer of $100 from bank A to bank B. */
 const accounts = [
-  { name: 'bank A', before: 100, after: 0, change: '−$100' },
-  { name: 'bank B', before: 0, after: 100, change: '+$100' },
+  { name: 'bank A', before: 100, after: 0 },
+  { name: 'bank B', before: 0, after: 100 },
 ] as const;
 
 /**
@@ -24,24 +24,23 @@ export function banks<View>(
     shape: 'drum' as const,
     color: ids[index],
     look: (view: View): ProcessLook => {
-      const { before, after, change } = accounts[index];
-      const own = decisionOf(view, ids[index]);
+      const { before, after } = accounts[index];
+      const decisions = ids.map((id) => decisionOf(view, id));
       // A bank that hasn't decided yet will follow the coordinator.
-      const outcomes = ids.map((id) => decisionOf(view, id) ?? decisionOf(view));
-      const isDue = own === null && outcomes[index] === 'commit';
-      const value: readonly LookValue[] = [
-        { text: `$${own === 'commit' ? after : before}`, color: ids[index] },
-        ...(isDue ? [{ text: change, note: 'due' }] : []),
-      ];
-      return { value, harm: outcomes[index] === 'abort' ? harmOf(outcomes) : undefined };
+      const outcomes = decisions.map((decision) => decision ?? decisionOf(view));
+      const total = decisions[index] === 'abort' ? wrongTotal(outcomes) : undefined;
+      return {
+        value: { text: `$${decisions[index] === 'commit' ? after : before}`, color: ids[index] },
+        harm: total && `total${decisions.includes(null) ? ' will be' : ':'} ${total}, not $100`,
+      };
     },
   });
   return { [ids[0]]: bank(0), [ids[1]]: bank(1) };
 }
 
-function harmOf([payer, payee]: readonly Decided[]): string | undefined {
-  if (payer === 'commit' && payee === 'abort') return 'total: $0, not $100';
-  if (payer === 'abort' && payee === 'commit') return 'total: $200, not $100';
+function wrongTotal([payer, payee]: readonly Decided[]): string | undefined {
+  if (payer === 'commit' && payee === 'abort') return '$0';
+  if (payer === 'abort' && payee === 'commit') return '$200';
   return undefined;
 }
 

@@ -6,12 +6,12 @@ describe('placeInCourse', () => {
     expect(placeInCourse('the-wrong-lock')).toMatchObject({
       course: { id: 'who-holds-the-lock' },
       number: 2,
-      next: { lesson: 'a-lock-for-two', course: { id: 'who-holds-the-lock' } },
+      next: { lesson: 'a-write-is-lost', course: { id: 'who-holds-the-lock' } },
     });
   });
 
   it('leads from the end of a course to the next course, until the last one', () => {
-    expect(placeInCourse('committed-or-not')?.next).toMatchObject({
+    expect(placeInCourse('a-value-survives')?.next).toMatchObject({
       lesson: 'one-at-a-time',
       course: { id: 'who-holds-the-lock' },
     });

@@ -31,12 +31,15 @@ export interface PlaceInCourse {
   readonly next: (CourseStep & { readonly course: Course }) | undefined;
 }
 
+/** The story before the first course. */
+export const opening = step('ping-pong', 'why-it-is-hard', 'Why is it hard?');
+
 /** The courses, each for a class of 90 minutes. */
 export const courses: readonly Course[] = [
   {
     id: 'who-leads',
     title: 'Who leads?',
-    topic: 'Raft: elections and logs',
+    topic: 'Raft, Paxos and consensus',
     about: 'Servers elect a leader and keep one log. Then there are two leaders.',
     steps: [
       step('raft', 'a-command-survives', 'A command survives its leader'),
@@ -44,6 +47,7 @@ export const courses: readonly Course[] = [
       step('raft', 'a-leader-is-cut-off', 'A leader is cut off'),
       step('raft', 'two-candidates', 'Two candidates, no leader'),
       step('raft', 'committed-or-not', 'Committed or just stored?'),
+      step('paxos', 'a-value-survives', "A value that can't be replaced"),
     ],
     picture: 'two-leaders',
   },
@@ -55,10 +59,10 @@ export const courses: readonly Course[] = [
     steps: [
       step('redis-lock', 'one-at-a-time', 'One at a time'),
       step('redis-lock', 'the-wrong-lock', 'Releasing the wrong lock'),
-      step('redis-lock', 'a-lock-for-two', 'One lock, two holders'),
+      step('redis-lock', 'a-write-is-lost', 'A write is lost'),
       step('redis-lock', 'a-lock-that-breaks', 'A lock that breaks'),
       step('redlock', 'redlock-and-fencing', 'Redlock versus fencing'),
-      step('etcd-lock', 'two-holders-one-writer', 'Two holders, one writer'),
+      step('zookeeper-lock', 'only-one-wakes-up', 'Only one wakes up'),
     ],
     picture: 'a-lock-for-two',
   },
@@ -96,6 +100,29 @@ export const courses: readonly Course[] = [
     ],
     picture: 'a-clock-at-every-event',
   },
+];
+
+/** The ids of the stories on the page of pitfalls, in order. */
+export const pitfalls: readonly string[] = [
+  'dead-or-slow',
+  'no-reply-no-effect',
+  'booked-twice',
+  'out-of-order',
+  'the-wrong-lock',
+  'no-fencing-token',
+  'the-clock-jumps',
+  'sent-but-not-logged',
+  'no-majority',
+  'a-stale-read',
+];
+
+/** The ids of the lessons on the path through the subject, each once: the opening, the courses, and the pitfalls. */
+export const learningPath: readonly string[] = [
+  ...new Set(
+    [opening, ...courses.flatMap(({ steps }) => steps)]
+      .map(({ lesson }) => lesson)
+      .concat(pitfalls),
+  ),
 ];
 
 /** Where the lesson with this id stands in its course, and what follows it. Undefined if it is in no course. */

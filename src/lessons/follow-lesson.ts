@@ -9,6 +9,7 @@ import type {
   ComparedEnding,
   Lesson,
   LessonParameters,
+  ModelChanges,
   Moment,
   Stage,
   TellStage,
@@ -42,8 +43,8 @@ export function followLesson(protocol: Protocol, lesson: Lesson): readonly Follo
     const path = play({ ...start, steps: [...start.steps, ...stepsOfStage(stage)] });
     followEndings(protocol, lesson, index);
     if (stage.kind !== 'ask') return [followedStage(stage, path.slice(start.steps.length))];
-    for (const { size = start.model.size, steps } of Object.values(stage.refutations ?? {})) {
-      play({ model: { ...start.model, size }, steps });
+    for (const refutation of Object.values(stage.refutations ?? {})) {
+      play({ model: changeModel(start.model, refutation), steps: refutation.steps });
     }
     return [];
   });
@@ -73,9 +74,7 @@ export function followEndings(
   const { model } = stageStart(lesson, stage);
   const play = scriptPlayer(protocol);
   return endings.map((ending) => {
-    const { size = model.size, parameters = model.parameters, mutate = model.mutation } = ending;
-    const own = { ...model, size, parameters, mutation: mutate ?? undefined };
-    const path = play({ model: own, steps: ending.steps });
+    const path = play({ model: changeModel(model, ending), steps: ending.steps });
     const end = path.at(-1) as Step;
     const known = Object.keys(end.model.properties);
     if (!known.includes(property)) {
@@ -85,6 +84,15 @@ export function followEndings(
     const isHarm = path.some(({ violated }) => violated.includes(property));
     return { ...ending, looks: ending.looks ?? looksOfStage(lesson, stage), shows, end, isHarm };
   });
+}
+
+/** The model of a stage, with the changes of a refutation or an ending. */
+export function changeModel(
+  model: StageStart['model'],
+  changes: ModelChanges,
+): StageStart['model'] {
+  const { size = model.size, parameters = model.parameters, mutate = model.mutation } = changes;
+  return { ...model, size, parameters, mutation: mutate ?? undefined };
 }
 
 /** Makes a function that follows a script from the initial state on. Scripts of the same model share its computed steps. */
@@ -99,7 +107,7 @@ function scriptPlayer(protocol: Protocol): (script: Script<string>) => readonly 
 }
 
 /**
- * Makes a function that tells whether some steps complete a task of a lesson.
+ * Makes a function that tells whether some steps complete a task of a lesson, or did when they were saved.
  *
  * @returns A function of the index of the stage and the labels of the steps from the initial state on.
  */
@@ -113,7 +121,9 @@ export function taskChecker(
     if (stage?.kind !== 'do') return false;
     try {
       const path = play({ model: stageStart(lesson, index).model, steps });
-      return isGoalReached(stage, momentOf(path.at(-1) as Step));
+      const moment = momentOf(path.at(-1) as Step);
+      const goals = [stage.goal, stage.formerGoal ?? stage.goal];
+      return goals.some((goal) => isGoalReached({ ...stage, goal }, moment));
     } catch (error) {
       // One of the steps is not possible.
       if (error instanceof FaultlineError && error.code === 'FL505') return false;

@@ -61,7 +61,7 @@ interface AnyStage {
    * solved without them, such as those that are too slow: `appendEntries* server1 → *`. None by default.
    */
   readonly keeps?: readonly string[];
-  /** In a lesson with a `diagram`, the step, from 1, that is picked until the learner picks another. By default, the latest. */
+  /** In a lesson with a `diagram`, the step, from 1, that is picked until the learner picks another. By default, the latest. With 0, nothing is shaded until then. */
   readonly picks?: number;
   /** Whether `because` tells of harm or of a protocol that is stuck, so that the end must not look like a success. */
   readonly endsBadly?: boolean;
@@ -85,8 +85,11 @@ export interface StageComparison {
   readonly endings: readonly [ComparedEnding, ComparedEnding];
 }
 
+/** How the model of a run differs from that of its stage. */
+export type ModelChanges = Pick<AnyStage, 'size' | 'parameters' | 'mutate'>;
+
 /** A run of a {@link StageComparison}. Its size, parameters, mutation and looks are those of the stage by default. */
-export interface ComparedEnding extends Pick<AnyStage, 'size' | 'parameters' | 'mutate' | 'looks'> {
+export interface ComparedEnding extends ModelChanges, Pick<AnyStage, 'looks'> {
   /** What happens, in a few words. */
   readonly title: string;
   /** The result, in a few words. */
@@ -150,6 +153,10 @@ export interface DoStage<SeenView = View> extends AnyStage {
   /** The maximum number of steps from the initial state. */
   readonly stepsMax?: number;
   readonly goal: Goal<SeenView>;
+  /** Replaces the `diagram` of the lesson during this task. */
+  readonly diagram?: (view: SeenView, process: string) => EventLook;
+  /** An earlier `goal`. Homework stores the steps of a solution, so grading accepts those that reach this one, too. */
+  readonly formerGoal?: Goal<SeenView>;
   /** At least one. Each hint says more than the previous one. */
   readonly hints: readonly string[];
   /** The labels of the actions that reach the goal from the start of the stage. */
@@ -176,12 +183,15 @@ export interface AskStage extends AnyStage {
   readonly refutations?: Readonly<Record<number, Refutation>>;
 }
 
-/** A trace that shows why an answer is wrong. */
-export interface Refutation {
+/** A trace that shows why an answer is wrong. Its size, parameters and mutation are those of the stage by default. */
+export interface Refutation extends ModelChanges {
   /** The point of the trace, in a sentence or two. */
   readonly says: string;
-  /** The size of the stage by default. */
-  readonly size?: string;
+  /**
+   * A message that is in flight at the end, and that no step delivers because its receiver ignores it:
+   * `requestVote* server2 → server3`. The picture lets it bounce off, with the reason.
+   */
+  readonly ignored?: { readonly message: string; readonly reason: string };
   /** The labels of the steps, from the initial state on. */
   readonly steps: readonly string[];
 }

@@ -75,6 +75,8 @@ export interface ProcessLook {
    * client, and a reply travels to it whenever its text changes.
    */
   readonly client?: { readonly requests: readonly string[]; readonly reply?: string | undefined };
+  /** Replacements in the lab's sentences and values, for names that only the run knows: `{ 'entry 1 in term 2': 'entry b' }`. */
+  readonly words?: Readonly<Record<string, string>> | undefined;
   /** Short for `cells` of the kind `votes`. */
   readonly dots?: { readonly filled: number; readonly of: number; readonly says: string };
   /** Short for `cells` of the kind `log`. */
@@ -143,6 +145,8 @@ export interface LookCell {
   readonly color?: LookColor | undefined;
   /** Solid if true, else dashed. */
   readonly isSettled?: boolean | undefined;
+  /** The text of the entry that this one has overwritten. It is struck out before the cell's own. */
+  readonly replaces?: string | undefined;
   /** A line joins the cell to this process. It is dotted until the cell is settled. */
   readonly owner?: ProcessId | undefined;
   /** An arrow leads to the cell with this index in the same row. */

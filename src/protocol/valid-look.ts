@@ -157,7 +157,10 @@ const color: Check = (value, place) =>
     () => place.ids.includes(value as string) || (Number.isInteger(value) && Number(value) >= 0),
   )(value, place);
 const icon = oneOf(lookIcons);
-const cell = recordOf({}, { text, note: text, color, isSettled: flag, owner: id, watches: count });
+const cell = recordOf(
+  {},
+  { text, note: text, color, isSettled: flag, replaces: text, owner: id, watches: count },
+);
 
 const lines = oneOrMore(
   either(isRecord, recordOf({ text }, { by: id, note: text, color, icon, isLost: flag }), text),
@@ -191,6 +194,10 @@ const wholeLook = recordOf({}, {
   refusal: text,
   harm: text,
   client: recordOf({ requests: listOf(text) }, { reply: text }),
+  words: kind(
+    'a record of texts',
+    (value) => isRecord(value) && Object.values(value).every((word) => typeof word === 'string'),
+  ),
   dots: recordOf({ filled: count, of: count, says: text }),
   log: listOf(recordOf({ text, color: count }, { isCommitted: flag })),
 } satisfies Record<keyof ProcessLook, Check>);

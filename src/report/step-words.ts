@@ -9,6 +9,7 @@ import {
   type CutStep,
   type EventData,
 } from '../engine/system/action.ts';
+import type { Partition } from '../protocol/faults.ts';
 import type { Choice } from '../traces/simulation/stepper.ts';
 import type { TakenStep } from '../traces/simulation/step.ts';
 import type { Mark } from './spacetime/diagram.ts';
@@ -189,10 +190,19 @@ export const actionStyles: { readonly [Kind in ActionKind]: ActionStyle<Kind> } 
     glyph: 'everywhere',
     tint: 'bad',
     mark: 'everywhere',
-    sentence: (action) => `the network partitions: ${partitionText(action)}`,
+    sentence: partitionSentence,
     brief: (action) => `partition ${partitionText(action)}`,
   },
 };
+
+/** A partition into two sides is named for the smaller one. */
+function partitionSentence(partition: Partition): string {
+  const [first = [], second = [], ...others] = partition.groups;
+  if (partition.oneWay || others.length > 0) {
+    return `the network partitions: ${partitionText(partition)}`;
+  }
+  return `cut off ${(first.length < second.length ? first : second).join(' and ')}`;
+}
 
 /** An action that was taken or can be, as far as its words depend on it. */
 export type WordedStep = Pick<Choice, 'action' | 'says'>;
@@ -218,7 +228,7 @@ export function withCapital(sentence: string, action?: Action): string {
   const ids = Object.values(action ?? {}).filter((value) => typeof value === 'string');
   if (ids.some((id) => sentence.startsWith(`${id} `))) return sentence;
   return sentence.replace(
-    /^(?:the|an?|one|all|no|time|nothing) /,
+    /^(?:the|an?|one|all|no|time|nothing|cut) /,
     (word) => word.charAt(0).toUpperCase() + word.slice(1),
   );
 }

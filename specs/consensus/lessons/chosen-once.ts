@@ -1,4 +1,4 @@
-import { lesson, violates } from '#faultline';
+import { lesson, reaches, violates } from '#faultline';
 import type { roles } from '../spec.ts';
 
 /** The problem that Paxos and Raft solve. */
@@ -33,7 +33,8 @@ export const chosenOnce = lesson<typeof roles>({
       say: 'This version has a bug: the servers can choose another value for a slot. Replace v1 with v2 in the first slot.',
       mutate: 'chooses-again',
       start: ['stimulus choose(values=["v1",null]) at log'],
-      goal: violates('stability'),
+      goal: reaches('stability', (view) => view.process('log').context.chosen[0] === 'v2'),
+      formerGoal: violates('stability'),
       hints: ['Which action puts v2 in slot 1?'],
       because:
         'A server that has already executed v1 now differs from one that executes v2 instead. If v1 sold the last ticket, it is now sold twice.',

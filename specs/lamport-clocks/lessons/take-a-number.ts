@@ -45,7 +45,7 @@ export const takeNumber = lesson<typeof roles>({
     {
       kind: 'do',
       panes: ['actions'],
-      say: "Now it's B's turn. Let it print.",
+      say: 'A is printing, and B is next. Let B print.',
       goal: ({ view }) => view.process('process2').matches('critical'),
       hints: [
         'B needs an acknowledgment of its request and has to learn that A is done.',
@@ -65,6 +65,11 @@ export const takeNumber = lesson<typeof roles>({
       say: 'What if both ask at once? Give both requests the number 1, and see who prints.',
       afresh: true,
       goal: ({ view }) =>
+        view.all('process').some((process) => {
+          const numbers = Object.values(process.context.queue);
+          return process.matches('critical') && numbers.join() === '1,1';
+        }),
+      formerGoal: ({ view }) =>
         view
           .all('process')
           .every(({ context: { queue } }) =>

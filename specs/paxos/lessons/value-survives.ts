@@ -11,7 +11,7 @@ export const valueSurvives = lesson<typeof roles>({
   stages: [
     {
       kind: 'tell',
-      say: 'Several processes have to agree on one value and never change it. Three acceptors decide, and a majority is enough. proposer1 wants v1.',
+      say: 'Paxos chooses one value, without a fixed leader. Three acceptors decide, and a majority is enough. proposer1 wants v1.',
       parts: [
         {
           say: 'It starts a ballot, a numbered attempt. Two acceptors promise to ignore lower numbers.',
@@ -48,6 +48,34 @@ export const valueSurvives = lesson<typeof roles>({
       ],
       goal: ({ view }) => view.process('proposer2').context.adopted?.value === 'v1',
       because: 'Any two majorities share an acceptor. That is why a chosen value is never lost.',
+    },
+    {
+      kind: 'tell',
+      say: 'The problem that Paxos solves is called consensus. Raft solves it for each place in its log. It has three parts.',
+      parts: [
+        {
+          say: 'Agreement: no two different values are chosen. Ballot 2 chooses v1, just as ballot 1 did.',
+          steps: [
+            'deliver accept(ballot=2, value=v1) proposer2 → acceptor2',
+            'deliver accept(ballot=2, value=v1) proposer2 → acceptor3',
+          ],
+        },
+        {
+          say: 'Validity: the chosen value is one that was proposed. The acceptors report v1, which proposer1 wanted. They may not make up a value.',
+          steps: ['deliver accepted(ballot=2* acceptor2 → *'],
+        },
+        {
+          say: 'Termination: a value is eventually chosen and learned. A majority has reported v1, so the learner knows it.',
+          steps: ['deliver accepted(ballot=2* acceptor3 → *'],
+        },
+      ],
+      goal: ({ view }) => view.all('learner').some(({ context }) => context.learned.length > 0),
+      because:
+        'Paxos and Raft always keep agreement and validity. Termination needs a majority that is up, and messages that arrive in time for long enough.',
+      claims: [
+        { property: 'agreement', verdict: 'holds' },
+        { property: 'validity', verdict: 'holds' },
+      ],
     },
   ],
 });

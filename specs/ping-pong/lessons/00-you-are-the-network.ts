@@ -40,7 +40,11 @@ export const youAreTheNetwork = lesson<typeof roles>({
     {
       kind: 'do',
       say: 'Networks lose messages. Start the second round and lose the ping.',
-      goal: ({ view }) => view.faults.drops === 1,
+      goal: ({ view }) =>
+        view.faults.drops === 1 &&
+        view.process('pinger').matches('waiting') &&
+        view.process('ponger1').context.last < 2,
+      formerGoal: ({ view }) => view.faults.drops === 1,
       hints: [
         'You can only lose a message that is in flight, so let the pinger start a round first.',
         'Click the ping, and drop it.',

@@ -25,7 +25,13 @@ export const timeoutsGuess = lesson<typeof roles>({
     {
       kind: 'do',
       say: 'No reply: has ponger1 crashed, or is it just slow? The pinger has to guess, so it suspects a crash when it times out. First, make the pinger guess right.',
-      goal: ({ view }) => view.process('pinger').matches('suspecting') && view.faults.crashes > 0,
+      // A crash after the timeout doesn't make the guess right.
+      goal: ({ view, steps }) =>
+        view.process('pinger').matches('suspecting') &&
+        !view.process('ponger1').alive &&
+        steps.at(-1)?.startsWith('timeout') === true,
+      formerGoal: ({ view }) =>
+        view.process('pinger').matches('suspecting') && view.faults.crashes > 0,
       hints: ['Start a round, crash ponger1, and let the pinger time out.'],
       because: 'The pinger suspects ponger1, and ponger1 is really down.',
       solution: crashed,
@@ -99,7 +105,7 @@ export const timeoutsGuess = lesson<typeof roles>({
     },
     {
       kind: 'do',
-      say: 'This network has such a bound, so the timer fires only if ponger1 has crashed. Try to fool the pinger. When you give up, finish the round.',
+      say: 'This network has such a bound, so the timer fires only if ponger1 has crashed. Try to fool the pinger. When you give up, let the round end.',
       size: 'accurate',
       goal: ({ view }) => view.process('pinger').hasTag('end'),
       hints: ["While ponger1 is up, the timer can't fire. Deliver the messages instead."],

@@ -16,6 +16,8 @@ const commandsForBoth = [
   'stimulus clientRequest(command=v2) at server2',
 ];
 
+const staleEntry = { message: 'appendEntries*v1* server1 → server3', reason: 'term 1 < 2' };
+
 /** Both candidates of term 1 ask server3, and server1 gets its vote. */
 const firstVote = [
   'timeout electionTimeout at server1',
@@ -23,6 +25,7 @@ const firstVote = [
   'deliver requestVote(term=1, lastLogIndex=0, lastLogTerm=0) server1 → server3',
   'deliver vote(term=1, voteGranted=true) server3 → server1',
 ];
+const secondRequest = { message: 'requestVote* server2 → server3', reason: 'voted for server1' };
 /** server2 gets server3's vote, too. */
 const secondVote = [
   'deliver requestVote(term=1, lastLogIndex=0, lastLogTerm=0) server2 → server3',
@@ -47,12 +50,13 @@ export const election = lesson<typeof roles>({
     {
       kind: 'do',
       say: 'One server leads and decides what the others store. When a server times out, it starts an election for the next term. Make server1 the leader of term 1.',
-      goal: ({ view }) => view.process('server1').matches('leader'),
+      goal: ({ view }) => leadsTerm(view, 1),
+      formerGoal: ({ view }) => view.process('server1').matches('leader'),
       hints: [
         'Let server1 time out. It becomes a candidate, votes for itself, and asks the others for their votes.',
         'It needs 2 of 3 votes. Deliver its request to a server that has not voted yet, and then the vote that comes back.',
       ],
-      because: "Two of three votes are a majority, so server1 didn't have to wait for server3.",
+      because: "Two of three votes are a majority, so server1 didn't have to wait for the third.",
       solution: [
         'timeout electionTimeout at server1',
         'deliver requestVote(term=1, lastLogIndex=0, lastLogTerm=0) server1 → server2',
@@ -74,29 +78,21 @@ export const election = lesson<typeof roles>({
     },
     {
       kind: 'ask',
-      say: 'Both candidates have asked for its vote. Can server3 vote for server1 and for server2?',
+      say: 'server1 and server2 have both asked for its vote in term 1. Can server3 vote for both candidates?',
       keeps: ['requestVote* → server3'],
       choices: ['Yes', 'No: a server has one vote per term', 'Yes, if it crashes in between'],
       answer: 1,
       refutations: {
         0: {
           says: "Here, server3 has voted for server1, so it ignores server2's request.",
-          steps: [
-            'timeout electionTimeout at server1',
-            'timeout electionTimeout at server2',
-            'deliver requestVote(term=1, lastLogIndex=0, lastLogTerm=0) server1 → server3',
-          ],
+          steps: firstVote.slice(0, -1),
+          ignored: secondRequest,
         },
         2: {
           says: "Here, server3 voted for server1, crashed and restarted. Its vote is on disk, so it still ignores server2's request.",
           size: 'small',
-          steps: [
-            'timeout electionTimeout at server1',
-            'timeout electionTimeout at server2',
-            'deliver requestVote(term=1, lastLogIndex=0, lastLogTerm=0) server1 → server3',
-            'crash server3',
-            'restart server3',
-          ],
+          steps: [...firstVote.slice(0, -1), 'crash server3', 'restart server3'],
+          ignored: secondRequest,
         },
       },
       because:
@@ -113,11 +109,9 @@ export const election = lesson<typeof roles>({
     },
     {
       kind: 'do',
-      say: 'Suppose server3 is too slow, and receives neither request. Then no leader is elected in term 1. Make server1 the leader of term 2.',
+      say: 'If server3 is too slow to vote, no leader is elected in term 1. Make server1 the leader of term 2.',
       keeps: ['requestVote* → server3'],
-      goal: ({ view }) =>
-        view.process('server1').matches('leader') &&
-        view.process('server1').context.currentTerm === 2,
+      goal: ({ view }) => leadsTerm(view, 2),
       hints: [
         "A candidate that doesn't win starts a new election in the next term when it times out.",
         'In the new term, every server has a new vote. Ask server3 for its vote in term 2.',
@@ -141,22 +135,26 @@ export const election = lesson<typeof roles>({
         "Then let server2 time out and get server3's vote. Deliver no message of term 2 to server1.",
       ],
       because:
-        'server1 is a stale leader: it has been replaced and will notice it when it receives a message of term 2.',
+        'The leader of the older term is stale: it has been replaced, and will notice it when it receives a message of the newer term.',
       solution: twoLeaders,
     },
     {
       kind: 'ask',
-      say: 'Now there are two leaders, and a client sends a command to each. Which leader can get a majority to store its command?',
-      choices: ['Both', 'Only server1', 'Only server2'],
-      answer: 2,
+      say: 'A client sends a command to each leader. Two leaders, in terms 1 and 2: who can get a majority?',
+      start: twoLeaders,
+      choices: ['The leader of term 2', 'The leader of term 1', 'Both'],
+      answer: 0,
+      formerAnswers: ['Only server2'],
       refutations: {
-        0: {
+        2: {
           says: 'Here, each leader has a command. server2 and server3 are in term 2, so they ignore what server1 sends in term 1.',
           steps: commandsForBoth,
+          ignored: staleEntry,
         },
         1: {
           says: 'Here, server1 has received its command. But server2 and server3 are in term 2, so they ignore what server1 sends in term 1.',
           steps: commandsForBoth.slice(0, -1),
+          ignored: staleEntry,
         },
       },
       because:
@@ -165,7 +163,7 @@ export const election = lesson<typeof roles>({
     {
       kind: 'foresee',
       panes: ['charts'],
-      say: "Finally, server2's request for votes in term 2 reaches server1. Which state will server1 be in?",
+      say: "server1 still leads term 1 when server2's request for votes arrives. Which state is server1 in after it hears of term 2?",
       process: 'server1',
       then: ['deliver requestVote(term=2, lastLogIndex=0, lastLogTerm=0) server2 → server1'],
       answer: 'follower',
@@ -221,6 +219,11 @@ export const election = lesson<typeof roles>({
     },
   ],
 });
+
+function leadsTerm(view: ViewOf<typeof roles>, term: number): boolean {
+  const server1 = view.process('server1');
+  return server1.matches('leader') && server1.context.currentTerm === term;
+}
 
 function candidatesIn(view: ViewOf<typeof roles>, term: number): number {
   return view

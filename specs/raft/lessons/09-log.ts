@@ -1,4 +1,4 @@
-import { lesson, violates } from '#faultline';
+import { lesson, reaches, violates, type ViewOf } from '#faultline';
 import type { roles } from '../spec.ts';
 
 /** server1 leads term 1 with the vote of server2. */
@@ -37,6 +37,27 @@ const server2Again = [
   'deliver requestVote(term=4, lastLogIndex=1, lastLogTerm=2) server2 → server1',
   'deliver vote(term=4, voteGranted=true) server1 → server2',
 ];
+/** server2 finds where the logs differ, and overwrites v1 at server1. */
+const v1Overwritten = [
+  'deliver appendEntries(term=4, prevLogIndex=1, prevLogTerm=2, entries=[], leaderCommit=0) server2 → server1',
+  'deliver appended(term=4, success=false, index=1) server1 → server2',
+  'deliver appendEntries(term=4, prevLogIndex=0, prevLogTerm=0, entries=[{"term":2,"command":"v2"}], leaderCommit=0) server2 → server1',
+];
+/** server1 has committed v1 with server2. */
+const v1Committed = [
+  'stimulus clientRequest(command=v1) at server1',
+  'deliver appendEntries(term=1, prevLogIndex=0, prevLogTerm=0, entries=[{"term":1,"command":"v1"}], leaderCommit=0) server1 → server2',
+  'deliver appended(term=1, success=true, index=1) server2 → server1',
+];
+/** server2 commits v2 in term 2. server1 wins term 3 with a log of the same length, and overwrites it. */
+const lostByLength = [
+  ...v1AtServer1,
+  ...v2AtServer2,
+  'deliver appendEntries*v2* server2 → server3',
+  'deliver appended* server3 → server2',
+  ...server1Again,
+  ...v1Copied.slice(0, -1),
+];
 const voted = [
   ...v1AtServer1,
   ...v2AtServer2,
@@ -65,24 +86,23 @@ export const log = lesson<typeof roles>({
     {
       kind: 'do',
       say: "An entry in the leader's log is committed once a majority stores it, in the term in which it was written. Send server1 a command and get it committed.",
-      goal: ({ view }) => view.process('server1').context.commitIndex === 1,
+      goal: ({ view }) => hasCommitted(view) && firstEntry(view, 'server1')?.command === 'v1',
+      formerGoal: ({ view }) => hasCommitted(view),
       hints: [
         'Let a client send a command to server1. The leader logs it as entry a and sends it to the others.',
         'Let server2 get the entry from server1. Then deliver the reply.',
       ],
       because:
         'Entry a is committed: it must never be lost. Every later leader needs a vote from one of the two servers that have it, and they only vote for a log that is at least as up to date as their own.',
-      solution: [
-        'stimulus clientRequest(command=v1) at server1',
-        'deliver appendEntries(term=1, prevLogIndex=0, prevLogTerm=0, entries=[{"term":1,"command":"v1"}], leaderCommit=0) server1 → server2',
-        'deliver appended(term=1, success=true, index=1) server2 → server1',
-      ],
+      solution: v1Committed,
     },
     {
       kind: 'do',
-      say: 'An uncommitted entry can be lost. Here, only server1 has entry a. Make server2 the leader of term 2 and send it a command.',
+      say: 'An uncommitted entry can be lost. Only server1 has entry a, and server2 must not get it. Make server2 the leader of term 2 and send it a command.',
       start: v1AtServer1,
-      goal: ({ view }) => view.process('server2').context.log[0]?.term === 2,
+      goal: ({ view }) =>
+        view.process('server2').matches('leader') && firstEntry(view, 'server2')?.term === 2,
+      formerGoal: ({ view }) => firstEntry(view, 'server2')?.term === 2,
       hints: [
         "Let server2 time out and get server3's vote.",
         'Then let a client send a command to server2.',
@@ -94,7 +114,7 @@ export const log = lesson<typeof roles>({
     {
       kind: 'do',
       say: "Now let entry b overwrite entry a in server1's log.",
-      goal: ({ view }) => view.process('server1').context.log[0]?.term === 2,
+      goal: ({ view }) => firstEntry(view, 'server1')?.term === 2,
       hints: ['Let server1 get the entry from server2.'],
       because:
         'The client was never told that entry a was safe, so no promise is broken. It has to send its command again.',
@@ -104,10 +124,11 @@ export const log = lesson<typeof roles>({
     },
     {
       kind: 'do',
-      say: 'This version trusts a majority in any term. server1 has entry a from term 1, and now leads term 3. Let server1 copy entry a to server3.',
+      say: 'This version trusts a majority in any term. server1 has entry a from term 1, and now leads term 3. Let server1 copy entry a to server3 and commit it.',
       mutate: 'figure-8',
       start: [...v1AtServer1, ...v2AtServer2, ...server1Again],
-      goal: ({ view }) => view.process('server1').context.commitIndex === 1,
+      goal: ({ view }) => hasCommitted(view) && firstEntry(view, 'server3')?.term === 1,
+      formerGoal: ({ view }) => hasCommitted(view),
       hints: [
         "server3 refuses server1's heartbeat, because it lacks the entry before it. Deliver the heartbeat and the refusal.",
         'Then let server3 get the entry, and deliver its reply.',
@@ -118,7 +139,7 @@ export const log = lesson<typeof roles>({
     },
     {
       kind: 'ask',
-      say: 'server2 has only entry b, from term 2. The others have entry a, from term 1. Can server2 still be elected?',
+      say: 'server2 has only entry b, from term 2. The others have entry a, from term 1. Can server2 be elected without the committed entry a?',
       choices: [
         'No: the others have an entry that it lacks',
         'Yes: its last entry has a higher term than theirs',
@@ -141,30 +162,56 @@ export const log = lesson<typeof roles>({
     {
       kind: 'do',
       aim: 'break',
-      say: 'Make server2 the leader of term 4, although it lacks entry a.',
-      goal: violates('leaderCompleteness'),
+      say: 'server2 lacks the committed entry a. Elect server2, and let it overwrite entry a at server1.',
+      goal: reaches(
+        'leaderCompleteness',
+        (view) => hasCommitted(view) && firstEntry(view, 'server1')?.term === 2,
+      ),
+      formerGoal: violates('leaderCompleteness'),
       hints: [
         "server2 has to hear of term 3 first: deliver server1's request for its vote.",
         "Then let server2 time out, and get it server1's vote in term 4.",
+        "server1 refuses the new leader's heartbeat. Deliver the refusal, and then entry b.",
       ],
       endsBadly: true,
       because:
-        'The new leader will overwrite entry a, although the client was told that it was safe. The Raft paper shows this run in its figure 8.',
-      solution: server2Again,
+        'The new leader has overwritten entry a, although the client was told that it was safe. The Raft paper shows this run in its figure 8.',
+      solution: [...server2Again, ...v1Overwritten],
     },
     {
       kind: 'ask',
       aim: 'repair',
       say: 'How does Raft keep a committed entry from being lost?',
       choices: [
-        'An entry is committed only when all servers have stored it',
         'A leader commits an older entry only together with an entry of its own term',
+        'An entry is committed only when all servers have stored it',
         'Servers compare only the lengths of the logs',
       ],
-      answer: 1,
+      answer: 0,
+      refutations: {
+        1: {
+          says: 'Here, server3 has crashed, and Raft commits entry a without it. If it waited for all servers, one crash would stop it.',
+          size: 'small',
+          mutate: null,
+          steps: [...server1Elected, 'crash server3', ...v1Committed],
+        },
+        2: {
+          says: 'Here, servers compare only lengths. server2 committed entry b, but server1 won with a log of the same length, and has overwritten b.',
+          mutate: 'up-to-date-by-length',
+          steps: lostByLength,
+        },
+      },
       because:
-        "Once a majority has an entry of term 3, server2 can't be elected anymore, because its last entry has term 2. Waiting for all servers would block after one crash, and comparing only lengths loses entries in other cases.",
+        "Once a majority has an entry of term 3, server2 can't be elected anymore, because its last entry has term 2.",
       claims: [{ property: 'leaderCompleteness', verdict: 'holds in bounds' }],
     },
   ],
 });
+
+function hasCommitted(view: ViewOf<typeof roles>): boolean {
+  return view.process('server1').context.commitIndex === 1;
+}
+
+function firstEntry(view: ViewOf<typeof roles>, id: 'server1' | 'server2' | 'server3') {
+  return view.process(id).context.log[0];
+}

@@ -1,7 +1,9 @@
-import { lesson, violates } from '#faultline';
+import { lesson, reaches, violates } from '#faultline';
+import type { roles } from '../spec.ts';
+import type { Log } from '../state.ts';
 
 /** Lose a committed entry, as in figure 8 of the paper. */
-export const figure8 = lesson({
+export const figure8 = lesson<typeof roles>({
   id: 'figure-8',
   title: 'Raft: figure 8',
   about: 'Lose a committed entry, as in figure 8 of the paper.',
@@ -12,10 +14,18 @@ export const figure8 = lesson({
       aim: 'break',
       mutate: 'figure-8',
       say: 'Here, a leader commits an entry of an older term as soon as a majority stores it. Lose a committed entry, as in figure 8 of the paper.',
-      goal: violates('leaderCompleteness'),
+      goal: reaches('leaderCompleteness', (view) => {
+        const [committed] = view.monitor('leaderCompleteness').context.committed as Log;
+        const holders = view
+          .all('server')
+          .filter(({ context }) => context.log[0]?.term === committed?.term);
+        return committed !== undefined && holders.length < 2;
+      }),
+      formerGoal: violates('leaderCompleteness'),
       hints: [
-        'server1 leads, is replaced by server2, leads again and commits. Then server2 returns with a newer last term.',
+        'server1 leads, is replaced by server2, leads again and commits. Then server2 returns with a newer last term, and overwrites the entry.',
       ],
+      endsBadly: true,
       because:
         'An old entry is not safe just because a majority stores it. It becomes safe when the leader commits an entry of its own term after it.',
       solution: [
@@ -39,6 +49,9 @@ export const figure8 = lesson({
         'timeout electionTimeout at server2',
         'deliver requestVote(term=4, lastLogIndex=1, lastLogTerm=2) server2 → server1',
         'deliver vote(term=4, voteGranted=true) server1 → server2',
+        'deliver appendEntries(term=4, prevLogIndex=1, prevLogTerm=2, entries=[], leaderCommit=0) server2 → server1',
+        'deliver appended(term=4, success=false, index=1) server1 → server2',
+        'deliver appendEntries(term=4, prevLogIndex=0, prevLogTerm=0, entries=[{"term":2,"command":"v2"}], leaderCommit=0) server2 → server1',
       ],
     },
   ],

@@ -48,7 +48,7 @@ export const leaderCutOff = lesson<typeof roles>({
         },
         { say: 'The network heals.', steps: ['heal*'] },
         {
-          say: 'server1 hears of the newer term and steps down. It replaces entry a with entry b.',
+          say: 'server1 hears of the newer term and steps down. Entry b overwrites entry a.',
           steps: ['deliver appendEntries*v2*leaderCommit=1) server2 → server1'],
         },
       ],

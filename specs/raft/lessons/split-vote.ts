@@ -11,7 +11,7 @@ export const splitVote = lesson({
     {
       kind: 'do',
       aim: 'break',
-      say: 'All three servers may stand for election at once. Afterward, ask the checker whether that violates a property. Keep all three servers from ever leading.',
+      say: 'All three servers may stand for election at once. Afterward, ask the checker whether that violates a property. Split the vote: make all three servers candidates.',
       goal: reaches('elects', (view) =>
         view.all('server').every((one) => one.matches('candidate')),
       ),

@@ -61,19 +61,19 @@ export const invariants = lesson<typeof roles>({
     },
     {
       kind: 'ask',
-      say: 'A rule for every state is called an invariant. Ours says that at most one client believes that it holds the lock. Does the invariant hold if a client can freeze?',
+      say: 'A rule for every state is called an invariant. Ours says that at most one client believes that it holds the lock. Is there at most one holder, even if a client can freeze?',
       choices: [
         'Yes: Redis grants the key to only one client',
-        'Yes: client1 checks its clock',
         'No',
+        'Yes: client1 checks its clock',
       ],
-      answer: 2,
+      answer: 1,
       refutations: {
         0: {
           says: 'Here, the key has expired, so Redis grants it to the next client that asks. client1 is frozen and still believes that it holds the lock.',
           steps: [...client1Holds, 'pause client1', ...expired],
         },
-        1: {
+        2: {
           says: "Here, the key has expired. client1 was frozen the whole time, so it couldn't check its clock.",
           steps: [...client1Holds, 'pause client1', ...expired],
         },
@@ -100,31 +100,11 @@ export const invariants = lesson<typeof roles>({
       because:
         'You broke it: two clients hold the lock. One counterexample is enough to disprove an invariant.',
       solution: bothHold,
-      comparison: {
-        title: "client1 doesn't notice that the lock has moved on",
-        property: 'fencingSafety',
-        shows: ['client1', 'resource'],
-        endings: [
-          {
-            title: 'It wakes up and writes last',
-            says: "client2's change is lost",
-            mutate: 'no-fence-under-pause',
-            looks: { ...noTokens, client1: { ...noTokens.client1, ...writer } },
-            steps: [...client1Holds, ...bothHold, ...lateWrite],
-          },
-          {
-            title: 'The same, with fencing tokens',
-            says: 'The change is safe',
-            looks: { client1: writer },
-            steps: [...client1Holds, ...bothHold, ...lateWrite],
-          },
-        ],
-      },
     },
     {
       kind: 'ask',
       aim: 'repair',
-      say: 'Both clients can write, and either can freeze for any length of time. What protects the file?',
+      say: "A client can freeze, and a write can be slow, for any length of time. What protects the file from an old holder's write?",
       choices: [
         'The key should live longer',
         'The client should check its clock before each write',
@@ -162,10 +142,30 @@ export const invariants = lesson<typeof roles>({
           mutation: 'no-fence-under-pause',
         },
       ],
+      comparison: {
+        title: "client1 doesn't notice that the lock has moved on",
+        property: 'fencingSafety',
+        shows: ['client1', 'resource'],
+        endings: [
+          {
+            title: 'It wakes up and writes last',
+            says: "client2's change is lost",
+            mutate: 'no-fence-under-pause',
+            looks: { ...noTokens, client1: { ...noTokens.client1, ...writer } },
+            steps: [...client1Holds, ...bothHold, ...lateWrite],
+          },
+          {
+            title: 'The same, with fencing tokens',
+            says: 'The change is safe',
+            looks: { client1: writer },
+            steps: [...client1Holds, ...bothHold, ...lateWrite],
+          },
+        ],
+      },
     },
     {
       kind: 'do',
-      say: 'Both clients hold the lock again, now with fencing tokens. Let client2 write. Then wake client1 and let it write, too.',
+      say: 'Both clients hold the lock again, now with fencing tokens. Write as client2, then as client1, until the file refuses.',
       looks: {},
       start: [...client1Holds, ...bothHold],
       goal: ({ view }) => view.inFlight('stale').length > 0,

@@ -11,7 +11,7 @@ export const lateWrite = lesson({
       kind: 'do',
       aim: 'break',
       mutate: 'no-fence-under-pause',
-      say: "Here, the file accepts every write. Freeze a client just before it writes. Let the old holder's write land after the new holder's.",
+      say: "Here, the file accepts every write. You can freeze a client just before it writes. Let the old holder's write land after the new holder's.",
       goal: violates('fencingSafety'),
       hints: [
         'Freeze the holder just before it writes. Let its key expire and let the other client write first.',

@@ -18,7 +18,7 @@ export const oneAtATime = lesson<typeof roles>({
       say: 'Two clients share a shopping list in a file. If both read it and both write it back, one change is lost. So they take turns.',
       parts: [
         {
-          say: 'client1 sets a key in Redis: that is the lock. The key expires in 30 ms. To be safe, client1 counts on only 20 ms, its lease.',
+          say: 'client1 takes the lock with SET key value NX PX 30. NX sets the key only if it is free, and PX 30 lets it expire in 30 ms. The value says whose it is. To be safe, client1 counts on only 20 ms, its lease.',
           steps: [
             'stimulus acquire at client1',
             'deliver set* client1 → server',
@@ -26,7 +26,7 @@ export const oneAtATime = lesson<typeof roles>({
           ],
         },
         {
-          say: 'client2 asks, too, but the lock is taken. Redis says no.',
+          say: 'client2 asks, too, but the lock is taken. Because of NX, Redis says no.',
           steps: [
             'stimulus acquire at client2',
             'deliver set* client2 → server',

@@ -1,4 +1,4 @@
-import { lesson, violates, type ViewOf } from '#faultline';
+import { lesson, reaches, violates, type ViewOf } from '#faultline';
 import type { roles } from '../spec.ts';
 import { booking, trip } from '../trip.ts';
 
@@ -19,6 +19,14 @@ const overtaken = [
   'deliver exec orchestrator1 → service2',
 ];
 
+/** The same, but the hotel gets its cancellation twice. */
+const canceledTwice = overtaken.toSpliced(
+  1,
+  0,
+  'deliver comp orchestrator1 → service2',
+  'timeout * at orchestrator1',
+);
+
 /** A saga takes back what it has done. */
 export const undoTrip = lesson<typeof roles>({
   id: 'undo-the-first-step',
@@ -36,10 +44,9 @@ export const undoTrip = lesson<typeof roles>({
       ...trip.service2,
       look: (view) => {
         const entry = entryOf(view, 'service2');
-        const isStranded = entry === 'executed' && view.process('orchestrator1').matches('aborted');
         return {
           ...booking('room', 'service2', entry),
-          harm: isStranded ? 'a room, but no flight' : undefined,
+          harm: isRoomStranded(view) ? 'a room, but no flight' : undefined,
         };
       },
     },
@@ -75,12 +82,12 @@ export const undoTrip = lesson<typeof roles>({
     },
     {
       kind: 'ask',
-      say: "On another trip, the flight is booked, but the hotel doesn't reply. Suppose the orchestrator gives up and cancels the flight. Must the orchestrator cancel the room, too?",
+      say: "On another trip, the flight is booked, but the hotel doesn't reply. Suppose the orchestrator gives up and cancels the flight. Must a room be canceled if the hotel never replied?",
       start: flightBooked,
-      choices: ['No: without a reply, there is no booking', 'Yes: the room may be booked'],
-      answer: 1,
+      choices: ['Yes: the room may be booked', 'No: without a reply, there is no booking'],
+      answer: 0,
       refutations: {
-        0: {
+        1: {
           says: "The hotel has booked the room, and only its reply was lost. The orchestrator can't see the difference.",
           steps: [
             ...flightBooked,
@@ -99,7 +106,8 @@ export const undoTrip = lesson<typeof roles>({
       say: "So the hotel may be asked to cancel a room that it hasn't booked yet. This version has a bug: the hotel says OK and forgets. Undo the whole trip, yet end up with a room.",
       mutate: 'no-tombstone',
       start: flightBooked,
-      goal: violates('sagaAtomicity'),
+      goal: reaches('sagaAtomicity', isRoomStranded),
+      formerGoal: violates('sagaAtomicity'),
       hints: [
         "The hotel's booking request is still on its way. Leave it there for now.",
         'Let the orchestrator give up on the step. Then deliver each cancellation and each reply.',
@@ -113,7 +121,7 @@ export const undoTrip = lesson<typeof roles>({
     {
       kind: 'ask',
       aim: 'repair',
-      say: 'How do you keep the late request from booking the room?',
+      say: 'How do you keep a late request from booking the room?',
       choices: [
         'The orchestrator waits longer before it gives up',
         'The orchestrator cancels the room twice',
@@ -123,6 +131,16 @@ export const undoTrip = lesson<typeof roles>({
       formerAnswers: [
         'service2 remembers the cancellation, and refuses the booking when it arrives',
       ],
+      refutations: {
+        0: {
+          says: 'Here, the orchestrator gives up after any time you like. The request arrives later still.',
+          steps: [...flightBooked, ...overtaken],
+        },
+        1: {
+          says: 'Here, the hotel gets the cancellation twice, and forgets it twice. Then the request arrives.',
+          steps: [...flightBooked, ...canceledTwice],
+        },
+      },
       because:
         'The request can outlast any timeout and any number of cancellations. Only the hotel sees it arrive, so it keeps a note: a tombstone.',
       claims: [
@@ -150,6 +168,12 @@ export const undoTrip = lesson<typeof roles>({
     },
   ],
 });
+
+function isRoomStranded(view: ViewOf<typeof roles>): boolean {
+  return (
+    entryOf(view, 'service2') === 'executed' && view.process('orchestrator1').matches('aborted')
+  );
+}
 
 function entryOf(view: ViewOf<typeof roles>, id: 'service1' | 'service2') {
   return Object.values(view.process(id).context.ledger).at(-1);

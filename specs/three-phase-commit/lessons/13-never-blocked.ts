@@ -1,4 +1,4 @@
-import { lesson, violates } from '#faultline';
+import { lesson, violates, type ViewOf } from '#faultline';
 import type { roles } from '../spec.ts';
 import { participantsAsBanks } from '../../two-phase-commit/banks.ts';
 
@@ -78,14 +78,17 @@ export const neverBlocked = lesson<typeof roles>({
     },
     {
       kind: 'ask',
-      say: "Both banks aborted without asking the coordinator. How do they know that it hadn't committed?",
+      say: "Both banks aborted without asking the coordinator. How do the banks know that the coordinator didn't commit?",
       choices: [
         'A coordinator that crashes has never decided',
         'They can change their votes',
-        'It commits only after both banks know that it will',
+        'It commits only after every bank that it believes alive has its preCommit',
       ],
       answer: 2,
-      formerAnswers: ['It commits only after all participants know that it will'],
+      formerAnswers: [
+        'It commits only after both banks know that it will',
+        'It commits only after all participants know that it will',
+      ],
       refutations: {
         0: {
           says: 'Here, the coordinator has committed, and then crashed. But before that, both banks received preCommit, so they will commit, too.',
@@ -104,13 +107,13 @@ export const neverBlocked = lesson<typeof roles>({
         },
       },
       because:
-        "That is the extra phase. Before it commits, the coordinator sends preCommit to both banks and waits for their replies. If neither has a preCommit, it can't have committed.",
+        "That is the extra phase. Before it commits, the coordinator sends preCommit to both banks and waits for their replies. It only stops waiting for a bank that it takes for dead. Both banks are up, and neither has a preCommit, so it can't have committed.",
     },
     {
       kind: 'do',
       aim: 'break',
       panes: ['failures'],
-      say: "But silence doesn't prove a crash. This time, split the network instead, so that no message gets across. Make two processes decide differently.",
+      say: "But silence doesn't prove a crash. The coordinator stops waiting for a bank that it takes for dead, even if that bank is only cut off. Split the network, and make two processes decide differently.",
       size: 'partitioned',
       start: votesCounted,
       goal: violates('agreement'),
@@ -120,7 +123,7 @@ export const neverBlocked = lesson<typeof roles>({
       ],
       endsBadly: true,
       because:
-        'Each side took the other for dead and went on alone. Bank A pays, bank B is never paid, and the $100 is gone. A partition looks just like a crash.',
+        'Each side took the other for dead and went on alone. One side commits, the other aborts, and the books no longer add up. A partition looks just like a crash.',
       claims: [{ property: 'agreement', verdict: 'violated', size: 'partitioned' }],
       solution: [
         cutOff,
@@ -133,13 +136,11 @@ export const neverBlocked = lesson<typeof roles>({
     },
     {
       kind: 'do',
-      say: 'In this version, every decision needs a majority. Partition the network again. Let the larger side commit, and let bank B try to take over.',
+      say: 'In this version, every decision needs a majority. Cut off bank B again. Let bank A commit, while bank B tries to take over alone.',
       size: 'quorum',
       start: votesCounted,
-      goal: ({ view }) =>
-        view.process('participant1').matches('committed') &&
-        view.process('participant2').context.leaders.length === 0 &&
-        !view.process('participant2').matches('aborted'),
+      goal: ({ view }) => hasTakenOver(view) && !view.process('participant2').matches('committed'),
+      formerGoal: ({ view }) => hasTakenOver(view),
       hints: [
         'Separate bank B again. The coordinator and bank A are two of three processes, a majority.',
         'Let bank B give up on its coordinator twice. It tries to take over, but it is alone.',
@@ -162,15 +163,38 @@ export const neverBlocked = lesson<typeof roles>({
     {
       kind: 'ask',
       aim: 'repair',
-      say: 'Suppose the network heals, and then the coordinator crashes. Another process takes over with a majority. What must the new coordinator do before it decides?',
+      say: 'Suppose the network heals, and then the coordinator crashes. Another process takes over with a majority. What must a new coordinator do before it decides?',
       choices: [
         'Ask a majority what they have accepted',
         'Ask all processes',
         'Wait until the coordinator is back',
       ],
       answer: 0,
+      refutations: Object.fromEntries(
+        [
+          'Here, the coordinator is down, so asking all processes would never end. The two banks are a majority, and decide without it.',
+          'Here, the coordinator never comes back. Waiting for it would block, as in two-phase commit. The two banks are a majority, and decide without it.',
+        ].map((says, index) => [
+          index + 1,
+          {
+            says,
+            parameters: { crashes: 1 },
+            steps: [...bothVoted, 'crash coordinator', ...takenOver],
+          },
+        ]),
+      ),
       because:
-        'Any two majorities share a process, and that process knows what may have been decided. This is the idea of Paxos, which lessons 6 and 7 explain.',
+        'Any two majorities share a process, and that process knows what may have been decided. This is the idea of Paxos.',
     },
   ],
 });
+
+/** Whether bank A has committed, and bank B has given up on all other leaders without aborting. */
+function hasTakenOver(view: ViewOf<typeof roles>): boolean {
+  const bankB = view.process('participant2');
+  return (
+    view.process('participant1').matches('committed') &&
+    bankB.context.leaders.length === 0 &&
+    !bankB.matches('aborted')
+  );
+}

@@ -1,4 +1,4 @@
-import { lesson, violates } from '#faultline';
+import { lesson, violates, type ViewOf } from '#faultline';
 import type { roles } from '../spec.ts';
 import { participantsAsBanks } from '../banks.ts';
 
@@ -51,7 +51,7 @@ export const blocking = lesson<typeof roles>({
     },
     {
       kind: 'ask',
-      say: 'If the coordinator crashes now, can bank A decide on its own?',
+      say: 'Suppose the coordinator crashes now. Bank A voted yes. Can it decide without the coordinator?',
       choices: ['Yes: abort', 'Yes: commit, because it voted yes', 'No: it has to wait'],
       answer: 2,
       refutations: {
@@ -82,10 +82,10 @@ export const blocking = lesson<typeof roles>({
     {
       kind: 'do',
       panes: ['failures'],
-      say: 'Get both yes votes. Then crash the coordinator.',
+      say: 'Both have to vote yes, and the coordinator has to crash before it decides. Leave both banks waiting for a crashed coordinator.',
       goal: ({ view }) =>
-        !view.process('coordinator').alive &&
-        view.all('participant').every((participant) => participant.matches('prepared')),
+        arePreparedAlone(view) && view.process('coordinator').context.decision === null,
+      formerGoal: ({ view }) => arePreparedAlone(view),
       hints: [
         'Make bank B vote yes, as you did with bank A.',
         'Once both have voted, click the coordinator and crash it.',
@@ -103,7 +103,7 @@ export const blocking = lesson<typeof roles>({
     {
       kind: 'foresee',
       panes: ['charts'],
-      say: 'Bank A times out while it waits for the decision. Which state will bank A be in?',
+      say: 'Bank A has voted yes, and the coordinator is down. Which state is bank A in after its wait times out?',
       process: 'participant1',
       then: ['timeout decisionTimeout at participant1'],
       answer: 'prepared',
@@ -124,7 +124,7 @@ export const blocking = lesson<typeof roles>({
         'Let bank A time out before the commit reaches it.',
       ],
       endsBadly: true,
-      because: "Bank A broke its promise. Blocking is bad, but books that don't add up are worse.",
+      because: "A bank broke its promise. Blocking is bad, but books that don't add up are worse.",
       claims: [
         {
           property: 'agreement',
@@ -152,3 +152,10 @@ export const blocking = lesson<typeof roles>({
     },
   ],
 });
+
+function arePreparedAlone(view: ViewOf<typeof roles>): boolean {
+  return (
+    !view.process('coordinator').alive &&
+    view.all('participant').every((participant) => participant.matches('prepared'))
+  );
+}

@@ -16,8 +16,12 @@ export const blockedParticipants = lesson({
       say: 'Let both banks vote yes first. Leave them waiting for a decision that no live process knows.',
       goal: reaches('canBlock', (view) => {
         const voted = view.all('participant').every((one) => one.matches('prepared'));
-        return voted && !view.process('coordinator').alive;
+        const isAnnounced = view.inFlight('commit').length + view.inFlight('abort').length > 0;
+        return voted && !view.process('coordinator').alive && !isAnnounced;
       }),
+      formerGoal: ({ view }) =>
+        !view.process('coordinator').alive &&
+        view.all('participant').every((one) => one.matches('prepared')),
       hints: ['The coordinator can crash once. When does that do the most harm?'],
       endsBadly: true,
       because:

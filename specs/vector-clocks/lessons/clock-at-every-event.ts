@@ -4,6 +4,8 @@ import { events, namesAbc, numbersOf } from '../three-processes.ts';
 
 const { a1, a2, a3, a4, b1, b2, b3, b4, c1, c2, c3, c4 } = events;
 
+const thirdComesLast = [a1, b1, a2, b2, c1, c2, b3, c3, a3];
+
 const hasHeardAll: Goal<ViewOf<typeof roles>> = ({ view }) =>
   numbersOf(view, 'process1').join() === '4,3,4';
 
@@ -21,31 +23,42 @@ export const clockAtEveryEvent = lesson<typeof roles>({
   stages: [
     {
       kind: 'tell',
-      say: 'A, B and C share no clock, so they count events. [2,0,0] means: I know of two events at A, none at B and none at C.',
-      start: [a1, b1, a2, b2],
-      picks: 3,
+      say: 'A, B and C share no clock, so they count events. Each keeps three numbers: the events that it knows of at A, at B and at C. All begin at [0,0,0].',
+      picks: 0,
       parts: [
         {
-          say: 'At each event, a process adds one to its own count. Something happens at C: [0,0,1]. C knows nothing about the others yet.',
+          say: 'Something happens at A: [1,0,0]. At each event, a process adds one to its own number.',
+          steps: [a1],
+        },
+        {
+          say: "Something happens at B: [0,1,0]. B hasn't heard of A's event, so its first number is still 0.",
+          steps: [b1],
+        },
+        {
+          say: 'A sends B a message: [2,0,0]. Sending is an event, too, and the message carries these numbers.',
+          steps: [a2],
+        },
+        {
+          say: 'B receives the message: [2,2,0]. It keeps the greater number in each place, then counts this event.',
+          steps: [b2],
+        },
+        {
+          say: 'Something happens at C: [0,0,1]. C knows nothing about the others yet.',
           steps: [c1],
-          picks: 5,
         },
         {
           say: 'A and C carry on, each on its own. A reaches [3,0,0], and C reaches [0,0,2].',
           steps: [a3, c2],
-          picks: 7,
         },
         {
-          say: 'B sends C a message, and its clock with it. Sending is an event, too: [2,3,0].',
+          say: 'B sends C a message, and its numbers with it: [2,3,0].',
           steps: [b3],
-          picks: 8,
         },
         {
           say: 'C receives it and learns all that B knew. It keeps the greater number in each place, then counts this event: [2,3,3].',
           steps: [c3],
-          picks: 9,
         },
-        { say: 'C tells A, and A catches up: [4,3,4].', steps: [b4, c4, a4], picks: 12 },
+        { say: 'C tells A, and A catches up: [4,3,4].', steps: [b4, c4, a4] },
       ],
       goal: hasHeardAll,
       because: 'This list, with one count for each process, is a vector clock.',
@@ -63,13 +76,24 @@ export const clockAtEveryEvent = lesson<typeof roles>({
       kind: 'ask',
       aim: 'judge',
       say: 'Could [3,0,0] have caused [2,3,3]?',
-      picks: 4,
+      // Up to here, [3,0,0] is the only event that is concurrent with [2,3,3].
+      start: [a1, b1, a2, b2, c1, a3, c2, b3, c3],
       choices: [
         'Yes: it comes earlier in the diagram',
-        'Yes: its numbers add up to less',
         'No: the two are concurrent',
+        'Yes: its numbers add up to less',
       ],
-      answer: 2,
+      answer: 1,
+      refutations: {
+        0: {
+          says: 'Here, [3,0,0] comes later in the diagram, and all clocks are the same.',
+          steps: thirdComesLast,
+        },
+        2: {
+          says: 'Here, C reaches [2,3,3] before [3,0,0] has even happened, although 3 is less than 8.',
+          steps: thirdComesLast,
+        },
+      },
       because:
         "[3,0,0] is A's third event, and C knows of only two. A cause always has a smaller clock: no number is greater, and at least one is smaller.",
       claims: [

@@ -39,7 +39,7 @@ export const oneNumber = lesson<typeof roles>({
     {
       kind: 'ask',
       aim: 'judge',
-      say: 'One event has the Lamport clock 2, and another has 3. What do the numbers 2 and 3 alone tell you?',
+      say: 'You see only the numbers, not the diagram. Two events have the Lamport clocks 2 and 3. What follows?',
       picks: 4,
       choices: [
         'The 2 happened before the 3',
@@ -47,6 +47,16 @@ export const oneNumber = lesson<typeof roles>({
         'The two are concurrent',
       ],
       answer: 1,
+      refutations: {
+        0: {
+          says: "Here, C's 2 is concurrent with B's 3: no message leads from C to B.",
+          steps: [a1, a2, c1, c2, b2],
+        },
+        2: {
+          says: "Here, A's 2 is in the past of B's 3: it sent the message.",
+          steps: [a1, a2, b2],
+        },
+      },
       because:
         "A's 2 is in the past of B's 3, but C's 2 is concurrent with it. A Lamport clock can rule a cause out. Only a vector clock can tell the other two cases apart.",
       claims: [
@@ -57,7 +67,7 @@ export const oneNumber = lesson<typeof roles>({
     {
       kind: 'do',
       panes: ['actions'],
-      say: "Fool the numbers. Let something happen at A first. Push C's number above A's, without telling C anything.",
+      say: "Fool the numbers. Something has to happen at A, and no message may reach C. Push C's number above A's, without telling C anything.",
       afresh: true,
       goal: ({ view }) => {
         const [a = 0, c = 0] = ['process1', 'process3'].map((id) => numbersOf(view, id)[0]);

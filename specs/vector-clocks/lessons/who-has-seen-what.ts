@@ -53,13 +53,13 @@ export const whoHasSeenWhat = lesson<typeof roles>({
     {
       kind: 'do',
       panes: ['actions'],
-      say: "In a conflict, each phone has a change that the other hasn't seen. Let the phones sync once. Then make a new conflict.",
+      say: "In a conflict, each phone has a change that the other hasn't seen. Let one phone send the other its list, and make a conflict.",
       afresh: true,
-      goal: ({ view }) => {
-        const one = view.process('process1');
-        const other = view.process('process2');
-        const hasMet = [one, other].some(({ context }) => context.log.some(isReceipt));
-        return hasMet && hasNewsFor(one, other) && hasNewsFor(other, one);
+      goal: ({ view }) =>
+        haveMet(view) && lacksItem(view, 'process1') && lacksItem(view, 'process2'),
+      formerGoal: ({ view }) => {
+        const [one, other] = [view.process('process1'), view.process('process2')];
+        return haveMet(view) && hasNewsFor(one, other) && hasNewsFor(other, one);
       },
       hints: [
         'Let phone A send its list and deliver it. Now phone B has the newer list.',
@@ -72,13 +72,19 @@ export const whoHasSeenWhat = lesson<typeof roles>({
         'stimulus act at process2',
       ],
       because:
-        'Compare [2,0] and [1,2]: each has a larger number somewhere. This is how a program recognizes a conflict.',
+        'Compare the last two clocks: each has a larger number somewhere. This is how a program recognizes a conflict.',
     },
     {
       kind: 'do',
-      say: 'Would a Lamport clock do? Here, each phone has just one number, shown twice. Make one list look newer, although it lacks a change.',
+      say: 'Would a Lamport clock do? Here, each phone has just one number. Make one list look newer, although it lacks a change.',
       mutate: 'lamport-clock',
+      // With this mutation, all numbers of a clock are equal.
+      diagram: (view, id) => ({ clock: numbersOf(view, id).slice(0, 1), note: listOf(view, id) }),
       goal: ({ view }) => {
+        const [a = 0, b = 0] = ['process1', 'process2'].map((id) => numbersOf(view, id)[0]);
+        return a !== b && lacksItem(view, a > b ? 'process1' : 'process2');
+      },
+      formerGoal: ({ view }) => {
         const one = view.process('process1');
         const other = view.process('process2');
         return (
@@ -96,12 +102,24 @@ export const whoHasSeenWhat = lesson<typeof roles>({
         'stimulus act at process2',
       ],
       because:
-        '[2,2] looks newer than [1,1], so the longer list would replace the other, and an item would be lost. A single number tells who has counted further, but not who has seen what.',
+        'The list with the greater number looks newer. It would replace the other, and an item would be lost. A single number tells who has counted further, but not who has seen what.',
     },
   ],
 });
 
-/** Whether a phone has changed its list since the other one last heard of it. */
+function haveMet(view: View): boolean {
+  return view.all('process').some(({ context }) => context.log.some(isReceipt));
+}
+
+/** Whether the other phone has an item that this one lacks. */
+function lacksItem(view: View, id: string): boolean {
+  const own = itemsOf(view, id);
+  return view
+    .all('process')
+    .some((phone) => itemsOf(view, phone.id).some((item) => !own.includes(item)));
+}
+
+/** Whether a phone has added to its list or sent it since the other one last heard of it. */
 function hasNewsFor({ id, context: { log } }: Device, { context: { clock } }: Device): boolean {
   return log.slice(clock[id]).some((event) => !isReceipt(event));
 }

@@ -31,7 +31,7 @@ export const onlyOneWakesUp = lesson<typeof roles>({
       say: 'Three clients queue for a lock in ZooKeeper. Each has created a node and got the next number. client1 has the lowest number, 0, so it holds the lock.',
       parts: [
         {
-          say: 'The others wait, and each watches only the node before its own: client2 watches node 0, and client3 watches node 1.',
+          say: 'The others each watch only the node before their own. client2 watches node 0, and client3 watches node 1.',
           steps: queued.slice(-2),
         },
         {
@@ -57,7 +57,7 @@ export const onlyOneWakesUp = lesson<typeof roles>({
     },
     {
       kind: 'ask',
-      say: 'Back to the start: client1 holds the lock. This time, client2 crashes while it waits. So node 1 is deleted, and client3 is told. May client3 take the lock now?',
+      say: 'Back to the start: client1 holds the lock. This time, client2 crashes while it waits. So node 1 is deleted, and client3 is told. May client3 take the lock once the node before it is gone?',
       start: queued,
       choices: ['Yes: the node before its own is gone', 'No: it has to look at the queue again'],
       answer: 1,
@@ -88,6 +88,7 @@ export const onlyOneWakesUp = lesson<typeof roles>({
         'Crash client2 and let its session time out. Then tell client3 that the node is deleted.',
       ],
       solution: client2Gone,
+      endsBadly: true,
       because:
         "client1 and client3 both hold the lock, although client1 did nothing wrong. With two clients, this can't happen, so a test with two clients wouldn't find the bug.",
       claims: [

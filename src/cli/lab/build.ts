@@ -140,7 +140,9 @@ async function writeLab(top: string, folder: string) {
   const protocols = found.map(({ protocol }) => protocol);
   const page = readFileSync(join(source, 'index.html'), 'utf8');
   const stories = new Map<string, Story>();
-  for (const { lesson: id } of courses.flatMap((course) => course.steps)) {
+  const steps = courses.flatMap((course) => course.steps.map(({ lesson }) => lesson));
+  // The last two are in no course, but saved links lead to their pages.
+  for (const id of [...steps, 'a-lock-for-two', 'two-holders-one-writer']) {
     const story = await storyOf(id);
     if (story !== undefined) stories.set(id, story);
   }

@@ -25,12 +25,13 @@ import {
   lessonsAfter,
   panesOfLesson,
   playOfStage,
+  settingsOfStage,
   type LessonLink,
 } from '../session/lessons.ts';
 import { recordWork } from '../state/homework.ts';
 import { currentPlace, lessonPlace, open, type LessonPlace } from '../state/lab.ts';
 import { hidden, isFigure, isGuided, isSimple, showOnly } from '../state/layout.ts';
-import { doneLessons, notices, rememberLessons, specs } from '../state/page.ts';
+import { doneLessons, notices, rememberLessons, sitePath, specs } from '../state/page.ts';
 import { show, showPlay, writeAddress } from './open.ts';
 import { playing, playSteps, stopPlaying } from './player.ts';
 import { goTo, shownOrder } from './steps.ts';
@@ -112,7 +113,7 @@ export const nextLessons = computed<readonly LessonLink[]>(() => {
   const listed = specs.value
     .flatMap(({ name, lessons }) => lessons.map((one) => ({ ...one, spec: name })))
     .sort(compareLessons);
-  return lessonsAfter(place.lesson, spec, { listed, done: doneLessons() });
+  return lessonsAfter(place.lesson, spec, { listed, done: doneLessons(), site: sitePath() });
 });
 
 /** Returns from the end of a lesson to the end of its story; false if the lesson does not end with one. */
@@ -360,13 +361,16 @@ export function answerQuestion(text: string, isShown = false): void {
     answers: [...(work.answers ?? []), text],
   }));
   if (stageNow.value?.kind === 'foresee') playSolution(place);
-  else if (refutation.value !== undefined) playRefutation(refutation.value);
+  else if (refutation.value !== undefined) playRefutation(place, refutation.value);
 }
 
-function playRefutation({ size, steps }: Refutation): void {
+function playRefutation(place: LessonPlace, refuting: Refutation): void {
+  const { steps, size, parameters, mutate } = refuting;
   const shown = open.value;
   if (shown === undefined) return;
-  const play = size === undefined ? shown : inOtherModel(shown, { size }, false).play;
+  const settings = settingsOfStage({ spec: shown.entry.name, ...place }, refuting);
+  const isSameModel = [size, parameters, mutate].every((change) => change === undefined);
+  const play = isSameModel ? shown : inOtherModel(shown, settings, false).play;
   const { session } = follow(select(play.session, 0), { steps });
   // Play what differs from the state of the question.
   const asked = labelsHere.value;

@@ -40,7 +40,7 @@ describe('violationsOfStage', () => {
 
 describe('lessonsAfter', () => {
   const listed = [
-    { id: 'a-lock-for-two', title: 'One lock, two holders', spec: 'redis-lock' },
+    { id: 'a-write-is-lost', title: 'A write is lost', spec: 'redis-lock' },
     { id: 'a-lock-that-breaks', number: 3, title: 'A lock that breaks', spec: 'redis-lock' },
     { id: 'two-phase-commit-blocks', number: 4, title: 'Blocked', spec: 'two-phase-commit' },
     { id: 'quorums-intersect', number: 6, title: 'Quorums intersect', spec: 'paxos' },
@@ -52,9 +52,22 @@ describe('lessonsAfter', () => {
     lessonsAfter({ ...lesson, ...one }, spec, { listed, done }).map(({ title }) => title);
 
   it('continues a story with the next lesson of its course, or with one about its protocol', () => {
-    expect(titlesAfter({ id: 'the-wrong-lock' }, 'redis-lock')).toEqual(['One lock, two holders']);
-    expect(titlesAfter({ id: 'a-value-survives' }, 'paxos')).toEqual(['Quorums intersect']);
+    expect(titlesAfter({ id: 'the-wrong-lock' }, 'redis-lock')).toEqual(['A write is lost']);
+    expect(titlesAfter({ id: 'in-no-course' }, 'paxos')).toEqual(['Quorums intersect']);
     expect(titlesAfter({ id: 'nothing-missed' }, 'etcd-watch')).toEqual([]);
+  });
+
+  it('leads from the opening to the courses, and from these to the pitfalls and the quiz', () => {
+    const ids = ['a-command-survives', 'dead-or-slow', 'no-fencing-token'];
+    const stories = ids.map((id) => ({ id, title: id, spec: 'spec' }));
+    const linkAfter = (id: string, site?: string) =>
+      lessonsAfter({ id }, 'spec', { listed: stories, done: [], site })[0]?.link;
+    expect(linkAfter('why-it-is-hard')).toBe('#spec?n=a-command-survives.0');
+    expect(linkAfter('take-a-number', '../')).toBe('../learn/pitfalls.html');
+    expect(linkAfter('a-stale-read', '../')).toBe('../learn/quiz.html');
+    // Without the site, the lab tells the pitfalls one by one, except for the one that is in a course.
+    expect(linkAfter('take-a-number')).toBe('#spec?n=dead-or-slow.0');
+    expect(linkAfter('out-of-order')).toBe('#spec?n=no-fencing-token.0');
   });
 
   it('continues a numbered lesson within its course first, else with the next number', () => {

@@ -1,8 +1,8 @@
 import type { Protocol } from '../../protocol/protocol.ts';
 import { modelFor, settingsFor, type Settings } from '../../traces/files/link.ts';
-import { placeInCourse } from '../../lessons/courses.ts';
-import { stageStart, stepsOfStage } from '../../lessons/follow-lesson.ts';
-import type { DoStage, Lesson, Stage } from '../../lessons/lesson.ts';
+import { learningPath, pitfalls } from '../../lessons/courses.ts';
+import { changeModel, stageStart, stepsOfStage } from '../../lessons/follow-lesson.ts';
+import type { DoStage, Lesson, ModelChanges, Stage } from '../../lessons/lesson.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { Envelope } from '../../protocol/role.ts';
 import { channelText } from '../../report/network/network-step.ts';
@@ -34,29 +34,45 @@ interface ListedLesson extends Pick<Lesson, 'id' | 'title' | 'number'> {
 export type LessonLink = NonNullable<Lesson['next']>;
 
 /**
- * The lessons to continue with, the best one first: the next step of the course. Outside a course, it is the next number or,
+ * The lessons to continue with, the best one first: the next step of the learning path. Off that path, it is the next number or,
  * after a story or a task, the lesson that it names or the first one about the same protocol.
  *
  * @param spec - The name of the protocol of the lesson.
  * @param listed - All lessons, in the order of their numbers.
  * @param done - The ids of the completed lessons.
+ * @param site - The path to the site, which has the pitfalls on one page, and the quiz. Undefined without a site.
  */
 export function lessonsAfter(
   { id, number, next }: Pick<Lesson, 'id' | 'number' | 'next'>,
   spec: string,
-  { listed, done }: { readonly listed: readonly ListedLesson[]; readonly done: readonly string[] },
+  {
+    listed,
+    done,
+    site,
+  }: {
+    readonly listed: readonly ListedLesson[];
+    readonly done: readonly string[];
+    readonly site?: string | undefined;
+  },
 ): readonly LessonLink[] {
   const linkWhere = (isWanted: (one: ListedLesson) => boolean): LessonLink | undefined => {
     const found = listed.find(isWanted);
     return found && { title: found.title, link: `#${found.spec}?n=${found.id}.0` };
   };
-  const inCourse = linkWhere((one) => one.id === placeInCourse(id)?.next?.lesson);
+  const following = learningPath.includes(id)
+    ? learningPath[learningPath.indexOf(id) + 1]
+    : undefined;
+  const page = (title: string, name: string) =>
+    site === undefined ? undefined : { title, link: `${site}learn/${name}.html` };
+  const onPath =
+    (following === pitfalls[0] ? page('Ten pitfalls', 'pitfalls') : undefined) ??
+    (id === learningPath.at(-1) ? page('Quiz', 'quiz') : linkWhere((one) => one.id === following));
   const isKnown = done.some((one) => next?.link.includes(`?n=${one}.`) === true);
   const related = isKnown ? undefined : next;
   const byNumber = number === undefined ? undefined : linkWhere((one) => one.number === number + 1);
   const sibling = () => linkWhere((one) => one.spec === spec && one.number !== undefined);
   const others = number === undefined ? [related ?? sibling()] : [byNumber, related];
-  const links = inCourse === undefined ? others : [inCourse, byNumber];
+  const links = onPath === undefined ? others : [onPath, byNumber];
   return links.flatMap((one, index) =>
     one === undefined || (index > 0 && one.link === links[0]?.link) ? [] : one,
   );
@@ -180,9 +196,15 @@ export function isWorthListing(
   return left?.has(text) !== true;
 }
 
-/** The model of a stage. */
-function settingsOfStage({ spec, lesson, stage }: Omit<StagePlace, 'protocol'>): Settings {
-  const { size, parameters, mutation, faults } = stageStart(lesson, stage).model;
+/** The model of a stage, or of one of its refutations. */
+export function settingsOfStage(
+  { spec, lesson, stage }: Omit<StagePlace, 'protocol'>,
+  changes: ModelChanges = {},
+): Settings {
+  const { size, parameters, mutation, faults } = changeModel(
+    stageStart(lesson, stage).model,
+    changes,
+  );
   // Settings contain text, as in links.
   const texts = Object.entries(parameters).map(([name, value]) => [name, String(value)] as const);
   const budgets = faults === undefined ? {} : { partition: faults.partition.max };

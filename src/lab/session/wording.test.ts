@@ -18,7 +18,7 @@ function changed(before: unknown, after: unknown): Change {
 describe('effectsOf', () => {
   it('is empty only if the whole state is unchanged', () => {
     expect(effectsOf({ ...stepWith(), isIdle: true })).toEqual(['changes nothing']);
-    expect(wholeSentence(stepWith())).toBe('The network partitions: a | b.');
+    expect(wholeSentence(stepWith())).toBe('Cut off b.');
     const action = { kind: 'deliver', process: 'b', from: 'a', message: { type: 'ping' } } as const;
     const ignored = { ...stepWith(), action };
     expect(wholeSentence(ignored)).toBe('b receives ping from a: ignored.');
@@ -48,7 +48,7 @@ describe('shortNames', () => {
       'b receives requestVote(term=1) from a',
       'b receives requestVote(term=2) from a',
       'c receives requestVote from a',
-      'the network partitions: a | b',
+      'cut off b',
     ]);
   });
 

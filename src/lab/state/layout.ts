@@ -43,7 +43,7 @@ export const isFigure =
 
 /** The link to a stage of a lesson, so that the presenter view stays open. */
 export function inSameView(link: string): string {
-  return isPresented.value ? `${link}&v=${presenterView}` : link;
+  return isPresented.value && link.startsWith('#') ? `${link}&v=${presenterView}` : link;
 }
 
 /**

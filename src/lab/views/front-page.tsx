@@ -1,4 +1,10 @@
-import { courses, linkOfStep, type Course } from '../../lessons/courses.ts';
+import {
+  courses,
+  linkOfStep,
+  opening,
+  type Course,
+  type CourseStep,
+} from '../../lessons/courses.ts';
 import { coursePicture } from '../../report/course-pictures.ts';
 import { catalogLink } from '../../report/header.ts';
 import { alarm, announcement, doneLessons, labView, pageState, specs } from '../state/page.ts';
@@ -61,13 +67,15 @@ const twoLeaders =
 function FrontPage() {
   const own = specs.value.find(({ path }) => path !== undefined);
   const steps = courses.flatMap((course) => course.steps);
-  const next = steps.find(({ lesson }) => !doneLessons().includes(lesson));
+  const isDone = ({ lesson }: CourseStep) => doneLessons().includes(lesson);
+  const isNew = ![opening, ...steps].some(isDone);
+  const next = isNew ? opening : steps.find((step) => !isDone(step));
   const [word, link] =
     own !== undefined
       ? [`Open ${own.title}`, `#${own.name}`]
       : next === undefined
         ? ['Open Raft', '#raft']
-        : [next === steps[0] ? 'Start a course' : 'Continue', linkOfStep(next)];
+        : [isNew ? 'Start a course' : 'Continue', linkOfStep(next)];
   return (
     <>
       <div class="hero">

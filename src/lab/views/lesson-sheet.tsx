@@ -175,7 +175,7 @@ function drawingOf(place: LessonPlace, path: readonly Step[], picks?: number) {
   return (room: DrawingArea) => {
     if (lesson.diagram !== undefined) {
       const steps = stepsPlanned(lesson, place.stage);
-      return clockPicture(clockRun(step, lesson, picks ?? stage?.picks), { ...room, steps });
+      return clockPicture(clockRun(step, lesson, picks ?? stage?.picks, stage), { ...room, steps });
     }
     const rest = path.slice(1).flatMap(({ taken }) => taken?.action ?? []);
     const omitted =

@@ -13,7 +13,7 @@ import {
 import { clockPicture } from '../../report/spacetime/clock-picture.ts';
 import { pictureElement, type SvgChild } from '../../report/svg.ts';
 import { selectedNode } from '../../traces/simulation/run.ts';
-import { stageNow, storyNow } from '../commands/lesson.ts';
+import { refutation, stageNow, storyNow } from '../commands/lesson.ts';
 import { lessonPlace, type OpenProtocol } from '../state/lab.ts';
 import { FittedPicture } from './picture.tsx';
 
@@ -21,13 +21,15 @@ import { FittedPicture } from './picture.tsx';
 export function ClockDiagram({ shown }: { readonly shown: OpenProtocol }) {
   const [place, stage] = [lessonPlace.value, stageNow.value];
   const part = storyParts(stage)[(storyNow.value?.told ?? 0) - 1];
-  const [chosen, choose] = useState({ at: part ?? stage, step: 0 });
-  // Each stage and each part of a story starts with its own pick.
-  const picked = (chosen.at === (part ?? stage) && chosen.step) || (part?.picks ?? stage?.picks);
-  const pick = (step = picked ?? 0) => choose({ at: part ?? stage, step });
+  // Each stage, each part of a story and each refutation starts with its own pick. That of a refutation is its last event.
+  const at = refutation.value ?? part ?? stage;
+  const [chosen, choose] = useState({ at, step: 0 });
+  const given = refutation.value === undefined ? (part?.picks ?? stage?.picks) : undefined;
+  const picked = (chosen.at === at && chosen.step) || given;
+  const pick = (step = picked ?? 0) => choose({ at, step });
   const [pointed, point] = useState<number | undefined>(undefined);
   if (place === undefined) return null;
-  const run = clockRun(selectedNode(shown.session), place.lesson, picked);
+  const run = clockRun(selectedNode(shown.session), place.lesson, picked, stage);
   const onKeyDown = (event: KeyboardEvent) => {
     const from = run.events.findIndex(({ step }) => step === eventAt(event.target));
     const by = moves[event.key];
@@ -38,7 +40,7 @@ export function ClockDiagram({ shown }: { readonly shown: OpenProtocol }) {
     (event.currentTarget as Element).querySelector<SVGElement>(`[data-event="${step}"]`)?.focus();
   };
   return (
-    <div class="clocks">
+    <div class="clocks" style={run.isShaded ? undefined : '--cards: 0px'}>
       <div
         class="plate clocks-plate"
         onClick={({ target }) => pick(eventAt(target))}
@@ -52,13 +54,17 @@ export function ClockDiagram({ shown }: { readonly shown: OpenProtocol }) {
           }}
         </FittedPicture>
       </div>
-      <ul class="relations" aria-label="Compared with the picked event">
-        {(['past', 'concurrent', 'future'] as const).map((relation) => {
-          const under = run.events.find((one) => one.step === pointed && one.relation === relation);
-          const example = under ?? exampleOf(run, relation);
-          return <RelationCard key={relation} {...{ relation, run, example }} />;
-        })}
-      </ul>
+      {run.isShaded && (
+        <ul class="relations" aria-label="Compared with the picked event">
+          {(['past', 'concurrent', 'future'] as const).map((relation) => {
+            const under = run.events.find(
+              (one) => one.step === pointed && one.relation === relation,
+            );
+            const example = under ?? exampleOf(run, relation);
+            return <RelationCard key={relation} {...{ relation, run, example }} />;
+          })}
+        </ul>
+      )}
     </div>
   );
 }

@@ -14,7 +14,13 @@ import { apart } from '../../report/network/pieces.ts';
 import { pictureElement, type Theme } from '../../report/svg.ts';
 import { partitionText } from '../../engine/system/action.ts';
 import { hasLetterShortcuts } from '../commands/keyboard.ts';
-import { isQuestionOpen, isToJudge, omittedInLesson, storyNow } from '../commands/lesson.ts';
+import {
+  isQuestionOpen,
+  isToJudge,
+  omittedInLesson,
+  refutation,
+  storyNow,
+} from '../commands/lesson.ts';
 import { held, heldAs, isTimeWaiting } from '../commands/pass-time.ts';
 import { beat, beatMs, playing } from '../commands/player.ts';
 import { takeAction } from '../commands/steps.ts';
@@ -110,6 +116,9 @@ function useDrawing({ shown, flying, room }: DrawnProps) {
   const isRunning = playing.value === 'time';
   const isOperable = flying !== undefined;
   const logs = logsPlace(isOperable, room);
+  const refuting = refutation.value;
+  const isRefuted = now === undefined && node.depth === refuting?.steps.length;
+  const ignored = isRefuted ? refuting.ignored : undefined;
   return useMemo(() => {
     const omittedAt = (step: Step) => {
       const own = omittedInLesson(step);
@@ -130,6 +139,7 @@ function useDrawing({ shown, flying, room }: DrawnProps) {
       looksAt: (step) => looksInLesson(place?.lesson, step, place?.stage),
       violated: isHidden ? [] : alarmsAt(node),
       words: now === undefined ? storyNow.value?.ended : undefined,
+      ignored,
     });
     const drawn = pictureElement(drawInFlight(picture, titleAt(shown)), { id: 'lab-in-flight' });
     return { drawn, picture };
@@ -144,6 +154,7 @@ function useDrawing({ shown, flying, room }: DrawnProps) {
     isHidden,
     isRunning,
     logs,
+    ignored,
     place,
     isQuestionOpen.value,
     isGuided.value,

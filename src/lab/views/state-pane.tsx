@@ -1,7 +1,7 @@
 import { signal } from '@preact/signals';
 import { stateText } from '../../engine/statechart/chart.ts';
 import type { ProcessRecord } from '../../engine/system/view.ts';
-import { drawingOf } from '../../report/network/process-look.ts';
+import { drawingOf, withWords } from '../../report/network/process-look.ts';
 import { changesInside, valueText } from '../../report/step-text.ts';
 import { counted } from '../../report/text-layout.ts';
 import { branchOf, selectedNode } from '../../traces/simulation/run.ts';
@@ -118,7 +118,9 @@ interface ValueProps {
 /** A value with its change. A click on its name shows it along the steps. */
 function Value({ shown, id, field, value, was }: ValueProps) {
   const path = `${id} ${field}`;
-  const violated = offendersAt(selectedNode(shown.session)).get(path);
+  const node = selectedNode(shown.session);
+  const textOf = (part: unknown) => withWords(valueText(part), node.looks);
+  const violated = offendersAt(node).get(path);
   const isWatched = watched.value.has(path);
   const isChanged = valueText(was) !== valueText(value);
   const inside = isChanged ? changesInside(was, value) : undefined;
@@ -136,13 +138,13 @@ function Value({ shown, id, field, value, was }: ValueProps) {
         </button>
       </dt>
       <dd>
-        {isChanged && inside === undefined && <del>{valueText(was)}</del>}{' '}
-        <span class={field === 'state' ? 'now' : undefined}>{valueText(value)}</span>
+        {isChanged && inside === undefined && <del>{textOf(was)}</del>}{' '}
+        <span class={field === 'state' ? 'now' : undefined}>{textOf(value)}</span>
         {violated !== undefined && <span class="unseen"> violated: {violated.join(', ')}</span>}
         {inside?.map(({ sign, path: part, before, after }) => (
           <p class="inside" key={sign + part}>
-            {sign} {part} {sign !== '+' && <del>{valueText(before)}</del>}{' '}
-            {sign !== '−' && valueText(after)}
+            {sign} {part} {sign !== '+' && <del>{textOf(before)}</del>}{' '}
+            {sign !== '−' && textOf(after)}
           </p>
         ))}
         {isWatched && <TrackBars shown={shown} track={watchTrack(path, branchOf(shown.session))} />}

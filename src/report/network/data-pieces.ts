@@ -47,26 +47,42 @@ export interface OwnedCell extends Point {
 
 type Cell = DrawnCells['items'][number];
 
-/** A cell: solid if it is settled, else dashed. */
+/** A cell: solid if it is settled, else dashed. What it has overwritten is struck out on a slip of its own. */
 export function cellElement(cell: Cell, box: Box, size: number): SvgElement {
   const { hue, isSettled } = cell;
   const [face, small] = [{ size, bold: true }, typefaces.small];
-  const fits = spanOf(cell.text, face) + spanOf(cell.note, small) + 6 <= box.width;
+  const slip = Math.min(slipWidth(cell), box.width / 2);
+  const [left, room] = [box.x + slip, box.width - slip];
+  const fits = spanOf(cell.text, face) + spanOf(cell.note, small) + 6 <= room;
   const note = fits ? cell.note : '';
-  const text = cutTo(cell.text, box.width - 3, face);
+  const text = cutTo(cell.text, room - 3, face);
   const ink = isSettled ? ' on' : '';
   const y = box.y + box.height / 2;
   // The text and its note are centered together, in a font of any width.
-  const joint = box.x + (box.width + spanOf(text, face) - spanOf(note, small)) / 2;
+  const joint = left + (room + spanOf(text, face) - spanOf(note, small)) / 2;
   const kind = isSettled ? `f${hue} s${hue}` : `w${hue} s${hue} dashed`;
   return element('g', { class: isSettled ? 'entry committed' : 'entry' }, [
     element('rect', { class: kind, ...box, rx: Math.min(8, box.height / 4) }),
+    ...(slip === 0 ? [] : [slipElement(cell.replaces, { x: box.x - 3, y }, slip + 3)]),
     ...(note === ''
-      ? [textAt(text, { x: box.x + box.width / 2, y }, face, `mid${ink}`)]
+      ? [textAt(text, { x: left + room / 2, y }, face, `mid${ink}`)]
       : [
           textAt(text, { x: joint - 1, y: y - 1 }, face, `end${ink}`),
           textAt(note, { x: joint + 1, y: y + size / 4 }, small, ink.trim()),
         ]),
+  ]);
+}
+
+function slipWidth({ replaces }: Cell): number {
+  return replaces === '' ? 0 : spanOf(replaces, typefaces.name) + 8;
+}
+
+function slipElement(text: string, { x, y }: Point, width: number): SvgElement {
+  const face = typefaces.name;
+  return element('g', { class: 'replaced' }, [
+    element('rect', { class: 'spent', x, y: y - 11, width, height: 22, rx: 5 }),
+    textAt(cutTo(text, width, face), { x: x + width / 2, y: y - 1 }, face, 'mid'),
+    element('path', { class: 'strike', d: `M${x + 2} ${y + 6}l${width - 4} -12` }),
   ]);
 }
 
@@ -87,8 +103,10 @@ export function cellsPiece(
   size: keyof typeof cellSizes = kind,
 ): Piece & { readonly owned: readonly OwnedCell[] } {
   const { gap, padding, ...least } = cellSizes[size];
-  const texts = items.map(({ text, note }) =>
-    spanOf(text + note, least.height > 30 ? typefaces.name : typefaces.strong),
+  const texts = items.map(
+    (cell) =>
+      slipWidth(cell) +
+      spanOf(cell.text + cell.note, least.height > 30 ? typefaces.name : typefaces.strong),
   );
   const hasText = texts.some((width) => width > 0);
   const width = Math.min(

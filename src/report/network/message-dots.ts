@@ -94,7 +94,7 @@ export function pointOn({ start, bend, end }: Way, part: number): Point {
 export interface PlacedEnvelope extends Box, DrawnMessage {
   /** Their indices among the messages in flight. Empty for a message that is no longer in flight. */
   readonly messages: readonly number[];
-  /** Its type, which stands beside it if it has no phrase, or no room for it. */
+  /** Its type, which stands beside it if it has no phrase, or if the picture has many messages. */
   readonly text: string;
   readonly way: Way;
   /** Where it has just been. Its tail points there. */
@@ -212,16 +212,17 @@ export function flightElement(
   ]);
 }
 
-/** The phrase of a message where it crosses no line, or else its type. */
+/** The phrase of a message, or else its type, if possible where it crosses no line. Equal messages get equal words. */
 function labelBeside(placed: PlacedEnvelope, surface: Surface, phrase: string | undefined) {
-  const phrases = phrase ? [170, 120, 96].map((width) => labelPiece(phrase, width)) : [];
-  const type = textPiece(cutTo(placed.text, 190, typefaces.code), typefaces.code, 'soft');
+  const labels = phrase
+    ? [170, 120, 96, 72].map((width) => labelPiece(phrase, width))
+    : [textPiece(cutTo(placed.text, 190, typefaces.code), typefaces.code, 'soft')];
   const tail = [centerOf(placed), placed.behind];
   const placesOf = (piece: Piece) =>
     [1, 10].flatMap((gap) => placesBeside(placed, piece, gap, surface));
   return (
-    takeClear(surface, [...phrases, type], [tail, ...(surface.lines ?? [])], placesOf) ??
-    takeClear(surface, [type], [tail], placesOf)
+    takeClear(surface, labels, [tail, ...(surface.lines ?? [])], placesOf) ??
+    takeClear(surface, labels, [tail], placesOf)
   );
 }
 

@@ -1,5 +1,6 @@
 import type { Envelope } from '../../protocol/role.ts';
 import { partitionText } from '../../engine/system/action.ts';
+import { fitsLabel } from '../../traces/simulation/script.ts';
 import { around, withMargin, type Box, type Point } from '../geometry.ts';
 import { element, roundedPath, type Picture, type SvgElement } from '../svg.ts';
 import { onOneLine } from '../text-layout.ts';
@@ -15,7 +16,7 @@ import {
   type PlacedEnvelope,
 } from './message-dots.ts';
 import { gridPadding, problemHeight, type InFlightPicture } from './network-picture.ts';
-import { stepCause, stagedStepTo, stepMessage } from './network-step.ts';
+import { channelText, stepCause, stagedStepTo, stepMessage } from './network-step.ts';
 import { networkColors, networkMotion, networkRules } from './network-style.ts';
 import {
   boxAround,
@@ -247,13 +248,14 @@ function looseDot(
 
 /** A message that its receiver refuses: it bounces off a barrier, and a tag says why. */
 function refusalElements(picture: InFlightPicture, surface: Surface): readonly SvgElement[] {
-  const { beat } = picture.details;
-  const message = beat === 'cause' ? undefined : stepMessage(picture.step);
+  const { beat, ignored } = picture.details;
+  const message = beat === 'cause' ? undefined : bouncingMessage(picture);
   const [sender, receiver] = [message?.from, message?.to].map((id) =>
     picture.processes.find((one) => one.id === id),
   );
-  if (message === undefined || !receiver?.refusal) return [];
-  const tag = tagPieces(`refused: ${receiver.refusal}`, 'kept');
+  const reason = ignored?.reason ?? receiver?.refusal;
+  if (message === undefined || receiver === undefined || !reason) return [];
+  const tag = tagPieces(`${ignored ? 'ignored' : 'refused'}: ${reason}`, 'kept');
   if (sender === undefined || sender === receiver) return [tagBeside(surface, receiver.boxes, tag)];
   const line = lineBetween(sender, receiver, picture.things, picture.layout.kind);
   const [bend, tip] = line.slice(-2) as [Point, Point];
@@ -273,6 +275,11 @@ function refusalElements(picture: InFlightPicture, surface: Surface): readonly S
     }),
     tagBeside(surface, [dot], tag),
   ];
+}
+
+function bouncingMessage({ step, details: { ignored } }: InFlightPicture): Envelope | undefined {
+  if (ignored === undefined) return stepMessage(step);
+  return step.state.messages.find((message) => fitsLabel(ignored.message, channelText(message)));
 }
 
 /** What passes between a process and the world outside: the request or timeout that causes a step, or a user's words. */

@@ -46,6 +46,8 @@ export interface InFlightDetails extends FrameOptions {
   /** Whether time passes. Then messages have no labels, and those that bounce fade. */
   readonly isRunning?: boolean | undefined;
   readonly words?: UserWords | undefined;
+  /** A message in flight that its receiver ignores, as in {@link channelText}, and why. It bounces off. */
+  readonly ignored?: { readonly message: string; readonly reason: string } | undefined;
 }
 
 /** A process or a resource with the box of its shape. */
@@ -281,12 +283,12 @@ function placedChannel({ from, to, own }: Channel, placing: Placing): readonly P
     const last = group.at(-1)?.message;
     if (last === undefined) return [];
     const drawn = drawnMessage(step, last, looks);
-    const more = group.length === 1 ? '' : ` +${group.length - 1}`;
+    const more = group.length === 1 ? '' : `, and ${group.length - 1} more`;
     return {
       ...drawn,
       ...placeDot(way, surface, { width: size, height: size }),
       label: drawn.label + more,
-      phrase: drawn.phrase && drawn.phrase + (more && `, and ${group.length - 1} more`),
+      phrase: drawn.phrase && drawn.phrase + more,
       text: onOneLine(last.type) + more,
       messages: group.map(({ index }) => index).reverse(),
     };

@@ -80,6 +80,8 @@ export interface DrawnCells {
     readonly note: string;
     readonly hue: Hue;
     readonly isSettled: boolean;
+    /** The text of the entry that it has overwritten. */
+    readonly replaces: string;
     /** The id of the thing to which a line leads. */
     readonly owner: string | undefined;
     /** The index of the cell to which an arrow leads. */
@@ -289,14 +291,17 @@ function cellsOf(cast: Cast, id: string, { kind, label = kind, items }: LookCell
   return {
     kind,
     label: onOneLine(kind === 'votes' ? `${settled} of ${items.length} ${label}` : label),
-    items: items.map(({ text = '', note = '', color, isSettled = false, owner, watches }) => ({
-      text: onOneLine(text),
-      note: onOneLine(note),
-      hue: hueOf(cast, color ?? owner, id),
-      isSettled,
-      owner,
-      watches: watches !== undefined && watches < items.length ? watches : undefined,
-    })),
+    items: items.map(
+      ({ text = '', note = '', color, isSettled = false, replaces = '', owner, watches }) => ({
+        text: onOneLine(text),
+        note: onOneLine(note),
+        hue: hueOf(cast, color ?? owner, id),
+        isSettled,
+        replaces: onOneLine(replaces),
+        owner,
+        watches: watches !== undefined && watches < items.length ? watches : undefined,
+      }),
+    ),
   };
 }
 
@@ -320,7 +325,7 @@ export interface DrawnMessage {
   readonly hue: Hue;
   /** A reply is hollow. */
   readonly isReply: boolean;
-  /** What it says: `server3 confirms entry 1`, or else its type and fields. */
+  /** What it says: `server3 confirms entry a`, or else its type and fields. */
   readonly label: string;
   /** What is true of it while it is on its way: `a heartbeat from server1`. Undefined if its sentence doesn't tell. */
   readonly phrase: string | undefined;
@@ -391,18 +396,35 @@ function isReply(last: Step, envelope: Envelope): boolean {
   return answers % 2 === 1;
 }
 
-/** A sentence with the names of the picture instead of the ids of processes. */
-export function withNames(sentence: string, { processes }: StateLooks): string {
-  return sentence.replace(/[\p{L}\p{N}_]+/gu, (word) =>
+/** A sentence with the names of the picture instead of the ids of processes, and with its words. */
+export function withNames(sentence: string, looks: StateLooks): string {
+  const { processes } = looks;
+  return withWords(sentence, looks).replace(/[\p{L}\p{N}_]+/gu, (word) =>
     Object.hasOwn(processes, word) ? (processes[word]?.name ?? word) : word,
   );
+}
+
+/** A text with the `words` of all looks. Only whole words are replaced, so `v1` leaves `v10` alone. */
+export function withWords(text: string, { processes }: StateLooks): string {
+  let said = text;
+  for (const [usual, own] of Object.values(processes).flatMap(({ words }) =>
+    Object.entries(words ?? {}),
+  )) {
+    said = said.replaceAll(usual, (_, at: number, whole: string) =>
+      /\w/.test(whole.charAt(at - 1) + whole.charAt(at + usual.length)) ? usual : own,
+    );
+  }
+  return said;
 }
 
 /** A thing in words, for a description of the picture: `server1 is leader, term 2, log: a (settled) b`. */
 export function thingSays(thing: DrawnThing): string {
   const { name, state, isFrozen, badge, bar, cells, values, refusal, harm } = thing;
   const rows = cells.map(({ kind, label, items }) => {
-    const texts = items.map(({ text, isSettled }) => (isSettled ? `${text} (settled)` : text));
+    const texts = items.map(
+      ({ text, isSettled, replaces }) =>
+        text + (isSettled ? ' (settled)' : '') + (replaces && ` (overwrote ${replaces})`),
+    );
     if (kind === 'votes') return label;
     return items.length === 0 ? '' : `${label}: ${texts.join(' ')}`;
   });

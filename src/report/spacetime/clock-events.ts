@@ -1,5 +1,5 @@
 import { looksInLesson } from '../../lessons/lesson-looks.ts';
-import type { EventLook, Lesson } from '../../lessons/lesson.ts';
+import type { EventLook, Lesson, Stage } from '../../lessons/lesson.ts';
 import type { Step } from '../../traces/simulation/step.ts';
 import { causality } from '../causality.ts';
 
@@ -11,6 +11,8 @@ export interface ClockRun {
   readonly messages: readonly ClockMessage[];
   /** The event that the others are compared with. Undefined if there is no event yet. */
   readonly picked: ClockEvent | undefined;
+  /** Whether the picture shows how the other events relate to it. */
+  readonly isShaded: boolean;
 }
 
 /** How an event relates to the picked one. */
@@ -38,13 +40,16 @@ export interface ClockMessage {
  * Lists the events up to a step. Their relations come from the messages of the run, never from the clocks, so they are
  * right even if the clocks are not.
  *
- * @param picked - The number of a step. Unless it is one of the events, the latest event is picked.
+ * @param picked - The number of a step. Unless it is one of the events, the latest event is picked. With 0, nothing is shaded.
+ * @param stage - The stage of the lesson, which may have a diagram of its own.
  */
 export function clockRun(
   end: Step,
   lesson: Pick<Lesson, 'looks' | 'diagram'>,
   picked: number | undefined,
+  stage?: Stage,
 ): ClockRun {
+  const diagram = (stage?.kind === 'do' ? stage.diagram : undefined) ?? lesson.diagram;
   const ids = end.state.processes.map(({ id }) => id);
   const steps = end.path.flatMap((step) => {
     const action = step.taken?.action;
@@ -55,7 +60,7 @@ export function clockRun(
   const chosen = steps.find(({ step }) => step.depth === picked) ?? steps.at(-1);
   const relationOf = relationsTo(end, chosen?.step.depth ?? 0);
   const events = steps.map(({ step, process }) => ({
-    ...(lesson.diagram?.(step.view, process) ?? { clock: [] }),
+    ...(diagram?.(step.view, process) ?? { clock: [] }),
     step: step.depth,
     lane: ids.indexOf(process),
     relation: relationOf(step.depth),
@@ -73,6 +78,7 @@ export function clockRun(
     events,
     messages,
     picked: events.find(({ relation }) => relation === 'picked'),
+    isShaded: picked !== 0,
   };
 }
 

@@ -134,9 +134,9 @@ function headWidth(name: string): number {
   return Math.max(42, name.length * 9 + 28);
 }
 
-function descriptionOf({ lanes, events, picked }: ClockRun): string {
+function descriptionOf({ lanes, events, picked, isShaded }: ClockRun): string {
   const whole = `${lanes.join(', ')}. Events: ${events.length}.`;
-  if (picked === undefined) return whole;
+  if (picked === undefined || !isShaded) return whole;
   const count = (wanted: string) => events.filter(({ relation }) => relation === wanted).length;
   const name = `${clockLabel(picked.clock)} at ${lanes[picked.lane]}`;
   return `${whole} In the past of ${name}: ${count('past')}. In its future: ${count('future')}. Concurrent: ${count('concurrent')}.`;
@@ -145,7 +145,7 @@ function descriptionOf({ lanes, events, picked }: ClockRun): string {
 /** The hatched ground, the two cones on it, and their names. */
 function regions(run: ClockRun, frame: Frame): readonly SvgElement[] {
   const { picked } = run;
-  if (picked === undefined) return [];
+  if (picked === undefined || !run.isShaded) return [];
   const { x: width, y: height } = frame.point(frame.length, frame.breadth);
   const stripes = Array.from(
     { length: Math.ceil((width + height) / 10) },
@@ -302,15 +302,15 @@ function centerOf({ step, lane }: ClockEvent, { point, along, across }: Frame): 
 }
 
 function eventElement(event: ClockEvent, run: ClockRun, frame: Frame): SvgElement {
-  const { step, lane, clock, note, relation } = event;
+  const { step, lane, clock, note } = event;
   const { x, y } = centerOf(event, frame);
-  const isPicked = relation === 'picked';
-
+  const isPicked = event.relation === 'picked';
+  const relation = isPicked || run.isShaded ? event.relation : undefined;
   const said = [`${run.lanes[lane]}: ${clockLabel(clock)}`, note, isPicked ? undefined : relation];
   return element(
     'g',
     {
-      class: `event ${relation}`,
+      class: `event ${relation ?? 'plain'}`,
       transform: `translate(${Math.round(x)} ${Math.round(y)})`,
       'data-event': step,
       role: 'radio',
@@ -388,7 +388,7 @@ const rules: StyleRules = {
   '.cone.future': 'fill: var(--hue-2-wash); stroke: var(--hue-2-line)',
   '.past .dot': 'fill: var(--hue-1); stroke: var(--hue-1-line)',
   '.future .dot': 'fill: var(--hue-2); stroke: var(--hue-2-line)',
-  '.concurrent .dot': 'fill: var(--plate); stroke: var(--ink-2)',
+  '.concurrent .dot, .plain .dot': 'fill: var(--plate); stroke: var(--ink-2)',
   '.picked .dot': 'fill: var(--ink)',
   '.region, .name': 'font-size: 15px; font-weight: 650',
   '.region.small': 'font-size: 13px',
