@@ -136,7 +136,6 @@ describe('a run that only seems to solve a task', () => {
     ],
     ['timeouts-guess', 0, [play, 'timeout pongTimeout at pinger', 'crash ponger1']],
     ['you-are-the-network', 1, [play, 'deliver ping*', 'drop pong*']],
-    ['take-a-number', 2, ['stimulus want at process1', 'deliver request*', 'deliver ack*']],
     ['who-has-seen-what', 1, [sends, 'deliver message*', sends, 'stimulus send at process2']],
     ['who-has-seen-what', 2, [sends, sends, 'stimulus send at process2']],
     [

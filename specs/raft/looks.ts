@@ -60,7 +60,8 @@ export const looks: LooksOf<typeof roles> = {
 /** The last entry that a server has overwritten at each place of its log. */
 function overwrittenAt(id: string, { steps }: RunSoFar<View>): Readonly<Record<number, Entry>> {
   const overwritten: Record<number, Entry> = {};
-  for (const { before, after } of steps.filter(({ process }) => process === id)) {
+  for (const { process, event, before, after } of steps) {
+    if (process !== id || event?.type !== 'appendEntries') continue;
     const [was = [], is = []] = [before, after].map((view) => serverIn(view, id)?.context.log);
     for (const [at, entry] of was.entries()) {
       if (is[at] !== undefined && is[at].term !== entry.term) overwritten[at] = entry;
@@ -77,14 +78,16 @@ function wordsOfLeader(
 ): Record<string, string> {
   const words: Record<string, string> = {};
   const commands = new Map<string, string>();
-  for (const { event, after } of steps.filter(({ process }) => process === id)) {
+  for (const { process, event, after } of steps) {
+    // A vote makes a leader, and a request changes its log.
+    if (process !== id || (event?.type !== 'vote' && event?.type !== 'clientRequest')) continue;
     const server = serverIn(after, id);
     if (server?.matches('leader') !== true) continue;
     const { log, currentTerm } = server.context;
     for (const [at, entry] of log.entries()) {
       if (entry.members !== undefined) continue;
       words[entryText(at + 1, currentTerm)] = `entry ${textOf(entry, at)}`;
-      if (event?.type === 'clientRequest' && at === log.length - 1) {
+      if (event.type === 'clientRequest' && at === log.length - 1) {
         commands.set(textOf(entry, at), entry.command);
       }
     }
@@ -111,13 +114,23 @@ interface LogsView {
 
 /** The entries that any server has committed in a run, each as JSON with its place. A crash makes a server forget this. */
 function committedIn({ steps }: RunSoFar<LogsView>): ReadonlySet<string> {
-  return new Set(
-    steps
-      .flatMap(({ after }) => after.all('server'))
-      .flatMap(({ context: { log, commitIndex } }) =>
-        log.slice(0, commitIndex).map((entry, at) => JSON.stringify([at, entry])),
-      ),
-  );
+  return new Set(steps.flatMap(commitsOf));
+}
+
+/** Every picture of a run asks for all of its steps. */
+const commitsByStep = new WeakMap<object, readonly string[]>();
+
+function commitsOf(step: RunSoFar<LogsView>['steps'][number]): readonly string[] {
+  const commits =
+    commitsByStep.get(step) ??
+    step.after.all('server').flatMap(({ context: { log, commitIndex } }, index) => {
+      const earlier = step.before.all('server')[index]?.context.commitIndex ?? 0;
+      return log
+        .slice(earlier, commitIndex)
+        .map((entry, at) => JSON.stringify([earlier + at, entry]));
+    });
+  commitsByStep.set(step, commits);
+  return commits;
 }
 
 /**

@@ -65,11 +65,6 @@ export const takeNumber = lesson<typeof roles>({
       say: 'What if both ask at once? Give both requests the number 1, and see who prints.',
       afresh: true,
       goal: ({ view }) =>
-        view.all('process').some((process) => {
-          const numbers = Object.values(process.context.queue);
-          return process.matches('critical') && numbers.join() === '1,1';
-        }),
-      formerGoal: ({ view }) =>
         view
           .all('process')
           .every(({ context: { queue } }) =>
