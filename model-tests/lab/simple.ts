@@ -72,7 +72,7 @@ export function testSimple(): void {
       await page.locator('#speed').selectOption('8');
       await page.locator('#run').click();
       await page.locator('#network .ring').nth(3).waitFor();
-      await page.locator('.client', { hasText: /[a-z] is stored as entry \d/ }).waitFor();
+      await page.locator('.client', { hasText: /entry [a-z] is committed/ }).waitFor();
       await page.locator('#scene .entry.committed').nth(4).waitFor();
       await page.locator('#run').click();
       // A leader that is heard stays the leader.

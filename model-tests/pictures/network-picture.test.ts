@@ -158,7 +158,7 @@ describe('a message', () => {
       const step = after(2, fault, greeting, greeting);
       const [channel] = inFlightPicture(step).channels;
       expect(channel?.envelopes.map(({ text, way }) => [text, way.isBlocked])).toEqual([
-        ['hello +1', true],
+        ['hello, and 1 more', true],
       ]);
       expect(svgOf(step, { beat: 'sending', isRunning: true })).toContain('"flight bounces fades"');
       expect(svgOf(step, { isRunning: true })).not.toContain('class="flight');

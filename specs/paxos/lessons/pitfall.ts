@@ -30,7 +30,7 @@ export const noMajority = lesson<typeof roles>({
           steps: accept('proposer1', 'acceptor1', 'acceptor2'),
         },
         {
-          say: "proposer2 asks acceptor3, the only one that hasn't heard of v1.",
+          say: "proposer2 asks acceptor3. It alone hasn't heard of v1.",
           steps: asks('proposer2', 'acceptor3'),
         },
         {
