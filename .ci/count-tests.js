@@ -1,9 +1,33 @@
+// Reads a JSON report of Vitest. It prints "PASSED FAILED SKIPPED WITHOUT_TOOL", and lists skipped tests and the slowest
+// files on stderr. A test file that did not load is one failure.
 import { existsSync, readFileSync } from 'node:fs';
+import { relative } from 'node:path';
 
-// Prints "PASSED FAILED" for a JSON report of Vitest; a test file that did not load is one failure.
+/** These skip a model that is too large to compare, and a bug that only one version of etcd has. All others lack a tool. */
+const skipsForOtherReasons = [
+  'model-tests/search/turns.long.test.ts',
+  'model-tests/services/etcd-lock.long.test.ts',
+];
+
 const path = process.argv[2] ?? '';
 const report = existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : undefined;
-const unloaded = (report?.testResults ?? []).filter(
-  ({ status, assertionResults }) => status === 'failed' && assertionResults.length === 0,
-).length;
-console.log(report?.numPassedTests ?? 0, (report?.numFailedTests ?? 0) + unloaded);
+const files = (report?.testResults ?? []).map((file) => ({
+  name: relative('.', file.name),
+  seconds: (file.endTime - file.startTime) / 1000,
+  isUnloaded: file.status === 'failed' && file.assertionResults.length === 0,
+  skipped: file.assertionResults.filter(({ status }) => !['passed', 'failed'].includes(status)),
+}));
+
+console.error('\nThe slowest files, in seconds:');
+for (const { name, seconds } of files.toSorted((a, b) => b.seconds - a.seconds).slice(0, 15)) {
+  console.error(`${seconds.toFixed(0).padStart(6)}  ${name}`);
+}
+const skips = files.flatMap(({ name, skipped }) => skipped.map(({ title }) => ({ name, title })));
+for (const { name, title } of skips) console.error(`Skipped: ${name}: ${title}`);
+
+console.log(
+  report?.numPassedTests ?? 0,
+  (report?.numFailedTests ?? 0) + files.filter(({ isUnloaded }) => isUnloaded).length,
+  skips.length,
+  skips.filter(({ name }) => !skipsForOtherReasons.includes(name)).length,
+);

@@ -4,7 +4,13 @@ import { basename, isAbsolute, join, relative, sep } from 'node:path';
 import type { BuildOptions, ChunkingContext, OutputOptions, Plugin } from 'rolldown';
 import { compiledKernel } from '../.scripts/compiled-kernel.js';
 import { embedPrograms } from '../src/cli/lab/embed-programs.ts';
-import { addressedModules, packageFolder, watchingModules } from '../src/package-files.ts';
+import {
+  addressedModules,
+  ownFolder,
+  packageFolder,
+  watchingModules,
+} from '../src/package-files.ts';
+import { coreFolder, isCoreModule } from './compiled-core.ts';
 
 /** The modules of `src` that `package.json` names, and the one that builds the lab. */
 const entries = [
@@ -35,21 +41,22 @@ const withOutputNames = (files: readonly string[]) =>
 const isPackage = (id: string) =>
   !id.startsWith('.') && !id.startsWith('\0') && !isAbsolute(id) && !bundledPackages.test(id);
 
+const shared = {
+  cwd: packageFolder,
+  platform: 'node',
+  preserveEntrySignatures: 'allow-extension',
+  external: isPackage,
+  transform: { target: 'es2022' },
+  experimental: { attachDebugInfo: 'none' },
+  // Node's CommonJS has no `import.meta.resolve`, and the code does without.
+  checks: { emptyImportMeta: false, pluginTimings: false, ineffectiveDynamicImport: false },
+  onLog: (_level, { message }) => {
+    throw new Error(message);
+  },
+} satisfies BuildOptions;
+
 /** The bundles of the package, for an output folder: its ES modules, its specs, and `faultline/testing` as CommonJS. */
 export function bundles(dir: string): BuildOptions[] {
-  const shared = {
-    cwd: packageFolder,
-    platform: 'node',
-    preserveEntrySignatures: 'allow-extension',
-    external: isPackage,
-    transform: { target: 'es2022' },
-    experimental: { attachDebugInfo: 'none' },
-    // Node's CommonJS has no `import.meta.resolve`, and the code does without.
-    checks: { emptyImportMeta: false, pluginTimings: false, ineffectiveDynamicImport: false },
-    onLog: (_level, { message }) => {
-      throw new Error(message);
-    },
-  } satisfies BuildOptions;
   const output = {
     dir,
     minifyInternalExports: false,
@@ -88,6 +95,20 @@ export function bundles(dir: string): BuildOptions[] {
       },
     },
   ];
+}
+
+/** The core with a file for each module, for the slow tests. */
+export function coreModules(): BuildOptions {
+  const files = readdirSync(ownFolder, { recursive: true, encoding: 'utf8' }).map((path) =>
+    join(ownFolder, path),
+  );
+  return {
+    ...shared,
+    input: withOutputNames(files.filter(isCoreModule)),
+    treeshake: false,
+    plugins: [embedCode()],
+    output: { dir: coreFolder, preserveModules: true, preserveModulesRoot: packageFolder },
+  };
 }
 
 /** The modules of the bundled specs and of their lessons. */

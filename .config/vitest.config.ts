@@ -1,8 +1,9 @@
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { defineConfig } from 'vitest/config';
+import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { compiledKernel } from '../.scripts/compiled-kernel.js';
+import { useCompiledCore } from './compiled-core.ts';
 
 // `source` makes `#faultline` and `faultline` mean src/, so the tests need no build.
 const conditions = ['source', 'module', 'node', 'development|production'];
@@ -76,6 +77,11 @@ function sharing(name: string, include: string[], exclude: readonly string[] = [
   };
 }
 
+function withCompiledCore(project: TestProjectInlineConfiguration): TestProjectInlineConfiguration {
+  const test = { ...project.test, globalSetup: ['.config/compiled-core.ts'] };
+  return { ...project, plugins: [useCompiledCore()], test };
+}
+
 export default defineConfig({
   root: fileURLToPath(new URL('..', import.meta.url)),
   resolve: { conditions },
@@ -93,8 +99,8 @@ export default defineConfig({
     coverage: { provider: 'v8', include: ['src/**/*.ts'], exclude: ['**/*.test.ts'] },
     projects: [
       sharing('quick', quickMeansModels ? [...quickTests, ...modelTests] : quickTests),
-      sharing('models', modelTests, quickTests),
-      {
+      withCompiledCore(sharing('models', modelTests, quickTests)),
+      withCompiledCore({
         extends: true,
         test: {
           name: 'long',
@@ -107,7 +113,7 @@ export default defineConfig({
           testTimeout,
           hookTimeout: testTimeout,
         },
-      },
+      }),
     ],
   },
 });

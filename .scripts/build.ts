@@ -3,32 +3,51 @@
 //   node --import tsx .scripts/build.ts                 everything
 //   node --import tsx .scripts/build.ts --if-changed    the same, unless dist was built from these sources
 //   node --import tsx .scripts/build.ts --code FOLDER   only the JavaScript, for tests
+//   node --import tsx .scripts/build.ts --core          only the core, for tests: see .config/compiled-core.ts
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { build } from 'rolldown';
-import { bundles } from '../.config/rolldown.config.ts';
+import { coreFolder } from '../.config/compiled-core.ts';
+import { bundles, coreModules } from '../.config/rolldown.config.ts';
 import { packageFolder } from '../src/package-files.ts';
 
 const { values } = parseArgs({
-  options: { 'if-changed': { type: 'boolean' }, code: { type: 'string' } },
+  options: {
+    'if-changed': { type: 'boolean' },
+    code: { type: 'string' },
+    core: { type: 'boolean' },
+  },
 });
 process.chdir(packageFolder);
-if (values.code === undefined) await buildPackage(values['if-changed'] === true);
-else await buildCode(values.code);
-
-async function buildPackage(mayKeep: boolean): Promise<void> {
+if (values.code !== undefined) await buildCode(values.code);
+else if (values.core === true) await buildUnlessCurrent(coreFolder, buildCore);
+else {
   // npm prepares a package from a git URL twice: when it installs its dependencies, and when it packs it.
-  const stamp = 'dist/.sources';
+  if (values['if-changed'] !== true) rmSync('dist', { recursive: true, force: true });
+  await buildUnlessCurrent('dist', buildPackage);
+}
+
+async function buildUnlessCurrent(folder: string, write: () => Promise<void>): Promise<void> {
+  const stamp = join(folder, '.sources');
   const hash = hashSources();
-  if (mayKeep && existsSync(stamp) && readFileSync(stamp, 'utf8') === hash) return;
-  rmSync('dist', { recursive: true, force: true });
+  if (existsSync(stamp) && readFileSync(stamp, 'utf8') === hash) return;
+  rmSync(folder, { recursive: true, force: true });
+  await write();
+  writeFileSync(stamp, hash);
+}
+
+async function buildPackage(): Promise<void> {
   await buildCode('dist');
   writeDeclarations();
   runNode('dist/src/cli/lab/main.js');
-  writeFileSync(stamp, hash);
+}
+
+async function buildCore(): Promise<void> {
+  await build(coreModules());
+  writeFileSync(join(coreFolder, 'package.json'), '{ "type": "module" }\n');
 }
 
 async function buildCode(folder: string): Promise<void> {

@@ -15,7 +15,7 @@ concurrency:
 jobs:
   check:
     runs-on: ubuntu-latest
-    # .ci/run needs 35 to 50 minutes on two cores, and stops by itself after 75.
+    # .ci/run stops by itself after 75 minutes.
     timeout-minutes: 80
     steps:
       - uses: actions/checkout@v5

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { faultline, linesTooLong, shell } from './support/faultline.ts';
+import { faultline, linesTooLong, program, run, shell } from './support/faultline.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'faultline-output-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -124,11 +124,18 @@ describe.concurrent('--save', () => {
     );
   });
 
-  // Root can write to any folder.
-  it.runIf(process.getuid?.() !== 0)('is rejected if the folder is read-only', async () => {
+  it('is rejected if the folder is read-only', async () => {
     const traces = join(folder, 'read-only');
     mkdirSync(traces, { mode: 0o500 });
-    const { code, stdout, stderr } = await faultline([...violated, '--save', traces]);
+    // Root can write to any folder, unless it gives up this right.
+    const asUser = process.getuid?.() === 0 ? ['setpriv', '--bounding-set=-dac_override'] : [];
+    const { code, stdout, stderr } = await run([
+      ...asUser,
+      ...program,
+      ...violated,
+      '--save',
+      traces,
+    ]);
     expect({ code, stdout }).toEqual({ code: 2, stdout: '' });
     expect(stderr).toContain('EACCES: permission denied');
   });

@@ -1,14 +1,13 @@
 import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import type { Browser, BrowserContext, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, expect } from 'vitest';
 import { faultsIn } from './axe.ts';
 import { busyTimeout, launched } from './browser.ts';
-import { startLab, type LabServer } from './lab-server.ts';
+import { labFolder, startLab, type LabServer } from './lab-server.ts';
 
-const built = fileURLToPath(new URL('../../.faultline/lab/', import.meta.url));
 /** The folder for screenshots to review. Without it, none are taken. */
 const pictures = process.env.LAB_PICTURES;
 
@@ -77,7 +76,7 @@ export async function openedFromDisk(hash: string): Promise<Page> {
   page.on('request', (request) => {
     if (!/^(?:file|data|blob):/.test(request.url())) strayed.push(request.url());
   });
-  await page.goto(`${pathToFileURL(join(built, 'index.html')).href}${hash}`);
+  await page.goto(`${pathToFileURL(join(labFolder, 'index.html')).href}${hash}`);
   await page.locator('.front h1, .lab h1').first().waitFor();
   return page;
 }
@@ -160,7 +159,7 @@ export async function shot(page: Page, name: string): Promise<void> {
 export function transferred(file: string, seen = new Set<string>()): number {
   if (seen.has(file)) return 0;
   seen.add(file);
-  const text = readFileSync(join(built, file), 'utf8');
+  const text = readFileSync(join(labFolder, file), 'utf8');
   const imports = [...text.matchAll(/(?:from|import)\s?"(\.{1,2}\/[^"]+\.js)"/g)].map(([, path]) =>
     join(file, '..', path as string),
   );
@@ -169,10 +168,10 @@ export function transferred(file: string, seen = new Set<string>()): number {
 
 /** The gzipped size of a file of the lab. */
 export function zipped(file: string): number {
-  return gzipSync(readFileSync(join(built, file)), { level: 9 }).length;
+  return gzipSync(readFileSync(join(labFolder, file)), { level: 9 }).length;
 }
 
 /** The paths of the files in a folder of the lab. */
 export function filesIn(folder: string): readonly string[] {
-  return readdirSync(join(built, folder)).map((name) => join(folder, name));
+  return readdirSync(join(labFolder, folder)).map((name) => join(folder, name));
 }

@@ -3,7 +3,16 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const top = fileURLToPath(new URL('../..', import.meta.url));
-const main = join(top, 'src/cli/main.ts');
+
+/** CI has just built the package, so the tests need not build the lab again for each server. */
+const isBuilt = process.env.CI !== undefined;
+
+/** The folder of the files that the server serves. */
+export const labFolder = join(top, isBuilt ? 'dist/lab' : '.faultline/lab');
+
+const command = isBuilt
+  ? [join(top, 'dist/src/cli/main.js')]
+  : ['--conditions=source', '--import', 'tsx', join(top, 'src/cli/main.ts')];
 
 /** The lab, served by the command during a test. */
 export interface LabServer {
@@ -12,10 +21,9 @@ export interface LabServer {
   readonly stop: () => void;
 }
 
-/** Builds the lab from source and serves it on a free port. */
+/** Serves the current lab on a free port. */
 export async function startLab(...words: readonly string[]): Promise<LabServer> {
-  const options = ['--conditions=source', '--import', 'tsx'];
-  const child = spawn(process.execPath, [...options, main, 'lab', ...words, '--port', '0'], {
+  const child = spawn(process.execPath, [...command, 'lab', ...words, '--port', '0'], {
     cwd: top,
     stdio: ['ignore', 'pipe', 'pipe'],
   });

@@ -1,0 +1,46 @@
+/*
+ * Lets the slow tests load the checker as native modules. Vitest's module runner turns each use of an import into the call
+ * of a getter, which slows a search down, and it evaluates 400 modules anew for each isolated file.
+ */
+import { execFileSync } from 'node:child_process';
+import { join, relative, sep } from 'node:path';
+import type { Plugin } from 'vitest/config';
+import { firstWithHost, layers } from '../model-tests/support/layer-table.ts';
+import { packageFolder } from '../src/package-files.ts';
+
+/** Where the compiled modules are. Vitest leaves all files in `node_modules` to Node. */
+export const coreFolder = join(packageFolder, 'node_modules/.cache/faultline-core');
+
+/** The layers that run anywhere. They import only each other, so no module is loaded twice. */
+const coreLayers = layers
+  .slice(
+    0,
+    layers.findIndex(({ name }) => name === firstWithHost),
+  )
+  .map(({ name }) => `src/${name}`);
+
+/** Whether a file is a module of these layers. */
+export function isCoreModule(file: string): boolean {
+  const path = relative(packageFolder, file).replaceAll(sep, '/');
+  const isModule = /^[^.]+\.ts$/.test(path);
+  return isModule && coreLayers.some((layer) => path.startsWith(layer));
+}
+
+/** Resolves each import of such a module to its compiled file. */
+export function useCompiledCore(): Plugin {
+  return {
+    name: 'compiled core',
+    enforce: 'pre',
+    async resolveId(id, importer, options) {
+      const found = await this.resolve(id, importer, options);
+      if (found === null || !isCoreModule(found.id)) return found;
+      return join(coreFolder, relative(packageFolder, found.id).replace(/\.ts$/, '.js'));
+    },
+  };
+}
+
+/** Compiles the modules. Vitest calls this before the first test of each project that uses them. */
+export function setup(): void {
+  const argv = ['--import', 'tsx', '.scripts/build.ts', '--core'];
+  execFileSync(process.execPath, argv, { cwd: packageFolder, stdio: 'inherit' });
+}
