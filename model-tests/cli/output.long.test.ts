@@ -137,7 +137,7 @@ describe.concurrent('--save', () => {
       traces,
     ]);
     expect({ code, stdout }).toEqual({ code: 2, stdout: '' });
-    expect(stderr).toContain('EACCES: permission denied');
+    expect(stderr).toMatch(/EACCES:\s+permission denied/);
   });
 });
 
