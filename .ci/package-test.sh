@@ -64,7 +64,7 @@ packed() {
   # A clean clone has just been built. Packing a copy leaves package.json as it is for the steps that run meanwhile.
   mkdir -p "$folder/package/node_modules"
   cp -r node_modules/xstate-oldest "$folder/package/node_modules"
-  cp -r dist docs specs LICENSE README.md CHANGELOG.md "$folder/package"
+  cp -r .github dist docs specs LICENSE README.md CHANGELOG.md "$folder/package"
   node .scripts/published-package.js write "$folder/package/package.json"
   npm pack --silent --ignore-scripts --pack-destination "$folder" "$folder/package" | tail -n 1
 }

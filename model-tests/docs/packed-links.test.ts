@@ -42,7 +42,7 @@ describe('The check of links', () => {
 async function listPackedFiles(): Promise<readonly string[]> {
   const cwd = mkdtempSync(join(tmpdir(), 'faultline-packed-'));
   try {
-    for (const path of ['docs', 'specs', 'LICENSE', 'README.md', 'CHANGELOG.md']) {
+    for (const path of ['.github', 'docs', 'specs', 'LICENSE', 'README.md', 'CHANGELOG.md']) {
       cpSync(join(repositoryRoot, path), join(cwd, path), { recursive: true });
     }
     await run([
@@ -68,7 +68,7 @@ function findDeadLinks(
   files: readonly string[],
   read: (path: string) => string,
 ): readonly string[] {
-  const text = withoutBlocks(read(page)).replaceAll(/(`+)[^`\n].*?\1/g, '');
+  const text = withoutBlocks(read(page)).replaceAll(/(`+)[^`\n].*?\1/g, 'code');
   const links = [
     ...text.matchAll(/\]\(<?([^\s)>]+)|\b(?:href|src|srcset)="([^"]+)"|^\[[^\]]+\]: (\S+)/gm),
   ]
