@@ -28,6 +28,7 @@ function verdicts(
   isLazy: boolean,
   options: CheckOptions,
   awaited: readonly string[] | ReadonlySet<string> = ['worker'],
+  suspectsPaused = false,
 ) {
   const awaits = { patience: () => awaited };
   const protocol = defineProtocol({
@@ -36,6 +37,7 @@ function verdicts(
     roles: () => ({
       boss: role(isLazy ? lazyBoss : eagerBoss, {
         awaits,
+        suspectsPaused,
         stimuli: isLazy ? ['start'] : [],
       } as object),
       worker: role(worker),
@@ -66,6 +68,18 @@ describe('An accurate timer', () => {
     ({ order, messages, isLazy }) => {
       const partition = { max: 1, shapes: ['oneWay'], heal: false, messages } as const;
       expect(verdicts(isLazy, { network: { order }, faults: { partition } })).toEqual(allHold);
+    },
+  );
+
+  it.each(['unordered', 'fifo'] as const)(
+    'outlasts a pause, unless its role suspects paused processes: %s',
+    (order) => {
+      const options = { network: { order }, faults: { pause: { max: 1, roles: ['worker'] } } };
+      expect(verdicts(false, options)).toMatchObject({ accurate: 'holds', fires: 'violated' });
+      expect(verdicts(false, options, ['worker'], true)).toMatchObject({
+        accurate: 'violated',
+        fires: 'holds',
+      });
     },
   );
 

@@ -61,7 +61,8 @@ export function protocolFromSketch(sketch: ProtocolSketch): Protocol {
       );
       const { durable } = each;
       const awaits = hasSoon(each) ? { '10': awaited } : {};
-      const options = { count: counts[at], inputs, durable, stimuli, awaits } as object;
+      const waits = { awaits, suspectsPaused: at === 0 };
+      const options = { count: counts[at], inputs, durable, stimuli, ...waits } as object;
       return [`r${at}`, role(chart, options)];
     }),
   );

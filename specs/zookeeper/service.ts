@@ -276,5 +276,7 @@ export function ensemble({ sessionsMax, ...input }: EnsembleOptions) {
   return role(service, {
     input,
     awaits: Object.fromEntries(sessions.map((id) => [`session ${id}`, clientIn(id)])),
+    // A frozen client sends no heartbeats.
+    suspectsPaused: true,
   });
 }

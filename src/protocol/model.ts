@@ -51,6 +51,8 @@ export interface ProcessDeclaration {
   readonly durable: readonly string[];
   /** The processes that each timer waits for, by timer name. */
   readonly awaits: Readonly<Record<string, AwaitedBy>>;
+  /** Whether these timers treat a paused process as one that is down. */
+  readonly suspectsPaused?: boolean;
   readonly obsolete?: IsObsolete | undefined;
   /**
    * Whether the process is a machine that is checked on its own. What it emits reaches no process, and the search
@@ -308,6 +310,7 @@ function processesOf(name: string, role: Role, mutation: Mutation<RoleRecord> | 
       ...(role.actors && { actors: role.actors }),
       durable: mutation?.durable?.[name] ?? role.durable,
       awaits: role.awaits,
+      ...(role.suspectsPaused === true && { suspectsPaused: true }),
       ...(role.obsolete && { obsolete: role.obsolete }),
     };
   });

@@ -192,6 +192,11 @@ export interface RoleOptions<Chart extends AnyStateMachine, Count extends number
    */
   readonly awaits?: AwaitsOf<Chart>;
   /**
+   * Whether these timers also fire while an awaited process is paused, as those do that wait for heartbeats. False by
+   * default: an accurate timer outlasts every pause.
+   */
+  readonly suspectsPaused?: boolean;
+  /**
    * Whether the processes are interchangeable: charts compare their names for equality only and never order
    * them. Checks with `symmetry` rely on this, and fail if it is false.
    */
@@ -220,6 +225,7 @@ export interface Role<
   readonly actors?: Readonly<Record<string, ActorAnswers>> | undefined;
   readonly durable: readonly string[];
   readonly awaits: Readonly<Record<string, AwaitedBy>>;
+  readonly suspectsPaused?: boolean;
   readonly symmetric: boolean;
   readonly obsolete?: IsObsolete | undefined;
 }
@@ -282,6 +288,7 @@ const optionKeys: Keys<RoleOptions<never, undefined>> = {
   stimuli: true,
   actors: true,
   awaits: true,
+  suspectsPaused: true,
   symmetric: true,
   obsolete: true,
 };
@@ -334,6 +341,7 @@ export function role<Chart extends AnyStateMachine, Count extends number | undef
     ...(actors && { actors }),
     durable,
     awaits,
+    ...(options.suspectsPaused === true && { suspectsPaused: true }),
     symmetric,
     ...(obsolete && { obsolete }),
   };

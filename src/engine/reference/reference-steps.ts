@@ -643,7 +643,9 @@ function mayTimeOut(
   const isFinal = model.faults.partition?.heal === false;
   const canAnswer = (other: string): boolean => {
     const isDown = state.processes.some(
-      ({ declaration, wake }) => declaration.id === other && wake !== undefined,
+      ({ declaration, wake, paused }) =>
+        declaration.id === other &&
+        (wake !== undefined || (paused && process.declaration.suspectsPaused === true)),
     );
     const isCutOff = isCut(state, other, id);
     const isHeld = isCut(state, id, other) && isInFlight(model, state, id, other);

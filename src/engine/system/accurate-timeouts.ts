@@ -20,7 +20,8 @@ interface Waiting {
  * from any of them to the waiting process is on its way. A process can't answer any more if it is down, or if the waiting
  * process suspects it and no message from the waiting process to it is on its way: since the wait began, it has crashed, a
  * message between the two was lost, or a partition blocks its messages. A partition that only blocks messages to it counts
- * once it drops one, or holds one forever: until then, the process has all that it needs to answer.
+ * once it drops one, or holds one forever: until then, the process has all that it needs to answer. For a role
+ * with `suspectsPaused`, a paused process counts as down.
  */
 export function accurateTimeout(
   steps: ProcessSteps,
@@ -86,12 +87,17 @@ function waitEndsIf(
     stateSlots.effect(`only ${words}`, other, (value) => (holds(value) ? value : disabled), parts);
   const localAt = (value: number) => steps.table(other).local(stateSlots.pair(other, value).local);
   const isDeaf = (value: number) => neverHeals && localAt(value).blockedSenders.includes(index);
+  const { suspectsPaused = false } = steps.table(index).declaration;
+  const isStopped = (value: number) =>
+    !localAt(value).alive || (suspectsPaused && localAt(value).paused);
+  // Effects with the same words are shared.
+  const stopped = suspectsPaused ? 'down or paused' : 'down';
   const mayBeLost = isSuspected || isCutOff;
   const mayBeHeld = neverHeals && stateSlots.partitions.length > 0;
   const alternatives = () => {
     const isSilent = onlyInFlight(stateSlots, other, index, false);
-    const down = [only('down', (value) => !localAt(value).alive, onlyLocal), isSilent];
-    const isUp = only('up', (value) => localAt(value).alive, onlyLocal);
+    const down = [only(stopped, isStopped, onlyLocal), isSilent];
+    const isUp = only(`not ${stopped}`, (value) => !isStopped(value), onlyLocal);
     const lost = [isUp, isSilent, onlyInFlight(stateSlots, index, other, false)];
     const isAsked = onlyInFlight(stateSlots, index, other, true);
     const held = [isUp, only(`deaf to ${index}`, isDeaf, onlyLocal), isSilent, isAsked];
@@ -101,7 +107,7 @@ function waitEndsIf(
   // With inboxes, a single effect decides the same, and also knows which messages in flight are on their way.
   if (isOnItsWay(steps, index, { local, inbox }, other)) return [];
   const cannotAnswer = (value: number): boolean => {
-    if (!localAt(value).alive) return true;
+    if (isStopped(value)) return true;
     if (!mayBeLost && !isDeaf(value)) return false;
     const isAsked = isOnItsWay(steps, other, stateSlots.pair(other, value), index);
     return isAsked ? isDeaf(value) : mayBeLost;
