@@ -214,6 +214,8 @@ export interface DiagramPlan {
   readonly gap: number;
   /** The runs of local steps that are drawn as one event, by step number. */
   readonly runAt: ReadonlyMap<number, LocalRun>;
+  /** See `PagesOptions`. */
+  readonly isIllustration?: boolean;
   /** The messages that each step loses as a side effect, by step number. */
   readonly vanished: ReadonlyMap<number, readonly number[]>;
   /** The messages in flight at the end that were sent recently. Each has its own row. */

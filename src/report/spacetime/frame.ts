@@ -32,15 +32,16 @@ const headHeight = 46;
 /**
  * Returns the vertical extent of the lane heads, below a heading.
  *
- * @param processes - The processes at the start of the lanes. Running timers need a chip.
+ * @param processes - The processes at the start of the lanes. Running timers need a chip, except in an illustration.
  */
 export function headBounds(
   heading: readonly Heading[],
   processes: readonly ProcessRecord[],
+  isIllustration = false,
 ): { readonly top: number; readonly bottom: number } {
   const last = heading.at(-1)?.label;
   const top = (last === undefined ? 0 : last.y + last.height) + 12;
-  const hasTimers = processes.some(({ timers }) => timers.length > 0);
+  const hasTimers = !isIllustration && processes.some(({ timers }) => timers.length > 0);
   return { top, bottom: top + headHeight + (hasTimers ? chipSizes.pitch : 0) };
 }
 
@@ -68,7 +69,7 @@ export function diagramHeading(plan: DiagramPlan, width: number): readonly Headi
   return placeHeading(
     [
       { kind: 'title', text: traceTitle(trace) },
-      { kind: 'model', text: effectiveParametersText(model) },
+      { kind: 'model', text: plan.isIllustration === true ? '' : effectiveParametersText(model) },
       { kind: 'model', text: changedFaultTexts(model).join(' ').replace(/\.$/, '') },
       ...(property === undefined
         ? []

@@ -19,6 +19,7 @@ import {
   type Stretch,
   type TimerLine,
 } from './diagram.ts';
+import { illustrateStep, type LaneTexts } from './illustration.ts';
 
 /** The height of a chip, and the distance to the next one. */
 export const chipSizes = { height: 18, pitch: 20, padding: 6 };
@@ -28,11 +29,17 @@ const gapMin = 96;
 const gapMax = 230;
 /** The total width of the lanes above which texts are shortened. */
 const lanesWidthMax = 1000;
+/** The same for an illustration with its labels. In a column of 880 px, its text then has at least 11 px. */
+const illustrationWidthMax = 920;
 const nameFace = { size: 13, bold: true };
 const face = { size: fontSize };
 
 /** Computes the distance between lanes from the width of their texts. */
-export function laneDistance({ start }: Trace, texts: readonly StepTexts[]): number {
+export function laneDistance(
+  { start }: Trace,
+  texts: readonly StepTexts[],
+  isIllustration = false,
+): number {
   const names = start.processes.map(({ id }) => textWidth(onOneLine(id), nameFace));
   const states = start.processes.map((process) => textWidth(laneStateText(process), face));
   const widest = texts.reduce(
@@ -41,7 +48,9 @@ export function laneDistance({ start }: Trace, texts: readonly StepTexts[]): num
   );
   const needed = widest + 2 * chipSizes.padding + beside;
   const count = start.processes.length;
-  const room = Math.max(gapMin, lanesWidthMax / count);
+  // Labels reach almost a lane beyond each outer lane.
+  const share = isIllustration ? illustrationWidthMax / (count + 1) : lanesWidthMax / count;
+  const room = Math.max(gapMin, share);
   return Math.ceil(Math.max(gapMin, Math.min(needed, gapMax, room)));
 }
 
@@ -70,17 +79,21 @@ export function placeChip(
 export function laneHead(
   process: ProcessRecord,
   { x, top, gap }: { readonly x: number; readonly top: number; readonly gap: number },
+  illustrated?: LaneTexts,
 ): Pick<Lane, 'process' | 'x' | 'name' | 'state' | 'timers'> {
   const placing = { align: 'middle', at: 'top', widthMax: gap - beside, linesMax: 1 } as const;
-  const [timers] = timersOf(process.timers);
+  const [timers] = illustrated === undefined ? timersOf(process.timers) : [];
   return {
     process: process.id,
     x,
-    name: placeLabel(process.id, { ...placing, x, y: top, ...nameFace }),
-    state: placeChip(fitChip({ kind: 'state', full: laneStateText(process) }, gap), {
-      x,
-      top: top + 20,
-    }),
+    name: placeLabel(illustrated?.name ?? process.id, { ...placing, x, y: top, ...nameFace }),
+    state: placeChip(
+      fitChip({ kind: 'state', full: illustrated?.state ?? laneStateText(process) }, gap),
+      {
+        x,
+        top: top + 20,
+      },
+    ),
     timers: timers && placeChip(fitChip(timers, gap), { x, top: top + 20 + chipSizes.pitch }),
   };
 }
@@ -137,11 +150,13 @@ const chipsMax = 5;
  * Returns the label of a step, and the changes of its process and of the monitors.
  *
  * @param ticks - The number of ticks so far, including this step.
+ * @param isIllustration - See `PagesOptions`.
  */
-export function textsOfStep(step: TakenStep, ticks: number): StepTexts {
+export function textsOfStep(step: TakenStep, ticks: number, isIllustration = false): StepTexts {
   const { action, label } = step.taken;
   const what = action.kind === 'tick' ? `tick ${ticks}` : actionText(step.taken);
-  return withWidth({ step, label: what, chips: chipsOf(step), says: onOneLine(label) });
+  const texts = { step, label: what, chips: chipsOf(step), says: onOneLine(label) };
+  return withWidth(isIllustration ? { ...texts, ...illustrateStep(step, texts) } : texts);
 }
 
 function withWidth(texts: Omit<StepTexts, 'width'>): StepTexts {

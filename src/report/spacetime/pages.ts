@@ -1,8 +1,10 @@
 import type { TraceProperty } from '../../traces/files/trace-file.ts';
+import { endOf } from '../../traces/simulation/step.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
 import type { ProcessRecord } from '../../engine/system/view.ts';
 import { movedBy, placeLabel, type Heading, type Spacetime, type StepRow } from './diagram.ts';
 import { diagramFoot, headBounds, pictureMargin, traceTitle } from './frame.ts';
+import { illustrateLane } from './illustration.ts';
 import { laneHead } from './lanes.ts';
 import { spacetime } from './spacetime.ts';
 
@@ -15,6 +17,11 @@ export interface PagesOptions {
    * screens.
    */
   readonly stepsPerPage?: number | undefined;
+  /**
+   * Whether the diagram illustrates a text. It then leaves out the parameters, and shows the names and data that the
+   * protocol's `looks` show, instead of timers and every change of a context. @internal
+   */
+  readonly isIllustration?: boolean | undefined;
 }
 
 /**
@@ -26,8 +33,8 @@ export interface PagesOptions {
  * @returns At least one page.
  */
 export function spacetimePages(trace: Trace, options: PagesOptions = {}): readonly Spacetime[] {
-  const { property, stepsPerPage = 30 } = options;
-  const whole = spacetime(trace, property);
+  const { property, stepsPerPage = 30, isIllustration = false } = options;
+  const whole = spacetime(trace, property, isIllustration);
   const count = Math.ceil(trace.steps.length / stepsPerPage);
   if (count <= 1) return [whole];
   // All pages have about the same length.
@@ -35,7 +42,7 @@ export function spacetimePages(trace: Trace, options: PagesOptions = {}): readon
   return Array.from({ length: count }, (_, index) => {
     const until = index + 1 === count ? whole.rows.length : (index + 1) * length;
     const rows = whole.rows.slice(index * length, until);
-    return pageOf(whole, { trace, rows, number: index + 1, count });
+    return pageOf(whole, { trace, rows, number: index + 1, count, isIllustration });
   });
 }
 
@@ -45,13 +52,15 @@ interface Page {
   /** The page number, counted from 1. */
   readonly number: number;
   readonly count: number;
+  readonly isIllustration: boolean;
 }
 
-function pageOf(whole: Spacetime, { trace, rows, number, count }: Page): Spacetime {
+function pageOf(whole: Spacetime, page: Page): Spacetime {
+  const { trace, rows, number, count, isIllustration } = page;
   const heading = pageHeading(whole, `${traceTitle(trace)} (page ${number} of ${count})`, number);
   const before = (rows[0]?.step ?? 1) - 1;
   const state = trace.steps[before - 1]?.state ?? trace.start;
-  const head = headBounds(heading, state.processes);
+  const head = headBounds(heading, state.processes, isIllustration);
   const part = partWith(whole, rows);
   const moved = movedBy(part, { x: 0, y: head.bottom - part.body.top });
   const { body, width, gap } = moved;
@@ -62,7 +71,11 @@ function pageOf(whole: Spacetime, { trace, rows, number, count }: Page): Spaceti
     heading,
     lanes: moved.lanes.map((lane, index) => ({
       ...lane,
-      ...laneHead(state.processes[index] as ProcessRecord, { x: lane.x, top: head.top, gap }),
+      ...laneHead(
+        state.processes[index] as ProcessRecord,
+        { x: lane.x, top: head.top, gap },
+        isIllustration ? illustrateLane(endOf(trace).path[before]!, index) : undefined,
+      ),
       final: number === count ? lane.final : undefined,
     })),
   };

@@ -2,7 +2,7 @@ import type { Action } from '../../engine/system/action.ts';
 import { isMessageFault } from '../../protocol/faults.ts';
 import type { TraceProperty } from '../../traces/files/trace-file.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
-import { stepsOf, type TakenStep } from '../../traces/simulation/step.ts';
+import { endOf, stepsOf, type TakenStep } from '../../traces/simulation/step.ts';
 import { messageLifetimes, type MessageLifetime } from '../causality.ts';
 import type { Box, Point } from '../geometry.ts';
 import { actionStyles } from '../step-words.ts';
@@ -38,6 +38,7 @@ import {
   headBounds,
   pictureMargin,
 } from './frame.ts';
+import { illustrateLane } from './illustration.ts';
 import {
   placeChip,
   fitChip,
@@ -59,20 +60,28 @@ const widthMin = 480;
  * arrow for each message.
  *
  * @param property - The property that the trace violates or witnesses, for the heading.
+ * @param isIllustration - See `PagesOptions`.
  *
  * Source: Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System", 1978, fig. 1.
  */
-export function spacetime(trace: Trace, property?: TraceProperty): Spacetime {
+export function spacetime(
+  trace: Trace,
+  property?: TraceProperty,
+  isIllustration = false,
+): Spacetime {
   let ticks = 0;
   const steps = stepsOf(trace);
   const texts = steps.map((step) => {
     if (step.taken.action.kind === 'tick') ticks += 1;
-    return textsOfStep(step, ticks);
+    return textsOfStep(step, ticks, isIllustration);
   });
   const lifetimes = messageLifetimes(trace);
-  const gap = laneDistance(trace, texts);
+  const gap = laneDistance(trace, texts, isIllustration);
   const shapes = texts.map((one) => stepShapes(one, gap));
-  return framed(planDiagram({ trace, steps, property, shapes, lifetimes, gap, runAt: new Map() }));
+  const runAt = new Map<number, never>();
+  return framed(
+    planDiagram({ trace, steps, property, shapes, lifetimes, gap, runAt, isIllustration }),
+  );
 }
 
 /** Adds the heading, the step numbers and the legend to the lanes. */
@@ -85,7 +94,7 @@ function framed(plan: DiagramPlan): Spacetime {
   const first = numbersRight + 12 - sides.left;
   const width = Math.max(widthMin, Math.ceil(first + sides.right + pictureMargin));
   const heading = diagramHeading(plan, width);
-  const top = headBounds(heading, trace.start.processes).bottom;
+  const top = headBounds(heading, trace.start.processes, plan.isIllustration).bottom;
   const placed = movedBy(body, { x: first, y: top });
   return {
     ...placed,
@@ -117,7 +126,7 @@ function bodyOf(plan: DiagramPlan): Body {
     lanes: lanesOf(grid, heights),
     happenings: happeningsOf(grid, lifetimes),
     arrows: lifetimes.flatMap(({ arrows }) => arrows),
-    timers: timerLines(trace, { lanes, heights }),
+    timers: plan.isIllustration === true ? [] : timerLines(trace, { lanes, heights }),
     cuts: partitionCuts(grid, bottom),
   };
 }
@@ -128,19 +137,24 @@ function heightsOf({ rows, top }: Grid, bottom: number): readonly number[] {
 }
 
 function lanesOf({ plan, lanes }: Grid, heights: readonly number[]): readonly Lane[] {
-  const { trace, gap } = plan;
-  const head = headBounds([], trace.start.processes);
+  const { trace, gap, isIllustration } = plan;
+  const head = headBounds([], trace.start.processes, isIllustration);
   const end = trace.steps.at(-1)?.state ?? trace.start;
   const bottom = heights.at(-1) as number;
+  const { path } = endOf(trace);
   return trace.start.processes.map((process, index) => {
     const x = lanes.get(process.id) as number;
-    const last = laneStateText(end.processes[index] as typeof process);
+    const [first, last] = isIllustration
+      ? [0, -1].map((at) => illustrateLane(path.at(at)!, index))
+      : [];
+    const state = last?.state ?? laneStateText(end.processes[index] as typeof process);
+    const chips = [last?.summary ?? state, state].map((full) =>
+      fitChip({ kind: 'state', full }, gap),
+    );
+    const final = chips.find(({ text, full }) => text === full) ?? chips[1]!;
     return {
-      ...laneHead(process, { x, top: head.top - head.bottom, gap }),
-      final:
-        trace.steps.length === 0
-          ? undefined
-          : placeChip(fitChip({ kind: 'state', full: last }, gap), { x, top: bottom }),
+      ...laneHead(process, { x, top: head.top - head.bottom, gap }, first),
+      final: trace.steps.length === 0 ? undefined : placeChip(final, { x, top: bottom }),
       stretches: laneStretches(trace, index, heights),
     };
   });
