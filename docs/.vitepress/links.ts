@@ -1,3 +1,5 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import type { MarkdownRenderer } from 'vitepress';
 
 type BlockToken = ReturnType<MarkdownRenderer['parse']>[number];
@@ -39,8 +41,7 @@ export function openInLab(md: MarkdownRenderer, base: string): void {
     const { tokens, Token } = state;
     const html = (content: string) => Object.assign(new Token('html_inline', '', 0), { content });
     for (const link of tokens.flatMap(({ children }) => children ?? [])) {
-      // A link to a report can name the same run in the lab.
-      const [, run] = /^In the lab: (#.+)$/.exec(link.attrGet('title') ?? '') ?? [];
+      const run = runInReport(link.attrGet('href') ?? '', state.env as PageEnvironment);
       if (run !== undefined) Object.assign(link, html(linkTo(`${run}&s=0`)));
     }
     const linked = (title: readonly BlockToken[], address: string) => [
@@ -54,6 +55,21 @@ export function openInLab(md: MarkdownRenderer, base: string): void {
       [index - 1, index, index + 1].every((near) => !dropped.has(tokens[near] as BlockToken)),
     );
   });
+}
+
+/** What VitePress knows about the page that it renders. */
+interface PageEnvironment {
+  readonly path?: string;
+}
+
+/** The address in the lab of the counterexample to which a link leads: `raft/report.md#figure-8`. */
+function runInReport(link: string, { path = '' }: PageEnvironment): string | undefined {
+  const [, report, mutation] = /^([\w-]+\/report\.md)#(.+)$/.exec(link) ?? [];
+  if (report === undefined || !existsSync(join(dirname(path), report))) return undefined;
+  const section = readFileSync(join(dirname(path), report), 'utf8')
+    .split(/^#+ /m)
+    .find((text) => text.toLowerCase().startsWith(`\`${mutation}\`\n`));
+  return /^Open in the lab .*`(#[^`]+)`$/m.exec(section ?? '')?.[1];
 }
 
 /** The contents of all cells in columns named *in the lab*, with or without an address. */

@@ -13,6 +13,9 @@ interface ListedSpec {
   }[];
 }
 
+/** A paragraph that names a run. The README of a spec also says how to open it without the site. */
+const watch = /^Watch: (?:run `npx faultline lab`, and add )?`(#[^`]+)`(?: to its address\.)?$/;
+
 const list = fileURLToPath(new URL('../public/lab/specs.json', import.meta.url));
 
 /**
@@ -36,7 +39,7 @@ export function playStories(md: MarkdownRenderer, base: string): void {
       Object.assign(new state.Token('html_block', '', 0), { content });
     const played: string[] = [];
     for (const [index, { type, content }] of [...state.tokens.entries()].reverse()) {
-      const [, address] = /^Watch: `(#[^`]+)`$/.exec(content) ?? [];
+      const [, address] = watch.exec(content) ?? [];
       if (type !== 'inline' || address === undefined) continue;
       played.push(address);
       state.tokens.splice(index - 1, 3, html(stage(address)));

@@ -348,6 +348,13 @@ export const causalBroadcast = defineProtocol({
     ...(broadcasts === 1 && { canHoldForSender: 'violated' }),
     ...(processes === 2 && { canHoldForOther: 'violated' }),
   }),
+  promises: [
+    { properties: ['causalDelivery', 'deliveredOnce'] },
+    {
+      asLongAs: 'no process crashes and no message is lost',
+      properties: ['allDeliver', 'endsClear'],
+    },
+  ],
   mutations,
   looks,
   sentences,

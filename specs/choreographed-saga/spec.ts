@@ -103,7 +103,7 @@ export const choreographedSaga = defineProtocol({
   id: 'choreographed-saga',
   title: 'Choreographed saga',
   about:
-    "A choreographed saga is a sequence of steps at several services without an orchestrator. A service that has executed its step notifies the next one. A service that can't execute its step notifies the previous one, which compensates its own step and notifies the one before it. In the end all steps are in effect or none are, although no process knows the state of the whole saga.",
+    "A choreographed saga is a sequence of steps at several services without an orchestrator. A service that has executed its step notifies the next one. A service that can't execute its step notifies the previous one, which compensates its own step and notifies the one before it. In the end all steps are in effect or none are, although no process knows the state of the whole saga. In between, others see a saga that is half done: it is atomic, but not isolated.",
   source: 'Richardson 2018, §4.2; Garcia-Molina & Salem 1987',
   parameters,
   sizes: {
@@ -133,6 +133,12 @@ export const choreographedSaga = defineProtocol({
       { harm: 'a saga never finishes', source: 'GS', fairness: fair },
     ),
 
+    // Not guaranteed: each service commits its step on its own.
+    isolation: invariant('the effects of a saga become visible all at once or not at all', isOver, {
+      harm: 'a half-done saga is visible',
+      source: 'against isolation, which GS gives up',
+    }),
+
     canFinish: reachable('all steps are in effect', (view) => all(view, 'executed')),
 
     canAbort: reachable(
@@ -148,6 +154,14 @@ export const choreographedSaga = defineProtocol({
     ),
   }),
   monitors,
+  expectations: ({ services }) => (services > 1 ? { isolation: 'violated' } : {}),
+  promises: [
+    {
+      asLongAs: 'services keep their disks, crashed ones restart, and the broker loses no message',
+      properties: ['sagaAtomicity', 'finishes', 'exactlyOnceEffect', 'reverseOrder'],
+    },
+  ],
+  tradeOffs: ['isolation'],
   mutations,
   looks,
   sentences,

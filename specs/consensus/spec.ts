@@ -124,6 +124,7 @@ export const consensus = defineProtocol({
   }),
   // With a single slot, there can be no gap.
   expectations: ({ slots }) => (slots === 1 ? { canLeaveGap: 'violated' } : {}),
+  promises: [{ properties: ['stability', 'validity'] }],
   mutations,
   looks,
   sentences,

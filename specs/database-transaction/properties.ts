@@ -182,7 +182,7 @@ export const properties = {
     'a shard that has a lock and a leader releases the lock, even if another group has lost its leader forever',
     { whenever: (view) => waits(view), eventually: (view) => !waits(view) },
     {
-      harm: 'a shard stays locked',
+      harm: 'without a majority, a shard stays locked',
       source: 'against BT AC5; BHG §7.4',
       fairness: withoutElections,
     },

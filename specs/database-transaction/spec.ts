@@ -392,6 +392,25 @@ export const databaseTransaction = defineProtocol({
       ? { canWaitForLeader: 'violated', canCommitAfterLoss: 'violated' }
       : { neverBlocksWithoutMajority: 'violated' }),
   }),
+  promises: [
+    {
+      asLongAs: 'no group loses its log',
+      properties: [
+        'agreement',
+        'strictSerializability',
+        'freshReads',
+        'commitValidity',
+        'stability',
+        'voteStability',
+        'refinesAtomicCommit',
+      ],
+    },
+    {
+      asLongAs: 'a majority of each group is up and connected',
+      properties: ['neverBlocks', 'termination'],
+    },
+  ],
+  tradeOffs: ['neverBlocksWithoutMajority'],
   mutations,
   looks,
   sentences,

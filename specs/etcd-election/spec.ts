@@ -385,6 +385,14 @@ export const etcdElection = defineProtocol({
     ...((candidates * rounds === 1 || !observes) && { canObserve: 'violated' }),
     ...((expiries === 0 || !proclaims) && { canBeRefused: 'violated' }),
   }),
+  promises: [
+    { properties: ['fencedByEpoch', 'leaderByKey', 'epochsGrow'] },
+    {
+      asLongAs:
+        'no lease expires while its candidate is running, as it can in a pause or a partition',
+      properties: ['oneLeader'],
+    },
+  ],
   mutations,
   looks,
   sentences,

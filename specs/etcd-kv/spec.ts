@@ -337,6 +337,13 @@ export const etcdKv = defineProtocol({
     ...(requests === 0 && { canGoTogether: 'violated', canBeRefused: 'violated' }),
     ...(drifts > 0 && { knownAlive: 'violated' }),
   }),
+  promises: [
+    { properties: ['strictSerializability', 'oneRevisionEach', 'leaseSemantics'] },
+    {
+      asLongAs: 'clocks run at the same rate and the keeper is not paused',
+      properties: ['knownAlive'],
+    },
+  ],
   mutations,
   looks,
   sentences,

@@ -255,6 +255,9 @@ export const etcdWatch = defineProtocol({
     ...((writes < 3 || compactions === 0) && { canBeTooSlow: 'violated' }),
     ...((writes === 1 || bookmarks === 0) && { canBeTakenFurther: 'violated' }),
   }),
+  promises: [
+    { properties: ['unique', 'ordered', 'reliable', 'atomic', 'resumable', 'bookmarkable'] },
+  ],
   mutations,
   looks,
   sentences,

@@ -402,6 +402,14 @@ export const lamportClocks = defineProtocol({
   // With two processes and one round, a process that has not received a request sends its own with the same timestamp.
   expectations: ({ processes, rounds }) =>
     processes === 2 && rounds === 1 ? { canDifferUnrelated: 'violated' } : {},
+  promises: [
+    { properties: ['clockCondition'] },
+    { asLongAs: 'channels deliver in order', properties: ['mutex', 'inOrder'] },
+    {
+      asLongAs: 'no process crashes and no message is lost',
+      properties: ['noStarvation', 'neverStuck'],
+    },
+  ],
   mutations,
   survivors,
   looks,

@@ -303,7 +303,7 @@ export const leaderLease = defineProtocol({
   id: 'leader-lease',
   title: 'Leader lease',
   about:
-    'A leader lease makes sure that at most one of several candidates leads at a time. The candidate that gets the lease from a store leads until the lease expires, and may renew it before. Until then the store grants the lease to no other candidate. If a leader crashes, another one follows after a while, and no failure detector is needed.',
+    'A leader lease lets at most one of several candidates lead at a time, as long as clocks run at the same rate and no leader is paused. The candidate that gets the lease from a store leads until the lease expires, and may renew it before. Until then the store grants the lease to no other candidate. If a leader crashes, another one follows after a while, and no failure detector is needed.',
   source: 'Gray & Cheriton 1989; Burrows 2006',
   parameters,
   sizes: {
@@ -428,6 +428,19 @@ export const leaderLease = defineProtocol({
     // A write can only be late if another candidate leads afterwards.
     ...((candidates * terms === 1 || !writes) && { canComeLate: 'violated' }),
   }),
+  promises: [
+    {
+      asLongAs: 'no leader is paused, and clocks drift by no more than the margin',
+      properties: ['singleLeader'],
+    },
+    { properties: ['epochUnique', 'fencingSafety', 'newLeader'] },
+    {
+      asLongAs:
+        'a leader renews in time: it is not paused, and neither messages nor clocks are late',
+      properties: ['stability'],
+    },
+  ],
+  tradeOffs: ['stability'],
   mutations,
   looks,
   sentences,

@@ -308,6 +308,14 @@ export const microservices = defineProtocol({
   constraint: (view) => view.process('lock').context.fence <= view.parameters.fences,
   properties,
   monitors,
+  promises: [
+    { properties: ['sagaAtomicity', 'exactlyOnceEffect', 'reverseOrder', 'fencingSafety'] },
+    {
+      asLongAs: 'no message is lost, and the lock of a crashed worker expires',
+      properties: ['finishes'],
+    },
+    { asLongAs: 'the lock never expires', properties: ['oneAtWork', 'noDirtyRead'] },
+  ],
   mutations,
   expectations: ({ workers, sagas, expires, fences, crashes, partitions }) => ({
     // Two workers can run a saga at the same time only if the first one can lose the lock.

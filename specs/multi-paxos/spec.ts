@@ -346,6 +346,16 @@ export const multiPaxos = defineProtocol({
     ...(clients && (slots === 1 || ballots === 1) && { canRead: 'violated' }),
     ...(crashes === 0 && { canRecover: 'violated' }),
   }),
+  promises: [
+    {
+      asLongAs: 'replicas keep their disks',
+      properties: ['agreement', 'prefixes', 'linearizable', 'logsChosen', 'refinesConsensus'],
+    },
+    {
+      asLongAs: 'a majority is up, and replicas stop starting new ballots',
+      properties: ['termination'],
+    },
+  ],
   mutations,
   looks,
   sentences,

@@ -357,6 +357,23 @@ export const paxos = defineProtocol({
         }),
     };
   },
+  promises: [
+    {
+      asLongAs: 'acceptors keep their disks',
+      properties: [
+        'agreement',
+        'learnsOnce',
+        'validity',
+        'learnsChosen',
+        'safeProposals',
+        'refinesConsensus',
+      ],
+    },
+    {
+      asLongAs: 'a majority of the acceptors is up, and proposers stop starting new ballots',
+      properties: ['termination', 'progress'],
+    },
+  ],
   mutations,
   survivors,
 

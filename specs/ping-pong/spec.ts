@@ -289,6 +289,17 @@ export const pingPong = defineProtocol({
       ...(!patient && (!accurate || losses >= tries) && { suspectsOnlyCrashed: 'violated' }),
     };
   },
+  promises: [
+    { properties: ['answered', 'neverStuck'] },
+    {
+      asLongAs: 'timeouts are accurate, and not every try is lost',
+      properties: ['suspectsOnlyCrashed'],
+    },
+    {
+      asLongAs: 'the pinger gives up after some tries',
+      properties: ['endsWeakly', 'endsStrongly'],
+    },
+  ],
   mutations,
   looks,
   sentences,

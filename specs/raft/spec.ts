@@ -258,7 +258,7 @@ export const raft = defineProtocol({
   id: 'raft',
   title: 'Raft',
   about:
-    "Raft keeps the same log of commands on several servers, even while some of them are down. All servers that execute this log have the same data. One server is the leader. It appends commands to its log and replicates them to the others. An entry is committed, and never lost, once the leader that received it has got a majority to store it. If the followers don't hear from the leader for a while, one of them starts an election in a new term and wins with a majority of the votes. A server votes only for a candidate whose log is at least as up-to-date as its own. So every leader has all committed entries.",
+    "Raft keeps the same log of commands on several servers, even while some of them are down. All servers that execute this log have the same data. One server is the leader. It appends commands to its log and replicates them to the others. An entry is committed, and never lost, once a majority has stored it in the term in which it was written. If the followers don't hear from the leader for a while, one of them starts an election in a new term and wins with a majority of the votes. A server votes only for a candidate whose log is at least as up-to-date as its own. So every leader has all committed entries.",
   source: 'Ongaro & Ousterhout 2014',
   parameters,
   sizes: {
@@ -320,6 +320,29 @@ export const raft = defineProtocol({
       ...brokenByAmnesia(given),
     };
   },
+  promises: [
+    {
+      asLongAs: 'servers keep their disks',
+      properties: [
+        'electionSafety',
+        'leaderCompleteness',
+        'stateMachineSafety',
+        'logMatching',
+        'leaderAppendOnly',
+        'linearizable',
+        'freshReads',
+        'committedIsStored',
+        'votesForCandidates',
+        'refinesConsensus',
+      ],
+    },
+    {
+      asLongAs:
+        "a majority is up, candidates don't split the vote forever, requests for pre-votes are answered, and an outdated leader learns of the newer term",
+      properties: ['elects', 'commits'],
+    },
+    { asLongAs: 'servers ask for pre-votes', properties: ['noDisruption', 'preVotesForElectable'] },
+  ],
   mutations,
   survivors,
   aliases,

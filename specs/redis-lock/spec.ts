@@ -356,6 +356,18 @@ export const redisLock = defineProtocol({
     ...(replicated && crashes > 0 && { progress: 'violated' }),
     ...(clients > 1 && (!timed || pauses > 0) && { mutualExclusion: 'violated' }),
   }),
+  promises: [
+    {
+      asLongAs: 'no client is paused, clocks run at the same rate, and the server keeps its key',
+      properties: ['mutualExclusion'],
+    },
+    {
+      asLongAs: 'the resource remembers the highest token that it has seen',
+      properties: ['fencingSafety'],
+    },
+    { properties: ['ownerOnlyRelease', 'deadlockFreedom'] },
+    { asLongAs: 'no request is lost in a failover', properties: ['progress'] },
+  ],
   mutations,
   survivors,
   looks,

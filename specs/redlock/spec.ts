@@ -270,7 +270,7 @@ export const redlock = defineProtocol({
   id: 'redlock',
   title: 'Redlock',
   about:
-    "Redlock is a lock that several Redis servers grant together, so it survives the failure of a minority of them. The servers don't know of each other. A client asks all servers to set a key with its random value and a time to live. It holds the lock if a majority set the key before the validity time is over. Otherwise, and when it is done, it deletes its key on all servers. A holder that needs more time extends its keys in the same way.",
+    "Redlock is a lock that several Redis servers grant together, so it stays available while a minority of them is down. The servers don't know of each other. A client asks all servers to set a key with its random value and a time to live. It holds the lock if a majority set the key before the validity time is over. Otherwise, and when it is done, it deletes its key on all servers. A holder that needs more time extends its keys in the same way.",
   source: 'Redis 2024; Kleppmann 2016',
   parameters,
   sizes: {
@@ -306,6 +306,24 @@ export const redlock = defineProtocol({
     ...misfencedIn(chosen),
     ...outOfReachIn(chosen),
   }),
+  promises: [
+    {
+      asLongAs:
+        'no client is paused, clocks drift by less than the margin, and no server loses a key that is still valid',
+      properties: ['mutualExclusion'],
+    },
+    {
+      asLongAs:
+        'clocks drift by no more than the margin, and no server loses a key that is still valid',
+      properties: ['exclusionInTime'],
+    },
+    { properties: ['deadlockFreedom', 'ownerOnlyRelease'] },
+    {
+      asLongAs:
+        'a majority is up and replies within the validity time, and the client is not paused',
+      properties: ['servesLone'],
+    },
+  ],
   mutations,
   survivors,
   looks,

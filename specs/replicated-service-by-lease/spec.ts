@@ -89,7 +89,7 @@ export const replicatedServiceByLease = defineProtocol({
   id: 'replicated-service-by-lease',
   title: 'Replicated service whose leaders have leases',
   about:
-    "This service keeps a log on several machines, and a lease decides which of them leads. It combines two specs: the replicated service, which doesn't say how its leaders are elected, and the leader lease, which elects them. Each replica that can lead has a candidate for the lease, which tells its replica to lead under the epoch of the lease. The spec checks that the guarantees of both parts still hold together: the lease makes sure that there is one leader at a time, and the epoch that nothing is lost.",
+    "This service keeps a log on several machines, and a lease decides which of them leads. It combines two specs: the replicated service, which doesn't say how its leaders are elected, and the leader lease, which elects them. Each replica that can lead has a candidate for the lease, which tells its replica to lead under the epoch of the lease. A replica may still act as leader after its lease has expired. The spec checks that the epoch keeps it from doing harm: nothing that was committed is lost.",
   source: 'Gray & Cheriton 1989; Kleppmann 2016; Lamport 2001',
   parameters,
   sizes: {
@@ -211,6 +211,16 @@ export const replicatedServiceByLease = defineProtocol({
     ...(candidates === 1 && { canFollowWithLease: 'violated' }),
     ...(candidates === 1 && terms === 1 && { canCarryOver: 'violated' }),
   }),
+  promises: [
+    {
+      asLongAs: 'replicas keep their disks',
+      properties: ['stateMachineSafety', 'leaderCompleteness', 'fencingSafety', 'electionSafety'],
+    },
+    {
+      asLongAs: 'no candidate is paused, and clocks run at the same rate',
+      properties: ['oneLease'],
+    },
+  ],
   mutations,
   looks,
   sentences,

@@ -314,6 +314,12 @@ export const replicatedService = defineProtocol({
   // With two replicas, both have to join, so the old leader learns about the new one in time.
   expectations: ({ replicas, candidates, epochs }) =>
     replicas > 2 && candidates > 1 && epochs > 1 ? { singleLeader: 'violated' } : {},
+  promises: [
+    {
+      asLongAs: 'replicas keep their disks, and no two leaders get the same epoch',
+      properties: ['stateMachineSafety', 'leaderCompleteness', 'fencingSafety', 'electionSafety'],
+    },
+  ],
   mutations,
   looks,
   sentences,

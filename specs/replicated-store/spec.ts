@@ -143,7 +143,7 @@ export const replicatedStore = defineProtocol({
   id: 'replicated-store',
   title: 'Replicated key-value store',
   about:
-    'This store keeps its data on three servers, so it survives the loss of any of them. To its clients, it looks like a single server. The servers are those of Raft. They agree on a log of commands, and each one executes the committed part of it. A client sends a command to one server after another until the leader answers.',
+    'This store keeps its data on three servers, so it survives the loss of any one of them. To its clients, it looks like a single server. The servers are those of Raft. They agree on a log of commands, and each one executes the committed part of it. A client sends a command to one server after another until the leader answers.',
   source: 'Ongaro & Ousterhout 2014, §8',
   parameters,
   sizes: {
@@ -269,6 +269,12 @@ export const replicatedStore = defineProtocol({
       ),
     }),
   }),
+  promises: [
+    {
+      asLongAs: 'at most one server at a time has lost its log',
+      properties: ['linearizable', 'noLostWrite', 'agreement', 'electionSafety'],
+    },
+  ],
   mutations,
   looks,
   sentences,

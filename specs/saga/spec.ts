@@ -92,7 +92,7 @@ export function serviceAt({ services, position }: Omit<Progress, 'mode'>): Proce
 
 /**
  * The orchestrator of one saga. It asks one service after another to execute its step. If a step fails, it
- * compensates all earlier steps, starting with the last one.
+ * compensates every step that may have taken effect, starting with the last one.
  *
  * Source: Garcia-Molina & Salem 1987: a saga, its compensating transactions, backward recovery.
  * Left out: parallel steps.
@@ -351,6 +351,17 @@ export const saga = defineProtocol({
     ...(pivot > 0 && pivot <= services && { canUndoUnknown: 'violated' }),
     ...(pivot === 1 && { canUndoNothing: 'violated' }),
   }),
+  promises: [
+    {
+      asLongAs: 'the orchestrator and the services keep their disks',
+      properties: ['sagaAtomicity', 'exactlyOnceEffect', 'reverseOrder', 'stability', 'finishes'],
+    },
+    {
+      asLongAs: 'a service locks out other sagas until a saga has ended',
+      properties: ['noDirtyRead', 'noLostUpdate'],
+    },
+  ],
+  tradeOffs: ['isolation'],
   mutations,
   survivors,
   looks,

@@ -223,5 +223,5 @@ function someVotedNo(view: View): boolean {
 }
 
 function hasFailed({ faults }: View): boolean {
-  return faults.crashes > 0 || faults.partitions > 0;
+  return faults.crashes > 0 || faults.pauses > 0 || faults.partitions > 0;
 }

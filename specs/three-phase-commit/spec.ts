@@ -414,6 +414,7 @@ export const roles = ({ participants, variant }: ValuesOf<typeof parameters>) =>
         voteTimeout: ({ context }) => context.missing,
         ackTimeout: ({ context }) => context.missing.slice(0, 1),
       },
+      suspectsPaused: true,
     }),
     participant: role(charts.participant, {
       count: participants,
@@ -429,6 +430,7 @@ export const roles = ({ participants, variant }: ValuesOf<typeof parameters>) =>
         leaderTimeout: ({ context }) => context.leaders.slice(0, 1),
         answerTimeout: ({ context }) => context.missing.slice(0, 1),
       },
+      suspectsPaused: true,
     }),
   };
 };
@@ -440,7 +442,7 @@ export const threePhaseCommit = defineProtocol({
   id: 'three-phase-commit',
   title: 'Three-phase commit',
   about:
-    "Three-phase commit lets participants end a transaction even if the coordinator crashes. Two-phase commit blocks in that case: participants that have voted yes can neither commit nor abort, because they don't know the decision. Three-phase commit adds a phase. After all yes votes, the coordinator first announces the commit (preCommit), and commits when every process that is up has received this. So no process commits while another one that is up is uncertain, and the remaining processes can always finish.",
+    "Three-phase commit lets participants end a transaction even if the coordinator crashes. Two-phase commit blocks in that case: participants that have voted yes can neither commit nor abort, because they don't know the decision. Three-phase commit adds a phase. After all yes votes, the coordinator first announces the commit (preCommit), and commits when every process that is up has received this. So no process commits while another one that is up is uncertain, and the remaining processes can finish. This takes timeouts that are never wrong: a slow process or a partition breaks the protocol.",
   source: 'Skeen 1981; Bernstein, Hadzilacos & Goodman 1987, §7.5',
   parameters,
   sizes: {
@@ -464,7 +466,7 @@ export const threePhaseCommit = defineProtocol({
     crash: { max: crashes, restart: variant === 'recovering', cutsBroadcast: true },
     partition: { max: partitions, heal: false },
   }),
-  // Timeouts are accurate: a suspected process has crashed, and none of its messages is in flight.
+  // Timeouts are accurate: a suspected process is down, paused or cut off, and none of its messages is in flight.
   time: { timeouts: 'accurate' },
   properties,
   expectations: ({ participants, crashes, partitions, variant }) => ({
@@ -492,6 +494,22 @@ export const threePhaseCommit = defineProtocol({
     }),
     ...(crashes <= participants && { canFailTotally: 'violated' }),
   }),
+  promises: [
+    {
+      asLongAs: 'timeouts are accurate, so no process is paused and the network is not partitioned',
+      properties: ['agreement', 'refinesAtomicCommit', 'abortedBesidePreCommitted'],
+    },
+    {
+      asLongAs:
+        'timeouts are accurate, and not all processes crash (in the variant with quorums, only a minority)',
+      properties: ['neverBlocks', 'termination'],
+    },
+    {
+      asLongAs: 'timeouts are accurate, in the variants without quorums',
+      properties: ['committedBesideWaiting'],
+    },
+    { properties: ['commitValidity', 'stability'] },
+  ],
   mutations,
   survivors,
   looks,

@@ -338,6 +338,22 @@ export const twoPhaseCommit = defineProtocol({
       : { neverBlocks: 'violated' }),
     ...(options.patient && expectedIfPatient(options)),
   }),
+  promises: [
+    {
+      asLongAs: 'processes keep their logs',
+      properties: [
+        'agreement',
+        'commitValidity',
+        'stability',
+        'abortValidity',
+        'refinesAtomicCommit',
+      ],
+    },
+    {
+      asLongAs: 'crashed processes restart, and the coordinator stops waiting for a missing vote',
+      properties: ['decides', 'termination'],
+    },
+  ],
   mutations,
   survivors,
   looks,

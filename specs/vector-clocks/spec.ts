@@ -348,6 +348,12 @@ export const vectorClocks = defineProtocol({
     ...(crashes === 0 && { canGoOn: 'violated' }),
     ...(rounds === 1 && { canOvertake: 'violated' }),
   }),
+  promises: [
+    {
+      asLongAs: 'processes keep their clocks through a crash',
+      properties: ['clockCondition', 'strongClockCondition', 'neverBack'],
+    },
+  ],
   mutations,
   survivors,
   looks,

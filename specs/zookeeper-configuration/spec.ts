@@ -227,7 +227,7 @@ const parameters = {
   parts: integer({ min: 1, max: 2, says: 'how many nodes the configuration has' }),
   accurate: boolean({
     default: true,
-    says: 'whether sessions end only for readers that are partitioned',
+    says: 'whether sessions end only for readers that are paused or partitioned',
   }),
   partitions: integer({ min: 0, max: 2, default: 1, says: 'how often a reader is partitioned' }),
 };
@@ -251,6 +251,7 @@ export const roles = ({ readers, writes, parts }: ValuesOf<typeof parameters>) =
       count: readers,
       input: ({ index }) => ({ service: 'service', session: index + 2, paths }),
       awaits: { noPong: () => ['service'] },
+      suspectsPaused: true,
     }),
   };
 };

@@ -196,7 +196,7 @@ const parameters = {
   reopenings: integer({ min: 0, max: 2, default: 1, says: 'how many new sessions each may open' }),
   accurate: boolean({
     default: true,
-    says: 'whether sessions end only for processes that have crashed or are partitioned',
+    says: 'whether sessions end only for processes that are down, paused or partitioned',
   }),
   crashes: integer({ min: 0, max: 4, default: 1, says: 'how many instances crash' }),
   partitions: integer({
@@ -222,10 +222,12 @@ export const roles = ({ providers, reopenings }: ValuesOf<typeof parameters>) =>
       },
       stimuli: ['ready'],
       awaits: { noPong: () => ['service'] },
+      suspectsPaused: true,
     }),
     consumer: role(consumer, {
       input: { service: 'service', session: 1 },
       awaits: { noPong: () => ['service'] },
+      suspectsPaused: true,
     }),
   };
 };

@@ -105,7 +105,7 @@ const parameters = {
   }),
   accurate: boolean({
     default: true,
-    says: 'whether sessions end only for candidates that have crashed or are partitioned',
+    says: 'whether sessions end only for candidates that are down, paused or partitioned',
   }),
   crashes: integer({ min: 0, max: 4, default: 1, says: 'how many candidates crash' }),
   partitions: integer({ min: 0, max: 1, says: 'whether a candidate can be partitioned' }),
@@ -129,6 +129,7 @@ export const roles = ({ candidates, sessions }: ValuesOf<typeof parameters>) => 
       }),
       stimuli: ['volunteer', 'resign'],
       awaits: { noPong: () => ['service'] },
+      suspectsPaused: true,
     }),
   };
 };
@@ -291,6 +292,14 @@ export const zookeeperElection = defineProtocol({
     ...(candidates === 1 && { canResign: 'violated' }),
     ...((candidates === 1 || crashes === 0) && { canFollowDead: 'violated' }),
   }),
+  promises: [
+    { properties: ['oneLeaderInSessions', 'oneLeaderPerEpoch', 'epochsGrow', 'newLeader'] },
+    {
+      asLongAs:
+        'no session ends while its candidate is running, as it can in a pause or a partition',
+      properties: ['oneLeader'],
+    },
+  ],
   mutations,
   looks,
   sentences,

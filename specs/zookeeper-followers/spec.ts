@@ -321,6 +321,14 @@ export const zookeeperFollowers = defineProtocol({
       chosen.clients + chosen.moves >= chosen.servers &&
       (chosen.clients > 1 || chosen.requests > 3) && { freshAfterSync: violated }),
   }),
+  promises: [
+    { properties: ['singleSystemImage', 'linearizableWrites', 'noLostUpdate', 'atomicMulti'] },
+    {
+      asLongAs: "the client's server doesn't follow a deposed leader",
+      properties: ['freshAfterSync'],
+    },
+    { asLongAs: "the leader and the client's server stay up", properties: ['allAnswered'] },
+  ],
   mutations,
   looks,
   sentences,

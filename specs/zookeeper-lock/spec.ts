@@ -103,7 +103,7 @@ const parameters = {
   attempts: integer({ min: 1, max: 3, says: 'how often each client tries to acquire the lock' }),
   accurate: boolean({
     default: true,
-    says: 'whether sessions end only for clients that have crashed or are partitioned',
+    says: 'whether sessions end only for clients that are down, paused or partitioned',
   }),
   crashes: integer({ min: 0, max: 4, default: 1, says: 'how many clients crash' }),
   partitions: integer({ min: 0, max: 1, says: 'whether a client can be partitioned' }),
@@ -124,6 +124,7 @@ export const roles = ({ clients, attempts }: ValuesOf<typeof parameters>) => {
       }),
       stimuli: ['acquire', 'work', 'release'],
       awaits: { noPong: () => ['service'] },
+      suspectsPaused: true,
     }),
     resource: role(resource, { input: {}, durable: ['last'] }),
   };
@@ -291,6 +292,17 @@ export const zookeeperLock = defineProtocol({
       ...((clients === 1 || isNeverLate) && { canComeLate: 'violated' }),
     };
   },
+  promises: [
+    {
+      asLongAs: 'no session ends while its client is running, as it can in a pause or a partition',
+      properties: ['mutualExclusion'],
+    },
+    { properties: ['exclusionInSessions', 'fencingSafety', 'grantedInOrder'] },
+    {
+      asLongAs: 'holders release the lock, and pauses and partitions end',
+      properties: ['neverStarves'],
+    },
+  ],
   mutations,
   looks,
   sentences,

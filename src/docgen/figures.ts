@@ -1,4 +1,6 @@
 import { FaultlineError } from '../errors.ts';
+import { faultKinds } from '../protocol/faults.ts';
+import { showsWitness } from '../protocol/property-scopes.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import type { Role } from '../protocol/role.ts';
 import type { LayoutEngine, LayoutNode } from '../report/chart/graph.ts';
@@ -26,8 +28,9 @@ import { replayTrace } from '../traces/files/replay.ts';
 import type { TraceFile, TraceProperty } from '../traces/files/trace-file.ts';
 import { linkTextTo } from '../traces/files/trace-link.ts';
 import { stateGraph } from '../traces/simulation/state-graph.ts';
+import { stepsOf, type TakenStep } from '../traces/simulation/step.ts';
 import type { Trace } from '../engine/verdict/trace.ts';
-import { image, numberedSteps, type Part } from './markdown.ts';
+import { image, joined, numberedSteps, plain, type Part } from './markdown.ts';
 import { pictureMark } from './output.ts';
 import { fileName, monitorsOf, rolesOf, type Charted, type Study } from './study.ts';
 
@@ -37,6 +40,8 @@ export interface Figures {
   chart(charted: Pick<Charted<unknown>, 'picture'>): ChartFigure;
   /** The space-time diagram of a counterexample or witness. */
   trace(check: CheckJson, property: CheckJsonProperty): Part;
+  /** A run without faults that reaches a goal of the protocol. Undefined if no `reachable` property has one. */
+  goodRun(): Part;
   /** The steps of a trace as a list. */
   story(property: CheckJsonProperty): string;
   /** The address of the trace in the lab: `#raft/tiny?t=…`. Undefined if it has none. */
@@ -75,6 +80,12 @@ export async function makeFigures(
       const file = [mutation ?? size, name].filter((part) => part !== null).join('.');
       return traceFigure(replayed(trace), property, { file, keep });
     },
+    goodRun: () => {
+      const found = firstGoodRun(protocol, study, replayed);
+      if (found === undefined) return undefined;
+      const shown = traceFigure(found.trace, found.property, { file: 'good-run', keep });
+      return joined(`In this run nothing fails, and ${plain(found.property.says)}:`, shown);
+    },
     way: (check, property) =>
       first?.check === check && first.property === property
         ? [...first.charts]
@@ -96,6 +107,26 @@ export async function makeFigures(
   };
 }
 
+/** The witness of the first `reachable` property that has one with steps, but without faults and harm. */
+function firstGoodRun(protocol: Protocol, { sizes }: Study, replayed: (file: TraceFile) => Trace) {
+  const faults: readonly string[] = Object.values(faultKinds).flatMap((fault) =>
+    'cause' in fault ? fault.action : [],
+  );
+  for (const [name, { kind, says }] of Object.entries(protocol.properties)) {
+    if (!showsWitness(kind)) continue;
+    for (const { properties } of sizes) {
+      const file = properties.find((result) => result.name === name)?.trace ?? null;
+      if (file === null || file.steps.length === 0) continue;
+      const trace = replayed(file);
+      const isBad = ({ taken, violated }: TakenStep) =>
+        faults.includes(taken.action.kind) ||
+        violated.some((broken) => protocol.tradeOffs?.includes(broken) !== true);
+      if (!stepsOf(trace).some(isBad)) return { trace, property: { name, kind, says } };
+    }
+  }
+  return undefined;
+}
+
 /** Draws a trace as a space-time diagram, in several pictures if it is long. */
 export function traceFigure(
   trace: Trace,
@@ -103,7 +134,7 @@ export function traceFigure(
   { file, keep }: { readonly file: string; readonly keep: (name: string, text: string) => string },
 ): string {
   const alt = property === undefined ? 'A trace' : `A trace: ${property.name}`;
-  return spacetimeSvgPages(trace, { property })
+  return spacetimeSvgPages(trace, { property, isIllustration: true })
     .map((svg, index) => {
       const name = fileName(index === 0 ? file : `${file}.${index + 1}`);
       return image(alt, keep(`${name}.svg`, marked(svg)));

@@ -55,3 +55,37 @@ it.each([{ statesMax: 3 }, { statesMax: 1 }, { statesMax: 9, selection: { sizes:
     expect(page.includes('this page covers only `one`')).toBe('selection' in limits);
   },
 );
+
+it('begins with a run that goes well, in the words of the looks, and then has its promises', async () => {
+  const hall = defineProtocol({
+    id: 'hall',
+    parameters: { watts: integer({ min: 1, max: 9, default: 7 }) },
+    roles: () => ({ lamp: role(lamp, { count: 2, stimuli: ['press'] }) }),
+    properties: ({ invariant, reachable }) => ({
+      fine: invariant('all is fine', () => true),
+      main: invariant('no fuse blows', () => true),
+      lit: reachable('both are on', (view) => view.all('lamp').every((each) => each.matches('on'))),
+    }),
+    promises: [{ asLongAs: 'the power is steady', properties: ['main'] }],
+    looks: { lamp: (each) => ({ value: each.matches('on') ? '800 lumens' : 'dark' }) },
+  });
+  const found = await study(hall, { spec: 'hall', statesMax: 100, mutationStatesMax: 1 });
+  const prose = 'Lamps shine.\n\n## Why?\n\nFor light.';
+  const files = await documentation({ protocol: hall, study: inOrder(hall, found), prose });
+  const scope = '(verified for up to 2 lamps, without faults):';
+  expect(files.get('hall.md')).toContain(
+    [
+      'Lamps shine.',
+      'In this run nothing fails, and both are on:',
+      '![A trace: lit](hall/good-run.svg)',
+      '## What it promises',
+      `As long as the power is steady ${scope}`,
+      '- no fuse blows',
+      `These hold in every check ${scope}`,
+      '- all is fine',
+      '## Why?',
+    ].join('\n\n'),
+  );
+  expect(files.get('hall/good-run.svg')).toContain('>800 lumens<');
+  expect(files.get('hall/good-run.svg')).not.toContain('watts');
+});

@@ -13,8 +13,7 @@ interface IntroductionParts {
   readonly prose: string;
   /** The path of the report, relative to the page. */
   readonly report: string;
-  /** The addresses of counterexamples in the lab. */
-  readonly figures?: Pick<Figures, 'link'>;
+  readonly figures?: Pick<Figures, 'goodRun'>;
 }
 
 /** The number of mutations that a reader can take in. */
@@ -22,12 +21,18 @@ const bugsMax = 8;
 
 /** Generates the page that explains a protocol: its purpose, its rules, and what breaks them. */
 export function introductionPage(protocol: Protocol, parts: IntroductionParts): string {
-  const { prose } = parts;
+  const { prose, study, figures } = parts;
+  const [opening = '', ...sections] = prose.split(/\n+(?=## )|^(?=## )/);
+  // The run comes before the first figure, and the sentence that introduces it.
+  const [purpose, ...figured] = opening.split(/\n\n(?=(?:.+\n)*.+:\n\n!\[|!\[)/);
   const text = joined(
     pageMark,
     `# ${plain(protocol.title)}`,
-    prose,
-    promisesSection(protocol, parts.study),
+    purpose || undefined,
+    figures?.goodRun(),
+    ...figured,
+    promisesSection(protocol, study),
+    ...sections,
     bugsSection(protocol, parts),
     reportSection(parts),
   );
@@ -46,7 +51,7 @@ export function dividedProse(prose: string): { readonly explains: string; readon
 /** The first mutations that were caught, each with a link to its counterexample. */
 function bugsSection(
   { mutations, properties }: Protocol,
-  { study, report, figures }: IntroductionParts,
+  { study, report }: IntroductionParts,
 ): Part {
   const caught = study.mutations.flatMap((check) => {
     const name = check.mutation ?? '';
@@ -55,9 +60,7 @@ function bugsSection(
     const says = properties[declared?.violates ?? '']?.says;
     if (declared === undefined || says === undefined || (found?.trace ?? null) === null) return [];
     const steps = counted(found?.steps ?? 0, 'step');
-    const address = found && figures?.link(found);
-    const title = address === undefined ? '' : ` "In the lab: ${address}"`;
-    const watch = `[${steps}](${report}#${name.toLowerCase()}${title})`;
+    const watch = `[${steps}](${report}#${name.toLowerCase()})`;
     return [[sentence(declared.says), sentence(says), watch]];
   });
   if (caught.length === 0) return undefined;
@@ -65,7 +68,7 @@ function bugsSection(
   return joined(
     '## What would break it',
     'Each of these changes breaks a promise. The link shows how, in as few steps as possible.',
-    table(['change', 'broken promise', 'watch'], caught.slice(0, bugsMax)),
+    table(['change', 'broken promise', 'counterexample'], caught.slice(0, bugsMax)),
     rest > 0 ? `The report has [${rest} more](${report}#what-breaks-it).` : undefined,
   );
 }

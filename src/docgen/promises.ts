@@ -1,171 +1,165 @@
-import { FaultlineError } from '../errors.ts';
-import { allFaultKinds, canFail, type FaultKind } from '../protocol/faults.ts';
+import { allFaultKinds, budgetOf, faultKinds } from '../protocol/faults.ts';
 import { modelOf, type Model } from '../protocol/model.ts';
-import type { ParameterValues } from '../protocol/parameters.ts';
 import { showsWitness } from '../protocol/property-scopes.ts';
 import type { Protocol } from '../protocol/protocol.ts';
+import { counted } from '../report/text-layout.ts';
+import { derivedCondition, expectsViolation, inWords, type Condition } from './conditions.ts';
 import { codes, joined, plain, type Part } from './markdown.ts';
 import type { Study } from './study.ts';
 
-/** What is known about a property in a size. A violation that the spec expects counts, even if no check has found it. */
-type Standing = 'holds' | 'bounded' | 'broken' | 'open';
-
-interface SizeStanding {
-  readonly model: Model;
-  readonly standing: Standing;
+/** A property in the list that its title begins. */
+interface ListedPromise {
+  readonly title: string;
+  readonly says: string;
+  /** What was checked: `verified for up to 3 servers, without faults`. Undefined for what is not promised. */
+  readonly scope?: string;
+  readonly assumesFairness?: boolean;
 }
 
 const titles = {
-  holds: 'These hold in every check for this page that could decide them:',
-  bounded: 'These hold within the bounds of the model. Nothing is promised beyond them:',
-  broken: 'It does not promise:',
-  open: 'It does not promise what the checks for this page could not decide:',
-} as const satisfies Record<Standing, string>;
+  holds: 'These hold in every check',
+  bounded: 'These hold within the bounds of the model. Nothing is promised beyond them',
+  broken: 'It does not promise',
+  open: 'It does not promise what the checks for this page could not decide',
+} as const;
 
 /**
- * Lists what a protocol promises, and what it doesn't. Only the verdict `holds` makes a promise, and a violation that a check
- * finds or the spec expects takes it back, even in a size that this page doesn't cover.
+ * Lists what a protocol promises, each with its condition and what was checked, and then what it doesn't promise. Only a
+ * check that has confirmed a property makes a promise. A violation that the spec expects, even in a model that this page
+ * doesn't cover, gives the promise a condition. Any other violation takes it back.
  */
 export function promisesSection(protocol: Protocol, study: Study): Part {
-  const names = Object.keys(protocol.sizes);
-  const models = (names.length === 0 ? [undefined] : names).map((size) =>
+  const sizes = Object.keys(protocol.sizes);
+  const models = (sizes.length === 0 ? [undefined] : sizes).map((size) =>
     modelOf(protocol, { size }),
   );
-  const lists = new Map<string, readonly string[]>(
-    [titles.holds, titles.bounded, titles.broken].map((title) => [title, []]),
+  const listed = mainFirst(protocol)
+    .filter((name) => !showsWitness(protocol.properties[name]!.kind))
+    .filter((name) => models.some(({ properties }) => Object.hasOwn(properties, name)))
+    .map((name) => listPromise(name, { protocol, models, study }));
+  if (listed.length === 0) return undefined;
+  const promised = listed.filter(({ scope }) => scope !== undefined);
+  const order = new Set([...promised.map(({ title }) => title), titles.broken, titles.open]);
+  return joined(
+    '## What it promises',
+    ...[...order].map((title) => listText(listed.filter((item) => item.title === title))),
+    remarks(promised, study),
   );
-  const open: string[] = [];
-  for (const [name, { kind, says }] of Object.entries(protocol.properties)) {
-    const sizes = models
-      .filter(({ properties }) => Object.hasOwn(properties, name))
-      .map((model) => ({ model, standing: standingOf(name, model, study) }));
-    if (showsWitness(kind) || sizes.length === 0) continue;
-    const title = titleOf(name, sizes, models);
-    if (title === titles.open) open.push(says);
-    else lists.set(title, [...(lists.get(title) ?? []), says]);
+}
+
+/** The names of the properties: those that the spec declares as promises, and then the others. */
+function mainFirst({ promises = [], properties }: Protocol): readonly string[] {
+  return [
+    ...new Set([...promises.flatMap((group) => group.properties), ...Object.keys(properties)]),
+  ];
+}
+
+interface Evidence {
+  readonly protocol: Protocol;
+  /** One for each size, checked or not. */
+  readonly models: readonly Model[];
+  readonly study: Study;
+}
+
+function listPromise(name: string, evidence: Evidence): ListedPromise {
+  const { protocol, models, study } = evidence;
+  const property = protocol.properties[name]!;
+  const { says } = property;
+  const verdictIn = (model: Model) =>
+    study.sizes
+      .find(({ size }) => size === (model.size ?? null))
+      ?.properties.find((result) => result.name === name)?.verdict;
+  const isRefuted = models.some(
+    (model) => verdictIn(model) === 'violated' && !expectsViolation(name, model),
+  );
+  const condition = isRefuted ? undefined : conditionOn(name, evidence);
+  if (condition === undefined) return { title: titles.broken, says };
+  const verified = models.filter(
+    (model) => verdictIn(model)?.startsWith('holds') === true && condition.isMetBy(model),
+  );
+  if (verified.length === 0) {
+    const proviso = condition.text === '' ? '' : ` (${uncapitalized(condition.text)})`;
+    return { title: titles.open, says: `${says}${proviso}` };
   }
-  const parts = [...lists, [titles.open, open] as const]
-    .filter(([, list]) => list.length > 0)
-    .map(([title, list]) => joined(title, list.map((says) => `- ${plain(says)}`).join('\n')));
-  const checked = codes(study.sizes.map(({ size }) => size ?? 'defaults'));
-  const scope =
-    study.leftOut.sizes.length === 0
-      ? undefined
-      : `Of its sizes, this page covers only ${checked}.`;
-  return parts.length === 0 ? undefined : joined('## What it promises', scope, ...parts);
+  const isBounded = verified.some((model) => verdictIn(model) === 'holds in bounds');
+  const bounds = isBounded && condition.text !== '' ? ', within the bounds of the model' : '';
+  return {
+    title: plain(condition.text) || (isBounded ? titles.bounded : titles.holds),
+    says,
+    scope: `${scopeText(verified)}${bounds}`,
+    assumesFairness: 'fairness' in property && property.fairness.length > 0,
+  };
 }
 
-function standingOf(name: string, model: Model, { sizes }: Study): Standing {
-  const check = sizes.find(({ size }) => size === (model.size ?? null));
-  const verdict = check?.properties.find((one) => one.name === name)?.verdict;
-  if (verdict === 'violated' || isExpectedToFail(name, model)) return 'broken';
-  if (verdict === 'holds') return 'holds';
-  return verdict === 'holds in bounds' ? 'bounded' : 'open';
+function uncapitalized(text: string): string {
+  return text.charAt(0).toLowerCase() + text.slice(1);
 }
 
-function isExpectedToFail(name: string, { protocol, parameters }: Model): boolean {
-  return protocol.expectationsFor(parameters)[name] === 'violated';
-}
-
-/** The sentence above the list in which a property belongs. */
-function titleOf(name: string, sizes: readonly SizeStanding[], models: readonly Model[]): string {
-  const has = (wanted: Standing) => sizes.some(({ standing }) => standing === wanted);
-  const best = (['holds', 'bounded'] as const).find(has) ?? 'open';
-  const broken = has('broken')
-    ? sizes.flatMap(({ model, standing }) => (standing === 'broken' ? model : []))
-    : failingMixtures(name, models);
-  if (broken.length === 0) return titles[best];
-  const causes = broken.map((model) =>
-    [faultCause(name, model), optionCause(name, model)].filter(Boolean).join(', '),
-  );
-  if (causes.includes('')) return titles.broken;
-  const cause = [...new Set(causes)]
-    .filter((one) => !causes.some((other) => other !== one && one.includes(other)))
-    .map((one) => one.replace(', if ', ' and '))
-    .join(', or ');
-  const rest = best === 'open' ? '' : ' these, although other checks found no violation';
-  return `${cause.charAt(0).toUpperCase()}${cause.slice(1)}, it does not promise${rest}:`;
-}
-
-/** The sizes with one parameter of another size, where the spec expects a violation. */
-function failingMixtures(name: string, models: readonly Model[]): readonly Model[] {
-  const values = new Map(
-    models
-      .flatMap(({ parameters }) => Object.entries(parameters))
-      .map(([key, value]) => [`${key}=${String(value)}`, { [key]: value }]),
-  );
-  return models.flatMap((model) =>
-    [...values.values()]
-      .filter((value) =>
-        isExpectedToFail(name, { ...model, parameters: { ...model.parameters, ...value } }),
-      )
-      .flatMap((value) => changed(name, model, value)),
-  );
-}
-
-/** Each fault as a clause about a role. */
-const faultClauses = {
-  drop: () => 'a message is lost',
-  duplicate: () => 'a message arrives twice',
-  reorder: () => 'a message overtakes another',
-  crash: (one) => `${one} crashes`,
-  amnesia: (one) => `${one} loses its durable data`,
-  pause: (one) => `${one} is paused`,
-  partition: () => 'the network is partitioned',
-  drift: () => 'a clock drifts',
-} as const satisfies Record<FaultKind, (one: string) => string>;
-
-/** The faults without which the spec expects no violation: `if a client is paused`. */
-function faultCause(name: string, model: Model): Part {
-  if (!isExpectedToFail(name, model)) return undefined;
-  const spared = Object.entries(model.protocol.parameters)
-    .flatMap(([key, one]) =>
-      one.kind === 'integer' ? changed(name, model, { [key]: one.min }) : [],
-    )
-    .filter((other) => !isExpectedToFail(name, other));
-  const kinds = allFaultKinds.filter(
-    (kind) =>
-      rolesHitBy(kind, model).length > 0 &&
-      spared.some((other) => rolesHitBy(kind, other).length === 0),
-  );
-  const clauses = kinds
-    // Data is only lost in a crash.
-    .filter((kind) => kind !== 'crash' || !kinds.includes('amnesia'))
-    .map((kind) => {
-      const [role = '', ...more] = rolesHitBy(kind, model);
-      const article = /^[aeio]/.test(role) ? 'an' : 'a';
-      return faultClauses[kind](more.length > 0 ? 'a process' : `${article} ${plain(role)}`);
-    });
-  return clauses.length === 0 ? undefined : `if ${clauses.join(' and ')}`;
-}
-
-function rolesHitBy(kind: FaultKind, model: Model): readonly string[] {
-  const hit = model.processes.filter((process) => canFail(model, kind, process));
-  return [...new Set(hit.map(({ role }) => role))];
-}
-
-/** An option whose opposite the spec expects to prevent the violation: `unless all clocks run at the same rate`. */
-function optionCause(name: string, model: Model): Part {
-  if (!isExpectedToFail(name, model)) return undefined;
-  return Object.entries(model.protocol.parameters)
-    .flatMap(([key, { kind, says = '' }]) => {
-      const [, condition] = /^whether ([^;,]+)/.exec(says) ?? [];
-      if (kind !== 'boolean' || condition === undefined) return [];
-      const isSet = model.parameters[key] === true;
-      return changed(name, model, { [key]: !isSet })
-        .filter((other) => !isExpectedToFail(name, other))
-        .map(() => `${isSet ? 'if' : 'unless'} ${plain(condition)}`);
-    })
-    .at(-1);
-}
-
-/** The model with other parameters. Empty if the protocol refuses them, or doesn't have the property with them. */
-function changed(name: string, model: Model, values: ParameterValues): readonly Model[] {
-  try {
-    const other = modelOf(model.protocol, { parameters: { ...model.parameters, ...values } });
-    return Object.hasOwn(other.properties, name) ? [other] : [];
-  } catch (error) {
-    if (error instanceof FaultlineError) return [];
-    throw error;
+/** The condition that the spec declares, or else one that follows from its expectations. Undefined if there is none. */
+function conditionOn(name: string, { protocol, models }: Evidence): Condition | undefined {
+  const { promises, tradeOffs = [] } = protocol;
+  const group = promises?.find(({ properties }) => properties.includes(name));
+  if (group?.asLongAs !== undefined) {
+    const isMetBy = (model: Model) =>
+      !group.properties.some((member) => expectsViolation(member, model));
+    const isFailing = (model: Model) => expectsViolation(name, model);
+    if (models.every(isFailing)) return undefined;
+    return { text: `As long as ${group.asLongAs}`, isMetBy };
   }
+  const derived = derivedCondition(name, models);
+  // An author who declares the promises has left this one out for a reason.
+  const isLeftOut = tradeOffs.includes(name) || (promises !== undefined && group === undefined);
+  return isLeftOut && derived?.text !== '' ? undefined : derived;
+}
+
+/** The most processes and faults in some models: `verified for up to 3 servers, with up to 1 crash`. */
+function scopeText(models: readonly Model[]): string {
+  const roles = new Set(models.flatMap(({ processes }) => processes.map(({ role }) => role)));
+  const counts = [...roles].flatMap((role) => {
+    const most = Math.max(
+      ...models.map(({ processes }) => processes.filter((process) => process.role === role).length),
+    );
+    return most < 2 ? [] : counted(most, role.replace(/(?<=[a-z])[A-Z]/g, ' $&').toLowerCase());
+  });
+  const budgets = allFaultKinds.map((kind) => {
+    const limits = models.map((model) => budgetOf(model, kind)?.max ?? 0);
+    const most = Math.max(...limits.map((max) => (max === 'unbounded' ? Infinity : max)));
+    return { most, noun: faultKinds[kind].noun };
+  });
+  const limited = budgets
+    .filter(({ most }) => most > 0 && most < Infinity)
+    .map(({ most, noun }) => counted(most, noun[0], noun[1]));
+  const faults = [
+    ...limited.map((text, index) => (index === 0 ? `up to ${text}` : text)),
+    ...budgets.filter(({ most }) => most === Infinity).map(({ noun }) => noun[1]),
+    ...(models.some(({ network }) => network.delivery === 'keeps')
+      ? ['lost or repeated messages']
+      : []),
+  ];
+  const size = counts.length === 0 ? '' : ` for up to ${inWords(counts)},`;
+  return `verified${size} ${faults.length === 0 ? 'without faults' : `with ${inWords(faults)}`}`;
+}
+
+/** A list below its title. What was checked for all of its items stands in the title. */
+function listText(items: readonly ListedPromise[]): Part {
+  const [first] = items;
+  if (first === undefined) return undefined;
+  const isShared = items.every(({ scope }) => scope === first.scope);
+  const scoped = (text: string, scope: Part) => (scope ? `${text} (${plain(scope)})` : text);
+  const lines = items.map(({ says, scope }) => `- ${scoped(plain(says), isShared ? '' : scope)}`);
+  return joined(`${scoped(first.title, isShared ? first.scope : '')}:`, lines.join('\n'));
+}
+
+/** What a reader must know to take the promises for no more than they are. */
+function remarks(promised: readonly ListedPromise[], { sizes, leftOut }: Study): Part {
+  const names = codes(sizes.map(({ size }) => size ?? 'defaults'));
+  const sentences = [
+    leftOut.sizes.length > 0 && `Of its sizes, this page covers only ${names}.`,
+    promised.length > 0 &&
+      sizes.length > 1 &&
+      'Each number is the highest in any model that was checked completely; no single model needs to have them all.',
+    promised.some(({ assumesFairness }) => assumesFairness) &&
+      'A promise that something happens eventually also assumes the fairness that its property declares.',
+  ];
+  return sentences.filter((text) => text !== false).join(' ') || undefined;
 }

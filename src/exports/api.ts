@@ -8,6 +8,7 @@
 export {
   defineProtocol,
   type AllowedSurvivors,
+  type Promises,
   type MutationsOf,
   type Protocol,
   monitor,

@@ -202,6 +202,14 @@ describe('defineProtocol', () => {
     );
   });
 
+  it('refuses promises and trade-offs that name an unknown property', () => {
+    expect(() => lampsWith({ promises: [{ properties: ['bright'] }] })).toThrow(
+      '[FL105] An entry of "promises" names the property "bright"',
+    );
+    expect(() => lampsWith({ tradeOffs: ['bright'] })).toThrow('[FL105] "tradeOffs" names');
+    expect(() => lampsWith({ promises: ['bright'] })).toThrow('[FL108]');
+  });
+
   it('keeps the description of a size, and refuses one of an unknown size', () => {
     const sizes = { one: { lamps: 1 } };
     const described = lampsWith({ sizes, sizeDescriptions: { one: 'a single lamp' } });

@@ -176,6 +176,12 @@ export interface ProtocolDeclaration<
     ValuesOf<Parameters>,
     Readonly<Partial<Record<keyof NoInfer<Properties> | Watched<MonitorName>, 'violated'>>>
   >;
+  /** The main guarantees with their conditions, in the order in which a page lists them. */
+  readonly promises?: readonly Promises<
+    (keyof NoInfer<Properties> & string) | Watched<MonitorName>
+  >[];
+  /** The properties that the protocol gives up by design. Where their violation is expected, the lab doesn't call it harm. */
+  readonly tradeOffs?: readonly ((keyof NoInfer<Properties> & string) | Watched<MonitorName>)[];
   readonly mutations?: Readonly<
     Record<
       string,
@@ -188,6 +194,13 @@ export interface ProtocolDeclaration<
   >;
   /** The mutants that may survive `mutate` although they change the behavior, with the reasons. */
   readonly survivors?: readonly AllowedSurvivors[];
+}
+
+/** Properties that a protocol guarantees under the same condition. */
+export interface Promises<PropertyName extends string = string> {
+  /** The condition, in words that follow "as long as": `servers keep their disks`. It must exclude every expected violation. */
+  readonly asLongAs?: string;
+  readonly properties: readonly PropertyName[];
 }
 
 /** Mutants that no property has to catch. */
@@ -229,6 +242,8 @@ export interface Protocol {
   readonly expectationsFor: (
     parameters: ParameterValues,
   ) => Readonly<Partial<Record<string, 'violated'>>>;
+  readonly promises?: readonly Promises[] | undefined;
+  readonly tradeOffs?: readonly string[] | undefined;
   readonly mutations: Readonly<Record<string, Mutation>>;
   readonly survivors?: readonly AllowedSurvivors[] | undefined;
   readonly aliases: Readonly<Record<string, (view: View) => unknown>>;
@@ -260,6 +275,8 @@ const declarationKeys: Keys<ProtocolDeclaration<never, never, never>> = {
   properties: true,
   monitors: true,
   expectations: true,
+  promises: true,
+  tradeOffs: true,
   mutations: true,
   survivors: true,
   aliases: true,
@@ -347,6 +364,8 @@ export function defineProtocol<
     expectationsFor: (parameters: ValuesOf<Parameters>) =>
       ownRecord(onlyViolated(valueFor(declaration.expectations, parameters) ?? {})),
     mutations: ownRecord(mapped(declaration.mutations ?? {}, withFunctions)),
+    promises: declaration.promises,
+    tradeOffs: declaration.tradeOffs,
     survivors: declaration.survivors,
     aliases: ownRecord(declaration.aliases),
     scene: declaration.scene,

@@ -236,7 +236,14 @@ interface Declared {
   readonly sizeDescriptions?: Readonly<Record<string, string>>;
   readonly properties: object;
   readonly expectations: object;
+  readonly promises?: readonly DeclaredPromises[] | undefined;
+  readonly tradeOffs?: readonly string[] | undefined;
   readonly mutations: Readonly<Record<string, DeclaredMutation>>;
+}
+
+interface DeclaredPromises {
+  readonly asLongAs?: string;
+  readonly properties: readonly string[];
 }
 
 interface DeclaredMutation {
@@ -281,6 +288,7 @@ export function validateDeclaration(protocol: Declared): void {
     requireKind(`The description of the size "${size}"`, says, example, typeof says === 'string');
   }
   validateExpectations(protocol.expectations, properties);
+  validatePromises(protocol);
   for (const [name, { violates, parameters: values = {} }] of Object.entries(mutations)) {
     const owner = `The mutation "${name}"`;
     requireKnown(violates, properties, { code: 'FL105', owner, kind: 'property' });
@@ -289,6 +297,22 @@ export function validateDeclaration(protocol: Declared): void {
     }
     resolveParameters(parameters, values, `of mutation "${name}"`);
   }
+}
+
+function validatePromises({ promises = [], tradeOffs = [], properties }: Declared): void {
+  const requireProperties = (owner: string, names: readonly string[], example: string) => {
+    requireKind(owner, names, example, Array.isArray(names));
+    for (const name of names) {
+      requireKnown(name, properties, { code: 'FL105', owner, kind: 'property' });
+    }
+  };
+  const example = "promises: [{ asLongAs: 'no disk is lost', properties: ['agreement'] }]";
+  requireKind('"promises"', promises, example, Array.isArray(promises));
+  for (const group of promises) {
+    requireKeys('An entry of "promises"', group, { asLongAs: true, properties: true });
+    requireProperties('An entry of "promises"', group.properties, example);
+  }
+  requireProperties('"tradeOffs"', tradeOffs, "tradeOffs: ['isolation']");
 }
 
 /**

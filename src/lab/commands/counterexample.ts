@@ -11,6 +11,7 @@ import {
   type NeverTaken,
 } from '../session/violations.ts';
 import { open, type OpenProtocol } from '../state/lab.ts';
+import { isTradeOff } from '../state/what-goes-wrong.ts';
 import { announcement, notices } from '../state/page.ts';
 import type { CheckedProperty } from '../state/worker-messages.ts';
 import { askWorker } from './check.ts';
@@ -80,7 +81,8 @@ export function decidingStepIn(shown: OpenProtocol): DecidingStep | undefined {
   const aimed = loaded.protocol.mutations[settings.mutation ?? '']?.violates;
   try {
     const decided = decidedIn(shown);
-    const property = [chosenProperty(session), aimed, ...decided.keys()].find(
+    const harms = [...decided.keys()].filter((name) => !isTradeOff(shown.model, name));
+    const property = [chosenProperty(session), aimed, ...harms, ...decided.keys()].find(
       (name) => name !== undefined && decided.has(name),
     );
     const node = decided.get(property ?? '');

@@ -194,3 +194,24 @@ describe('headlineOf', () => {
     expect(headlineOf(weak, [paused]).details[0]).toMatch(/^The run violates/);
   });
 });
+
+describe('A trade-off', () => {
+  const found = (expected: boolean) => {
+    const expectationsFor = () => (expected ? { safe: 'violated' as const } : {});
+    const protocol = { ...idle, tradeOffs: ['safe'], expectationsFor };
+    const properties = [kept, violated('safe', expected ? 'violated' : 'holds')];
+    const model = modelFor(protocol, settingsFor('idle', undefined));
+    return headlineOf({ ...searched({}, { properties }), model }, []);
+  };
+
+  it('is named below a No', () => {
+    expect(found(true)).toMatchObject({
+      word: 'No',
+      line: 'That holds in all 1,200 states with 2 servers and no failures. The trade-off: a change is lost.',
+    });
+  });
+
+  it('is harm where the spec does not expect it', () => {
+    expect(found(false)).toMatchObject({ word: 'Yes', claim: 'A change is lost.' });
+  });
+});

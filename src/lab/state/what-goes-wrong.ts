@@ -51,6 +51,7 @@ export function worstFound<One extends Searched>(searches: readonly One[]) {
     return searched.checked.properties.flatMap((property) => {
       const { name, verdict, expected, trace } = property;
       if (verdict !== 'violated' || trace === undefined) return [];
+      if (isTradeOff(searched.model, name)) return [];
       const isAimed = name === protocol.mutations[mutation]?.violates;
       const isKnown = expected === 'violated' && !isAimed;
       const isEndless = trace.cycleStart !== undefined;
@@ -60,6 +61,15 @@ export function worstFound<One extends Searched>(searches: readonly One[]) {
     });
   });
   return found.sort((one, other) => one.rank - other.rank)[0];
+}
+
+/** Whether the protocol gives up a property by design in this model, so that its violation is no harm. */
+export function isTradeOff({ protocol, parameters, mutation = '' }: Model, name: string): boolean {
+  return (
+    protocol.tradeOffs?.includes(name) === true &&
+    protocol.expectationsFor(parameters)[name] === 'violated' &&
+    protocol.mutations[mutation]?.violates !== name
+  );
 }
 
 /** Whether a check has visited every state and decided every property, without an unexpected violation. */
@@ -113,7 +123,10 @@ export function headlineOf(whole: Searched, others: readonly Searched[]): Headli
   }
   const open = isProven(whole) ? '' : ' Liveness isn’t confirmed.';
   const skipped = whole.checked.symbolic === undefined ? '' : ' Further failures weren’t checked.';
-  const line = `That holds in ${statesText(whole)}.${open}${skipped}`;
+  const prices = whole.checked.properties
+    .filter(({ name, verdict }) => verdict === 'violated' && isTradeOff(whole.model, name))
+    .map(({ name }) => ` The trade-off: ${harmOf(whole.model, name)}.`);
+  const line = `That holds in ${statesText(whole)}.${prices.join('')}${open}${skipped}`;
   return { word: 'No', claim: `${capitalized(claim)}.`, line, details };
 }
 
@@ -150,7 +163,11 @@ function mainClaim({ model, checked }: Searched): string | undefined {
   const kept = checked.properties.filter(
     ({ kind, verdict }) => !showsWitness(kind) && verdict.startsWith('holds'),
   );
-  return (kept.find(({ name }) => name === mainProperty(model)) ?? kept[0])?.says;
+  const declared = model.mutation === undefined ? model.protocol.promises?.[0]?.properties[0] : '';
+  const [main] = [declared, mainProperty(model)].flatMap((wanted) =>
+    kept.filter(({ name }) => name === wanted),
+  );
+  return (main ?? kept[0])?.says;
 }
 
 /** What a search has covered, and what it has found. */
@@ -161,7 +178,12 @@ function searchText(searched: Searched): string {
       one.verdict === verdict && !showsWitness(one.kind) ? one.name : [],
     );
   const [violated, open] = [namesOf('violated'), ending === 'complete' ? namesOf('unknown') : []];
-  const harms = new Set(violated.map((name) => harmOf(searched.model, name)));
+  const { model } = searched;
+  const harms = new Set(
+    violated.map(
+      (name) => `${harmOf(model, name)}${isTradeOff(model, name) ? ' (a trade-off)' : ''}`,
+    ),
+  );
   const found = [...harms].join('; ') || 'no violation';
   const undecided = open.length === 0 ? '' : ` Undecided: ${list.format(open)}.`;
   const bounded = properties.some(({ verdict }) => verdict === 'holds in bounds');

@@ -6,7 +6,7 @@ import { chosenProperty, cycleIn, decidingStepIn } from '../commands/counterexam
 import { isUnsaved } from '../commands/editor.ts';
 import { verdict, type OpenProtocol, type ShownAnswer } from '../state/lab.ts';
 import { isNarrow } from '../state/layout.ts';
-import { harmHeadline } from '../state/what-goes-wrong.ts';
+import { harmHeadline, isTradeOff } from '../state/what-goes-wrong.ts';
 import type { Headline } from '../state/worker-messages.ts';
 import { Icon } from './header.tsx';
 import { MutationSelect } from './model-pane.tsx';
@@ -106,8 +106,9 @@ export function headlineSize({ length }: { readonly length: number }): string {
 /** A run that violates a property answers the question without a search. */
 function headlineOfRun(shown: OpenProtocol): Headline | undefined {
   const found = decidingStepIn(shown);
-  const isBroken = found?.node.violated.includes(found.property) === true;
-  const endless = isBroken ? [] : (cycleIn(shown)?.violated ?? []);
+  const isHarm = (name: string) => !isTradeOff(shown.model, name);
+  const isBroken = found?.node.violated.includes(found.property) === true && isHarm(found.property);
+  const endless = isBroken ? [] : (cycleIn(shown)?.violated ?? []).filter(isHarm);
   const name = isBroken
     ? found.property
     : (endless.find((one) => one === chosenProperty(shown.session)) ?? endless[0]);
