@@ -97,3 +97,15 @@ it('does not depend on who is notified: if all waiting clients wake up, one of t
   );
   expect(broken.map(({ name }) => name)).toEqual(['noHerd']);
 });
+
+it('gives the lock to another client while its holder is frozen, and the token still protects', () => {
+  const faults = { pause: { max: 1, roles: ['client'] } };
+  const result = checkSync(zookeeperLock, { parameters: { crashes: 0 }, faults, keepGoing: true });
+  expect(verdictsOf(result)).toMatchObject({
+    mutualExclusion: 'violated',
+    exclusionInSessions: 'holds',
+    fencingSafety: 'holds',
+  });
+  // One client holds the lock; a pause, and its session ends; the other client holds the lock.
+  expect(result.properties[0]?.trace?.steps).toHaveLength(5 + 2 + 5);
+});
