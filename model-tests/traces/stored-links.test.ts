@@ -1,4 +1,7 @@
 import { expect, it } from 'vitest';
+import { zookeeperLock } from '../../specs/zookeeper-lock/spec.ts';
+import { linkIn } from '../../src/traces/files/link.ts';
+import { traceOfLink } from '../../src/traces/files/trace-link.ts';
 import { warmFaultline } from '../cli/support/warm.ts';
 
 /** Made by earlier versions. Each contains a checksum of its labels and its last state. */
@@ -42,4 +45,16 @@ const stored = [
 it.each(stored)('the stored link %s still shows its violation', async (link) => {
   const { code, stderr } = await warmFaultline(['replay', link, '--json']);
   expect([code, stderr]).toEqual([1, '']);
+});
+
+it('opens a link that was made when a frozen ZooKeeper client kept its session', () => {
+  const link = linkIn('#zookeeper-lock/-?f=z1&t=0.3.2.3.3.1&k=121c32')!;
+  const { trace } = traceOfLink(zookeeperLock, link);
+  expect(trace.steps.map(({ action }) => action.kind)).toEqual([
+    'pause',
+    'stimulus',
+    'deliver',
+    'deliver',
+    'resume',
+  ]);
 });

@@ -177,11 +177,9 @@ export interface ProtocolDeclaration<
     Readonly<Partial<Record<keyof NoInfer<Properties> | Watched<MonitorName>, 'violated'>>>
   >;
   /** The main guarantees with their conditions, in the order in which a page lists them. */
-  readonly promises?: readonly Promises<
-    (keyof NoInfer<Properties> & string) | Watched<MonitorName>
-  >[];
+  readonly promises?: readonly Promises[];
   /** The properties that the protocol gives up by design. Where their violation is expected, the lab doesn't call it harm. */
-  readonly tradeOffs?: readonly ((keyof NoInfer<Properties> & string) | Watched<MonitorName>)[];
+  readonly tradeOffs?: readonly string[];
   readonly mutations?: Readonly<
     Record<
       string,
@@ -197,10 +195,11 @@ export interface ProtocolDeclaration<
 }
 
 /** Properties that a protocol guarantees under the same condition. */
-export interface Promises<PropertyName extends string = string> {
+export interface Promises {
   /** The condition, in words that follow "as long as": `servers keep their disks`. It must exclude every expected violation. */
   readonly asLongAs?: string;
-  readonly properties: readonly PropertyName[];
+  /** Their names, the most important first. */
+  readonly properties: readonly string[];
 }
 
 /** Mutants that no property has to catch. */

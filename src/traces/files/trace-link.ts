@@ -110,9 +110,35 @@ export interface OpenedLink {
 export function openLink(protocol: Protocol, link: Link): OpenedLink {
   const opened = runOfLink(protocol, link);
   const legacy = legacySettings(protocol, link.settings);
-  if (opened.problems.length === 0 || legacy === undefined) return opened;
-  const older = runOfLink(protocol, { ...link, settings: legacy });
-  return older.problems.length === 0 ? older : opened;
+  if (opened.problems.length === 0) return opened;
+  const older = legacy && runOfLink(protocol, { ...link, settings: legacy });
+  if (older?.problems.length === 0) return older;
+  return withoutSuspicion(protocol, link, opened) ?? opened;
+}
+
+/**
+ * Opens a link that was made before the roles of its protocol had `suspectsPaused`. Its steps are still possible, but
+ * the timers that can now fire during a pause have shifted their indices.
+ */
+function withoutSuspicion(
+  protocol: Protocol,
+  link: Link,
+  opened: OpenedLink,
+): OpenedLink | undefined {
+  const { stepper } = selectedNode(opened.session);
+  if (!stepper.model.processes.some(({ suspectsPaused }) => suspectsPaused)) return undefined;
+  const rolesFor: Protocol['rolesFor'] = (parameters) =>
+    Object.fromEntries(
+      Object.entries(protocol.rolesFor(parameters)).map(([name, role]) => [
+        name,
+        { ...role, suspectsPaused: false },
+      ]),
+    );
+  const earlier = runOfLink({ ...protocol, rolesFor }, link);
+  if (earlier.problems.length > 0) return undefined;
+  const steps = branchOf(earlier.session).flatMap(({ taken }) => taken?.label ?? []);
+  const { session } = follow(begin(stepper, link.initial), { steps, cycleStart: link.cycleStart });
+  return { ...earlier, session: selectStep(session, link.selected) };
 }
 
 function runOfLink(protocol: Protocol, link: Link): OpenedLink {
