@@ -14,6 +14,7 @@ import {
   expectHolds,
   expectNever,
   expectNoViolation,
+  expectRunsConform,
   liveActor,
   processPaths,
 } from 'faultline/testing';
@@ -55,6 +56,14 @@ function counting(fields: Partial<Parameters<typeof defineProtocol>[0]>): Protoc
 }
 
 const still = counting({ properties: { low }, roles: () => ({ counter: role(counter) }) });
+const waiting = counting({
+  roles: () => ({
+    waiter: role(
+      createMachine({ initial: 'on', states: { on: { after: { 5: 'off' } }, off: {} } }),
+    ),
+  }),
+});
+const timerless = () => ({ start() {}, receive() {}, fire() {}, crash() {}, look() {} });
 const abstract = twoPhaseCommitAbstract;
 const tiny = { size: 'tiny' };
 
@@ -178,6 +187,40 @@ export const testingRows: Rows = {
     'no process has the role, or none takes a step': async () => {
       await fails(() => expectConforms(still), 'There is nothing to test');
       return fails(() => expectConforms(abstract, { role: 'resourceManagers' }), 'did you mean');
+    },
+    "the implementation can't tell its timers": () =>
+      passes(async () => {
+        const tested = await expectConforms(waiting, { implementation: timerless });
+        expect(tested).toMatchObject([{ timersCompared: false }]);
+      }, "The timers of waiter weren't compared"),
+  },
+  expectRunsConform: {
+    'no run differs or violates a property': () =>
+      passes(async () => {
+        const tested = await expectRunsConform(waiting, { runs: 5, seed: 1 });
+        expect(tested).toMatchObject({ runs: 5, steps: 5, untaken: { waiter: [] } });
+      }),
+    "the implementation can't tell its timers": () =>
+      passes(async () => {
+        const tested = await expectRunsConform(waiting, {
+          runs: 5,
+          seed: 1,
+          implementation: timerless,
+        });
+        expect(tested.timersCompared).toBe(false);
+      }, "The timers of waiter weren't compared"),
+    'fast-check stops early, or no implementation takes a step': async () => {
+      await fails(() => expectRunsConform(still), 'There is nothing to test');
+      const before = fc.readConfigureGlobal();
+      try {
+        fc.configureGlobal({ ...before, interruptAfterTimeLimit: 20 });
+        return await fails(
+          () => expectRunsConform(waiting, { runs: 1e9 }),
+          'fast-check stopped after',
+        );
+      } finally {
+        fc.configureGlobal(before);
+      }
     },
   },
   processPaths: {

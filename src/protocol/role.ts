@@ -17,6 +17,10 @@ import { isRecord } from './records.ts';
 
 /** The context of a chart. */
 export type ContextOf<Chart extends AnyStateMachine> = Readonly<ContextFrom<Chart>>;
+/** The input with which a chart starts or restarts. */
+export type StartInput<Chart extends AnyStateMachine> = InputFrom<Chart>;
+/** The messages and stimuli that a chart receives. */
+export type ReceivedEvent<Chart extends AnyStateMachine> = EventFromLogic<Chart>;
 /** The values that the `matches` method of a chart accepts. */
 export type StateOf<Chart extends AnyStateMachine> = Parameters<SnapshotFrom<Chart>['matches']>[0];
 /** The tags of a chart. */

@@ -1,14 +1,17 @@
-import { FaultlineError, requireKeys, type Keys } from '../errors.ts';
-import { didYouMean } from '../protocol/nearest.ts';
+import { requireKeys, type Keys } from '../errors.ts';
 import { choiceKeys, modelOf } from '../protocol/model.ts';
 import type { Protocol } from '../protocol/protocol.ts';
-import type { ContextOf, ProcessId } from '../protocol/role.ts';
-import { LiveChart, xstateTestModel, type Inspector } from '../engine/reference/live-chart.ts';
-import { canonical } from '../protocol/plain-data.ts';
-import type { EventData } from '../engine/system/action.ts';
+import type { ProcessId } from '../protocol/role.ts';
+import { xstateTestModel } from '../engine/reference/live-chart.ts';
 import { testCoverage } from './coverage-file.ts';
 import { coverSteps, repeatSteps, shortcuts } from './cover-steps.ts';
-import { Handlers, type ServiceAnswer } from './handlers.ts';
+import {
+  DrivenProcess,
+  requireRole,
+  warnOfTimers,
+  type Implement,
+  type TestedProcess,
+} from './implementation.ts';
 import {
   localSteps,
   statesMaxDefault,
@@ -19,14 +22,6 @@ import {
 } from './local-steps.ts';
 import { withinTimeout } from './test-timeout.ts';
 import { pathTests, type PathTest, type TestModelClass } from './test-model.ts';
-
-/** A process whose implementation is tested. */
-export interface TestedProcess {
-  readonly id: ProcessId;
-  readonly role: string;
-  /** The chart that was explored. */
-  readonly chart: AnyChart;
-}
 
 /** The paths on which a process is tested. */
 export interface ProcessPaths extends TestedProcess {
@@ -50,16 +45,7 @@ export interface PathsOptions extends StepsOptions {
 /** The implementation to test, and the steps. */
 export interface ConformanceOptions<Chart extends AnyChart = never> extends PathsOptions {
   /** Creates the implementation. Default: the chart itself, as a live actor. */
-  readonly implementation?: ((process: ImplementedProcess) => Implementation<Chart>) | undefined;
-}
-
-/** The process to implement. */
-export interface ImplementedProcess extends TestedProcess {
-  /**
-   * Waits for the next message from another process, for code that calls a service and awaits its answer. The test goes
-   * on while it waits. The message isn't passed to `receive`.
-   */
-  readonly answerFrom: (process: ProcessId) => Promise<ServiceAnswer>;
+  readonly implementation?: Implement<Chart> | undefined;
 }
 
 /** The tested steps of a process. */
@@ -71,6 +57,8 @@ export interface Conformance {
   readonly paths: number;
   /** False if some steps may be missing: the search was cut at `statesMax`, or an invoked actor answers. Otherwise absent. */
   readonly complete?: false;
+  /** False if the chart starts timers and the implementation has no `runningTimers`. Otherwise absent. */
+  readonly timersCompared?: false;
 }
 
 /**
@@ -89,27 +77,19 @@ export interface Conformance {
  * });
  *
  * @example
- * // With the type of the chart, `look` knows the context.
+ * // With the type of the chart, `start`, `receive` and `look` know the input, the events and the context.
  * await expectConforms<typeof participant>(twoPhaseCommit, { role: 'participant' });
  */
 export async function expectConforms<Chart extends AnyChart = never>(
   protocol: Protocol,
-  {
-    implementation = ({ chart, id }) => liveActor(chart, undefined, id),
-    ...options
-  }: ConformanceOptions<Chart> = {},
+  { implementation, ...options }: ConformanceOptions<Chart> = {},
 ): Promise<readonly Conformance[]> {
-  const handlers = new Handlers();
+  const driven: DrivenProcess[] = [];
   let [taken, planned] = [0, 0];
   let failure: unknown;
   const progress = () => {
     if (failure instanceof Error) return failure;
-    const [busy] = handlers.busy;
-    const why =
-      busy === undefined
-        ? ''
-        : ` "${busy}" has not returned yet: if it waits for another process, let it await answerFrom(…).`;
-    return `expectConforms has taken ${taken} of ${planned} steps.${why}`;
+    return `expectConforms has taken ${taken} of ${planned} steps.${driven.at(-1)?.delayText ?? ''}`;
   };
   return withinTimeout(progress, async () => {
     const coverage = testCoverage(modelOf(protocol, options));
@@ -119,17 +99,18 @@ export async function expectConforms<Chart extends AnyChart = never>(
       .flatMap(({ paths }) => paths.map(({ steps }) => steps.length))
       .reduce((sum, count) => sum + count, 0);
     for (const { paths, visit, shorter, complete, ...process } of processes) {
-      const subject = implementation({ ...process, answerFrom: handlers.answerFrom });
+      const subject = new DrivenProcess(process, implementation);
+      driven.push(subject);
       let count = 0;
       const test = (path: PathTest) => {
         count = 0;
         return path.test({
           happen: async (step) => {
             count += 1;
-            await happenTo(subject, step, handlers);
+            await subject.take(step);
             taken += 1;
           },
-          look: (step) => subject.look(step as ExpectedStep<never>),
+          look: (step) => subject.compare(step),
         });
       };
       for (const path of paths) {
@@ -141,8 +122,7 @@ export async function expectConforms<Chart extends AnyChart = never>(
           throw error;
         }
       }
-      handlers.forget();
-      await subject.crash();
+      await subject.stop();
       if (coverage !== undefined) visit(coverage.visited);
       const { id, role, steps } = process;
       tested.push({
@@ -151,9 +131,11 @@ export async function expectConforms<Chart extends AnyChart = never>(
         steps,
         paths: paths.length,
         ...(complete === false && { complete }),
+        ...(subject.hasUncomparedTimers && { timersCompared: false }),
       });
     }
     coverage?.save();
+    warnOfTimers(driven);
     return tested;
   });
 }
@@ -200,14 +182,7 @@ async function plannedProcesses(
   // With a misspelled `implementation`, the chart would be tested against itself.
   requireKeys('What a conformance test is given', choices, optionKeys);
   const runner = TestModel ?? (await xstateTestModel());
-  const roles = [...new Set(modelOf(protocol, choices).processes.map((one) => one.role))];
-  if (role !== undefined && !roles.includes(role)) {
-    throw new FaultlineError(
-      'FL108',
-      `No process of "${protocol.id}" has the role "${role}".`,
-      didYouMean(role, roles, `the roles are ${roles.join(', ')}.`),
-    );
-  }
+  requireRole(modelOf(protocol, choices), role);
   const graphs = localSteps(protocol, choices).filter((one) => one.role === (role ?? one.role));
   const isCut = graphs.some(({ isComplete }) => !isComplete);
   if (graphs.every(isIdle)) {
@@ -262,99 +237,4 @@ function pathsOf(
       for (const other of shortcuts(all, indices)) yield* pathTests([stepsOf(other)], TestModel);
     },
   };
-}
-
-/**
- * An implementation of a role. Each function may be asynchronous. The type of the chart, such as `typeof participant`,
- * gives `look` the type of the context.
- */
-export interface Implementation<Chart extends AnyChart = never> {
-  /**
-   * Starts from scratch, whatever ran before.
-   *
-   * @param input - The input of the process. After a crash, `recovered` contains the durable data.
-   */
-  start(input: unknown): void | Promise<void>;
-  /** Delivers a message, with its sender in `from`, or a stimulus. */
-  receive(event: EventData): void | Promise<void>;
-  /**
-   * A timer fires.
-   *
-   * @param timer - Its name in the chart: `prepareTimeout`, or `1000`.
-   */
-  fire(timer: string): void | Promise<void>;
-  /** Crashes the process. The next call is a start. */
-  crash(): void | Promise<void>;
-  /**
-   * Compares the implementation's outputs and state with those of the chart.
-   *
-   * @param expected - The events that the chart emitted in the step, and its state afterwards.
-   * @throws If they differ. You can skip values that can't be compared.
-   */
-  look(expected: ExpectedStep<ContextIn<Chart>>): void | Promise<void>;
-}
-
-/** Without a chart, nothing is known about the context. */
-type ContextIn<Chart extends AnyChart> = [Chart] extends [never] ? unknown : ContextOf<Chart>;
-
-/** Applies the step to the implementation. */
-async function happenTo(
-  implementation: Pick<Implementation, 'start' | 'receive' | 'fire' | 'crash'>,
-  { cause, label }: ExpectedStep,
-  handlers: Handlers,
-): Promise<void> {
-  switch (cause.kind) {
-    // As from a disk or a socket, the data belongs to the implementation, which may change it.
-    case 'start':
-      handlers.forget();
-      return handlers.run(label, () => implementation.start(structuredClone(cause.input)));
-    case 'receive': {
-      const event = structuredClone(cause.event);
-      if (await handlers.answer(event)) return undefined;
-      return handlers.run(label, () => implementation.receive(event));
-    }
-    case 'fire':
-      return handlers.run(label, () => implementation.fire(cause.timer));
-    case 'crash':
-      handlers.forget();
-      return handlers.run(label, () => implementation.crash());
-  }
-}
-
-/**
- * Uses a chart as the implementation: it runs as a live actor, created by XState's `createActor`.
- *
- * Compares the state value, context, status, emitted events, and the timers that are started and running. The order of
- * messages to different processes is ignored, as in a network.
- *
- * @param chart - Any chart that should behave like the explored one.
- * @param inspect - Receives XState's inspection events.
- * @param id - The process id, which the chart reads as `self.id`.
- */
-export function liveActor(chart: AnyChart, inspect?: Inspector, id?: string): Implementation {
-  const live = new LiveChart(chart, inspect, id);
-  return {
-    start: (input) => live.start(input),
-    receive: (event) => live.receive(event),
-    fire: (timer) => live.fire(timer),
-    crash: () => live.crash(),
-    look: ({ state, emitted, started }) => {
-      if (state === undefined) return;
-      requireSame('It emits', byReceiver(live.takeEmitted()), byReceiver(emitted));
-      requireSame('Its state is', live.state, state);
-      requireSame('It starts the timers', live.takeStarted(), started);
-    },
-  };
-}
-
-/** The emitted events, in order for each receiver, because a broadcast to the keys of a record has no other order. */
-function byReceiver(emitted: readonly EventData[]): readonly EventData[] {
-  const receiverOf = ({ to }: EventData) => (typeof to === 'string' ? to : '');
-  const receivers = [...new Set(emitted.map(receiverOf))].sort();
-  return receivers.flatMap((receiver) => emitted.filter((event) => receiverOf(event) === receiver));
-}
-
-function requireSame(what: string, actual: unknown, expected: unknown): void {
-  const [is, shouldBe] = [actual, expected].map((value) => canonical(value, 'a live actor'));
-  if (is !== shouldBe) throw new Error(`${what} ${is} instead of ${shouldBe}.`);
 }

@@ -11,6 +11,7 @@ import { counted, plainPalette, shellWord } from '../report/text-layout.ts';
 import { traceText } from '../report/text/trace-text.ts';
 import { backUpJson, firstFreeName, makeFolders, replaceFile } from '../report/write-files.ts';
 import { isFault, labelOf, type Action } from '../engine/system/action.ts';
+import type { System } from '../engine/system/system.ts';
 import { isEarlierTrace, traceToJson } from '../traces/files/trace-file.ts';
 import type { VisitedParts } from '../coverage/coverage-record.ts';
 import { shortenTrace } from '../traces/simulation/shorten.ts';
@@ -19,6 +20,7 @@ import { declaredOf, endsSearch } from '../engine/verdict/verdict.ts';
 import { requireLimits, WalkedModel } from '../check/walk/walk.ts';
 import { testCoverage } from './coverage-file.ts';
 import { testFolder } from './share-text.ts';
+import { drawWait, hashText } from './swarm.ts';
 import { fileOf } from './shared-page.ts';
 
 /** The maximum number of steps for which a run keeps one order of actions. */
@@ -93,7 +95,7 @@ export async function expectNoViolation(
     order: fc.noShrink(fc.integer({ min: 0, max: 2 ** 31 - 1 })),
     times: fc.oneof(fc.constant(1), fc.integer({ min: 1, max: timesMax })),
   });
-  const details = await detailsOf(
+  const details = await checkProperty(
     fc,
     fc.property(
       fc.array(choice, { maxLength: stepsMax, size: 'max' }),
@@ -114,7 +116,7 @@ export async function expectNoViolation(
     return;
   }
   const again = `seed: ${usedSeed}${counterexamplePath === null ? '' : `, path: '${counterexamplePath}'`}`;
-  throw violation(
+  throw reportViolation(
     model,
     { property: found.property, trace: chosen.traceTo(found) },
     { save, spec, numRuns: counterexample === null ? found.run : numRuns, again },
@@ -172,7 +174,7 @@ function requireChecked(
 type FastCheck = typeof import('fast-check');
 
 /** The result of fast-check. Version 5 has no `check`, and reports only to plugins. */
-async function detailsOf<Values>(
+export async function checkProperty<Values>(
   fc: FastCheck,
   property: IRawProperty<Values>,
   parameters: Parameters<Values>,
@@ -194,7 +196,8 @@ interface AboutFailure {
   readonly again: string;
 }
 
-function violation(
+/** Saves the trace of a violation, and makes the error that shows it. */
+export function reportViolation(
   { protocol, mutation }: Model,
   { property: name, trace }: Pick<ViolationError, 'property' | 'trace'>,
   { save, spec, numRuns, again }: AboutFailure,
@@ -296,9 +299,18 @@ export class ChosenRuns {
    * @throws SpecError for an error in a chart or a property.
    */
   follow(choices: readonly RunChoice[]): FoundInRun | undefined {
+    return this.walk(this.#picking(choices));
+  }
+
+  /** The transition system, whose actions `walk` offers by number. */
+  get system(): System {
+    return this.#walked.system;
+  }
+
+  /** Like `follow`, with a function that chooses the initial state and each step. */
+  walk(pick: Chooser): FoundInRun | undefined {
     const { names } = this.#walked;
     const isLookedFor = ({ check }: WalkFinding) => endsSearch(this.model, names[check]!);
-    const pick = this.#picking(choices);
     const walk = this.#walked.walk({
       plan: { seed: 0, walks: 1, depth: Infinity, guided: 'none' },
       pick: (actions, count) => {
@@ -355,9 +367,9 @@ export class ChosenRuns {
       const { label, kind, weight } =
         action === -1 ? { label: item, kind: 0, weight: 1 } : this.#about(action);
       if (weight === 0) continue;
-      const ofKind = isOdd ? waitOf(order, kind, weight) : 0;
+      const ofKind = isOdd ? drawWait(order, kind, weight) : 0;
       if (ofKind > leastOfKind) continue;
-      const wait = waitOf(order, label, weight);
+      const wait = drawWait(order, label, weight);
       if (ofKind === leastOfKind && wait >= least) continue;
       [first, least, leastOfKind] = [item, wait, ofKind];
     }
@@ -369,8 +381,8 @@ export class ChosenRuns {
     if (known !== undefined) return known;
     const action = this.#walked.system.action(id);
     const about = {
-      label: hashOf(labelOf(action)),
-      kind: hashOf(this.#kindOf(action)),
+      label: hashText(labelOf(action)),
+      kind: hashText(this.#kindOf(action)),
       weight: isFault(action) ? this.#faultWeight : 1,
     };
     this.#known[id] = about;
@@ -405,29 +417,6 @@ function* ordersOf(choices: readonly RunChoice[]): Generator<number, undefined> 
     for (let time = 0; time < times; time += 1) yield order;
   }
   return undefined;
-}
-
-/** Exponentially distributed: each action has the minimum with a probability proportional to its weight. */
-function waitOf(order: number, hash: number, weight: number): number {
-  const fraction = (mixed(hash ^ Math.imul(order, 0x9e37_79b1)) + 0.5) / 2 ** 32;
-  return -Math.log(fraction) / weight;
-}
-
-/** Source: Fowler, Noll & Vo, FNV-1a with 32 bits. */
-function hashOf(text: string): number {
-  let hash = 0x811c_9dc5;
-  for (let at = 0; at < text.length; at += 1) {
-    hash = Math.imul(hash ^ text.charCodeAt(at), 0x0100_0193);
-  }
-  return mixed(hash);
-}
-
-/** Mixes a number so that every output bit depends on every input bit. Source: Appleby, MurmurHash3, 2011: `fmix32`. */
-function mixed(number: number): number {
-  let hash = number;
-  hash = Math.imul(hash ^ (hash >>> 16), 0x85eb_ca6b);
-  hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2_ae35);
-  return (hash ^ (hash >>> 16)) >>> 0;
 }
 
 /**

@@ -15,12 +15,21 @@ export {
   processPaths,
   type Conformance,
   type ConformanceOptions,
-  type ImplementedProcess,
   type PathsOptions,
   type ProcessPaths,
-  type TestedProcess,
 } from './expect-conforms.ts';
-export { liveActor, type Implementation } from './expect-conforms.ts';
+export {
+  ConformanceError,
+  expectRunsConform,
+  type RunsConformance,
+  type RunsConformanceOptions,
+} from './expect-runs-conform.ts';
+export {
+  liveActor,
+  type Implementation,
+  type ImplementedProcess,
+  type TestedProcess,
+} from './implementation.ts';
 export type { ServiceAnswer } from './handlers.ts';
 export type { Cause, ExpectedStep as ProcessStep } from './local-steps.ts';
 export type { PathTest, StepTests, TestModelClass } from './test-model.ts';

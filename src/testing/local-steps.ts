@@ -8,11 +8,13 @@ import {
   type ProcessDeclaration,
 } from '../protocol/model.ts';
 import type { Protocol } from '../protocol/protocol.ts';
-import type { ProcessId } from '../protocol/role.ts';
+import { restartInput, type ProcessId } from '../protocol/role.ts';
 import type { ChartState } from '../engine/reference/live-chart.ts';
 import { canonical } from '../protocol/plain-data.ts';
 import type { Timer } from '../engine/statechart/local-state.ts';
 import type { LocalStep } from '../engine/statechart/local-step.ts';
+import type { Trigger } from '../engine/statechart/trigger.ts';
+import { getOrMake } from '../engine/system/merging.ts';
 import { labelOf, type Action, type EventData } from '../engine/system/action.ts';
 import type { ProcessState, ProcessTable } from '../engine/system/process-table.ts';
 import type { System } from '../engine/system/system.ts';
@@ -111,7 +113,16 @@ export function localSteps(
     const step = run.system.stepIn(id, before);
     collectors[slot]!.add(localIn(before), run.system.action(id), step, localIn(after));
   }
-  for (const [slot, values] of pairs.entries()) addIgnored(run, slot, values, collectors[slot]!);
+  for (const [slot, values] of pairs.entries()) {
+    const seen = new Map<ProcessState, Set<Trigger>>();
+    for (const value of values) {
+      for (const { local, trigger, step } of listIgnored(run.system, slot, value)) {
+        const triggers = getOrMake(seen, local, () => new Set<Trigger>());
+        if (triggers.size < triggers.add(trigger).size)
+          collectors[slot]!.ignore(local, trigger, step);
+      }
+    }
+  }
   const isComplete = run.search.ending === 'complete';
   return collectors.map((collector) => ({ ...collector.steps(), isComplete }));
 }
@@ -166,45 +177,37 @@ function* processSteps(
   }
 }
 
+/** An event that a chart ignores. */
+export interface IgnoredEvent {
+  readonly local: ProcessState;
+  readonly trigger: Trigger;
+  readonly step: LocalStep;
+}
+
 /**
- * Adds the events that can arrive in a local state although the model has no action for them: stimuli that the chart
+ * Lists the events that can arrive at a process although the model has no action for them: stimuli that the chart
  * ignores, and in a network that keeps messages, ignored messages.
  *
- * @param values - The reachable values of the slot: local states with their inboxes.
+ * @param value - The value of its slot: a local state with an inbox.
  */
-function addIgnored(
-  { system, model }: SearchRun,
+export function listIgnored(
+  { stateSlots }: System,
   slot: number,
-  values: ReadonlySet<number>,
-  collector: Collector,
-): void {
-  const { messageTable, inboxes } = system.stateSlots;
-  const process = system.stateSlots.processes[slot]!;
-  const { id } = process.declaration;
-  const seen = new Set<string>();
-  for (const value of values) {
-    const { local: number, inbox } = system.stateSlots.pair(slot, value);
-    const local = process.local(number);
-    if (!local.alive || local.paused) continue;
-    const isNew = (event: string) => seen.size < seen.add(`${number} ${event}`).size;
-    for (const [at, trigger] of process.stimuliIn(number).entries()) {
-      if (!isNew(`stimulus ${at}`)) continue;
-      const { step } = process.take(number, trigger);
-      const { event } = trigger;
-      if (!step.taken) collector.ignore(local, { kind: 'stimulus', process: id, event }, step);
-    }
-    if (model.network.delivery !== 'keeps') continue;
-    for (const item of inboxes.items(inbox)) {
-      const message = messageTable.messageOf(item);
-      const { event, from } = messageTable.message(message);
-      if (local.blockedSenders.includes(from) || !isNew(`message ${message}`)) continue;
-      const { step } = process.take(number, messageTable.message(message).trigger);
-      if (step.taken) continue;
-      const { from: sender, ...content } = event as EventData & { readonly from: ProcessId };
-      const action = { kind: 'deliver', process: id, from: sender, message: content } as const;
-      collector.ignore(local, action, step);
-    }
+  value: number,
+): readonly IgnoredEvent[] {
+  const { messageTable, inboxes, model } = stateSlots;
+  const process = stateSlots.processes[slot]!;
+  const { local: number, inbox } = stateSlots.pair(slot, value);
+  const local = process.local(number);
+  if (!local.alive || local.paused) return [];
+  const triggers = process.offersIn(number).filter(({ kind }) => kind === 'event');
+  for (const item of model.network.delivery === 'keeps' ? inboxes.items(inbox) : []) {
+    const { from, trigger } = messageTable.message(messageTable.messageOf(item));
+    if (!local.blockedSenders.includes(from)) triggers.push(trigger);
   }
+  return triggers
+    .map((trigger) => ({ local, trigger, step: process.take(number, trigger).step }))
+    .filter(({ step }) => !step.taken);
 }
 
 /** Finds the slot of the process that acts. Undefined if there is none. */
@@ -250,57 +253,23 @@ class Collector {
     const from = keyOf(local);
     if (action.kind === 'crash') this.#crash(from, next);
     this.#hasAnswers ||= action.kind === 'answer';
-    const cause = this.#causeOf(action, local);
+    const cause = findCause(this.#process, local, action);
     if (step === undefined || cause === undefined) return;
     // The receiver can't distinguish equal messages.
     const { place: _, ...same } = { place: undefined, ...action };
     this.#take(from, labelOf(same), cause, step);
   }
 
-  /** Undefined for pauses and clock drift, which don't change the chart's state. */
-  #causeOf(action: Action, { wake }: ProcessState): Cause | undefined {
-    switch (action.kind) {
-      case 'deliver':
-        return { kind: 'receive', event: { ...action.message, from: action.from } };
-      case 'stimulus':
-        return { kind: 'receive', event: action.event };
-      case 'timeout':
-        return { kind: 'fire', timer: action.timer };
-      case 'restart': {
-        const [input] = this.#process.declaration.inputs;
-        if (action.amnesia) return { kind: 'start', input };
-        return { kind: 'start', input: { ...(input as object), recovered: wake?.recovered ?? {} } };
-      }
-      case 'answer':
-      case 'drop':
-      case 'duplicate':
-      case 'reorder':
-      case 'crash':
-      case 'pause':
-      case 'resume':
-      case 'partition':
-      case 'heal':
-      case 'tick':
-        return undefined;
-      default:
-        return unreachable(action);
-    }
-  }
-
   /** Adds an event that the chart ignores in a local state. */
-  ignore(
-    local: ProcessState,
-    action: Action & { readonly kind: 'deliver' | 'stimulus' },
-    step: LocalStep,
-  ): void {
+  ignore(local: ProcessState, trigger: Trigger, step: LocalStep): void {
+    const action = this.#process.actionOn(trigger);
     const key = keyOf(local);
     const label = labelOf(action);
     // Only an explored step makes a place reachable.
     if (!this.#places.has(key) || this.#arrows.has(arrowKey(key, label))) return;
-    const event =
-      action.kind === 'stimulus' ? action.event : { ...action.message, from: action.from };
     const place = this.#place(key);
-    const expected = this.#expected(label, { kind: 'receive', event }, step);
+    const cause = findCause(this.#process, local, action)!;
+    const expected = describeStep(this.#process, label, cause, step);
     this.#ignored.set(arrowKey(key, label), { from: place, to: place, step: expected });
   }
 
@@ -327,39 +296,13 @@ class Collector {
     // Crashes differ in the durable data: one in the middle of a step may preserve more or less.
     const left = durableText(next);
     const label = `crash ${this.#process.declaration.id}, leaving ${left}`;
-    this.#add(from, keyOf(next), {
-      label,
-      cause: { kind: 'crash' },
-      emitted: [],
-      started: [],
-      state: undefined,
-    });
+    this.#add(from, keyOf(next), describeCrash(label));
   }
 
   #take(from: string, label: string, cause: Cause, step: LocalStep): void {
     this.#taken.add(step);
     if (this.#arrows.has(arrowKey(from, label))) return;
-    this.#add(from, step.next.key, this.#expected(label, cause, step));
-  }
-
-  #expected(
-    label: string,
-    cause: Cause,
-    { next, emissions, timersBefore }: LocalStep,
-  ): ExpectedStep {
-    const { value, context, status } = next.snapshot as unknown as ChartState;
-    const nameOf = (timer: Timer) => this.#process.vocabulary.timerName(timer);
-    const timers = Object.fromEntries(next.timers.map((timer) => [nameOf(timer), timer.delay]));
-    return {
-      label,
-      cause,
-      emitted: emissions.map(({ event }) => event),
-      started: next.timers
-        .filter((_, at) => timersBefore[at] === undefined)
-        .map(nameOf)
-        .sort(),
-      state: { value, context, status, timers },
-    };
+    this.#add(from, step.next.key, describeStep(this.#process, label, cause, step));
   }
 
   #add(from: string, to: string, step: ExpectedStep): void {
@@ -372,6 +315,67 @@ class Collector {
     this.#places.set(key, known);
     return known;
   }
+}
+
+/** What an action is to the process that takes it. Undefined if its chart takes no step, as in a pause. */
+export function findCause(
+  { declaration }: ProcessTable,
+  local: ProcessState,
+  action: Action,
+): Cause | undefined {
+  switch (action.kind) {
+    case 'deliver':
+      return { kind: 'receive', event: { ...action.message, from: action.from } };
+    case 'stimulus':
+      return { kind: 'receive', event: action.event };
+    case 'timeout':
+      return { kind: 'fire', timer: action.timer };
+    case 'restart': {
+      const input = declaration.inputs[local.input];
+      if (action.amnesia) return { kind: 'start', input };
+      return { kind: 'start', input: restartInput(input, local.wake?.recovered ?? {}) };
+    }
+    case 'answer':
+    case 'drop':
+    case 'duplicate':
+    case 'reorder':
+    case 'crash':
+    case 'pause':
+    case 'resume':
+    case 'partition':
+    case 'heal':
+    case 'tick':
+      return undefined;
+    default:
+      return unreachable(action);
+  }
+}
+
+/** A step of a chart, as an implementation is compared with it. */
+export function describeStep(
+  { vocabulary }: ProcessTable,
+  label: string,
+  cause: Cause,
+  { next, emissions, timersBefore }: LocalStep,
+): ExpectedStep {
+  const { value, context, status } = next.snapshot as unknown as ChartState;
+  const nameOf = (timer: Timer) => vocabulary.timerName(timer);
+  const timers = Object.fromEntries(next.timers.map((timer) => [nameOf(timer), timer.delay]));
+  return {
+    label,
+    cause,
+    emitted: emissions.map(({ event }) => event),
+    started: next.timers
+      .filter((_, at) => timersBefore[at] === undefined)
+      .map(nameOf)
+      .sort(),
+    state: { value, context, status, timers },
+  };
+}
+
+/** A crash, as an implementation is compared with it. */
+export function describeCrash(label: string): ExpectedStep {
+  return { label, cause: { kind: 'crash' }, emitted: [], started: [], state: undefined };
 }
 
 function arrowKey(from: string, label: string): string {

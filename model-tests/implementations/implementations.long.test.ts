@@ -1,0 +1,28 @@
+import { ConformanceError, expectRunsConform } from 'faultline/testing';
+import { describe, expect, it } from 'vitest';
+import { planted } from './planted.ts';
+
+/** Some bugs of each protocol. `find-bugs.ts` tries all of them. */
+const tried: Readonly<Record<string, readonly string[]>> = {
+  'two-phase-commit': ['commits with a vote missing', 'does not save the commit'],
+  raft: ['counts votes of old terms', 'keeps the heartbeat as a follower'],
+  redlock: ['holds with two of five', 'keeps the expiry of a deleted key'],
+};
+
+describe.each(planted.map((classes) => [classes.protocol.id, classes] as const))(
+  'Plain classes for %s with five servers',
+  (id, { protocol, optionsFor }) => {
+    it('conform', async () => {
+      const tested = await expectRunsConform(protocol, { ...optionsFor(), seed: 1, runs: 8 });
+      expect(tested).toMatchObject({ runs: 8, timersCompared: true });
+      expect(tested.restarts).toBeGreaterThan(0);
+    });
+
+    it.each(tried[id]!)('fail with a short run if one %s', async (bug) => {
+      const runs = expectRunsConform(protocol, { ...optionsFor(bug), seed: 1 });
+      const error = await runs.catch((thrown: unknown) => thrown);
+      expect(error).toBeInstanceOf(ConformanceError);
+      expect((error as ConformanceError).steps.length).toBeLessThan(25);
+    });
+  },
+);

@@ -1,0 +1,219 @@
+import { FaultlineError } from '../errors.ts';
+import type { Model } from '../protocol/model.ts';
+import { didYouMean } from '../protocol/nearest.ts';
+import { canonical } from '../protocol/plain-data.ts';
+import type { ContextOf, ProcessId, ReceivedEvent, StartInput } from '../protocol/role.ts';
+import { LiveChart, type Inspector } from '../engine/reference/live-chart.ts';
+import { isTimerCalled, type EventData } from '../engine/system/action.ts';
+import { Handlers, type ServiceAnswer } from './handlers.ts';
+import type { Chart as AnyChart, ExpectedStep } from './local-steps.ts';
+
+/**
+ * An implementation of a role. Each function may be asynchronous. The type of the chart, such as `typeof participant`,
+ * gives the functions the types of the input, the events and the context.
+ */
+export interface Implementation<Chart extends AnyChart = never> {
+  /**
+   * Starts from scratch, whatever ran before.
+   *
+   * @param input - The input of the process. After a crash, `recovered` contains the durable data.
+   */
+  start(input: InputIn<Chart>): void | Promise<void>;
+  /** Delivers a message, with its sender in `from`, or a stimulus. */
+  receive(event: EventIn<Chart>): void | Promise<void>;
+  /**
+   * A timer fires.
+   *
+   * @param timer - Its name in the chart: `prepareTimeout`, or `1000`.
+   */
+  fire(timer: string): void | Promise<void>;
+  /** Crashes the process. The next call is a start. */
+  crash(): void | Promise<void>;
+  /**
+   * Compares the implementation's outputs and state with those of the chart.
+   *
+   * @param expected - The events that the chart emitted in the step, and its state afterwards.
+   * @throws If they differ. You can skip values that can't be compared.
+   */
+  look(expected: ExpectedStep<ContextIn<Chart>>): void | Promise<void>;
+  /**
+   * The names of the timers that are running, once for each timer. A timer too many or too few fails the test. Without this
+   * function, timers aren't compared.
+   */
+  runningTimers?(): Iterable<string> | Promise<Iterable<string>>;
+}
+
+/** Without a chart, nothing is known about the context. */
+type ContextIn<Chart extends AnyChart> = [Chart] extends [never] ? unknown : ContextOf<Chart>;
+
+type InputIn<Chart extends AnyChart> = [Chart] extends [never] ? unknown : StartInput<Chart>;
+
+type EventIn<Chart extends AnyChart> = [Chart] extends [never]
+  ? EventData
+  : ReceivedEvent<Chart> & EventData;
+
+/** Creates the implementation of a process. It is called once for each process. */
+export type Implement<Chart extends AnyChart = never> = (
+  process: ImplementedProcess,
+) => Implementation<Chart>;
+
+/** A process whose implementation is tested. */
+export interface TestedProcess {
+  readonly id: ProcessId;
+  readonly role: string;
+  /** The chart that was explored. */
+  readonly chart: AnyChart;
+}
+
+/** The process to implement. */
+export interface ImplementedProcess extends TestedProcess {
+  /**
+   * Waits for the next message from another process, for code that calls a service and awaits its answer. The test goes
+   * on while it waits. The message isn't passed to `receive`.
+   */
+  readonly answerFrom: (process: ProcessId) => Promise<ServiceAnswer>;
+}
+
+/** Takes the steps of a chart in its implementation, and compares the two. */
+export class DrivenProcess {
+  readonly role: string;
+  /** Whether the chart has started a timer, and the implementation can't tell its own. */
+  hasUncomparedTimers = false;
+  readonly #handlers = new Handlers();
+  readonly #implementation: Implementation;
+
+  /** @param implement - Default: the chart itself, as a live actor. */
+  constructor(
+    process: TestedProcess,
+    implement: (process: ImplementedProcess) => object = ({ chart, id }) =>
+      liveActor(chart, undefined, id),
+  ) {
+    this.role = process.role;
+    const { answerFrom } = this.#handlers;
+    this.#implementation = implement({ ...process, answerFrom }) as Implementation;
+  }
+
+  /** A sentence about a call that holds up the test, after a space. Empty if there is none. */
+  get delayText(): string {
+    const [busy] = this.#handlers.busy;
+    if (busy === undefined) return '';
+    return ` "${busy}" has not returned yet: if it waits for another process, let it await answerFrom(…).`;
+  }
+
+  /** Applies a step to the implementation. */
+  async take({ cause, label }: ExpectedStep): Promise<void> {
+    const [implementation, handlers] = [this.#implementation, this.#handlers];
+    switch (cause.kind) {
+      // As from a disk or a socket, the data belongs to the implementation, which may change it.
+      case 'start':
+        handlers.forget();
+        return handlers.run(label, () => implementation.start(structuredClone(cause.input)));
+      case 'receive': {
+        const event = structuredClone(cause.event);
+        if (await handlers.answer(event)) return undefined;
+        return handlers.run(label, () => implementation.receive(event));
+      }
+      case 'fire':
+        return handlers.run(label, () => implementation.fire(cause.timer));
+      case 'crash':
+        handlers.forget();
+        return handlers.run(label, () => implementation.crash());
+    }
+  }
+
+  /**
+   * Compares the implementation with the chart after a step.
+   *
+   * @throws The error of `look`, or an error about the timers.
+   */
+  async compare(step: ExpectedStep): Promise<void> {
+    const implementation = this.#implementation;
+    await implementation.look(step);
+    if (step.state === undefined) return;
+    const expected = Object.keys(step.state.timers);
+    if (implementation.runningTimers === undefined)
+      this.hasUncomparedTimers ||= expected.length > 0;
+    else requireTimers([...(await implementation.runningTimers())], expected);
+  }
+
+  /** Stops the implementation at the end of a path or run. */
+  async stop(): Promise<void> {
+    this.#handlers.forget();
+    await this.#implementation.crash();
+  }
+}
+
+function requireTimers(running: readonly string[], expected: readonly string[]): void {
+  const missing = [...expected];
+  const chartText = `The chart runs ${expected.map((name) => `"${name}"`).join(' and ') || 'no timer'}.`;
+  // A name with its state must get its timer before a name without one takes it.
+  for (const name of running.map(String).sort((first, second) => second.length - first.length)) {
+    const at = missing.findIndex((timer) => isTimerCalled(timer, name));
+    if (at < 0) throw new Error(`It runs a timer too many: "${name}". ${chartText}`);
+    missing.splice(at, 1);
+  }
+  if (missing.length > 0) throw new Error(`It doesn't run the timer "${missing[0]}". ${chartText}`);
+}
+
+/** Warns on the console about the roles whose timers weren't compared. */
+export function warnOfTimers(processes: readonly DrivenProcess[]): void {
+  const roles = processes.filter((process) => process.hasUncomparedTimers).map(({ role }) => role);
+  if (roles.length === 0) return;
+  console.warn(
+    `The timers of ${[...new Set(roles)].join(', ')} weren't compared, so a timer that is never canceled goes unnoticed. To compare them, give the implementation a function runningTimers() that returns their names.`,
+  );
+}
+
+/**
+ * Checks the role to test, if one is chosen.
+ *
+ * @throws FaultlineError `FL108` if no process has it.
+ */
+export function requireRole({ protocol, processes }: Model, role: string | undefined): void {
+  const roles = [...new Set(processes.map((process) => process.role))];
+  if (role === undefined || roles.includes(role)) return;
+  throw new FaultlineError(
+    'FL108',
+    `No process of "${protocol.id}" has the role "${role}".`,
+    didYouMean(role, roles, `the roles are ${roles.join(', ')}.`),
+  );
+}
+
+/**
+ * Uses a chart as the implementation: it runs as a live actor, created by XState's `createActor`.
+ *
+ * Compares the state value, context, status, emitted events, and the timers that are started and running. The order of
+ * messages to different processes is ignored, as in a network.
+ *
+ * @param chart - Any chart that should behave like the explored one.
+ * @param inspect - Receives XState's inspection events.
+ * @param id - The process id, which the chart reads as `self.id`.
+ */
+export function liveActor(chart: AnyChart, inspect?: Inspector, id?: string): Implementation {
+  const live = new LiveChart(chart, inspect, id);
+  return {
+    start: (input) => live.start(input),
+    receive: (event) => live.receive(event),
+    fire: (timer) => live.fire(timer),
+    crash: () => live.crash(),
+    runningTimers: () => Object.keys(live.state.timers),
+    look: ({ state, emitted, started }) => {
+      if (state === undefined) return;
+      requireSame('It emits', byReceiver(live.takeEmitted()), byReceiver(emitted));
+      requireSame('Its state is', live.state, state);
+      requireSame('It starts the timers', live.takeStarted(), started);
+    },
+  };
+}
+
+/** The emitted events, in order for each receiver, because a broadcast to the keys of a record has no other order. */
+function byReceiver(emitted: readonly EventData[]): readonly EventData[] {
+  const receiverOf = ({ to }: EventData) => (typeof to === 'string' ? to : '');
+  const receivers = [...new Set(emitted.map(receiverOf))].sort();
+  return receivers.flatMap((receiver) => emitted.filter((event) => receiverOf(event) === receiver));
+}
+
+function requireSame(what: string, actual: unknown, expected: unknown): void {
+  const [is, shouldBe] = [actual, expected].map((value) => canonical(value, 'a live actor'));
+  if (is !== shouldBe) throw new Error(`${what} ${is} instead of ${shouldBe}.`);
+}

@@ -1,0 +1,192 @@
+import { modelOf, type Model } from '../protocol/model.ts';
+import type { Protocol } from '../protocol/protocol.ts';
+import type { StateTest } from '../engine/explore/checks.ts';
+import { sameSlots, Successors } from '../engine/explore/transition-system.ts';
+import type { LocalStep } from '../engine/statechart/local-step.ts';
+import { labelOf, type Action } from '../engine/system/action.ts';
+import { getOrMake } from '../engine/system/merging.ts';
+import { compileStatePredicate } from '../engine/system/predicate.ts';
+import type { ProcessState, ProcessTable } from '../engine/system/process-table.ts';
+import { System } from '../engine/system/system.ts';
+import {
+  initialStates,
+  packedState,
+  slotKey,
+  stepsFrom,
+  successorsOf,
+} from '../engine/verdict/trace.ts';
+import {
+  describeCrash,
+  describeStep,
+  findCause,
+  listIgnored,
+  type ExpectedStep,
+} from './local-steps.ts';
+
+/** A step that a run can take. */
+export interface RunStep {
+  readonly action: Action;
+  /** The number of the action. Undefined if the step leaves the state of the whole protocol unchanged. */
+  readonly id: number | undefined;
+  /** The state after it. */
+  readonly slots: Int32Array;
+  /** The process that it concerns. Undefined for ticks and partitions. */
+  readonly process: ProcessTable | undefined;
+  /** The state of that process before the step. */
+  readonly local: ProcessState | undefined;
+  /** What its chart does. Undefined if it does nothing, as in a crash. */
+  readonly step: LocalStep | undefined;
+}
+
+/** A run of a protocol. */
+export interface ProtocolRun {
+  /** The index of the initial state. */
+  readonly initial: number;
+  readonly steps: readonly RunStep[];
+}
+
+/** What one process is expected to do. */
+export interface Expectation {
+  readonly process: ProcessTable;
+  readonly expected: ExpectedStep;
+  /** Undefined for a crash. */
+  readonly step: LocalStep | undefined;
+}
+
+/**
+ * Lists the steps that runs can take, one state at a time. They include the events that a chart ignores, because an
+ * implementation must ignore them, too.
+ *
+ * Cost: one expansion per state.
+ */
+export class RunSteps {
+  readonly system: System;
+  /** The initial states. */
+  readonly starts: readonly Int32Array[];
+  readonly #isTested: (process: ProcessTable) => boolean;
+  readonly #constraint: StateTest | undefined;
+  readonly #slots: ReadonlyMap<string, number>;
+  readonly #sink = new Successors();
+  /** The actions of ignored events, by their triggers. */
+  readonly #ignored: readonly Map<object, Action>[];
+
+  /** @param role - The role that is implemented. Default: all. */
+  constructor(system: System, role: string | undefined) {
+    const { model } = system.stateSlots;
+    const { constraint } = model.protocol;
+    this.system = system;
+    this.starts = initialStates(system);
+    this.#isTested = ({ declaration }) => declaration.role === (role ?? declaration.role);
+    this.#constraint = constraint && compileStatePredicate(system, 'constraint', constraint);
+    this.#slots = new Map(model.processes.map(({ id }, slot) => [id, slot]));
+    this.#ignored = model.processes.map(() => new Map());
+  }
+
+  /** Whether a state satisfies the constraint of the protocol. */
+  isInside(slots: Int32Array): boolean {
+    return this.#constraint?.(packedState(this.system, slots), 0) ?? true;
+  }
+
+  /**
+   * The steps from a state. An implementation can't be made to take the answer of an invoked actor, so these are left out.
+   *
+   * @throws FaultlineError `FL2xx` if a chart throws an error in one of them.
+   */
+  listFrom(before: Int32Array): readonly RunStep[] {
+    const { system } = this;
+    const found: RunStep[] = [];
+    for (const { action, id, slots } of stepsFrom(system, before, this.#sink)) {
+      const slot = 'process' in action ? this.#slots.get(action.process)! : -1;
+      const process = system.stateSlots.processes[slot];
+      if (action.kind === 'answer' && this.#isTested(process!)) continue;
+      const local = process?.local(this.#localIn(before, slot));
+      const step = system.stepIn(id, before) ?? this.#takeDuplicate(action, before, slot);
+      found.push({
+        action,
+        id: sameSlots(before, slots) ? undefined : id,
+        slots,
+        process,
+        local,
+        step,
+      });
+    }
+    for (const [slot, process] of system.stateSlots.processes.entries()) {
+      if (!this.#isTested(process)) continue;
+      for (const { local, trigger, step } of listIgnored(system, slot, before[slot]!)) {
+        const action = getOrMake(this.#ignored[slot]!, trigger, () => process.actionOn(trigger));
+        found.push({ action, id: undefined, slots: before, process, local, step });
+      }
+    }
+    return found;
+  }
+
+  /** How the implemented processes get into an initial state. */
+  expectStart(slots: Int32Array): readonly Expectation[] {
+    return this.system.stateSlots.processes.flatMap((process, slot) => {
+      if (!this.#isTested(process)) return [];
+      const { id, inputs } = process.declaration;
+      const number = this.#localIn(slots, slot);
+      const { alive, input } = process.local(number);
+      const choice = alive ? process.starts().findIndex(({ next }) => next === number) : input;
+      const { step } = process.start(choice);
+      const cause = { kind: 'start', input: inputs[choice] } as const;
+      const start = { process, step, expected: describeStep(process, `start ${id}`, cause, step) };
+      // A crash can interrupt the first step.
+      if (alive) return [start];
+      return [start, { process, step: undefined, expected: describeCrash(`crash ${id}`) }];
+    });
+  }
+
+  /** What a step is to an implemented process. Undefined if none notices it. */
+  expectStep({ action, process, local, step }: RunStep): Expectation | undefined {
+    if (process === undefined || local === undefined || !this.#isTested(process)) return undefined;
+    if (action.kind === 'crash' && local.alive) {
+      return { process, step, expected: describeCrash(labelOf(action)) };
+    }
+    if (step === undefined) return undefined;
+    const handled = action.kind === 'duplicate' ? { ...action, kind: 'deliver' as const } : action;
+    const cause = findCause(process, local, handled)!;
+    return { process, step, expected: describeStep(process, labelOf(action), cause, step) };
+  }
+
+  /** A set holds each message once, so it delivers a duplicate immediately. */
+  #takeDuplicate(action: Action, before: Int32Array, slot: number): LocalStep | undefined {
+    const { model, processes } = this.system.stateSlots;
+    if (action.kind !== 'duplicate' || model.network.order !== 'set') return undefined;
+    const process = processes[slot]!;
+    const event = { ...action.message, from: action.from };
+    const trigger = process.triggerLike({ kind: 'event', event });
+    return process.take(this.#localIn(before, slot), trigger).step;
+  }
+
+  #localIn(slots: Int32Array, slot: number): number {
+    return this.system.stateSlots.pair(slot, slots[slot]!).local;
+  }
+}
+
+/** The work that the abstract protocol of a refinement may take: a few tenths of a second. */
+const abstractLimits = { states: 20_000, localSteps: 5000 };
+
+/**
+ * Removes the refinements whose abstract protocol is large. A refinement is judged against all of its states, and runs
+ * must not wait for a search.
+ */
+export function dropLargeRefinements(model: Model): Model {
+  const kept = Object.entries(model.properties).filter(([, property]) => {
+    if (property.kind !== 'refines') return true;
+    const parameters = property.parameters?.(model.parameters) ?? {};
+    return isSmall(new System(modelOf(property.abstract as Protocol, { parameters })));
+  });
+  return { ...model, properties: Object.fromEntries(kept) };
+}
+
+function isSmall(system: System): boolean {
+  const sink = new Successors();
+  const states = new Map(initialStates(system).map((slots) => [slotKey(slots), slots]));
+  for (const before of states.values()) {
+    for (const { slots } of successorsOf(system, before, sink)) states.set(slotKey(slots), slots);
+    if (states.size > abstractLimits.states || system.localSteps > abstractLimits.localSteps)
+      return false;
+  }
+  return true;
+}

@@ -1,0 +1,89 @@
+import { labelOf, type Action } from '../engine/system/action.ts';
+import { handledEvent } from '../engine/verdict/trace.ts';
+import type { ProtocolRun, RunStep, RunSteps } from './protocol-run.ts';
+
+/** The maximum number of steps in all attempts to shrink a run. */
+const shrinkingStepsMax = 40_000;
+
+/**
+ * Removes steps from a failing run as long as it still fails: first all steps of one process, then halves, quarters and
+ * so on. fast-check can only remove random choices, which changes what all later ones mean. Here the actions stay.
+ *
+ * Cost: usually a few attempts per step.
+ * Source: Zeller & Hildebrandt, "Simplifying and Isolating Failure-Inducing Input", IEEE Transactions on Software
+ * Engineering 28(2), 2002.
+ *
+ * @param attempt - Tests a run. Returns it up to the step that fails, or undefined if it passes.
+ */
+export async function shrinkRun(
+  runSteps: RunSteps,
+  failing: ProtocolRun,
+  attempt: (run: ProtocolRun) => Promise<ProtocolRun | undefined>,
+): Promise<void> {
+  let best = failing;
+  let stepsLeft = shrinkingStepsMax;
+  const remove = async (isRemoved: (step: RunStep, at: number) => boolean): Promise<boolean> => {
+    const steps = best.steps.filter((step, at) => !isRemoved(step, at));
+    if (steps.length === best.steps.length || stepsLeft <= 0) return false;
+    stepsLeft -= steps.length;
+    const unchanged = best.steps.findIndex(isRemoved);
+    const shorter = await attempt(retake(runSteps, { initial: best.initial, steps }, unchanged));
+    best = shorter ?? best;
+    return shorter !== undefined;
+  };
+  for (let length = Infinity; best.steps.length < length;) {
+    length = best.steps.length;
+    await remove(({ id }, at) => id === undefined && at < length - 1);
+    for (const process of runSteps.system.stateSlots.processes) {
+      await remove((step) => step.process === process);
+    }
+    for (let size = best.steps.length >> 1; size >= 1; size = size > 4 ? size >> 1 : size - 1) {
+      // From the end, because the states before the removed steps are known.
+      for (let end = best.steps.length - 1; end > 0; end = Math.min(end, best.steps.length - 1)) {
+        const isShorter = await remove((_, at) => at >= end - size && at < end);
+        end -= isShorter || size > 4 ? size : 1;
+      }
+    }
+  }
+}
+
+/**
+ * Takes the actions of a run that are still possible. A message may have another payload now, such as a lower term, so
+ * one of the same type between the same processes replaces it.
+ *
+ * @param unchanged - The number of first steps that are known to be possible.
+ */
+function retake(
+  runSteps: RunSteps,
+  { initial, steps }: ProtocolRun,
+  unchanged: number,
+): ProtocolRun {
+  const taken = steps.slice(0, unchanged);
+  let enabled = runSteps.listFrom(taken.at(-1)?.slots ?? runSteps.starts[initial]!);
+  for (const { action, id } of steps.slice(unchanged)) {
+    const similar = enabled.filter(
+      (step) => isSimilar(step.action, action) && runSteps.isInside(step.slots),
+    );
+    const label = labelOf(action);
+    // The order of the enabled steps depends on earlier runs.
+    const labeled = similar
+      .map((step) => ({ step, label: labelOf(step.action) }))
+      .sort((first, second) => (first.label < second.label ? 1 : -1));
+    const found =
+      labeled.find((other) => other.label === label) ??
+      labeled.find(({ step }) => (step.id === undefined) === (id === undefined));
+    if (found === undefined) continue;
+    taken.push(found.step);
+    if (found.step.id !== undefined) enabled = runSteps.listFrom(found.step.slots);
+  }
+  return { initial, steps: taken };
+}
+
+function isSimilar(first: Action, second: Action): boolean {
+  if (first.kind !== second.kind) return false;
+  if ('process' in first && 'process' in second && first.process !== second.process) return false;
+  if ('from' in first && 'from' in second) {
+    return first.from === second.from && first.message.type === second.message.type;
+  }
+  return handledEvent(first)?.type === handledEvent(second)?.type;
+}
