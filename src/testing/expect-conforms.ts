@@ -57,7 +57,10 @@ export interface Conformance {
   readonly paths: number;
   /** False if some steps may be missing: the search was cut at `statesMax`, or an invoked actor answers. Otherwise absent. */
   readonly complete?: false;
-  /** False if the chart starts timers and the implementation has no `runningTimers`. Otherwise absent. */
+  /**
+   * False if the chart starts timers and the implementation has no `runningTimers`. Otherwise absent. It isn't enumerable, so
+   * a test that compares the other fields with `toEqual` needn't list it.
+   */
   readonly timersCompared?: false;
 }
 
@@ -131,8 +134,10 @@ export async function expectConforms<Chart extends AnyChart = never>(
         steps,
         paths: paths.length,
         ...(complete === false && { complete }),
-        ...(subject.hasUncomparedTimers && { timersCompared: false }),
       });
+      if (subject.hasUncomparedTimers) {
+        Object.defineProperty(tested.at(-1), 'timersCompared', { value: false });
+      }
     }
     coverage?.save();
     warnOfTimers(driven);

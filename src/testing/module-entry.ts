@@ -9,12 +9,14 @@ const testing = await import('./index.ts').catch((error: Error) => {
 });
 
 const {
+  ConformanceError,
   expectCaught,
   expectConforms,
   expectEveryInterleaving,
   expectHolds,
   expectNever,
   expectNoViolation,
+  expectRunsConform,
   InterleavingError,
   liveActor,
   processPaths,
@@ -25,12 +27,14 @@ const {
 void (unlisted satisfies Record<string, never>);
 
 export {
+  ConformanceError,
   expectCaught,
   expectConforms,
   expectEveryInterleaving,
   expectHolds,
   expectNever,
   expectNoViolation,
+  expectRunsConform,
   InterleavingError,
   liveActor,
   processPaths,

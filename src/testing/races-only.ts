@@ -5,11 +5,13 @@ import type * as testing from './index.ts';
 export const racesOnly = {
   expectEveryInterleaving,
   InterleavingError,
+  ConformanceError: requireXState('ConformanceError'),
   expectCaught: requireXState('expectCaught'),
   expectConforms: requireXState('expectConforms'),
   expectHolds: requireXState('expectHolds'),
   expectNever: requireXState('expectNever'),
   expectNoViolation: requireXState('expectNoViolation'),
+  expectRunsConform: requireXState('expectRunsConform'),
   liveActor: requireXState('liveActor'),
   processPaths: requireXState('processPaths'),
   ViolationError: requireXState('ViolationError'),
