@@ -10,7 +10,7 @@ import { mutateDeclaration } from './commands/mutate-options.ts';
 import { replayDeclaration } from './commands/replay-options.ts';
 import { runDeclaration } from './commands/run-options.ts';
 import { simulateDeclaration } from './commands/simulate-options.ts';
-import { validateDeclaration } from './commands/validate-options.ts';
+import { validateCommandDeclaration } from './commands/validate-options.ts';
 import { walkDeclaration } from './commands/walk-options.ts';
 import type { CommandDeclaration, InputOf } from './options/declaration.ts';
 import type { CommandInput, CommandRun } from './options/options.ts';
@@ -28,7 +28,7 @@ export const commands: readonly Command[] = [
   withCode(mutateDeclaration, async () => (await import('./commands/mutate.ts')).mutateCommand),
   withCode(runDeclaration, async () => (await import('./commands/run.ts')).runCommand),
   withCode(
-    validateDeclaration,
+    validateCommandDeclaration,
     async () => (await import('./commands/validate.ts')).validateCommand,
   ),
   withCode(

@@ -8,7 +8,7 @@ import {
 } from '../options/shared-options.ts';
 
 /** The options and the help of `faultline validate`. */
-export const validateDeclaration = {
+export const validateCommandDeclaration = {
   name: 'validate',
   argument: '<log>',
   takesParameters: true,
@@ -37,4 +37,4 @@ export const validateDeclaration = {
 } as const satisfies CommandDeclaration;
 
 /** A command line of `faultline validate`. */
-export type ValidateInput = InputOf<typeof validateDeclaration>;
+export type ValidateInput = InputOf<typeof validateCommandDeclaration>;

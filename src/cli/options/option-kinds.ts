@@ -17,11 +17,15 @@ export function switchOption(
 
 /** An option with any text, such as a path. `value` stands for it in the help. */
 export function textOption(value: string, says: string): OptionDeclaration<string> {
-  return { value, says, read: readText };
+  return { value, says, read: requireText };
 }
 
-/** @throws FaultlineError `FL601` unless an option has exactly one value. */
-export function readText(written: WrittenValue, name: string): string {
+/**
+ * Returns the text after an option.
+ *
+ * @throws FaultlineError `FL601` unless the option has exactly one value.
+ */
+export function requireText(written: WrittenValue, name: string): string {
   return typeof written === 'string' ? written : refuse(name, written, 'give one value after it.');
 }
 
@@ -31,7 +35,7 @@ export function namesOption(says: string): OptionDeclaration<readonly string[]> 
     value: '<names>',
     says,
     read: (written, name) => {
-      const text = readText(written, name);
+      const text = requireText(written, name);
       const names = text.split(',').map((word) => word.trim());
       return names.includes('')
         ? refuse(name, text, 'give names with commas between them.')
@@ -50,7 +54,7 @@ export function choiceOption<const Choice extends string>(
     value,
     says,
     read: (written, name) => {
-      const text = readText(written, name);
+      const text = requireText(written, name);
       const choice = choices.find((word) => word === text);
       return choice ?? refuse(name, text, `give one of ${choices.join(', ')}.`);
     },

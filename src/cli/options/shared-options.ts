@@ -9,7 +9,7 @@ import {
   budgetOption,
   choiceOption,
   countOption,
-  readText,
+  requireText,
   switchOption,
   textOption,
   wholeOption,
@@ -122,7 +122,7 @@ function shapesOption(value: string, says: string): OptionDeclaration<readonly P
     value,
     says,
     read: (written, name) => {
-      const text = readText(written, name);
+      const text = requireText(written, name);
       return text.split(',').map((word) => {
         const shape = shapes.find((known) => known === word.trim());
         return shape ?? refuse(name, text, `give some of ${shapes.join(',')}.`);
