@@ -75,7 +75,7 @@ describe('faultline docs', () => {
     expect(text).toContain(
       '### `weak`\n\nA lamp breaks at once.\n\n<details>\n<summary>A counterexample in 1 step<',
     );
-    expect(text).toContain('\n1. lamp1: event press.<br>lamp1 off → on; lamp1 presses: 0 → 1\n');
+    expect(text).toContain('\n1. lamp1: event press.<br />lamp1 off → on; lamp1 presses: 0 → 1\n');
     const pictures = [...text.matchAll(/!\[[^\]]+\]\(([^)]+)\)/g)].map(([, path = '']) => path);
     expect(pictures).toEqual([
       'lamp/chart-lamp.svg',
@@ -356,7 +356,7 @@ describe('faultline docs for a single machine', () => {
       '--findings',
     );
     expect(code).toBe(0);
-    expect(text).toContain('| `open` | `shut`<br>if `isClear` | `shut` |');
+    expect(text).toContain('| `open` | `shut`<br />if `isClear` | `shut` |');
     expect(text).toContain('## Why it was not checked');
     expect(text).toContain('is a getter, which is not plain data');
     expect(readdirSync(join(folder, 'door/door'))).toEqual(['chart-door.svg']);

@@ -72,7 +72,7 @@ describe('faultline docs for a folder', () => {
       '# pay\n\nTakes the money.\n\n![The statechart of pay](pay/chart-pay.svg)',
       'Source: [`src/pay.ts`](../src/pay.ts). It runs as an actor of [`order`](order.md).',
       '| `due` (initial) | Nothing is paid yet. |\n| `paid` (final) | All is well. |',
-      '| `due` | `PAY`<br>if `event.mode === Mode.Card` | `paid` | `ring` |',
+      '| `due` | `PAY`<br />if `event.mode === Mode.Card` | `paid` | `ring` |',
       '| `PAY` | `mode: Mode` | `due` | The customer is ready. |',
       '| `ring` | action | Opens the drawer. |',
     ]) {

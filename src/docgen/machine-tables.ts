@@ -62,7 +62,7 @@ function described(...texts: readonly (string | null | undefined)[]): string {
 }
 
 function lines(texts: readonly string[]): string {
-  return texts.filter((text) => text !== '').join('<br>');
+  return texts.filter((text) => text !== '').join('<br />');
 }
 
 function labeled(label: string, names: readonly string[]): string {

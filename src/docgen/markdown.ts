@@ -49,6 +49,8 @@ function escaped(text: string): string {
       .replace(markup, '\\$&')
       // At the beginning of a line, these would make a list or a heading.
       .replace(/^(\d*)([-+#.)])(?=\s|$|\2)/, '$1\\$2')
+      // MDX would read the line as JavaScript.
+      .replace(/^(?=(?:im|ex)port\s)./, (letter) => `&#${letter.charCodeAt(0)};`)
   );
 }
 
@@ -75,9 +77,9 @@ export function plain(text: string): string {
   return escaped(text).replaceAll('\\{\\{', '<span v-pre>$&</span>');
 }
 
-/** Escapes text for HTML within Markdown. An entity never begins an {{ expression }}. */
+/** Escapes text for HTML within Markdown. An entity never begins an {{ expression }}, or the markup that MDX reads there. */
 function htmlText(text: string): string {
-  return text.replace(/[&<>{"]/g, (sign) => `&#${sign.charCodeAt(0)};`);
+  return text.replace(/[&<>{}"`*\n]/g, (sign) => `&#${sign.charCodeAt(0)};`);
 }
 
 /** Links to a file. @param path - Its path relative to the page. */
@@ -92,7 +94,7 @@ export function image(alt: string, path: string): string {
   // In the description of an image, Markdown drops what is escaped.
   const isPlain = /^(?:[\p{L}\p{N} .,→-]|:(?=\s)|(?<=\w)_(?=\w))*$/u.test(alt);
   if (isPlain) return `![${alt}](${address})`;
-  return `<img src="./${address}" alt="${htmlText(inline(alt))}">`;
+  return `<img src="./${address}" alt="${htmlText(inline(alt))}" />`;
 }
 
 /** Formats an author's note as a sentence. */
@@ -134,7 +136,7 @@ export function numberedSteps(trace: Trace): string {
   const lines = stepsOf(trace).map((step, index) => {
     const effects = effectsText(step, glyphs);
     const again = cycleStart === index ? '*From here on, again and again:* ' : '';
-    return `${index + 1}. ${again}${plain(withCapital(actionSentence(step.taken), step.taken.action))}.${effects === '' ? '' : `<br>${plain(effects)}`}`;
+    return `${index + 1}. ${again}${plain(withCapital(actionSentence(step.taken), step.taken.action))}.${effects === '' ? '' : `<br />${plain(effects)}`}`;
   });
   const end = cycleStart === steps.length ? ['', 'After that nothing happens any more.'] : [];
   const first = startTexts(start).join('; ');

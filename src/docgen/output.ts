@@ -169,18 +169,21 @@ export function notesOn(planned: readonly PlannedFile[]): readonly string[] {
   ];
 }
 
-/** The first line of a generated page. It is for readers, and proves nothing: pages get copied and edited. */
+/**
+ * The first line of a generated page. It is for readers, and proves nothing: pages get copied and edited. MDX has no HTML
+ * comments, so it is the definition of an unused link, which no Markdown shows.
+ */
 export const pageMark =
-  '<!-- Written by `faultline docs`, which does not update this page once you edit it. -->';
+  '[//]: # (Written by `faultline docs`, which does not update this page once you edit it.)';
 
 /** The second line of a page about a machine, by which a later run notices that the machine is gone. */
 export function sourceMark(path: string): string {
-  return `<!-- Source: ${encodeURI(path).replaceAll('--', '-%2D')} -->`;
+  return `[//]: # (Source: ${encodeURI(path).replaceAll('(', '%28').replaceAll(')', '%29')})`;
 }
 
 /** The path in the {@link sourceMark} of a page. Undefined if it has none. */
 export function sourceIn(page: string): string | undefined {
-  const path = /^.*\n<!-- Source: (\S+) -->\n/.exec(page)?.[1];
+  const path = /^.*\n(?:\[\/\/\]: # \(|<!-- )Source: (\S+)(?:\)| -->)\n/.exec(page)?.[1];
   return path && unescape(path);
 }
 

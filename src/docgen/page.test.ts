@@ -25,8 +25,8 @@ it('names the sizes in which a verdict differs from most others', () => {
   };
   expect(verdictsOf(['holds', null])).toBe('holds');
   expect(verdictsOf(['holds', 7], ['holds', 5], ['unknown', null])).toBe(
-    'holds, 5 steps<br>`size3`: unknown',
+    'holds, 5 steps<br />`size3`: unknown',
   );
-  expect(verdictsOf(['holds', 7], undefined)).toBe('`size1`: holds, 7 steps<br>`size2`: not asked');
-  expect(verdictsOf(undefined, ['holds', null], undefined)).toBe('not asked<br>`size2`: holds');
+  expect(verdictsOf(['holds', 7], undefined)).toBe('`size1`: holds, 7 steps<br />`size2`: not asked');
+  expect(verdictsOf(undefined, ['holds', null], undefined)).toBe('not asked<br />`size2`: holds');
 });

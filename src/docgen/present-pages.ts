@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { readKnown } from './cache.ts';
-import { earlierPageMark, picturesIn } from './earlier-pages.ts';
+import { commentPageMark, earlierPageMark, picturesIn } from './earlier-pages.ts';
 import { Manifest } from './manifest.ts';
 import { pageMark, sourceIn } from './output.ts';
 import { read, type WrittenFiles } from './text-files.ts';
@@ -23,7 +23,7 @@ export function presentPages(folder: string): readonly PresentPage[] {
   const known = new Map(Object.entries(readKnown(folder)));
   return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
     const text = entry.isFile() && entry.name.endsWith('.md') ? read(join(folder, entry.name)) : '';
-    if (![pageMark, earlierPageMark].some((mark) => text?.startsWith(mark))) return [];
+    if (![pageMark, commentPageMark, earlierPageMark].some((mark) => text?.startsWith(mark))) return [];
     const name = entry.name.slice(0, -'.md'.length);
     const isOwn = (path: string) => path === entry.name || path.startsWith(`${name}/`);
     const unrecorded = text!.startsWith(earlierPageMark) ? picturesIn(text!).filter(isOwn) : [];

@@ -160,7 +160,7 @@ function verdictsOn(name: string, sizes: readonly SizeResult[]): string {
       const isUsual = group.sizes.length * 2 > sizes.length;
       return isUsual ? `${text}${length}` : `${codes(group.sizes)}: ${text}${length}`;
     })
-    .join('<br>');
+    .join('<br />');
 }
 
 function propertyVerdict({ verdict, expected }: Outcome): string {
