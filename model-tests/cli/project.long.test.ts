@@ -96,11 +96,13 @@ describe('faultline docs for a folder', () => {
 
 it('faultline check has a line for each machine of a glob', async () => {
   const { code, stdout } = await run('check', 'src/**/*.ts', '--stuck', 'error');
-  expect([code, stdout.split('\n').slice(0, 3)]).toEqual([
+  expect([code, stdout.split('\n').slice(0, 5)]).toEqual([
     1,
     [
       expect.stringMatching(/^✓ src\/pay\.ts#machine: 2 states, no errors, no dead ends$/),
       '✗ src/shop/order.ts#machine: 1 error',
+      expect.stringMatching(/^ {2}✗ lost is stuck/),
+      expect.stringMatching(/^ {6}\S/),
       '! src/shop/order.ts:9: not checked: export the machine "lamp".',
     ],
   ]);

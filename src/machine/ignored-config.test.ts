@@ -26,6 +26,20 @@ test.each([
   expect(ignoredIn(state)).toEqual([detail]);
 });
 
+test.each([
+  [{ on: { go: { target: 'b', internal: false } } }, '"internal" of go in a', '"reenter: true"'],
+  [{ onEntry: 'ring' }, '"onEntry" of a', 'entry'],
+  [{ invoke: { src: job, data: {} } }, '"data" of the invoke in a', 'input'],
+])('a key of XState 4 is a note: %#', (a, key, now) => {
+  const machine = createMachine({ initial: 'a', states: { a, b: {} } } as never);
+  expect(checked(machine).of('ignoredOption')).toMatchObject([
+    {
+      severity: 'note',
+      detail: `XState ignores the key ${key}: it is from XState 4, and XState 5 has ${now}`,
+    },
+  ]);
+});
+
 test('implementations inside the configuration are ignored', () => {
   expect(ignoredIn({}, { guards: {} })).toEqual(['XState ignores the key "guards" of m']);
 });

@@ -1,7 +1,7 @@
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import { nodesOf } from '../engine/statechart/chart.ts';
 import { nameOfInvoke } from '../engine/statechart/environment.ts';
-import { leftoverOptions } from '../engine/statechart/xstate4.ts';
+import { leftoverOptions, replacementOf } from '../engine/statechart/xstate4.ts';
 import type { MachineFinding } from './finding.ts';
 import { about } from './finding-context.ts';
 import { isLeftAtOnce, stateName } from './structure.ts';
@@ -56,12 +56,20 @@ function unknownKeys(node: AnyStateNode): readonly MachineFinding[] {
     const known = [...knownKeys[kind].split(' '), 'description', 'meta'];
     return Object.keys(written)
       .filter((key) => !known.includes(key) && written[key] !== undefined)
-      .map((key) => ({
+      .map((key) => {
+        const now = replacementOf(kind === 'machine' ? 'state' : kind, key, written[key]);
         // `internal: true` of XState 4 asks for what XState 5 does anyway.
-        ...about('ignoredOption', key === 'internal' ? 'note' : 'warning', state),
-        names: [key],
-        detail: `XState ignores the key "${key}" of ${place}`,
-      }));
+        const severity = now !== undefined || key === 'internal' ? 'note' : 'warning';
+        const ignores = `XState ignores the key "${key}" of ${place}`;
+        return {
+          ...about('ignoredOption', severity, state),
+          names: [key],
+          detail:
+            now === undefined
+              ? ignores
+              : `${ignores}: it is from XState 4, and XState 5 has ${now}`,
+        };
+      });
   };
   return [
     ...unknownIn(node.parent === undefined ? 'machine' : 'state', config, state),

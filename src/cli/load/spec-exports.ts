@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { basename, extname } from 'node:path';
+import { basename, extname, resolve } from 'node:path';
 import { FaultlineError } from '../../errors.ts';
 import type { MachineNotes } from '../../protocol/machine.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
@@ -8,9 +8,10 @@ import { decodeText } from '../../report/decode-text.ts';
 import { machineFromConfig } from '../../machine/json.ts';
 import { machineMadeBy, machineMethodOf, makesMachine } from '../../machine/made-machine.ts';
 import { protocolOfMachine } from '../../machine/protocol-of-machine.ts';
-import { requireXState5 } from '../../engine/statechart/xstate4.ts';
+import { refuseRenamedKeys, requireXState5 } from '../../engine/statechart/xstate4.ts';
 import { guarded } from './guard.ts';
 import type { Exports } from './import-file.ts';
+import { runsXState4 } from './xstate-version.ts';
 
 /** A machine of XState. */
 export type Machine = NonNullable<Protocol['machine']>['chart'];
@@ -60,7 +61,7 @@ export function chosenProtocol(module: Exports, { path, id, notes }: ExportChoic
   if (wantedMachines.length === 1 && wantedProtocols.length === 0) {
     const { name, machine } = wantedMachines[0]!;
     const unloaded = module[unloadedExport] as MachineNotes['unloaded'];
-    requireXState5(machine.config, name, machine.implementations);
+    requireRunnable(machine, name, path);
     return protocolOfMachine(machine, { ...notes, name, unloaded });
   }
   if (protocols.length + machines.length === 0) throw nothingFound(path, exports);
@@ -69,6 +70,16 @@ export function chosenProtocol(module: Exports, { path, id, notes }: ExportChoic
     protocols.map((protocol) => protocol.id),
     machines.map(({ name }) => name),
   );
+}
+
+/**
+ * Refuses a machine that XState 5 would not run as its own project does.
+ *
+ * @throws FaultlineError `FL219`.
+ */
+export function requireRunnable({ config, implementations }: Machine, name: string, path: string) {
+  requireXState5(config, name, implementations);
+  if (runsXState4(resolve(path))) refuseRenamedKeys(config, name);
 }
 
 /** A machine that a command can ask a file for, by its name. */

@@ -72,6 +72,11 @@ export function requireXStateOf(file: string): void {
   versions.ofFiles.add(version);
 }
 
+/** Whether the project of a file runs XState 4. @param file - Absolute. */
+export function runsXState4(file: string): boolean {
+  return Number.parseInt(xstateVersion(file) ?? '') < oldest[0];
+}
+
 /** The version of XState that is installed for a module. Undefined if there is none. */
 function xstateVersion(module: string): string | undefined {
   try {

@@ -1,6 +1,6 @@
 import { relative } from 'node:path';
 import type { CheckJson } from '../../report/formats/check-json.ts';
-import { machineSummary } from '../../report/text/machine-text.ts';
+import { findingLines, machineSummary } from '../../report/text/machine-text.ts';
 import {
   counted,
   glyphsFor,
@@ -127,35 +127,39 @@ export async function checkApart(spec: string, argv: readonly string[]): Promise
 }
 
 function lineText({ spec, code, check, problem = '' }: Line, given: CheckInput): string {
-  const { columns, unicode, palette } = textOptions(given);
+  const options = textOptions(given);
+  const { columns, unicode, palette } = options;
   const glyphs = glyphsFor(unicode);
-  const hasWarning = check?.machine?.findings.some(({ severity }) => severity === 'warning');
+  const problems = check?.machine?.findings.filter(({ severity }) => severity !== 'note') ?? [];
   const [sign, paint] =
     code === exitCodes.violated || code === exitCodes.refused
       ? [glyphs.bad, palette.bad]
-      : code !== exitCodes.holds || hasWarning === true
+      : code !== exitCodes.holds || problems.length > 0 || tookNoTransition(check)
         ? ['!', palette.warn]
         : [glyphs.good, palette.good];
   const says = check === undefined ? problem.split(/\n\s*Fix:/)[0]! : resultText(check);
   const text = onOneLine(`${spec}: ${says.replaceAll(/\s+/g, ' ')}`);
   // A line for each machine is easy to search, so only errors are wrapped.
   const lines = check === undefined ? hang(`${sign} `, text, columns) : [`${sign} ${text}`];
-  return `${paint(sign)}${lines.join('\n').slice(sign.length)}\n`;
+  const all = [...lines, ...findingLines(problems, namedMax, options)];
+  return `${paint(sign)}${all.join('\n').slice(sign.length)}\n`;
 }
 
-function resultText({
-  machine,
-  verdict,
-  distinctStates,
-  ending,
-  constrainedStates,
-  properties,
-}: CheckJson): string {
+/** How many findings of a kind are named below the line of a machine. */
+const namedMax = 3;
+
+function tookNoTransition(check: CheckJson | undefined): boolean {
+  return check?.machine?.reached.transitions.count === 0;
+}
+
+function resultText(check: CheckJson): string {
+  const { machine, verdict, distinctStates, ending, constrainedStates, properties } = check;
   if (machine !== undefined) {
     const isWhole = ending === 'complete' && constrainedStates === 0;
     return (
       machineSummary(machine, distinctStates) +
-      (isWhole || distinctStates === 0 ? '' : ' (there are more states)')
+      (isWhole || distinctStates === 0 ? '' : ' (there are more states)') +
+      (tookNoTransition(check) && distinctStates > 0 ? '; no transition was taken' : '')
     );
   }
   if (properties.length === 0) return `no properties to check, ${counted(distinctStates, 'state')}`;

@@ -10,7 +10,6 @@ import { chartName } from '../../report/chart/layout.ts';
 import { chartOutline } from '../../engine/statechart/chart-outline.ts';
 import { onNewMachines } from '../../engine/statechart/new-machines.ts';
 import { describeMachines, type MachineIdentity } from '../../machine/description.ts';
-import { requireXState5 } from '../../engine/statechart/xstate4.ts';
 import { machineFromConfig } from '../../machine/json.ts';
 import { modelOf } from '../../protocol/model.ts';
 import { declarationStack, type Protocol } from '../../protocol/protocol.ts';
@@ -20,7 +19,13 @@ import { plainPalette } from '../../report/text-layout.ts';
 import { failureText } from '../failure.ts';
 import type { Exports } from '../load/import-file.ts';
 import { settleErrors } from '../load/interference.ts';
-import { hiddenIn, offeredBy, type Machine, type OfferedMachine } from '../load/spec-exports.ts';
+import {
+  hiddenIn,
+  offeredBy,
+  requireRunnable,
+  type Machine,
+  type OfferedMachine,
+} from '../load/spec-exports.ts';
 import { importExports } from '../load/specs.ts';
 import { endAtOnce } from '../options/options.ts';
 import { writtenMachines, type WrittenMachine } from './author-notes.ts';
@@ -63,7 +68,7 @@ async function read(): Promise<FileContents> {
   const others: FoundMachine[] = [];
   for (const { machine, access, name } of candidates) {
     try {
-      requireXState5(machine.config, name ?? machine.id, machine.implementations);
+      requireRunnable(machine, name ?? machine.id, path);
       const [own, ...children] = described(machine, name);
       const names = Object.keys(exports).filter((one) => exports[one] === machine);
       const exported = access === 'made' ? [name] : names;

@@ -1,6 +1,6 @@
 // The process that draws the machines of some files for the TypeDoc plugin, which can't wait for a promise.
 import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { aboutMachine, machineSvg, machineTables } from 'faultline/docgen';
 import type { MachineDescription } from '../../machine/description.ts';
 import { attemptText, reportAttempts } from '../load/guard.ts';
@@ -13,8 +13,16 @@ export type ShownPart = string | { readonly picture: string; readonly alt: strin
 /** What is known of a file. */
 export interface ShownFile {
   readonly path: string;
-  readonly exports: readonly (readonly [name: string, parts: readonly ShownPart[]])[];
+  readonly charts: readonly ShownChart[];
   readonly problems: readonly string[];
+}
+
+/** A machine or a protocol of a file. */
+interface ShownChart {
+  readonly exports: readonly string[];
+  /** The line of the file that makes the machine. */
+  readonly line?: number | undefined;
+  readonly parts: readonly ShownPart[];
 }
 
 const [folder = '', ...paths] = process.argv.slice(2);
@@ -37,18 +45,20 @@ async function partsOf(machine: MachineDescription, level: string): Promise<read
 reportAttempts((attempt) => writeOut(attemptText(attempt), process.stderr));
 const shown: ShownFile[] = [];
 for (const { path, machines, protocols, problems } of await readFiles(paths)) {
-  const exports: ShownFile['exports'][number][] = [];
-  for (const machine of machines.filter((one) => one.exports.length > 0)) {
-    const parts = await partsOf(machine, '##');
-    exports.push(...machine.exports.map((name) => [name, parts] as const));
+  const charts: ShownChart[] = [];
+  for (const machine of machines) {
+    const { exports, file } = machine;
+    const line = file === resolve(path) ? machine.line : undefined;
+    if (exports.length === 0 && line === undefined) continue;
+    charts.push({ exports, line, parts: await partsOf(machine, '##') });
   }
   for (const protocol of protocols) {
     const parts: ShownPart[] = [];
     for (const [name, chart] of protocol.charts) {
       parts.push(`## \`${name}\``, ...(await partsOf(chart, '###')));
     }
-    exports.push(...protocol.exports.map((name) => [name, parts] as const));
+    charts.push({ exports: protocol.exports, parts });
   }
-  shown.push({ path, exports, problems });
+  shown.push({ path, charts, problems });
 }
 writeFileSync(join(folder, 'shown.json'), JSON.stringify(shown));

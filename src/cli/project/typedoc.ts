@@ -1,6 +1,6 @@
 /**
  * A TypeDoc plugin: each exported machine or protocol gets its chart and tables on its page. To use it, add
- * `"plugin": ["faultline/typedoc"]` to `typedoc.json`.
+ * `"plugin": ["faultline/typedoc"]` to `typedoc.json`. It needs TypeDoc 0.28 or newer.
  *
  * @module faultline/typedoc
  */
@@ -8,16 +8,14 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import {
-  Comment,
-  Converter,
-  normalizePath,
-  ReflectionKind,
-  type Application,
-  type CommentDisplayPart,
-  type Context,
-  type DeclarationReflection,
-  type ProjectReflection,
+// An older TypeDoc lacks some names, and importing one of them would fail before `load` can say why.
+import * as typedoc from 'typedoc';
+import type {
+  Application,
+  CommentDisplayPart,
+  Context,
+  DeclarationReflection,
+  ProjectReflection,
 } from 'typedoc';
 import { modulePath } from '../../package-files.ts';
 import { temporaryFolder } from '../load/temporary-folder.ts';
@@ -27,14 +25,26 @@ import type { ShownFile, ShownPart } from './typedoc-worker.ts';
 /** An export that is a machine or a protocol, or a function that makes a machine. */
 interface Charted {
   readonly reflection: DeclarationReflection;
-  /** Absolute path of the file that declares it, and its name there. */
+  /** Absolute path of the file that declares it. */
   readonly file: string;
-  readonly name: string;
+  /** The names under which that file exports it. A member of a namespace has none. */
+  readonly names: readonly string[];
+  /** The first and the last line of its declaration, from 1. */
+  readonly lines: readonly [number, number];
 }
 
 /** TypeDoc calls this when it loads the plugin. */
 export async function load(app: Application): Promise<void> {
+  const { VERSION: version } = app.constructor as typeof Application;
+  const [major = 0, minor = 0] = version.split('.').map(Number);
+  if (major === 0 && minor < 28) {
+    app.logger.error(
+      `faultline/typedoc needs TypeDoc 0.28 or newer, and this is ${version}. Fix: run npm install --save-dev typedoc@0.28.`,
+    );
+    return;
+  }
   await chooseXState();
+  const { Converter } = typedoc;
   const found: Charted[] = [];
   app.converter.on(Converter.EVENT_CREATE_DECLARATION, (context, reflection) => {
     found.push(...chartedAt(context, reflection));
@@ -48,6 +58,7 @@ export async function load(app: Application): Promise<void> {
 }
 
 function chartedAt(context: Context, reflection: DeclarationReflection): readonly Charted[] {
+  const { ReflectionKind, TypeScript } = typedoc;
   if (!reflection.kindOf([ReflectionKind.Variable, ReflectionKind.Function])) return [];
   const symbol = context.getSymbolFromReflection(reflection);
   const [declaration] = symbol?.declarations ?? [];
@@ -59,8 +70,19 @@ function chartedAt(context: Context, reflection: DeclarationReflection): readonl
   const isCharted =
     has(['getStateNodeById', 'provide'], signature?.getReturnType()) ||
     has(['kind', 'mutations', 'expectationsFor']);
-  const file = declaration.getSourceFile().fileName;
-  return isCharted && !/\.d\.[cm]?ts$/.test(file) ? [{ reflection, file, name: symbol.name }] : [];
+  const source = declaration.getSourceFile();
+  if (!isCharted || source.isDeclarationFile) return [];
+  const { checker } = context;
+  const module = checker.getSymbolAtLocation(source);
+  const names = (module === undefined ? [] : checker.getExportsOfModule(module))
+    .filter((exported) => {
+      const isAlias = (exported.flags & TypeScript.SymbolFlags.Alias) !== 0;
+      return (isAlias ? checker.getAliasedSymbol(exported) : exported) === symbol;
+    })
+    .map(({ name }) => name);
+  const lineAt = (position: number) => source.getLineAndCharacterOfPosition(position).line + 1;
+  const lines = [lineAt(declaration.getStart()), lineAt(declaration.getEnd())] as const;
+  return [{ reflection, file: source.fileName, names, lines }];
 }
 
 function addCharts(app: Application, project: ProjectReflection, found: readonly Charted[]): void {
@@ -74,22 +96,29 @@ function addCharts(app: Application, project: ProjectReflection, found: readonly
   const shown = JSON.parse(
     readFileSync(join(folder, 'shown.json'), 'utf8'),
   ) as readonly ShownFile[];
-  for (const { reflection, file, name } of found) {
-    const { exports, problems } = shown.find(({ path }) => path === file)!;
-    const [, parts] = exports.find(([exported]) => exported === name) ?? [];
+  for (const { reflection, file, names, lines } of found) {
+    const { charts, problems } = shown.find(({ path }) => path === file)!;
+    // The call that makes a machine comes before those that make its actors.
+    const { parts } =
+      charts.find(({ exports }) => exports.some((name) => names.includes(name))) ??
+      charts
+        .filter(({ line = 0 }) => line >= lines[0] && line <= lines[1])
+        .toSorted((first, second) => first.line! - second.line!)[0] ??
+      {};
     if (parts === undefined) {
-      for (const problem of problems) app.logger.warn(`No chart for ${name}: ${problem}`);
+      const why = problems.join(' ') || 'its file does not make it while it loads.';
+      app.logger.warn(`No chart for ${reflection.getFriendlyFullName()}: ${why}`);
       continue;
     }
     const owner = reflection.signatures?.[0] ?? reflection;
-    owner.comment ??= new Comment();
+    owner.comment ??= new typedoc.Comment();
     owner.comment.summary.push(...parts.flatMap((part) => displayParts(part, project)));
   }
 }
 
 function displayParts(part: ShownPart, project: ProjectReflection): readonly CommentDisplayPart[] {
   if (typeof part === 'string') return [{ kind: 'text', text: `\n\n${part}` }];
-  const { target } = project.files.registerAbsolute(normalizePath(part.picture));
+  const { target } = project.files.registerAbsolute(typedoc.normalizePath(part.picture));
   return [
     { kind: 'text', text: `\n\n![${part.alt}](` },
     { kind: 'relative-link', text: part.picture, target, targetAnchor: undefined },

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine } from 'xstate';
 import { checkSync, defineProtocol, role } from '#faultline';
-import { requireXState5 } from './xstate4.ts';
+import { refuseRenamedKeys, requireXState5 } from './xstate4.ts';
 
 const inState = (config: object) => ({ states: { a: config } });
 
@@ -23,7 +23,10 @@ describe('a machine written for XState 4', () => {
       'fromPromise(…)',
     ],
   ])('is refused: %j', (config, is, now) => {
-    expect(() => requireXState5(config, 'door')).toThrow(
+    expect(() => {
+      requireXState5(config, 'door');
+      refuseRenamedKeys(config, 'door');
+    }).toThrow(
       `[FL219] The machine "door" is written for XState 4: it uses ${is}.\n  Fix: migrate it to XState 5, which has ${now}: `,
     );
   });
@@ -51,8 +54,11 @@ describe('a machine written for XState 4', () => {
   });
 });
 
-it('is refused in a protocol, too', () => {
-  const states = { open: { after: [{ delay: 10, target: 'closed' }] }, closed: {} };
+it.each([
+  [{ after: [{ delay: 10, target: 'closed' }] }, '"after" with a list'],
+  [{ onEntry: 'ring' }, '"onEntry"'],
+])('is refused in a protocol, too: %j', (open, is) => {
+  const states = { open, closed: {} };
   const door = createMachine({ id: 'door', initial: 'open', states } as object);
   const protocol = defineProtocol({
     id: 'doors',
@@ -60,6 +66,6 @@ it('is refused in a protocol, too', () => {
     roles: () => ({ door: role(door) }),
   });
   expect(() => checkSync(protocol)).toThrow(
-    /FL219.*"door" is written for XState 4: it uses "after" with a list/,
+    `[FL219] The machine "door" is written for XState 4: it uses ${is}`,
   );
 });

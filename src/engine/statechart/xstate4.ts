@@ -2,9 +2,9 @@ import { FaultlineError } from '../../errors.ts';
 import { firstParameterName, parseFunction } from './function-source.ts';
 import { isMachine } from './xstate.ts';
 
-/** Renamed constructs: the names in XState 4 and in XState 5, which silently ignores the old ones. */
+/** Renamed keys: the names in XState 4 and in XState 5, which silently ignores the old ones. */
 const renamed = {
-  transition: { cond: 'guard', in: 'guard: stateIn(…)' },
+  transition: { in: 'guard: stateIn(…)', internal: '"reenter: true"' },
   state: {
     activities: 'invoke',
     data: 'output',
@@ -13,6 +13,12 @@ const renamed = {
   },
   invoke: { data: 'input', autoForward: 'forwardTo(…)' },
 } as const;
+
+/** What XState 5 has in place of a key of XState 4. Undefined for any other key, and if it does the same without the key. */
+export function replacementOf(kind: keyof typeof renamed, key: string, value: unknown) {
+  if (value === undefined || (key === 'internal' && value !== false)) return undefined;
+  return new Map<string, string>(Object.entries(renamed[kind])).get(key);
+}
 
 /** Options of XState 4 without an effect in XState 5, which does the same without them. */
 const leftovers = ['predictableActionArguments', 'preserveActionOrder', 'strict', 'tsTypes'];
@@ -25,8 +31,7 @@ export function leftoverOptions(config: unknown): readonly string[] {
 type Config = Readonly<Record<string, unknown>>;
 
 /**
- * Refuses a machine that is written for XState 4. XState 5 accepts it, but ignores its guards, for example, so it
- * would be another machine.
+ * Refuses a machine that only XState 4 can run. XState 5 fails on it, or calls its functions with other arguments.
  *
  * @param config - The argument of `createMachine`.
  * @param id - The id of the machine, for the error.
@@ -34,7 +39,18 @@ type Config = Readonly<Record<string, unknown>>;
  * @throws FaultlineError `FL219`.
  */
 export function requireXState5(config: unknown, id: string, implementations?: unknown): void {
-  const found = oldInState(config) ?? oldFunction([config, implementations]);
+  const found = inStates(config, oldConstruct) ?? oldFunction([config, implementations]);
+  if (found !== undefined) throw writtenForXState4(`The machine "${id}"`, found);
+}
+
+/**
+ * Refuses a machine with a key that XState 5 ignores and XState 4 obeys. For the roles of a protocol, whose result has no
+ * notes, and for projects that still run XState 4.
+ *
+ * @throws FaultlineError `FL219`.
+ */
+export function refuseRenamedKeys(config: unknown, id: string): void {
+  const found = inStates(config, renamedKey);
   if (found !== undefined) throw writtenForXState4(`The machine "${id}"`, found);
 }
 
@@ -54,34 +70,45 @@ export interface OldSyntax {
   readonly now: string;
 }
 
-function oldInState(config: unknown): OldSyntax | undefined {
-  const { on, after, always, onDone, invoke, states } = (config ?? {}) as Config;
+/** The first thing that a function finds in a state or in one inside it. */
+function inStates(
+  config: unknown,
+  find: (state: Config) => OldSyntax | undefined,
+): OldSyntax | undefined {
+  const state = (config ?? {}) as Config;
+  const inner = Object.values((state.states ?? {}) as Config);
+  return find(state) ?? first(inner, (child) => inStates(child, find));
+}
+
+function oldConstruct(state: Config): OldSyntax | undefined {
+  const { on, after, invoke } = state;
   if (Array.isArray(after)) return { is: '"after" with a list', now: 'after: { 1000: … }' };
   if (on !== undefined && '' in (on as object)) return { is: 'the event ""', now: '"always"' };
-  const invocations = listOf(invoke) as readonly Config[];
-  if (invocations.some(({ src }) => typeof src === 'function')) {
+  if ((listOf(invoke) as readonly Config[]).some(({ src }) => typeof src === 'function')) {
     return { is: 'a function as the "src" of an "invoke"', now: 'fromPromise(…)' };
   }
-  const transitions = [
+  // The development build of XState 5 throws an error for it.
+  const hasCond = transitionsIn(state).some((written) => (written as Config | null)?.cond);
+  return hasCond ? { is: '"cond"', now: 'guard' } : undefined;
+}
+
+function renamedKey(state: Config): OldSyntax | undefined {
+  return (
+    old('state', state) ??
+    first(listOf(state.invoke), (invocation) => old('invoke', invocation)) ??
+    first(transitionsIn(state), (transition) => old('transition', transition))
+  );
+}
+
+function transitionsIn({ on, after, always, onDone, invoke }: Config): readonly unknown[] {
+  const invocations = listOf(invoke) as readonly Config[];
+  return [
     ...Object.values((on ?? {}) as Config),
     ...Object.values((after ?? {}) as Config),
     always,
     onDone,
-    ...invocations.flatMap((one) => [one.onDone, one.onError, one.onSnapshot]),
+    ...invocations.flatMap((actor) => [actor.onDone, actor.onError, actor.onSnapshot]),
   ].flatMap(listOf);
-  return (
-    old('state', config) ??
-    first(invocations, (one) => old('invoke', one)) ??
-    first(transitions, oldTransition) ??
-    first(Object.values((states ?? {}) as Config), oldInState)
-  );
-}
-
-function oldTransition(config: unknown): OldSyntax | undefined {
-  const isExternal = (config as Config | undefined)?.internal === false;
-  return isExternal
-    ? { is: '"internal: false"', now: '"reenter: true"' }
-    : old('transition', config);
 }
 
 /** Whether a function is like `(ctx, event) => …`. In XState 5, the first argument is `{ context, event }`, whatever its name. */
@@ -113,10 +140,11 @@ function oldFunction(code: unknown, seen = new Set<unknown>()): OldSyntax | unde
 
 function old(kind: keyof typeof renamed, config: unknown): OldSyntax | undefined {
   if (typeof config !== 'object' || config === null) return undefined;
-  const found = Object.entries(renamed[kind]).find(
-    ([name]) => (config as Config)[name] !== undefined,
-  );
-  return found && { is: `"${found[0]}"`, now: found[1] };
+  return first(Object.entries(config), ([key, value]) => {
+    const now = replacementOf(kind, key, value);
+    const is = key === 'internal' ? '"internal: false"' : `"${key}"`;
+    return now === undefined ? undefined : { is, now };
+  });
 }
 
 function listOf(value: unknown): readonly unknown[] {

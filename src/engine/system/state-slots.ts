@@ -20,6 +20,7 @@ import {
   type RecheckOptions,
   type Stepper,
 } from '../statechart/local-step.ts';
+import { refuseRenamedKeys } from '../statechart/xstate4.ts';
 import type { ValueParts } from '../explore/test-table.ts';
 import type { EventData } from './action.ts';
 import type { SlotQuestion } from './decision-tree.ts';
@@ -163,6 +164,10 @@ export class StateSlots {
     const { network, faults, time } = model;
     this.model = model;
     this.merging = merging;
+    if (model.protocol.machine === undefined) {
+      const charts = [...model.processes, ...model.monitors].map(({ chart }) => chart);
+      for (const { config, id } of new Set(charts)) refuseRenamedKeys(config, id);
+    }
     const steppers = new Map<unknown, Stepper>();
     this.processes = model.processes.map((declaration) => {
       const stimuli = new StimulusTable(declaration, model);

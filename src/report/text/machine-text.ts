@@ -59,18 +59,9 @@ function textNaming(
   machine: MachineFindings,
   options: Options,
 ): string {
-  const { columns, palette, unicode } = options;
-  const glyphs = glyphsFor(unicode);
-  const groups = new Map<string, MachineFinding[]>();
+  const { columns, palette } = options;
   const isShown = (finding: MachineFinding) => options.isBrief !== true || !isVerbose(finding);
-  for (const finding of machine.findings.filter(isShown)) {
-    const title = `${finding.severity} ${finding.kind}`;
-    if (!groups.has(title)) groups.set(title, []);
-    groups.get(title)!.push(finding);
-  }
-  const lines = [...groups.values()].flatMap((found) =>
-    severityLines(found, linesOf(found, namedMax, glyphs), options),
-  );
+  const lines = findingLines(machine.findings.filter(isShown), namedMax, options);
   const { title } = result.model.protocol;
   const summary = `${onOneLine(title)}: ${machineSummary(machine, result.distinctStates)}`;
   const sections = [
@@ -87,6 +78,27 @@ function textNaming(
     questionLines(result, options),
   ];
   return sectionsText(sections);
+}
+
+/**
+ * Findings as indented lines, grouped by severity and kind.
+ *
+ * @param namedMax - How many findings of a kind are named. The rest is counted.
+ */
+export function findingLines(
+  findings: readonly MachineFinding[],
+  namedMax: number,
+  options: TextOptions,
+): readonly string[] {
+  const groups = new Map<string, MachineFinding[]>();
+  for (const finding of findings) {
+    const title = `${finding.severity} ${finding.kind}`;
+    if (!groups.has(title)) groups.set(title, []);
+    groups.get(title)!.push(finding);
+  }
+  return [...groups.values()].flatMap((found) =>
+    severityLines(found, linesOf(found, namedMax, glyphsFor(options.unicode)), options),
+  );
 }
 
 /**
