@@ -32,6 +32,7 @@ export const addressedModules = [
   'cli/project/check-worker',
   'cli/project/read-worker',
   'cli/project/typedoc-worker',
+  'cli/project/types-worker',
   'cli/run-child',
   'cli/watched-check',
 ] as const;

@@ -111,17 +111,26 @@ it('faultline check has a line for each machine of a glob', async () => {
 it('the TypeDoc plugin adds the chart and its tables, in HTML and in Markdown', async () => {
   symlinkSync(resolve('node_modules'), join(folder, 'node_modules'));
   const options = {
-    entryPoints: ['src/pay.ts'],
+    entryPoints: ['api.ts'],
     plugin: [join(dirname(program[1]), 'project/typedoc.js'), 'typedoc-plugin-markdown'],
     outputs: ['html', 'markdown'].map((name) => ({ name, path: name })),
     skipErrorChecking: true,
     readme: 'none',
   };
   const compilerOptions = { module: 'preserve', strict: true, types: [], lib: ['es2022'] };
+  writeFileSync(
+    join(folder, 'api.ts'),
+    `${xstate}export { machine } from './src/pay';
+    const lamp = createMachine({ id: 'lamp' });
+    export { lamp as light };
+    export namespace Garden {
+      export const pump = createMachine({ id: 'pump' });
+    }`,
+  );
   writeFileSync(join(folder, 'typedoc.json'), JSON.stringify(options));
   writeFileSync(
     join(folder, 'tsconfig.json'),
-    JSON.stringify({ compilerOptions, files: ['src/pay.ts'] }),
+    JSON.stringify({ compilerOptions, files: ['api.ts'] }),
   );
   await promisify(execFile)(process.execPath, ['node_modules/typedoc/bin/typedoc'], {
     cwd: folder,
@@ -129,6 +138,8 @@ it('the TypeDoc plugin adds the chart and its tables, in HTML and in Markdown', 
   expect(read('html/variables/machine.html')).toMatch(
     /<img src="\.\.\/media\/chart-pay\.svg"[^]*<table>/,
   );
+  expect(read('html/variables/light.html')).toContain('media/chart-lamp.svg');
+  expect(read('html/variables/Garden.pump.html')).toContain('media/chart-pump.svg');
   expect(read('markdown/variables/machine.md')).toMatch(
     /\]\(\.\.\/_media\/chart-pay\.svg\)[^]*\n\| `due` \(initial\) \|/,
   );

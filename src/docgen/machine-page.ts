@@ -6,7 +6,12 @@ import type { CheckJson } from '../report/formats/check-json.ts';
 import { pictureText } from '../report/svg.ts';
 import { isVerbose, machineSummary } from '../report/text/machine-text.ts';
 import { freeName, loadEngine, marked } from './figures.ts';
-import { aboutMachine, machineTables, type MachineLinks } from './machine-tables.ts';
+import {
+  aboutMachine,
+  machineTables,
+  type MachineLinks,
+  type TableLinks,
+} from './machine-tables.ts';
 import {
   checkCommandLine,
   code,
@@ -33,6 +38,8 @@ export interface MachinePage {
   readonly machines: readonly MachineDescription[];
   /** The path of its source file, relative to the page. */
   readonly source?: string | undefined;
+  /** The path of any file of the project, relative to the page. */
+  readonly pathTo?: TableLinks['pathTo'];
   /** The function that makes the machine, if it wasn't called by its own program. */
   readonly madeBy?: string | undefined;
   /** The names of the other pages, by the keys of their machines. */
@@ -50,7 +57,7 @@ export interface MachinePage {
  * @internal
  */
 export async function machineFiles(page: MachinePage): Promise<ReadonlyMap<string, string>> {
-  const { name, chart, machines, source, madeBy, others, parents = [], check } = page;
+  const { name, chart, machines, source, pathTo, madeBy, others, parents = [], check } = page;
   const pictureNames = new Map<string, string>();
   for (const [index, { key, title }] of machines.entries()) {
     const wanted = fileName(index === 0 ? `chart-${chart}` : `chart-${chart}.${title}`);
@@ -72,9 +79,10 @@ export async function machineFiles(page: MachinePage): Promise<ReadonlyMap<strin
     sections.push(
       isFirst ? `# ${plain(machine.title)}` : `<a id="${own}"></a>\n\n## ${code(machine.title)}`,
       aboutMachine(machine),
+      ...machine.leftovers.map((text) => `Note: ${plain(text)}.`),
       svg === undefined ? tooLarge : image(`The statechart of ${machine.title}`, path),
       isFirst ? originText({ source, madeBy, parents }, links) : undefined,
-      machineTables(machine, isFirst ? '##' : '###', links),
+      machineTables(machine, isFirst ? '##' : '###', { pageOf: links, pathTo }),
       isFirst && check !== undefined ? findingsSection(check) : undefined,
     );
   }
@@ -126,7 +134,9 @@ export function indexPage(
   const rows = pages.map((page) => {
     const [machine] = page.machines as [MachineDescription];
     const childrenWith = (isInvoked: boolean) => {
-      const actors = machine.actors.filter(({ states }) => states.length > 0 === isInvoked);
+      const actors = machine.actors.filter(({ states, isSpawned }) =>
+        isInvoked ? states.length > 0 : isSpawned || states.length === 0,
+      );
       const children = actors.flatMap((actor) => byKey.get(actor.machine ?? '') ?? []);
       return [...new Set(children)].map(linkTo).join(', ');
     };

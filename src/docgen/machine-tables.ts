@@ -1,13 +1,23 @@
 import type { OutlineArrow, OutlineState } from '../engine/statechart/chart-outline.ts';
-import type { DescribedActor, MachineDescription } from '../machine/description.ts';
+import type { DeclaredEvent, DeclaredField } from '../machine/declared-types.ts';
+import type { DescribedActor } from '../machine/described-actors.ts';
+import { unknownDelay, type MachineDescription } from '../machine/description.ts';
+import type { CodePart } from '../machine/inline-code.ts';
 import { delayText } from '../report/chart/labels.ts';
-import { code, codes, joined, plain, table, type Part } from './markdown.ts';
+import { code, codes, joined, link, plain, table, type Part } from './markdown.ts';
 
 /** The address of the page or section about a machine, by its key. Undefined if there is none. */
 export type MachineLinks = (key: string) => string | undefined;
 
+/** Where the tables of a machine can link to. */
+export interface TableLinks {
+  readonly pageOf?: MachineLinks;
+  /** The path of a source file, relative to the page. Without it, inline code stands in the table, however long it is. */
+  readonly pathTo?: ((file: string) => string) | undefined;
+}
+
 /**
- * The states, transitions, events and actors of a machine as tables in Markdown, with the author's descriptions.
+ * The states, transitions, events, data and actors of a machine as tables in Markdown, with the author's descriptions.
  *
  * @param level - The beginning of their headings, such as `##`.
  * @internal
@@ -15,18 +25,48 @@ export type MachineLinks = (key: string) => string | undefined;
 export function machineTables(
   machine: MachineDescription,
   level: string,
-  links: MachineLinks = () => undefined,
+  { pageOf = () => undefined, pathTo }: TableLinks = {},
 ): string {
-  const sections = {
-    States: statesTable(machine),
-    Transitions: transitionsTable(machine),
+  const codeAt: CodeAt = (place) =>
+    (machine.code[place] ?? []).map((part) => codePartText(part, pathTo)).join(', ');
+  const why = prose(machine.types?.whyUnknown ?? 'only the types of single machines are read');
+  const typed = {
     Events: eventsTable(machine),
-    Actors: actorsTable(machine, links),
+    Context: dataTable(machine, 'context'),
+    Input: dataTable(machine, 'input'),
+    Output: dataTable(machine, 'output'),
+  };
+  const [explained] = Object.entries(typed).find(([, text]) => text?.match(unknownType)) ?? [];
+  const sections = {
+    States: statesTable(machine, codeAt),
+    Transitions: transitionsTable(machine, codeAt),
+    ...typed,
+    Actors: actorsTable(machine, pageOf),
     'Actions and guards': implementationsTable(machine),
   };
   return joined(
-    ...Object.entries(sections).map(([title, text]) => text && joined(`${level} ${title}`, text)),
+    ...Object.entries(sections).map(([title, text]) => {
+      const reason = title === explained ? `Why a type is not known: ${why}.` : undefined;
+      return text && joined(`${level} ${title}`, text, reason);
+    }),
   );
+}
+
+const notKnown = 'not known';
+const unknownType = /^Not known\.$|\| not known \||`: not known/;
+
+/** The guard or the actions at a place in a machine, for a cell. */
+type CodeAt = (place: string) => string;
+
+function codePartText({ label, hidden }: CodePart, pathTo: TableLinks['pathTo']): string {
+  const [first] = hidden;
+  if (first === undefined) return code(label);
+  if (first.place !== undefined && pathTo !== undefined) {
+    const { file, line } = first.place;
+    return link(code(label) || `inline code in line ${line}`, pathTo(file), `L${line}`);
+  }
+  const bodies = hidden.map(({ text }) => lines(text.split('\n').map((line) => code(line.trim()))));
+  return label === '' ? lines(bodies) : `${code(label)} (${bodies.join('; ')})`;
 }
 
 /** What the author says about the machine as a whole, as paragraphs. @internal */
@@ -65,20 +105,17 @@ function lines(texts: readonly string[]): string {
   return texts.filter((text) => text !== '').join('<br />');
 }
 
-function labeled(label: string, names: readonly string[]): string {
-  return names.length === 0 ? '' : `${label} ${codes(names)}`;
+function labeled(label: string, text: string): string {
+  return text === '' ? '' : `${label} ${text}`;
 }
 
-function statesTable({ outline: { states }, notes }: MachineDescription): Part {
+function statesTable({ outline: { states }, notes }: MachineDescription, codeAt: CodeAt): Part {
   const initials = new Set(states.map(({ kind, initial }) => kind === 'compound' && initial));
-  const doings = ({ entry, exit, invokes = [] }: OutlineState) =>
+  const doings = ({ path, invokes = [] }: OutlineState) =>
     lines([
-      labeled('on entry:', entry),
-      labeled('on exit:', exit),
-      labeled(
-        'invokes',
-        invokes.map(({ name }) => name),
-      ),
+      labeled('on entry:', codeAt(`entry ${path}`)),
+      labeled('on exit:', codeAt(`exit ${path}`)),
+      labeled('invokes', codes(invokes.map(({ name }) => name))),
     ]);
   const rows = states.flatMap((state) => {
     const { path, kind, tags, description } = state;
@@ -89,24 +126,44 @@ function statesTable({ outline: { states }, notes }: MachineDescription): Part {
       ...(kind === 'atomic' || kind === 'compound' ? [] : [kind]),
     ];
     const name = code(path) + (kinds.length === 0 ? '' : ` (${kinds.join(', ')})`);
-    const about = [described(description, notes.comments[`state ${path}`]), labeled('tags:', tags)];
+    const about = [
+      described(description, notes.comments[`state ${path}`]),
+      labeled('tags:', codes(tags)),
+    ];
     return [[name, lines(about), doings(state)]];
   });
   return table(['state', 'description', 'what it does'], rows);
 }
 
-function transitionsTable({ outline: { arrows }, notes }: MachineDescription): Part {
-  const rows = arrows.map((arrow, index) => {
-    const { name, source, effects, description } = arrow;
+function transitionsTable(machine: MachineDescription, codeAt: CodeAt): Part {
+  const { outline, notes } = machine;
+  const rows = outline.arrows.map((arrow) => {
+    const { name, description } = arrow;
     return [
-      source === '' ? 'any state' : code(source),
-      lines([triggerText(arrow), conditionText(arrow, arrows[index - 1])]),
-      targetText(arrow),
-      codes(effects),
+      sourceText(arrow, machine),
+      lines([triggerText(arrow), conditionText(arrow, machine, codeAt(`guard ${name}`))]),
+      targetText(arrow, machine),
+      codeAt(`actions ${name}`),
       described(description, notes.comments[`transition ${name}`]),
     ];
   });
   return table(['from', 'on', 'to', 'actions', 'description'], rows);
+}
+
+/** XState asks the innermost states first. */
+function sourceText({ kind, source, trigger }: OutlineArrow, { outline }: MachineDescription) {
+  if (source !== '') return code(source);
+  const isTakenFirst = (other: OutlineArrow) =>
+    other.kind === 'event' && other.source !== '' && matches(other.trigger, trigger);
+  return kind === 'event' && outline.arrows.some(isTakenFirst)
+    ? 'any state that does not take it itself'
+    : 'any state';
+}
+
+/** Whether the key of a transition, such as `order.*`, stands for an event type. */
+function matches(descriptor: string, type: string): boolean {
+  const isWildcard = descriptor === '*' || descriptor.endsWith('.*');
+  return isWildcard ? `${type}.`.startsWith(descriptor.slice(0, -1)) : descriptor === type;
 }
 
 function triggerText({ kind, trigger }: OutlineArrow): string {
@@ -114,6 +171,7 @@ function triggerText({ kind, trigger }: OutlineArrow): string {
     case 'event':
       return code(trigger);
     case 'after':
+      if (trigger === unknownDelay) return `after a delay that is ${notKnown}`;
       return `after ${/^\d+$/.test(trigger) ? delayText(trigger) : code(trigger)}`;
     case 'always':
       return 'at once';
@@ -122,37 +180,98 @@ function triggerText({ kind, trigger }: OutlineArrow): string {
   }
 }
 
-/** XState tries the transitions for one event in order, so each depends on the one before. */
-function conditionText(arrow: OutlineArrow, before: OutlineArrow | undefined): string {
-  const isAlternative = /\[[1-9]\d*\]$/.test(arrow.name);
-  if (isAlternative && before?.guard === null) return 'never: the one above has no guard';
-  if (arrow.guard === null) return isAlternative ? 'otherwise' : '';
-  return `${isAlternative ? 'else if' : 'if'} ${code(arrow.guard)}`;
+/** XState tries the transitions for one event in order, so each depends on those before. */
+function conditionText({ name }: OutlineArrow, { code: parts }: MachineDescription, guard: string) {
+  const [, start = '', index = '0'] = /^(.*)\[(\d+)\]$/s.exec(name) ?? [];
+  const before = Array.from({ length: Number(index) }, (_, at) => parts[`guard ${start}[${at}]`]);
+  if (before.some((guards) => guards?.length === 0)) return 'never: one above has no guard';
+  if (guard === '') return before.length > 0 ? 'otherwise' : '';
+  return `${before.length > 0 ? 'else if' : 'if'} ${guard}`;
 }
 
-function targetText({ targets, reenters }: OutlineArrow): string {
+function targetText(arrow: OutlineArrow, machine: MachineDescription): string {
+  const { targets, reenters } = arrow;
+  if (targets.length === 0)
+    return isBlocking(arrow, machine) ? 'stays, and blocks the event' : 'stays';
   const names = targets.map((path) => (path === '' ? 'the start' : code(path)));
-  return names.join(', ') + (reenters && names.length > 0 ? ' (with `reenter`)' : '');
+  return names.join(', ') + (reenters ? ' (with `reenter`)' : '');
 }
 
-function eventsTable({ events, outline, notes }: MachineDescription): Part {
-  const rows = events.map((type) => {
-    const sources = outline.arrows.flatMap(({ kind, trigger, source }) =>
-      kind === 'event' && trigger === type ? [source] : [],
-    );
-    const fields = Object.hasOwn(notes.payloads, type) ? notes.payloads[type]! : [];
-    return [
-      code(type),
-      lines(fields.map(code)),
-      statesText([...new Set(sources)]),
-      described(notes.comments[`event ${type}`]),
-    ];
-  });
+/** Whether a transition does nothing but keep an event from the states around its own: `quit: undefined`. */
+function isBlocking(arrow: OutlineArrow, { code: parts, outline }: MachineDescription): boolean {
+  const { name, kind, source, targets } = arrow;
+  const hasCode = [`guard ${name}`, `actions ${name}`].some((place) => parts[place]?.length);
+  if (kind !== 'event' || targets.length > 0 || hasCode || name.endsWith(']')) return false;
+  const around = outline.states.filter(({ path }) => isInside(source, path));
+  const handler = around.findLastIndex(({ path }) =>
+    outline.arrows.some(
+      (other) =>
+        other.source === path && other.kind === 'event' && matches(other.trigger, arrow.trigger),
+    ),
+  );
+  // A state in another region would still pass the event on.
+  return handler >= 0 && around.slice(handler).every((state) => state.kind !== 'parallel');
+}
+
+function isInside(path: string, outer: string): boolean {
+  return outer === '' ? path !== '' : path.startsWith(`${outer}.`);
+}
+
+function eventsTable(machine: MachineDescription): Part {
+  const declared = new Map(machine.types?.events?.map((event) => [event.type, event]));
+  // XState adds an event of its own to those that the author declares.
+  const own = [...declared.keys()].filter((type) => !type.startsWith('xstate.'));
+  const rows = [...new Set([...machine.events, ...own])].map((type) => [
+    code(type),
+    type.endsWith('*') ? 'depends on the event' : payloadText(declared.get(type)),
+    handlersText(type, machine),
+    described(declared.get(type)?.about),
+  ]);
   return table(['event', 'payload', 'handled in', 'description'], rows);
 }
 
-function statesText(paths: readonly string[]): string {
-  return paths.includes('') ? 'any state' : codes(paths);
+function payloadText({ payloads }: Partial<DeclaredEvent> = {}): string {
+  const fieldText = ({ name, type }: DeclaredField) =>
+    type === undefined ? `${code(name)}: ${notKnown}` : code(`${name}: ${type}`);
+  const texts = payloads?.map((fields) => lines(fields.map(fieldText)) || 'none') ?? [notKnown];
+  return [...new Set(texts)].join('<br />or<br />');
+}
+
+function handlersText(type: string, machine: MachineDescription): string {
+  const arrows = machine.outline.arrows.filter(
+    ({ kind, trigger }) => kind === 'event' && matches(trigger, type),
+  );
+  // Within a state, a transition for the type itself comes before a wildcard.
+  const exact = new Set(
+    arrows.flatMap(({ trigger, source }) => (trigger === type ? [source] : [])),
+  );
+  const used = arrows.filter(({ trigger, source }) => trigger === type || !exact.has(source));
+  const sourcesWith = (blocks: boolean) => [
+    ...new Set(
+      used.filter((arrow) => isBlocking(arrow, machine) === blocks).map(({ source }) => source),
+    ),
+  ];
+  const [handling, blocking] = [sourcesWith(false), sourcesWith(true)];
+  const where = handling.includes('') ? 'any state' : codes(handling) || 'no state';
+  return blocking.length === 0 ? where : `${where}, but blocked in ${codes(blocking)}`;
+}
+
+function dataTable(
+  { data, types }: MachineDescription,
+  part: keyof MachineDescription['data'],
+): Part {
+  const declared = types?.[part];
+  if (typeof declared === 'string') return code(declared);
+  if (declared === undefined && data[part]?.length === 0) return 'Not known.';
+  const fields: readonly DeclaredField[] = declared ?? data[part]?.map((name) => ({ name })) ?? [];
+  return table(
+    ['field', 'type', 'description'],
+    fields.map(({ name, type, about }) => [
+      code(name),
+      code(type ?? '') || notKnown,
+      described(about),
+    ]),
+  );
 }
 
 const kindTexts = {
@@ -164,17 +283,22 @@ const kindTexts = {
   callback: 'callback',
 } as const satisfies Record<NonNullable<DescribedActor['kind']>, string>;
 
-function actorsTable({ actors, notes }: MachineDescription, links: MachineLinks): Part {
-  const rows = actors.map(({ name, kind, states, machine }) => {
-    const address = machine === undefined ? undefined : links(machine);
+function actorsTable({ actors, notes }: MachineDescription, pageOf: MachineLinks): Part {
+  const rows = actors.map(({ name, kind, states, isSpawned, machine }) => {
+    const address = machine === undefined ? undefined : pageOf(machine);
+    const starts = [
+      states.includes('') ? 'invoked by the whole machine' : '',
+      labeled('invoked in', codes(states.filter((path) => path !== ''))),
+      isSpawned ? 'spawned' : '',
+    ];
     return [
       address === undefined ? code(name) : `[${code(name)}](${address})`,
-      kind === undefined ? '' : kindTexts[kind],
-      statesText(states),
+      kind === undefined ? notKnown : kindTexts[kind],
+      lines(starts) || 'can be spawned',
       described(notes.comments[`actor ${name}`]),
     ];
   });
-  return table(['actor', 'kind', 'invoked in', 'description'], rows);
+  return table(['actor', 'kind', 'how it starts', 'description'], rows);
 }
 
 /** Only those that the author explains: the names of the others are in the tables above. */

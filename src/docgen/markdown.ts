@@ -82,9 +82,9 @@ function htmlText(text: string): string {
   return text.replace(/[&<>{}"`*\n]/g, (sign) => `&#${sign.charCodeAt(0)};`);
 }
 
-/** Links to a file. @param path - Its path relative to the page. */
-export function link(text: string, path: string): string {
-  const address = path.split('/').map(encodeURIComponent).join('/');
+/** Links to a file, or to a place in it. @param path - Its path relative to the page. */
+export function link(text: string, path: string, place?: string): string {
+  const address = path.split('/').map(encodeURIComponent).join('/') + (place ? `#${place}` : '');
   return `[${text}](${address.replaceAll('(', '%28').replaceAll(')', '%29')})`;
 }
 

@@ -27,6 +27,8 @@ it('names the sizes in which a verdict differs from most others', () => {
   expect(verdictsOf(['holds', 7], ['holds', 5], ['unknown', null])).toBe(
     'holds, 5 steps<br />`size3`: unknown',
   );
-  expect(verdictsOf(['holds', 7], undefined)).toBe('`size1`: holds, 7 steps<br />`size2`: not asked');
+  expect(verdictsOf(['holds', 7], undefined)).toBe(
+    '`size1`: holds, 7 steps<br />`size2`: not asked',
+  );
   expect(verdictsOf(undefined, ['holds', null], undefined)).toBe('not asked<br />`size2`: holds');
 });

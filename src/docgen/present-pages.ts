@@ -23,7 +23,8 @@ export function presentPages(folder: string): readonly PresentPage[] {
   const known = new Map(Object.entries(readKnown(folder)));
   return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
     const text = entry.isFile() && entry.name.endsWith('.md') ? read(join(folder, entry.name)) : '';
-    if (![pageMark, commentPageMark, earlierPageMark].some((mark) => text?.startsWith(mark))) return [];
+    if (![pageMark, commentPageMark, earlierPageMark].some((mark) => text?.startsWith(mark)))
+      return [];
     const name = entry.name.slice(0, -'.md'.length);
     const isOwn = (path: string) => path === entry.name || path.startsWith(`${name}/`);
     const unrecorded = text!.startsWith(earlierPageMark) ? picturesIn(text!).filter(isOwn) : [];

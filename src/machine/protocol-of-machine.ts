@@ -18,6 +18,7 @@ import { examplePayloads, namesInCode } from './payload-probe.ts';
 import { clocksRead, stopClocks } from '../engine/statechart/sandbox.ts';
 import { requireXStateInside } from '../engine/statechart/xstate.ts';
 import { implementMissing } from './missing-names.ts';
+import { fitExamples } from './typed-examples.ts';
 
 /**
  * Makes a protocol of a single machine, so that everything that takes a protocol takes the machine as it is.
@@ -47,7 +48,7 @@ export function protocolOfMachine(chart: AnyStateMachine, notes: MachineNotes = 
   const known = withRoutes(machine, notes);
   const { examples, sizes } = examplePayloads(machine, [...named, ...unnamed], known);
   const lacksPayloads = notes.isOutOfTime?.();
-  return declareMachine(machine, known, examples, { sizes, lacksPayloads });
+  return declareMachine(machine, known, fitExamples(examples, notes), { sizes, lacksPayloads });
 }
 
 /**
@@ -67,6 +68,14 @@ export function protocolAssuming(
     actors[name] = { ...answer, ...actors[name], ...(receives.length > 0 && { receives }) };
   }
   return declareMachine(chart, withRoutes(chart, notes), { ...assumed, actors }, probed);
+}
+
+/** Declares the machine of a protocol again, with made-up values that fit the types in the notes. */
+export function protocolWithTypes(
+  { chart, assumed, ...probed }: SingleMachine,
+  notes: MachineNotes,
+): Protocol {
+  return declareMachine(chart, withRoutes(chart, notes), fitExamples(assumed, notes), probed);
 }
 
 function withRoutes({ root }: AnyStateMachine, notes: MachineNotes): MachineNotes {

@@ -28,7 +28,44 @@ export interface MachineNotes {
    * @internal
    */
   readonly madeWith?: readonly unknown[] | undefined;
+  /**
+   * The types that made-up values must have.
+   *
+   * @internal
+   */
+  readonly types?: MachineTypes | undefined;
 }
+
+/**
+ * The declared types of the values that reach a machine.
+ *
+ * @internal
+ */
+export interface MachineTypes {
+  readonly events?: Readonly<Record<string, ValueType>> | undefined;
+  readonly input?: ValueType | undefined;
+  /** For each named actor: its output, and its events if it is a machine. */
+  readonly actors?:
+    | Readonly<
+        Record<
+          string,
+          { readonly done?: ValueType | undefined; readonly receives?: MachineTypes['events'] }
+        >
+      >
+    | undefined;
+}
+
+/**
+ * A type of TypeScript, as far as JSON has values for it. Any other is `unknown`.
+ *
+ * @internal
+ */
+export type ValueType =
+  | { readonly kind: 'string' | 'number' | 'undefined' | 'unknown' }
+  | { readonly kind: 'literal'; readonly value: string | number | boolean | null }
+  | { readonly kind: 'list'; readonly item: ValueType }
+  | { readonly kind: 'record'; readonly fields: Readonly<Record<string, ValueType>> }
+  | { readonly kind: 'union'; readonly members: readonly ValueType[] };
 
 /**
  * What is missing in the file of a machine that could be loaded only in part.

@@ -85,8 +85,9 @@ function linkOf(argument: string): Link | undefined {
 async function replayLink(given: ReplayInput, link: Link): Promise<Replayed> {
   await refuseChoices(given);
   requireWhole(given.argument);
-  const { protocol, spec } = await specOf(link.settings.spec, given.options.spec);
-  const { trace, violated } = traceOfLink(protocol, link);
+  const found = await specOf(link.settings.spec, given.options.spec);
+  const { spec } = found;
+  const { trace, violated } = await replayIn(found, (protocol) => traceOfLink(protocol, link));
   const property = violated && { ...violated, verdict: 'violated' as const };
   const run = property ? { trace, about: { spec, property }, notes: [] } : checkedRun(trace, spec);
   const isEmpty = link.choices.length === 0 && run.about.property === undefined;
@@ -113,8 +114,11 @@ function requireWhole(argument: string): void {
 /** Replays a trace written by Faultline, which contains its model. */
 async function replayOwn(given: ReplayInput, file: TraceFile): Promise<Replayed> {
   await refuseChoices(given);
-  const { protocol, spec } = await specOf(file.spec, given.options.spec);
-  const trace = await aboutFile(given.argument, () => replayTrace(protocol, file));
+  const found = await specOf(file.spec, given.options.spec);
+  const { spec } = found;
+  const trace = await replayIn(found, (protocol) =>
+    aboutFile(given.argument, () => replayTrace(protocol, file)),
+  );
   const { property, verdict } = file;
   if (property === null || verdict === null) return checkedRun(trace, spec);
   if (isTrapUnproven(trace, property.name)) {
@@ -182,6 +186,19 @@ async function refuseChoices(given: ReplayInput): Promise<void> {
 }
 
 const ownOptions = ['spec', 'format', 'theme', 'json', 'mermaid', 'ascii', 'color'] as const;
+
+/** A run of a machine may have been saved without a compiler, and then has made-up values outside their types. */
+async function replayIn<Result>(
+  { protocol, spec, notes }: FoundSpec,
+  replay: (protocol: FoundSpec['protocol']) => Result | Promise<Result>,
+): Promise<Result> {
+  try {
+    return await replay(protocol);
+  } catch (error) {
+    if (notes?.types === undefined) throw error;
+    return replay((await findSpec(spec, { types: {} })).protocol);
+  }
+}
 
 async function specOf(known: string, named: string | undefined): Promise<FoundSpec> {
   try {

@@ -7,13 +7,20 @@ import { pathToFileURL, URL } from 'node:url';
 import { moduleUrl, ownFolder } from '../../package-files.ts';
 import { cannotWrite } from '../../errors.ts';
 import { addWrittenCode } from '../../engine/statechart/code-text.ts';
+import { sourceText } from '../../engine/statechart/function-source.ts';
 import { bundleFile, bundlePartly, viteVariables, type Bundle } from './bundle-file.ts';
+import { lineOfFunction } from './function-internals.ts';
 import { unguarded } from './guard.ts';
 import { installGuard } from './guarded-system.ts';
 import { copyFolder, unlessBlocked } from './interference.ts';
 import { unloadedExport } from './spec-exports.ts';
 import { temporaryFolder } from './temporary-folder.ts';
-import { writtenCodeIn } from './written-code.ts';
+import {
+  writtenCodeIn,
+  writtenPlacesIn,
+  type FindPlace,
+  type WrittenPlace,
+} from './written-code.ts';
 
 /** For each file that was imported, a function at its top level. */
 export const scopes = new Map<string, () => unknown>();
@@ -23,6 +30,9 @@ export type Exports = Readonly<Record<string, unknown>>;
 
 /** The bundles of the files that were imported, by path. */
 const bundles = new Map<string, Bundle>();
+
+/** The last bundle first. */
+const placeFinders: FindPlace[] = [];
 
 /**
  * Imports a user's JavaScript or TypeScript file with all its imports. Types are not checked.
@@ -44,6 +54,7 @@ export async function importFile(
   const bundle = how === 'whole' ? await bundleFile(path) : await partialBundle(path);
   bundles.set(path, bundle);
   addWrittenCode(writtenCodeIn(bundle));
+  placeFinders.unshift(writtenPlacesIn(bundle, dirname(path)));
   // A program may write to stdout without the console.
   const { stdout, stderr } = process;
   const write = stdout.write.bind(stdout);
@@ -93,6 +104,21 @@ export function importedCode(): string {
   return [...bundles]
     .map(([path, { code }]) => withoutFolders(code, path).replaceAll(/^\/\/ .*\n/gm, ''))
     .join('');
+}
+
+/** Whether one of the imported files has a key `types`. If not, the TypeScript compiler isn't worth its seconds. */
+export function mayDeclareTypes(): boolean {
+  return [...bundles.values()].some(({ code }) =>
+    /[{,]\s*"?types"?\s*[:,}]|\*\/\s*types\b/.test(code),
+  );
+}
+
+/** Where the user has written a function of an imported file. Undefined for any other function. */
+export function findWrittenPlace(code: object): WrittenPlace | undefined {
+  const line = lineOfFunction(code);
+  return placeFinders
+    .map((find) => find(sourceText(code), line))
+    .find((place) => place !== undefined);
 }
 
 /** A bundle without the folders of packages, of Faultline and of the project, which other installations have elsewhere. */

@@ -1,4 +1,4 @@
-import { Session } from 'node:inspector';
+import { moduleScope } from './function-internals.ts';
 
 /** The values that functions of a module share, as text, by the name of their variable. */
 export type ModuleVariables = ReadonlyMap<string, string>;
@@ -13,7 +13,8 @@ export type ModuleVariables = ReadonlyMap<string, string>;
 export function moduleVariables(scope: (() => unknown) | undefined): ModuleVariables {
   const globals = Object.entries(globalValues());
   const values = new Map(globals.map(([name, value]) => [`globalThis.${name}`, value]));
-  for (const [name, value] of scope === undefined ? [] : scopeOf(scope)) values.set(name, value);
+  for (const [name, value] of scope === undefined ? [] : moduleScope(scope))
+    values.set(name, value);
   return new Map([...values].map(([name, value]) => [name, textOf(value)]));
 }
 
@@ -41,56 +42,6 @@ export function globalValues(): Readonly<Record<string, unknown>> {
       writable === true && typeof value !== 'function' ? [[key, value as unknown]] : [],
     ),
   );
-}
-
-interface RemoteObject {
-  readonly type: string;
-  readonly value?: unknown;
-  readonly objectId?: string;
-  readonly description?: string;
-}
-
-interface Properties {
-  readonly result: readonly { readonly name: string; readonly value?: RemoteObject }[];
-  readonly internalProperties?: Properties['result'];
-}
-
-/** The variables in the outermost scope of a function that isn't global. Only the inspector can list them. */
-function scopeOf(scope: () => unknown): readonly (readonly [string, unknown])[] {
-  const session = new Session();
-  session.connect();
-  const call = <Result>(method: string, given: object): Result => {
-    let answer: unknown;
-    // Without a debugger, the inspector answers before `post` returns.
-    session.post(method, given, (_error, result) => (answer = result));
-    return answer as Result;
-  };
-  const propertiesOf = (one: RemoteObject | undefined): Properties =>
-    call('Runtime.getProperties', { objectId: one?.objectId, ownProperties: true });
-  const exchange = globalThis as { faultline$$exchange?: unknown };
-  const valueOf = ({ type, value, objectId }: RemoteObject): unknown => {
-    if (objectId === undefined || type === 'function') return value;
-    const functionDeclaration = 'function () { globalThis.faultline$$exchange = this; }';
-    call('Runtime.callFunctionOn', { objectId, functionDeclaration });
-    return exchange.faultline$$exchange;
-  };
-  try {
-    exchange.faultline$$exchange = scope;
-    const { result } = call<{ readonly result: RemoteObject }>('Runtime.evaluate', {
-      expression: 'globalThis.faultline$$exchange',
-    });
-    const { internalProperties = [] } = propertiesOf(result);
-    const scopes = propertiesOf(
-      internalProperties.find(({ name }) => name === '[[Scopes]]')?.value,
-    );
-    const [module] = scopes.result.filter(({ value }) => value?.description !== 'Global');
-    return propertiesOf(module?.value).result.flatMap(({ name, value }) =>
-      value === undefined ? [] : [[name, valueOf(value)] as const],
-    );
-  } finally {
-    delete exchange.faultline$$exchange;
-    session.disconnect();
-  }
 }
 
 /** Objects beyond this number are not compared. */

@@ -184,7 +184,7 @@ function machinesMade(exports: Exports, path: string, notes: MachineNotes): Expo
 }
 
 /** The machine of a configuration or of a function, or an error. Undefined for any other value. */
-function madeOf(value: unknown, notes: MachineNotes): unknown {
+export function madeOf(value: unknown, notes: MachineNotes): unknown {
   if (typeof value !== 'function') return isMachine(value) ? undefined : machineFromConfig(value);
   const make = makerOf(value);
   return make && resultOf(make as () => Machine, notes);

@@ -9,7 +9,14 @@ import { decodeText, parseLenientJson } from '../../report/decode-text.ts';
 import type { Exports } from './import-file.ts';
 import type { ModuleState } from './module-state.ts';
 import { compareLessons, isLesson, type Lesson } from '../../lessons/lesson.ts';
-import { chosenProtocol, hasMachine, hasProtocol, unloadedExport } from './spec-exports.ts';
+import {
+  chosenProtocol,
+  hasMachine,
+  hasProtocol,
+  unloadedExport,
+  type Machine,
+} from './spec-exports.ts';
+import { protocolWithTypes } from '../../machine/protocol-of-machine.ts';
 import type { LoadedPart } from './partial-load.ts';
 import { writeOut } from '../terminal.ts';
 
@@ -77,10 +84,12 @@ export async function findSpec(
   const readme = resolve(file, '..', 'README.md');
   const lessons = Object.values(exports).filter(isLesson).sort(compareLessons);
   const machineImport = importOf(exports, protocol, path);
-  const found = { spec, protocol, file, readme, notes, lessons, machineImport };
-  if (interference === undefined) return found;
+  const untyped = { spec, protocol, file, readme, notes, lessons, machineImport };
+  if (interference === undefined) return untyped;
   interference.settleErrors(protocol.machine !== undefined);
-  if (!takesSteps) return found;
+  if (!takesSteps) return untyped;
+  const found = { ...untyped, ...(await withDeclaredTypes(untyped, exports)) };
+  protocol = found.protocol;
   const { importCopy, scopes } = await import('./import-file.ts');
   const { ModuleState } = await import('./module-state.ts');
   // What was made up for the machine doesn't have to be found again.
@@ -103,6 +112,28 @@ export async function findSpec(
   const moduleState = new ModuleState({ path, protocol, freshCopy, scope: scopes.get(file) });
   await moduleState.requireNone();
   return { ...found, moduleState };
+}
+
+/** The same machine with made-up values of its declared types. The compiler is loaded only if values were made up. */
+async function withDeclaredTypes(
+  { protocol: { machine, title }, file, notes }: Pick<FoundSpec, 'protocol' | 'file' | 'notes'>,
+  exports: Exports,
+): Promise<Partial<Pick<FoundSpec, 'protocol' | 'notes'>>> {
+  if (machine === undefined || notes?.types !== undefined) return {};
+  const { events = [], input, actors = {} } = machine.assumed;
+  const isMadeUp = events.length > 0 || input !== undefined || Object.keys(actors).length > 0;
+  const { mayDeclareTypes } = await import('./import-file.ts');
+  if (!isMadeUp || !mayDeclareTypes()) return {};
+  const { readTypes } = await import('../project/read-types.ts');
+  const isDefault = !(title in exports) && exportsOf(exports, machine.chart).includes('default');
+  const [declared] = await readTypes([{ file, name: isDefault ? 'default' : title }]);
+  if (declared?.values === undefined) return {};
+  const typed = { ...notes, types: declared.values };
+  const { unloaded } = machine;
+  return {
+    protocol: protocolWithTypes(machine, { ...typed, name: title, unloaded }),
+    notes: typed,
+  };
 }
 
 function loadsOnlyOnce(path: string, cause: unknown): FaultlineError {
@@ -140,12 +171,15 @@ async function partOf(path: string, error: unknown): Promise<Exports> {
 
 function importOf(exports: Exports, { machine }: Protocol, path: string): string | undefined {
   if (machine === undefined) return undefined;
-  const isSame = (value: unknown) =>
-    (value as Partial<typeof machine.chart> | undefined)?.config === machine.chart.config;
-  const names = Object.keys(exports).filter((name) => isSame(exports[name]));
+  const names = exportsOf(exports, machine.chart);
   const name = names.find((one) => one !== 'default') ?? names[0];
   const what = name === 'default' ? 'machine' : `{ ${name} }`;
   return name && `import ${what} from './${basename(path)}';`;
+}
+
+function exportsOf(exports: Exports, { config }: Machine): readonly string[] {
+  const isSame = (value: unknown) => (value as Partial<Machine> | undefined)?.config === config;
+  return Object.keys(exports).filter((name) => isSame(exports[name]));
 }
 
 /**

@@ -1,4 +1,6 @@
 import { SourceMap, type SourceMapPayload, type SourceMapping } from 'node:module';
+import { resolve } from 'node:path';
+import { unescape } from 'node:querystring';
 import type { Bundle } from './bundle-file.ts';
 
 /**
@@ -7,28 +9,52 @@ import type { Bundle } from './bundle-file.ts';
  *
  * @returns A function from compiled code to the text of its file, from the same place on. Undefined for other code.
  */
-export function writtenCodeIn({
-  code,
-  sourceMap,
-}: Bundle): (compiled: string) => string | undefined {
+export function writtenCodeIn(bundle: Bundle): (compiled: string) => string | undefined {
+  const find = writtenPlacesIn(bundle, '');
+  return (compiled) => {
+    const place = find(compiled);
+    const lines = place?.source.split(/\r?\n/).slice(place.line - 1, place.line - 1 + linesMax);
+    return lines?.join('\n').slice(place!.column);
+  };
+}
+
+/** Where a function begins in a file of the user's. */
+export interface WrittenPlace {
+  readonly file: string;
+  /** The text of the file. */
+  readonly source: string;
+  /** From 1. */
+  readonly line: number;
+  /** From 0. */
+  readonly column: number;
+}
+
+/** Finds compiled code. If it occurs several times, the last one up to a line of the bundle is meant, from 0. */
+export type FindPlace = (compiled: string, near?: number) => WrittenPlace | undefined;
+
+/** @param folder - That of the file that was bundled. */
+export function writtenPlacesIn({ code, sourceMap }: Bundle, folder: string): FindPlace {
   let map: SourceMap | undefined;
   let payload: SourceMapPayload | undefined;
-  return (compiled) => {
-    const at = code.indexOf(compiled);
-    if (at < 0) return undefined;
+  return (compiled, near = 0) => {
+    let nearest: readonly string[] | undefined;
+    for (let at = code.indexOf(compiled); at >= 0; at = code.indexOf(compiled, at + 1)) {
+      const before = code.slice(0, at).split('\n');
+      if (nearest !== undefined && before.length - 1 > near) break;
+      nearest = before;
+    }
+    if (nearest === undefined) return undefined;
     payload ??= JSON.parse(sourceMap) as SourceMapPayload;
     map ??= new SourceMap(payload);
-    const before = code.slice(0, at).split('\n');
-    const [line, column] = [before.length - 1, before.at(-1)!.length];
-    const found = map.findEntry(line, column) as Partial<SourceMapping>;
+    const [line, start] = [nearest.length - 1, nearest.at(-1)!];
+    const found = map.findEntry(line, start.length) as Partial<SourceMapping>;
     // The call that keeps the name of a function has the same place as the function.
-    const isHere = /^(?:\/\*.*\*\/ )?(?:__name\d*\()?$/.test(
-      before.at(-1)!.slice(found.generatedColumn),
-    );
+    const isHere = /^(?:\/\*.*\*\/ )?(?:__name\d*\()?$/.test(start.slice(found.generatedColumn));
     if (found.generatedLine !== line || !isHere) return undefined;
-    const text = payload.sourcesContent[payload.sources.indexOf(found.originalSource!)];
-    const lines = text?.split(/\r?\n/).slice(found.originalLine, found.originalLine! + linesMax);
-    return lines?.join('\n').slice(found.originalColumn);
+    const source = payload.sourcesContent[payload.sources.indexOf(found.originalSource!)];
+    if (source === undefined) return undefined;
+    const file = resolve(folder, unescape(found.originalSource!));
+    return { file, source, line: found.originalLine! + 1, column: found.originalColumn! };
   };
 }
 

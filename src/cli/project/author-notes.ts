@@ -1,6 +1,7 @@
 import type { SyntaxNode } from '@lezer/common';
 import type { AuthorNotes } from '../../machine/description.ts';
 import { syntaxOf } from '../lab/chart-source.ts';
+import { docCommentBefore } from './doc-comment.ts';
 
 /** A call of `createMachine` in a source text. */
 export interface WrittenMachine {
@@ -17,7 +18,7 @@ export interface WrittenMachine {
 
 type Member = readonly [key: string, value: SyntaxNode, property: SyntaxNode];
 
-/** Finds the machines that a source text makes, with their doc comments and the declared payloads of their events. */
+/** Finds the machines that a source text makes, with their doc comments. */
 export function writtenMachines(source: string, hasJsx: boolean): readonly WrittenMachine[] {
   const file = new SourceFile(source, hasJsx);
   return file.calls.map((call) => file.machineAt(call));
@@ -26,7 +27,7 @@ export function writtenMachines(source: string, hasJsx: boolean): readonly Writt
 class SourceFile {
   readonly calls: SyntaxNode[] = [];
   readonly #source: string;
-  /** The values of variables and the definitions of types, by name. Null for a name that is defined twice. */
+  /** The values of variables, by name. Null for a name that is defined twice. */
   readonly #definitions = new Map<string, SyntaxNode | null>();
 
   constructor(source: string, hasJsx: boolean) {
@@ -35,9 +36,9 @@ class SourceFile {
       enter: ({ name, node }) => {
         const isCall = name === 'CallExpression' && /\bcreateMachine$/.test(this.#callee(node));
         if (isCall) this.calls.push(node);
-        if (name !== 'VariableDefinition' && name !== 'TypeDefinition') return;
-        const key = `${name === 'TypeDefinition' ? 'type ' : ''}${this.#text(node)}`;
-        const value = partsOf(node.parent!).findLast((part) => part.name !== ';');
+        if (name !== 'VariableDefinition') return;
+        const key = this.#text(node);
+        const value = syntaxChildren(node.parent!).findLast((part) => part.name !== ';');
         const isDeclared = node.parent!.name.endsWith('Declaration') && value !== undefined;
         if (isDeclared) this.#definitions.set(key, this.#definitions.has(key) ? null : value);
       },
@@ -52,7 +53,7 @@ class SourceFile {
     const statement = owner?.parent?.name === 'ExportDeclaration' ? owner.parent : owner;
     return {
       line: this.#source.slice(0, call.firstChild!.to).split('\n').length,
-      name: name && this.#text(name) !== 'src' ? this.#text(name) : undefined,
+      name: name && !keysOfXState.includes(this.#text(name)) ? this.#text(name) : undefined,
       id: id?.name === 'String' ? unquoted(this.#text(id)) : undefined,
       config: first?.name === 'VariableName' ? this.#text(first) : undefined,
       notes: { about: statement && this.#comment(statement), ...this.#notesIn(call) },
@@ -74,18 +75,51 @@ class SourceFile {
       for (const [name, , property] of this.#members(value))
         note(`${section.slice(0, -1)} ${name}`, property);
     }
-    const payloads = new Map<string, readonly string[]>();
-    for (const type of this.#eventTypes([...setup, ...(config ?? [])])) {
-      const fields = type.getChildren('PropertyType').map((field) => this.#field(field));
-      const name = /^type: (['"])([^'"]*)\1$/.exec(fields.find(isTypeField) ?? '')?.[2];
-      if (name === undefined) continue;
-      payloads.set(
-        name,
-        fields.filter((field) => !isTypeField(field)),
+    const states = this.#states(config ?? [], '');
+    const each = <Value>(key: string, read: (value: SyntaxNode) => Value) =>
+      new Map(
+        states.flatMap(([path, members]) =>
+          members.flatMap(([own, value]) => (own === key ? [[path, read(value)] as const] : [])),
+        ),
       );
-      note(`event ${name}`, type);
-    }
-    return { comments: Object.fromEntries(comments), payloads: Object.fromEntries(payloads) };
+    return {
+      comments: Object.fromEntries(comments),
+      delays: each('after', (value) => this.#delays(value)),
+      invoked: each('invoke', (value) => this.#invoked(value)),
+    };
+  }
+
+  /** A state and all states in it, by path. */
+  #states(
+    members: readonly Member[],
+    path: string,
+  ): readonly (readonly [string, readonly Member[]])[] {
+    const inner = members.flatMap(([key, value]) => (key === 'states' ? this.#members(value) : []));
+    return [
+      [path, members],
+      ...inner.flatMap(([name, state]) =>
+        this.#states(this.#members(state), path === '' ? name : `${path}.${name}`),
+      ),
+    ];
+  }
+
+  #delays(after: SyntaxNode): readonly string[] {
+    const others = after.getChildren('Property').flatMap((property) => {
+      const [first, expression] = syntaxChildren(property);
+      if (first?.name === 'Spread') return ['...'];
+      return first?.name === '[' ? [`[${this.#text(expression!).replaceAll(/\s+/g, ' ')}]`] : [];
+    });
+    return [...this.#members(after).map(([key]) => key), ...others];
+  }
+
+  #invoked(invoke: SyntaxNode): readonly (string | undefined)[] {
+    if (invoke.getChild('Spread') !== null) return [];
+    const all = invoke.name === 'ArrayExpression' ? invoke.getChildren('Expression') : [invoke];
+    return all.map((actor) => {
+      const [, source] = this.#members(actor).find(([key]) => key === 'src') ?? [];
+      const text = source === undefined ? '' : this.#text(source);
+      return /^[\w$.]+$/.test(text) ? text.split('.').at(-1) : undefined;
+    });
   }
 
   /** @param prefix - The path of the state, with a dot at the end. */
@@ -120,7 +154,7 @@ class SourceFile {
     if (node === undefined || depth > depthMax) return [];
     if (node.name !== 'ObjectExpression') return this.#members(this.#inside(node), depth + 1);
     return node.getChildren('Property').flatMap((property): readonly Member[] => {
-      const [key, ...rest] = partsOf(property);
+      const [key, ...rest] = syntaxChildren(property);
       if (key === undefined || key.name === '[') return [];
       if (key.name === 'Spread') return this.#members(rest.at(-1), depth + 1);
       const value = rest.at(-1) ?? this.#definitions.get(this.#text(key)) ?? key;
@@ -136,50 +170,8 @@ class SourceFile {
     return node.name === 'CallExpression' && isOfXState ? argumentsOf(node)[0] : undefined;
   }
 
-  /** The object types in `types: { events: {} as A | B }`, or in `types: {} as { events: A | B }`. */
-  #eventTypes(members: readonly Member[]): readonly SyntaxNode[] {
-    const [, types] = members.find(([key]) => key === 'types') ?? [];
-    if (types === undefined) return [];
-    const [, cast] = this.#members(types).find(([key]) => key === 'events') ?? [];
-    const declared = this.#objectTypes(types.lastChild)
-      .flatMap((type) => type.getChildren('PropertyType'))
-      .find((field) => this.#field(field).startsWith('events:'));
-    return this.#objectTypes(cast?.lastChild ?? declared?.getChild('TypeAnnotation')?.lastChild);
-  }
-
-  #objectTypes(node: SyntaxNode | null | undefined, depth = 0): readonly SyntaxNode[] {
-    if (node === null || node === undefined || depth > depthMax) return [];
-    // An interface that extends another has more fields than it shows.
-    if (node.name === 'ObjectType') return node.parent?.getChild('extends') ? [] : [node];
-    if (node.name === 'TypeName') {
-      return this.#objectTypes(this.#definitions.get(`type ${this.#text(node)}`), depth + 1);
-    }
-    const isUnion = node.name === 'UnionType' || node.name === 'ParenthesizedType';
-    return isUnion ? partsOf(node).flatMap((part) => this.#objectTypes(part, depth + 1)) : [];
-  }
-
-  #field(node: SyntaxNode): string {
-    const text = this.#text(node).replaceAll(/\/\*[^]*?\*\/|(?<=\s)\/\/.*/g, '');
-    return text
-      .replace(/^readonly /, '')
-      .replaceAll(/\s+/g, ' ')
-      .replace(/ ?: ?/, ': ')
-      .replace(/[;,]? ?$/, '');
-  }
-
-  /** The doc comment that ends just before a node, without its tags. */
-  #comment(node: SyntaxNode): string | undefined {
-    const before = this.#source.slice(0, node.from).trimEnd().replace(/\|$/, '').trimEnd();
-    if (!before.endsWith('*/')) return undefined;
-    const comment = before.slice(before.lastIndexOf('/*'));
-    if (!comment.startsWith('/**')) return undefined;
-    const text = comment
-      .slice(3, -2)
-      .replaceAll(/^[ \t]*\* ?/gm, '')
-      .replace(/(?:^|\n)\s*@[^]*/, '')
-      .replaceAll(/\{@link ([^}]*)\}/g, '`$1`')
-      .trim();
-    return text === '' ? undefined : text;
+  #comment({ from }: SyntaxNode): string | undefined {
+    return docCommentBefore(this.#source, from);
   }
 
   #callee({ firstChild }: SyntaxNode): string {
@@ -195,19 +187,18 @@ class SourceFile {
   }
 }
 
-/** Variables and types may refer to each other in a cycle. */
+/** Variables may refer to each other in a cycle. */
 const depthMax = 50;
 
-function isTypeField(field: string): boolean {
-  return field.startsWith('type:');
-}
+/** A machine that is written under one of these keys is not named after it. */
+const keysOfXState = ['src', 'entry', 'exit', 'actions'];
 
 function unquoted(text: string): string {
   return text.replace(/^(['"])(.*)\1$/s, '$2');
 }
 
 /** The children of a node, without comments. */
-function partsOf(node: SyntaxNode): readonly SyntaxNode[] {
+export function syntaxChildren(node: SyntaxNode): readonly SyntaxNode[] {
   const parts: SyntaxNode[] = [];
   for (let part = node.firstChild; part !== null; part = part.nextSibling) {
     if (!part.name.endsWith('Comment')) parts.push(part);

@@ -30,6 +30,7 @@ export async function withCharts(
   const sections = docgen.sectionsOf(page).filter((name) => /^(?:chart|tables)(?: |$)/.test(name));
   const charts = sections.length === 0 ? [] : chartsOf(sources);
   const pictures = new Map<string, string>();
+  const pathTo = (file: string) => pathFrom(dirname(path), file);
   let text = page;
   for (const section of sections) {
     const [kind = '', ...words] = section.split(' ');
@@ -38,13 +39,13 @@ export async function withCharts(
     if (chart === undefined || other !== undefined) throw unclear(section, kind, charts);
     const { machine } = chart;
     if (kind === 'tables') {
-      text = docgen.withSection(text, section, docgen.machineTables(machine, '###'));
+      text = docgen.withSection(text, section, docgen.machineTables(machine, '###', { pathTo }));
       continue;
     }
     requireDrawable(machine.outline);
     const file = `chart-${(name || machine.title).replaceAll(/[^\p{L}\p{N}_.-]+/gu, '-')}.svg`;
     pictures.set(file, (await docgen.machineSvg(machine))!);
-    const address = pathFrom(dirname(path), join(folder, file));
+    const address = pathTo(join(folder, file));
     text = docgen.withSection(
       text,
       section,

@@ -9,6 +9,7 @@ import { textOptions } from '../terminal.ts';
 import type { FileContents } from './file-contents.ts';
 import { machinesNamed, type NamedFile } from './machine-pages.ts';
 import { readFiles } from './read-files.ts';
+import { withTypes } from './read-types.ts';
 import { isFolderOrGlob, makesCharts, nothingIn, sourceFiles } from './source-files.ts';
 
 /** What the arguments of `faultline docs` stand for. */
@@ -45,7 +46,10 @@ export async function docsSources(
   const listed = folders.map(sourceFiles);
   const inFolders = new Set(listed.flatMap(({ paths }) => paths));
   const paths = new Set([...inFolders, ...single.map((name) => splitSpec(name).path)]);
-  const files = await readFiles([...paths], onProgress);
+  const files = await withTypes(
+    await readFiles([...paths], onProgress),
+    ({ path }) => !inFolders.has(path),
+  );
   const problems: string[] = [];
   const failed = new Set<string>();
   const report = (path: string, texts: readonly string[]) => {

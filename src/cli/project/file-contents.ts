@@ -21,6 +21,8 @@ export interface FoundMachine extends MachineDescription {
   readonly file: string;
   /** The line of that call, if it is known. */
   readonly line: number | undefined;
+  /** Whether it is worth asking the compiler for its types. */
+  readonly mayHaveTypes: boolean;
 }
 
 /** A protocol of a project. */
@@ -31,5 +33,5 @@ export interface FoundProtocol {
   readonly title: string;
   readonly exports: readonly string[];
   /** The chart of each role and monitor, by name. */
-  readonly charts: readonly (readonly [name: string, chart: MachineDescription])[];
+  readonly charts: readonly (readonly [name: string, chart: FoundMachine])[];
 }

@@ -84,7 +84,12 @@ export function pagesOfFiles(
 }
 
 function originOf({ file, access, name, spec }: ProjectMachine, folder: string) {
-  return { source: pathFrom(folder, file), madeBy: access === 'made' ? name : undefined, spec };
+  return {
+    source: pathFrom(folder, file),
+    pathTo: (other: string) => pathFrom(folder, other),
+    madeBy: access === 'made' ? name : undefined,
+    spec,
+  };
 }
 
 /** The path of a file in a link on a page. */

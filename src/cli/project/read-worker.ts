@@ -11,13 +11,14 @@ import { chartOutline } from '../../engine/statechart/chart-outline.ts';
 import { onNewMachines } from '../../engine/statechart/new-machines.ts';
 import { describeMachines, type MachineIdentity } from '../../machine/description.ts';
 import { machineFromConfig } from '../../machine/json.ts';
+import { madeUpArguments } from '../../machine/made-machine.ts';
 import { modelOf } from '../../protocol/model.ts';
 import { declarationStack, type Protocol } from '../../protocol/protocol.ts';
 import { monitorChart } from '../../report/chart/graph.ts';
 import { decodeText } from '../../report/decode-text.ts';
 import { plainPalette } from '../../report/text-layout.ts';
 import { failureText } from '../failure.ts';
-import type { Exports } from '../load/import-file.ts';
+import { mayDeclareTypes, type Exports } from '../load/import-file.ts';
 import { settleErrors } from '../load/interference.ts';
 import {
   hiddenIn,
@@ -29,6 +30,7 @@ import {
 import { importExports } from '../load/specs.ts';
 import { endAtOnce } from '../options/options.ts';
 import { writtenMachines, type WrittenMachine } from './author-notes.ts';
+import { importedCodeReader } from './code-reader.ts';
 import type { FileContents, FoundMachine, FoundProtocol } from './file-contents.ts';
 
 interface Place {
@@ -40,6 +42,8 @@ interface Place {
 const made = new Map<object, { readonly machine: Machine; readonly stack: readonly Place[] }>();
 /** The configurations of those that were made while the file was loaded, and so with real arguments. */
 const madeByFiles = new Set<object>();
+/** The configurations of those that a function has returned. */
+const returned = new Set<object>();
 const sources = new Map<string, readonly WrittenMachine[]>();
 const path = process.argv[2]!;
 const file = resolve(path);
@@ -58,6 +62,7 @@ async function read(): Promise<FileContents> {
   for (const config of made.keys()) madeByFiles.add(config);
   const offered = offeredBy(exports, path);
   settleErrors(true);
+  for (const { machine } of offered.machines) returned.add(machine.config);
   const candidates = candidatesIn(offered.machines, exports);
   const lines = new Set(candidates.map(({ machine }) => lineOf(machine)));
   // The functions of a protocol's file make its charts, for one choice of parameters or another.
@@ -69,7 +74,7 @@ async function read(): Promise<FileContents> {
   for (const { machine, access, name } of candidates) {
     try {
       requireRunnable(machine, name ?? machine.id, path);
-      const [own, ...children] = described(machine, name);
+      const [own, ...children] = described(machine, name, failure !== undefined);
       const names = Object.keys(exports).filter((one) => exports[one] === machine);
       const exported = access === 'made' ? [name] : names;
       if (!machines.has(own!.key)) machines.set(own!.key, { ...own!, access, exports: exported });
@@ -140,8 +145,23 @@ async function loaded(): Promise<{ readonly exports: Exports; readonly failure?:
   }
 }
 
-/** A machine, and those that it runs. */
-function described(first: Machine, exported: string | undefined): readonly FoundMachine[] {
+/** Whether a machine comes from a call of a function with made-up arguments. */
+function isMadeUp(machine: Machine): boolean {
+  if (madeByFiles.has(machine.config)) return false;
+  // Nothing records the arguments of a function that has failed after it made its machine.
+  return madeUpArguments(machine) !== undefined || !returned.has(machine.config);
+}
+
+/**
+ * A machine, and those that it runs.
+ *
+ * @param lacksVariables - Whether the file was loaded with made-up environment variables.
+ */
+function described(
+  first: Machine,
+  exported: string | undefined,
+  lacksVariables = false,
+): readonly FoundMachine[] {
   const found = new Map<string, Pick<FoundMachine, 'name' | 'file' | 'line'>>();
   const identify = (machine: Machine, actor: string | undefined): MachineIdentity => {
     const origin = originOf(machine);
@@ -157,11 +177,22 @@ function described(first: Machine, exported: string | undefined): readonly Found
         origin === undefined);
     const key = `${from}:${origin?.line} ${chartName(chartOutline(machine))}`;
     found.set(key, { name, file: from, line: origin?.line });
-    return { key, title: hasId ? String(machine.id) : name, notes: written?.notes };
+    return {
+      key,
+      title: hasId ? String(machine.id) : name,
+      notes: written?.notes,
+      isMadeUp: origin !== undefined && (lacksVariables || isMadeUp(machine)),
+    };
   };
-  return describeMachines(first, identify).map((description) => {
-    return { ...description, ...found.get(description.key)!, access: 'imported', exports: [] };
-  });
+  const mayHaveTypes = mayDeclareTypes();
+  return describeMachines(first, identify, importedCodeReader).map((description) => ({
+    ...description,
+    ...found.get(description.key)!,
+    access: 'imported',
+    exports: [],
+    mayHaveTypes,
+    types: mayHaveTypes ? undefined : { whyUnknown: 'the machine has no `types`' },
+  }));
 }
 
 function foundProtocol(protocol: Protocol, exports: Exports): FoundProtocol {

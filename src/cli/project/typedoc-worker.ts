@@ -6,6 +6,7 @@ import type { MachineDescription } from '../../machine/description.ts';
 import { attemptText, reportAttempts } from '../load/guard.ts';
 import { writeOut } from '../terminal.ts';
 import { readFiles } from './read-files.ts';
+import { withTypes } from './read-types.ts';
 
 /** What the page of an export shows: Markdown, and the absolute paths of pictures. */
 export type ShownPart = string | { readonly picture: string; readonly alt: string };
@@ -44,7 +45,8 @@ async function partsOf(machine: MachineDescription, level: string): Promise<read
 // TypeDoc can be set to fail on warnings, and these are none: the charts are drawn.
 reportAttempts((attempt) => writeOut(attemptText(attempt), process.stderr));
 const shown: ShownFile[] = [];
-for (const { path, machines, protocols, problems } of await readFiles(paths)) {
+const files = await withTypes(await readFiles(paths), () => true);
+for (const { path, machines, protocols, problems } of files) {
   const charts: ShownChart[] = [];
   for (const machine of machines) {
     const { exports, file } = machine;

@@ -322,12 +322,14 @@ export function effectText(effect: unknown, read: ReadCode): string {
 }
 
 /** Describes an effect on another actor. */
-function actorEffectText({ type = '', to, event, src, actorRef }: BuiltIn, read: ReadCode): string {
+function actorEffectText({ type = '', to, event, src, id, actorRef }: BuiltIn, read: ReadCode): string {
   switch (type) {
     case actionTypes.sendTo:
       return sendText(to, event, read);
-    case actionTypes.spawnChild:
-      return words('spawn', typeof src === 'string' ? src : chartIdOf(src));
+    case actionTypes.spawnChild: {
+      const name = typeof src === 'string' ? src : chartIdOf(src);
+      return words('spawn', name === unnamed ? textOf(id, read) : name);
+    }
     case actionTypes.stopChild:
       return words('stop', actorName(actorRef, read));
     default:
@@ -385,13 +387,16 @@ function functionText(code: unknown, read: ReadCode): string {
   // JavaScript names an inline function after its key.
   if (!keysOfCode.has(name)) return name;
   const text = codeOf(code, read)?.text ?? '';
-  return text === '' ? 'a function' : text;
+  return text === '' ? inlineFunction : text;
 }
+
+/** What an outline calls a function that has no name, where it doesn't have its code. */
+export const inlineFunction = 'a function';
 
 const keysOfCode = new Set(['', 'actions', 'entry', 'exit', 'guard']);
 
 /** Whether an effect starts or stops the timer of an `after`. */
-function isTimerEffect(effect: unknown): boolean {
+export function isTimerEffect(effect: unknown): boolean {
   if (typeof effect !== 'function') return false;
   const { id, sendId } = effect as unknown as BuiltIn;
   return isAfter(id) || isAfter(sendId);
