@@ -154,7 +154,10 @@ function spawnedIn(code: object, findLogic: FindLogic) {
     // Node's own `spawn` starts a program.
     const isLogic = typeof source === 'object' && source !== null && 'transition' in source;
     // The bundler names a default export after its file: `cabin_default`.
-    const name = variable?.split('.').at(-1)?.replace(/_default\d*$/, '');
+    const name = variable
+      ?.split('.')
+      .at(-1)
+      ?.replace(/_default\d*$/, '');
     return isLogic ? [{ source, name }] : [];
   });
 }

@@ -49,7 +49,8 @@ export function describeCode(
     const isNamed = (code === value || kind === 'guard') && guardText(code) !== inlineFunction;
     return isNamed || (label.includes(body.text) && !isAssignment) ? [] : [body];
   });
-  return { label: label === inlineFunction && hidden.length > 0 ? '' : label, hidden };
+  const saysNothing = label === inlineFunction || label === '';
+  return { label: !saysNothing ? label : hidden.length > 0 ? '' : inlineFunction, hidden };
 }
 
 /** The keys under which XState keeps the author's functions in its own guards and actions. */

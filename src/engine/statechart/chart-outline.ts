@@ -322,7 +322,10 @@ export function effectText(effect: unknown, read: ReadCode): string {
 }
 
 /** Describes an effect on another actor. */
-function actorEffectText({ type = '', to, event, src, id, actorRef }: BuiltIn, read: ReadCode): string {
+function actorEffectText(
+  { type = '', to, event, src, id, actorRef }: BuiltIn,
+  read: ReadCode,
+): string {
   switch (type) {
     case actionTypes.sendTo:
       return sendText(to, event, read);
