@@ -93,6 +93,8 @@ function importedName(specifier: ImportDeclaration['specifiers'][number]): strin
 export interface LoadedPart extends Unloaded {
   /** Whether all of the file has run, with examples for environment variables. */
   readonly lacksOnlyVariables: boolean;
+  /** Whether any environment variable has got an example. */
+  readonly lacksVariables: boolean;
 }
 
 /** What a bundle from {@link withEachStatementTried} calls while it loads. */
@@ -175,6 +177,7 @@ export class PartialLoad {
       names: this.#names,
       reasons: [...new Set([...assumed, ...reasons, ...browser])],
       lacksOnlyVariables: reasons.length + browser.length === 0 && examples.length > 0,
+      lacksVariables: examples.length > 0,
     };
   }
 }

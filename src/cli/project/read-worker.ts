@@ -20,10 +20,11 @@ import { plainPalette } from '../../report/text-layout.ts';
 import { failureText } from '../failure.ts';
 import { mayDeclareTypes, type Exports } from '../load/import-file.ts';
 import { settleErrors } from '../load/interference.ts';
+import type { LoadedPart } from '../load/partial-load.ts';
 import {
   hiddenIn,
   offeredBy,
-  requireRunnable,
+  requireRunnable, unloadedExport,
   type Machine,
   type OfferedMachine,
 } from '../load/spec-exports.ts';
@@ -71,10 +72,11 @@ async function read(): Promise<FileContents> {
     .map(({ line }) => (failure === undefined ? notMade(line) : problemOf(failure)));
   const machines = new Map<string, FoundMachine>();
   const others: FoundMachine[] = [];
+  const unloaded = exports[unloadedExport] as LoadedPart | undefined;
   for (const { machine, access, name } of candidates) {
     try {
       requireRunnable(machine, name ?? machine.id, path);
-      const [own, ...children] = described(machine, name, failure !== undefined);
+      const [own, ...children] = described(machine, name, unloaded?.lacksVariables);
       const names = Object.keys(exports).filter((one) => exports[one] === machine);
       const exported = access === 'made' ? [name] : names;
       if (!machines.has(own!.key)) machines.set(own!.key, { ...own!, access, exports: exported });
