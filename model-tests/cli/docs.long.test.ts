@@ -382,7 +382,9 @@ describe('faultline docs for a single machine', () => {
       `{ invoke: { src: createMachine({ id: 'child', initial: 'a', states: { a: {} } }) } }`,
     );
     expect(code).toBe(0);
-    expect(text).toContain('| [`child`](#chart-parent.child) | machine | invoked by the whole machine |');
+    expect(text).toContain(
+      '| [`child`](#chart-parent.child) | machine | invoked by the whole machine |',
+    );
     expect(text).toContain(
       '<a id="chart-parent.child"></a>\n\n## `child`\n\n![The statechart of child](parent/chart-parent.child.svg)',
     );

@@ -24,7 +24,8 @@ import type { LoadedPart } from '../load/partial-load.ts';
 import {
   hiddenIn,
   offeredBy,
-  requireRunnable, unloadedExport,
+  requireRunnable,
+  unloadedExport,
   type Machine,
   type OfferedMachine,
 } from '../load/spec-exports.ts';

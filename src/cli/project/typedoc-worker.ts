@@ -45,14 +45,17 @@ async function partsOf(machine: MachineDescription, level: string): Promise<read
 // TypeDoc can be set to fail on warnings, and these are none: the charts are drawn.
 reportAttempts((attempt) => writeOut(attemptText(attempt), process.stderr));
 const shown: ShownFile[] = [];
+/** Several files may export one machine. */
+const drawn = new Map<string, readonly ShownPart[]>();
 const files = await withTypes(await readFiles(paths), () => true);
 for (const { path, machines, protocols, problems } of files) {
   const charts: ShownChart[] = [];
   for (const machine of machines) {
-    const { exports, file } = machine;
+    const { key, exports, file } = machine;
     const line = file === resolve(path) ? machine.line : undefined;
     if (exports.length === 0 && line === undefined) continue;
-    charts.push({ exports, line, parts: await partsOf(machine, '##') });
+    if (!drawn.has(key)) drawn.set(key, await partsOf(machine, '##'));
+    charts.push({ exports, line, parts: drawn.get(key)! });
   }
   for (const protocol of protocols) {
     const parts: ShownPart[] = [];

@@ -356,7 +356,7 @@ function codeOf(code: unknown, read: ReadCode): CodeText | undefined {
 function sendText(to: unknown, event: unknown, read: ReadCode): string {
   const receiver = actorName(to, read);
   const name = eventName(event, read);
-  if (receiver === undefined) return words('send', name);
+  if (receiver === undefined || receiver === '') return words('send', name);
   return name === 'event' ? `forward to ${receiver}` : words('send', name, 'to', receiver);
 }
 
