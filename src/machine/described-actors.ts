@@ -12,7 +12,7 @@ import {
 } from '../engine/statechart/function-source.ts';
 import { partsOf } from '../engine/statechart/parts.ts';
 import { actionTypes, isMachine } from '../engine/statechart/xstate.ts';
-import { functionsIn } from './inline-code.ts';
+import { listInlineFunctions } from './inline-code.ts';
 import { groupedBy } from './transitions.ts';
 
 /** An actor that a machine invokes, spawns, or only names. */
@@ -86,7 +86,7 @@ export function describeActors(
     const { type, src, id, systemId } = Object(action) as Declared;
     const given = [id, systemId].find((text) => typeof text === 'string');
     if (type === actionTypes.spawnChild) spawns.set(action, use(src, given ?? place));
-    for (const code of functionsIn(action)) {
+    for (const code of listInlineFunctions(action)) {
       const spawned = spawnedIn(code, findLogic);
       inCode.push(...spawned.map(({ source, name }) => use(source, name ?? place)));
     }

@@ -33,7 +33,7 @@ export function describeCode(
   value: unknown,
   find: FindWritten,
 ): CodePart {
-  const written = new Map(functionsIn(value).map((code) => [code, find(code)]));
+  const written = new Map(listInlineFunctions(value).map((code) => [code, find(code)]));
   const read: typeof codeText = (code) => {
     const { text = '', isExpression = false } = written.get(code) ?? {};
     const isShown = isExpression && text.length <= expressionLengthMax;
@@ -58,16 +58,16 @@ const keysOfFunctions =
   'assignment collect event to actorRef sendId value input id delay guards params';
 
 /** The author's functions in a guard or an action, in order. */
-export function functionsIn(value: unknown): readonly object[] {
+export function listInlineFunctions(value: unknown): readonly object[] {
   if (typeof value !== 'function' && !isPlainObject(value)) return [];
   const isOwn = typeof value === 'function' && !('resolve' in value) && !('check' in value);
   // The code of `send` and `reply` is ours, and tells the reader nothing.
   if (isOwn) return expressionsOf(value) === undefined ? [value] : [];
   return keysOfFunctions.split(' ').flatMap((key) => {
     const part = (value as Readonly<Record<string, unknown>>)[key];
-    if (Array.isArray(part)) return key === 'guards' ? part.flatMap(functionsIn) : [];
+    if (Array.isArray(part)) return key === 'guards' ? part.flatMap(listInlineFunctions) : [];
     const parts = isPlainObject(part) ? Object.values(part) : [part];
-    return parts.filter((inner) => typeof inner === 'function').flatMap(functionsIn);
+    return parts.filter((inner) => typeof inner === 'function').flatMap(listInlineFunctions);
   });
 }
 
