@@ -276,6 +276,12 @@ export const zookeeperFollowers = defineProtocol({
       },
     ),
 
+    canFlush: reachable('the reply to a sync is queued behind a transaction', (view) =>
+      view
+        .inFlight('flushed')
+        .some((flushed) => view.inFlight('commit').some(({ to }) => to === flushed.to)),
+    ),
+
     canReadStale: reachable(
       'a client is about to read old data',
       (view) =>
@@ -305,12 +311,6 @@ export const zookeeperFollowers = defineProtocol({
       'a server refuses a client that has seen newer transactions than the server',
       (view) => view.inFlight('refused').length > 0,
       { source: 'Hunt et al. 2010, §4.4' },
-    ),
-
-    canFlush: reachable('the reply to a sync is queued behind a transaction', (view) =>
-      view
-        .inFlight('flushed')
-        .some((flushed) => view.inFlight('commit').some(({ to }) => to === flushed.to)),
     ),
   }),
   monitors,

@@ -84,7 +84,7 @@ export async function makeFigures(
       const found = firstGoodRun(protocol, study, replayed);
       if (found === undefined) return undefined;
       const shown = traceFigure(found.trace, found.property, { file: 'good-run', keep });
-      return joined(`In this run nothing fails, and ${plain(found.property.says)}:`, shown);
+      return joined(`A run that goes well. At its end, ${plain(found.property.says)}:`, shown);
     },
     way: (check, property) =>
       first?.check === check && first.property === property

@@ -144,6 +144,8 @@ export interface Spacetime {
   readonly body: { readonly top: number; readonly bottom: number };
   /** Whether this is one page of several. What leads beyond `body` is then cut off there. */
   readonly isPage?: true;
+  /** Whether the trace shows that something can happen, and no violation. */
+  readonly isWitness?: true;
   readonly rows: readonly StepRow[];
   readonly happenings: readonly Happening[];
   readonly arrows: readonly MessageArrow[];

@@ -39,9 +39,10 @@ export function illustrateStep(step: TakenStep, plain: StepWords): StepWords {
   const changed = data.filter((text) => action.kind === 'restart' || !known.includes(text));
   const state =
     action.kind === 'crash' || after[0]!.state === before[0]!.state ? '' : after[0]!.state;
+  const hasLook = Object.keys(step.looks.processes[action.process] ?? {}).length > 0;
   const hasData = known.length + data.length > 0;
   return {
-    label: action.kind === 'deliver' && hasData ? withNames(messageText(step), step.looks) : label,
+    label: action.kind === 'deliver' && hasLook ? withNames(messageText(step), step.looks) : label,
     chips: [
       ...(state === '' ? [] : [{ kind: 'state' as const, full: state }]),
       ...(hasData

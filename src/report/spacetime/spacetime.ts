@@ -100,6 +100,7 @@ function framed(plan: DiagramPlan): Spacetime {
     ...placed,
     width,
     heading,
+    ...(heading.some(({ kind }) => kind === 'witnessed') && { isWitness: true as const }),
     gap,
     numbersRight,
     ...diagramFoot(placed, { bottom: placed.body.bottom, width }),

@@ -156,12 +156,13 @@ function bandElements({ kind, x, y, width, height, back }: Band): readonly SvgEl
   ];
 }
 
-function rowElements(row: StepRow, { numbersRight, width }: Spacetime): readonly SvgElement[] {
+function rowElements(row: StepRow, diagram: Spacetime): readonly SvgElement[] {
+  const { numbersRight, width, isWitness = false } = diagram;
   const { step, until, top, bottom, y, isShown, isInCycle } = row;
   if (step === undefined) return [];
   const box = { x: 8, y: top, width: width - 16, height: bottom - top };
   return [
-    ...(isShown ? [element('rect', { class: 'shown', ...box })] : []),
+    ...(isShown ? [element('rect', { class: isWitness ? 'shown good' : 'shown', ...box })] : []),
     ...(isInCycle
       ? [element('circle', { class: 'round', cx: numbersRight - 9, cy: y, r: 10 })]
       : []),
