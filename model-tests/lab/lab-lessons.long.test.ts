@@ -204,6 +204,57 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
     await page.locator('.stage-count', { hasText: '3 of' }).waitFor();
   });
 
+  it.each([1280, 390])(
+    'say which move made a task hopeless, and solve it by hints alone, %i pixels wide',
+    async (width) => {
+      const page = await opened('#two-phase-commit?n=two-phase-commit-blocks.0');
+      await page.setViewportSize({ width, height: 800 });
+      const [notice, hint] = [
+        page.locator('.hopeless'),
+        page.getByRole('button', { name: 'Hint' }),
+      ];
+      await page.locator('.action').first().click();
+      await take(page, 'deliver prepare coordinator → participant1');
+      await page.locator('.action', { hasText: 'bank A votes no' }).click();
+      await notice.waitFor();
+      expect(await notice.textContent()).toContain('Step 3 decided it: bank A votes no.');
+      await expect.poll(() => isSeen(page, '.hopeless')).toBe(true);
+      expect(await faultsIn(page, { within: '.move' })).toEqual([]);
+      await notice.getByRole('button', { name: 'Take it back' }).click();
+      expect(await page.locator('.place').textContent()).toBe('step 2 of 3');
+      const askForHint = async () => {
+        await hint.click();
+        return page.locator('.go-on').count();
+      };
+      await expect.poll(askForHint).toBe(1);
+    },
+  );
+
+  it('play in a frame only while it is in view, and never scroll the page around it', async () => {
+    const page = await opened(catalog);
+    await page.setContent(
+      `<iframe src="${server.address}#raft?n=two-leaders&v=stage" width="800" height="600"></iframe>
+       <div style="height: 5000px"></div>`,
+    );
+    const frame = page.frameLocator('iframe');
+    await frame.locator('#run').click();
+    await page.evaluate('scrollTo(0, 3000)');
+    await page.waitForTimeout(500);
+    const place = await frame.locator('.place').textContent();
+    // The first sentence is read within this time.
+    await page.waitForTimeout(5000);
+    expect(await frame.locator('.place').textContent()).toBe(place);
+    await page.evaluate('scrollTo(0, 0)');
+    await frame.locator('.place', { hasNotText: place ?? '' }).waitFor();
+    await page.evaluate('scrollTo(0, 3000)');
+    const tellOn = async () => {
+      await frame.getByRole('button', { name: 'Next' }).dispatchEvent('click');
+      return frame.locator('.reached').count();
+    };
+    await expect.poll(tellOn).toBe(1);
+    expect(await page.evaluate('scrollY')).toBe(3000);
+  });
+
   it('list no actions beside a question, and keep their effects secret in the whole lab', async () => {
     const page = await opened('#ping-pong?n=state-action-trace.1');
     expect(await page.locator('.action').count()).toBe(0);

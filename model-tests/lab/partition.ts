@@ -21,7 +21,7 @@ export function testPartition(): void {
     expect(await page.locator(`${way} desc`).textContent()).toContain(
       'coordinator | participant1 participant2',
     );
-    expect(await says.textContent()).toBe('The network cannot be partitioned now.');
+    expect(await says.textContent()).toBe('');
     // In the diagram, the partition is drawn between two lanes and covers neither.
     const strip = await page.locator('#spacetime .drawn .cut rect').boundingBox();
     expect(strip?.width).toBeLessThan(20);

@@ -31,6 +31,25 @@ export function testSimple(): void {
       );
     });
 
+    it('starts Raft at once, splits it by a button on a phone, and keeps its No for more servers', async () => {
+      const page = await opened('#raft', { viewport: { width: 390, height: 844 } }, 'tabs');
+      const moves = page.locator('.moves');
+      await page.locator('#network .process.solid').waitFor();
+      await page.getByRole('button', { name: 'Stop' }).click();
+      const leader = /(server\d) elected/.exec((await page.locator('.marks').textContent()) ?? '');
+      await moves.getByRole('button', { name: 'Split' }).click();
+      await page.locator('.sentence', { hasText: leader?.[1] ?? 'no leader' }).waitFor();
+      await page.locator('#network .wall').first().waitFor({ state: 'attached' });
+      await moves.getByRole('button', { name: 'Heal' }).click();
+      await page.locator('#network .process').first().click();
+      await page.locator('.process-card').getByRole('button', { name: 'Cut off' }).click();
+      await moves.getByRole('button', { name: 'Heal' }).waitFor();
+      await page.goto(page.url().replace(/#.*/, '#raft'));
+      await page.locator('#count').selectOption('5');
+      await page.locator('.headline', { hasText: 'No, with 3 servers.' }).waitFor();
+      expect(await page.locator('.checked').textContent()).toContain('Not known yet for 5 servers');
+    });
+
     it('lets time pass while the reader delays a message, crashes the leader and builds a wall', async () => {
       const page = await openedAnew('#raft');
       const network = page.locator('#network');

@@ -1,12 +1,25 @@
+import { enabledHere } from '../traces/simulation/run.ts';
 import { listenToKeys } from './commands/keyboard.ts';
 import { followRun } from './commands/live-run.ts';
 import { followFile } from './commands/new-version.ts';
-import { playBeats } from './commands/player.ts';
+import { openAddress } from './commands/open.ts';
+import { passTime } from './commands/pass-time.ts';
+import { playBeats, playing } from './commands/player.ts';
 import { open } from './state/lab.ts';
+import { isSimple, prefersNoMotion } from './state/layout.ts';
 import { labView, specs } from './state/page.ts';
 import { LabPage } from './views/lab-page.tsx';
 
-export { openAddress, openTraceFile } from './commands/open.ts';
+export { openTraceFile } from './commands/open.ts';
+
+/** Opens the page that an address stands for. A bundled protocol that starts with timers runs at once. */
+export async function openPage(hash: string): Promise<void> {
+  await openAddress(hash);
+  const shown = open.value;
+  if (shown?.entry.opening === undefined || hash !== `#${shown.entry.name}`) return;
+  const hasTimer = enabledHere(shown).some(({ action }) => action.kind === 'timeout');
+  if (hasTimer && isSimple.value && !prefersNoMotion.value && playing.value === 'no') passTime();
+}
 
 // The part of the lab that plays protocols. The front page does not load it.
 labView.value = LabPage;

@@ -32,8 +32,8 @@ async function showAddress(): Promise<void> {
       pageState.value = pageWithout(location.hash);
       return;
     }
-    const { openAddress } = await import('./lab.ts');
-    await openAddress(location.hash);
+    const { openPage } = await import('./lab.ts');
+    await openPage(location.hash);
   } catch (error) {
     pageState.value = { kind: 'failed', problem: problemOf(error) };
   }

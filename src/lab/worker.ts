@@ -1,16 +1,17 @@
 import { SpecError } from '../engine/verdict/trace.ts';
 import type { CheckProgress } from '../engine/verdict/verdict.ts';
-import type { Protocol } from '../protocol/protocol.ts';
+import { adviseOnTask, type Advice, type TutoredTask } from '../lessons/tutor.ts';
 import { modelFor, settingsFor } from '../traces/files/link.ts';
 import { traceToJson } from '../traces/files/trace-file.ts';
 import { nearestViolation } from '../traces/simulation/nearest-violation.ts';
-import { begin, traceOf } from '../traces/simulation/run.ts';
+import { begin, selectedNode, traceOf } from '../traces/simulation/run.ts';
 import { follow } from '../traces/simulation/script.ts';
 import { shortenTrace } from '../traces/simulation/shorten.ts';
+import type { Step } from '../traces/simulation/step.ts';
 import { ModelStepper } from '../traces/simulation/stepper.ts';
 import { checkModel, findAnswer } from './answer.ts';
 import { exploreModel } from './explore.ts';
-import { loadSpec } from './state/spec-files.ts';
+import { loadSpec, type LoadedSpec } from './state/spec-files.ts';
 import { faultBudgetText } from './state/what-goes-wrong.ts';
 import type {
   CheckNews,
@@ -25,6 +26,8 @@ import type {
 const progressEveryMs = 100;
 /** Hints explore fewer states than checks, because the reader is waiting. */
 const hintStatesMax = 50_000;
+/** After this many milliseconds, a hint does without a shortest solution, and the search for one ends. */
+const [firstAdviceMs, adviceMs] = [2000, 20_000];
 // XState builds charts recursively, so the line of the user's file is deep in the stack.
 Object.assign(Error, { stackTraceLimit: 50 });
 
@@ -42,7 +45,7 @@ self.addEventListener('message', ({ data: order }: MessageEvent<Order | Continue
     return;
   }
   void loadSpec(order.module, order.protocol)
-    .then(({ protocol }) => resultOf(protocol, order))
+    .then((loaded) => resultOf(loaded, order))
     .then(tell, (error: unknown) => {
       const trace =
         error instanceof SpecError ? traceToJson(error.trace, order.settings) : undefined;
@@ -51,8 +54,14 @@ self.addEventListener('message', ({ data: order }: MessageEvent<Order | Continue
     });
 });
 
-async function resultOf(protocol: Protocol, order: Order): Promise<CheckNews | GraphNews> {
+async function resultOf(
+  { protocol, lessons }: LoadedSpec,
+  order: Order,
+): Promise<CheckNews | GraphNews> {
   const { settings } = order;
+  const runTo = ({ initial, choices }: Extract<WorkerTask, { from: unknown }>['from']) =>
+    follow(begin(new ModelStepper(modelFor(protocol, settings)), initial), { steps: choices })
+      .session;
   switch (order.kind) {
     case 'graph': {
       const explored = exploreModel(protocol, order, (counters) => {
@@ -81,15 +90,33 @@ async function resultOf(protocol: Protocol, order: Order): Promise<CheckNews | G
         hint: nearestViolation(modelFor(protocol, settings), order.from, options),
       };
     }
+    case 'advice': {
+      const lesson = lessons.find(({ id }) => id === order.lesson)!;
+      const advice = advise({ ...order, lesson }, selectedNode(runTo(order.from)));
+      return { kind: 'advice', advice };
+    }
     case 'shorten': {
-      const start = begin(new ModelStepper(modelFor(protocol, settings)), order.from.initial);
-      const trace = traceOf(follow(start, { steps: order.from.choices }).session);
+      const trace = traceOf(runTo(order.from));
       return {
         kind: 'shortened',
         trace: traceToJson(shortenTrace(trace, order.property), settings),
       };
     }
   }
+}
+
+/** Searches for a solution of a task. If that takes long, the page gets the way along the author's solution first. */
+function advise(task: TutoredTask, step: Step): Advice {
+  const startedAt = performance.now();
+  let isTold = false;
+  return adviseOnTask(task, step, (states) => {
+    const elapsedMs = performance.now() - startedAt;
+    if (!isTold && elapsedMs > firstAdviceMs) {
+      isTold = true;
+      tell({ kind: 'first advice', advice: adviseOnTask(task, step, () => true) });
+    }
+    return states > hintStatesMax || elapsedMs > adviceMs;
+  });
 }
 
 /** Whether it is time to report the progress again. */

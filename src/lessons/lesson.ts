@@ -63,7 +63,7 @@ interface AnyStage {
   readonly keeps?: readonly string[];
   /** In a lesson with a `diagram`, the step, from 1, that is picked until the learner picks another. By default, the latest. With 0, nothing is shaded until then. */
   readonly picks?: number;
-  /** Whether `because` tells of harm or of a protocol that is stuck, so that the end must not look like a success. */
+  /** Whether `because` tells of harm or of a protocol that is stuck, so that its plate is not green. */
   readonly endsBadly?: boolean;
   /** Replaces the `looks` of the lesson from this stage on, for example to show a badge once it has been explained. */
   readonly looks?: Readonly<Record<string, LessonLook<View>>>;

@@ -1,7 +1,7 @@
 import { linkIn, modelFor, settingsFor, type Settings } from '../../traces/files/link.ts';
 import { openLink } from '../../traces/files/trace-link.ts';
 import { tipOf } from '../../traces/simulation/run.ts';
-import { isSameModel } from '../session/faults.ts';
+import { isSameModel, processCounts } from '../session/faults.ts';
 import { playOf } from '../session/play.ts';
 import {
   checking,
@@ -14,7 +14,7 @@ import {
 } from '../state/lab.ts';
 import { reveal } from '../state/layout.ts';
 import { announcement, type Offer } from '../state/page.ts';
-import { faultBudgetText, headlineOf, worstFound } from '../state/what-goes-wrong.ts';
+import { amountText, faultBudgetText, headlineOf, worstFound } from '../state/what-goes-wrong.ts';
 import {
   searchOptions,
   usualSearch,
@@ -88,6 +88,31 @@ export function verdictFor(shown: OpenModel): ShownAnswer | undefined {
   const note = `This check${isSmaller ? ` of the size “${size}”` : ''} was recorded, and Faultline’s tests repeat it.`;
   const repeat = () => lookForAnswer(usualSearch.statesMax, recorded);
   return { ...withWatch(shown, headline), line, details: [...headline.details, note], repeat };
+}
+
+/**
+ * The answer to show while that of a model is not known. If the reader has only added processes to a bundled protocol, it
+ * is the recorded No, which names its size.
+ */
+export function withRecordedNo(shown: OpenModel, unknown: ShownAnswer): ShownAnswer {
+  const { entry, model, settings } = shown;
+  const { headline, size } = entry.opening ?? {};
+  const count = unknown.word === 'Not known yet' && headline?.word === 'No' && processCounts(model);
+  if (!count) return unknown;
+  const { name, now } = count;
+  const checked = modelFor(model.protocol, settingsFor(entry.name, size)).parameters[name];
+  if (typeof checked !== 'number' || checked >= now) return unknown;
+  const smaller = { ...settings, parameters: { ...settings.parameters, [name]: String(checked) } };
+  const recorded = verdictFor({ ...shown, model: modelFor(model.protocol, smaller) });
+  if (recorded === undefined) return unknown;
+  return {
+    ...unknown,
+    word: 'No',
+    scope: `with ${amountText(name, checked)}`,
+    claim: recorded.claim,
+    line: `Not known yet for ${amountText(name, now)}. ${unknown.line}`,
+    details: [...unknown.details, ...recorded.details],
+  };
 }
 
 /** Starts a quick check of a model that has no answer yet. Returns a function that ends the search for its answer. */

@@ -38,7 +38,7 @@ export function askWorker(
   };
   const receive = (news: CheckNews) => {
     if (isOver) return;
-    if (news.kind !== 'progress' && news.kind !== 'looking') end();
+    if (!['progress', 'looking', 'first advice'].includes(news.kind)) end();
     tell(news, () => worker.postMessage('continue' satisfies ContinueOrder));
   };
   worker.addEventListener('message', ({ data }: MessageEvent<CheckNews>) => receive(data));

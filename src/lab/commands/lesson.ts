@@ -15,6 +15,7 @@ import {
   type Refutation,
   type StoryPart,
 } from '../../lessons/lesson.ts';
+import { actionSentence } from '../../report/step-words.ts';
 import { withNames } from '../../report/network/process-look.ts';
 import { inWordsOf } from '../../lessons/lesson-looks.ts';
 import {
@@ -28,21 +29,23 @@ import {
   settingsOfStage,
   type LessonLink,
 } from '../session/lessons.ts';
+import { shortNames } from '../session/wording.ts';
 import { recordWork } from '../state/homework.ts';
 import { currentPlace, lessonPlace, open, type LessonPlace } from '../state/lab.ts';
-import { hidden, isFigure, isGuided, isSimple, showOnly } from '../state/layout.ts';
+import { hidden, isFigure, isGuided, isInView, isSimple, showOnly } from '../state/layout.ts';
 import { doneLessons, notices, rememberLessons, sitePath, specs } from '../state/page.ts';
+import { isAllowedMove } from '../state/task.ts';
 import { show, showPlay, writeAddress } from './open.ts';
 import { playing, playSteps, stopPlaying } from './player.ts';
 import { goTo, shownOrder } from './steps.ts';
 import { inOtherModel } from '../session/play.ts';
 import { unusedMessages } from '../../report/network/network-step.ts';
 import { isFault } from '../../engine/system/action.ts';
-import { begin, branchOf, select, selectedNode } from '../../traces/simulation/run.ts';
+import { begin, branchOf, enabledHere, select, selectedNode } from '../../traces/simulation/run.ts';
 import { fitsLabel, follow } from '../../traces/simulation/script.ts';
 import type { Step } from '../../traces/simulation/step.ts';
 import { memoizeLast } from '../../traces/simulation/memoize-last.ts';
-import type { ModelStepper } from '../../traces/simulation/stepper.ts';
+import type { Enabled, ModelStepper } from '../../traces/simulation/stepper.ts';
 
 /** The labels of the steps from the initial state to the selected one. */
 const labelsHere = computed(() => {
@@ -157,17 +160,32 @@ export const listedChoices = computed<readonly number[]>(() => {
   if (shown === undefined || hasNoActions.value) return [];
   const order = shownOrder(shown);
   if (!isGuided.value && !isSimple.value) return order;
-  const { enabled, stepper } = selectedNode(shown.session);
+  const step = selectedNode(shown.session);
+  const { enabled, stepper } = step;
   const [place, stage] = [lessonPlace.value, stageNow.value];
   const left = place && leftovers(place, stepper);
   const hasFailures = !isGuided.value || !hidden.value.has('failures');
   return order.filter((choice) => {
     const one = enabled[choice]!;
     return (
-      (hasFailures || !isFault(one.action)) && isWorthListing(one, stepper.model, { stage, left })
+      (hasFailures || !isFault(one.action)) &&
+      isWorthListing(one, stepper.model, { stage, left }) &&
+      isAllowedMove(step, one)
     );
   });
 });
+
+/** The names of the listed actions, which tell them apart. */
+const listedNames = computed(() => {
+  const enabled = open.value === undefined ? [] : enabledHere(open.value);
+  const listed = listedChoices.value.flatMap((choice) => enabled[choice] ?? []);
+  return new Map(shortNames(listed).map((name, index) => [listed[index], name]));
+});
+
+/** What the page calls a move: its name in the list, or else its sentence. */
+export function nameOfMove(move: Enabled): string {
+  return inWordsOfLesson(listedNames.value.get(move) ?? actionSentence(move));
+}
 
 /** Whether the page lists no actions, because the stage is a question, its task is solved, or the lesson is over. */
 export const hasNoActions = computed(
@@ -297,7 +315,7 @@ export function playStory(): void {
 }
 
 effect(() => {
-  if (!isStoryPlaying.value || playing.value !== 'no') return undefined;
+  if (!isStoryPlaying.value || playing.value !== 'no' || !isInView.value) return undefined;
   const [place, now] = [lessonPlace.value, storyNow.value];
   if (place === undefined || now === undefined) {
     isStoryPlaying.value = false;

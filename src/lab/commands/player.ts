@@ -3,6 +3,7 @@ import { Random } from '../../check/walk/random-walk.ts';
 import { timelineMarks } from '../../report/marks.ts';
 import { stagedStepTo, type Beat } from '../../report/network/network-step.ts';
 import { alarmsAt, open } from '../state/lab.ts';
+import { isInView } from '../state/layout.ts';
 import { notices } from '../state/page.ts';
 import { show } from './open.ts';
 import {
@@ -118,8 +119,11 @@ export function keepOn(
   stopPlaying();
   playing.value = what;
   const goOn = () => {
-    if (!next()) stopPlaying();
-    else timer = setTimeout(goOn, waitMs());
+    if (next()) wait();
+    else stopPlaying();
+  };
+  const wait = () => {
+    timer = setTimeout(() => (isInView.value ? goOn() : wait()), waitMs());
   };
   goOn();
 }

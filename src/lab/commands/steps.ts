@@ -3,9 +3,11 @@ import { actionStyles } from '../../report/step-words.ts';
 import { settingsOf, type BudgetName, type Settings } from '../../traces/files/link.ts';
 import type { TraceFile } from '../../traces/files/trace-file.ts';
 import type { Enabled } from '../../traces/simulation/stepper.ts';
+import { cutsOff } from '../session/faults.ts';
 import { swapped } from '../session/swap.ts';
 import { open, type OpenModel, type OpenProtocol } from '../state/lab.ts';
 import { announcement, notices, problemOf, tellUndoable } from '../state/page.ts';
+import { isAllowedMove } from '../state/task.ts';
 import { show, showPlay } from './open.ts';
 import { playing, stopPlaying } from './player.ts';
 import {
@@ -32,6 +34,10 @@ export function takeAction(choice: number): void {
   const { session } = shown;
   const taken = enabledHere(shown)[choice];
   if (taken === undefined) return;
+  if (!isAllowedMove(selectedNode(session), taken)) {
+    notices.value = ['This move is beyond the bounds of the model. The task is solved without it.'];
+    return;
+  }
   // Time passes on after the reader has interfered.
   if (playing.value !== 'time') stopPlaying();
   const next = take(session, choice, taken);
@@ -72,6 +78,12 @@ export function allowAndTake(
   } catch (error) {
     notices.value = [problemOf(error)];
   }
+}
+
+/** Partitions the network between a process and all the others. If the model doesn't allow it, the model is changed first. */
+export function cutOffProcess(id: string): void {
+  const model = open.value?.model;
+  if (model) allowAndTake('partition', ({ action }) => cutsOff(action, id, model), [id]);
 }
 
 /** The indices of the enabled actions in the order in which they are listed and numbered. */

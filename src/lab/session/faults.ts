@@ -13,7 +13,7 @@ import type { Protocol } from '../../protocol/protocol.ts';
 import type { FaultCounts } from '../../protocol/view.ts';
 import type { Box, Point } from '../../report/geometry.ts';
 import { chartOutline, type OutlineArrow } from '../../engine/statechart/chart-outline.ts';
-import { partitionText, type ActionKind } from '../../engine/system/action.ts';
+import { partitionText, type Action, type ActionKind } from '../../engine/system/action.ts';
 import { budgetsOf, linkedBudgets, type BudgetName } from '../../traces/files/link.ts';
 import type { Enabled } from '../../traces/simulation/stepper.ts';
 
@@ -315,6 +315,15 @@ function leftOf({ from, to }: PartitionDrag, { x, y }: Point): number {
 
 function middleOf({ x, y, width, height }: Box): Point {
   return { x: x + width / 2, y: y + height / 2 };
+}
+
+/** Whether an action cuts a process off from all the others, in both directions. */
+export function cutsOff(action: Action, id: string, { processes }: Model): boolean {
+  if (action.kind !== 'partition' || action.oneWay) return false;
+  const others = processes.flatMap((process) => (process.id === id ? [] : process.id));
+  return (
+    action.groups.flat().length === processes.length && isParted(action.groups, [[id], others])
+  );
 }
 
 /** Whether two sides separate the two groups of a partition. */

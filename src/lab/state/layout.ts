@@ -41,6 +41,18 @@ export const presenterView = 'stage';
 export const isFigure =
   window.parent !== window && location.hash.split(/[?&]/).includes(`v=${presenterView}`);
 
+/** Whether the reader can see the page. A frame can be scrolled out of view, and then nothing plays in it. */
+export const isInView = signal(true);
+if (window.parent !== window) {
+  const tell = (entries: readonly IntersectionObserverEntry[]) => {
+    isInView.value = entries.at(-1)?.isIntersecting === true;
+  };
+  new IntersectionObserver(tell).observe(document.documentElement);
+}
+
+/** Whether the reader wants nothing to move by itself. */
+export const prefersNoMotion = matching('(prefers-reduced-motion: reduce)');
+
 /** The link to a stage of a lesson, so that the presenter view stays open. */
 export function inSameView(link: string): string {
   return isPresented.value && link.startsWith('#') ? `${link}&v=${presenterView}` : link;

@@ -6,6 +6,7 @@ import { linkedBudgets, type Settings } from '../../traces/files/link.ts';
 import type { TraceFile } from '../../traces/files/trace-file.ts';
 import type { NearestViolation } from '../../traces/simulation/nearest-violation.ts';
 import type { StateGraph } from '../../traces/simulation/state-graph.ts';
+import type { Advice, TutoredTask } from '../../lessons/tutor.ts';
 import type { CheckResult } from '../../check/check.ts';
 import type { SearchOrder, Verdict } from '../../engine/verdict/verdict.ts';
 
@@ -25,6 +26,11 @@ export type WorkerTask =
   | ({ readonly kind: 'answer' } & AnswerLimits)
   /** The nearest violation from a state, of any property by default. */
   | { readonly kind: 'hint'; readonly from: Path; readonly property: string | undefined }
+  /** A solution of a task from a state. The lesson is given by its id. */
+  | ({ readonly kind: 'advice'; readonly from: Path; readonly lesson: string } & Omit<
+      TutoredTask,
+      'lesson'
+    >)
   /** Removes unnecessary steps from a counterexample. */
   | { readonly kind: 'shorten'; readonly from: Path; readonly property: string };
 
@@ -116,6 +122,8 @@ export type CheckNews =
   | { readonly kind: 'looking'; readonly line: string }
   | { readonly kind: 'answer'; readonly headline: Headline }
   | { readonly kind: 'hint'; readonly hint: NearestViolation }
+  /** A `first advice` is that of a short search. A longer one follows. */
+  | { readonly kind: 'advice' | 'first advice'; readonly advice: Advice }
   | { readonly kind: 'shortened'; readonly trace: TraceFile }
   | {
       readonly kind: 'failed';

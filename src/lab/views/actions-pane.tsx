@@ -1,28 +1,19 @@
-import { computed, signal } from '@preact/signals';
+import { signal } from '@preact/signals';
+import { useLayoutEffect, useRef } from 'preact/hooks';
 import { actionSentence, actionStyles } from '../../report/step-words.ts';
 import { isFault } from '../../engine/system/action.ts';
 import type { Enabled } from '../../traces/simulation/stepper.ts';
 import { askForHint, hintHere } from '../commands/check.ts';
-import {
-  inWordsOfLesson,
-  hasNoActions,
-  isQuestionOpen,
-  listedChoices,
-} from '../commands/lesson.ts';
+import { hasNoActions, isQuestionOpen, listedChoices, nameOfMove } from '../commands/lesson.ts';
 import { takeAction } from '../commands/steps.ts';
-import { effectsOf, shortNames, wholeSentence } from '../session/wording.ts';
-import { open, type OpenProtocol } from '../state/lab.ts';
+import { moveHint } from '../commands/tutor.ts';
+import { effectsOf, wholeSentence } from '../session/wording.ts';
+import type { OpenProtocol } from '../state/lab.ts';
 import { areActionsListed, isGuided, isSimple } from '../state/layout.ts';
-import { Pane, useRoving } from './pane.tsx';
+import { Pane, scrollToShow, useRoving } from './pane.tsx';
 import { enabledHere, leadsBackTo } from '../../traces/simulation/run.ts';
 
 const filter = signal('');
-
-/** The names of the listed actions, in their order. */
-const listedNames = computed(() => {
-  const enabled = open.value === undefined ? [] : enabledHere(open.value);
-  return shortNames(listedChoices.value.flatMap((choice) => enabled[choice] ?? []));
-});
 
 /** The enabled actions except failures. */
 export function ActionsPane({ shown }: { readonly shown: OpenProtocol }) {
@@ -95,11 +86,15 @@ export function ActionButton({ shown, step, choice }: ActionButtonProps) {
   const key = listedChoices.value.indexOf(choice) + 1;
   const back = step.isIdle ? undefined : leadsBackTo(shown.session, step);
   const isHinted = hintHere(shown).label === step.label;
-  const name = inWordsOfLesson(listedNames.value[key - 1] ?? actionSentence(step));
+  const isAdvised = moveHint.value?.choice === choice;
+  const button = useRef<HTMLButtonElement>(null);
+  useLayoutEffect(() => scrollToShow(isAdvised ? button.current : null), [isAdvised]);
+  const name = nameOfMove(step);
   return (
     <button
+      ref={button}
       type="button"
-      class={`action${isHinted ? ' hinted' : ''}`}
+      class={`action${isHinted || isAdvised ? ' hinted' : ''}`}
       data-label={step.label}
       data-kind={step.action.kind}
       title={isQuestionOpen.value ? undefined : wholeSentence(step)}

@@ -1,3 +1,4 @@
+import { computed } from '@preact/signals';
 import { editorModule, isEditorOpen } from '../state/code-editor.ts';
 import { open } from '../state/lab.ts';
 import { notices, problemOf } from '../state/page.ts';
@@ -31,9 +32,15 @@ async function toggleEditor(): Promise<void> {
   }
 }
 
+/** The pane of the editor; undefined while it is closed or loading. */
+export const shownEditor = computed(() =>
+  isEditorOpen.value && open.value?.entry.isWatched === true
+    ? editorModule.value?.EditorPane
+    : undefined,
+);
+
 /** The place of the editor in the page. */
 export function EditorPlace() {
-  const EditorPane = editorModule.value?.EditorPane;
-  const isShown = isEditorOpen.value && open.value?.entry.isWatched === true;
-  return isShown && EditorPane !== undefined ? <EditorPane /> : null;
+  const EditorPane = shownEditor.value;
+  return EditorPane === undefined ? null : <EditorPane />;
 }

@@ -10,6 +10,7 @@ import {
   saveFile,
   takeOtherVersion,
 } from '../commands/editor.ts';
+import { Notices } from './notices.tsx';
 import { Pane } from './pane.tsx';
 
 /** The text of the user's own protocol, which is checked while it is edited. */
@@ -25,6 +26,7 @@ export function EditorPane() {
       <div class="code" ref={holder}>
         Loading…
       </div>
+      <Notices />
       <p class="buttons">
         <button
           type="button"
@@ -47,7 +49,11 @@ function DraftSteps() {
   const result = draftResult.value;
   const [first] = result.kind === 'bad' ? result.messages : [];
   const steps = first?.says.split('\n').slice(1) ?? [];
-  return steps.length === 0 ? null : <pre class="draft-steps">{steps.join('\n')}</pre>;
+  return steps.length === 0 ? null : (
+    <pre class="draft-steps" tabIndex={0}>
+      {steps.join('\n')}
+    </pre>
+  );
 }
 
 /** Only a complete check deserves a check mark. */

@@ -1,7 +1,7 @@
 import { useEffect, useMemo } from 'preact/hooks';
 import type { ComponentChildren } from 'preact';
 import { tipOf } from '../../traces/simulation/run.ts';
-import { lookUnasked, unanswered, verdictFor } from '../commands/check-model.ts';
+import { lookUnasked, unanswered, verdictFor, withRecordedNo } from '../commands/check-model.ts';
 import { chosenProperty, cycleIn, decidingStepIn } from '../commands/counterexample.ts';
 import { isUnsaved } from '../commands/editor.ts';
 import { verdict, type OpenProtocol, type ShownAnswer } from '../state/lab.ts';
@@ -26,15 +26,16 @@ const signs = {
 /** The headline: whether the protocol can go wrong, with what was checked below it. */
 export function VerdictHeadline({ shown, children }: VerdictProps) {
   const { entry, model } = shown;
-  const { word, claim, line, details, offer, repeat } = useVerdict(shown);
+  const { word, scope, claim, line, details, offer, repeat } = useVerdict(shown);
   const sign = signs[word];
+  const answer = scope === undefined ? word : `${word}, ${scope}`;
   // An answer about a mutation must not read as one about the protocol.
   const bug = model.protocol.mutations[model.mutation ?? '']?.says;
   const question = `${bug === undefined ? '' : ' with a bug'}: can it go wrong?`;
   // On a phone, the claim has a line of its own, with half the room. Elsewhere, a button may stand beside it.
-  const beside = word === 'No' ? 0 : 11;
+  const beside = answer === 'No' ? 0 : 11 + (scope?.length ?? 0);
   const length = isNarrow.value
-    ? 2 * Math.max(claim.length, (entry.title + question).length + 5)
+    ? 2 * Math.max(claim.length, (entry.title + question + (scope ?? '')).length + 5)
     : (entry.title + question + claim).length + beside;
   return (
     <section class="lead" id="verdict" aria-label="Verdict">
@@ -43,7 +44,7 @@ export function VerdictHeadline({ shown, children }: VerdictProps) {
         <span class="ask">{question}</span>{' '}
         <span class={`verdict ${sign?.tone ?? ''}`}>
           {sign && <Icon name={sign.icon} />}
-          {word}.
+          {answer}.
         </span>{' '}
         <span class="claim">{claim}</span>
       </div>
@@ -86,7 +87,10 @@ export function VerdictHeadline({ shown, children }: VerdictProps) {
 function useVerdict(shown: OpenProtocol): ShownAnswer {
   const { entry, model, session } = shown;
   useEffect(() => lookUnasked(shown), [model]);
-  const saved = useMemo(() => verdictFor(shown) ?? unanswered(shown), [model, verdict.value]);
+  const saved = useMemo(
+    () => withRecordedNo(shown, verdictFor(shown) ?? unanswered(shown)),
+    [model, verdict.value],
+  );
   const isEdited = entry.isWatched === true && isUnsaved.value;
   const known = isEdited ? unanswered(shown, 'The file has unsaved changes.') : saved;
   const ofRun = useMemo(

@@ -23,7 +23,7 @@ import {
 } from '../state/layout.ts';
 import { fileNews } from '../state/own-file.ts';
 import { address } from '../state/page.ts';
-import { EditorButton } from './editor-button.tsx';
+import { EditorButton, shownEditor } from './editor-button.tsx';
 import { Menu, SiteHeader } from './header.tsx';
 import { VerdictHeadline } from './headline.tsx';
 import { LessonLead, LessonTools } from './lesson-lead.tsx';
@@ -59,7 +59,7 @@ export function LabPage() {
         )}
         <SkipLink to="timeline">Go to the timeline</SkipLink>
       </SiteHeader>
-      <Notices />
+      {shownEditor.value === undefined && <Notices />}
       <main>
         {place === undefined ? (
           <VerdictHeadline shown={shown}>

@@ -1,3 +1,4 @@
+import { computed } from '@preact/signals';
 import type { ComponentChildren } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import { placeInCourse, teachersPage } from '../../lessons/courses.ts';
@@ -27,6 +28,9 @@ interface PlaceProps {
   readonly place: LessonPlace;
 }
 
+/** Whether a story has told its last part. What it has shown is then the headline. */
+const isConcluded = computed(() => storyNow.value?.isOver === true && storyNow.value.parts > 0);
+
 /** The top of a lesson: where the reader is, the headline, and the way on. Its children are the menu. */
 export function LessonLead({ place, children }: PlaceProps & { children?: ComponentChildren }) {
   const course = placeInCourse(place.lesson.id)?.course;
@@ -42,11 +46,13 @@ export function LessonLead({ place, children }: PlaceProps & { children?: Compon
         <Progress place={place} />
       </div>
       <div class="told" role="status">
-        <p class={`headline ${headlineSize(headline)}`}>
+        <p class={`headline ${headlineSize(headline)}${isConcluded.value ? ' reached' : ''}`}>
           <GlossaryText text={headline} />
         </p>{' '}
         {!hasFoot.value && isStory && <GlossaryText text={rest} />}
-        {!hasFoot.value && (isStory || comparisonNow.value !== undefined) && <StageOutcome />}
+        {!hasFoot.value && !isConcluded.value && (isStory || comparisonNow.value !== undefined) && (
+          <StageOutcome />
+        )}
       </div>
       <div class="lead-buttons">
         {!hasFoot.value && <WayOn place={place} />}
@@ -72,7 +78,7 @@ export function LessonFoot({ place }: PlaceProps) {
           <GlossaryText text={textsNow(place).rest} />
         </p>
       )}
-      {hasOutcome && <StageOutcome />}
+      {hasOutcome && !isConcluded.value && <StageOutcome />}
       <WayOn place={place} />
     </div>
   );
@@ -81,6 +87,7 @@ export function LessonFoot({ place }: PlaceProps) {
 function textsNow({ lesson: { title, outcome } }: LessonPlace) {
   const stage = stageNow.value;
   if (stage?.kind === 'tell') {
+    if (isConcluded.value) return { headline: stage.because, rest: storyNow.value?.said ?? '' };
     return splitHeadline(storyNow.value?.said ?? 'You have left the story.', stage.kind);
   }
   const end = outcome === undefined ? `You have finished “${title}”.` : `You can now ${outcome}.`;

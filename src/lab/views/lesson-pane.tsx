@@ -1,4 +1,3 @@
-import { signal } from '@preact/signals';
 import { placeInCourse } from '../../lessons/courses.ts';
 import { rightAnswer } from '../../lessons/grade-lesson.ts';
 import { splitHeadline, numberedTitle, type Lesson, type Stage } from '../../lessons/lesson.ts';
@@ -9,14 +8,9 @@ import {
   beginStage,
   isQuestion,
   nextLessons,
-  playSolution,
-  record,
-  recordSolution,
   stageAnswer,
-  stageKey,
   stageNow,
 } from '../commands/lesson.ts';
-import { isTask } from '../session/lessons.ts';
 import { lessonWork } from '../state/homework.ts';
 import { currentPlace, lessonPlace, open, type LessonPlace, type OpenModel } from '../state/lab.ts';
 import { inSameView } from '../state/layout.ts';
@@ -27,7 +21,8 @@ import { ContinueButton } from './lesson-lead.tsx';
 import { GlossaryText, hasFoot, isStageOver, StageOutcome } from './lesson-text.tsx';
 import { Pane } from './pane.tsx';
 import { SaveAnswers } from './save-answers.tsx';
-import { arrangeSets, setsAt, setsText } from './sets-picture.tsx';
+import { setsAt, setsText } from './sets-picture.tsx';
+import { HopelessNotice, TaskHelp } from './task-help.tsx';
 
 /** The lessons about this protocol. */
 export function LessonList({ shown }: { readonly shown: OpenModel }) {
@@ -60,13 +55,14 @@ export function TaskPane() {
         <GlossaryText text={stage.say} />
       </p>
       <Task place={place} stage={stage} />
+      <TaskHelp />
       <StageOutcome />
       {isStageOver.value && <ContinueButton place={place} />}
     </Pane>
   );
 }
 
-/** What a stage has beside the picture: its explanation, choices, hints and outcome. Or the end of the lesson. */
+/** What a stage has beside the picture: its explanation, choices and outcome. Or the end of the lesson. */
 export function LessonSide({ place }: { readonly place: LessonPlace }) {
   const stage = stageNow.value;
   if (stage === undefined) return <LessonEnd lesson={place.lesson} />;
@@ -157,7 +153,7 @@ interface TaskProps {
   readonly stage: Extract<Stage, { kind: 'do' | 'sets' }>;
 }
 
-/** How far the reader is with a task, and help until it is solved. */
+/** How far the reader is with a task. */
 function Task({ place, stage }: TaskProps) {
   const depth = open.value === undefined ? 0 : selectedNode(open.value.session).depth;
   const max = stage.kind === 'do' ? stage.stepsMax : undefined;
@@ -169,55 +165,7 @@ function Task({ place, stage }: TaskProps) {
           {depth} of at most {max} steps{depth > max && ': undo some steps, or restart'}
         </p>
       )}
-      {!isStageOver.value && <Help place={place} stage={stage} />}
+      <HopelessNotice />
     </>
-  );
-}
-
-/** The number of visible hints, and their stage. */
-const shownHints = signal({ at: '', count: 0 });
-
-/** Hints, shown one at a time, and the solution. */
-function Help({ place, stage }: TaskProps) {
-  const count = shownHints.value.at === stageKey(place) ? shownHints.value.count : 0;
-  const longer = isTask(place.lesson) ? place.lesson.next : undefined;
-  const hint = () => {
-    shownHints.value = { at: stageKey(place), count: count + 1 };
-    record(place, ({ hints }) => ({ hints: hints + 1 }));
-  };
-  const show = () => {
-    record(place, () => ({ isShown: true }));
-    if (stage.kind === 'do') return playSolution(place);
-    arrangeSets(place, stage.solution);
-    recordSolution(place, { sets: stage.solution });
-  };
-  return (
-    <div class="help">
-      {stage.hints.slice(0, count).map((text) => (
-        <p key={text} class="hint" role="status">
-          Hint: {text}
-        </p>
-      ))}
-      <p class="buttons">
-        {count < stage.hints.length && (
-          <button type="button" onClick={hint}>
-            Hint
-          </button>
-        )}
-        {stage.kind === 'do' && (
-          <button type="button" onClick={() => beginStage(place.lesson, place.stage)}>
-            Restart
-          </button>
-        )}
-        <button type="button" onClick={show}>
-          Show me
-        </button>
-      </p>
-      {longer !== undefined && (
-        <p class="quiet">
-          The lesson <a href={longer.link}>{longer.title}</a> explains this run step by step.
-        </p>
-      )}
-    </div>
   );
 }

@@ -36,22 +36,22 @@ export const comparisonNow = computed(() =>
 /** Whether the main button and the feedback are at the thumb, below the timeline. */
 export const hasFoot = computed(() => isNarrow.value && !isPresented.value);
 
-/** What a stage has shown, once it is over. It is red for harm and for a wrong answer. */
+/** What a stage has shown, once it is over. It is red for a wrong answer, and not green if it tells of harm. */
 export function StageOutcome() {
   const place = currentPlace.value;
   const stage = place?.lesson.stages[place.stage];
   if (stage === undefined || !isStageOver.value) return null;
-  const isWrong = isAnswerWrong.value || stage.endsBadly === true;
+  const tone = isAnswerWrong.value ? 'wrong' : stage.endsBadly === true ? 'sober' : '';
   const verdict = isAnswerWrong.value ? 'Not quite' : 'Right';
   return (
-    <GoalReached isWrong={isWrong}>
+    <GoalReached tone={tone}>
       <p>
         {stage.kind === 'ask' || stage.kind === 'foresee' ? (
           <strong>
             {stageAnswer.value?.isShown ? `The answer is “${rightAnswer(stage)}”` : verdict}.{' '}
           </strong>
         ) : (
-          storyNow.value?.parts !== 0 && <Icon name={isWrong ? 'cross' : 'check'} />
+          stage.kind !== 'tell' && <Icon name="check" />
         )}
         <GlossaryText text={stage.because} />
       </p>

@@ -181,10 +181,23 @@ function BudgetField({ shown: { settings }, budget }: BudgetFieldProps) {
   );
 }
 
-/** Removes a rule from the protocol, or puts it back. */
+/** The number of rules that a long list offers first. */
+const firstRulesCount = 5;
+
+/** Removes a rule from the protocol, or puts it back. The rules that lessons are about come first. */
 export function MutationSelect({ shown: { settings, loaded } }: { readonly shown: OpenModel }) {
   const mutations = Object.entries(loaded.protocol.mutations);
   if (mutations.length === 0) return null;
+  const taught = new Set(
+    loaded.lessons.flatMap(({ stages }) => stages.map(({ mutate }) => mutate)),
+  );
+  const options = mutations
+    .sort(([name], [other]) => Number(taught.has(other)) - Number(taught.has(name)))
+    .map(([name, { says }]) => (
+      <option key={name} value={name}>
+        {says}
+      </option>
+    ));
   return (
     <select
       id="mutation"
@@ -196,11 +209,14 @@ export function MutationSelect({ shown: { settings, loaded } }: { readonly shown
       }}
     >
       <option value="">{settings.mutation === undefined ? 'Remove a rule' : 'Put it back'}</option>
-      {mutations.map(([name, { says }]) => (
-        <option key={name} value={name}>
-          {says}
-        </option>
-      ))}
+      {options.length <= 2 * firstRulesCount ? (
+        options
+      ) : (
+        <>
+          <optgroup label="Start with these">{options.slice(0, firstRulesCount)}</optgroup>
+          <optgroup label="More rules">{options.slice(firstRulesCount)}</optgroup>
+        </>
+      )}
     </select>
   );
 }

@@ -136,29 +136,34 @@ function rovingStopsIn(list: HTMLElement | null): readonly HTMLElement[] {
   return [...(list?.querySelectorAll<HTMLElement>('button:enabled, summary') ?? [])];
 }
 
+/** Scrolls as little as is needed to show an element. In a frame it doesn't, because that would scroll the page around it. */
+export function scrollToShow(element: Element | null): void {
+  if (window.parent === window) element?.scrollIntoView({ block: 'nearest' });
+}
+
 /** The branch and stage of the last announcement. */
 let told: readonly unknown[] = [];
 
 interface ReachedProps {
-  /** Whether the answer was wrong. */
-  readonly isWrong?: boolean;
+  /** For a wrong answer, and for a success that shows harm. */
+  readonly tone?: '' | 'wrong' | 'sober';
   readonly children: ComponentChildren;
 }
 
 /** Announces that a goal is reached, and scrolls to the message once per branch. */
-export function GoalReached({ isWrong = false, children }: ReachedProps) {
+export function GoalReached({ tone = '', children }: ReachedProps) {
   const box = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => {
     const session = open.value?.session;
     const now = [session?.nodes[session.tip], lessonPlace.value];
     // Outside a lesson, the headline tells it, and the moves should stay in view.
     if (lessonPlace.value !== undefined && now.some((one, index) => one !== told[index])) {
-      box.current?.scrollIntoView({ block: 'nearest' });
+      scrollToShow(box.current);
     }
     told = now;
   }, []);
   return (
-    <div class={`reached${isWrong ? ' wrong' : ''}`} role="status" ref={box}>
+    <div class={`reached ${tone}`} role="status" ref={box}>
       {children}
     </div>
   );

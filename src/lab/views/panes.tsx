@@ -42,6 +42,7 @@ import { ClockDiagram } from './spacetime-clocks.tsx';
 import { SpacetimePane } from './spacetime-pane.tsx';
 import { StatePane } from './state-pane.tsx';
 import { StepsPane } from './steps-pane.tsx';
+import { TaskHelp } from './task-help.tsx';
 import { withCode } from './words.tsx';
 import { MoveButtons } from './your-move.tsx';
 
@@ -133,6 +134,7 @@ export function YourMove({ shown }: ShownProps) {
       {playing.value !== 'time' && <ActionsPane shown={shown} />}
       {isGuided.value && <FailuresPane shown={shown} />}
       {isGuided.value && <Branches shown={shown} />}
+      {place !== undefined && <TaskHelp />}
       <TaskPane />
     </div>
   );

@@ -13,7 +13,7 @@ import { playSteps } from '../commands/player.ts';
 import { panesOfLesson } from '../session/lessons.ts';
 import { captionOf } from '../session/stage.ts';
 import { lessonPlace, type OpenProtocol } from '../state/lab.ts';
-import { isFigure } from '../state/layout.ts';
+import { isFigure, prefersNoMotion } from '../state/layout.ts';
 import { address } from '../state/page.ts';
 import { LessonLead } from './lesson-lead.tsx';
 import { ActingStage } from './network-pane.tsx';
@@ -24,8 +24,6 @@ import { ClockDiagram } from './spacetime-clocks.tsx';
 import { StageView, ViolationText } from './stage.tsx';
 import { PlayButton, SpeedChooser } from './timeline.tsx';
 import { withCode } from './words.tsx';
-
-const noMotion = matchMedia('(prefers-reduced-motion: reduce)');
 
 /** Only the picture and the current step, in large type, for an audience or as a figure on another page. */
 export function Presenter({ shown }: { readonly shown: OpenProtocol }) {
@@ -39,7 +37,7 @@ export function Presenter({ shown }: { readonly shown: OpenProtocol }) {
 /** A figure without steps to play: time passes, and a click crashes a process. */
 function LiveCluster({ shown }: { readonly shown: OpenProtocol }) {
   useEffect(() => {
-    if (!noMotion.matches) passTime();
+    if (!prefersNoMotion.value) passTime();
   }, []);
   return (
     <main class="lab presenter figure live" aria-label={shown.entry.title}>
@@ -59,7 +57,7 @@ function Presentation({ shown }: { readonly shown: OpenProtocol }) {
   const end = branchOf(session).length - 1;
   const place = lessonPlace.value;
   useEffect(() => {
-    if (!isFigure || noMotion.matches) return;
+    if (!isFigure || prefersNoMotion.value) return;
     if (storyNow.value !== undefined) isStoryPlaying.value = true;
     else if (depth < end) playSteps(depth);
   }, []);

@@ -3,12 +3,13 @@ import { eventText, type Action } from '../../engine/system/action.ts';
 import type { FaultKindOn, RepairKind } from '../../protocol/faults.ts';
 import type { InFlightPicture } from '../../report/network/network-picture.ts';
 import { withCapital } from '../../report/step-words.ts';
-import { enabledHere } from '../../traces/simulation/run.ts';
+import { enabledHere, selectedNode } from '../../traces/simulation/run.ts';
 import { inWordsOfLesson } from '../commands/lesson.ts';
-import { allowAndTake, takeAction } from '../commands/steps.ts';
-import { faultBudgets } from '../session/faults.ts';
+import { allowAndTake, cutOffProcess, takeAction } from '../commands/steps.ts';
+import { cutsOff, faultBudgets } from '../session/faults.ts';
 import { lessonPlace, type OpenProtocol } from '../state/lab.ts';
 import { isFigure } from '../state/layout.ts';
+import { isAllowedMove } from '../state/task.ts';
 import { placeBeside } from './message-row.tsx';
 
 interface ProcessCardProps {
@@ -18,22 +19,29 @@ interface ProcessCardProps {
   readonly id: string;
 }
 
-/** What a reader can do to a process: send it a request, let a timer run out, crash, freeze or restart it. */
+/** What a reader can do to a process: send it a request, let a timer run out, crash, freeze, restart or cut it off. */
 export function ProcessCard({ shown, picture, id }: ProcessCardProps) {
   useLayoutEffect(() => {
     if (isFigure) crashOrRestart(shown, id);
   }, [id]);
   const box = picture.processes.find((process) => process.id === id);
   if (box === undefined || isFigure) return null;
-  const possible = enabledHere(shown).flatMap(({ action, label, says }, choice) => {
+  const possible = enabledHere(shown).flatMap((move, choice) => {
+    const { action, label, says } = move;
     const does = verbOf(action, id);
-    return does === undefined ? [] : [{ does, says, label, action, choice }];
+    const isOffered = does !== undefined && isAllowedMove(selectedNode(shown.session), move);
+    return isOffered ? [{ does, says, label, action, choice }] : [];
   });
   // A lesson decides which failures its tasks allow.
   const mayFail = box.isUp && !box.isFrozen && lessonPlace.value === undefined;
   const missing = faultBudgets(shown.model)
     .filter(({ name, whyNot }) => mayFail && whyNot === undefined && name in verbs)
     .filter(({ name }) => !possible.some(({ action }) => action.kind === name));
+  const { partition, enabled } = selectedNode(shown.session);
+  const canCutOff =
+    lessonPlace.value === undefined
+      ? partition === undefined && picture.processes.length > 1
+      : enabled.some(({ action }) => cutsOff(action, id, shown.model));
   return (
     <div class="envelope-actions process-card" style={placeBeside(box, picture)}>
       <p>
@@ -51,6 +59,11 @@ export function ProcessCard({ shown, picture, id }: ProcessCardProps) {
             {verbs[name]}
           </button>
         ))}
+        {canCutOff && (
+          <button type="button" onClick={() => cutOffProcess(id)}>
+            Cut off
+          </button>
+        )}
       </p>
     </div>
   );

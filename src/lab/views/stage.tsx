@@ -356,9 +356,8 @@ function DragText({ drag: { says, left, isPossible } }: { readonly drag: Draggin
       <p class="swap" role="status">
         {says ??
           left?.says ??
-          (isPossible
-            ? 'To partition the network, drag processes away from the others, or draw a line between them.'
-            : !isGuided.value && 'The network cannot be partitioned now.')}
+          (isPossible &&
+            'To partition the network, drag processes away from the others, or draw a line between them.')}
       </p>
       {left !== undefined && left.cuts.length > 0 && (
         <p class="buttons">

@@ -7,7 +7,7 @@ import type { IconName } from '../../report/theme.ts';
 import { selectedNode } from '../../traces/simulation/run.ts';
 import type { Step } from '../../traces/simulation/step.ts';
 import { playing, stopPlaying } from '../commands/player.ts';
-import { allowAndTake, changeModel, takeAction } from '../commands/steps.ts';
+import { allowAndTake, changeModel, cutOffProcess, takeAction } from '../commands/steps.ts';
 import { processCounts } from '../session/faults.ts';
 import type { OpenProtocol } from '../state/lab.ts';
 import { areActionsListed, isSimple } from '../state/layout.ts';
@@ -17,7 +17,10 @@ import { Icon } from './header.tsx';
 /** The repairs, in the order in which they are offered. */
 const repairs = Object.keys({ heal: 0, resume: 0, restart: 0 } satisfies Record<RepairKind, 0>);
 
-/** The four things to do to a running system. A click in the picture does them to any other process. */
+/**
+ * The four things to do to a running system. The last one splits the network while there is nothing to heal. A click in
+ * the picture does them to any other process.
+ */
 export function MoveButtons({ shown }: { readonly shown: OpenProtocol }) {
   const node = selectedNode(shown.session);
   const { enabled } = node;
@@ -27,13 +30,16 @@ export function MoveButtons({ shown }: { readonly shown: OpenProtocol }) {
   const [repair] = repairs.flatMap((kind) => enabled.filter(({ action }) => action.kind === kind));
   const step = (one: typeof request) =>
     one && { title: actionSentence(one), take: () => takeAction(enabled.indexOf(one)) };
-  const failure = (kind: 'crash' | 'pause', verb: string) =>
+  const atTarget = (verb: string, take: (id: string) => void) =>
     target === undefined
       ? undefined
       : {
           title: `${verb} ${node.looks.processes[target]?.name ?? target}`,
-          take: () => allowAndTake(kind, ({ action }) => isFailureOf(action, kind, target)),
+          take: () => take(target),
         };
+  const failure = (kind: 'crash' | 'pause', verb: string) =>
+    atTarget(verb, (id) => allowAndTake(kind, ({ action }) => isFailureOf(action, kind, id)));
+  const canSplit = !repair && !node.partition && node.model.processes.length > 1;
   return (
     <>
       <div class="move-top">
@@ -47,7 +53,11 @@ export function MoveButtons({ shown }: { readonly shown: OpenProtocol }) {
         <Move word="Request" icon="plus" does={step(request)} />
         <Move word="Crash" icon="power" does={failure('crash', 'Crash')} />
         <Move word="Freeze" icon="snow" does={failure('pause', 'Freeze')} />
-        <Move word="Heal" icon="heal" does={step(repair)} />
+        {canSplit ? (
+          <Move word="Split" icon="split" does={atTarget('Cut off', cutOffProcess)} />
+        ) : (
+          <Move word="Heal" icon="heal" does={step(repair)} />
+        )}
       </p>
     </>
   );

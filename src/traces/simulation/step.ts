@@ -1,7 +1,6 @@
 import { FaultlineError } from '../../errors.ts';
 import type { Partition } from '../../protocol/faults.ts';
 import type { Model } from '../../protocol/model.ts';
-import { showsWitness } from '../../protocol/property-scopes.ts';
 import type { Envelope } from '../../protocol/role.ts';
 import type { PastStep, ProcessLook, RunSoFar, SharedResource } from '../../protocol/looks.ts';
 import {
@@ -15,6 +14,7 @@ import type { Action } from '../../engine/system/action.ts';
 import type { StateRecord } from '../../engine/system/view.ts';
 import {
   ModelStepper,
+  violatedNames,
   type Choice,
   type Enabled,
   type Judgement,
@@ -195,9 +195,7 @@ export class Step {
 
   /** The names of the properties that the step violates. */
   get violated(): readonly string[] {
-    return this.judged
-      .filter(({ property, is }) => is === false && !showsWitness(property.kind))
-      .map(({ name }) => name);
+    return violatedNames(this.judged);
   }
 
   /** The values that each violated property read, as `process field`, with the names of these properties. */

@@ -57,6 +57,13 @@ export interface Judgement {
   readonly is: boolean | 'no step' | 'not judged';
 }
 
+/** The names of the properties that these results show to be violated. */
+export function violatedNames(judged: readonly Judgement[]): readonly string[] {
+  return judged
+    .filter(({ property, is }) => is === false && !showsWitness(property.kind))
+    .map(({ name }) => name);
+}
+
 /** An enabled action with the next state. */
 export interface Enabled extends Choice, TraceStep {
   readonly slots: Int32Array;
@@ -105,12 +112,12 @@ export class ModelStepper {
    * @throws FaultlineError `FL2xx` if a chart throws an error in one of the steps.
    */
   enabled(slots: Int32Array): readonly Enabled[] {
-    return this.#stepsFrom(slots).map((step) => this.#described(slots, step));
+    return this.successors(slots).map((step) => this.#described(slots, step));
   }
 
   /** The enabled action with this index, if there is one. */
   enabledAt(slots: Int32Array, place: number): Enabled | undefined {
-    const step = this.#stepsFrom(slots)[place];
+    const step = this.successors(slots)[place];
     return step && this.#described(slots, step);
   }
 
@@ -140,7 +147,7 @@ export class ModelStepper {
    * Cost: one expansion.
    */
   localStep(slots: Int32Array, action: Action): LocalStep | undefined {
-    const id = stepWith(this.#stepsFrom(slots), action)?.id;
+    const id = stepWith(this.successors(slots), action)?.id;
     return id === undefined ? undefined : this.#system.stepIn(id, slots);
   }
 
@@ -192,7 +199,8 @@ export class ModelStepper {
     return traceAlong(this.model, this.#system, path, actions);
   }
 
-  #stepsFrom(slots: Int32Array): readonly SystemStep[] {
+  /** The same actions as {@link enabled}, without their descriptions. */
+  successors(slots: Int32Array): readonly SystemStep[] {
     return stepsFrom(this.#system, slots, this.#sink);
   }
 

@@ -1,0 +1,121 @@
+import { describe, expect, it } from 'vitest';
+import { assign, createMachine } from 'xstate';
+import { labelOf } from '../engine/system/action.ts';
+import { modelOf } from '../protocol/model.ts';
+import { defineProtocol } from '../protocol/protocol.ts';
+import { role } from '../protocol/role.ts';
+import { selectedNode } from '../traces/simulation/run.ts';
+import { runOfScript } from '../traces/simulation/script.ts';
+import { ModelStepper } from '../traces/simulation/stepper.ts';
+import { violates, type DoStage, type Goal, type Lesson } from './lesson.ts';
+import { adviseOnTask, staysInBounds } from './tutor.ts';
+
+/** A walker goes from the hall to the garden, directly or through the kitchen. From the cellar, stairs lead down forever. */
+const house = defineProtocol({
+  id: 'house',
+  title: 'A house',
+  sizes: { tiny: {} },
+  roles: () => ({
+    walker: role(
+      createMachine({
+        context: { floor: 0 },
+        initial: 'hall',
+        states: {
+          hall: { on: { left: 'kitchen', out: 'garden', right: 'pit', down: 'cellar' } },
+          kitchen: { on: { out: 'garden', right: 'hall' } },
+          garden: {},
+          pit: { on: { down: 'bottom' } },
+          bottom: {},
+          cellar: {
+            on: { down: { actions: assign({ floor: ({ context }) => context.floor + 1 }) } },
+          },
+        },
+      }),
+      { stimuli: [{ type: 'left' }, { type: 'out' }, { type: 'right' }, { type: 'down' }] },
+    ),
+  }),
+  constraint: (view) => view.process('walker').context.floor <= 2,
+  properties: ({ invariant, stepInvariant }) => ({
+    hungry: invariant('it is not in the kitchen', (view) => {
+      return !view.process('walker').matches('kitchen');
+    }),
+    frontDoor: stepInvariant('it never takes the back door', (before, after) => {
+      return !(
+        before.process('walker').matches('kitchen') && after.process('walker').matches('garden')
+      );
+    }),
+  }),
+});
+
+const stepper = new ModelStepper(modelOf(house, {}));
+const labelsOf = (moves: string) =>
+  moves.split(' ').flatMap((move) => (move === '' ? [] : `stimulus ${move} at walker`));
+const isIn =
+  (room: string): Goal =>
+  ({ view }) =>
+    view.process('walker').matches(room);
+
+function placeOf(task: Partial<DoStage>) {
+  const texts = { say: '', hints: [''], because: '' };
+  const stage: DoStage = { kind: 'do', ...texts, goal: isIn('garden'), solution: [], ...task };
+  const lesson: Lesson = { kind: 'lesson', id: 'walk', title: '', about: '', stages: [stage] };
+  return { lesson, stage: 0 };
+}
+
+/** The step after which the task is hopeless, the steps that the way keeps, and its moves. */
+function advice(moves: string, task: Partial<DoStage>, { isBounded = true, statesMax = 200 } = {}) {
+  const step = selectedNode(runOfScript(stepper, { steps: labelsOf(moves) }));
+  const isEnough = (states: number) => states > statesMax;
+  const { lostAt, way } = adviseOnTask({ ...placeOf(task), isBounded }, step, isEnough);
+  return [lostAt, way?.from, way?.actions.map((action) => labelOf(action).split(' ')[1]).join(' ')];
+}
+
+describe('the advice on a task', () => {
+  const detour = { solution: labelsOf('left out') };
+
+  it('is a shortest way, also if the author has a longer one', () => {
+    expect(advice('', detour)).toEqual([undefined, 0, 'out']);
+    expect(advice('left right left', detour)).toEqual([undefined, 3, 'out']);
+  });
+
+  it('names the first hopeless move, not the last one', () => {
+    expect(advice('left right right down', detour)).toEqual([3, 2, 'out']);
+  });
+
+  it('counts the steps of a task that limits them', () => {
+    expect(advice('left right', { ...detour, stepsMax: 3 })).toEqual([undefined, 2, 'out']);
+    expect(advice('left right', { ...detour, stepsMax: 2 })).toEqual([2, 1, 'out']);
+  });
+
+  it('gives no verdict if the search is cut off, and goes back to the author’s way', () => {
+    expect(advice('down down', detour, { isBounded: false })).toEqual([undefined, 0, 'left out']);
+    expect(advice('left right', detour, { statesMax: 0 })).toEqual([undefined, 2, 'out']);
+  });
+
+  it('uses the bounds only if they hold for the learner', () => {
+    expect(advice('down down', detour)).toEqual([1, 0, 'out']);
+    // A link can lead beyond them, where nothing limits the moves.
+    expect(advice('down down down down', detour)).toEqual([undefined, 0, 'left out']);
+    const solutions = ['down down down', 'down down down down'].map(labelsOf);
+    const results = solutions.map((solution) => staysInBounds(placeOf({ solution }), stepper));
+    expect(results).toEqual([true, false]);
+  });
+
+  it('has no way if no run reaches the goal', () => {
+    expect(advice('left', { goal: () => false })).toEqual([0, undefined, undefined]);
+  });
+
+  // Each way ends in a state that a shorter one has reached before.
+  it.each<[string, Goal, string]>([
+    ['steps', (moment) => isIn('garden')(moment) && moment.steps.length === 3, 'left right out'],
+    ['violated', violates('frontDoor'), 'left out'],
+    [
+      'wereViolated',
+      (moment) => isIn('pit')(moment) && moment.wereViolated.includes('hungry'),
+      'left right right',
+    ],
+    ['isAgain', (moment) => isIn('kitchen')(moment) && moment.isAgain, 'left right left'],
+  ])('keeps paths apart for a goal that reads %s', (_, goal, way) => {
+    expect(advice('', { goal })).toEqual([undefined, 0, way]);
+  });
+});

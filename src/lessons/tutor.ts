@@ -1,0 +1,279 @@
+import { sameSlots } from '../engine/explore/transition-system.ts';
+import { labelOf, type Action } from '../engine/system/action.ts';
+import { begin, selectedNode } from '../traces/simulation/run.ts';
+import { fitsLabel, follow } from '../traces/simulation/script.ts';
+import type { Step } from '../traces/simulation/step.ts';
+import { violatedNames, type ModelStepper } from '../traces/simulation/stepper.ts';
+import { stageStart } from './follow-lesson.ts';
+import type { DoStage, Lesson, Moment } from './lesson.ts';
+
+/** What the checker knows about a task after some moves. */
+export interface Advice {
+  /**
+   * The number of the first step after which the goal is proved to be out of reach. Undefined if the goal can be
+   * reached, or if the search was cut off.
+   */
+  readonly lostAt: number | undefined;
+  /** A solution from the learner's state or else from an earlier one. Undefined if none was found. */
+  readonly way: Way | undefined;
+}
+
+/** Moves that solve a task. */
+interface Way {
+  /** The number of the learner's steps that it keeps. */
+  readonly from: number;
+  readonly actions: readonly Action[];
+}
+
+/** A stage of the kind `do`, by its index. */
+interface TaskPlace {
+  readonly lesson: Lesson;
+  readonly stage: number;
+}
+
+/** A task, and the moves that the learner has. */
+export interface TutoredTask extends TaskPlace {
+  /** Whether the learner can't make the moves for which {@link leavesBounds} is true. */
+  readonly isBounded: boolean;
+}
+
+/** Whether a search that has found this many states is cut off. */
+type SearchLimit = (states: number) => boolean;
+
+/** The most states on the ways along the author's solution. */
+const authorsStatesMax = 2000;
+
+/**
+ * Searches for a shortest solution of a task from the learner's state. If there is none, it goes back along the learner's
+ * moves to the last state that has one.
+ *
+ * Only a complete search shows that the goal is out of reach. If the search is cut off, the way is made of the moves of the
+ * author's solution. It may then be longer than necessary, or start in an earlier state.
+ *
+ * Cost: a breadth-first search for each hopeless move, and one more.
+ */
+export function adviseOnTask(task: TutoredTask, step: Step, isEnough: SearchLimit): Advice {
+  const search = new TaskSearch(task, step.stepper);
+  let lostAt: number | undefined;
+  let isCutOff = false;
+  for (let node: Node | undefined = nodeOf(step); node !== undefined; node = node.before) {
+    const known = search.authorsWay(node);
+    const found: Outcome = isCutOff ? 'cut off' : search.shortestWay(node, isEnough, known?.depth);
+    const end = typeof found === 'string' ? known : found;
+    if (end !== undefined) {
+      const actions = pathTo(end).flatMap(({ action }) => action ?? []);
+      return { lostAt, way: { from: node.depth, actions: actions.slice(node.depth) } };
+    }
+    if (found === 'none') lostAt = node.depth;
+    else isCutOff = true;
+  }
+  return { lostAt, way: undefined };
+}
+
+/**
+ * Whether a move leads from a state within the constraint of the protocol to one outside. Without these moves, a task about
+ * a protocol with unbounded terms or clocks has finitely many states.
+ */
+export function leavesBounds(stepper: ModelStepper, from: Int32Array, to: Int32Array): boolean {
+  const { constraint } = stepper.model.protocol;
+  return (
+    constraint !== undefined && !constraint(stepper.view(to)) && constraint(stepper.view(from))
+  );
+}
+
+/** Whether no move of the author's solution leaves the bounds. */
+export function staysInBounds(place: TaskPlace, stepper: ModelStepper): boolean {
+  if (stepper.model.protocol.constraint === undefined) return true;
+  const { path } = selectedNode(follow(begin(stepper), { steps: solutionLabels(place) }).session);
+  return !path.some(({ before, slots }) => before && leavesBounds(stepper, before.slots, slots));
+}
+
+/** The labels of the author's moves after a step; undefined if the learner has made other moves. */
+export function restOfSolution(place: TaskPlace, { path }: Step): readonly string[] | undefined {
+  const solution = solutionLabels(place);
+  const made = path.flatMap(({ taken }) => taken?.label ?? []);
+  const isSame = made.every((label, index) => fitsLabel(solution[index], label));
+  return isSame ? solution.slice(made.length) : undefined;
+}
+
+/** The labels of the author's solution, from the initial state on. */
+function solutionLabels({ lesson, stage }: TaskPlace): readonly string[] {
+  return [...stageStart(lesson, stage).steps, ...(lesson.stages[stage] as DoStage).solution];
+}
+
+/** The end of a path. A {@link Step} would cost ten times as much, because it describes all of its moves. */
+interface Node {
+  readonly slots: Int32Array;
+  readonly before: Node | undefined;
+  readonly action: Action | undefined;
+  readonly depth: number;
+  /** On a way along the author's solution, the number of its moves that were made or left out. */
+  readonly passed?: number;
+  violated?: readonly string[];
+}
+
+/** The end of a solution, or why there is none. */
+type Outcome = Node | 'none' | 'cut off';
+
+/** The fields of a {@link Moment} that the state doesn't determine. */
+type PathField = Exclude<keyof Moment, 'view'>;
+
+/**
+ * Breadth-first searches for the goal of a task.
+ *
+ * A goal is any function of the path, so two paths to a state may be merged only if the goal can't tell them apart. The
+ * search notes which fields the goal reads. When it reads a new one, the search starts again with that field in its keys.
+ */
+class TaskSearch {
+  readonly #stepper: ModelStepper;
+  readonly #stage: DoStage;
+  readonly #solution: readonly string[];
+  readonly #isBounded: boolean;
+  readonly #read = new Set<PathField>();
+
+  constructor(task: TutoredTask, stepper: ModelStepper) {
+    this.#stepper = stepper;
+    this.#stage = task.lesson.stages[task.stage] as DoStage;
+    this.#solution = solutionLabels(task);
+    this.#isBounded = task.isBounded;
+  }
+
+  /** Tries all moves, for a solution that ends before a depth. */
+  shortestWay(start: Node, isEnough: SearchLimit, depthEnd = Infinity): Outcome {
+    const movesOf = (node: Node) => (node.depth + 1 < depthEnd ? this.#moves(node) : []);
+    try {
+      return this.#search(start, movesOf, isEnough);
+    } catch {
+      // The spec throws an error in some state, so the states after it are unknown.
+      return 'cut off';
+    }
+  }
+
+  /** Tries the moves of the author's solution in their order. Any may be left out if the learner has left that solution. */
+  authorsWay(start: Node): Node | undefined {
+    const labels = labelsTo(start);
+    const parting = labels.findIndex((label, at) => !fitsLabel(this.#solution[at], label));
+    const movesOf = (node: Node) =>
+      this.#moves(node).flatMap((next) => {
+        const [label, from] = [labelOf(next.action as Action), node.passed as number];
+        const isOpen = (at: number) => (parting < 0 ? at === from : at >= from);
+        const at = this.#solution.findIndex((own, index) => isOpen(index) && fitsLabel(own, label));
+        return at < 0 ? [] : { ...next, passed: at + 1 };
+      });
+    const passed = parting < 0 ? start.depth : parting;
+    const found = this.#search({ ...start, passed }, movesOf, (count) => count > authorsStatesMax);
+    return typeof found === 'string' ? undefined : found;
+  }
+
+  #search(start: Node, movesOf: (node: Node) => readonly Node[], isEnough: SearchLimit): Outcome {
+    const { stepsMax = Infinity } = this.#stage;
+    if (start.depth > stepsMax) return 'none';
+    if (this.#isGoal(start)) return start;
+    const fieldCount = this.#read.size;
+    const seen = new Set([this.#keyOf(start)]);
+    const queue = [start];
+    for (const node of queue) {
+      for (const next of node.depth < stepsMax ? movesOf(node) : []) {
+        const key = this.#keyOf(next);
+        const isNew = !seen.has(key);
+        // A step invariant is violated by a step, which may lead to a known state.
+        if (!isNew && !this.#read.has('violated')) continue;
+        const isGoal = this.#isGoal(next);
+        if (this.#read.size > fieldCount) return this.#search(start, movesOf, isEnough);
+        if (!(isGoal || isNew) || this.#isForbidden(node, next)) continue;
+        if (isGoal) return next;
+        if (isEnough(seen.add(key).size)) return 'cut off';
+        queue.push(next);
+      }
+    }
+    return 'none';
+  }
+
+  #isForbidden(node: Node, next: Node): boolean {
+    return this.#isBounded && leavesBounds(this.#stepper, node.slots, next.slots);
+  }
+
+  #moves(before: Node): readonly Node[] {
+    return this.#stepper
+      .successors(before.slots)
+      .map(({ action, slots }) => ({ slots, before, action, depth: before.depth + 1 }));
+  }
+
+  /** Paths with the same key have the same solutions. */
+  #keyOf(node: Node): string {
+    const read = this.#read;
+    return [
+      stateKey(node),
+      node.passed,
+      read.has('steps') && labelsTo(node),
+      read.has('wereViolated') && this.#wereViolated(node).sort(),
+      read.has('isAgain') && [isAgain(node), ...[...new Set(pathTo(node).map(stateKey))].sort()],
+    ].join('|');
+  }
+
+  #isGoal(node: Node): boolean {
+    const view = this.#stepper.view(node.slots);
+    const reads = (field: PathField) => {
+      this.#read.add(field);
+      return this;
+    };
+    const moment: Moment = {
+      view,
+      get steps() {
+        reads('steps');
+        return labelsTo(node);
+      },
+      get violated() {
+        return reads('violated').#violated(node);
+      },
+      get wereViolated() {
+        return reads('wereViolated').#wereViolated(node);
+      },
+      get isAgain() {
+        reads('isAgain');
+        return isAgain(node);
+      },
+    };
+    try {
+      return this.#stage.goal(moment);
+    } catch {
+      // The lab doesn't accept such a state either.
+      return false;
+    }
+  }
+
+  #violated(node: Node): readonly string[] {
+    const lastStep = node.before === undefined ? [node.slots] : [node.before.slots, node.slots];
+    return (node.violated ??= violatedNames(this.#stepper.judge(lastStep)));
+  }
+
+  #wereViolated(node: Node): string[] {
+    return [...new Set(pathTo(node).flatMap((earlier) => this.#violated(earlier)))];
+  }
+}
+
+function nodeOf({ path }: Step): Node | undefined {
+  return path.reduce<Node | undefined>(
+    (before, { slots, taken, depth }) => ({ slots, before, action: taken?.action, depth }),
+    undefined,
+  );
+}
+
+function pathTo(end: Node): readonly Node[] {
+  const path: Node[] = [];
+  for (let node: Node | undefined = end; node !== undefined; node = node.before) path.push(node);
+  return path.reverse();
+}
+
+function labelsTo(end: Node): readonly string[] {
+  return pathTo(end).flatMap(({ action }) => (action === undefined ? [] : labelOf(action)));
+}
+
+function isAgain(end: Node): boolean {
+  return pathTo(end).some((node) => node !== end && sameSlots(node.slots, end.slots));
+}
+
+/** States get more slots while the search finds new messages. A missing slot stands for 0. */
+function stateKey({ slots }: Node): string {
+  return slots.subarray(0, slots.findLastIndex((slot) => slot !== 0) + 1).join();
+}
