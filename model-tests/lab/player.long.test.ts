@@ -45,6 +45,10 @@ describe.skipIf(!hasBrowser)('a run as a page', () => {
     const { page, errors } = await opened(stdout);
     const caption = page.locator('#caption');
     const end = page.locator('#end');
+    // It opens on the harm, and the diagram marks that step.
+    expect(await end.isVisible()).toBe(true);
+    expect(await page.locator('#diagram [data-cause=itself]').getAttribute('data-step')).toBe('26');
+    await page.keyboard.press('Home');
     for (let step = 1; step <= 26; step += 1) {
       expect(await end.isVisible()).toBe(false);
       await page.keyboard.press('ArrowRight');

@@ -1,6 +1,6 @@
 /*
- * The script of a page that plays a run: see `playerHtml`. It opens at the step in the address, such as `#7`, or at the
- * beginning. A process stays the same element from picture to picture, so that its fill and its bar change smoothly.
+ * The script of a page that plays a run: see `playerHtml`. It opens at the step in the address, such as `#7`, or else at the
+ * end of a run and at the beginning of a story. A process stays the same element from picture to picture, so that its fill and its bar change smoothly.
  */
 import { themeKey } from '../report/header.ts';
 
@@ -26,14 +26,15 @@ const byId = (id: string) => document.getElementById(id)!;
 const all = (selector: string) => [...document.querySelectorAll<HTMLElement>(selector)];
 
 const { parts, films, says, stops } = JSON.parse(byId('data').textContent) as PlayerData;
-const steps = all('[data-step]');
+const steps = all('button[data-step]');
+const events = all('#diagram [data-step]');
 const isStory = document.getElementById('onward') !== null;
 const isCalm = matchMedia('(prefers-reduced-motion: reduce)').matches;
 const moment = document.getElementById('moment');
 const caption = byId('caption');
 const slider = byId('place') as HTMLInputElement;
 
-let now = Number(location.hash.slice(1)) || 0;
+let now = Number(location.hash.slice(1) || (isStory ? 0 : steps.length)) || 0;
 let film: Film | undefined;
 let pictureTimer: ReturnType<typeof setTimeout> | undefined;
 let stepTimer: ReturnType<typeof setTimeout> | undefined;
@@ -70,6 +71,7 @@ function offerControls(): void {
   byId(isStory ? 'more' : 'next').onclick = () => goTo(now + 1, true);
   if (!isStory) byId('back').onclick = () => goTo(now - 1);
   for (const [index, button] of steps.entries()) button.onclick = () => goTo(index + 1, true);
+  for (const event of events) event.onclick = () => goTo(Number(event.dataset.step), true);
   addEventListener('keydown', (event) => {
     if (event.ctrlKey || event.metaKey || event.altKey) return;
     const targets = { ArrowLeft: now - 1, ArrowRight: now + 1, Home: 0, End: steps.length };
@@ -149,6 +151,7 @@ function show(step: number, isAnimated = false): void {
     else button.removeAttribute('aria-current');
     button.parentElement?.classList.toggle('later', index + 1 > now);
   }
+  for (const { dataset } of events) dataset.cause = dataset.step === `${now}` ? 'itself' : '';
   byId('end').hidden = !isOver;
   slider.value = `${now}`;
   slider.parentElement?.style.setProperty('--done', `${now / steps.length}`);

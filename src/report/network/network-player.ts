@@ -9,6 +9,7 @@ import {
 } from '../../traces/simulation/step.ts';
 import type { Action } from '../../engine/system/action.ts';
 import { machineEventText } from '../../machine/finding-context.ts';
+import type { StateRecord } from '../../engine/system/view.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
 import { drawInFlight } from './network-drawing.ts';
 import { inFlightPicture, type InFlightDetails } from './network-picture.ts';
@@ -16,6 +17,7 @@ import { channelText, stagedStepTo, unusedMessages, type UserWords } from './net
 import { drawingOf, huesOfNames } from './process-look.ts';
 import type { DrawingArea } from './network-layout.ts';
 import { playerHtml, type PlayedStep, type PlayerPage } from './player-page.ts';
+import { compactDiagram, compactPicture } from '../spacetime/compact.ts';
 import { cycleText, effectTexts, startTexts } from '../step-text.ts';
 import { briefSentence } from '../step-caption.ts';
 import { actionSentence, withCapital } from '../step-words.ts';
@@ -27,8 +29,8 @@ import { outcomeText } from '../text/trace-text.ts';
 const sentenceMax = 300;
 
 /**
- * Writes a trace as one HTML file that plays it offline: the processes, the messages that matter, and a sentence for each
- * step.
+ * Writes a trace as one HTML file that plays it offline: the processes, the messages that matter, a space-time diagram, and
+ * a sentence for each step.
  *
  * Cost: one expansion for each step.
  */
@@ -60,8 +62,9 @@ export function traceHtml(trace: Trace, { spec, property }: AboutTrace): string 
     outcome: inShort(outcome.charAt(0).toUpperCase() + outcome.slice(1)),
     isBad: property?.verdict === 'violated',
     about: choices.join(' '),
-    start: sentence(`Initially ${startTexts(start).join('; ')}`),
+    start: sentence(`Initially ${startTexts(stateInPicture(run[0]) ?? start).join('; ')}`),
     films: run.length === 0 ? [] : rooms.trace.map((room) => picturesOf(run, room, drawn)),
+    diagram: run.length > steps.length ? diagramOf(trace) : undefined,
     marks: marksOf(run, drawn),
     lanes: [],
     steps: steps.map((step, index): PlayedStep => {
@@ -80,6 +83,31 @@ export function traceHtml(trace: Trace, { spec, property }: AboutTrace): string 
         ? undefined
         : link && `npx faultline replay ${shellWord(link)}${where}`,
   });
+}
+
+/** A state with the names that the picture gives to the processes and their states. */
+function stateInPicture(step: Step | undefined): StateRecord | undefined {
+  if (step === undefined) return undefined;
+  const { things } = drawingOf(step, step.looks);
+  const processes = step.state.processes.map((process) => {
+    const { name = process.id, state = '' } = things.find(({ id }) => id === process.id) ?? {};
+    return { ...process, id: name, state };
+  });
+  return { ...step.state, processes };
+}
+
+/** The diagram of a longer run would take the room of its pictures. */
+const diagramStepsMax = 40;
+
+function diagramOf(trace: Trace): PlayerPage['diagram'] {
+  if (trace.steps.length === 0 || trace.steps.length > diagramStepsMax) return undefined;
+  const { looks } = endOf(trace);
+  const shown = trace.start.processes.map(({ id }) => id);
+  const diagram = compactDiagram(trace, { width: 380, shown, runs: [] });
+  return {
+    picture: compactPicture(diagram, { top: 0, bottom: Infinity, looksAt: (step) => step.looks }),
+    lanes: [...diagram.lanes].map(([id, x]) => ({ name: looks.processes[id]?.name ?? id, x })),
+  };
 }
 
 /** More undelivered messages than these would bury the picture. */

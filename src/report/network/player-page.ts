@@ -24,6 +24,11 @@ export interface PlayedStep {
 /** The pictures of the initial state and of each step, in order. The last one of a step stays until the next step. */
 type Film = readonly (readonly Picture[])[];
 
+interface LaneHead {
+  readonly name: string;
+  readonly x: number;
+}
+
 /** A run to play. */
 export interface PlayerPage {
   readonly title: string;
@@ -36,6 +41,8 @@ export interface PlayerPage {
   readonly start: string;
   /** For a wide screen, and for a phone. None for a run without pictures, whose list has all details. */
   readonly films?: readonly Film[];
+  /** The space-time diagram, with the name and the place of each lane. */
+  readonly diagram?: { readonly picture: Picture; readonly lanes: readonly LaneHead[] } | undefined;
   readonly marks?: readonly TimelineMark[];
   /** The hues in which the caption shows names. */
   readonly hues?: NameHues;
@@ -64,8 +71,8 @@ const bytesMax = 89_000;
  * Writes a run as one HTML file that plays it. It needs no network, no other file and no Faultline, and the list of steps
  * can be read without scripts.
  *
- * To stay below 90 kB, a long run has no pictures of its own for phones, and a very long one only has its last pictures. A
- * story has all of its pictures.
+ * To stay below 90 kB, a long run has no pictures of its own for phones. A longer one has one picture for each
+ * step, and a very long one only its last pictures. A story has all of its pictures.
  */
 export function playerHtml(page: PlayerPage): string {
   const { title, outcome, course, films = [], steps } = page;
@@ -88,8 +95,11 @@ ${course === undefined ? traceBody(page) : storyBody(page, course)}`;
   const stops = steps.flatMap(({ isHarm }, index) => (isHarm === true ? index + 1 : []));
   const told = JSON.stringify({ says, stops }).replaceAll('<', '\\u003c');
   const room = course === undefined ? bytesMax - bytesOf(before + told + after) - 100 : Infinity;
-  const all = packed(films, Infinity);
-  const drawn = bytesOf(all) <= room ? all : packed(films.slice(0, 1), room);
+  const wide = films.slice(0, 1);
+  const stills = wide.map((film) => film.map((pictures) => pictures.slice(-1)));
+  const drawn =
+    [films, wide].map((some) => packed(some, Infinity)).find((json) => bytesOf(json) <= room) ??
+    packed(stills, room);
   const data = `${told.slice(0, -1)},${drawn.slice(1)}`;
   return `${before}<script type="application/json" id="data">${data}</script>\n${after}`;
 }
@@ -105,7 +115,9 @@ ${about === '' ? '' : `<pre tabindex="0">${escaped(about)}</pre>\n`}<div class="
 ${figureHtml(page)}${transportHtml(page)}<div role="status"><p id="caption"></p>
 <p id="end" hidden>${outcomeHtml(page)}</p></div>
 </section>
-${listHtml(page)}</div>
+<div>
+${diagramHtml(page)}${listHtml(page)}</div>
+</div>
 </main>
 ${repeat === undefined ? '' : `<footer>To repeat it: <code>${escaped(repeat)}</code></footer>\n`}`;
 }
@@ -157,6 +169,23 @@ function figureHtml({ films }: PlayerPage): string {
   const description = 'The processes and their messages. The caption tells each step.';
   const drawn = pictureElement({ ...picture, content, description }, { id: 'run' });
   return `<figure>\n${svgText(drawn).replace(/>\n +</g, '><')}</figure>\n`;
+}
+
+function diagramHtml({ diagram }: PlayerPage): string {
+  if (diagram === undefined) return '';
+  const { picture, lanes } = diagram;
+  // Many names take turns on two lines.
+  const lines = lanes.length > 4 ? 2 : 1;
+  const heads = lanes.map(({ name, x }, index) => {
+    const place = `left: ${Math.round((100 * x) / picture.width)}%; grid-row: ${1 + (index % lines)}`;
+    return `<b style="${place}">${escaped(name)}</b>`;
+  });
+  // The list has the sentences that the titles would repeat.
+  const drawn = svgText(pictureElement(picture, { id: 'spacetime' }))
+    .replace(/>\n +</g, '><')
+    .replace(/<title>[^<]*<\/title>/g, '');
+  const share = Math.floor((94 * lines) / lanes.length);
+  return `<div id="diagram"><p style="--share: ${share}%">${heads.join('')}</p>\n${drawn}</div>\n`;
 }
 
 function transportHtml({ steps, marks = [], course }: PlayerPage): string {

@@ -20,6 +20,11 @@ pre { max-height: 14rem; overflow: auto; margin: -8px 0 16px; color: var(--ink-2
 .columns { display: grid; grid-template-columns: minmax(0, 1fr); gap: 16px }
 figure svg { display: block; width: 100%; max-height: max(20rem, 100vh - 300px) }
 figure .backdrop { display: none }
+#diagram { margin-bottom: 16px; padding: 8px; border: 1px solid var(--line); border-radius: var(--radius-plate); background: var(--plate) }
+#diagram > * { width: 100%; max-width: 480px; height: auto; margin: auto }
+#diagram svg { display: block; cursor: pointer }
+#diagram p { position: sticky; top: 0; display: grid; background: var(--plate); font-size: var(--small) }
+#diagram b { position: relative; grid-column: 1; justify-self: start; max-width: var(--share); translate: -50%; overflow: hidden; text-overflow: ellipsis; white-space: nowrap }
 #controls { display: flex; align-items: center; gap: 4px; height: 84px }
 #play[aria-label=Play] > :last-child, #play[aria-label=Pause] > :first-child { display: none }
 .strip { position: relative; flex: 1; height: 44px; margin: 0 4px 0 12px; background: linear-gradient(90deg, var(--ink) calc(var(--done) * 100%), var(--line) 0) center / calc(100% - 18px) 3px no-repeat }
