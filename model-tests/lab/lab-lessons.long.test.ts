@@ -268,15 +268,13 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
 
   it('leave out the messages that a task is not about, and actions without effect', async () => {
     const page = await opened('#raft?n=committed-or-not.5');
+    // Another command or timeout would leave the bounds of the model.
     expect(await page.locator('#actions .what').allTextContents()).toEqual([
-      'a client sends a command to server1',
-      'a client sends a command to server2',
       'server1 asks server2 for its vote in term 3',
-      'server3 times out',
     ]);
     const envelopes = page.locator('#network [data-messages]');
     expect(await envelopes.count()).toBe(1);
-    await page.keyboard.press('3');
+    await page.keyboard.press('1');
     await page.locator('.sentence', { hasText: '17. server1 asks server2 for its vote' }).waitFor();
     const other = await opened('#raft?n=committed-or-not.2');
     const carried = other.locator(
@@ -600,7 +598,7 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
     const timeout = (server: number) => `timeout electionTimeout at server${server}`;
     for (const server of [1, 2]) await take(page, timeout(server));
     // The task is not about lost messages, so they are not listed and have no numbers.
-    expect((await page.locator('.action kbd').allTextContents()).join('')).toBe('123456789');
+    expect((await page.locator('.action kbd').allTextContents()).join('')).toBe('1234567');
     await take(page, timeout(3));
     await page.locator('.go-on:focus').waitFor();
     expect(await page.locator('.action').count()).toBe(0);

@@ -6,7 +6,7 @@ import { choicesTo, follow, type WrittenStep } from '../../traces/simulation/scr
 import type { Step } from '../../traces/simulation/step.ts';
 import { stepWith } from '../../engine/verdict/trace.ts';
 import { isModelOfStage } from '../session/lessons.ts';
-import { open } from '../state/lab.ts';
+import { lessonPlace, open } from '../state/lab.ts';
 import { taskNow } from '../state/task.ts';
 import { askWorker } from './check.ts';
 import { beginStage, isReached, playSolution } from './lesson.ts';
@@ -59,9 +59,13 @@ const authorsRest = computed(() => {
   return isSameModel ? restOfSolution(task, step) : undefined;
 });
 
-/** The state to search from. The author's solution can't be hopeless, so it needs a search only for a hint. */
+/**
+ * The state to search from. The author's solution can't be hopeless, so it needs a search only for a hint. Outside a
+ * lesson, the reader may not care about the task, unless they have asked for help with it.
+ */
 const stepToSearch = computed(() => {
-  const isNeeded = authorsRest.value === undefined || wantedHelp.value !== undefined;
+  const isTrying = lessonPlace.value !== undefined || asked.value?.task === taskNow.value;
+  const isNeeded = wantedHelp.value !== undefined || (isTrying && authorsRest.value === undefined);
   return isNeeded && !isReached.value ? here.value : undefined;
 });
 

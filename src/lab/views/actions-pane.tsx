@@ -10,8 +10,9 @@ import { moveHint } from '../commands/tutor.ts';
 import { effectsOf, wholeSentence } from '../session/wording.ts';
 import type { OpenProtocol } from '../state/lab.ts';
 import { areActionsListed, isGuided, isSimple } from '../state/layout.ts';
+import { isAllowedMove } from '../state/task.ts';
 import { Pane, scrollToShow, useRoving } from './pane.tsx';
-import { enabledHere, leadsBackTo } from '../../traces/simulation/run.ts';
+import { enabledHere, leadsBackTo, selectedNode } from '../../traces/simulation/run.ts';
 
 const filter = signal('');
 
@@ -42,15 +43,7 @@ export function ActionsPane({ shown }: { readonly shown: OpenProtocol }) {
           onInput={({ currentTarget }) => (filter.value = currentTarget.value)}
         />
       )}
-      {all.length === 0 && (
-        <p class="quiet">
-          {enabled.length === 0
-            ? 'No action is possible.'
-            : numbered.length === 0
-              ? 'No action would change anything.'
-              : 'Only failures are possible.'}
-        </p>
-      )}
+      {all.length === 0 && <p class="quiet">{whyNoAction(shown, numbered.length > 0)}</p>}
       <ul class="actions" {...roving}>
         {listed.map(({ step, choice }, index) => (
           <li key={choice}>
@@ -62,6 +55,15 @@ export function ActionsPane({ shown }: { readonly shown: OpenProtocol }) {
       <HintLine shown={shown} />
     </Pane>
   );
+}
+
+function whyNoAction({ session }: OpenProtocol, hasFailures: boolean): string {
+  const step = selectedNode(session);
+  if (step.enabled.length === 0) return 'No action is possible.';
+  if (hasFailures) return 'Only failures are possible.';
+  return step.enabled.every((move) => isAllowedMove(step, move))
+    ? 'No action would change anything.'
+    : 'No action within the bounds of the model would change anything.';
 }
 
 /** The heading of a group of actions. */
