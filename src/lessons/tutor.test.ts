@@ -27,7 +27,9 @@ const house = defineProtocol({
           pit: { on: { down: 'bottom' } },
           bottom: {},
           cellar: {
-            on: { down: { actions: assign({ floor: ({ context }) => context.floor + 1 }) } },
+            on: {
+              down: { actions: assign({ floor: ({ context }) => Number(context.floor) + 1 }) },
+            },
           },
         },
       }),
