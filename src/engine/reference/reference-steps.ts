@@ -1,4 +1,3 @@
-import { unreachable } from '../../errors.ts';
 import {
   budgetOf,
   canFail,
@@ -458,19 +457,22 @@ export function startedStep(
     }
     case 'restart':
       return restarted(model, state, action);
-    case 'drop':
-    case 'reorder':
-    case 'crash':
-    case 'pause':
-    case 'resume':
-    case 'partition':
-    case 'heal':
-    case 'tick':
-      return undefined;
     default:
-      return unreachable(action);
+      return withoutStep[action.kind];
   }
 }
+
+/** The actions in which no chart takes a step. The compiler reports a new kind that is neither here nor above. */
+const withoutStep = {
+  drop: undefined,
+  reorder: undefined,
+  crash: undefined,
+  pause: undefined,
+  resume: undefined,
+  partition: undefined,
+  heal: undefined,
+  tick: undefined,
+};
 
 /** The state after a message is dropped, duplicated or moved to the head of its queue. */
 export function networkFault(
