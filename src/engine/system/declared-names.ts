@@ -94,7 +94,11 @@ export function eventsIn({ config, implementations, events, root }: Chart, name:
   };
 }
 
-/** @throws FaultlineError `FL104` if the chart of a role has no transition for the type of one of its stimuli. */
+/**
+ * Checks the type of a stimulus against the chart of its role.
+ *
+ * @throws FaultlineError `FL104` if the chart of a role has no transition for the type of one of its stimuli.
+ */
 export function requireKnownStimulus(model: Model, role: string, type: string): void {
   requireKnownName(model, {
     name: type,
