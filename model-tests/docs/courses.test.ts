@@ -319,6 +319,14 @@ describe('the picture of a lesson', () => {
     ]);
   });
 
+  it("shows that two of Redlock's holders can get the same token", () => {
+    const { lesson, end: asked } = solved('redlock-and-fencing', 4);
+    const [refutation] = Object.values((lesson.stages[4] as AskStage).refutations ?? {});
+    const { end } = solved('redlock-and-fencing', 4, refutation?.steps.slice(asked.depth));
+    expect(end.violated).toContain('fencesGrow');
+    expect(end.looks.processes.client1?.harm).toBe('client2 got token 2, too');
+  });
+
   it('shows fencing tokens only once they have been explained', () => {
     const badges = (id: string, stage: number) =>
       drawn(id, stage).flatMap(({ badge }) => badge?.text ?? []);

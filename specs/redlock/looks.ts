@@ -15,13 +15,18 @@ import type { roles } from './spec.ts';
 /** Each client has its own hue, and collects keys. Each server shows whose key it has. */
 export const looks: LooksOf<typeof roles> = {
   node: ({ id, context }) => redisLook(id.replace('node', 'Redis '), context),
-  client: (client, _, run) => {
+  client: (client, view, run) => {
     const { fence, granted, nodes } = client.context;
     if (!client.matches('trying')) return { color: client.id, state: 'idle' };
     const asking = { color: client.id, cells: votesOf(granted, nodes.length, 'keys') };
     if (!client.hasTag('holding')) return { ...asking, state: 'asking', bar: holderLook.bar };
     const links = fileLinks(client.id, run);
-    return { ...asking, ...holderLook, links, badge: fence > 0 ? `token ${fence}` : undefined };
+    if (fence === 0) return { ...asking, ...holderLook, links };
+    const twin = view
+      .all('client')
+      .find(({ id, context }) => id !== client.id && context.fence === fence);
+    const harm = twin && `${twin.id} got token ${fence}, too`;
+    return { ...asking, ...holderLook, links, badge: `token ${fence}`, harm };
   },
   resource: (file, _, run) => fileLook(file, run),
 };
