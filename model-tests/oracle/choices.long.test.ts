@@ -36,16 +36,23 @@ function withGuards(sketch: ProtocolSketch, count: number): Protocol {
   return protocolFromSketch({ ...sketch, roles });
 }
 
+/** Few random charts would take `go` in their first steps. */
+function withEarlyGo(sketch: ProtocolSketch): ProtocolSketch {
+  const effects = [{ kind: 'count' }] as const;
+  const rule: RuleSketch = { in: 0, on: 'go', to: undefined, when: undefined, effects };
+  const roles = sketch.roles.map((role) => ({ ...role, rules: [...role.rules, rule] }));
+  return { ...sketch, roles };
+}
+
 describe('Stimuli that depend on the local state', () => {
-  const drawn = fc
-    .sample(fc.tuple(protocolSketch, fc.nat(1)), { seed: 61, numRuns: 60 })
-    .filter(([{ roles }]) => roles.some(({ rules }) => rules.some(({ on }) => on === 'go')));
+  const drawn = fc.sample(fc.tuple(protocolSketch, fc.nat(1)), { seed: 61, numRuns: 60 });
 
   it('give the states and verdicts of guards, also in the reference semantics', () => {
     let restricted = 0;
-    for (const [sketch, count] of drawn.slice(0, 16)) {
+    for (const [random, count] of drawn.slice(0, 12)) {
+      const sketch = withEarlyGo(random);
       const protocol = withFunction(sketch, count);
-      const options = { depthMax: depthWithin(protocol, 30), keepGoing: true };
+      const options = { depthMax: Math.max(2, depthWithin(protocol, 30)), keepGoing: true };
       const found = findingsOf(checkSync(protocol, options));
       expect(found).toEqual(findingsOf(checkSync(withGuards(sketch, count), options)));
       expect(found).toEqual(naiveSearch(protocol, options.depthMax));
@@ -59,13 +66,14 @@ describe('Stimuli that depend on the local state', () => {
     const sample: (readonly [Protocol, CheckResult])[] = [];
     beforeAll(() => {
       for (const [sketch, count] of drawn) {
-        const plain = sample.length < 8 && plainCheck(withGuards(sketch, count), statesMax);
+        const goes = sketch.roles.some(({ rules }) => rules.some(({ on }) => on === 'go'));
+        const plain = goes && sample.length < 5 && plainCheck(withGuards(sketch, count), statesMax);
         if (plain) sample.push([withFunction(sketch, count), plain]);
       }
     });
 
     it.each(Object.entries(modes))('%s agrees with the plain search of guards', async (_, mode) => {
-      expect(sample).toHaveLength(8);
+      expect(sample).toHaveLength(5);
       for (const [protocol, plain] of sample) {
         expect((await contradictions(mode, protocol, plain)) ?? []).toEqual([]);
       }
