@@ -319,7 +319,7 @@ export const saga = defineProtocol({
   id: 'saga',
   title: 'Saga',
   about:
-    "A saga is a transaction across services that have no common database. A trip, for example, needs a seat, a room and a car. Each service executes its step on its own, one after another, and an orchestrator logs the progress. If a step fails, or its outcome is unknown, the orchestrator compensates all earlier steps, starting with the last one. A compensation may take long, but it can't fail. In the end all steps are in effect or none are. In between, others see a trip that is half booked, and a seat that is returned later: a saga is atomic, but not isolated.",
+    "A saga is a transaction across services that have no common database. A trip, for example, needs a seat, a room and a car. Each service executes its step on its own, one after another, and an orchestrator logs the progress. If a step fails, or its outcome is unknown, the orchestrator compensates every step that may have taken effect, starting with the last one. A compensation may take long, but it can't fail. In the end all steps are in effect or none are. In between, others see a trip that is half booked, and a seat that is returned later: a saga is atomic, but not isolated.",
   source: 'Garcia-Molina & Salem 1987',
   parameters,
   sizes: {

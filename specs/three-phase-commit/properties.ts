@@ -225,3 +225,55 @@ function someVotedNo(view: View): boolean {
 function hasFailed({ faults }: View): boolean {
   return faults.crashes > 0 || faults.pauses > 0 || faults.partitions > 0;
 }
+
+/** The main guarantees, with their conditions. */
+export const promises = [
+  {
+    asLongAs: 'timeouts are accurate, so no process is paused and the network is not partitioned',
+    properties: ['agreement', 'refinesAtomicCommit', 'abortedBesidePreCommitted'],
+  },
+  {
+    asLongAs:
+      'timeouts are accurate, and not all processes crash (in the variant with quorums, only a minority)',
+    properties: ['neverBlocks', 'termination'],
+  },
+  {
+    asLongAs: 'timeouts are accurate, in the variants without quorums',
+    properties: ['committedBesideWaiting'],
+  },
+  { properties: ['commitValidity', 'stability'] },
+];
+
+const violated = 'violated' as const;
+
+/** The properties that are violated, by the size and the variant. */
+export const expectations = ({
+  participants,
+  crashes,
+  partitions,
+  variant,
+}: Parameters<typeof roles>[0]) => ({
+  // Without a crash, there is no backup coordinator, and a single participant is never a majority.
+  ...((crashes === 0 || (variant === 'quorum' && participants === 1)) && {
+    canCommitWithout: violated,
+    canAbortAfterYes: violated,
+  }),
+  ...(crashes === 0 && { canBeUncertain: violated }),
+  // The protocol doesn't tolerate partitions.
+  ...(partitions > 0 &&
+    (variant !== 'quorum' || participants > 1) && {
+      committedBesideWaiting: violated,
+      abortedBesidePreCommitted: violated,
+      ...(variant !== 'quorum' && { agreement: violated, refinesAtomicCommit: violated }),
+    }),
+  // A majority doesn't wait for the other sites.
+  ...(variant === 'quorum' && participants > 1 && { committedBesideWaiting: violated }),
+  // A minority waits. So do all processes if each of them has crashed or is unreachable.
+  ...(((variant === 'quorum' && (partitions > 0 || 2 * crashes > participants)) ||
+    (variant === 'recovering' && (partitions > 0 ? crashes > 0 : crashes > participants))) && {
+    neverBlocks: violated,
+    // As long as processes can still crash permanently, there is always an enabled action.
+    ...((variant === 'recovering' || crashes <= participants) && { termination: violated }),
+  }),
+  ...(crashes <= participants && { canFailTotally: violated }),
+});

@@ -24,7 +24,7 @@ import {
   recoveringCoordinator,
   recoveringParticipant,
 } from './options.ts';
-import { properties } from './properties.ts';
+import { expectations, promises, properties } from './properties.ts';
 import { survivors } from './survivors.ts';
 
 /** Coordinator to participants: can you commit? */
@@ -435,9 +435,7 @@ export const roles = ({ participants, variant }: ValuesOf<typeof parameters>) =>
   };
 };
 
-/**
- * Three-phase commit with its termination protocol. It assumes that a slow process is never mistaken for a crashed one.
- */
+/** Three-phase commit with its termination protocol. It assumes that a slow process is never taken for a crashed one. */
 export const threePhaseCommit = defineProtocol({
   id: 'three-phase-commit',
   title: 'Three-phase commit',
@@ -469,47 +467,8 @@ export const threePhaseCommit = defineProtocol({
   // Timeouts are accurate: a suspected process is down, paused or cut off, and none of its messages is in flight.
   time: { timeouts: 'accurate' },
   properties,
-  expectations: ({ participants, crashes, partitions, variant }) => ({
-    // Without a crash, there is no backup coordinator, and a single participant is never a majority.
-    ...((crashes === 0 || (variant === 'quorum' && participants === 1)) && {
-      canCommitWithout: 'violated',
-      canAbortAfterYes: 'violated',
-    }),
-    ...(crashes === 0 && { canBeUncertain: 'violated' }),
-    // The protocol doesn't tolerate partitions.
-    ...(partitions > 0 &&
-      (variant !== 'quorum' || participants > 1) && {
-        committedBesideWaiting: 'violated',
-        abortedBesidePreCommitted: 'violated',
-        ...(variant !== 'quorum' && { agreement: 'violated', refinesAtomicCommit: 'violated' }),
-      }),
-    // A majority doesn't wait for the other sites.
-    ...(variant === 'quorum' && participants > 1 && { committedBesideWaiting: 'violated' }),
-    // A minority waits. So do all processes if each of them has crashed or is unreachable.
-    ...(((variant === 'quorum' && (partitions > 0 || 2 * crashes > participants)) ||
-      (variant === 'recovering' && (partitions > 0 ? crashes > 0 : crashes > participants))) && {
-      neverBlocks: 'violated',
-      // As long as processes can still crash permanently, there is always an enabled action.
-      ...((variant === 'recovering' || crashes <= participants) && { termination: 'violated' }),
-    }),
-    ...(crashes <= participants && { canFailTotally: 'violated' }),
-  }),
-  promises: [
-    {
-      asLongAs: 'timeouts are accurate, so no process is paused and the network is not partitioned',
-      properties: ['agreement', 'refinesAtomicCommit', 'abortedBesidePreCommitted'],
-    },
-    {
-      asLongAs:
-        'timeouts are accurate, and not all processes crash (in the variant with quorums, only a minority)',
-      properties: ['neverBlocks', 'termination'],
-    },
-    {
-      asLongAs: 'timeouts are accurate, in the variants without quorums',
-      properties: ['committedBesideWaiting'],
-    },
-    { properties: ['commitValidity', 'stability'] },
-  ],
+  expectations,
+  promises,
   mutations,
   survivors,
   looks,

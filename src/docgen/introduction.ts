@@ -28,7 +28,7 @@ export function introductionPage(protocol: Protocol, parts: IntroductionParts): 
   const text = joined(
     pageMark,
     `# ${plain(protocol.title)}`,
-    purpose || undefined,
+    purpose === '' ? undefined : purpose,
     figures?.goodRun(),
     ...figured,
     promisesSection(protocol, study),
