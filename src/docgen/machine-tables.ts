@@ -1,4 +1,5 @@
 import type { OutlineArrow, OutlineState } from '../engine/statechart/chart-outline.ts';
+import { isOwnType } from '../engine/statechart/xstate.ts';
 import type { DeclaredEvent, DeclaredField } from '../machine/declared-types.ts';
 import type { DescribedActor } from '../machine/described-actors.ts';
 import { unknownDelay, type MachineDescription } from '../machine/description.ts';
@@ -220,7 +221,7 @@ function isInside(path: string, outer: string): boolean {
 function eventsTable(machine: MachineDescription): Part {
   const declared = new Map(machine.types?.events?.map((event) => [event.type, event]));
   // XState adds an event of its own to those that the author declares.
-  const own = [...declared.keys()].filter((type) => !type.startsWith('xstate.'));
+  const own = [...declared.keys()].filter((type) => !isOwnType(type));
   const rows = [...new Set([...machine.events, ...own])].map((type) => [
     code(type),
     type.endsWith('*') ? 'depends on the event' : payloadText(declared.get(type)),

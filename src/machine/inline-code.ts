@@ -49,8 +49,9 @@ export function describeCode(
     const isNamed = (code === value || kind === 'guard') && guardText(code) !== inlineFunction;
     return isNamed || (label.includes(body.text) && !isAssignment) ? [] : [body];
   });
-  const saysNothing = label === inlineFunction || label === '';
-  return { label: !saysNothing ? label : hidden.length > 0 ? '' : inlineFunction, hidden };
+  if (hidden.length === 0) return { label: label || inlineFunction, hidden };
+  // In `not(…)` or `and([…])`, the other operands are still worth showing.
+  return { label: label === inlineFunction ? '' : label.replaceAll(inlineFunction, '…'), hidden };
 }
 
 /** The keys under which XState keeps the author's functions in its own guards and actions. */

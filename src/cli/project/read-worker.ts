@@ -172,17 +172,11 @@ function described(
     const from = origin?.file ?? file;
     const own = actor === undefined ? exported : undefined;
     const name = own ?? written?.name ?? actor ?? basename(from, extname(from));
-    // An id that a function computes from made-up arguments is made up, too.
-    const hasId =
-      machine.id !== unnamed &&
-      ((written?.id ?? written?.config) !== undefined ||
-        madeByFiles.has(machine.config) ||
-        origin === undefined);
     const key = `${from}:${origin?.line} ${chartName(chartOutline(machine))}`;
     found.set(key, { name, file: from, line: origin?.line });
     return {
       key,
-      title: hasId ? String(machine.id) : name,
+      title: hasRealId(machine, written) ? String(machine.id) : name,
       notes: written?.notes,
       isMadeUp: origin !== undefined && (lacksVariables || isMadeUp(machine)),
     };
@@ -196,6 +190,13 @@ function described(
     mayHaveTypes,
     types: mayHaveTypes ? undefined : { whyUnknown: 'the machine has no `types`' },
   }));
+}
+
+/** An id that a function computes from made-up arguments is made up, too. */
+function hasRealId(machine: Machine, written: WrittenMachine | undefined): boolean {
+  if (machine.id === unnamed) return false;
+  const isWritten = (written?.id ?? written?.config) !== undefined;
+  return isWritten || madeByFiles.has(machine.config) || originOf(machine) === undefined;
 }
 
 function foundProtocol(protocol: Protocol, exports: Exports): FoundProtocol {
