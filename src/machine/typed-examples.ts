@@ -16,7 +16,7 @@ export function fitExamples(examples: MachineNotes, notes: MachineNotes): Machin
     const fitted = {
       ...answer,
       ...(answer.done && done && { done: fitAll(answer.done, done, 'output') }),
-      ...(answer.receives && { receives: fitEvents(answer.receives as MachineEvent[], receives) }),
+      ...(answer.receives && { receives: fitEvents(answer.receives, receives) }),
     };
     return [name, fitted] as const;
   });

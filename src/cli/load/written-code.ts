@@ -32,7 +32,11 @@ export interface WrittenPlace {
 /** Finds compiled code. If it occurs several times, the last one up to a line of the bundle is meant, from 0. */
 export type FindPlace = (compiled: string, near?: number) => WrittenPlace | undefined;
 
-/** @param folder - That of the file that was bundled. */
+/**
+ * Makes a function that finds where code of a bundle begins in the user's files.
+ *
+ * @param folder - That of the file that was bundled.
+ */
 export function writtenPlacesIn({ code, sourceMap }: Bundle, folder: string): FindPlace {
   let map: SourceMap | undefined;
   let payload: SourceMapPayload | undefined;

@@ -47,7 +47,7 @@ function findCompiler(file: string): Compiler | string {
       return `the types of XState need TypeScript 5, not ${version}`;
     for (const name of ['typescript', '@typescript/typescript6']) {
       const compiler = load(name) as Partial<Compiler> | undefined;
-      if (compiler?.createProgram !== undefined) return compiler as Compiler;
+      if (compiler?.createProgram !== undefined) return compiler;
     }
     return `TypeScript ${version} has no JavaScript API to read types; install \`@typescript/typescript6\` beside it`;
   }
