@@ -1,6 +1,5 @@
 import { lesson, reaches, violates } from '#faultline';
 import type { roles } from '../spec.ts';
-import type { Log } from '../state.ts';
 
 /** Lose a committed entry, as in figure 8 of the paper. */
 export const figure8 = lesson<typeof roles>({
@@ -15,11 +14,11 @@ export const figure8 = lesson<typeof roles>({
       mutate: 'figure-8',
       say: 'Here, a leader commits an entry of an older term as soon as a majority stores it. Lose a committed entry, as in figure 8 of the paper.',
       goal: reaches('leaderCompleteness', (view) => {
-        const [committed] = view.monitor('leaderCompleteness').context.committed as Log;
-        const holders = view
-          .all('server')
-          .filter(({ context }) => context.log[0]?.term === committed?.term);
-        return committed !== undefined && holders.length < 2;
+        const servers = view.all('server').map(({ context }) => context);
+        const { committed } = view.monitor('leaderCompleteness').context;
+        const first: unknown = Array.isArray(committed) ? committed[0] : undefined;
+        if (typeof first !== 'object' || first === null || !('term' in first)) return false;
+        return servers.filter(({ log }) => log[0]?.term === first.term).length < 2;
       }),
       formerGoal: violates('leaderCompleteness'),
       hints: [
