@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { everyLesson } from '../support/every-lesson.ts';
 import { courses, learningPath, linkOfStep, pitfalls } from '../../src/lessons/courses.ts';
 import {
-  changeModel,
+  applyModelChanges,
   followEndings,
   isGoalReached,
   momentOf,
@@ -204,7 +204,10 @@ describe('the picture of Raft', () => {
     const { protocol, lesson } = everyLesson.find((one) => one.lesson.id === 'two-candidates')!;
     const { refutations = {} } = lesson.stages[stage] as AskStage;
     for (const { ignored, ...refutation } of Object.values(refutations)) {
-      const model = modelOf(protocol, changeModel(stageStart(lesson, stage).model, refutation));
+      const model = modelOf(
+        protocol,
+        applyModelChanges(stageStart(lesson, stage).model, refutation),
+      );
       const end = branchOf(runOfScript(new ModelStepper(model), refutation)).at(-1) as Step;
       const { content } = drawInFlight(inFlightPicture(end, { ignored }), '');
       expect(JSON.stringify(content)).toContain(reason);

@@ -44,7 +44,7 @@ export function followLesson(protocol: Protocol, lesson: Lesson): readonly Follo
     followEndings(protocol, lesson, index);
     if (stage.kind !== 'ask') return [followedStage(stage, path.slice(start.steps.length))];
     for (const refutation of Object.values(stage.refutations ?? {})) {
-      play({ model: changeModel(start.model, refutation), steps: refutation.steps });
+      play({ model: applyModelChanges(start.model, refutation), steps: refutation.steps });
     }
     return [];
   });
@@ -74,7 +74,7 @@ export function followEndings(
   const { model } = stageStart(lesson, stage);
   const play = scriptPlayer(protocol);
   return endings.map((ending) => {
-    const path = play({ model: changeModel(model, ending), steps: ending.steps });
+    const path = play({ model: applyModelChanges(model, ending), steps: ending.steps });
     const end = path.at(-1) as Step;
     const known = Object.keys(end.model.properties);
     if (!known.includes(property)) {
@@ -87,7 +87,7 @@ export function followEndings(
 }
 
 /** The model of a stage, with the changes of a refutation or an ending. */
-export function changeModel(
+export function applyModelChanges(
   model: StageStart['model'],
   changes: ModelChanges,
 ): StageStart['model'] {

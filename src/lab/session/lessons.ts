@@ -1,7 +1,7 @@
 import type { Protocol } from '../../protocol/protocol.ts';
 import { modelFor, settingsFor, type Settings } from '../../traces/files/link.ts';
 import { learningPath, pitfalls } from '../../lessons/courses.ts';
-import { changeModel, stageStart, stepsOfStage } from '../../lessons/follow-lesson.ts';
+import { applyModelChanges, stageStart, stepsOfStage } from '../../lessons/follow-lesson.ts';
 import type { DoStage, Lesson, ModelChanges, Stage } from '../../lessons/lesson.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { Envelope } from '../../protocol/role.ts';
@@ -201,7 +201,7 @@ export function settingsOfStage(
   { spec, lesson, stage }: Omit<StagePlace, 'protocol'>,
   changes: ModelChanges = {},
 ): Settings {
-  const { size, parameters, mutation, faults } = changeModel(
+  const { size, parameters, mutation, faults } = applyModelChanges(
     stageStart(lesson, stage).model,
     changes,
   );
