@@ -148,6 +148,7 @@ describe('the picture of a chart', () => {
 describe('a small chart', () => {
   const config = {
     id: 'order',
+    meta: { faultline: { mainPath: ['shipped'] } },
     initial: 'cart',
     states: {
       cart: { on: { checkout: { guard: 'hasItems', target: 'paying' } } },
@@ -164,7 +165,7 @@ describe('a small chart', () => {
       closed: { type: 'final' },
     },
   } as const;
-  const noEngine: LayoutEngine = () => Promise.reject(new Error('The kernel is not needed.'));
+  const noEngine: LayoutEngine = () => Promise.reject(new Error('ELK is not needed.'));
   const rowOf = (more: object = {}) =>
     chartLayout(chartOutline(createMachine({ ...config, ...more })), noEngine);
 
@@ -181,12 +182,12 @@ describe('a small chart', () => {
     expect(retry.map(({ points }) => points.length)).toEqual([2, 2]);
   });
 
-  it('has a legend of the signs that it uses, and no text under 12 px', async () => {
+  it('has a legend of the signs that it uses, and no text under 13 px', async () => {
     const text = pictureText(chartPicture(await rowOf()));
     const legend = text.slice(text.indexOf('class="legend"')).matchAll(/>([^<>]+)<\/text>/g);
     const signs = ['main path', 'initial', 'state', 'final', 'event', '[guard]'];
     expect([...legend].map(([, word]) => word)).toEqual(signs);
-    expect(Math.min(...Object.values(faces).map(({ size }) => size))).toBe(12);
+    expect(Math.min(...Object.values(faces).map(({ size }) => size))).toBe(13);
   });
 
   it('is refused if its main path names no state, with the names that work', async () => {
@@ -211,6 +212,7 @@ describe('a large chart', () => {
   });
   const chart = createMachine({
     initial: 'step0',
+    meta: { faultline: { mainPath: ['end'] } },
     states: { ...Object.fromEntries(states.toReversed()), end: { type: 'final' } },
   }) as AnyStateMachine;
 

@@ -45,6 +45,7 @@ const service = setup({
   },
 }).createMachine({
   id: 'service',
+  meta: { faultline: { mainPath: [] } },
   context: ({ input: { previous, next, recovered } }) => ({
     previous,
     next,

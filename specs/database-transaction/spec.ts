@@ -202,6 +202,7 @@ const shard = setup({
   delays: { logging: 10, decisionTimeout: 1000 },
 }).createMachine({
   id: 'shard',
+  meta: { faultline: { mainPath: ['free', 'replicating', 'prepared'] } },
   context: ({ input: { writers, recovered } }) => ({
     writers,
     branches: recovered?.branches ?? {},
@@ -292,6 +293,7 @@ const reader = setup({
   delays: { retryTimeout: 1000 },
 }).createMachine({
   id: 'reader',
+  meta: { faultline: { mainPath: ['waiting', 'done'] } },
   context: ({ input }) => input,
   initial: 'idle',
   states: {

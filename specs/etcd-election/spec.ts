@@ -60,6 +60,7 @@ const candidate = setup({
   delays: { retryTimeout: 1000 },
 }).createMachine({
   id: 'candidate',
+  meta: { faultline: { mainPath: ['campaigning', 'waiting', 'leading.proclaimed', 'resigning'] } },
   context: queue.notQueued,
   initial: 'idle',
   on: { leaseExpired: '.lost' },
@@ -139,6 +140,7 @@ const observer = setup({
   },
 }).createMachine({
   id: 'observer',
+  meta: { faultline: { mainPath: ['finding', 'watching'] } },
   context: ({ input: { server } }) => ({ server, calls: 0, epochs: [] }),
   initial: 'idle',
   states: {

@@ -133,6 +133,7 @@ const keeper = setup({
   delays: { validity: 20, keepAlivePeriod: 10 },
 }).createMachine({
   id: 'keeper',
+  meta: { faultline: { mainPath: ['keeping.asking', 'revoking', 'gone'] } },
   context: ({ input: { id, server } }) => ({ server, lease: id, asked: 0, leased: 0 }),
   initial: 'granting',
   states: {

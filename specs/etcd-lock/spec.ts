@@ -85,6 +85,7 @@ const client = setup({
   delays: { retryTimeout: 1000 },
 }).createMachine({
   id: 'client',
+  meta: { faultline: { mainPath: ['acquiring', 'holding.written', 'releasing'] } },
   context: queue.notQueued,
   initial: 'idle',
   on: { leaseExpired: '.lost' },

@@ -134,6 +134,7 @@ const watcher = setup({
   },
 }).createMachine({
   id: 'watcher',
+  meta: { faultline: { mainPath: ['following.watching'] } },
   context: ({ input: { server, under, disconnects } }) => {
     return { server, under, disconnectsLeft: disconnects, calls: 0, cache: [], last: 0 };
   },

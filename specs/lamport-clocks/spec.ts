@@ -127,6 +127,7 @@ const process = setup({
   },
 }).createMachine({
   id: 'process',
+  meta: { faultline: { mainPath: ['requesting', 'critical'] } },
   context: ({ input }) => ({
     ...input,
     clock: 0,

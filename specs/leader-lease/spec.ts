@@ -168,6 +168,7 @@ export const candidate = setup({
   delays: { validity: 20, renewalPeriod: 10, retryPeriod: 10 },
 }).createMachine({
   id: 'candidate',
+  meta: { faultline: { mainPath: ['follower.waiting', 'standing', 'leader.renewing'] } },
   context: ({ input: { store, resource, terms, diligent } }) => ({
     store,
     resource,

@@ -180,6 +180,7 @@ export const service = setup({
   },
 }).createMachine({
   id: 'service',
+  meta: { faultline: { mainPath: [] } },
   context: ({ input: { recovered } }) => recovered ?? { ledger: {}, last: 0 },
   ...serving(...fencing),
 });

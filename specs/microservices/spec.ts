@@ -143,6 +143,7 @@ const worker = setup({
   delays: { stepTimeout: 5000 },
 }).createMachine({
   id: 'worker',
+  meta: { faultline: { mainPath: ['claiming', 'running.stepDone', 'running.done', 'finished'] } },
   context: ({ input }) => ({ ...input, mode: 'idle', position: 0, fence: 0 }),
   initial: 'idle',
   states: {

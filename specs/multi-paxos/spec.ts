@@ -204,6 +204,7 @@ export const replica = setup({
   },
 }).createMachine({
   id: 'replica',
+  meta: { faultline: { mainPath: ['preparing', 'leader'] } },
   context: ({ input: { recovered, ...situation } }) => ({
     ...situation,
     promised: recovered?.promised ?? 0,

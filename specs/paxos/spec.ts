@@ -103,6 +103,7 @@ const proposer = setup({
   },
 }).createMachine({
   id: 'proposer',
+  meta: { faultline: { mainPath: ['preparing', 'proposing'] } },
   context: ({ input: { recovered, ...situation } }) => ({
     ...situation,
     ballot: recovered?.ballot ?? 0,

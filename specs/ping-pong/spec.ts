@@ -73,6 +73,7 @@ const pinger = setup({
   delays: { pongTimeout: 1000 },
 }).createMachine({
   id: 'pinger',
+  meta: { faultline: { mainPath: ['waiting'] } },
   context: ({ input }) => ({ ...input, over: 0, heard: [], asked: 0 }),
   initial: 'ready',
   states: {

@@ -29,6 +29,7 @@ import { survivors } from './survivors.ts';
  */
 export const server = rules.createMachine({
   id: 'server',
+  meta: { faultline: { mainPath: ['candidate', 'leader'] } },
   context: ({ input }) => startOf(input),
   initial: 'follower',
   // Rules for all servers: on a newer term, become a follower in that term, then process the request.

@@ -91,6 +91,7 @@ export const server = setup({
   delays: { ttl: 30 },
 }).createMachine({
   id: 'server',
+  meta: { faultline: { mainPath: ['absent', 'present'] } },
   context: ({ input }) => input.recovered ?? { key: null, fence: 0 },
   initial: 'starting',
   states: {
@@ -199,6 +200,7 @@ const client = setup({
   delays: { validity: 20 },
 }).createMachine({
   id: 'client',
+  meta: { faultline: { mainPath: ['trying.acquiring', 'trying.holding.writing'] } },
   context: ({ input: { id, server, resource, attempts, extensions, recovered } }) => ({
     server,
     resource,

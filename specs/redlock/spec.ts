@@ -121,6 +121,7 @@ export const client = setup({
   delays: { nodeTimeout: 10, validity: 20 },
 }).createMachine({
   id: 'client',
+  meta: { faultline: { mainPath: ['trying.holding', 'trying.written', 'releasing'] } },
   context: ({ input: { id, nodes, attempts, extensions, fenced } }) => ({
     nodes,
     attempts,

@@ -155,6 +155,7 @@ export const storeClient = setup({
   delays: { patience: 500 },
 }).createMachine({
   id: 'client',
+  meta: { faultline: { mainPath: ['idle', 'waiting'] } },
   context: ({ input: { recovered, ...given } }) => ({
     ...given,
     number: 0,

@@ -121,6 +121,7 @@ export const orchestrator = setup({
   delays: { retryTimeout: 1000, stepTimeout: 5000 },
 }).createMachine({
   id: 'orchestrator',
+  meta: { faultline: { mainPath: ['idle', 'forward', 'stepDone', 'done'] } },
   context: ({ input: { services, recovered } }) => ({
     services,
     mode: recovered?.mode ?? 'idle',
@@ -276,6 +277,7 @@ export const service = setup({
   },
 }).createMachine({
   id: 'service',
+  meta: { faultline: { mainPath: [] } },
   context: ({ input: { recovered } }) => ({ ledger: recovered?.ledger ?? {} }),
   ...serving(),
 });

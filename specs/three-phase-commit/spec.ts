@@ -95,6 +95,7 @@ export const coordinator = setup({
   delays: { voteTimeout: 1000, ackTimeout: 1000 },
 }).createMachine({
   id: 'coordinator',
+  meta: { faultline: { mainPath: ['initial', 'waiting', 'preCommitted', 'committed'] } },
   context: ({ input: { participants, recovered } }) => ({
     participants,
     missing: [],
@@ -358,6 +359,9 @@ const decided = (phase: 'committed' | 'aborted', tell: 'sendCommit' | 'sendAbort
  */
 export const participant = createMachine({
   id: 'participant',
+  meta: {
+    faultline: { mainPath: ['initial.voting', 'following.preCommitted', 'committed.following'] },
+  },
   context: ({ input: { coordinator, before, after, recovered } }) => ({
     coordinator,
     leaders: [coordinator, ...before],

@@ -39,6 +39,7 @@ export const resourceManager = setup({
   },
 }).createMachine({
   id: 'resourceManager',
+  meta: { faultline: { mainPath: ['prepared'] } },
   context: ({ input }) => ({ transactionManager: input.transactionManager }),
   initial: 'working',
   // Messages stay in the network forever, so a decision can be received repeatedly.
@@ -85,6 +86,7 @@ const transactionManager = setup({
   },
 }).createMachine({
   id: 'transactionManager',
+  meta: { faultline: { mainPath: ['committed'] } },
   context: ({ input }) => ({ resourceManagers: input.resourceManagers, prepared: [] }),
   initial: 'init',
   states: {

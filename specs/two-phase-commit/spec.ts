@@ -87,6 +87,7 @@ export const coordinator = setup({
   delays: { voteTimeout: 1000, logging: 10 },
 }).createMachine({
   id: 'coordinator',
+  meta: { faultline: { mainPath: ['init', 'waiting', 'committed', 'done'] } },
   context: ({ input: { participants, recovered } }) => ({
     participants,
     yes: [],
@@ -193,6 +194,7 @@ export const participant = setup({
   delays: { prepareTimeout: 1000, decisionTimeout: 1000 },
 }).createMachine({
   id: 'participant',
+  meta: { faultline: { mainPath: ['working.voting', 'prepared', 'committed'] } },
   context: ({ input: { coordinator, peers, presumption = null, recovered } }) => ({
     coordinator,
     peers,

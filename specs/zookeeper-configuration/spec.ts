@@ -153,6 +153,7 @@ const reader = setup({
   delays: { noPong: 20 },
 }).createMachine({
   id: 'reader',
+  meta: { faultline: { mainPath: ['connected.reading', 'connected.watching'] } },
   context: ({ input }) => ({ ...input, parts: [], copy: [], zxid: 0 }),
   initial: 'connected',
   on: { sessionExpired: '.expired' },

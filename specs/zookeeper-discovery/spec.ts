@@ -67,6 +67,7 @@ const provider = setup({
   delays: { noPong: 20 },
 }).createMachine({
   id: 'provider',
+  meta: { faultline: { mainPath: ['connected.registered'] } },
   context: ({ input }) => ({ ...input, isReady: false }),
   initial: 'starting',
   on: {
@@ -152,6 +153,7 @@ const consumer = setup({
   delays: { noPong: 20 },
 }).createMachine({
   id: 'consumer',
+  meta: { faultline: { mainPath: ['connected.listing', 'connected.asking', 'connected.settled'] } },
   context: ({ input }) => ({ ...input, addresses: [], missing: [], found: [] }),
   initial: 'connected',
   on: { sessionExpired: '.expired' },

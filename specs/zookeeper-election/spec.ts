@@ -59,6 +59,11 @@ const candidate = setup({
   delays: { noPong: 20 },
 }).createMachine({
   id: 'candidate',
+  meta: {
+    faultline: {
+      mainPath: ['connected.listing', 'connected.leading', 'resigning.deleting', 'resigned'],
+    },
+  },
   context: ({ input }) => ({ ...input, ...queue.notQueued, ...queue.nextAttempt(input), epoch: 0 }),
   initial: 'idle',
   on: { sessionExpired: { guard: withEvent('isCurrent'), target: '.expired' } },

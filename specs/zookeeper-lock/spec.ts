@@ -62,6 +62,9 @@ const client = setup({
   delays: { noPong: 20 },
 }).createMachine({
   id: 'client',
+  meta: {
+    faultline: { mainPath: ['connected.listing', 'connected.holding', 'releasing.deleting'] },
+  },
   context: ({ input }) => ({ ...input, ...queue.notQueued, isWriting: false }),
   initial: 'idle',
   on: {

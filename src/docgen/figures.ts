@@ -4,8 +4,13 @@ import { showsWitness } from '../protocol/property-scopes.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import type { Role } from '../protocol/role.ts';
 import type { LayoutEngine, LayoutNode } from '../report/chart/graph.ts';
-import { chartLayout } from '../report/chart/layout.ts';
-import { chartPages, type ChartScope } from '../report/chart/subcharts.ts';
+import {
+  chartPages,
+  outlinePages,
+  pagesPicture,
+  type ChartPage,
+  type ChartScope,
+} from '../report/chart/subcharts.ts';
 import {
   chartPicture,
   coverageOf,
@@ -30,7 +35,7 @@ import { linkTextTo } from '../traces/files/trace-link.ts';
 import { stateGraph } from '../traces/simulation/state-graph.ts';
 import { stepsOf, type TakenStep } from '../traces/simulation/step.ts';
 import type { Trace } from '../engine/verdict/trace.ts';
-import { image, joined, numberedSteps, plain, type Part } from './markdown.ts';
+import { code, image, joined, numberedSteps, plain, type Part } from './markdown.ts';
 import { pictureMark } from './output.ts';
 import { fileName, monitorsOf, rolesOf, type Charted, type Study } from './study.ts';
 
@@ -158,6 +163,20 @@ export async function chartFigure(
   );
 }
 
+/**
+ * Draws a machine without those that it runs, and returns the Markdown that shows it and its closed states.
+ *
+ * @param names - The name of its first picture, and those that are taken, to which this adds the others.
+ */
+export async function machineFigure(
+  outline: ChartOutline,
+  names: Pick<Drawing, 'file' | 'taken'>,
+  keep: (name: string, text: string) => string,
+): Promise<string> {
+  const pages = await outlinePages(outline, await loadEngine());
+  return savedFigure(linkedPages(pages, names), keep).shown;
+}
+
 /** Loads the large library that lays out charts. Do so only if the documentation has changed. */
 export async function loadEngine(): Promise<LayoutEngine> {
   const { default: ELK } = await import('elkjs/lib/elk.bundled.js');
@@ -177,7 +196,7 @@ function tracesOf(protocol: Protocol): (file: TraceFile) => Trace {
 
 /** A chart on a page: its picture, and those of what it only names. */
 export interface ChartFigure {
-  /** The picture, as Markdown. */
+  /** The picture and those of its closed states, as Markdown. */
   readonly shown: string;
   readonly others: readonly ChartFigurePart[];
 }
@@ -235,9 +254,17 @@ async function drawnPages(
 ): Promise<readonly DrawnPage[]> {
   const family = relatedCharts(new Map([[name, chart]]));
   const pages = await chartPages({ chart: name, inside: undefined }, family, engine, overlay);
-  const files = pages.map((page, index) => {
+  return linkedPages(pages, { file, taken });
+}
+
+function linkedPages(
+  pages: readonly ChartPage[],
+  { file, taken }: Pick<Drawing, 'file' | 'taken'>,
+): readonly DrawnPage[] {
+  const files = pages.map(({ chart, inside }, index) => {
     if (index === 0) return file;
-    const free = freeName(fileName(`${file}.${page.chart}`), taken);
+    const parts = [file, chart === pages[0]!.chart ? undefined : chart, inside];
+    const free = freeName(fileName(parts.filter((part) => part !== undefined).join('.')), taken);
     taken.add(free);
     return free;
   });
@@ -261,8 +288,25 @@ function savedFigure(
   pages: readonly DrawnPage[],
   keep: (name: string, text: string) => string,
 ): ChartFigure {
-  const [first, ...others] = pages.map(({ file, svg, chart, outline }) => {
-    const shown = image(`The statechart of ${chart}`, keep(`${file}.svg`, marked(svg)));
+  const saved = ({ file, svg }: DrawnPage, alt: string) =>
+    image(alt, keep(`${file}.svg`, marked(svg)));
+  const machines = pages.filter(({ inside }) => inside === undefined);
+  const [first, ...others] = machines.map((page) => {
+    const { file, chart, outline } = page;
+    const closed = pages.filter((other) => other.chart === chart && other !== page);
+    const links = closed.map((part) => `[${code(part.inside!)}](#${part.file})`);
+    const shown = joined(
+      saved(page, `The statechart of ${chart}`),
+      links.length === 0
+        ? undefined
+        : `Closed states have pictures of their own: ${links.join(', ')}.`,
+      ...closed.map((part) =>
+        joined(
+          `<a id="${part.file}"></a>Inside ${code(part.inside!)}:`,
+          saved(part, `The inside of ${part.inside} in ${chart}`),
+        ),
+      ),
+    );
     return { anchor: file, chart, outline, shown };
   });
   return { shown: first?.shown ?? '', others };
@@ -360,9 +404,9 @@ async function firstTraceCharts(
   );
   const charts = new Map<string, string>();
   for (const [role, chart] of roles) {
-    const { notes, marks, caption } = traceInChart({ trace, parts, role });
-    const layout = await chartLayout(outlineWithCode(chart), engine, notes);
-    charts.set(role, pictureText(chartPicture(layout, marks, caption)));
+    const overlay = traceInChart({ trace, parts, role });
+    const pages = await outlinePages(outlineWithCode(chart), engine, overlay);
+    charts.set(role, pictureText(pagesPicture(pages)));
   }
   return { ...first, charts };
 }

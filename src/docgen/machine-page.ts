@@ -1,11 +1,11 @@
 import type { MachineDescription } from '../machine/description.ts';
 import type { MachineFinding, MachineFindingKind } from '../machine/finding.ts';
-import { chartLayout, isDrawable } from '../report/chart/layout.ts';
-import { chartPicture } from '../report/chart/picture.ts';
+import { isDrawable } from '../report/chart/layout.ts';
+import { outlinePages, pagesPicture } from '../report/chart/subcharts.ts';
 import type { CheckJson } from '../report/formats/check-json.ts';
 import { pictureText } from '../report/svg.ts';
 import { isVerbose, machineSummary } from '../report/text/machine-text.ts';
-import { freeName, loadEngine, marked } from './figures.ts';
+import { freeName, loadEngine, machineFigure, marked } from './figures.ts';
 import {
   aboutMachine,
   machineTables,
@@ -18,7 +18,6 @@ import {
   codeBlock,
   codes,
   groupedDigits,
-  image,
   joined,
   link,
   plain,
@@ -69,18 +68,23 @@ export async function machineFiles(page: MachinePage): Promise<ReadonlyMap<strin
     return pictureNames.has(key) ? `#${pictureNames.get(key)}` : undefined;
   };
   const pictures = new Map<string, string>();
+  const taken = new Set(pictureNames.values());
+  const keep = (file: string, svg: string) => {
+    pictures.set(`${name}/${file}`, svg);
+    return `${name}/${file}`;
+  };
   const sections: Part[] = [];
   for (const [index, machine] of machines.entries()) {
     const own = pictureNames.get(machine.key)!;
-    const path = `${name}/${own}.svg`;
-    const svg = await machineSvg(machine);
-    if (svg !== undefined) pictures.set(path, svg);
+    const figure = isDrawable(machine.outline)
+      ? await machineFigure(machine.outline, { file: own, taken }, keep)
+      : tooLarge;
     const isFirst = index === 0;
     sections.push(
       isFirst ? `# ${plain(machine.title)}` : `<a id="${own}"></a>\n\n## ${code(machine.title)}`,
       aboutMachine(machine),
       ...machine.leftovers.map((text) => `Note: ${plain(text)}.`),
-      svg === undefined ? tooLarge : image(`The statechart of ${machine.title}`, path),
+      figure,
       isFirst ? originText({ source, madeBy, parents }, links) : undefined,
       machineTables(machine, isFirst ? '##' : '###', { pageOf: links, pathTo }),
       isFirst && check !== undefined ? findingsSection(check) : undefined,
@@ -92,10 +96,10 @@ export async function machineFiles(page: MachinePage): Promise<ReadonlyMap<strin
 
 const tooLarge = 'This chart is too large for a picture.';
 
-/** The picture of a machine as SVG. Undefined if it is too large. @internal */
+/** The picture of a machine as one SVG, with its closed states below it. Undefined if it is too large. @internal */
 export async function machineSvg({ outline }: MachineDescription): Promise<string | undefined> {
   if (!isDrawable(outline)) return undefined;
-  return marked(pictureText(chartPicture(await chartLayout(outline, await loadEngine()))));
+  return marked(pictureText(pagesPicture(await outlinePages(outline, await loadEngine()))));
 }
 
 function originText(

@@ -90,7 +90,8 @@ export function alterChart<Chart extends AnyStateMachine>(chart: Chart, patch: C
   // The chart may come from another copy of XState than ours, so the copy is made by the chart's own class.
   const Machine = chart.constructor as new (config: unknown, implementations: unknown) => Chart;
   try {
-    return new Machine(merge(chart.config, patch), chart.implementations);
+    const config = withPathKept(merge(chart.config, patch), chart.config);
+    return new Machine(config, chart.implementations);
   } catch (error) {
     if (error instanceof FaultlineError) throw error;
     const message = error instanceof Error ? error.message : String(error);
@@ -101,6 +102,20 @@ export function alterChart<Chart extends AnyStateMachine>(chart: Chart, patch: C
       { cause: error },
     );
   }
+}
+
+/** Takes the states that a patch has removed out of the main path, which a picture would refuse otherwise. */
+function withPathKept(config: unknown, before: unknown): unknown {
+  const { meta } = config as { meta?: { faultline?: { mainPath?: unknown } } };
+  const path = meta?.faultline?.mainPath;
+  if (!Array.isArray(path)) return config;
+  const has = (root: unknown, name: unknown) =>
+    String(name)
+      .split('.')
+      .reduce((node, key) => (node as { states?: ChartPatch } | undefined)?.states?.[key], root) !==
+    undefined;
+  const mainPath = path.filter((name) => has(config, name) || !has(before, name));
+  return merge(config, { meta: { faultline: { mainPath } } });
 }
 
 function merge(base: unknown, patch: unknown, areStates = false): unknown {

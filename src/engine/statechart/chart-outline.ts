@@ -1,7 +1,7 @@
 import * as xstate from 'xstate';
 import type { AnyStateMachine, AnyStateNode, AnyTransitionDefinition } from 'xstate';
 import { nodesOf, startOf, unnamed } from './chart.ts';
-import { codeText, type CodeText } from './code-text.ts';
+import { codeText, shortExpression, type CodeText } from './code-text.ts';
 import { partsOf, type ChartPart } from './parts.ts';
 import { actionTypes, actorEvents, isAfter, stateDoneType } from './xstate.ts';
 import { isRecord } from '../../protocol/records.ts';
@@ -40,6 +40,8 @@ export interface OutlineState {
   readonly spawns?: readonly OutlineActor[];
   /** The author's description. */
   readonly description: string | null;
+  /** What a picture shows of the effects; left out when it shows them as they are. */
+  readonly names?: Pick<OutlineState, 'entry' | 'exit'>;
 }
 
 /** An actor that a chart runs. */
@@ -68,6 +70,8 @@ export interface OutlineArrow {
    */
   readonly reenters: boolean;
   readonly description: string | null;
+  /** What a picture shows of the guard and the effects; left out when it shows them as they are. */
+  readonly names?: Pick<OutlineArrow, 'guard' | 'effects'>;
 }
 
 /**
@@ -81,7 +85,8 @@ export function chartOutline(chart: AnyStateMachine): ChartOutline {
 }
 
 /**
- * The same with the code of inline functions: `[context.retries > 3]`. For code that is not minified.
+ * The same with the code of inline functions: `[context.retries > 3]`. For code that is not minified. Parts with more
+ * code than a picture can show also have `names`.
  *
  * @throws FaultlineError `FL211` when an initial state does not exist.
  */
@@ -106,8 +111,13 @@ function outlineState(node: AnyStateNode, read: ReadCode): OutlineState {
   const { key, parent, tags, entry, exit, description } = node;
   const invokes = invokedBy(node).map(actorOf);
   const spawns = parent === undefined ? spawnedBy(node.machine).map(actorOf) : [];
-  const effectsIn = (effects: readonly unknown[]) =>
-    effects.filter((effect) => !isTimerEffect(effect)).map((effect) => effectText(effect, read));
+  // XState stores an `after` as an entry effect that starts its timer and an exit effect that stops it.
+  const onEntry = entry.filter((effect) => !isTimerEffect(effect));
+  const onExit = exit.filter((effect) => !isTimerEffect(effect));
+  const texts = {
+    entry: onEntry.map((effect) => effectText(effect, read)),
+    exit: onExit.map((effect) => effectText(effect, read)),
+  };
   return {
     path: pathOf(node),
     // That of the root is the machine's id, which XState takes in any type.
@@ -116,14 +126,26 @@ function outlineState(node: AnyStateNode, read: ReadCode): OutlineState {
     kind: kindOf(node),
     initial: initialOf(node),
     tags,
-    // XState stores an `after` as an entry effect that starts its timer and an exit effect that
-    // stops it.
-    entry: effectsIn(entry),
-    exit: effectsIn(exit),
+    ...texts,
     ...(invokes.length > 0 && { invokes }),
     ...(spawns.length > 0 && { spawns }),
     description: description ?? null,
+    ...(read === codeText &&
+      namesUnlike(texts, { entry: effectNames(onEntry), exit: effectNames(onExit) })),
   };
+}
+
+function namesUnlike<Texts>(texts: Texts, names: Texts): { readonly names?: Texts } {
+  return JSON.stringify(texts) === JSON.stringify(names) ? {} : { names };
+}
+
+/** The effects that have a name, or that are built in and say what they do: `raise NEXT`. */
+function effectNames(effects: readonly unknown[]): readonly string[] {
+  return effects.flatMap((effect) => {
+    const plain = effectText(effect, () => undefined);
+    const isCode = plain === inlineFunction || plain === 'enqueueActions';
+    return isCode ? [] : effectText(effect, shortExpression);
+  });
 }
 
 function kindOf({ type, history }: AnyStateNode): OutlineState['kind'] {
@@ -147,16 +169,23 @@ function outlineArrow(
   read: ReadCode,
 ): readonly OutlineArrow[] {
   if (transition === undefined) return [];
+  const { guard, actions } = transition;
+  const guardAs = (reader: ReadCode) => (guard === undefined ? null : guardText(guard, reader));
+  const texts = {
+    guard: guardAs(read),
+    effects: actions.map((action) => effectText(action, read)),
+  };
   return [
     {
       name,
       ...triggerOf(node, transition),
-      guard: transition.guard === undefined ? null : guardText(transition.guard, read),
-      effects: transition.actions.map((effect) => effectText(effect, read)),
+      ...texts,
       source: pathOf(node),
       targets: (transition.target ?? []).map(pathOf),
       reenters: transition.reenter,
       description: transition.description ?? null,
+      ...(read === codeText &&
+        namesUnlike(texts, { guard: guardAs(shortExpression), effects: effectNames(actions) })),
     },
   ];
 }

@@ -1,5 +1,6 @@
 import {
   keyOf,
+  parseFunction,
   parseSource,
   sourceText,
   stringIn,
@@ -31,6 +32,20 @@ export function codeText(code: (...args: never[]) => unknown): CodeText | undefi
   if (!known.has(code)) known.set(code, withWrittenText(sourceText(code)));
   return known.get(code);
 }
+
+/** Like {@link codeText}, but the text is empty unless the function is one short expression. A picture shows no other code. */
+export function shortExpression(code: (...args: never[]) => unknown): CodeText | undefined {
+  const read = codeText(code);
+  const root = parseFunction(code)?.root;
+  if (read === undefined || root === undefined || !('params' in root)) return undefined;
+  const statements = root.body.type === 'BlockStatement' ? root.body.body : undefined;
+  const isWhole = statements === undefined || statements[0]?.type === 'ReturnStatement';
+  const isShort = read.text.length <= expressionLengthMax && !read.text.endsWith('…');
+  return isWhole && isShort ? read : { ...read, text: '' };
+}
+
+/** Two lines of a label. */
+const expressionLengthMax = 56;
 
 const known = new WeakMap<object, CodeText | undefined>();
 

@@ -8,7 +8,12 @@ export function briefName(name: string): string {
 /** Separates the names of transitions that share an arrow. */
 const nameSeparator = '\n';
 
-/** The names of the transitions that an arrow of a brief chart stands for. */
+/** The name of one arrow that stands for several transitions. */
+export function sharedName(arrows: readonly Pick<OutlineArrow, 'name'>[]): string {
+  return arrows.map(({ name }) => name).join(nameSeparator);
+}
+
+/** The names of the transitions that an arrow stands for. */
 export function namesOfArrow(name: string): readonly string[] {
   return name.split(nameSeparator);
 }
@@ -31,7 +36,7 @@ export function briefOutline(outline: ChartOutline): ChartOutline {
     const causes = new Set(group.map(({ kind, trigger }) => `${kind} ${trigger}`));
     return {
       ...first,
-      name: group.map(({ name }) => name).join(nameSeparator),
+      name: sharedName(group),
       trigger: causes.size > 1 ? `${first.trigger}, …` : first.trigger,
       guard: others.length > 0 ? null : first.guard,
       effects: [],

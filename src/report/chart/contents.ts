@@ -1,4 +1,4 @@
-import type { OutlineArrow, OutlineState } from '../../engine/statechart/chart-outline.ts';
+import type { OutlineArrow } from '../../engine/statechart/chart-outline.ts';
 import { around, baseline, textWidth, type Box, type Point } from '../geometry.ts';
 import { onOneLine } from '../text-layout.ts';
 import {
@@ -11,6 +11,7 @@ import {
   lineWidth,
   nameLines,
   textWidthMax,
+  type DrawnState,
   type Line,
   type Notes,
 } from './labels.ts';
@@ -98,7 +99,7 @@ const indent = 14;
  * @param all - The arrows of the chart.
  */
 export function stateContent(
-  state: OutlineState,
+  state: DrawnState,
   all: readonly OutlineArrow[],
   notes: Notes,
 ): Content {
@@ -124,7 +125,8 @@ export function stateContent(
   const rim = state.kind === 'final' ? rimWidth : 0;
   const width = Math.max(widthAround(lines, tags), 68) + 4 * rim;
   const used = last.bottom + (isCentered ? padding.y : padding.y + 4);
-  const height = 2 * Math.ceil(Math.max(used, isCentered ? stateHeightMin : 0) / 2 + rim);
+  const height =
+    2 * Math.ceil(Math.max(used, isCentered && !state.lists ? stateHeightMin : 0) / 2 + rim);
   const tagsShift = isCentered ? (width - widthAround([], tags)) / 2 : 2 * rim;
   const content = {
     width,

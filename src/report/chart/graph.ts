@@ -110,6 +110,8 @@ export interface Room {
   readonly widths: ReadonlyMap<string, number>;
   /** Whether to place nodes by the slower method, which keeps the main path straight. */
   readonly isThorough: boolean;
+  /** How many states or labels may stand side by side; undefined for any number. */
+  readonly layerSizeMax: number | undefined;
 }
 
 /** A chart as a graph of boxes, labels and lines that have sizes and no places. It runs from top to bottom. */
@@ -160,10 +162,12 @@ function nodeOf(state: OutlineState, around: Around): LayoutNode {
       'elk.separateConnectedComponents': String(
         !marks.some(({ id: mark }) => mark.startsWith(idOf.mark(''))),
       ),
-      'elk.aspectRatio': '1.3',
+      // Regions may stand side by side. States that no line leads to stand below the others.
+      'elk.aspectRatio':
+        state.kind === 'parallel' ? String(((around.layerSizeMax ?? 6) - 1) / 4) : '0.3',
       'elk.padding': `[top=${content.height + innerGap},left=18,bottom=18,right=18]`,
       'elk.nodeSize.constraints': 'MINIMUM_SIZE',
-      // The kernel lays out from left to right and turns the result, but not this pair of a state that is laid out
+      // ELK lays out from left to right and turns the result, but not this pair of a state that is laid out
       // together with the one around it.
       'elk.nodeSize.minimum': `(${(isTurned ? size.toReversed() : size).join()})`,
     },
@@ -246,7 +250,7 @@ function startEdges({ states }: ChartOutline): LayoutEdge[] {
 function connectionEdges(outline: ChartOutline, notes: Notes): LayoutEdge[] {
   const { straight } = flowOf(outline);
   const rankOf = ({ arrows }: Connection) => Number(!arrows.some(({ name }) => straight.has(name)));
-  // The kernel puts what comes first to the left.
+  // ELK puts what comes first to the left.
   const connections = connectionsOf(outline).toSorted((one, other) => rankOf(one) - rankOf(other));
   return connections.flatMap((connection): LayoutEdge[] => {
     const { id, source, target } = connection;
@@ -263,7 +267,7 @@ function connectionEdges(outline: ChartOutline, notes: Notes): LayoutEdge[] {
   });
 }
 
-/** A graph as the Eclipse Layout Kernel takes it, and gives it back with coordinates. */
+/** A graph as ELK takes it, and gives it back with coordinates. */
 export interface LayoutNode {
   readonly id: string;
   readonly x?: number;
@@ -314,17 +318,21 @@ export interface LayoutSection {
 type LayoutOptions = Record<string, string>;
 
 /**
- * What lays a graph out. It is an argument, since the layout kernel is large and no part of the checker: a
+ * What lays a graph out. It is an argument, since ELK is large and no part of the checker: a
  * command brings it along, and a page in a browser gets layouts that were made before.
  */
 export type LayoutEngine = (graph: LayoutNode) => Promise<LayoutNode>;
 
 /** Options of a node that has others inside. */
-function containerOptions({ isThorough }: Room): LayoutOptions {
+function containerOptions({ isThorough, layerSizeMax }: Room): LayoutOptions {
   return {
     'elk.algorithm': 'layered',
     'elk.direction': 'DOWN',
     'elk.edgeRouting': 'ORTHOGONAL',
+    ...(layerSizeMax !== undefined && {
+      'elk.layered.layering.strategy': 'COFFMAN_GRAHAM',
+      'elk.layered.layering.coffmanGraham.layerBound': String(layerSizeMax),
+    }),
     'elk.layered.nodePlacement.strategy': isThorough ? 'NETWORK_SIMPLEX' : 'BRANDES_KOEPF',
     'elk.layered.nodePlacement.favorStraightEdges': 'true',
     // To the right of a vertical line.
@@ -355,7 +363,7 @@ const straightOptions: LayoutOptions = {
 /** Options of a state that is laid out together with what is inside the states in it. */
 const openOptions: LayoutOptions = { 'elk.hierarchyHandling': 'INCLUDE_CHILDREN' };
 
-/** Options of a state that is laid out by itself. Only there the kernel can keep to the order of the nodes. */
+/** Options of a state that is laid out by itself. Only there ELK can keep to the order of the nodes. */
 const closedOptions: LayoutOptions = {
   'elk.hierarchyHandling': 'SEPARATE_CHILDREN',
   'elk.layered.considerModelOrder.strategy': 'PREFER_EDGES',

@@ -4,16 +4,19 @@ import type {
   OutlineArrow,
   OutlineState,
 } from '../../engine/statechart/chart-outline.ts';
-import { textWidth, wrapped, type Face } from '../geometry.ts';
-import { onOneLine } from '../text-layout.ts';
+import { largest, textWidth, wrapped, type Face } from '../geometry.ts';
+import { counted, onOneLine } from '../text-layout.ts';
 
 /** What an author wrote is broken into lines that are no wider. */
 export const textWidthMax = 245;
 
-/** The same for the actions beside a line, which would push its states apart. */
+/** A name is broken only if it is wider than this. */
+const nameWidthMax = 330;
+
+/** The width of the actions beside a line, which would push its states apart. */
 const effectsWidthMax = 150;
 
-/** The same in a state that is wide, as there are others inside. */
+/** The width of the words in a state that is wide, as there are others inside. */
 const headerWidthMax = 480;
 
 /** Whether a state has others inside. */
@@ -35,8 +38,19 @@ export function isBare({ states: [root], arrows }: ChartOutline): boolean {
 }
 
 /** The first lines of a state: its name and, where it shows nowhere else, what it is. */
-export function nameLines({ key, kind }: OutlineState): readonly Line[] {
+export function nameLines({ path, key, kind, hides, lists }: DrawnState): readonly Line[] {
+  if (lists !== undefined) return lists.flatMap((name) => linesOf('word', name));
   const lines = linesOf('name', key);
+  if (hides !== undefined) {
+    const subchart = { kind: 'state', name: path } as const;
+    const keys = linesOf('word', hides.join(', '));
+    const link = linesOf('plain', `${counted(hides.length, 'state')} inside`);
+    return [
+      ...lines,
+      ...link.map((line) => ({ ...line, subchart })),
+      ...(keys.length > 3 ? [] : keys),
+    ];
+  }
   if (kind !== 'parallel') return lines;
   const last = lines.at(-1)?.runs ?? [];
   return [...lines.slice(0, -1), { runs: [...last, run('word', '  ∥ parallel')] }];
@@ -93,6 +107,34 @@ function headedLines(word: string, text: string): readonly Line[] {
 export interface DrawnArrow extends OutlineArrow {
   /** Where it leads, if no line shows it: to the start of its own state, or out of the picture. */
   readonly leadsTo?: string;
+  /** Its place among its alternatives in the whole chart, of which a picture may show only some. */
+  readonly choice?: Choice;
+  /** Where it starts and ends, if that is inside a closed state: `from charging`. */
+  readonly via?: readonly string[];
+}
+
+/** How an arrow is chosen among those that wait for the same. */
+export interface Choice {
+  /** From 1; 0 if the order needs no number. */
+  readonly place: number;
+  /** With its brackets; empty if there is none. */
+  readonly guard: string;
+}
+
+/** A state as it is drawn. */
+export interface DrawnState extends OutlineState {
+  /** Of a closed state, whose inside has a picture of its own: the keys of its children. */
+  readonly hides?: readonly string[];
+  /** Of a box that is no state, but stands for several that have the same arrow: their names. */
+  readonly lists?: readonly string[];
+}
+
+/** A chart as it is drawn, or a part of it. */
+export interface DrawnOutline extends ChartOutline {
+  readonly states: readonly DrawnState[];
+  readonly arrows: readonly DrawnArrow[];
+  /** The paths and names on the main path of the whole chart. */
+  readonly main?: ReadonlySet<string>;
 }
 
 /** What was counted, by the path of a state or the name of an arrow. */
@@ -113,18 +155,21 @@ export function arrowLines(
   notes: Notes,
   isNarrow = false,
 ): readonly Line[] {
-  const { effects, name, leadsTo } = arrow;
+  const { effects, name, leadsTo, via = [] } = arrow;
+  const { place, guard } = arrow.choice ?? choiceAmong(all, arrow);
   const [trigger, ...more] = linesOf(
     'trigger',
     arrow.kind === 'after' ? delayText(arrow.trigger) : arrow.trigger,
   );
-  const start = [...orderRuns(arrow, all), ...triggerRuns(arrow, trigger?.runs ?? [])];
+  const order = place === 0 ? [] : [run('effect', `${place}. `)];
+  const start = [...order, ...triggerRuns(arrow, trigger?.runs ?? [])];
   const whole = [{ runs: start }, ...more];
   const head = whole.at(-1)?.runs ?? [];
   const note = notes.get(name);
   return [
     ...whole.slice(0, -1),
-    ...withTarget(withGuard(head, guardOf(arrow, all), isNarrow), leadsTo),
+    ...withTarget(withGuard(head, guard, isNarrow), leadsTo),
+    ...via.flatMap((text) => linesOf('word', text)),
     ...effectLines(effects, isNarrow),
     ...enteredAgain(arrow).flatMap((path) => linesOf('word', `re-enters ${keyOf(path)}`)),
     ...descriptionLines(arrow),
@@ -193,34 +238,22 @@ export function isWithin(path: string, around: string): boolean {
 }
 
 /**
- * The guard in brackets. Without one: `[else]` for what is left when the guards before it are false, and `[never]` after an
- * arrow that is always taken.
+ * How an arrow is chosen among those of its state that wait for the same. Without a guard, it says `[else]` for what is left
+ * when the guards before it are false, and `[never]` after an arrow that is always taken. A guard and its `[else]` need no
+ * numbers.
  */
-function guardOf({ guard, ...arrow }: DrawnArrow, all: readonly DrawnArrow[]): string {
-  const rivals = rivalsOf(arrow, all);
-  const earlier = rivals.slice(
-    0,
-    rivals.findIndex(({ name }) => name === arrow.name),
+export function choiceAmong(all: readonly OutlineArrow[], arrow: OutlineArrow): Choice {
+  const { name, source, kind, trigger, guard } = arrow;
+  const rivals = all.filter(
+    (other) => other.source === source && other.kind === kind && other.trigger === trigger,
   );
-  if (earlier.some((other) => other.guard === null)) return '[never]';
-  if (guard !== null) return `[${onOneLine(guard)}]`;
-  return earlier.length > 0 ? '[else]' : '';
-}
-
-/** The place among those that are tried one after the other. A guard and its `[else]` need none. */
-function orderRuns(arrow: OutlineArrow, all: readonly OutlineArrow[]): readonly LabelPiece[] {
-  const rivals = rivalsOf(arrow, all);
-  const place = rivals.findIndex(({ name }) => name === arrow.name) + 1;
+  const index = rivals.findIndex((other) => other.name === name);
   const isEitherOr = rivals.length === 2 && rivals[0]!.guard !== null && rivals[1]!.guard === null;
-  return rivals.length > 1 && !isEitherOr ? [run('effect', `${place}. `)] : [];
-}
-
-/** The arrows of the same state that wait for the same. */
-function rivalsOf(
-  { source, kind, trigger }: Pick<OutlineArrow, 'source' | 'kind' | 'trigger'>,
-  all: readonly OutlineArrow[],
-): readonly OutlineArrow[] {
-  return all.filter((one) => one.source === source && one.kind === kind && one.trigger === trigger);
+  const place = rivals.length > 1 && !isEitherOr ? index + 1 : 0;
+  if (rivals.slice(0, index).some((other) => other.guard === null))
+    return { place, guard: '[never]' };
+  if (guard !== null) return { place, guard: `[${onOneLine(guard)}]` };
+  return { place, guard: index > 0 ? '[else]' : '' };
 }
 
 /** A delay as people say it: `2 s` for 2000. A name stays as it is. */
@@ -248,7 +281,10 @@ function triggerRuns(
 
 function linesOf(face: FaceName, text: string, prefix = ''): readonly Line[] {
   if (text === '') return [];
-  const lines = wrapped(prefix + onOneLine(text), textWidthMax, faces[face]);
+  const whole = prefix + onOneLine(text);
+  const longest = largest(whole.split(' ').map((word) => textWidth(word, faces[face])));
+  const width = Math.min(Math.max(textWidthMax, longest), nameWidthMax);
+  const lines = wrapped(whole, width, faces[face]);
   return lines.map((line) => ({ runs: [run(face, line)] }));
 }
 
@@ -265,14 +301,14 @@ export const faces = {
   guard: { size: 13, isMono: true },
   /** The actions of an arrow, and its place among its alternatives. */
   effect: { size: 13, isMono: true },
-  plain: { size: 12 },
+  plain: { size: 13 },
   /** The state to which an arrow without a line leads. */
-  target: { size: 12, bold: true },
+  target: { size: 13, bold: true },
   /** A word that is the same in every chart, such as `entry`. */
-  word: { size: 12 },
-  tag: { size: 12 },
+  word: { size: 13 },
+  tag: { size: 13 },
   /** What was counted. */
-  note: { size: 12 },
+  note: { size: 13 },
 } as const satisfies Readonly<Record<string, Face>>;
 
 /** The name of a way to set text. */
@@ -293,10 +329,10 @@ export interface Line {
   readonly subchart?: Subchart;
 }
 
-/** A machine that a chart runs, which has a picture of its own. */
+/** What has a picture of its own: a machine that a chart runs, or the inside of a closed state. */
 export interface Subchart {
-  readonly kind: 'actor';
-  /** The name of the actor that runs it. */
+  readonly kind: 'actor' | 'state';
+  /** The name of the actor, or the path of the state. */
   readonly name: string;
 }
 

@@ -5,7 +5,7 @@ import type {
   OutlineState,
 } from '../../engine/statechart/chart-outline.ts';
 import { checkDigits } from '../../traces/files/check-digits.ts';
-import { around, largest, type Box, type Point } from '../geometry.ts';
+import { around, largest, overlaps, type Box, type Point } from '../geometry.ts';
 import {
   contentOf,
   dotRadius,
@@ -18,14 +18,22 @@ import {
   outerEnd,
   type LayoutEngine,
   type LayoutNode,
+  type Room,
 } from './graph.ts';
 import { contentAt, labelAt, type Content } from './contents.ts';
-import { isBare, isContainer, noNotes, type Notes } from './labels.ts';
+import {
+  isBare,
+  isContainer,
+  noNotes,
+  type DrawnOutline,
+  type DrawnState,
+  type Notes,
+} from './labels.ts';
 import { grouped } from '../text-layout.ts';
 import { flowOf } from './main-path.ts';
-import { splitGap, type Route } from './routes.ts';
+import { boxBetween, splitGap, type Route } from './routes.ts';
 import { rowPlacement, type Placement } from './row-layout.ts';
-import { drawnOutline, withShortLabels } from './simplify.ts';
+import { drawnOutline, hasDetails, withShortLabels } from './simplify.ts';
 import { descendantsOf, straightened } from './straighten.ts';
 
 /** A statechart with the positions of all parts: plain data, ready to be drawn. */
@@ -54,6 +62,10 @@ export interface PlacedState extends Pick<OutlineState, 'path' | 'key' | 'kind'>
   readonly isRegion: boolean;
   /** Whether it is the whole chart and needs no frame. */
   readonly isBare: boolean;
+  /** Whether its inside has a picture of its own. */
+  readonly isClosed?: true;
+  /** Whether it is no state, but lists those from which its arrows start. */
+  readonly isList?: true;
 }
 
 /** The way into a state that has others inside. */
@@ -74,16 +86,15 @@ export interface PlacedArrow extends Pick<OutlineArrow, 'name' | 'kind' | 'sourc
 }
 
 /**
- * Finds a place for every state and arrow of a chart. The main path runs from left to right if that fits a page.
- * Otherwise the layout kernel arranges the chart from top to bottom. A large chart gets shorter labels, but loses no
- * arrow.
+ * Finds a place for every state and arrow of a chart, in one picture of any width. A large chart gets shorter labels,
+ * but loses no arrow.
  *
- * @param engine - The `layout` of the Eclipse Layout Kernel, as the package elkjs has it.
+ * @param engine - The `layout` of ELK, as the package elkjs has it.
  * @param notes - What was counted: a line of small print for an arrow, by its name, or for a state, by its
  * path.
  * @param place - A pane of the lab scrolls, and has no tables beside it: there, a chart keeps its details.
  *
- * Cost: up to five runs of the kernel, which takes 0.2-0.5 s for its first graph and some 20 ms for each one after it.
+ * Cost: up to eight runs of ELK, mostly two or none. It takes 0.2-0.5 s for its first graph and some 20 ms for each one after it.
  */
 export async function chartLayout(
   outline: ChartOutline,
@@ -93,75 +104,123 @@ export async function chartLayout(
 ): Promise<ChartLayout> {
   requireDrawable(outline);
   const whole = drawnOutline(outline);
-  const row = rowPlacement(whole, notes, page.width);
-  return row === undefined
-    ? columnLayout(outline, engine, notes, place)
-    : read(row, whole, notes).layout;
+  const setting = { engine, notes };
+  const isShortened = hasDetails(whole) && rowsPassed(whole) > detailedRowsMax[place];
+  const layout = await chooseLayout(isShortened ? withShortLabels(whole) : whole, setting);
+  return { ...layout, isShortened };
 }
-
-/** Lays out a chart from top to bottom, with the layout kernel. The parameters are those of {@link chartLayout}. */
-export async function columnLayout(
-  outline: ChartOutline,
-  engine: LayoutEngine,
-  notes: Notes = noNotes,
-  place: 'page' | 'pane' = 'page',
-): Promise<ChartLayout> {
-  const whole = drawnOutline(outline);
-  const short = withShortLabels(whole);
-  const canBeShorter = JSON.stringify(short) !== JSON.stringify(whole);
-  const isLarge = rowsPassed(whole) > thoroughRowsMax;
-  const sketch = async (drawn: ChartOutline): Promise<Sketch> => {
-    const graph = graphOf(drawn, notes, { isThorough: false, widths: new Map() });
-    return { drawn, placed: await engine(graph) };
-  };
-  let best = await sketch(isLarge ? short : whole);
-  if (!isLarge && place === 'page' && canBeShorter && excessOf(best) > excessMax) {
-    const shortened = await sketch(short);
-    if (excessOf(shortened) * excessMax <= excessOf(best)) best = shortened;
-  }
-  const layout = await finished(best, { engine, notes, isThorough: !isLarge });
-  return { ...layout, isShortened: canBeShorter && best.drawn === short };
-}
-
-/** A quick layout, which shows how large a picture will be. */
-interface Sketch {
-  readonly drawn: ChartOutline;
-  readonly placed: LayoutNode;
-}
-
-/** The largest picture that a page shows well. A reader can scroll down, but a wider one is scaled. */
-const page = { width: 1350, height: 1700 };
-
-/** How many times too large a picture is for a page. */
-function excessOf({ placed: { width = 0, height = 0 } }: Sketch): number {
-  return Math.max(width / page.width, height / page.height);
-}
-
-/** A larger picture gets short labels. */
-const excessMax = 1.15;
 
 /** A larger chart is laid out once, and by a faster method. */
 const thoroughRowsMax = 600;
 
-/** Lays out a sketch again, with a straight main path, until no line runs behind words. */
-async function finished(
-  { drawn, placed: sketched }: Sketch,
-  { engine, notes, isThorough }: { engine: LayoutEngine; notes: Notes; isThorough: boolean },
-): Promise<ChartLayout> {
-  const widths = new Map<string, number>();
-  const place = () => {
-    const graph = graphOf(drawn, notes, { isThorough, widths });
-    if (!isThorough) return engine(graph);
-    // The kernel fails on a few graphs with fixed ends. Their path is then less straight.
-    return engine(straightened(graph, sketched)).catch(() => engine(graph));
-  };
-  for (let attempt = 1; ; attempt += 1) {
-    const placed = attempt === 1 && !isThorough ? sketched : await place();
-    const { layout, cramped } = read(placementOf(placed, drawn, notes), drawn, notes);
-    if (cramped.size === 0 || attempt === attemptsMax) return layout;
-    for (const [path, width] of cramped) widths.set(path, width);
-  }
+const detailedRowsMax = { page: 60, pane: thoroughRowsMax };
+
+/** What a layout is made with. */
+export interface LayoutSetting {
+  readonly engine: LayoutEngine;
+  readonly notes: Notes;
+  /** Left out, the picture scrolls. */
+  readonly widthMax?: number;
 }
+
+/**
+ * Lays out a chart in a row or downward, whichever has fewer crossings and takes less room.
+ *
+ * @returns The narrowest layout if none fits.
+ */
+export async function chooseLayout(
+  drawn: DrawnOutline,
+  setting: LayoutSetting,
+): Promise<ChartLayout> {
+  const { notes, widthMax = Infinity } = setting;
+  const placement = rowPlacement(drawn, notes, Math.min(widthMax, rowWidthMax));
+  const row = placement && read(placement, drawn, notes).layout;
+  const isPlainRow = row !== undefined && countCrossings(row) === 0;
+  // ELK would neither untangle nor shorten it.
+  if (isPlainRow && (row.height <= rowHeightMax || widthMax === Infinity)) return row;
+  const column = await columnLayout(drawn, setting.engine, notes, widthMax);
+  // With many states, crossings make a maze of a row, whose lines run in all directions.
+  const isMaze = !isPlainRow && drawn.states.length > mazeStatesMin && column.width <= widthMax;
+  if (row === undefined || isMaze) return column;
+  return layoutCost(row, widthMax) <= layoutCost(column, widthMax) ? row : column;
+}
+
+const [rowWidthMax, rowHeightMax, mazeStatesMin] = [1350, 700, 10];
+
+/** How hard a layout is to read, in units of the picture. One that is too wide costs more than any that fits. */
+export function layoutCost(layout: ChartLayout, widthMax: number): number {
+  const { width, height } = layout;
+  if (width > widthMax) return 1e6 * width;
+  const length = segmentsOf(layout).reduce(
+    (sum, segment) => sum + segment.width + segment.height,
+    0,
+  );
+  return width / 2 + height + length / 4 + crossingCost * countCrossings(layout);
+}
+
+/** A crossing is as bad as two more rows of states. */
+const crossingCost = 240;
+
+/** How often the lines of a layout cross. Arrows that share a line count once. */
+export function countCrossings(layout: ChartLayout): number {
+  const segments = segmentsOf(layout);
+  const upright = segments.filter(({ width }) => width < 0.5);
+  const places = segments
+    .filter(({ height }) => height < 0.5)
+    .flatMap((level) =>
+      upright.filter((other) => overlaps(level, other)).map(({ x }) => `${x} ${level.y}`),
+    );
+  return new Set(places).size;
+}
+
+function segmentsOf({ arrows, starts }: ChartLayout): readonly Box[] {
+  const lines = new Set([...starts, ...arrows].map(({ points }) => points));
+  return [...lines].flatMap((points) =>
+    points.slice(1).map((point, at) => boxBetween(points[at]!, point)),
+  );
+}
+
+/** Lays out a chart from top to bottom with ELK. If it is too wide, fewer states and labels stand side by side. */
+export async function columnLayout(
+  outline: ChartOutline,
+  engine: LayoutEngine,
+  notes: Notes = noNotes,
+  widthMax = Infinity,
+): Promise<ChartLayout> {
+  const drawn = drawnOutline(outline);
+  const isThorough = rowsPassed(drawn) <= thoroughRowsMax;
+  const arrange = async (room: Omit<Room, 'widths'>, sketch?: LayoutNode) => {
+    const widths = new Map<string, number>();
+    for (let attempt = 1; ; attempt += 1) {
+      const graph = graphOf(drawn, notes, { ...room, widths });
+      const placed = await engine(sketch === undefined ? graph : straightened(graph, sketch));
+      const { layout, cramped } = read(placementOf(placed, drawn, notes), drawn, notes);
+      if (cramped.size === 0 || attempt === attemptsMax)
+        return { layout, placed, room, cost: layoutCost(layout, widthMax) };
+      for (const [path, width] of cramped) widths.set(path, width);
+    }
+  };
+  const mustFit = widthMax < Infinity;
+  // The slower method also gives narrower layouts.
+  let best = await arrange({ isThorough: isThorough && mustFit, layerSizeMax: undefined });
+  if (!isThorough) return best.layout;
+  for (const layerSizeMax of layerSizesMax) {
+    if (best.layout.width <= widthMax) break;
+    const narrower = await arrange({ isThorough, layerSizeMax });
+    // The width may be that of the lines, which only get longer with more layers.
+    if (narrower.layout.width > best.layout.width * 1.05) break;
+    if (narrower.cost < best.cost) best = narrower;
+  }
+  if (best.layout.width > widthMax) return best.layout;
+  // ELK fails on a few graphs with fixed ends. Their path is then less straight.
+  const straight = await arrange({ ...best.room, isThorough }, best.placed).catch(() => best);
+  return !mustFit || straight.cost <= best.cost + 1.5 * crossingCost
+    ? straight.layout
+    : best.layout;
+}
+
+/** How many states or labels may stand side by side, for each further attempt. */
+const layerSizesMax = [4, 3, 2];
 
 /** After so many attempts a line may run behind the words of a state. */
 const attemptsMax = 4;
@@ -172,7 +231,7 @@ interface Reading {
   readonly cramped: ReadonlyMap<string, number>;
 }
 
-/** Reads from the kernel's graph where everything is. */
+/** Reads from ELK's graph where everything is. */
 function placementOf(placed: LayoutNode, outline: ChartOutline, notes: Notes): Placement {
   const boxes = new Map(descendantsOf(placed).map((node) => [node.id, boxOf(node)]));
   const connections = new Map(connectionsOf(outline).map((one) => [one.id, one]));
@@ -194,7 +253,7 @@ function placementOf(placed: LayoutNode, outline: ChartOutline, notes: Notes): P
 }
 
 /** Puts the words of a chart in their places. */
-function read(placement: Placement, outline: ChartOutline, notes: Notes): Reading {
+function read(placement: Placement, outline: DrawnOutline, notes: Notes): Reading {
   const { width, height, boxes, routes } = placement;
   const starts = outline.states
     .filter(({ initial }) => initial !== null)
@@ -224,7 +283,7 @@ function read(placement: Placement, outline: ChartOutline, notes: Notes): Readin
     return found;
   });
   const { id } = outline;
-  const main = [...flowOf(outline).main];
+  const main = [...(outline.main ?? [])];
   const layout = { id, width, height, states, starts, arrows, main, isShortened: false };
   return { layout, cramped };
 }
@@ -237,7 +296,7 @@ interface PlacedParts {
 
 function placedState(
   outline: ChartOutline,
-  state: OutlineState,
+  state: DrawnState,
   { notes, box, ways }: PlacedParts,
 ): PlacedState & Pick<HeaderShift, 'needed'> {
   const { path, key, kind, parent } = state;
@@ -256,6 +315,8 @@ function placedState(
     header: isContainer(state) ? box.y + words.height : undefined,
     isRegion: outline.states.find((other) => other.path === parent)?.kind === 'parallel',
     isBare: parent === null && isBare(outline),
+    ...(state.hides && { isClosed: true }),
+    ...(state.lists && { isList: true }),
     needed,
   };
 }
@@ -344,7 +405,7 @@ function nameOf(outline: ChartOutline): string {
 
 /**
  * The largest chart that is laid out. At the limit on rows, a layout takes 20 s and 1 GB; the largest of the bundled charts
- * has 39. The kernel's time also grows steeply with the levels, and its stack with the states.
+ * has 39. ELK's time also grows steeply with the levels, and its stack with the states.
  */
 const limits = { rows: 20_000, levels: 24, states: 1000 };
 
@@ -399,11 +460,6 @@ export function requireDrawable(outline: ChartOutline): void {
  * Cost: linear in states and arrows.
  */
 export function rowsPassed(outline: ChartOutline): number {
-  return rowsOf(outline).passed;
-}
-
-/** The row of each state, and how many all arrows pass. */
-function rowsOf(outline: ChartOutline) {
   const { places } = flowOf(outline);
   const arrows = connectionsOf(outline)
     .filter((connection) => !isLoop(connection))
@@ -417,9 +473,8 @@ function rowsOf(outline: ChartOutline) {
   for (const { from, to } of arrows) {
     rows[to] = Math.max(rows[to] as number, (rows[from] as number) + 1);
   }
-  const passed = arrows.reduce(
+  return arrows.reduce(
     (sum, { from, to }) => sum + (rows[to] as number) - (rows[from] as number),
     0,
   );
-  return { rows, passed };
 }

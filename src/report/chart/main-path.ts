@@ -3,6 +3,7 @@ import type {
   OutlineArrow,
   OutlineState,
 } from '../../engine/statechart/chart-outline.ts';
+import { isContainer, isWithin, type DrawnState } from './labels.ts';
 
 /** How a chart reads from its start to its end. */
 export interface Flow {
@@ -10,7 +11,7 @@ export interface Flow {
   readonly places: ReadonlyMap<string, number>;
   /** The states and arrows to draw in a straight line: in each state, the way to its end or to its farthest state. */
   readonly straight: ReadonlySet<string>;
-  /** The paths of the states and the names of the arrows on the main path. Empty if it has no arrow. */
+  /** The paths of the states and the names of the arrows on the main path. Empty unless the chart declares one, or has only one way forward. */
   readonly main: ReadonlySet<string>;
 }
 
@@ -27,9 +28,10 @@ interface Link {
 const flows = new WeakMap<ChartOutline, Flow>();
 
 /**
- * Finds the main path of a chart. It visits the states that the chart names. Otherwise it leads to the farthest final
- * state, because the nearest is often a cancellation; without one, to the farthest dead end, or else the farthest state.
- * It avoids errors and timeouts, and takes the first arrow of each state that gets there.
+ * Finds the way through a chart that its layout keeps straight. It visits the states that the chart names. Otherwise it is
+ * a guess: it leads to the farthest final state, because the nearest is often a cancellation; without one, to the farthest
+ * dead end, or else the farthest state. It avoids errors and timeouts, and takes the first arrow of each state that gets
+ * there. A guess is never the main path.
  *
  * Cost: linear in states and arrows, times their depth.
  */
@@ -53,10 +55,17 @@ class FlowFinder {
   readonly #entries = new Map<string, Link[]>();
 
   readonly #named: readonly string[];
+  /** The arrows from a state to one inside it. */
+  readonly #inward: readonly OutlineArrow[];
+  /** Whether the way through some state on the path was one of several. */
+  #hasGuessed = false;
 
   constructor(outline: ChartOutline) {
     const { states, arrows, mainPath = [] } = outline;
     this.#named = mainPath;
+    this.#inward = arrows.filter(({ source, targets }) =>
+      targets.some((target) => target !== source && isWithin(target, source)),
+    );
     const rankOf = ranksIn(outline);
     this.#parents = new Map(states.map(({ path, parent }) => [path, parent]));
     for (const state of states) append(this.#children, state.parent, state);
@@ -75,7 +84,8 @@ class FlowFinder {
       }
     }
     for (const root of this.#children.get(null) ?? []) this.#visit(root, { isMain: true });
-    if (!arrows.some(({ name }) => this.flow.main.has(name))) this.flow.main.clear();
+    const isKnown = outline.mainPath === undefined ? !this.#hasGuessed : mainPath.length > 0;
+    if (!isKnown || !arrows.some(({ name }) => this.flow.main.has(name))) this.flow.main.clear();
   }
 
   /** A state and those around it, the outermost first. */
@@ -95,7 +105,8 @@ class FlowFinder {
         : this.#lineOf(path).find((one) => this.#parents.get(one) === state.path);
     const first = childAround(entry) ?? childAround(state.initial);
     if (first === undefined) {
-      // All regions of a parallel state are active.
+      // All regions of a parallel state are active, and any of them may move first.
+      if (isMain && children.filter(isContainer).length > 1) this.#hasGuessed = true;
       for (const child of children) {
         if (isMain && child.kind === 'compound') main.add(child.path);
         this.#visit(child, { isMain });
@@ -105,9 +116,12 @@ class FlowFinder {
     const named = [...this.#named, exit?.source].flatMap((path) => childAround(path) ?? []);
     const way = this.#wayThrough(children, first, named);
     const stops = [first, ...way.map(({ to }) => to)];
+    const isDeclared = this.#named.length > 0 && named.length > 0;
+    const isKnown = isMain && (isDeclared || this.#isOnlyWay(state, stops, way));
+    if (isMain && !isKnown) this.#hasGuessed = true;
     for (const part of [...stops, ...way.map(({ arrow }) => arrow.name)]) {
       straight.add(part);
-      if (isMain) main.add(part);
+      if (isKnown || (isMain && part === first)) main.add(part);
     }
     for (const child of this.#inOrder(children, stops)) {
       const at = stops.indexOf(child.path);
@@ -117,6 +131,24 @@ class FlowFinder {
         exit: at === way.length ? exit : way[at]?.arrow,
       });
     }
+  }
+
+  /** Whether every other arrow from the stops of a way leads back, and the way itself doesn't look like a failure. */
+  #isOnlyWay({ path }: OutlineState, stops: readonly string[], way: readonly Link[]): boolean {
+    const jumps = this.#inward
+      .filter(({ source }) => source === path || isWithin(path, source))
+      .flatMap(({ targets }) => targets.filter((target) => isWithin(target, path)));
+    const isFork = (stop: string, at: number) =>
+      (this.#links.get(stop) ?? []).some(
+        ({ arrow, target, to }) =>
+          !stops.slice(0, at).includes(to) &&
+          (arrow.source !== way[at]?.arrow.source || target !== way[at].target),
+      );
+    return (
+      jumps.every((target) => target === stops[0]) &&
+      way.every(({ rank }) => rank < 2) &&
+      !stops.some(isFork)
+    );
   }
 
   /** The way among the children of a state: through the named ones or, without any, to an end. */
@@ -178,10 +210,7 @@ class FlowFinder {
         for (const link of linksFrom(path)) {
           const rest = seen.has(link.to) ? undefined : search(link.to);
           if (rest === undefined) continue;
-          // Of the ways out of a state with others inside, the last one has passed most of them.
-          const isLike = ({ to, rank }: Link) => to === link.to && rank === link.rank;
-          const last = linksFrom(path).findLast(isLike)!;
-          return [last.arrow.source === link.arrow.source ? link : last, ...rest];
+          return [this.#bestExit(linksFrom(path), link), ...rest];
         }
         return undefined;
       };
@@ -190,8 +219,20 @@ class FlowFinder {
     return undefined;
   }
 
-  /** The children of a state in reverse postorder of a depth-first search that follows the given ones first. */
-  #inOrder(children: readonly OutlineState[], stops: readonly string[]): readonly OutlineState[] {
+  /**
+   * Of the links with the same ends as one: the way out of the last named state. Otherwise the way out of the last state
+   * inside, which has passed most of the others.
+   */
+  #bestExit(links: readonly Link[], link: Link): Link {
+    const alike = links.filter(({ to }) => to === link.to);
+    const named = this.#named.findLast((path) => isWithin(path, link.from));
+    const last = alike.findLast(({ rank }) => rank === link.rank)!;
+    const source = alike.some(({ arrow }) => arrow.source === named) ? named : last.arrow.source;
+    return alike.find(({ arrow }) => arrow.source === source)!;
+  }
+
+  /** The children of a state in reverse postorder of a depth-first search that follows the given ones first. A list of states stands right before its target. */
+  #inOrder(children: readonly DrawnState[], stops: readonly string[]): readonly OutlineState[] {
     const byPath = new Map(children.map((child) => [child.path, child]));
     const nextStops = new Map(stops.map((path, at) => [path, stops.slice(at + 1, at + 2)]));
     const seen = new Set<string>();
@@ -203,7 +244,13 @@ class FlowFinder {
       order.push(byPath.get(path)!);
       return order;
     };
-    return [stops[0]!, ...byPath.keys()].flatMap((path) => search(path, []).reverse());
+    const lists = children.filter((child) => child.lists !== undefined).map(({ path }) => path);
+    const rest = [...byPath.keys()].filter((path) => !lists.includes(path));
+    const listsBefore = ({ path }: OutlineState) =>
+      lists.filter((list) => this.#links.get(list)?.[0]?.to === path);
+    return [stops[0]!, ...rest]
+      .flatMap((path) => search(path, []).reverse())
+      .flatMap((child) => [...listsBefore(child).map((list) => byPath.get(list)!), child]);
   }
 }
 
@@ -217,7 +264,7 @@ interface Passage {
 
 /**
  * How unusual the arrows of a chart are: 1 for a timeout, and for an arrow with the same ends as one. 2 for the failure
- * of an actor, for an arrow to a state that is named like a failure, and for the guarded choices of a first state that is
+ * of an actor, for an arrow whose event or target is named like a failure, and for the guarded choices of a first state that is
  * left at once, which resume work after a restart.
  */
 function ranksIn({ states, arrows }: ChartOutline): (arrow: OutlineArrow) => number {
@@ -228,13 +275,14 @@ function ranksIn({ states, arrows }: ChartOutline): (arrow: OutlineArrow) => num
   const resumptions = new Set(isChoice ? first.slice(0, -1) : []);
   return (arrow) => {
     if (resumptions.has(arrow) || /\bonError(?:\[\d+\])?$/.test(arrow.name)) return 2;
-    if (arrow.targets.some((path) => failureName.test(path))) return 2;
+    if ([arrow.trigger, ...arrow.targets].some((name) => failureName.test(name))) return 2;
     return timeouts.has(endsOf(arrow)) ? 1 : 0;
   };
 }
 
-/** A wrong guess only changes which line is thick. */
-const failureName = /abort|cancel|compensat|disconnect|error|expire|fail|lost|reject|undo/i;
+/** A wrong guess only changes which line is straight, or leaves a chart without a main path. */
+const failureName =
+  /abort|broken|cancel|compensat|disconnect|error|expire|fail|lost|refute|reject|undo|violat/i;
 
 /** The way from a history state to its default. */
 function defaultArrow(source: string, target: string): OutlineArrow {

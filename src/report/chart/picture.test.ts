@@ -22,9 +22,9 @@ describe('chartPicture', () => {
 
   it('draws what a state is', () => {
     const text = drawn();
-    expect(text).toContain('<g class="state container region main" data-state="on.colour"');
+    expect(text).toContain('<g class="state container region" data-state="on.colour"');
     expect(text).toContain(
-      '<tspan class="word" font-size="12">entry / </tspan><tspan class="plain" font-size="12">save &quot;energy',
+      '<tspan class="word" font-size="13">entry / </tspan><tspan class="plain" font-size="13">save &quot;energy',
     );
     expect(text.match(/class="inner"/g)).toHaveLength(1);
     expect(text.match(/>H\*</g)).toHaveLength(1);

@@ -128,7 +128,13 @@ function legendOf({ width, height, states, arrows }: ChartLayout, { main }: Char
   );
   const dot = element('circle', { class: 'dot', cx: 6, r: 6 });
   const entries = [
-    ['main path', 'word', 44, main.size > 0, [element('g', { class: 'main' }, arrow)]],
+    [
+      'main path',
+      'word',
+      44,
+      states.slice(1).some(({ path }) => main.has(path)),
+      [element('g', { class: 'main' }, arrow)],
+    ],
     ['initial', 'word', 20, true, [dot]],
     ['state', 'word', 40, true, [box('box', 0, 5)]],
     [
@@ -137,6 +143,13 @@ function legendOf({ width, height, states, arrows }: ChartLayout, { main }: Char
       40,
       states.some(({ kind }) => kind === 'final'),
       [box('box', -1, 10), box('box', 3, 6)],
+    ],
+    [
+      'several states',
+      'word',
+      40,
+      states.some(({ isList }) => isList),
+      [element('g', { class: 'list' }, [box('box', 0, 5)])],
     ],
     ['event', 'trigger', 0, true, []],
     ['[guard]', 'guard', 0, runs.some(({ face }) => face === 'guard'), []],
@@ -179,6 +192,8 @@ const rules: StyleRules = {
     'fill: var(--line); fill-opacity: 0.04; stroke: var(--line); stroke-width: 1',
   '.region > .box': 'stroke-dasharray: 6 4',
   '.bare > .box': 'fill: none; stroke: none',
+  '.closed > .box': 'fill: var(--line); fill-opacity: 0.13',
+  '.list > .box': 'fill: none; stroke: var(--line); stroke-width: 1; stroke-dasharray: 2 3',
   '.band': 'fill: var(--line); fill-opacity: 0.11',
   '.rule': 'stroke: var(--grid)',
   '.dot': 'fill: var(--ink)',
@@ -195,7 +210,7 @@ const rules: StyleRules = {
   '.filled.final > .box': 'fill: var(--surface)',
   '.filled text, .filled tspan': `fill: ${onHue}`,
   '.filled .tag, .filled > .rule': `stroke: ${onHue}; stroke-opacity: 0.35`,
-  '.main.container > .box': `fill: ${hue}; fill-opacity: 0.11`,
+  '.main.container > .box, .main.closed > .box': `fill: ${hue}; fill-opacity: 0.11`,
   '.main > .band': `fill: ${hue}; fill-opacity: 0.25`,
   '.main > .line, .taken > .line': 'stroke: var(--accent); stroke-width: 3.5',
   '.main > .head, .taken > .head, .taken > .note': 'fill: var(--accent)',
@@ -220,8 +235,10 @@ function stateBox(state: PlacedState, marks: ChartMarks, links: SubchartLinks): 
     container: header !== undefined,
     region: isRegion,
     bare: isBare,
+    closed: state.isClosed === true,
+    list: state.isList === true,
     final: kind === 'final',
-    filled: isMarked && header === undefined && !marked.includes('never'),
+    filled: isMarked && header === undefined && !state.isClosed && !marked.includes('never'),
   };
   const classes = Object.entries(flags).flatMap(([name, is]) => (is ? name : []));
   const rx = flags.final ? Math.min(box.height / 2, 30) : flags.container ? frameRadius : 10;

@@ -61,7 +61,7 @@ export function rowPlacement(
   return best?.placement;
 }
 
-/** Larger charts hardly ever fit, and trying takes longer than the layout kernel. */
+/** Larger charts hardly ever fit, and trying takes longer than ELK. */
 const [statesMax, linesMax] = [24, 28];
 
 /** The extra room between columns, for each attempt. */

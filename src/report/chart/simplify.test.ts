@@ -1,5 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import { and, createMachine, raise } from 'xstate';
+import { outlineWithCode } from '../../engine/statechart/chart-outline.ts';
 import { lampOutline } from '../samples.fixture.ts';
+import { arrowTexts, noNotes } from './labels.ts';
 import { drawnOutline, insideOf, withShortLabels } from './simplify.ts';
 
 type Outline = typeof lampOutline;
@@ -17,6 +20,50 @@ describe('drawnOutline', () => {
   });
 });
 
+describe('the labels of inline code', () => {
+  const context = { tries: 0, missing: [] as string[] };
+  type Given = { context: typeof context };
+  const labelOf = (transition: object) => {
+    const states = { a: { on: { go: { target: 'b', ...transition } } }, b: {} };
+    const drawn = drawnOutline(outlineWithCode(createMachine({ context, initial: 'a', states })));
+    return arrowTexts(drawn.arrows[0]!, { ...drawn, notes: noNotes }).join(' ');
+  };
+
+  it('have a guard only if it is one short expression', () => {
+    expect(labelOf({ guard: ({ context }: Given) => context.tries < 3 })).toBe(
+      'go [context.tries < 3]',
+    );
+    expect(
+      labelOf({
+        guard: ({ context }: Given) => {
+          return context.tries > 0;
+        },
+      }),
+    ).toBe('go [context.tries > 0]');
+    expect(
+      labelOf({
+        guard: ({ context }: Given) => {
+          for (const name of context.missing) return name === '';
+        },
+      }),
+    ).toBe('go [inline guard]');
+    expect(
+      labelOf({
+        guard: and([
+          'isOpen',
+          ({ context }: Given) =>
+            context.tries < 3 && context.missing.every((name) => name === 'street'),
+        ]),
+      }),
+    ).toBe('go [isOpen and inline guard]');
+  });
+
+  it('have only the actions with names', () => {
+    const actions = [() => context.missing.pop(), 'save', raise({ type: 'saved' })];
+    expect(labelOf({ actions })).toBe('go / save, raise saved');
+  });
+});
+
 describe('insideOf', () => {
   it('is a chart of what is inside a state', () => {
     const inside = insideOf(lampOutline, 'on') as Outline;
@@ -28,10 +75,9 @@ describe('insideOf', () => {
 });
 
 describe('withShortLabels', () => {
-  it('keeps every state and arrow, and cuts long guards', () => {
-    const guard = 'context.attempts < context.attemptsMax';
-    const arrows = lampOutline.arrows.map((arrow) => ({ ...arrow, guard }));
-    const short = withShortLabels({ ...lampOutline, arrows });
+  it('keeps every state and arrow, without actions', () => {
+    const { arrows } = lampOutline;
+    const short = withShortLabels(lampOutline);
     expect(short.states.map(({ path }) => path)).toEqual(
       lampOutline.states.map(({ path }) => path),
     );
@@ -39,7 +85,7 @@ describe('withShortLabels', () => {
       arrows.map(({ targets }) => targets),
     );
     expect(arrowOf(short, 'off.on.press[0]')).toMatchObject({
-      guard: 'context.attempts < contex…',
+      guard: 'hasPower',
       effects: [],
     });
     expect(stateOf(short, 'off').entry).toEqual([]);

@@ -1,52 +1,149 @@
-import type { ChartOutline, OutlineArrow } from '../../engine/statechart/chart-outline.ts';
-import { isContainer, type DrawnArrow } from './labels.ts';
+import {
+  inlineFunction,
+  type ChartOutline,
+  type OutlineArrow,
+} from '../../engine/statechart/chart-outline.ts';
+import { counted } from '../text-layout.ts';
+import { sharedName } from './brief.ts';
+import {
+  choiceAmong,
+  isContainer,
+  isWithin,
+  type DrawnArrow,
+  type DrawnOutline,
+  type DrawnState,
+  type Notes,
+} from './labels.ts';
+import { flowOf } from './main-path.ts';
 
-/** The chart as it is drawn: a transition that doesn't leave its state has no line, and is written into the state. */
-export function drawnOutline(outline: ChartOutline): ChartOutline {
+/**
+ * The chart as it is drawn. It has names in place of code, and a transition that doesn't leave its state has no line, but is
+ * written into the state. It also keeps what only the whole chart tells: its main path, and the order of alternatives.
+ */
+export function drawnOutline(outline: DrawnOutline): DrawnOutline {
+  if (outline.main !== undefined) return outline;
   const states = new Map(outline.states.map((state) => [state.path, state]));
-  const arrows = outline.arrows.map((arrow): DrawnArrow => {
+  const named = outline.arrows.map((arrow) => {
+    const { guard, effects } = arrow.names ?? arrow;
+    return { ...arrow, guard: guard?.replaceAll(inlineFunction, 'inline guard') ?? null, effects };
+  });
+  const arrows = named.map((plain): DrawnArrow => {
+    const arrow = { ...plain, choice: choiceAmong(named, plain) };
     if (!restarts(arrow)) return arrow;
     const source = states.get(arrow.source);
     if (source === undefined || !isContainer(source)) return { ...arrow, targets: [] };
     const leadsTo = nameOf(source.initial ?? source.path, source.path, outline);
     return { ...arrow, targets: [], leadsTo };
   });
-  return { ...outline, arrows };
+  return {
+    ...outline,
+    states: outline.states.map((state) => ({ ...state, ...state.names })),
+    arrows,
+    main: flowOf(outline).main,
+  };
 }
 
-/** Longer guards are cut in a large chart. */
-const guardLengthMax = 26;
-
-/** The chart with all its states and arrows, but without actions, descriptions and tags, and with short guards. */
-export function withShortLabels(outline: ChartOutline): ChartOutline {
+/**
+ * The chart with all its states and arrows, but without actions, descriptions and tags. An event of the only actor of a
+ * state doesn't repeat its name.
+ */
+export function withShortLabels(outline: DrawnOutline): DrawnOutline {
   const { states, arrows } = outline;
+  const hasOneActor = new Set(
+    states.flatMap(({ path, invokes }) => (invokes?.length === 1 ? path : [])),
+  );
   return {
     ...outline,
     states: states.map((state) => ({ ...state, tags: [], entry: [], exit: [], description: null })),
     arrows: arrows.map((arrow) => {
-      const characters = [...(arrow.guard ?? '')];
-      const isLong = characters.length > guardLengthMax;
-      const guard = isLong ? `${characters.slice(0, guardLengthMax - 1).join('')}…` : arrow.guard;
-      return { ...arrow, guard, effects: [], description: null };
+      const isOfActor = arrow.kind === 'event' && hasOneActor.has(arrow.source);
+      const key = isOfActor ? actorKey.exec(arrow.name)?.[1] : undefined;
+      return { ...arrow, trigger: key ?? arrow.trigger, effects: [], description: null };
     }),
   };
 }
 
+const actorKey = /\.(on(?:Done|Error|Snapshot))(?:\[\d+\])?$/;
+
+/** Whether a chart has something that {@link withShortLabels} leaves out. */
+export function hasDetails({ states, arrows }: ChartOutline): boolean {
+  return (
+    states.some(({ tags, entry, exit }) => tags.length + entry.length + exit.length > 0) ||
+    arrows.some(({ effects }) => effects.length > 0) ||
+    [...states, ...arrows].some(({ description }) => description !== null)
+  );
+}
+
 /** What is inside a state, as a chart of its own. Arrows that leave the state say where they lead. */
-export function insideOf(outline: ChartOutline, path: string): ChartOutline | undefined {
-  const isWithin = (other: string) => other === path || other.startsWith(`${path}.`);
+export function insideOf(whole: ChartOutline, path: string): DrawnOutline | undefined {
+  const outline = drawnOutline(whole);
+  const isInside = (other: string) => other === path || isWithin(other, path);
   const states = outline.states
-    .filter((state) => isWithin(state.path))
-    .map((state) => (state.path === path ? { ...state, parent: null } : state));
+    .filter((state) => isInside(state.path))
+    .map((state) => (state.path === path ? { ...state, parent: null } : state))
+    .map((state) => (isInside(state.initial ?? path) ? state : { ...state, initial: null }));
   if (states.length === 0) return undefined;
   const arrows = outline.arrows
-    .filter(({ source }) => isWithin(source))
-    .map((arrow): DrawnArrow => {
-      if (arrow.targets.every(isWithin)) return arrow;
-      const names = arrow.targets.map((target) => nameOf(target, arrow.source, outline));
-      return { ...arrow, targets: [], leadsTo: names.join(', ') };
-    });
+    .filter(({ source }) => isInside(source))
+    .map((arrow) => (arrow.targets.every(isInside) ? arrow : withoutLine(arrow, outline)));
   return { ...outline, id: `${outline.id} ${path}`, states, arrows };
+}
+
+/** An arrow that is written into its state, with the names of its targets. */
+export function withoutLine(arrow: DrawnArrow, outline: ChartOutline): DrawnArrow {
+  const names = arrow.targets.map((target) => nameOf(target, arrow.source, outline));
+  return { ...arrow, targets: [], leadsTo: names.join(', ') };
+}
+
+/**
+ * An overview in which some states are closed. An arrow that crosses the border of one starts or ends there, and names the
+ * state inside. All other arrows of a closed state are left to {@link insideOf}.
+ *
+ * @param closed - The paths of states of which none is inside another.
+ * @param notes - Arrows with a note keep their own labels.
+ */
+export function withClosedStates(
+  outline: DrawnOutline,
+  closed: readonly string[],
+  notes: Notes,
+): DrawnOutline {
+  const shown = (path: string) => closed.find((outer) => isWithin(path, outer)) ?? path;
+  const states = outline.states.flatMap((state): DrawnState[] => {
+    const { path, initial } = state;
+    if (shown(path) !== path) return [];
+    if (!closed.includes(path)) return [{ ...state, initial: initial && shown(initial) }];
+    const hides = outline.states.flatMap(({ parent, key }) => (parent === path ? key : []));
+    const words = { entry: [], exit: [], invokes: [] };
+    return [{ ...state, ...words, kind: 'atomic', initial: null, hides }];
+  });
+  const alike = new Map<string, DrawnArrow[]>();
+  for (const arrow of outline.arrows) {
+    const { name, source, targets, kind, trigger, choice, effects } = arrow;
+    const from = shown(source);
+    if (closed.includes(from) && targets.every((target) => shown(target) === from)) continue;
+    const own = from === source || notes.has(name) ? name : '';
+    const key = JSON.stringify([own, from, targets, kind, trigger, choice, effects]);
+    alike.set(key, [...(alike.get(key) ?? []), arrow]);
+  }
+  const inner = (word: string, paths: readonly string[]) => {
+    const hidden = [...new Set(paths)].filter((path) => shown(path) !== path);
+    const names = hidden.map((path) => path.slice(shown(path).length + 1));
+    if (names.length === 0) return [];
+    return [`${word} ${names.length > 3 ? counted(names.length, 'state') : names.join(', ')}`];
+  };
+  const arrows = [...alike.values()].map((group): DrawnArrow => {
+    const [arrow] = group as [DrawnArrow];
+    const sources = group.map(({ source }) => source);
+    return {
+      ...arrow,
+      name: sharedName(group),
+      source: shown(arrow.source),
+      targets: [...new Set(arrow.targets.map(shown))],
+      via: [...inner('from', sources), ...inner('to', arrow.targets)],
+    };
+  });
+  const mainPath = outline.mainPath?.map(shown);
+  return { ...outline, states, arrows, ...(mainPath && { mainPath }) };
 }
 
 /** Whether a transition leads to its own state without leaving it: only what is inside starts again. */

@@ -10,11 +10,11 @@ interface End {
   readonly point: Point;
 }
 
-/** A box that would have to be larger than this keeps its ends where the kernel puts them. */
+/** A box that would have to be larger than this keeps its ends where ELK puts them. */
 const sizeMax = 240;
 
 /**
- * Pins the lines of the main path to the middle of their boxes, so that they form one straight line. The kernel spreads
+ * Pins the lines of the main path to the middle of their boxes, so that they form one straight line. ELK spreads
  * the ends of all lines evenly over a side, which shifts the path at each state.
  *
  * @param placed - A layout of the graph. The other ends keep the order that they have there.
@@ -82,7 +82,7 @@ function portsOf(ends: readonly End[], box: Box) {
   const needed = (axis: 'x' | 'y') =>
     2 *
     (largest(sides.flatMap((one) => (one.axis === axis ? one.offsets.map(Math.abs) : []))) + 10);
-  // The kernel places nodes on whole units, so their middle has to be on one.
+  // ELK places nodes on whole units, so their middle has to be on one.
   const even = (size: number) => 2 * Math.ceil(size / 2);
   const width = even(Math.max(box.width, needed('x')));
   const height = even(Math.max(box.height, needed('y')));

@@ -1,10 +1,12 @@
 import type { ChartOutline, RelatedChart } from '../../engine/statechart/chart-outline.ts';
+import { largest } from '../geometry.ts';
 import { element, textElement, type Picture, type SvgElement } from '../svg.ts';
 import type { LayoutEngine } from './graph.ts';
 import { faces, type Subchart } from './labels.ts';
-import { chartLayout, isDrawable, type ChartLayout } from './layout.ts';
+import { isDrawable, type ChartLayout } from './layout.ts';
+import { pageLayout } from './page-layout.ts';
 import { chartPicture, subchartsIn, type ChartOverlay } from './picture.ts';
-import { insideOf } from './simplify.ts';
+import { insideOf, withShortLabels } from './simplify.ts';
 
 /** A chart, or the inside of one of its states. */
 export interface ChartScope {
@@ -25,15 +27,15 @@ export interface ChartPage extends ChartScope {
 }
 
 /**
- * Lays out a chart, and the machines that run as its actors.
+ * Lays out a chart, the states that its picture closes, and the machines that run as its actors.
  *
  * @param first - The part to begin with.
  * @param family - All charts, by name.
  * @param overlay - What is known of the first chart.
- * @returns The first part, then the others in the order in which they are named.
+ * @returns The first part, then the others: closed states right after their overview, machines in the order in which they are named.
  * @throws FaultlineError `FL601` for a first chart that is too large for a picture. The others are left out.
  *
- * Cost: one layout for each of at most 50 pages.
+ * Cost: one layout for each picture, of at most 50 machines.
  */
 export async function chartPages(
   first: ChartScope,
@@ -41,34 +43,55 @@ export async function chartPages(
   engine: LayoutEngine,
   overlay?: ChartOverlay,
 ): Promise<readonly ChartPage[]> {
-  const parts = [first];
-  const places = new Map([[keyOf(first), 0]]);
+  const places = new Map<string, number>();
   const pages: ChartPage[] = [];
-  for (const part of parts) {
+  // The list grows while it is visited.
+  const machines = [first];
+  const addPage = async (part: ChartScope): Promise<void> => {
     const { children } = family.get(part.chart) as RelatedChart;
     const outline = outlineOf(part, family);
     const known = part.chart === first.chart ? overlay : undefined;
-    const layout = await chartLayout(outline, engine, known?.notes);
-    const partOf = ({ name }: Subchart): ChartScope | undefined => {
+    // The parts of a large chart have the labels of its overview.
+    const isPart = part !== first && part.inside !== undefined;
+    const layout = await pageLayout(
+      isPart ? withShortLabels(outline) : outline,
+      engine,
+      known?.notes,
+    );
+    const partOf = ({ kind, name }: Subchart): ChartScope | undefined => {
+      if (kind === 'state') return { chart: part.chart, inside: name };
       const child = children.get(name);
       return child === undefined ? undefined : { chart: child, inside: undefined };
     };
-    for (const next of subchartsIn(layout).map(partOf)) {
-      if (next === undefined || places.has(keyOf(next)) || parts.length === pagesMax) continue;
-      if (!isDrawable(outlineOf(next, family))) continue;
-      places.set(keyOf(next), parts.length);
-      parts.push(next);
-    }
     const pageOf = (subchart: Subchart) => {
       const next = partOf(subchart);
       return next && places.get(keyOf(next));
     };
+    places.set(keyOf(part), pages.length);
     pages.push({ ...part, outline, layout, overlay: known, pageOf });
-  }
+    for (const next of subchartsIn(layout).map(partOf)) {
+      if (next === undefined || places.has(keyOf(next))) continue;
+      if (next.inside !== undefined) await addPage(next);
+      else if (machines.length < machinesMax && isDrawable(outlineOf(next, family))) {
+        if (!machines.some((other) => keyOf(other) === keyOf(next))) machines.push(next);
+      }
+    }
+  };
+  for (const machine of machines) await addPage(machine);
   return pages;
 }
 
-const pagesMax = 50;
+const machinesMax = 50;
+
+/** Lays out a chart and the states that its picture closes, without the machines that it runs. See {@link chartPages}. */
+export function outlinePages(
+  outline: ChartOutline,
+  engine: LayoutEngine,
+  overlay?: ChartOverlay,
+): Promise<readonly ChartPage[]> {
+  const family = new Map([[outline.id, { outline, children: new Map<string, string>() }]]);
+  return chartPages({ chart: outline.id, inside: undefined }, family, engine, overlay);
+}
 
 function outlineOf(
   { chart, inside }: ChartScope,
@@ -86,8 +109,8 @@ function keyOf({ chart, inside }: ChartScope): string {
 const headHeight = 28;
 
 /**
- * Draws all pages in one picture. It shows the first; the names of the others are links that show them instead, in a
- * browser that opens the file.
+ * Draws all pages in one picture. It shows the first chart, with its closed states below it. The names of other pages are
+ * links that show them instead, in a browser that opens the file.
  *
  * Source: W3C, "Scalable Vector Graphics (SVG) 2", section 16.3, "Linking into SVG content".
  */
@@ -117,9 +140,17 @@ export function pagesPicture(pages: readonly ChartPage[]): Picture {
       ...view(index + 1, { width, height: headHeight + height }, y),
     ];
   });
+  const actorsStart = pages.findIndex(({ inside }, index) => index > 0 && inside === undefined);
+  const shown = actorsStart < 0 ? pictures : pictures.slice(0, actorsStart);
+  const size = {
+    width: largest(shown.map(({ width }) => width)),
+    height: shown.reduce((sum, { height }) => sum + headHeight + height, -headHeight),
+  };
   return {
     ...first,
-    content: [...first.content, ...view(0, first, 0), ...added.flat()],
+    ...size,
+    description: shown.map(({ description }) => description).join(' '),
+    content: [...first.content, ...view(0, size, 0), ...added.flat()],
   };
 }
 
