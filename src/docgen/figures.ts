@@ -264,7 +264,9 @@ function linkedPages(
   const files = pages.map(({ chart, inside }, index) => {
     if (index === 0) return file;
     const parts = [file, chart === pages[0]!.chart ? undefined : chart, inside];
-    const free = freeName(fileName(parts.filter((part) => part !== undefined).join('.')), taken);
+    const name = fileName(parts.filter((part) => part !== undefined).join('.'));
+    // File systems allow 255 bytes.
+    const free = freeName(name.slice(0, 200), taken);
     taken.add(free);
     return free;
   });

@@ -153,6 +153,8 @@ function nodeOf(state: OutlineState, around: Around): LayoutNode {
   const marks = marksOf(state, outline);
   const isTurned = open.has(state.path) && open.has(state.parent ?? '');
   const size = [width, height];
+  const children = nodesIn(state.path, around);
+  const hasFewRegions = state.kind === 'parallel' && children.length <= 20;
   return {
     id,
     layoutOptions: {
@@ -163,15 +165,14 @@ function nodeOf(state: OutlineState, around: Around): LayoutNode {
         !marks.some(({ id: mark }) => mark.startsWith(idOf.mark(''))),
       ),
       // Regions may stand side by side. States that no line leads to stand below the others.
-      'elk.aspectRatio':
-        state.kind === 'parallel' ? String(((around.layerSizeMax ?? 6) - 1) / 4) : '0.3',
+      'elk.aspectRatio': hasFewRegions ? String(((around.layerSizeMax ?? 6) - 1) / 4) : '0.2',
       'elk.padding': `[top=${content.height + innerGap},left=18,bottom=18,right=18]`,
       'elk.nodeSize.constraints': 'MINIMUM_SIZE',
       // ELK lays out from left to right and turns the result, but not this pair of a state that is laid out
       // together with the one around it.
       'elk.nodeSize.minimum': `(${(isTurned ? size.toReversed() : size).join()})`,
     },
-    children: [...marks, ...nodesIn(state.path, around)],
+    children: [...marks, ...children],
   };
 }
 

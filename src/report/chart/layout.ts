@@ -205,7 +205,7 @@ export async function columnLayout(
   let best = await arrange({ isThorough: isThorough && mustFit, layerSizeMax: undefined });
   if (!isThorough) return best.layout;
   for (const layerSizeMax of layerSizesMax) {
-    if (best.layout.width <= widthMax) break;
+    if (best.layout.width <= widthMax || drawn.states.length > narrowedStatesMax) break;
     const narrower = await arrange({ isThorough, layerSizeMax });
     // The width may be that of the lines, which only get longer with more layers.
     if (narrower.layout.width > best.layout.width * 1.05) break;
@@ -221,6 +221,9 @@ export async function columnLayout(
 
 /** How many states or labels may stand side by side, for each further attempt. */
 const layerSizesMax = [4, 3, 2];
+
+/** With more states, the lines that pass so many layers take minutes. */
+const narrowedStatesMax = 60;
 
 /** After so many attempts a line may run behind the words of a state. */
 const attemptsMax = 4;

@@ -118,7 +118,7 @@ async function untangle(outline: DrawnOutline, setting: LayoutSetting): Promise<
   for (const count of new Set([...shares, spare.length + (needed.length >> 1), lines.length])) {
     const fits = best !== undefined && best.layout.width <= pictureWidthMax;
     if (fits && (count > spare.length || countCrossings(best!.layout) <= 3)) break;
-    if (lines.length - count > linesMax) continue;
+    if (count < spare.length && lines.length - count > linesMax) continue;
     const layout = await chooseLayout(withoutLines(outline, lines.slice(0, count)), setting);
     const cost = layoutCost(layout, pictureWidthMax) + writtenLineCost * count;
     if (cost < (best?.cost ?? Infinity)) best = { layout, cost };
@@ -129,7 +129,7 @@ async function untangle(outline: DrawnOutline, setting: LayoutSetting): Promise<
 /** An arrow without a line is a little worse than a long line with a crossing. */
 const writtenLineCost = 450;
 
-/** More lines take seconds, and hardly ever fit. */
+/** More lines take seconds, and fit only if they form a tree. */
 const linesMax = 120;
 
 /**
