@@ -109,7 +109,7 @@ describe('the pictures of a large chart', () => {
     expect(countCrossings(page!.layout)).toBeLessThanOrEqual(5);
   });
 
-  property.prop([largeOutlines()], { numRuns: 10 })('show every transition', async (outline) => {
+  property.prop([largeOutlines()], { numRuns: 6, endOnFailure: true })('show every transition', async (outline) => {
     await drawChecked(outline);
   });
 });

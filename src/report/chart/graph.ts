@@ -110,8 +110,10 @@ export interface Room {
   readonly widths: ReadonlyMap<string, number>;
   /** Whether to place nodes by the slower method, which keeps the main path straight. */
   readonly isThorough: boolean;
-  /** How many states or labels may stand side by side; undefined for any number. */
-  readonly layerSizeMax: number | undefined;
+  /** Whether a flat chart runs from left to right. */
+  readonly isSideways?: boolean;
+  /** How many states or labels may stand side by side; by default any number. */
+  readonly layerSizeMax?: number;
 }
 
 /** A chart as a graph of boxes, labels and lines that have sizes and no places. It runs from top to bottom. */
@@ -143,12 +145,13 @@ function nodesIn(parent: string | null, around: Around): LayoutNode[] {
 }
 
 function nodeOf(state: OutlineState, around: Around): LayoutNode {
-  const { outline, notes, widths, edges, open } = around;
+  const { outline, notes, widths, edges, open, isSideways = false } = around;
   const id = idOf.state(state.path);
   if (isHistory(state)) return { id, width: historySize, height: historySize };
   const content = contentOf(outline, state, notes);
-  const width = Math.max(content.width, roomForEnds(id, edges), widths.get(state.path) ?? 0);
-  const { height } = content;
+  const ends = roomForEnds(id, edges);
+  const width = Math.max(content.width, isSideways ? 0 : ends, widths.get(state.path) ?? 0);
+  const height = Math.max(content.height, isSideways ? ends : 0);
   if (!isContainer(state)) return { id, width, height };
   const marks = marksOf(state, outline);
   const isTurned = open.has(state.path) && open.has(state.parent ?? '');
@@ -325,10 +328,10 @@ type LayoutOptions = Record<string, string>;
 export type LayoutEngine = (graph: LayoutNode) => Promise<LayoutNode>;
 
 /** Options of a node that has others inside. */
-function containerOptions({ isThorough, layerSizeMax }: Room): LayoutOptions {
+function containerOptions({ isThorough, isSideways = false, layerSizeMax }: Room): LayoutOptions {
   return {
     'elk.algorithm': 'layered',
-    'elk.direction': 'DOWN',
+    'elk.direction': isSideways ? 'RIGHT' : 'DOWN',
     'elk.edgeRouting': 'ORTHOGONAL',
     ...(layerSizeMax !== undefined && {
       'elk.layered.layering.strategy': 'COFFMAN_GRAHAM',

@@ -180,7 +180,7 @@ function segmentsOf({ arrows, starts }: ChartLayout): readonly Box[] {
   );
 }
 
-/** Lays out a chart from top to bottom with ELK. If it is too wide, fewer states and labels stand side by side. */
+/** Lays out a chart from top to bottom with ELK. If it is too wide, it is turned, or fewer states stand side by side. */
 export async function columnLayout(
   outline: ChartOutline,
   engine: LayoutEngine,
@@ -202,8 +202,13 @@ export async function columnLayout(
   };
   const mustFit = widthMax < Infinity;
   // The slower method also gives narrower layouts.
-  let best = await arrange({ isThorough: isThorough && mustFit, layerSizeMax: undefined });
+  let best = await arrange({ isThorough: isThorough && mustFit });
   if (!isThorough) return best.layout;
+  if (mustFit && countCrossings(best.layout) > hopelessCrossings) return best.layout;
+  if (best.layout.width > widthMax && isFan(drawn, best.layout)) {
+    const turned = await arrange({ ...best.room, isSideways: true });
+    if (turned.layout.width <= widthMax) return turned.layout;
+  }
   for (const layerSizeMax of layerSizesMax) {
     if (best.layout.width <= widthMax || drawn.states.length > narrowedStatesMax) break;
     const narrower = await arrange({ isThorough, layerSizeMax });
@@ -219,8 +224,19 @@ export async function columnLayout(
     : best.layout;
 }
 
+/** Whether a chart is flat and much wider than deep, such as a state with many branches. It may fit if it is turned. */
+function isFan(drawn: DrawnOutline, { width, height }: ChartLayout): boolean {
+  const isFlat =
+    !drawn.states.slice(1).some(isContainer) &&
+    !connectionsOf(drawn).some((line) => outerEnd(line));
+  return isFlat && width > 1.5 * height;
+}
+
 /** How many states or labels may stand side by side, for each further attempt. */
 const layerSizesMax = [4, 3, 2];
+
+/** A layout with more isn't worth improving. */
+const hopelessCrossings = 8;
 
 /** With more states, the lines that pass so many layers take minutes. */
 const narrowedStatesMax = 60;

@@ -1,5 +1,5 @@
 import type { ChartOutline, OutlineState } from '../../engine/statechart/chart-outline.ts';
-import { connectionsOf, outerEnd, type Connection, type LayoutEngine } from './graph.ts';
+import { connectionsOf, leadsBack, outerEnd, type Connection, type LayoutEngine } from './graph.ts';
 import { faces, isContainer, noNotes, type DrawnOutline, type Notes } from './labels.ts';
 import {
   chooseLayout,
@@ -113,24 +113,48 @@ function withoutReturns(outline: DrawnOutline): DrawnOutline {
 async function untangle(outline: DrawnOutline, setting: LayoutSetting): Promise<ChartLayout> {
   const { spare, needed } = rankLines(outline);
   const lines = [...spare, ...needed];
-  const shares = [0, 0.15, 0.3, 0.5, 0.75, 1].map((share) => Math.ceil(share * spare.length));
+  const linked = new Set(lines.flatMap(({ source, target }) => [source, target]));
+  // More lines are a tangle, and take seconds to lay out.
+  const linesMax = Math.min(Math.max(2 * linked.size, 14), 80);
   let best: { readonly layout: ChartLayout; readonly cost: number } | undefined;
-  for (const count of new Set([...shares, spare.length + (needed.length >> 1), lines.length])) {
-    const fits = best !== undefined && best.layout.width <= pictureWidthMax;
-    if (fits && (count > spare.length || countCrossings(best!.layout) <= 3)) break;
-    if (count < spare.length && lines.length - count > linesMax) continue;
-    const layout = await chooseLayout(withoutLines(outline, lines.slice(0, count)), setting);
-    const cost = layoutCost(layout, pictureWidthMax) + writtenLineCost * count;
+  const attempt = async (written: readonly Connection[]): Promise<boolean> => {
+    const layout = await chooseLayout(withoutLines(outline, written), setting);
+    const cost = layoutCost(layout, pictureWidthMax) + writtenLineCost * new Set(written).size;
     if (cost < (best?.cost ?? Infinity)) best = { layout, cost };
+    return layout.width <= pictureWidthMax;
+  };
+  const branches = extraBranches(outline);
+  const counts = [0, 0.2, 0.4, 0.7, 1].map((share) => Math.ceil(share * spare.length));
+  for (const count of new Set(counts)) {
+    if (count < spare.length && lines.length - count > linesMax) continue;
+    const written = spare.slice(0, count);
+    if (!(await attempt(written)) && branches.length > 0) await attempt([...written, ...branches]);
+    if (best!.layout.width <= pictureWidthMax && countCrossings(best!.layout) <= 3) break;
+  }
+  // Without any line, the states stand below each other, which always fits.
+  for (const count of [spare.length + (needed.length >> 1), lines.length]) {
+    if (best!.layout.width > pictureWidthMax) await attempt(lines.slice(0, count));
   }
   return best!.layout;
 }
 
+/** The lines that make a chart wide: of each state with many branches, all but the three that lead on to the most. */
+function extraBranches(outline: DrawnOutline): readonly Connection[] {
+  const forward = connectionsOf(outline).filter((line) => !leadsBack(outline, line));
+  const linesFrom = (path: string) => forward.filter(({ source }) => source === path);
+  const { straight } = flowOf(outline);
+  const weigh = ({ target }: Connection) =>
+    straight.has(target) ? forward.length : linesFrom(target).length;
+  return outline.states
+    .map(({ path }) => linesFrom(path))
+    .filter((branches) => branches.length > 4)
+    .flatMap((branches) =>
+      branches.toSorted((first, second) => weigh(second) - weigh(first)).slice(3),
+    );
+}
+
 /** An arrow without a line is a little worse than a long line with a crossing. */
 const writtenLineCost = 450;
-
-/** More lines take seconds, and fit only if they form a tree. */
-const linesMax = 120;
 
 /**
  * The lines of a chart in the order in which they are given up: the longest first.

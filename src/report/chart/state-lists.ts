@@ -99,11 +99,13 @@ function isConfluence(group: readonly DrawnArrow[], outline: DrawnOutline): bool
   const others = forward.filter((arrow) => !group.includes(arrow));
   const goesOn = (path: string) => others.some(({ source }) => source === path);
   const [target] = group[0]!.targets as [string];
+  const entries = forward.filter(({ targets }) => targets.includes(target));
+  const isOnlyEntry = entries.length > 0 && entries.every((arrow) => group.includes(arrow));
   const deadEnds = group.filter((arrow) => forward.includes(arrow) && !goesOn(arrow.source));
   return (
     group.some(({ name }) => straight.has(name)) ||
     2 * deadEnds.length > group.length ||
-    (goesOn(target) && !others.some(({ targets }) => targets.includes(target)))
+    (isOnlyEntry && goesOn(target))
   );
 }
 
