@@ -109,9 +109,12 @@ describe('the pictures of a large chart', () => {
     expect(countCrossings(page!.layout)).toBeLessThanOrEqual(5);
   });
 
-  property.prop([largeOutlines()], { numRuns: 6, endOnFailure: true })('show every transition', async (outline) => {
-    await drawChecked(outline);
-  });
+  property.prop([largeOutlines()], { numRuns: 6, endOnFailure: true })(
+    'show every transition',
+    async (outline) => {
+      await drawChecked(outline);
+    },
+  );
 });
 
 /** Charts of 12 to 22 states, in which a few events and targets recur. */

@@ -43,7 +43,8 @@ describe('the labels of inline code', () => {
     expect(
       labelOf({
         guard: ({ context }: Given) => {
-          for (const name of context.missing) return name === '';
+          if (context.tries > 3) return false;
+          return context.missing.length === 0;
         },
       }),
     ).toBe('go [inline guard]');
