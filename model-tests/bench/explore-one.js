@@ -14,10 +14,12 @@ const {
   symbolic,
   auto,
   only,
+  stopsAtBug = false,
   workers = 1,
 } = JSON.parse(process.argv[2]);
 // As in src/cli/main.ts. XState alone runs as in any program.
-let hasHighBudget = process.versions.node.startsWith('20.') && shape !== 'plain loop';
+let hasHighBudget =
+  process.versions.node.startsWith('20.') && !['plain loop', 'naive Raft'].includes(shape);
 if (hasHighBudget) setFlagsFromString('--interrupt-budget=1000000');
 setFlagsFromString('--no-allocation-site-pretenuring');
 const result = await explore();
@@ -50,6 +52,7 @@ function livenessVerdicts() {
 
 async function explore() {
   if (shape === 'plain loop') return (await import('./shapes.js')).plainLoop();
+  if (shape === 'naive Raft') return (await import('./global-raft.js')).searchNaively();
   const protocol =
     spec === undefined
       ? (await import('./shapes.js')).shapes[shape]
@@ -71,7 +74,7 @@ async function explore() {
     parameters,
     symmetry,
     symbolic,
-    keepGoing: true,
+    keepGoing: !stopsAtBug,
     onProgress: restoreBudget,
     ...(workers > 1 && { workers: searchWorkers(Worker, workers) }),
   });

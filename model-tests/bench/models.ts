@@ -4,7 +4,18 @@ export interface BenchModel {
   /** A bundled spec. */
   readonly spec?: string;
   /** Otherwise, a model of `shapes.js`. */
-  readonly shape?: 'one chart' | 'plain loop' | 'keys in any order' | 'fixed keys' | 'broadcast';
+  readonly shape?:
+    | 'one chart'
+    | 'plain loop'
+    | 'keys in any order'
+    | 'fixed keys'
+    | 'broadcast'
+    | 'global Raft'
+    | 'naive Raft'
+    | 'each process'
+    | 'no property';
+  /** Whether the first violation ends the search. */
+  readonly stopsAtBug?: boolean;
   readonly symmetry?: boolean;
   readonly size?: string;
   readonly parameters?: Readonly<Record<string, number>>;
@@ -97,6 +108,10 @@ export const benchModels: readonly BenchModel[] = [
   { name: 'raft, five', spec: 'raft', size: 'five', runsMax: 1 },
   { name: 'one chart with much data', shape: 'one chart' },
   { name: 'one chart with much data, XState alone', shape: 'plain loop' },
+  { name: 'global Raft, to its bug', shape: 'global Raft', stopsAtBug: true, runsMax: 1 },
+  { name: 'global Raft, naive search', shape: 'naive Raft' },
+  { name: 'workers, a property about each', shape: 'each process' },
+  { name: 'workers, no property', shape: 'no property' },
   { name: 'record with keys in any order', shape: 'keys in any order' },
   { name: 'record with fixed keys', shape: 'fixed keys' },
   { name: 'broadcast', shape: 'broadcast' },

@@ -1,5 +1,6 @@
 import { broadcast, defineProtocol, reply, role, send } from 'faultline';
 import { assign, createMachine, initialTransition } from 'xstate';
+import { globalRaft } from './global-raft.js';
 
 // Models of the shapes that cost most for each state. They are plain JavaScript, like `explore-one.js`.
 
@@ -156,10 +157,34 @@ const replication = defineProtocol({
   }),
 });
 
+const worker = createMachine({
+  context: { done: 0 },
+  on: {
+    work: {
+      guard: ({ context }) => context.done < 19,
+      actions: assign({ done: ({ context }) => context.done + 1 }),
+    },
+  },
+});
+
+/** Four independent counters. Each state is another combination of their values. */
+const workers = defineProtocol({
+  id: 'workers',
+  roles: () => ({ worker: role(worker, { count: 4, stimuli: ['work'] }) }),
+  properties: ({ invariant }) => ({
+    small: invariant('no worker has done 20 jobs', (view) =>
+      view.all('worker').every(({ context }) => context.done < 20),
+    ),
+  }),
+});
+
 /** The protocols, by the name that `models.ts` uses. */
 export const shapes = {
   'one chart': oneChart,
   'keys in any order': registry({}),
   'fixed keys': registry(Object.fromEntries(services.map((service) => [service, 0]))),
   broadcast: replication,
+  'global Raft': globalRaft,
+  'each process': workers,
+  'no property': { ...workers, properties: {} },
 };

@@ -1,13 +1,24 @@
-import { check, defineProtocol, linearizable, monitor, observer, role } from '#faultline';
+import {
+  broadcast,
+  check,
+  defineProtocol,
+  integer,
+  linearizable,
+  monitor,
+  observer,
+  processIds,
+  role,
+  type Protocol,
+} from '#faultline';
 import { describe, expect, it } from 'vitest';
-import { createMachine } from 'xstate';
+import { assign, createMachine, setup } from 'xstate';
 import { warmFaultline } from '../cli/support/warm.ts';
 import { codeBlocksIn } from './code-blocks.ts';
 import { readPage } from './page-files.ts';
 import { runBlock } from './run-block.ts';
 
 const blocks = codeBlocksIn(readPage('docs/guide/failures.md'));
-const [declared = '', monitored = '', remembered = '', judged = ''] = blocks.flatMap(
+const [declared = '', monitored = '', remembered = '', judged = '', lying = ''] = blocks.flatMap(
   ({ language, text }) => (language === 'ts' ? [text] : []),
 );
 const commands = blocks.flatMap(({ language, text }) =>
@@ -64,6 +75,28 @@ describe('The guide to failures', () => {
     let verdict = '';
     await runBlock(object + protocol, await given((found) => (verdict = found)));
     expect(verdict).toBe('violated');
+  });
+
+  it('finds the lies that break small quorums', async () => {
+    let voting!: Protocol;
+    const see = (protocol: Protocol) => void (voting = protocol);
+    const module = `${lying.replace('export const', 'const')}\nsee(voting);`;
+    await runBlock(module, {
+      assign,
+      broadcast,
+      defineProtocol,
+      integer,
+      processIds,
+      role,
+      setup,
+      see,
+    });
+    const [agreement] = (await check(voting, { parameters: { quorum: 2 } })).properties;
+    expect(agreement?.trace?.steps).toHaveLength(6);
+    expect(agreement?.trace?.steps.filter(({ action }) => action.kind === 'stimulus')).toHaveLength(
+      4,
+    );
+    expect((await check(voting)).verdict).toBe('holds');
   });
 
   it.each(commands)('shows a command with the documented result: %s', async (command) => {
