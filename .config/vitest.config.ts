@@ -6,7 +6,8 @@ import { compiledKernel } from '../.scripts/compiled-kernel.js';
 import { useCompiledCore } from './compiled-core.ts';
 
 // `source` makes `#faultline` and `faultline` mean src/, so the tests need no build.
-const conditions = ['source', 'module', 'node', 'development|production'];
+// With `module`, Vitest would load another copy of XState than the compiled core does.
+const conditions = ['source', 'node', 'development|production'];
 const ignored = ['**/node_modules/**', '**/dist/**'];
 /** The parts, and each protocol in its smallest size. */
 const quickTests = ['src/**/*.test.ts', 'specs/results.test.ts'];
