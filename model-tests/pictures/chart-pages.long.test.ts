@@ -31,7 +31,7 @@ async function drawChecked(outline: ChartOutline): Promise<readonly ChartPage[]>
 /** Whether a reader can tell from a picture exactly where a transition starts and ends. */
 function shows({ layout }: ChartPage, { name, source, targets }: ChartOutline['arrows'][number]) {
   const [target = source] = targets;
-  const keyOf = (path: string) => path.split('.').at(-1) || 'm';
+  const keyOf = (path: string) => (path === '' ? 'm' : path.split('.').at(-1)!);
   const wordsIn = ({ lines }: Pick<PlacedState['content'], 'lines'>) =>
     lines.flatMap(({ runs }) => runs.flatMap(({ text }) => text.split(/[\s,.]+/)));
   const stateAt = (path: string) => layout.states.find((state) => state.path === path);
@@ -48,12 +48,13 @@ function shows({ layout }: ChartPage, { name, source, targets }: ChartOutline['a
   };
   return layout.arrows.some((arrow) => {
     const isAt = (end: string, path: string) =>
-      end === path || (stateAt(end)!.isClosed && wordsIn(arrow.content).includes(keyOf(path)));
+      end === path ||
+      (stateAt(end)!.isClosed === true && wordsIn(arrow.content).includes(keyOf(path)));
     const start = stateAt(arrow.source)!;
     return (
       namesOfArrow(arrow.name).includes(name) &&
       isAt(arrow.target, target) &&
-      (isAt(arrow.source, source) || (start.isList && isListedIn(start)))
+      (isAt(arrow.source, source) || (start.isList === true && isListedIn(start)))
     );
   });
 }

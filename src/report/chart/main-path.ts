@@ -105,12 +105,7 @@ class FlowFinder {
         : this.#lineOf(path).find((one) => this.#parents.get(one) === state.path);
     const first = childAround(entry) ?? childAround(state.initial);
     if (first === undefined) {
-      // All regions of a parallel state are active, and any of them may move first.
-      if (isMain && children.filter(isContainer).length > 1) this.#hasGuessed = true;
-      for (const child of children) {
-        if (isMain && child.kind === 'compound') main.add(child.path);
-        this.#visit(child, { isMain });
-      }
+      this.#visitRegions(children, isMain);
       return;
     }
     const named = [...this.#named, exit?.source].flatMap((path) => childAround(path) ?? []);
@@ -130,6 +125,15 @@ class FlowFinder {
         entry: at === 0 ? entry : way[at - 1]?.target,
         exit: at === way.length ? exit : way[at]?.arrow,
       });
+    }
+  }
+
+  /** All regions of a parallel state are active, and any of them may move first. */
+  #visitRegions(regions: readonly OutlineState[], isMain: boolean): void {
+    if (isMain && regions.filter(isContainer).length > 1) this.#hasGuessed = true;
+    for (const region of regions) {
+      if (isMain && region.kind === 'compound') this.flow.main.add(region.path);
+      this.#visit(region, { isMain });
     }
   }
 
