@@ -9,6 +9,9 @@ import { attempt, placeText, type Place } from './sandbox.ts';
 
 type Snapshot = LocalState['snapshot'];
 
+/** An event that the environment sends to a process. */
+export type StimulusEvent = EventObject;
+
 /**
  * The events that the environment can send to a process in a local state. The chart may ignore them.
  *

@@ -1,4 +1,3 @@
-import type { EventObject } from 'xstate';
 import { FaultlineError } from '../../errors.ts';
 import { ExactTexts } from '../../protocol/exact-texts.ts';
 import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
@@ -10,7 +9,7 @@ import type { LocalState } from '../statechart/local-state.ts';
 import { hidesWrites } from '../statechart/local-step.ts';
 import { WritableCopies } from '../statechart/repeated-step.ts';
 import { placeText } from '../statechart/sandbox.ts';
-import { callStimuli, placeOfStimuli } from '../statechart/stimuli.ts';
+import { callStimuli, placeOfStimuli, type StimulusEvent } from '../statechart/stimuli.ts';
 import type { Trigger } from '../statechart/trigger.ts';
 import { requireKnownStimulus } from './declared-names.ts';
 
@@ -95,7 +94,7 @@ export class StimulusTable {
     }
   }
 
-  #triggersFor(events: readonly EventObject[]): readonly Stimulus[] {
+  #triggersFor(events: readonly StimulusEvent[]): readonly Stimulus[] {
     this.#listCount += 1;
     const triggers: Stimulus[] = [];
     for (const event of events) {
@@ -130,7 +129,7 @@ export class StimulusTable {
     return branchAt(branch, marks.end);
   }
 
-  #add(given: EventObject): Stimulus {
+  #add(given: StimulusEvent): Stimulus {
     const event = transportedCopy(given);
     canonical(event, this.#description);
     if (this.#model !== undefined && !this.#types.has(event.type)) {
