@@ -15,8 +15,8 @@ concurrency:
 jobs:
   check:
     runs-on: ubuntu-latest
-    # .ci/run stops by itself after 75 minutes.
-    timeout-minutes: 80
+    # .ci/run stops by itself after 85 minutes.
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5

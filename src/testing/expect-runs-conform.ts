@@ -87,12 +87,6 @@ export class ConformanceError extends Error {
  * @throws ConformanceError with the diagram of the shrunk run and the seed that repeats it; ViolationError if a run
  * violates a property; Error shortly before the test's timeout, or if too little was tested; FaultlineError and SpecError
  * like `checkSync`.
- *
- * @example
- * await expectRunsConform<typeof server>(raft, {
- *   parameters: { servers: 5, candidates: 5, terms: 6, entries: 4, crashes: 3 },
- *   implementation: () => adapterOfMyServer(),
- * });
  */
 export async function expectRunsConform<Chart extends AnyChart = never>(
   protocol: Protocol,
