@@ -33,6 +33,7 @@ it('The TypeScript in the README and the guides has no type errors', () => {
     'fenced.ts',
     'jugs.ts',
     'lease.ts',
+    'lock-server.test.ts',
     'lock.ts',
     'login.ts',
     'lost-ping.test.ts',
