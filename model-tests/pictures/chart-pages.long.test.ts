@@ -5,7 +5,7 @@ import { createMachine } from 'xstate';
 import { chartOutline, type ChartOutline } from '../../src/engine/statechart/chart-outline.ts';
 import { namesOfArrow } from '../../src/report/chart/brief.ts';
 import type { LayoutEngine } from '../../src/report/chart/graph.ts';
-import { countCrossings, type PlacedState } from '../../src/report/chart/layout.ts';
+import { countCrossedArrows, type PlacedState } from '../../src/report/chart/layout.ts';
 import { outlinePages, pagesPicture, type ChartPage } from '../../src/report/chart/subcharts.ts';
 import { pictureText } from '../../src/report/svg.ts';
 import { layoutFaults } from '../support/layout-faults.ts';
@@ -107,7 +107,7 @@ describe('the pictures of a large chart', () => {
     const [page] = await drawChecked(
       outlineFor({ initial: names[0], states: Object.fromEntries(states) }),
     );
-    expect(countCrossings(page!.layout)).toBeLessThanOrEqual(5);
+    expect(countCrossedArrows(page!.layout)).toBeLessThanOrEqual(5);
   });
 
   property.prop([largeOutlines()], { numRuns: 6, endOnFailure: true })(

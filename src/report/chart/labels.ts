@@ -108,13 +108,13 @@ export interface DrawnArrow extends OutlineArrow {
   /** Where it leads, if no line shows it: to the start of its own state, or out of the picture. */
   readonly leadsTo?: string;
   /** Its place among its alternatives in the whole chart, of which a picture may show only some. */
-  readonly choice?: Choice;
+  readonly choice?: ArrowChoice;
   /** Where it starts and ends, if that is inside a closed state: `from charging`. */
   readonly via?: readonly string[];
 }
 
 /** How an arrow is chosen among those that wait for the same. */
-export interface Choice {
+export interface ArrowChoice {
   /** From 1; 0 if the order needs no number. */
   readonly place: number;
   /** With its brackets; empty if there is none. */
@@ -242,7 +242,7 @@ export function isWithin(path: string, around: string): boolean {
  * when the guards before it are false, and `[never]` after an arrow that is always taken. A guard and its `[else]` need no
  * numbers.
  */
-export function choiceAmong(all: readonly OutlineArrow[], arrow: OutlineArrow): Choice {
+export function choiceAmong(all: readonly OutlineArrow[], arrow: OutlineArrow): ArrowChoice {
   const { name, source, kind, trigger, guard } = arrow;
   const rivals = all.filter(
     (other) => other.source === source && other.kind === kind && other.trigger === trigger,

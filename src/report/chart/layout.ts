@@ -135,7 +135,7 @@ export async function chooseLayout(
   const { notes, widthMax = Infinity } = setting;
   const placement = rowPlacement(drawn, notes, Math.min(widthMax, rowWidthMax));
   const row = placement && read(placement, drawn, notes).layout;
-  const isPlainRow = row !== undefined && countCrossings(row) === 0;
+  const isPlainRow = row !== undefined && countCrossedArrows(row) === 0;
   // ELK would neither untangle nor shorten it.
   if (isPlainRow && (row.height <= rowHeightMax || widthMax === Infinity)) return row;
   const column = await columnLayout(drawn, setting.engine, notes, widthMax);
@@ -155,14 +155,14 @@ export function layoutCost(layout: ChartLayout, widthMax: number): number {
     (sum, segment) => sum + segment.width + segment.height,
     0,
   );
-  return width / 2 + height + length / 4 + crossingCost * countCrossings(layout);
+  return width / 2 + height + length / 4 + crossingCost * countCrossedArrows(layout);
 }
 
 /** A crossing is as bad as two more rows of states. */
 const crossingCost = 240;
 
 /** How often the lines of a layout cross. Arrows that share a line count once. */
-export function countCrossings(layout: ChartLayout): number {
+export function countCrossedArrows(layout: ChartLayout): number {
   const segments = segmentsOf(layout);
   const upright = segments.filter(({ width }) => width < 0.5);
   const places = segments
@@ -204,7 +204,7 @@ export async function columnLayout(
   // The slower method also gives narrower layouts.
   let best = await arrange({ isThorough: isThorough && mustFit });
   if (!isThorough) return best.layout;
-  if (mustFit && countCrossings(best.layout) > hopelessCrossings) return best.layout;
+  if (mustFit && countCrossedArrows(best.layout) > hopelessCrossings) return best.layout;
   if (best.layout.width > widthMax && isFan(drawn, best.layout)) {
     const turned = await arrange({ ...best.room, isSideways: true });
     if (turned.layout.width <= widthMax) return turned.layout;

@@ -3,7 +3,7 @@ import { connectionsOf, leadsBack, outerEnd, type Connection, type LayoutEngine 
 import { faces, isContainer, noNotes, type DrawnOutline, type Notes } from './labels.ts';
 import {
   chooseLayout,
-  countCrossings,
+  countCrossedArrows,
   layoutCost,
   requireDrawable,
   type ChartLayout,
@@ -68,7 +68,7 @@ const [smallStatesMax, nestedStatesMax] = [10, 30];
 
 function isClear(layout: ChartLayout, crossingsMax: number): boolean {
   const fits = layout.width <= pictureWidthMax && layout.height <= pictureHeightMax;
-  return fits && countCrossings(layout) <= crossingsMax;
+  return fits && countCrossedArrows(layout) <= crossingsMax;
 }
 
 /**
@@ -129,7 +129,7 @@ async function untangle(outline: DrawnOutline, setting: LayoutSetting): Promise<
     if (count < spare.length && lines.length - count > linesMax) continue;
     const written = spare.slice(0, count);
     if (!(await attempt(written)) && branches.length > 0) await attempt([...written, ...branches]);
-    if (best!.layout.width <= pictureWidthMax && countCrossings(best!.layout) <= 3) break;
+    if (best!.layout.width <= pictureWidthMax && countCrossedArrows(best!.layout) <= 3) break;
   }
   // Without any line, the states stand below each other, which always fits.
   for (const count of [spare.length + (needed.length >> 1), lines.length]) {
