@@ -70,7 +70,7 @@ function findDeadLinks(
 ): readonly string[] {
   const text = withoutBlocks(read(page)).replaceAll(/(`+)[^`\n].*?\1/g, 'code');
   const links = [
-    ...text.matchAll(/\]\(<?([^\s)>]+)|\b(?:href|src|srcset)="([^"]+)"|^\[[^\]]+\]: (\S+)/gm),
+    ...text.matchAll(/\]\(<?([^\s)>]+)|\b(?:href|src|srcset)="([^"]+)"|^\[[^\]]+\]: (\S+)$/gm),
   ]
     .map(([, inline, attribute, reference]) => inline ?? attribute ?? reference ?? '')
     .filter((link) => !/^[a-z]+:/.test(link));
