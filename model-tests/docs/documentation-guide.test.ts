@@ -17,7 +17,7 @@ it('The documentation guide generates a page and its pictures from a program', a
   expect([...files.keys()].slice(0, 6)).toEqual([
     'two-phase-commit-abstract.md',
     `${folder}report.md`,
-    ...['chart-transactionManager', 'chart-resourceManager', 'messages', 'states'].map(
+    ...['good-run', 'chart-transactionManager', 'chart-resourceManager', 'messages'].map(
       (name) => `${folder}${name}.svg`,
     ),
   ]);
