@@ -44,7 +44,7 @@ export function callStimuli(
       id: process.id,
       index: process.index,
       context: copies === undefined ? own : copies.read({ context: own }).context,
-      matches: (state) => snapshot.matches(state as never),
+      matches: (state) => snapshot.matches(state),
       hasTag: (tag) => snapshot.hasTag(tag),
     });
     copies?.requireUnchanged();

@@ -150,8 +150,7 @@ export class ProcessTable {
     declaration: ProcessDeclaration,
     stepper: Stepper,
     model: Pick<Model, 'time' | 'faults'>,
-    merging = Merging.none,
-    stimuli = new StimulusTable(declaration),
+    { merging = Merging.none, stimuli = new StimulusTable(declaration) } = {},
   ) {
     this.#recovered = new Forms(declaration.role, merging);
     // The inputs are created once, so a chart gets the same objects each time it starts.
@@ -321,7 +320,7 @@ export class ProcessTable {
         // The image of a stimulus under symmetry may not have been offered yet.
         const isStimulus = from === undefined || this.#stimuli.indexOf(trigger) !== undefined;
         if (isStimulus) return { kind: 'stimulus', process, event };
-        return { kind: 'deliver', process, from: String(from), message };
+        return { kind: 'deliver', process, from: from as string, message };
       }
     }
   }

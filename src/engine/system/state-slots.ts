@@ -173,11 +173,14 @@ export class StateSlots {
       const stimuli = new StimulusTable(declaration, model);
       const shared = sharedStepper(declaration);
       if (shared !== undefined)
-        return new ProcessTable(declaration, shared, model, merging, stimuli);
+        return new ProcessTable(declaration, shared, model, { merging, stimuli });
       const { chart, id, role } = declaration;
       const stepper = steppers.get(chart) ?? stepperOf(chart, { ...recheck, name: role });
       steppers.set(chart, stepper);
-      return new ProcessTable(declaration, stepper.as(id, declaration), model, merging, stimuli);
+      return new ProcessTable(declaration, stepper.as(id, declaration), model, {
+        merging,
+        stimuli,
+      });
     });
     this.monitors = model.monitors.map((declaration) => new MonitorTable(declaration, merging));
     this.messageTable = new MessageTable(

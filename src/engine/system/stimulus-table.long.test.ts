@@ -88,7 +88,8 @@ describe('A function of the local state as stimuli', () => {
   it('keeps events apart that JSON would confuse', () => {
     const values = [0, -0, null, NaN, undefined, '0', [], {}, [[]], new Set([1]), new Set([2])];
     const keeper = createMachine({
-      context: { value: 'none' as unknown },
+      types: { context: {} as { value: unknown } },
+      context: { value: 'none' },
       on: { keep: { actions: assign({ value: ({ event }) => event.value as unknown }) } },
     });
     const stimuli = ({ context }: { context: { value: unknown } }) =>
