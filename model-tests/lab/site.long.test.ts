@@ -104,15 +104,16 @@ describe.runIf(isBuilt)('the files of the site', () => {
     expect(ragged).toEqual([]);
   });
 
-  it('explain Raft and Redlock with stories and counterexamples before they list promises', () => {
+  it('show Raft and Redlock with a good run, then promises, then stories and counterexamples', () => {
     for (const [name, stories] of [
       ['raft', 3],
       ['redlock', 1],
     ] as const) {
       const text = readFileSync(join(site, `protocols/${name}.html`), 'utf8');
-      const [before = ''] = text.split('id="what-it-promises"');
-      expect(before.match(/<protocol-lab /g)).toHaveLength(stories);
-      expect(before).toMatch(/alt="A trace: (?:leaderCompleteness|mutualExclusion)"/);
+      const [before = '', after = ''] = text.split('id="what-it-promises"');
+      expect(before).toContain('/good-run.');
+      expect(after.match(/<protocol-lab /g)).toHaveLength(stories);
+      expect(after).toMatch(/alt="A trace: (?:leaderCompleteness|mutualExclusion)"/);
     }
   });
 
