@@ -1,7 +1,7 @@
 import * as fs from 'node:fs';
 import { dirname, join } from 'node:path';
+import { checkProperty } from './check-property.ts';
 import { cannotWrite, requireKeys, type Keys } from '../errors.ts';
-import type { IRawProperty, Parameters, RunDetails } from 'fast-check';
 import type { Chooser, WalkFinding } from '../check/walk/random-walk.ts';
 import { choiceKeys, modelOf, type Model, type ModelChoices } from '../protocol/model.ts';
 import { hasScope, showsWitness } from '../protocol/property-scopes.ts';
@@ -169,22 +169,6 @@ function requireChecked(
   const why = `no run could judge ${open.join(', ')}, because none ended in a fair cycle or could stay in its last state`;
   if (open.length < asked.length) console.warn(`In "${protocol.id}", ${why}.`);
   else throw new Error(`${unknown}: ${why}.\n  Fix: raise "stepsMax", or use expectHolds.`);
-}
-
-type FastCheck = typeof import('fast-check');
-
-/** The result of fast-check. Version 5 has no `check`, and reports only to plugins. */
-export async function checkProperty<Values>(
-  fc: FastCheck,
-  property: IRawProperty<Values>,
-  parameters: Parameters<Values>,
-): Promise<RunDetails<Values>> {
-  if ('check' in fc) return fc.check(property, parameters);
-  const { assert } = fc as { readonly assert: (...given: readonly unknown[]) => Promise<void> };
-  return new Promise((resolve, reject) => {
-    const plugin = () => ({ onAllRunsComplete: resolve });
-    assert(property, { ...parameters, noDefaultPlugins: true, plugins: [plugin] }).catch(reject);
-  });
 }
 
 /** The details in the message of a violation. */

@@ -1,5 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import type { AsyncCommand } from 'fast-check';
+import { checkProperty } from './check-property.ts';
 import { FaultlineError, requireKeys, type Keys } from '../errors.ts';
 import { choiceKeys, modelOf, type Model } from '../protocol/model.ts';
 import { isLiveness } from '../protocol/property.ts';
@@ -14,7 +15,6 @@ import { counted, plainPalette } from '../report/text-layout.ts';
 import { traceText } from '../report/text/trace-text.ts';
 import { testCoverage } from './coverage-file.ts';
 import {
-  checkProperty,
   ChosenRuns,
   needed,
   reportViolation,

@@ -1,0 +1,18 @@
+// Apart from the public modules, whose declarations must compile without fast-check.
+import type { IRawProperty, Parameters, RunDetails } from 'fast-check';
+
+type FastCheck = typeof import('fast-check');
+
+/** The result of fast-check. Version 5 has no `check`, and reports only to plugins. */
+export async function checkProperty<Values>(
+  fc: FastCheck,
+  property: IRawProperty<Values>,
+  parameters: Parameters<Values>,
+): Promise<RunDetails<Values>> {
+  if ('check' in fc) return fc.check(property, parameters);
+  const { assert } = fc as { readonly assert: (...given: readonly unknown[]) => Promise<void> };
+  return new Promise((resolve, reject) => {
+    const plugin = () => ({ onAllRunsComplete: resolve });
+    assert(property, { ...parameters, noDefaultPlugins: true, plugins: [plugin] }).catch(reject);
+  });
+}
