@@ -6,7 +6,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { faultline } from '../cli/support/faultline.ts';
 import { repositoryRoot } from '../support/read-tree.ts';
 import { codeBlocksIn } from './code-blocks.ts';
-import { readPage } from './page-files.ts';
+import { listPages, readPage } from './page-files.ts';
 import { runBlock } from './run-block.ts';
 import { isShownBy, wordsOf } from './shown-output.ts';
 
@@ -69,7 +69,7 @@ describe('The README', () => {
   });
 
   it('links to every page of the guide', () => {
-    const guides = readdirSync(join(repositoryRoot, 'docs/guide'));
+    const guides = listPages('docs/guide');
     expect(guides.filter((name) => !readme.includes(`](docs/guide/${name})`))).toEqual([]);
   });
 
