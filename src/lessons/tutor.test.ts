@@ -84,6 +84,20 @@ describe('the advice on a task', () => {
     expect(advice('left right right down', detour)).toEqual([3, 2, 'out']);
   });
 
+  it('visits a hopeless state once, however many moves it goes back', () => {
+    const step = selectedNode(runOfScript(stepper, { steps: labelsOf('down down down') }));
+    const floors: unknown[] = [];
+    const goal: Goal = (moment) => {
+      const walker = moment.view.process('walker');
+      if (walker.matches('cellar')) floors.push(walker.context.floor);
+      return isIn('garden')(moment);
+    };
+    const { lostAt } = adviseOnTask({ ...placeOf({ goal }), isBounded: true }, step, () => false);
+    expect(lostAt).toBe(1);
+    // Both searches from a state test it: the one along the author's solution, and the full one. Floor 3 is out of bounds.
+    expect(floors).toEqual([2, 2, 3, 1, 1, 0, 0]);
+  });
+
   it('counts the steps of a task that limits them', () => {
     expect(advice('left right', { ...detour, stepsMax: 3 })).toEqual([undefined, 2, 'out']);
     expect(advice('left right', { ...detour, stepsMax: 2 })).toEqual([2, 1, 'out']);
@@ -120,4 +134,52 @@ describe('the advice on a task', () => {
   ])('keeps paths apart for a goal that reads %s', (_, goal, way) => {
     expect(advice('', { goal })).toEqual([undefined, 0, way]);
   });
+});
+
+describe('the advice on a task whose spec throws an error', () => {
+  const fail = () => {
+    throw new Error('rotten');
+  };
+
+  /** The walker is outside on the balcony and, a step farther away, in the garden. */
+  function adviceIn(rotten: 'action' | 'property' | 'constraint', task: Partial<DoStage>) {
+    const walker = createMachine({
+      initial: 'hall',
+      states: {
+        hall: { on: { out: 'balcony', left: 'kitchen' } },
+        kitchen: { on: { out: 'garden' } },
+        balcony: { on: rotten === 'action' ? { out: { actions: assign(fail) } } : {} },
+        garden: {},
+      },
+    });
+    const protocol = defineProtocol({
+      id: 'ruin',
+      title: 'A ruin',
+      sizes: { tiny: {} },
+      roles: () => ({ walker: role(walker, { stimuli: [{ type: 'out' }, { type: 'left' }] }) }),
+      constraint: (view) =>
+        rotten !== 'constraint' || !view.process('walker').matches('balcony') || fail(),
+      properties: ({ invariant }) => ({
+        safe: invariant('it is safe', (view) => {
+          return rotten !== 'property' || !view.process('walker').matches('balcony') || fail();
+        }),
+      }),
+    });
+    const step = selectedNode(runOfScript(new ModelStepper(modelOf(protocol, {})), { steps: [] }));
+    const { lostAt, way } = adviseOnTask({ ...placeOf(task), isBounded: true }, step, () => false);
+    return [lostAt, way?.actions.map(labelOf)];
+  }
+
+  it.each(['action', 'property'] as const)('avoids a goal state whose %s throws', (rotten) => {
+    const goal: Goal = (moment) => isIn('balcony')(moment) || isIn('garden')(moment);
+    expect(adviceIn(rotten, { goal })).toEqual([undefined, labelsOf('left out')]);
+  });
+
+  it.each(['action', 'constraint'] as const)(
+    'gives no verdict if the %s throws on the author’s way',
+    (rotten) => {
+      const task = { goal: () => false, solution: labelsOf('out out') };
+      expect(adviceIn(rotten, task)).toEqual([undefined, undefined]);
+    },
+  );
 });

@@ -50,7 +50,8 @@ const authorsStatesMax = 2000;
  * Only a complete search shows that the goal is out of reach. If the search is cut off, the way is made of the moves of the
  * author's solution. It may then be longer than necessary, or start in an earlier state.
  *
- * Cost: a breadth-first search for each hopeless move, and one more.
+ * Cost: a breadth-first search for each hopeless move, and one more. They share the states that can't reach the goal, unless
+ * the task limits its steps.
  */
 export function adviseOnTask(task: TutoredTask, step: Step, isEnough: SearchLimit): Advice {
   const search = new TaskSearch(task, step.stepper);
@@ -115,6 +116,9 @@ interface Node {
 /** The end of a solution, or why there is none. */
 type Outcome = Node | 'none' | 'cut off';
 
+/** The moves that a search tries at the end of a path. */
+type Moves = (node: Node) => readonly Node[];
+
 /** The fields of a {@link Moment} that the state doesn't determine. */
 type PathField = Exclude<keyof Moment, 'view'>;
 
@@ -130,6 +134,10 @@ class TaskSearch {
   readonly #solution: readonly string[];
   readonly #isBounded: boolean;
   readonly #read = new Set<PathField>();
+  /** The keys of the paths that are proved to have no solution. */
+  readonly #dead = new Set<string>();
+  /** Whether an action has thrown an error, so that the states after it are unknown. */
+  #hasThrown = false;
 
   constructor(task: TutoredTask, stepper: ModelStepper) {
     this.#stepper = stepper;
@@ -141,12 +149,12 @@ class TaskSearch {
   /** Tries all moves, for a solution that ends before a depth. */
   shortestWay(start: Node, isEnough: SearchLimit, depthEnd = Infinity): Outcome {
     const movesOf = (node: Node) => (node.depth + 1 < depthEnd ? this.#moves(node) : []);
-    try {
-      return this.#search(start, movesOf, isEnough);
-    } catch {
-      // The spec throws an error in some state, so the states after it are unknown.
-      return 'cut off';
-    }
+    const seen = new Set<string>();
+    const found = this.#trySearch(start, movesOf, isEnough, seen);
+    // With a limit on the depth, a shorter path to the same state may have a solution.
+    const isUnlimited = Math.min(depthEnd, this.#stage.stepsMax ?? Infinity) === Infinity;
+    if (found === 'none' && isUnlimited) for (const key of seen) this.#dead.add(key);
+    return found;
   }
 
   /** Tries the moves of the author's solution in their order. Any may be left out if the learner has left that solution. */
@@ -161,32 +169,44 @@ class TaskSearch {
         return at < 0 ? [] : { ...next, passed: at + 1 };
       });
     const passed = parting < 0 ? start.depth : parting;
-    const found = this.#search({ ...start, passed }, movesOf, (count) => count > authorsStatesMax);
+    const isEnough = (states: number) => states > authorsStatesMax;
+    const found = this.#trySearch({ ...start, passed }, movesOf, isEnough, new Set());
     return typeof found === 'string' ? undefined : found;
   }
 
-  #search(start: Node, movesOf: (node: Node) => readonly Node[], isEnough: SearchLimit): Outcome {
+  /** @param seen - Receives the keys of the paths that the search finds. */
+  #trySearch(start: Node, movesOf: Moves, isEnough: SearchLimit, seen: Set<string>): Outcome {
+    try {
+      return this.#search(start, movesOf, isEnough, seen);
+    } catch {
+      // The constraint or a property throws an error in some state.
+      return 'cut off';
+    }
+  }
+
+  #search(start: Node, movesOf: Moves, isEnough: SearchLimit, seen: Set<string>): Outcome {
     const { stepsMax = Infinity } = this.#stage;
     if (start.depth > stepsMax) return 'none';
     if (this.#isGoal(start)) return start;
     const fieldCount = this.#read.size;
-    const seen = new Set([this.#keyOf(start)]);
+    seen.clear();
+    seen.add(this.#keyOf(start));
     const queue = [start];
     for (const node of queue) {
       for (const next of node.depth < stepsMax ? movesOf(node) : []) {
         const key = this.#keyOf(next);
-        const isNew = !seen.has(key);
+        const isNew = !seen.has(key) && !this.#dead.has(key);
         // A step invariant is violated by a step, which may lead to a known state.
         if (!isNew && !this.#read.has('violated')) continue;
         const isGoal = this.#isGoal(next);
-        if (this.#read.size > fieldCount) return this.#search(start, movesOf, isEnough);
+        if (this.#read.size > fieldCount) return this.#search(start, movesOf, isEnough, seen);
         if (!(isGoal || isNew) || this.#isForbidden(node, next)) continue;
         if (isGoal) return next;
         if (isEnough(seen.add(key).size)) return 'cut off';
         queue.push(next);
       }
     }
-    return 'none';
+    return this.#hasThrown ? 'cut off' : 'none';
   }
 
   #isForbidden(node: Node, next: Node): boolean {
@@ -194,9 +214,14 @@ class TaskSearch {
   }
 
   #moves(before: Node): readonly Node[] {
-    return this.#stepper
-      .successors(before.slots)
-      .map(({ action, slots }) => ({ slots, before, action, depth: before.depth + 1 }));
+    try {
+      return this.#stepper
+        .successors(before.slots)
+        .map(({ action, slots }) => ({ slots, before, action, depth: before.depth + 1 }));
+    } catch {
+      this.#hasThrown = true;
+      return [];
+    }
   }
 
   /** Paths with the same key have the same solutions. */
@@ -235,9 +260,12 @@ class TaskSearch {
       },
     };
     try {
-      return this.#stage.goal(moment);
+      if (!this.#stage.goal(moment)) return false;
+      this.#stepper.successors(node.slots);
+      this.#violated(node);
+      return true;
     } catch {
-      // The lab doesn't accept such a state either.
+      // The lab accepts no state in which the goal, an action or a property throws an error.
       return false;
     }
   }
