@@ -1,7 +1,7 @@
 import { defineProtocol, role } from 'faultline';
 import { assign, createMachine } from 'xstate';
 
-// The Raft with one global state of docs/guide/coming-from.md, with its bug, and a naive search that calls the same functions.
+// The Raft with one global state of docs/reference/other-tools.md, with its bug, and a naive search that calls the same functions.
 
 const ids = [0, 1, 2, 3];
 const subsets = ids.reduce((sets, id) => [...sets, ...sets.map((set) => [...set, id])], [[]]);

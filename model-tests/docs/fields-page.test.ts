@@ -7,6 +7,7 @@ import { codeBlocksIn } from './code-blocks.ts';
 import { readPage } from './page-files.ts';
 
 const page = readPage('docs/reference/protocol.md');
+const faultsPage = readPage('docs/reference/faults.md');
 const folder = mkdtempSync(join(tmpdir(), 'faultline-fields-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
@@ -30,10 +31,10 @@ const fields = Object.entries(interfaces).flatMap(([path, names]) =>
 );
 
 describe('The page about the fields of a protocol', () => {
-  it('names every field', () => {
+  it('names every field, together with the page about faults', () => {
     expect(fields.length).toBeGreaterThan(50);
     const isNamed = (field: string) =>
-      new RegExp(`\`[^\`\\n]*\\b${field}\\b[^\`\\n]*\``).test(page);
+      new RegExp(`\`[^\`\\n]*\\b${field}\\b[^\`\\n]*\``).test(page + faultsPage);
     expect(fields.filter((field) => !isNamed(field))).toEqual([]);
   });
 

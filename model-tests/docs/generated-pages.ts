@@ -9,7 +9,7 @@ import { lessonPage } from './lesson-page.ts';
 import { ordersPage } from './orders-page.ts';
 import { picturePages } from './picture-pages.ts';
 import { protocolPage } from './protocol-page.ts';
-import { largeModelsPage } from './search-modes-page.ts';
+import { searchModesPage } from './search-modes-page.ts';
 import { withShownOutput } from './shown-output.ts';
 import { specPages } from './spec-pages.ts';
 
@@ -18,17 +18,17 @@ export const pagesWithCommands: readonly GeneratedPage[] = [
   { path: 'README.md', render: withShownOutput },
   { path: 'docs/guide/first-protocol.md', render: withShownOutput },
   { path: 'docs/guide/logs.md', render: withShownOutput },
-  { path: 'docs/reference/exports.md', render: withShownOutput },
+  { path: 'docs/reference/formats.md', render: withShownOutput },
   { path: 'docs/guide/your-machine.md', render: withShownOutput },
   { path: 'docs/guide/write-a-spec.md', render: withShownOutput },
   { path: 'docs/guide/model-your-code.md', render: withShownOutput },
   { path: 'docs/guide/counterexamples.md', render: withShownOutput },
   { path: 'docs/guide/liveness.md', render: withShownOutput },
-  largeModelsPage,
+  { path: 'docs/guide/large-models.md', render: withShownOutput },
   { path: 'docs/guide/mutants.md', render: withShownOutput },
   { path: 'docs/guide/services.md', render: withShownOutput },
   { path: 'docs/guide/state-logs.md', render: withShownOutput },
-  { path: 'docs/guide/coming-from.md', render: withShownOutput },
+  { path: 'docs/reference/other-tools.md', render: withShownOutput },
   ordersPage,
   { path: 'docs/learn/3-invariants.md', render: withShownOutput },
   { path: 'docs/learn/4-failures.md', render: withShownOutput },
@@ -44,6 +44,7 @@ export const generatedPages: readonly GeneratedPage[] = [
   errorPage,
   glossaryPage,
   commandPage,
+  searchModesPage,
   layerPage,
   lessonPage,
   protocolPage,

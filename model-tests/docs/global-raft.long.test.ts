@@ -7,7 +7,7 @@ import { codeBlocksIn } from './code-blocks.ts';
 import { readPage } from './page-files.ts';
 import { runBlock } from './run-block.ts';
 
-const { text } = codeBlocksIn(readPage('docs/guide/coming-from.md')).find((block) =>
+const { text } = codeBlocksIn(readPage('docs/reference/other-tools.md')).find((block) =>
   block.text.includes('export const raft'),
 )!;
 

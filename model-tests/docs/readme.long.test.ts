@@ -10,8 +10,9 @@ it('The TypeScript in the README and the guides has no type errors', () => {
   const guides = readdirSync(join(repositoryRoot, 'docs/guide')).map(
     (name) => `docs/guide/${name}`,
   );
+  const references = ['library', 'protocol', 'other-tools'].map((name) => `docs/reference/${name}.md`);
   const files = new Map(
-    ['README.md', 'docs/reference/library.md', 'docs/reference/protocol.md', ...guides].flatMap(
+    ['README.md', ...references, ...guides].flatMap(
       (page) =>
         codeBlocksIn(readPage(page)).flatMap(({ language, name, text }) =>
           name === undefined || language !== 'ts'

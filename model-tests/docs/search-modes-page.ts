@@ -1,12 +1,11 @@
 import { searchModes, type SearchMode } from '#faultline';
 import { withSection } from 'faultline/docgen';
 import type { GeneratedPage } from './generated-page.ts';
-import { withShownOutput } from './shown-output.ts';
 
-/** The guide to large models, which ends with the table that decides which search options go together. */
-export const largeModelsPage: GeneratedPage = {
-  path: 'docs/guide/large-models.md',
-  render: (present) => withShownOutput(withSection(present, 'search modes', table())),
+/** The reference page with the table that decides which search options go together. */
+export const searchModesPage: GeneratedPage = {
+  path: 'docs/reference/search-modes.md',
+  render: (present) => withSection(present, 'search modes', table()),
 };
 
 function table(): string {

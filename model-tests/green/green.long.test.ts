@@ -14,15 +14,14 @@ const tests = [checkRows, searchRows, logRows, pageRows, testingRows]
     Object.entries(own).map(([when, test]) => ({ title: `${subject}: ${when}`, test })),
   );
 
-const [, section = ''] = readPage('docs/reference/verdicts.md').split(
+const [, commonCases = ''] = readPage('docs/reference/verdicts.md').split(
   /^## What does a green result cover\?$|^## What "holds" assumes$/m,
 );
 
-/** The rows of the table. An empty first cell repeats the one above it. */
-const rows = section
+/** The rows of the tables. An empty first cell repeats the one above it. */
+const rows = (commonCases + readPage('docs/reference/verdict-cases.md'))
   .split('\n')
-  .filter((line) => line.startsWith('|'))
-  .slice(2)
+  .filter((line) => /^\|(?! what | --- )/.test(line))
   .map((line) => line.split('|').map((cell) => cell.trim()))
   .map(([, , when = '', , ending = ''], index, all) => {
     const subject = all.findLast(([, first], at) => at <= index && first !== '')?.[1] ?? '';

@@ -10,7 +10,7 @@ import { codeBlocksIn } from './code-blocks.ts';
 import { tracesOfFailures } from './everything-fails.ts';
 import { readPage } from './page-files.ts';
 
-const guide = readPage('docs/reference/json.md');
+const guide = readPage('docs/reference/formats.md');
 const hasJq = spawnSync('jq', ['--version']).status === 0;
 
 type Json = Readonly<Record<string, unknown>>;
@@ -99,7 +99,7 @@ beforeAll(async () => {
   ];
 });
 
-describe('the guide to the JSON output', () => {
+describe('the reference of the JSON output', () => {
   it.each<[heading: string, objects: () => readonly object[]]>([
     [
       '## `check --json`',
@@ -181,7 +181,7 @@ describe('the guide to the JSON output', () => {
   it.runIf(hasJq)('shows jq commands that work', async () => {
     const cwd = mkdtempSync(join(tmpdir(), 'faultline-json-'));
     const [verdicts = '', never = '', ...more] = codeBlocksIn(guide)
-      .filter(({ language }) => language === 'sh')
+      .filter(({ language, text }) => language === 'sh' && text.includes('jq '))
       .map(({ text }) => text);
     expect(more).toEqual([]);
     expect((await shell(verdicts, { cwd })).stdout).toContain('holds\tagreement\n');
