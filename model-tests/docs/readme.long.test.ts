@@ -10,15 +10,16 @@ it('The TypeScript in the README and the guides has no type errors', () => {
   const guides = readdirSync(join(repositoryRoot, 'docs/guide')).map(
     (name) => `docs/guide/${name}`,
   );
-  const references = ['library', 'protocol', 'other-tools'].map((name) => `docs/reference/${name}.md`);
+  const references = ['library', 'protocol', 'other-tools'].map(
+    (name) => `docs/reference/${name}.md`,
+  );
   const files = new Map(
-    ['README.md', ...references, ...guides].flatMap(
-      (page) =>
-        codeBlocksIn(readPage(page)).flatMap(({ language, name, text }) =>
-          name === undefined || language !== 'ts'
-            ? []
-            : [[join(repositoryRoot, page.replace('.md', ''), name), text]],
-        ),
+    ['README.md', ...references, ...guides].flatMap((page) =>
+      codeBlocksIn(readPage(page)).flatMap(({ language, name, text }) =>
+        name === undefined || language !== 'ts'
+          ? []
+          : [[join(repositoryRoot, page.replace('.md', ''), name), text]],
+      ),
     ),
   );
   expect([...files.keys()].map((path) => basename(path)).sort()).toEqual([
