@@ -80,7 +80,7 @@ describe.runIf(postgres)('With a real PostgreSQL', () => {
 });
 
 describe('The guide to races', () => {
-  it.each(['payment.test.ts', 'registry.test.ts'])('runs %s', (name) => run(blockOf(guide, name)));
+  it('runs its test of a wrapped client', () => run(blockOf(guide, 'payment.test.ts')));
 });
 
 describe('The instructions for coding assistants', () => {

@@ -5,7 +5,7 @@ type Edge = { readonly from: string } & Steps[number];
 type Steps = NonNullable<ReturnType<Graph['get']>>['steps'];
 
 /**
- * Whether a behavior never reaches the goal of a sketch, under the fairness that docs/guide/liveness.md describes: each
+ * Whether a behavior never reaches the goal of a sketch, under the fairness that docs/guide/properties.md describes: each
  * message that can be delivered from some point on is delivered, each timer that can fire and isn't started anew fires,
  * and time goes on.
  */
