@@ -1,6 +1,6 @@
 // Reads a JSON report of Vitest. It prints "PASSED FAILED SKIPPED WITHOUT_TOOL", and lists skipped tests and the slowest
-// files on stderr. A test file that did not load is one failure.
-import { existsSync, readFileSync } from 'node:fs';
+// files on stderr. It appends the failures to the file that is its second argument. A test file that did not load is one.
+import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { relative } from 'node:path';
 
 /** These skip a model that is too large to compare, and a bug that only one version of etcd has. All others lack a tool. */
@@ -9,11 +9,12 @@ const skipsForOtherReasons = [
   'model-tests/services/etcd-lock.long.test.ts',
 ];
 
-const path = process.argv[2] ?? '';
+const [path = '', failuresPath = ''] = process.argv.slice(2);
 const report = existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : undefined;
 const files = (report?.testResults ?? []).map((file) => ({
   name: relative('.', file.name),
   seconds: (file.endTime - file.startTime) / 1000,
+  failures: failuresOf(file),
   isUnloaded: file.status === 'failed' && file.assertionResults.length === 0,
   skipped: file.assertionResults.filter(({ status }) => !['passed', 'failed'].includes(status)),
 }));
@@ -24,6 +25,9 @@ for (const { name, seconds } of files.toSorted((a, b) => b.seconds - a.seconds).
 }
 const skips = files.flatMap(({ name, skipped }) => skipped.map(({ title }) => ({ name, title })));
 for (const { name, title } of skips) console.error(`Skipped: ${name}: ${title}`);
+for (const { name, failures } of files) {
+  for (const failure of failures) appendFileSync(failuresPath, `FAILED: ${name}: ${failure}\n`);
+}
 
 console.log(
   report?.numPassedTests ?? 0,
@@ -31,3 +35,11 @@ console.log(
   skips.length,
   skips.filter(({ name }) => !skipsForOtherReasons.includes(name)).length,
 );
+
+/** The failed tests of a file, each with the start of its message, or else the error of the file itself. */
+function failuresOf({ status, message = '', assertionResults }) {
+  const failed = assertionResults
+    .filter((test) => test.status === 'failed')
+    .map(({ fullName, failureMessages }) => `${fullName}\n  ${failureMessages[0]?.slice(0, 600)}`);
+  return status === 'failed' && failed.length === 0 ? [message.slice(0, 600)] : failed;
+}

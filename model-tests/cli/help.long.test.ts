@@ -40,6 +40,9 @@ it('The help of each command gives examples that work', async () => {
       shell(line.replace('npx ', '').replace('| dot -Tsvg', '| cat'), { cwd: folder }),
     ),
   );
-  for (const { code, stderr } of outcomes)
-    expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
+  for (const { code, stderr } of outcomes) {
+    // On a busy machine, a walk may last long enough to report its progress.
+    const errors = stderr.replaceAll(/^.* steps\/s\n/gm, '');
+    expect({ code, errors }).toEqual({ code: 0, errors: '' });
+  }
 });
