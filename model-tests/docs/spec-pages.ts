@@ -57,17 +57,11 @@ function mermaid(text: string): string {
 /** What `results.json` says about each size, with the verdicts of one. Its tests accept only expected violations. */
 function recordedSizes({ id, sizes }: Protocol, shown: string): readonly SizeResult[] {
   return Object.keys(sizes).map((size) => {
-    const { distinct, generated, depth, cpuSeconds, properties = {} } = resultIn(id, size);
+    const { distinct, generated, depth, properties = {} } = resultIn(id, size);
     const outcomes = Object.entries(properties).map(([name, { verdict, steps = null }]) => {
       return { name, verdict: verdict as Verdict, steps, expected: 'violated' as const };
     });
-    const counts = {
-      size,
-      distinctStates: distinct,
-      generatedStates: generated,
-      depth,
-      cpuSeconds,
-    };
+    const counts = { size, distinctStates: distinct, generatedStates: generated, depth };
     return size === shown ? { ...counts, properties: outcomes } : counts;
   });
 }

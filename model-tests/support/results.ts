@@ -7,7 +7,7 @@ export interface SizeResult extends Partial<Findings> {
   readonly distinct: number;
   readonly generated: number;
   readonly depth: number;
-  /** CPU time of the whole command, on one of two shared cores with Node 20. No test depends on it. */
+  /** CPU time of the whole command when it was recorded, as a hint of its cost. No test or page depends on it. */
   readonly cpuSeconds: number;
 }
 
