@@ -90,32 +90,28 @@ const learn: DefaultTheme.SidebarItem[] = [
 const guidePages = {
   Start: {
     install: 'Install',
-    races: 'Find races in your code',
     'first-protocol': 'Your first protocol',
-    'coming-from': 'Coming from other tools',
+    'your-machine': 'Check a machine',
+    races: 'Find races in your code',
   },
-  'Your machine': { 'your-machine': 'Check it', draw: 'Draw it', actors: 'Charts with actors' },
-  'Your protocol': {
+  Model: {
     'write-a-spec': 'Write a spec',
-    'model-your-code': 'Model your code',
+    properties: 'Properties',
     failures: 'Failures and time',
-    liveness: 'Liveness',
-    counterexamples: 'Read a counterexample',
+    'model-your-code': 'Model your system',
+  },
+  Check: {
+    counterexamples: 'Read a result',
     mutants: 'Test your properties',
+    'large-models': 'Large models',
   },
-  'Show it': { lab: 'The lab', 'write-a-lesson': 'Write a lesson', documentation: 'Document it' },
-  'Use it': {
-    testing: 'Test your code',
-    run: 'Run it for real',
+  Use: {
+    testing: 'Tests and CI',
+    run: 'Run charts',
     logs: 'Compare logs',
-    'state-logs': 'Compare logs of states',
-    services: 'etcd, Redis, ZooKeeper',
-    ci: 'Use it in CI',
+    documentation: 'Pictures and pages',
   },
-  'Large models': {
-    'large-models': 'Check a large model',
-    cluster: 'Several machines',
-  },
+  Teach: { lab: 'The lab', 'write-a-lesson': 'Write a lesson' },
 };
 
 const guide: DefaultTheme.SidebarItem[] = Object.entries(guidePages).map(([group, pages]) => ({
@@ -125,7 +121,7 @@ const guide: DefaultTheme.SidebarItem[] = Object.entries(guidePages).map(([group
 
 const howItWorks: DefaultTheme.SidebarItem[] = [
   { text: 'How it works', link: '/how-it-works/', items: pagesOf('how-it-works') },
-  { text: 'Decisions', items: pagesOf('adr') },
+  { text: 'Decisions', link: '/adr/', items: pagesOf('adr') },
   { text: 'Benchmarks', link: '/benchmarks' },
   { text: 'References', link: '/references' },
 ];
@@ -209,16 +205,18 @@ export default defineConfig({
           link: '/reference/',
           items: [
             { text: 'Command line', link: '/reference/cli' },
+            { text: 'Fields of a protocol', link: '/reference/protocol' },
+            { text: 'Properties and the view', link: '/reference/properties' },
+            { text: 'Faults and time', link: '/reference/faults' },
+            { text: 'Search modes', link: '/reference/search-modes' },
             { text: 'Verdicts', link: '/reference/verdicts' },
             { text: 'Library', link: '/reference/library' },
-            { text: 'Fields of a protocol', link: '/reference/protocol' },
             { text: 'Looks and sentences', link: '/reference/looks' },
             { text: 'Fields of a lesson', link: '/reference/lesson' },
-            { text: 'Faults', link: '/reference/faults' },
-            { text: 'JSON output', link: '/reference/json' },
-            { text: 'Exports', link: '/reference/exports' },
+            { text: 'Formats', link: '/reference/formats' },
             { text: 'Errors', link: '/reference/errors' },
             { text: 'Compatibility', link: '/reference/compatibility' },
+            { text: 'Other tools', link: '/reference/other-tools' },
             { text: 'Glossary', link: '/reference/glossary' },
             { text: 'API', link: '/reference/api/' },
             { text: 'How it works', link: '/how-it-works/' },

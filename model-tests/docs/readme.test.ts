@@ -2,6 +2,8 @@ import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import * as faultlineApi from '#faultline';
+import * as runtimeApi from 'faultline/runtime';
+import * as testingApi from 'faultline/testing';
 import { afterAll, describe, expect, it } from 'vitest';
 import { faultline } from '../cli/support/faultline.ts';
 import { repositoryRoot } from '../support/read-tree.ts';
@@ -56,10 +58,12 @@ describe('The page about the library', () => {
   });
 
   it('names functions that exist', () => {
-    const cells = [...library.matchAll(/^\| (`[a-zA-Z`, ]+`) \|/gm)].map(([, cell]) => cell);
+    const sections = library.slice(library.indexOf('\n## '));
+    const cells = [...sections.matchAll(/^\| (`[a-zA-Z`, ]+`) \|/gm)].map(([, cell]) => cell);
     const names = cells.join().match(/\w+/g) ?? [];
     expect(names.length).toBeGreaterThan(15);
-    expect(names.filter((name) => !(name in faultlineApi))).toEqual([]);
+    const exported = { ...faultlineApi, ...runtimeApi, ...testingApi };
+    expect(names.filter((name) => !(name in exported))).toEqual([]);
   });
 });
 

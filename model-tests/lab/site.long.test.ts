@@ -350,7 +350,7 @@ describe.runIf(isBuilt && hasBrowser)('the site in a browser', () => {
     await close();
   });
 
-  it.each(['guide/ci.html', 'lab/index.html', 'lab/stories/two-leaders.html'])(
+  it.each(['guide/testing.html', 'lab/index.html', 'lab/stories/two-leaders.html'])(
     'has the same header in %s, with a menu and a search on a phone',
     async (path) => {
       const { page, errors, close } = await opened(path, 'light', 390);
