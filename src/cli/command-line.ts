@@ -17,6 +17,7 @@ import {
   type WrittenValue,
 } from './options/options.ts';
 import {
+  camelCase,
   parseArgv,
   requireNoBlank,
   takesNoValue,
@@ -232,8 +233,12 @@ function inputOf(
   for (const [typed, value] of all) {
     const name = typed.startsWith(secondName('')) ? typed.slice(secondName('').length) : typed;
     const key = parameters.includes(typed) ? undefined : owners.get(name);
-    if (key === undefined) others.set(typed, value);
-    else uses.set(key, [...(uses.get(key) ?? []), { name, value }]);
+    if (key === undefined) others.set(findParameter(parameters, typed) ?? typed, value);
+    else {
+      const [before, use] = [uses.get(key) ?? [], { name, value }];
+      // The name of a switch wins over its alias.
+      uses.set(key, name === key ? [use, ...before] : [...before, use]);
+    }
   }
   const options = {};
   for (const [key, option] of declared) {
@@ -259,6 +264,11 @@ function inputOf(
       return given;
     },
   };
+}
+
+/** A spec may declare a parameter with a hyphen, such as `phase1-quorum`. */
+function findParameter(parameters: readonly string[], typed: string): string | undefined {
+  return parameters.includes(typed) ? typed : parameters.find((name) => camelCase(name) === typed);
 }
 
 /** The value of an option, from its uses under its name, its second name and its alias. */

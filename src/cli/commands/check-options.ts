@@ -1,5 +1,11 @@
 import type { CommandDeclaration, InputOf } from '../options/declaration.ts';
-import { choiceOption, countOption, switchOption, textOption } from '../options/option-kinds.ts';
+import {
+  choiceOption,
+  countOption,
+  pathOption,
+  switchOption,
+  textOption,
+} from '../options/option-kinds.ts';
 import {
   closedPipeExit,
   exchangeFormatsText,
@@ -31,7 +37,7 @@ export const checkDeclaration = {
         watch: switchOption('check again whenever the file or one of its imports changes'),
         verbose: switchOption('print every property, all counterexamples, and what never happened'),
         json: switchOption('print JSON, the same as --format json'),
-        save: textOption(
+        save: pathOption(
           '<folder>',
           `save each counterexample and witness there, for \`replay\`; with --format ${exchangeFormatsText}, also in that format`,
         ),
@@ -48,7 +54,7 @@ export const checkDeclaration = {
         depthMax: countOption('explore paths of at most n states'),
         memoryMax: memoryOption,
         keepGoing: switchOption('continue after a violation until everything is decided'),
-        checkpoint: textOption(
+        checkpoint: pathOption(
           '<folder>',
           'save the search there every 30 seconds, and when it is stopped or reaches a limit',
         ),

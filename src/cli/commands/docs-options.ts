@@ -1,5 +1,5 @@
 import type { CommandDeclaration, InputOf } from '../options/declaration.ts';
-import { countOption, namesOption, switchOption, textOption } from '../options/option-kinds.ts';
+import { countOption, namesOption, pathOption, switchOption } from '../options/option-kinds.ts';
 import {
   closedPipeExit,
   eventsOption,
@@ -18,8 +18,8 @@ export const docsDeclaration = {
     {
       title: 'Output',
       options: {
-        out: textOption('<folder>', 'the folder for the pages (default: docs)'),
-        into: textOption(
+        out: pathOption('<folder>', 'the folder for the pages (default: docs)'),
+        into: pathOption(
           '<file>',
           'instead of pages, fill the marked sections of a file such as README.md with charts and tables',
         ),

@@ -1,5 +1,11 @@
 import type { CommandDeclaration, InputOf } from '../options/declaration.ts';
-import { choiceOption, countOption, switchOption, textOption } from '../options/option-kinds.ts';
+import {
+  choiceOption,
+  countOption,
+  pathOption,
+  switchOption,
+  textOption,
+} from '../options/option-kinds.ts';
 import {
   closedPipeExit,
   helpOption,
@@ -30,7 +36,7 @@ export const drawDeclaration = {
         coverage: switchOption(
           'explore all states, and label each transition with how many steps take it; unexercised transitions are dashed',
         ),
-        trace: textOption(
+        trace: pathOption(
           '<file>',
           'show a saved trace in the chart: the path of each process, with step numbers, and the state it ends in',
         ),
@@ -52,7 +58,7 @@ export const drawDeclaration = {
           'svg (default), mermaid (a state diagram), dot, or json (the positions of all boxes, labels and lines)',
         ),
         theme: themeOption,
-        out: textOption('<file>', 'write to a file instead of stdout'),
+        out: pathOption('<file>', 'write to a file instead of stdout'),
         help: helpOption,
       },
     },

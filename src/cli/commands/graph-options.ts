@@ -1,5 +1,11 @@
 import type { CommandDeclaration, InputOf } from '../options/declaration.ts';
-import { choiceOption, countOption, switchOption, textOption } from '../options/option-kinds.ts';
+import {
+  choiceOption,
+  countOption,
+  pathOption,
+  switchOption,
+  textOption,
+} from '../options/option-kinds.ts';
 import {
   closedPipeExit,
   helpOption,
@@ -35,10 +41,10 @@ export const graphDeclaration = {
           '<what>',
           'svg: merge states that agree in: charts (the chart states of all processes), counts (how many processes of each role are in each chart state), or the processes or roles named: a,b',
         ),
-        trace: textOption('<file>', 'svg: highlight the path of a saved trace'),
+        trace: pathOption('<file>', 'svg: highlight the path of a saved trace'),
         theme: themeOption,
         json: switchOption('the same as --format json'),
-        out: textOption('<file>', 'write to a file instead of stdout'),
+        out: pathOption('<file>', 'write to a file instead of stdout'),
         help: helpOption,
       },
     },

@@ -1,5 +1,5 @@
 import type { CommandDeclaration, InputOf } from '../options/declaration.ts';
-import { countOption, textOption } from '../options/option-kinds.ts';
+import { countOption, pathOption, textOption } from '../options/option-kinds.ts';
 import { helpOption, specNote } from '../options/shared-options.ts';
 
 /** The options and the help of `faultline lab`. */
@@ -13,7 +13,7 @@ export const labDeclaration = {
       title: 'Page',
       options: {
         port: countOption('the port on this machine (default: 4173)', 0),
-        out: textOption('<folder>', 'write the lab to a folder as static files instead'),
+        out: pathOption('<folder>', 'write the lab to a folder as static files instead'),
         site: textOption('<url>', 'where students open the lab: the address on printed homework'),
         help: helpOption,
       },

@@ -1,5 +1,5 @@
 import type { CommandDeclaration, InputOf } from '../options/declaration.ts';
-import { countOption, switchOption, textOption } from '../options/option-kinds.ts';
+import { countOption, pathOption, switchOption, textOption } from '../options/option-kinds.ts';
 import {
   coverageOption,
   helpOption,
@@ -34,9 +34,9 @@ export const runDeclaration = {
         lab: switchOption(
           'show the run in the lab while it happens; the lab then stays open until Ctrl-C',
         ),
-        log: textOption('<file>', 'keep the log of all events, one as JSON on each line'),
+        log: pathOption('<file>', 'keep the log of all events, one as JSON on each line'),
         coverage: coverageOption,
-        save: textOption(
+        save: pathOption(
           '<folder>',
           'where to save a counterexample for `replay` (default: traces)',
         ),

@@ -1,5 +1,5 @@
 import type { CommandDeclaration, InputOf } from '../options/declaration.ts';
-import { textOption } from '../options/option-kinds.ts';
+import { pathOption } from '../options/option-kinds.ts';
 import {
   closedPipeExit,
   helpOption,
@@ -20,7 +20,7 @@ export const simulateDeclaration = {
     {
       title: 'Session',
       options: {
-        from: textOption('<file>', 'start at the end of a saved trace, with its model'),
+        from: pathOption('<file>', 'start at the end of a saved trace, with its model'),
       },
     },
     { title: 'Output', options: { ...layoutOptions, help: helpOption } },

@@ -2,8 +2,8 @@ import type { CommandDeclaration, InputOf } from '../options/declaration.ts';
 import {
   choiceOption,
   countOption,
+  pathOption,
   switchOption,
-  textOption,
   weightOption,
 } from '../options/option-kinds.ts';
 import {
@@ -47,7 +47,7 @@ export const walkDeclaration = {
       title: 'Output',
       options: {
         json: switchOption('print one JSON object and nothing else'),
-        save: textOption('<folder>', 'save each counterexample and witness there, for `replay`'),
+        save: pathOption('<folder>', 'save each counterexample and witness there, for `replay`'),
         ...layoutOptions,
         help: helpOption,
       },

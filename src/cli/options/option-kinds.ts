@@ -15,18 +15,32 @@ export function switchOption(
   };
 }
 
-/** An option with any text, such as a path. `value` stands for it in the help. */
+/** An option with any text, such as a name. `value` stands for it in the help. */
 export function textOption(value: string, says: string): OptionDeclaration<string> {
   return { value, says, read: requireText };
 }
 
 /**
- * Returns the text after an option.
+ * An option with the path of a file or folder. A whole number loses its leading zeros, so scripts find what they have
+ * saved under `007` in `7`. Other numbers stay as written: `1.10` must not replace the files in `1.1`.
+ */
+export function pathOption(value: string, says: string): OptionDeclaration<string> {
+  return {
+    value,
+    says,
+    read: (written, name) =>
+      typeof written === 'string' ? written.replace(/^0+(?=\d+$)/, '') : requireText(written, name),
+  };
+}
+
+/**
+ * Returns the text after an option. A number has its usual spelling: `--size 03` is the size `3`.
  *
  * @throws FaultlineError `FL601` unless the option has exactly one value.
  */
 export function requireText(written: WrittenValue, name: string): string {
-  return typeof written === 'string' ? written : refuse(name, written, 'give one value after it.');
+  if (typeof written !== 'string') return refuse(name, written, 'give one value after it.');
+  return String(asNumber(written));
 }
 
 /** An option with comma-separated names. */

@@ -3,6 +3,7 @@ import { commands } from '../command-table.ts';
 import type { CheckInput } from '../commands/check-options.ts';
 import type { WalkInput } from '../commands/walk-options.ts';
 import { listOptions } from './declaration.ts';
+import { pathOption, textOption } from './option-kinds.ts';
 import { parseArgv } from './parse-argv.ts';
 
 const syntax = {
@@ -20,6 +21,9 @@ it.each([
   ['--size --out - raft', ['raft'], { size: true, out: true }],
   ['--no-heal raft --option:no-restart', ['raft'], { heal: false, 'option:restart': false }],
   ['--size tiny --size=small', [], { size: ['tiny', 'small'] }],
+  ['--states-max 5 --statesMax 6', [], { statesMax: '6' }],
+  ['--no-keepGoing --keep-going raft', ['raft'], { keepGoing: true }],
+  ['-no-heal raft', ['raft'], { heal: false }],
   ['--node2-delay 1 --constructor 2', [], { node2Delay: '1', constructor: '2' }],
   ['--size -- --json -1', ['--json', '-1'], { size: true }],
 ])('parses %s', (line, args, options) => {
@@ -31,6 +35,17 @@ it('rejects a value for an option that is turned off', () => {
   expect(() => parseArgv(['--no-heal=1'], syntax)).toThrow(
     '"--no-heal" takes no value, but has "1"',
   );
+});
+
+it.each([
+  ['007', '7', '7'],
+  ['00', '0', '0'],
+  ['1.10', '1.1', '1.10'],
+  ['1234e56', '1.234e+59', '1234e56'],
+  ['./007', './007', './007'],
+])('reads %s as the name %s and the path %s', (written, name, path) => {
+  expect(textOption('<name>', '').read(written, 'size')).toBe(name);
+  expect(pathOption('<folder>', '').read(written, 'out')).toBe(path);
 });
 
 it('gives no two options of a command the same name', () => {

@@ -5,7 +5,7 @@ import { secondName, type WrittenValue } from './options.ts';
 /** The words of a command line, sorted into arguments and options. */
 export interface ParsedArgv {
   readonly args: readonly string[];
-  /** By name in camelCase, in the order of the command line. */
+  /** By name in camelCase, in the order of the command line. Of `--states-max` and `--statesMax`, the later one wins. */
   readonly options: ReadonlyMap<string, WrittenValue>;
 }
 
@@ -28,17 +28,17 @@ export function parseArgv(
 ): ParsedArgv {
   const { tokens } = parseArgs({ args: withInlineValues(argv), strict: false, tokens: true });
   const args: string[] = [];
-  const options = new Map<string, WrittenValue>();
+  const bySpelling = new Map<string, WrittenValue>();
   let valueAt = -1;
   for (const [at, token] of tokens.entries()) {
     if (isWord(token) && at !== valueAt) args.push(token.value);
     if (token.kind !== 'option') continue;
     const off = withoutNo(token.name);
-    const long = camelCase(off ?? token.name);
-    const name = letters.get(long) ?? long;
+    const spelling = letters.get(off ?? token.name) ?? off ?? token.name;
+    const name = camelCase(spelling);
     if (off !== undefined) {
       if (token.value !== undefined) throw takesNoValue(token.rawName, token.value);
-      options.set(name, false);
+      bySpelling.set(spelling, false);
       continue;
     }
     const next = tokens[at + 1];
@@ -48,8 +48,9 @@ export function parseArgv(
         [text, valueAt] = [next.value, at + 1];
     }
     const value = (switches.has(name) ? truthValues.get(text) : undefined) ?? text ?? true;
-    options.set(name, withRepetition(options.get(name), value));
+    bySpelling.set(spelling, withRepetition(bySpelling.get(spelling), value));
   }
+  const options = new Map([...bySpelling].map(([spelling, value]) => [camelCase(spelling), value]));
   return { args, options };
 }
 
@@ -83,14 +84,14 @@ export function withRepetition(
   return before === undefined ? value : [before, value].flat();
 }
 
-/** `parseArgs` would read the `-1` in `--participants -1`, and all of `-n=3`, as groups of letters. */
+/** `parseArgs` would read the `-1` in `--participants -1`, and all of `-n=3` and `-no-heal`, as groups of letters. */
 function withInlineValues(argv: readonly string[]): string[] {
   const joined: string[] = [];
   for (const [index, word] of argv.entries()) {
     if (word === '--') return [...joined, ...argv.slice(index)];
     const last = joined.at(-1) ?? '';
     if (/^-\d/.test(word) && /^--[^=]+$/.test(last)) joined[joined.length - 1] = `${last}=${word}`;
-    else joined.push(/^-[a-z]=/i.test(word) ? `-${word}` : word);
+    else joined.push(word.replace(/^-+(?=no-|[a-z](?:=|$))/i, '--'));
   }
   return joined;
 }
@@ -102,7 +103,8 @@ function withoutNo(name: string): string | undefined {
   return name.startsWith(second) ? secondName(name.slice(second.length)) : undefined;
 }
 
-function camelCase(name: string): string {
+/** The name of an option as the code spells it: `states-max` is `statesMax`. */
+export function camelCase(name: string): string {
   return name.replace(/(?<=\w)-([a-z])/g, (_, letter: string) => letter.toUpperCase());
 }
 

@@ -9,6 +9,7 @@ import {
   budgetOption,
   choiceOption,
   countOption,
+  pathOption,
   requireText,
   switchOption,
   textOption,
@@ -39,12 +40,12 @@ export const memoryOption = {
   value: '<MiB>',
 };
 /** `--coverage`, for commands that record what they visit. */
-export const coverageOption = textOption(
+export const coverageOption = pathOption(
   '<file>',
   'add the visited states and transitions to this file, for `faultline coverage`',
 );
 /** `--events`, for the surroundings of a machine. */
-export const eventsOption = textOption(
+export const eventsOption = pathOption(
   '<file>',
   'for a machine: the payloads of its events, its input and the answers of its actors, as JSON',
 );
