@@ -7,7 +7,7 @@ import {
   type PropertyResult,
 } from '../engine/verdict/verdict.ts';
 import { notAskedIn, type Model } from '../protocol/model.ts';
-import { hasScope } from '../protocol/property-scopes.ts';
+import { hasTrait } from '../protocol/property-scopes.ts';
 import { isLiveness } from '../protocol/property.ts';
 import type { CheckResult } from './check.ts';
 import type { EarlyTrace, SearchName } from './contenders.ts';
@@ -137,7 +137,7 @@ export class Decisions {
 
 /** The trace to a deadlock also delivers the obsolete messages. Another deadlock may have fewer of them. */
 function deliversObsolete(property: PropertyResult, by: SearchName): boolean {
-  return hasScope(property, 'deadlocks') && (by === 'reduced' || by === 'symmetric');
+  return hasTrait(property, 'readsDeadlocks') && (by === 'reduced' || by === 'symmetric');
 }
 
 /** A result with other values in some fields. Unlike a spread, it doesn't compute the coverage. */

@@ -9,7 +9,7 @@ import type {
 } from '../engine/verdict/verdict.ts';
 import { closestName } from '../protocol/nearest.ts';
 import { jsonData } from '../protocol/plain-data.ts';
-import { hasScope } from '../protocol/property-scopes.ts';
+import { hasTrait } from '../protocol/property-scopes.ts';
 import { contextsIn } from './found-values.ts';
 
 /**
@@ -26,7 +26,7 @@ export function withVacuity(result: SearchResult, stateSlots: StateSlots): Searc
     const questions = stateSlots.queries
       .filter(({ name }) => name === property.name)
       .flatMap(({ asked }) => [...asked.values()]);
-    const isInvariant = hasScope(property, 'everyState', 'everyStep');
+    const isInvariant = hasTrait(property, 'isAssertion');
     const isConstant = isInvariant && haveOneAnswer(stateSlots, questions);
     const missing = [
       ...missingKeys(stateSlots, questions),

@@ -1,5 +1,5 @@
 import { FaultlineError } from '../errors.ts';
-import { hasScope } from '../protocol/property-scopes.ts';
+import { hasTrait } from '../protocol/property-scopes.ts';
 import { BreadthFirst } from './explore/breadth-first.ts';
 import type { Check } from './explore/checks.ts';
 import { StoredGraph } from './explore/liveness/stored-graph.ts';
@@ -299,7 +299,7 @@ export interface AbstractTrace {
 export function abstractTrace(trace: Trace, name: string): AbstractTrace | undefined {
   const { properties } = trace.model.protocol;
   const property = Object.hasOwn(properties, name) ? properties[name] : undefined;
-  return hasScope(property, 'abstraction') ? traceOf(trace, name, property) : undefined;
+  return hasTrait(property, 'hasAbstractTrace') ? traceOf(trace, name, property) : undefined;
 }
 
 function traceOf(trace: Trace, name: string, property: Refines): AbstractTrace {

@@ -21,8 +21,7 @@ type LivenessScope =
   | 'goal';
 
 /**
- * What each kind of property makes a claim about. Searches, walks, logs and reports ask for the scope instead of the kind, so
- * they treat a new kind like the others in its scope. A new scope needs a look at each call of {@link hasScope}.
+ * What each kind of property makes a claim about. A new kind is treated like the others in its scope.
  */
 const propertyScopes = {
   invariant: 'everyState',
@@ -42,23 +41,128 @@ const propertyScopes = {
     : SafetyScope;
 };
 
-/** The kinds of properties in a scope. */
-export type KindsIn<Scope> = {
-  [Kind in PropertyKind]: (typeof propertyScopes)[Kind] extends Scope ? Kind : never;
+/** All that searches, walks, logs and reports may ask about a scope. They never compare its name, so a new one can't be overlooked. */
+interface ScopeTraits {
+  /** It is decided on the whole graph, after all states have been found. */
+  readonly isLiveness: boolean;
+  /** Its predicate `holds` must be true all along a run, so a log can be checked against it. */
+  readonly isAssertion: boolean;
+  /** Its predicate takes the states before and after a step. */
+  readonly readsStep: boolean;
+  /** It depends on whether a step is possible, which obsolete messages and the bounds of a search can change. */
+  readonly readsDeadlocks: boolean;
+  /** A single state violates it, whatever path leads there. */
+  readonly isViolatedByState: boolean;
+  /** A trace shows that it holds, and not that it is violated. */
+  readonly hasWitness: boolean;
+  /** Its counterexample stands beside the steps of an abstract protocol. */
+  readonly hasAbstractTrace: boolean;
+  /** Its counterexample may end in a cycle. */
+  readonly hasLasso: boolean;
+  /** Only a search from the end of a run can tell whether the run violates it. */
+  readonly needsGoalSearch: boolean;
+}
+
+const scopeTraits = {
+  everyState: {
+    isLiveness: false,
+    isAssertion: true,
+    readsStep: false,
+    readsDeadlocks: false,
+    isViolatedByState: true,
+    hasWitness: false,
+    hasAbstractTrace: false,
+    hasLasso: false,
+    needsGoalSearch: false,
+  },
+  everyStep: {
+    isLiveness: false,
+    isAssertion: true,
+    readsStep: true,
+    readsDeadlocks: false,
+    isViolatedByState: false,
+    hasWitness: false,
+    hasAbstractTrace: false,
+    hasLasso: false,
+    needsGoalSearch: false,
+  },
+  someState: {
+    isLiveness: false,
+    isAssertion: false,
+    readsStep: false,
+    readsDeadlocks: false,
+    isViolatedByState: false,
+    hasWitness: true,
+    hasAbstractTrace: false,
+    hasLasso: false,
+    needsGoalSearch: false,
+  },
+  deadlocks: {
+    isLiveness: false,
+    isAssertion: false,
+    readsStep: false,
+    readsDeadlocks: true,
+    isViolatedByState: true,
+    hasWitness: false,
+    hasAbstractTrace: false,
+    hasLasso: false,
+    needsGoalSearch: false,
+  },
+  abstraction: {
+    isLiveness: false,
+    isAssertion: false,
+    readsStep: false,
+    readsDeadlocks: false,
+    isViolatedByState: false,
+    hasWitness: false,
+    hasAbstractTrace: true,
+    hasLasso: false,
+    needsGoalSearch: false,
+  },
+  behaviors: {
+    isLiveness: true,
+    isAssertion: false,
+    readsStep: false,
+    readsDeadlocks: false,
+    isViolatedByState: false,
+    hasWitness: false,
+    hasAbstractTrace: false,
+    hasLasso: true,
+    needsGoalSearch: false,
+  },
+  goal: {
+    isLiveness: true,
+    isAssertion: false,
+    readsStep: false,
+    readsDeadlocks: false,
+    isViolatedByState: false,
+    hasWitness: false,
+    hasAbstractTrace: false,
+    hasLasso: false,
+    needsGoalSearch: true,
+  },
+} as const satisfies Record<SafetyScope, ScopeTraits & { isLiveness: false }> &
+  Record<LivenessScope, ScopeTraits & { isLiveness: true }>;
+
+/** The kinds of properties whose scope has a trait. */
+export type KindsWith<Trait extends keyof ScopeTraits> = {
+  [Kind in PropertyKind]: (typeof scopeTraits)[(typeof propertyScopes)[Kind]][Trait] extends true
+    ? Kind
+    : never;
 }[PropertyKind];
 
-/** Whether a property, or a result about one, has one of these scopes. */
-export function hasScope<
+/** Whether the scope of a property, or of a result about one, has a trait. */
+export function hasTrait<
   Subject extends { readonly kind: PropertyKind },
-  Scope extends SafetyScope | LivenessScope,
+  Trait extends keyof ScopeTraits,
 >(
   property: Subject | undefined,
-  ...scopes: readonly Scope[]
-): property is Subject & { readonly kind: KindsIn<Scope> } {
-  return scopes.some((scope) => property !== undefined && scope === propertyScopes[property.kind]);
+  trait: Trait,
+): property is Subject & { readonly kind: KindsWith<Trait> } {
+  return property !== undefined && scopeTraits[propertyScopes[property.kind]][trait];
 }
 
 /** Whether a trace about a property of this kind is a witness, and not a counterexample. */
 export function showsWitness(kind: PropertyKind | undefined): boolean {
-  return kind !== undefined && propertyScopes[kind] === 'someState';
+  return kind !== undefined && hasTrait({ kind }, 'hasWitness');
 }

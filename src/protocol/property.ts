@@ -1,7 +1,7 @@
 import { FaultlineError, requireKeys, requireKind, type Keys } from '../errors.ts';
 import { formulaOver, type LtlFormula } from './ltl.ts';
 import type { ParameterValues } from './parameters.ts';
-import { hasScope } from './property-scopes.ts';
+import { hasTrait } from './property-scopes.ts';
 import type {
   Envelope,
   ParametersIn,
@@ -320,7 +320,7 @@ export interface LivenessNotes<
  * Whether a property is about what follows a state. Such a property is checked after all states have been found.
  */
 export function isLiveness(property: Property): property is LivenessProperty {
-  return hasScope(property, 'behaviors', 'goal');
+  return hasTrait(property, 'isLiveness');
 }
 
 /**

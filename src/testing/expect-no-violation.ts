@@ -4,7 +4,7 @@ import { checkProperty } from './check-property.ts';
 import { cannotWrite, requireKeys, type Keys } from '../errors.ts';
 import type { Chooser, WalkFinding } from '../check/walk/random-walk.ts';
 import { choiceKeys, modelOf, type Model, type ModelChoices } from '../protocol/model.ts';
-import { hasScope, showsWitness } from '../protocol/property-scopes.ts';
+import { hasTrait, showsWitness } from '../protocol/property-scopes.ts';
 import { isLiveness, type Property } from '../protocol/property.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import { counted, plainPalette, shellWord } from '../report/text-layout.ts';
@@ -146,7 +146,9 @@ function requireChecked(
       `${unknown}: fast-check stopped after ${runs.taken} of ${counted(runs.asked, 'run')}.\n  Fix: raise the time limit that is configured for fast-check, or lower "runs".`,
     );
   }
-  const goals = Object.keys(properties).filter((name) => hasScope(properties[name], 'goal'));
+  const goals = Object.keys(properties).filter((name) =>
+    hasTrait(properties[name], 'needsGoalSearch'),
+  );
   if (goals.length > 0) {
     console.warn(`In "${protocol.id}", no run can judge ${goals.join(', ')}: use expectHolds.`);
   }

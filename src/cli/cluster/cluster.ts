@@ -3,7 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
 import { moduleUrl } from '../../package-files.ts';
 import { FaultlineError } from '../../errors.ts';
-import { hasScope } from '../../protocol/property-scopes.ts';
+import { hasTrait } from '../../protocol/property-scopes.ts';
 import { importProgram } from '../../programs.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
 import { checkTogether } from '../../check/cluster/cluster-check.ts';
@@ -100,7 +100,7 @@ export async function checkInCluster(
     });
     isDecided = result.ending !== 'interrupted';
     const isBounded = (property: CheckResult['properties'][number]) =>
-      hasScope(property, 'deadlocks') && property.verdict === 'holds in bounds';
+      hasTrait(property, 'readsDeadlocks') && property.verdict === 'holds in bounds';
     if (isPrinted && result.properties.some(isBounded)) {
       say(
         'States outside the constraint or at the maximum depth were not tested for deadlocks. A check on one machine tests them.',

@@ -1,5 +1,5 @@
 import { FaultlineError } from '../../errors.ts';
-import { hasScope, showsWitness } from '../../protocol/property-scopes.ts';
+import { hasTrait, showsWitness } from '../../protocol/property-scopes.ts';
 import { isLiveness } from '../../protocol/property.ts';
 import type { Pausable } from '../explore/pausable.ts';
 import { isOutOfMemory, safetyOf } from '../verdict/property-kinds.ts';
@@ -222,7 +222,7 @@ export class SymbolicRun {
     this.#task = 'deadlocks';
     yield* space.findDeadlocks();
     yield* findings.requireNoErrors();
-    if (safetyOf(model).some(([, property]) => hasScope(property, 'deadlocks'))) {
+    if (safetyOf(model).some(([, property]) => hasTrait(property, 'readsDeadlocks'))) {
       yield* space.findDeadlocksOutside();
     }
     attempt.timeStops = yield* space.stopsTime();

@@ -1,5 +1,5 @@
 import { FaultlineError } from '../../errors.ts';
-import { hasScope } from '../../protocol/property-scopes.ts';
+import { hasTrait } from '../../protocol/property-scopes.ts';
 import type { BreadthFirst } from '../explore/breadth-first.ts';
 import type { Finding } from '../explore/checks.ts';
 import { budgetOf, faultKinds, faultKindsOn, isCounted, limitOf } from '../../protocol/faults.ts';
@@ -72,7 +72,7 @@ export class ObsoleteReduction {
   get conditions(): readonly (readonly [name: string, condition: SafetyProperty])[] {
     if (!this.isOn) return [];
     return safetyOf(this.#model).flatMap(([name, property]) => {
-      if (!hasScope(property, 'everyStep')) return [];
+      if (!hasTrait(property, 'readsStep')) return [];
       const holds = (view: View) => {
         try {
           return property.holds(view, view);
@@ -126,7 +126,7 @@ export class ObsoleteReduction {
     const properties = safetyOf(this.#model);
     const isDue =
       ending === 'complete' ||
-      findings.some(({ check }) => hasScope(properties[check]?.[1], 'deadlocks')) ||
+      findings.some(({ check }) => hasTrait(properties[check]?.[1], 'readsDeadlocks')) ||
       (ending === undefined && store.count > roundGrowth * this.#roundStatesMax);
     if (isDue) this.#roundStatesMax = Math.max(this.#roundStatesMax, store.count);
     return isDue;
@@ -171,7 +171,7 @@ export function needsAllMessages(model: Model): string | undefined {
     return 'their faults count toward the total of all faults';
   }
   const [goal] =
-    Object.entries(properties).find(([, property]) => hasScope(property, 'goal')) ?? [];
+    Object.entries(properties).find(([, property]) => hasTrait(property, 'needsGoalSearch')) ?? [];
   if (goal !== undefined && countsMessageFaults(model)) {
     return `their faults use up a budget that the goal of "${goal}" may need`;
   }

@@ -1,4 +1,4 @@
-import { hasScope, showsWitness, type KindsIn } from '../../protocol/property-scopes.ts';
+import { hasTrait, showsWitness, type KindsWith } from '../../protocol/property-scopes.ts';
 import type { Check } from '../explore/checks.ts';
 import { buchiOf, type Buchi } from '../explore/liveness/buchi.ts';
 import { finish } from '../explore/pausable.ts';
@@ -197,7 +197,7 @@ export function testPathEnd(
   judges: Judges,
 ): PathEndTest {
   if (!isLiveness(property)) return testEndBySearch(system, name, property, judges);
-  if (hasScope(property, 'goal')) {
+  if (hasTrait(property, 'needsGoalSearch')) {
     const search = goalSearchOf(system, name, property);
     return (path) => ['never', 'not found'].includes(finish(search.from(endOf(path))));
   }
@@ -234,7 +234,7 @@ export function violatedBy(
         ? undefined
         : violatingCycle(system, name, property, { ...way, cycleStart });
     // No check has found this path, so a goal that is only far away must not count.
-    const isAtEnd = hasScope(property, 'goal')
+    const isAtEnd = hasTrait(property, 'needsGoalSearch')
       ? finish(goalSearchOf(system, name, property).from(endOf(way.path))) === 'never'
       : !showsWitness(property.kind) && testPathEnd(system, name, property, judges)(way.path);
     if (isAtEnd || cycle !== undefined) return { name, property, cycle };
@@ -274,7 +274,7 @@ function endOf(path: readonly Int32Array[]): Int32Array {
 }
 
 /** The liveness properties that must be true of every fair behavior. */
-type FairProperty = Exclude<LivenessProperty, { readonly kind: KindsIn<'goal'> }>;
+type FairProperty = Exclude<LivenessProperty, { readonly kind: KindsWith<'needsGoalSearch'> }>;
 
 /** What differs between the kinds of liveness properties. */
 interface LivenessForm<Kind extends FairProperty> {

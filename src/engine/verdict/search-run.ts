@@ -1,5 +1,5 @@
 import { FaultlineError } from '../../errors.ts';
-import { hasScope } from '../../protocol/property-scopes.ts';
+import { hasTrait } from '../../protocol/property-scopes.ts';
 import { BreadthFirst } from '../explore/breadth-first.ts';
 import type { Check, Finding } from '../explore/checks.ts';
 import type { Pausable } from '../explore/pausable.ts';
@@ -296,7 +296,7 @@ export class SearchRun {
   #unconfirmed(traces: TracesWithObsolete): string | undefined {
     const { confirmed } = this.#current;
     for (const [name, property] of Object.entries(this.model.properties)) {
-      if (confirmed.has(name) || !(isLiveness(property) || hasScope(property, 'deadlocks')))
+      if (confirmed.has(name) || !(isLiveness(property) || hasTrait(property, 'readsDeadlocks')))
         continue;
       const trace = this.#foundAbout(name, property);
       if (trace === undefined) continue;

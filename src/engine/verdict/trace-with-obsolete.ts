@@ -1,4 +1,4 @@
-import { hasScope } from '../../protocol/property-scopes.ts';
+import { hasTrait } from '../../protocol/property-scopes.ts';
 import { sameSlots, Successors } from '../explore/transition-system.ts';
 import type { Property } from '../../protocol/property.ts';
 import { labelOf, type Action } from '../system/action.ts';
@@ -52,7 +52,7 @@ export class TracesWithObsolete {
       const lasso = (delivers: boolean) => this.#lasso([name, property], trace, start, delivers);
       return lasso(false) ?? lasso(true);
     }
-    if (!hasScope(property, 'deadlocks')) return this.along(trace);
+    if (!hasTrait(property, 'readsDeadlocks')) return this.along(trace);
     const path = new Path(this.#system, trace, true);
     path.take(trace.steps);
     const isDeadlock = testPathEnd(this.#system, name, property, this.#judges);

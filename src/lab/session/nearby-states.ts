@@ -1,4 +1,4 @@
-import { hasScope } from '../../protocol/property-scopes.ts';
+import { hasTrait } from '../../protocol/property-scopes.ts';
 import type { CustomView, GraphPath } from '../../report/state-graph/merge-states.ts';
 import { changeTexts } from '../../report/step-text.ts';
 import { glyphsFor } from '../../report/text-layout.ts';
@@ -116,7 +116,7 @@ function stateOf(stepper: ModelStepper, { id, slots }: Met, isExpanded: boolean)
   const { faults } = stepper.view(slots);
   const violates = stepper
     .judge([slots])
-    .filter(({ property, is }) => is === false && hasScope(property, 'everyState', 'deadlocks'))
+    .filter(({ property, is }) => is === false && hasTrait(property, 'isViolatedByState'))
     .map(({ name }) => name);
   const record = stepper.record(slots);
   const isInitial = stepper.starts.some((start) => keyOf(start) === keyOf(slots));

@@ -1,4 +1,4 @@
-import { hasScope } from '../../protocol/property-scopes.ts';
+import { hasTrait } from '../../protocol/property-scopes.ts';
 import type { Property } from '../../protocol/property.ts';
 import type { ReadCauses } from '../../traces/simulation/property-reads.ts';
 import {
@@ -49,7 +49,7 @@ export function obligationsOf(
   branch: readonly Step[],
   cycleStart: number | undefined,
 ): readonly Obligation[] | undefined {
-  if (!hasScope(property, 'behaviors')) return undefined;
+  if (!hasTrait(property, 'hasLasso')) return undefined;
   const { kind } = property;
   if (kind === 'eventuallyAlways' || kind === 'ltl') return undefined;
   const isAlwaysAsked = { eventually: false, alwaysEventually: true };

@@ -1,4 +1,4 @@
-import { hasScope, showsWitness } from '../../protocol/property-scopes.ts';
+import { hasTrait, showsWitness } from '../../protocol/property-scopes.ts';
 import type { Effects } from '../../traces/simulation/step.ts';
 import { changesInside, effectTexts, valueText } from '../../report/step-text.ts';
 import {
@@ -191,7 +191,7 @@ export function judgementWords(judgement: Judgement | undefined): JudgementWords
       : { sign: '·', tone: 'quiet', text: 'not true here' };
   }
   if (is) return { sign: '✓', tone: 'good', text: 'holds here' };
-  const text = hasScope(property, 'deadlocks') ? 'violated: deadlock' : 'violated here';
+  const text = hasTrait(property, 'readsDeadlocks') ? 'violated: deadlock' : 'violated here';
   return { sign: '✗', tone: 'bad', text };
 }
 

@@ -1,6 +1,6 @@
 import { unreachable } from '../../errors.ts';
 import { notAskedIn, type Model } from '../../protocol/model.ts';
-import { hasScope, showsWitness } from '../../protocol/property-scopes.ts';
+import { hasTrait, showsWitness } from '../../protocol/property-scopes.ts';
 import { isLiveness } from '../../protocol/property.ts';
 import type { FaultLevel, FaultLevels } from '../../check/fault-levels.ts';
 import type { CheckResult } from '../../check/check.ts';
@@ -280,7 +280,7 @@ export function emptyTexts(result: CheckResult): readonly string[] {
       : '';
   const endless =
     isExplored && endStates === 0
-      ? named((property) => hasScope(property, 'deadlocks') && isHeld(property))
+      ? named((property) => hasTrait(property, 'readsDeadlocks') && isHeld(property))
       : '';
   return [
     ...(isStill && result.frontier === 0 ? ['No step is possible: nothing ever happens.'] : []),

@@ -1,7 +1,7 @@
 import { stateText } from '../../engine/statechart/chart.ts';
 import { eventText } from '../../engine/system/action.ts';
 import type { ProcessRecord, StateRecord } from '../../engine/system/view.ts';
-import { hasScope, showsWitness } from '../../protocol/property-scopes.ts';
+import { hasTrait, showsWitness } from '../../protocol/property-scopes.ts';
 import type { Choice, Judgement } from '../../traces/simulation/stepper.ts';
 import { effectTexts } from '../step-text.ts';
 import { stepName } from '../step-words.ts';
@@ -170,8 +170,8 @@ function wordsOf({ property, is }: Judgement): Words {
       ? { sign: 'good', tint: 'good', text: 'true here: a witness' }
       : { sign: 'bounded', tint: 'dim', text: 'not true here' };
   }
-  const where = hasScope(property, 'everyStep') ? 'of the last step' : 'here';
-  if (hasScope(property, 'deadlocks')) {
+  const where = hasTrait(property, 'readsStep') ? 'of the last step' : 'here';
+  if (hasTrait(property, 'readsDeadlocks')) {
     return is
       ? { sign: 'good', tint: 'good', text: 'true here: no deadlock' }
       : { sign: 'bad', tint: 'bad', text: 'violated: deadlock here' };

@@ -1,4 +1,4 @@
-import { hasScope, showsWitness } from '../../protocol/property-scopes.ts';
+import { hasTrait, showsWitness } from '../../protocol/property-scopes.ts';
 import type { Envelope } from '../../protocol/role.ts';
 import { eventText } from '../../engine/system/action.ts';
 import type { StateRecord } from '../../engine/system/view.ts';
@@ -47,7 +47,7 @@ export interface TraceTextOptions extends StepTextOptions {
  */
 export function traceText(trace: Trace, options: TraceTextOptions): string {
   const { property } = options;
-  const abstract = hasScope(property, 'abstraction')
+  const abstract = hasTrait(property, 'hasAbstractTrace')
     ? abstractTrace(trace, property.name)
     : undefined;
   if (abstract !== undefined) {
@@ -127,7 +127,7 @@ function readLines(trace: Trace, options: TraceTextOptions): readonly string[] {
   if (property === undefined) return [];
   const glyphs = glyphsFor(options.unicode);
   const states = [trace.start, ...trace.steps.map(({ state }) => state)];
-  const shown = states.slice(hasScope(property, 'everyStep') ? -2 : -1);
+  const shown = states.slice(hasTrait(property, 'readsStep') ? -2 : -1);
   // The list of the messages in flight lacks only their fields.
   const hasFields = ({ type, from, to, ...fields }: Envelope) => Object.keys(fields).length > 0;
   const isListed = !shown.some(({ messages }) => messages.some(hasFields));

@@ -1,7 +1,7 @@
 import { unreachable } from '../../errors.ts';
 import { allFaultKinds, budgetOf } from '../../protocol/faults.ts';
 import type { WalkedProperty, WalkResult } from '../../check/walk/walk.ts';
-import { hasScope, showsWitness } from '../../protocol/property-scopes.ts';
+import { hasTrait, showsWitness } from '../../protocol/property-scopes.ts';
 import {
   asExpected,
   headLines,
@@ -49,7 +49,7 @@ function verdictWords(property: WalkedProperty): string {
     return `reached in ${counted(trace.steps.length, 'step')}`;
   }
   if (verdict === 'violated') return [verdict, asExpected(property), stepsText(property)].join('');
-  if (hasScope(property, 'goal')) return `${verdict}: only a check decides it`;
+  if (hasTrait(property, 'needsGoalSearch')) return `${verdict}: only a check decides it`;
   if (behaviors === undefined) return verdict;
   return behaviors === 0
     ? `${verdict}: no walk was a fair behavior`

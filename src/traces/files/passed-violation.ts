@@ -5,7 +5,7 @@ import { goalSearchOf } from '../../engine/verdict/always-reachable.ts';
 import { safetyOf, testPathEnd } from '../../engine/verdict/property-kinds.ts';
 import { initialStates, retraceActions, type Trace } from '../../engine/verdict/trace.ts';
 import { declaredOf } from '../../engine/verdict/verdict.ts';
-import { hasScope, showsWitness } from '../../protocol/property-scopes.ts';
+import { hasTrait, showsWitness } from '../../protocol/property-scopes.ts';
 import { aboutProperty, type TraceProperty } from './trace-file.ts';
 
 /**
@@ -44,7 +44,7 @@ export function upToViolation(
 /** Whether a property is `alwaysReachable`, and the search for its goal from the end of a trace gives up. */
 export function isTrapUnproven(trace: Trace, name: string): boolean {
   const property = trace.model.protocol.properties[name];
-  if (!hasScope(property, 'goal')) return false;
+  if (!hasTrait(property, 'needsGoalSearch')) return false;
   const system = new System(trace.model);
   const start = initialStates(system)[trace.initial]!;
   const end = retraceActions(system, trace).at(-1)?.slots ?? start;

@@ -1,4 +1,4 @@
-import { hasScope } from '../../protocol/property-scopes.ts';
+import { hasTrait } from '../../protocol/property-scopes.ts';
 import type { Faults, Network, Time } from '../../protocol/faults.ts';
 import type { Property, PropertyKind } from '../../protocol/property.ts';
 import type { Action } from '../../engine/system/action.ts';
@@ -74,7 +74,7 @@ export interface AboutTrace {
 export function traceToJson(trace: Trace, about: AboutTrace): TraceFile {
   const { model, initial, start, steps, cycle } = trace;
   const { property } = about;
-  const abstract = hasScope(property, 'abstraction')
+  const abstract = hasTrait(property, 'hasAbstractTrace')
     ? abstractTrace(trace, property.name)
     : undefined;
   const data = {

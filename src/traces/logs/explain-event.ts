@@ -1,6 +1,6 @@
 import { FaultlineError } from '../../errors.ts';
 import type { Model } from '../../protocol/model.ts';
-import { hasScope } from '../../protocol/property-scopes.ts';
+import { hasTrait } from '../../protocol/property-scopes.ts';
 import type { ProcessId } from '../../protocol/role.ts';
 import { nodesOf } from '../../engine/statechart/chart.ts';
 import { canonical, jsonData } from '../../protocol/plain-data.ts';
@@ -147,8 +147,9 @@ export class EventExplainer {
         const problem = `The property "${name}" gave ${String(holds)}, which is not a boolean.`;
         throw new FaultlineError('FL302', problem, 'return true or false.');
       };
-      if (hasScope(property, 'everyState')) return unless(property.holds(view));
-      if (!hasScope(property, 'everyStep') || before === undefined) return [];
+      if (!hasTrait(property, 'isAssertion')) return [];
+      if (!hasTrait(property, 'readsStep')) return unless(property.holds(view));
+      if (before === undefined) return [];
       return unless(property.holds(viewOfReference(this.model, this.#names, before), view));
     });
   }
@@ -580,5 +581,5 @@ function emissionText({ type, to, ...fields }: EventData, hasFields = false): st
 
 /** Whether the steps of a log are checked against a property. */
 export function isCheckedInLogs(property: Model['properties'][string]): boolean {
-  return hasScope(property, 'everyState', 'everyStep');
+  return hasTrait(property, 'isAssertion');
 }

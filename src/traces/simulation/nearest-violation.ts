@@ -14,7 +14,7 @@ import {
   successorsOf,
   traceAlong,
 } from '../../engine/verdict/trace.ts';
-import { hasScope, showsWitness } from '../../protocol/property-scopes.ts';
+import { hasTrait, showsWitness } from '../../protocol/property-scopes.ts';
 
 /** The shortest path from a state to a violation, if there is one. */
 export type NearestViolation =
@@ -38,7 +38,7 @@ export function nearestViolation(
   before: { readonly initial: number; readonly choices: readonly number[] },
   limits: { readonly statesMax: number; readonly property?: string | undefined },
 ): NearestViolation {
-  const all = safetyOf(model).filter(([, property]) => !hasScope(property, 'abstraction'));
+  const all = safetyOf(model).filter(([, property]) => !hasTrait(property, 'hasAbstractTrace'));
   const aimed = all.filter(([name]) => name === limits.property);
   const asked = aimed.length > 0 ? aimed : all.filter(([, { kind }]) => !showsWitness(kind));
   const { statesMax } = limits;

@@ -1,5 +1,5 @@
 import type { Model } from '../../protocol/model.ts';
-import { hasScope } from '../../protocol/property-scopes.ts';
+import { hasTrait } from '../../protocol/property-scopes.ts';
 import type { Property } from '../../protocol/property.ts';
 import type { View } from '../../protocol/view.ts';
 import { judges } from '../../engine/refinement.ts';
@@ -30,11 +30,11 @@ export function readsOf(property: Property, after: View, before?: View): Reads |
       reads.delete(path);
       reads.set(path, value);
     });
+  if (!hasTrait(property, 'isAssertion')) return undefined;
   try {
-    if (hasScope(property, 'everyState')) property.holds(watched(after, here));
-    else if (hasScope(property, 'everyStep') && before !== undefined) {
-      property.holds(watched(before, there), watched(after, here));
-    } else return undefined;
+    if (!hasTrait(property, 'readsStep')) property.holds(watched(after, here));
+    else if (before === undefined) return undefined;
+    else property.holds(watched(before, there), watched(after, here));
   } catch {
     return undefined;
   }
@@ -73,9 +73,9 @@ export function dataReadAtEnd(trace: Trace, name: string): readonly DataRead[] {
       system,
       name,
       // Only the last state is wanted, without a search from it.
-      hasScope(property, 'goal') ? { ...property, kind: 'reachable' } : property,
+      hasTrait(property, 'needsGoalSearch') ? { ...property, kind: 'reachable' } : property,
       judges,
-    )(path.slice(hasScope(property, 'everyStep') ? -2 : -1));
+    )(path.slice(hasTrait(property, 'readsStep') ? -2 : -1));
     const questions = stateSlots.queries.slice(known).flatMap(({ asked }) => [...asked.values()]);
     const reads = questions.flatMap(({ slot, subject }): DataRead[] => {
       const of = subject?.kind === 'context' ? stateSlots.chartAt(slot)?.declaration.id : undefined;

@@ -1,6 +1,6 @@
 import { Successors } from '../../engine/explore/transition-system.ts';
 import { modelOf, type Model, type ModelChoices } from '../../protocol/model.ts';
-import { hasScope } from '../../protocol/property-scopes.ts';
+import { hasTrait } from '../../protocol/property-scopes.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
 import type { FaultCounts } from '../../protocol/view.ts';
 import { stateText } from '../../engine/statechart/chart.ts';
@@ -144,7 +144,7 @@ function failed(
 /** Finds the properties that a state violates, whatever path leads to it. */
 function judgeOf(run: SearchRun, { properties }: Model): (slots: Int32Array) => readonly string[] {
   const tests = Object.entries(properties)
-    .filter(([, property]) => hasScope(property, 'everyState', 'deadlocks'))
+    .filter(([, property]) => hasTrait(property, 'isViolatedByState'))
     .map(([name, property]) => [name, testPathEnd(run.system, name, property, judges)] as const);
   return (slots) => tests.filter(([, shows]) => shows([slots])).map(([name]) => name);
 }

@@ -1,6 +1,6 @@
 import { Successors, sameSlots } from '../../engine/explore/transition-system.ts';
 import type { Model } from '../../protocol/model.ts';
-import { hasScope, showsWitness } from '../../protocol/property-scopes.ts';
+import { hasTrait, showsWitness } from '../../protocol/property-scopes.ts';
 import { isLiveness, type Property } from '../../protocol/property.ts';
 import type { ProcessId } from '../../protocol/role.ts';
 import type { View } from '../../protocol/view.ts';
@@ -233,6 +233,6 @@ export class ModelStepper {
     if (showsWitness(property.kind)) return shows;
     const [before, here] = [path.at(-2), path.at(-1) as Int32Array];
     const isStill = before === undefined || sameSlots(before, here);
-    return hasScope(property, 'everyStep') && isStill ? 'no step' : !shows;
+    return hasTrait(property, 'readsStep') && isStill ? 'no step' : !shows;
   }
 }
