@@ -7,11 +7,17 @@ import { repositoryRoot } from '../support/read-tree.ts';
 import { codeBlocksIn } from './code-blocks.ts';
 import { readPage } from './page-files.ts';
 
-const folders = ['docs', 'docs/guide', 'docs/learn', 'docs/how-it-works', 'docs/adr'];
+const folders = [
+  'docs',
+  'docs/guide',
+  'docs/reference',
+  'docs/learn',
+  'docs/how-it-works',
+  'docs/adr',
+];
 const paths = [
   'README.md',
   'docs/protocols/index.md',
-  'docs/reference/index.md',
   ...folders.flatMap((folder) =>
     readdirSync(join(repositoryRoot, folder))
       .filter((name) => name.endsWith('.md'))
