@@ -1,5 +1,6 @@
 import { FaultlineError } from '../../errors.ts';
 import type { Pausable } from '../explore/pausable.ts';
+import { mayDefineWriter, mayWriteOutside } from '../statechart/side-effects.ts';
 import type { Asked, Counting, Examine, SlotQuestion } from '../system/decision-tree.ts';
 import { getOrMake } from '../system/merging.ts';
 import type { KeyOrder } from '../system/property-values.ts';
@@ -10,7 +11,6 @@ import { OtherVariables } from './encoding.ts';
 import type { SymbolicMove } from './move.ts';
 import { Quotient, type Reading, type Sum } from './quotient.ts';
 import type { Relation } from './relation.ts';
-import { mayDefineWriter, mayWriteOutside } from './side-effects.ts';
 import type { Universe } from './universe.ts';
 import type { Variable } from './variables.ts';
 

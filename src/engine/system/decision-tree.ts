@@ -1,5 +1,6 @@
 import type { Questions, SlotReading, ValueParts } from '../explore/test-table.ts';
 import { absent, PairMap } from '../explore/pair-map.ts';
+import { parseFunction } from '../statechart/function-source.ts';
 import type { KeyOrder } from './property-values.ts';
 import type { Layout } from './slot-tables.ts';
 
@@ -52,7 +53,20 @@ export type Examine = (
   slots: readonly Int32Array[],
   ask: (asked: Asked) => void,
   count?: (counting: Counting) => number | undefined,
+  tally?: Tally,
 ) => boolean | number;
+
+/** Runs an author's test on processes, for a predicate that learns nothing from it but how many pass. */
+export interface Tally {
+  /**
+   * @param code - The author's test. It must be pure: what another does with its answers can change the result.
+   * @param passes - Tests the process at an index, from 0 to `processCount - 1`.
+   * @returns The number of processes that pass.
+   */
+  count(code: unknown, processCount: number, passes: (index: number) => boolean): number;
+  /** Says that the result has to be checked for each combination of answers, as if there were no tests. */
+  giveUp(): void;
+}
 
 /** A call of `view.count`, which a search can answer as one question. If it gives no answer, each process is tested. */
 export interface Counting {
@@ -74,6 +88,9 @@ export interface Counting {
  * state with the same answers gets the same result from integer tables. A predicate that memoizes may ask other questions
  * next time. Then its path begins with the questions that the tree already has.
  *
+ * A pure test of one process, as in `view.count` or `every`, has a tree of its own for each process. The path around it
+ * goes on by the number of processes that pass, so their answers aren't combined.
+ *
  * Cost: two table reads per question; one run of the predicate for each new combination of answers.
  */
 export class DecisionTree implements Questions {
@@ -94,7 +111,11 @@ export class DecisionTree implements Questions {
   #root = isUnknown;
   /** The questions of all nodes: twice the number, and 1 more for the state after a step. */
   readonly #asked = new Set<number>();
+  /** For each node, its question. For one that counts processes, the complement of its index in `#sums`. */
   readonly #nodeQuestion: number[] = [];
+  readonly #sums: Sum[] = [];
+  /** Whether tests of processes get trees of their own. */
+  #separatesTests = true;
   readonly #nodeSide: (0 | 1)[] = [];
   /** For each of the first `nodesMax` nodes, the target of each answer below `answersMax`. */
   readonly #nodeNext: number[][] = [];
@@ -123,29 +144,68 @@ export class DecisionTree implements Questions {
   #walk(before: Int32Array, beforeOffset: number, after: Int32Array, afterOffset: number): number {
     const layout = this.#layout();
     if (layout.slotCount !== this.#slotCount) this.#forget(layout.slotCount);
+    const result = this.#descend(this.#root, layout, before, beforeOffset, after, afterOffset);
+    return result === isUnknown ? this.#learn(before, beforeOffset, after, afterOffset) : result;
+  }
+
+  /** The result below a node, or `isUnknown`. */
+  // eslint-disable-next-line max-params -- This runs for each state, and must not allocate.
+  #descend(
+    from: number,
+    layout: Layout,
+    before: Int32Array,
+    beforeOffset: number,
+    after: Int32Array,
+    afterOffset: number,
+  ): number {
     const { wordOf, shiftOf, maskOf } = layout;
-    let node = this.#root;
+    let node = from;
     while (node >= 0) {
       const question = this.#nodeQuestion[node]!;
-      const slot = this.#slotOf[question]!;
-      const word =
-        this.#nodeSide[node] === 0
-          ? before[beforeOffset + wordOf[slot]!]!
-          : after[afterOffset + wordOf[slot]!]!;
-      const value = (word >>> shiftOf[slot]!) & maskOf[slot]!;
-      const answers = this.#answers[question]!;
-      const parts = this.#parts[question];
-      const part = parts === undefined ? value : parts.table[value]!;
-      const known = part < answers.length ? answers[part]! : -1;
-      const answer = known >= 0 ? known : this.#answer(question, value);
-      if (node < nodesMax && answer < answersMax) {
-        const next = this.#nodeNext[node]!;
-        node = answer < next.length ? next[answer]! : isUnknown;
+      let answer = 0;
+      if (question < 0) {
+        for (const root of this.#sums[~question]!.roots) {
+          const result = this.#descend(root, layout, before, beforeOffset, after, afterOffset);
+          if (result === isUnknown) return isUnknown;
+          answer += Number(result === isTrue);
+        }
       } else {
-        node = this.#edges.get(node, answer);
+        const slot = this.#slotOf[question]!;
+        const word =
+          this.#nodeSide[node] === 0
+            ? before[beforeOffset + wordOf[slot]!]!
+            : after[afterOffset + wordOf[slot]!]!;
+        answer = this.#knownAnswer(question, (word >>> shiftOf[slot]!) & maskOf[slot]!);
       }
+      node = this.#target(node, answer);
     }
-    return node === isUnknown ? this.#learn(before, beforeOffset, after, afterOffset) : node;
+    return node;
+  }
+
+  /** Like {@link #answer}, and small enough to be inlined. */
+  #knownAnswer(question: number, value: number): number {
+    const answers = this.#answers[question]!;
+    const parts = this.#parts[question];
+    const part = parts === undefined ? value : parts.table[value]!;
+    const known = part < answers.length ? answers[part]! : -1;
+    return known >= 0 ? known : this.#answer(question, value);
+  }
+
+  /** What comes after a node for an answer. */
+  #target(node: number, answer: number): number {
+    if (node >= nodesMax || answer >= answersMax) return this.#edges.get(node, answer);
+    const next = this.#nodeNext[node]!;
+    return answer < next.length ? next[answer]! : isUnknown;
+  }
+
+  #setTarget(node: number, answer: number, target: number): void {
+    if (node >= nodesMax || answer >= answersMax) {
+      this.#edges.set(node, answer, target);
+      return;
+    }
+    const next = this.#nodeNext[node]!;
+    while (next.length <= answer) next.push(isUnknown);
+    next[answer] = target;
   }
 
   /** Clears the paths after slots were added, because questions about all slots now cover more. */
@@ -153,6 +213,7 @@ export class DecisionTree implements Questions {
     this.#slotCount = slotCount;
     this.#root = isUnknown;
     this.#nodeQuestion.length = 0;
+    this.#sums.length = 0;
     this.#nodeSide.length = 0;
     this.#nodeNext.length = 0;
     this.#edges.clear();
@@ -188,13 +249,21 @@ export class DecisionTree implements Questions {
     const states = [new Int32Array(layout.slotCount), new Int32Array(layout.slotCount)] as const;
     layout.unpack(before, beforeOffset, states[0]);
     layout.unpack(after, afterOffset, states[1]);
-    const path: PathStep[] = [];
-    const result = this.#examine(states, ({ key, side, question }) => {
-      path.push({ side, question: this.#numberOf(key, question) });
-    });
-    const node = typeof result === 'number' ? firstNumber - result : result ? isTrue : isFalse;
-    this.#keep(path, node, states);
-    return node;
+    const run = new RecordedRun();
+    const ask = ({ key, side, question }: Asked) => {
+      run.path.push({ side, question: this.#numberOf(key, question) });
+    };
+    const result = this.#examine(states, ask, undefined, this.#separatesTests ? run : undefined);
+    const end = typeof result === 'number' ? firstNumber - result : result ? isTrue : isFalse;
+    const keep = (path: Path) => this.#keep(this.#root, { path, end }, states, new Set());
+    let root = run.hasGivenUp ? undefined : keep(run.path);
+    if (root === undefined) {
+      this.#separatesTests = false;
+      this.#forget(layout.slotCount);
+      root = keep(questionsOn(run.path))!;
+    }
+    this.#root = root;
+    return end;
   }
 
   /** The number of a question, which is added if it is new. */
@@ -229,41 +298,136 @@ export class DecisionTree implements Questions {
     return number;
   }
 
-  #keep(path: readonly PathStep[], result: number, states: readonly Int32Array[]): void {
-    let setTarget = (next: number): void => void (this.#root = next);
-    let node = this.#root;
-    const passed = new Set<number>();
-    /** Returns what comes after a node for these states. */
-    const follow = (from: number): number => {
-      const question = this.#nodeQuestion[from]!;
-      const side = this.#nodeSide[from]!;
-      const answer = this.#answer(question, states[side]![this.#slotOf[question]!]!);
-      passed.add(2 * question + side);
-      if (from < nodesMax && answer < answersMax) {
-        const next = this.#nodeNext[from] as number[];
-        while (next.length <= answer) next.push(isUnknown);
-        setTarget = (to) => void (next[answer] = to);
-        return next[answer] as number;
-      }
-      setTarget = (to) => this.#edges.set(from, answer, to);
-      return this.#edges.get(from, answer);
+  /**
+   * Adds a run to a tree.
+   *
+   * @param passed - The questions that are answered on the way to the tree. It gets those of the run.
+   * @returns The root of the tree. Undefined if the run tests processes elsewhere than earlier runs with the same answers.
+   */
+  #keep(
+    root: number,
+    { path, end }: Branch,
+    states: readonly Int32Array[],
+    passed: Set<number>,
+  ): number | undefined {
+    let [first, node, last, answer] = [root, root, -1, 0];
+    const link = (target: number): number => {
+      if (last < 0) first = target;
+      else this.#setTarget(last, answer, target);
+      return target;
     };
-    while (node >= 0) node = follow(node);
-    for (const { question, side } of path) {
-      if (passed.has(2 * question + side)) continue;
-      node = this.#nodeQuestion.push(question) - 1;
-      this.#nodeSide.push(side);
-      this.#asked.add(2 * question + side);
-      if (node < nodesMax) this.#nodeNext.push([]);
-      setTarget(node);
-      follow(node);
+    const follow = (given: number): void => {
+      [last, answer] = [node, given];
+      node = this.#target(node, given);
+    };
+    const followQuestion = (): void => {
+      const [question, side] = [this.#nodeQuestion[node]!, this.#nodeSide[node]!];
+      passed.add(2 * question + side);
+      follow(this.#answer(question, states[side]![this.#slotOf[question]!]!));
+    };
+    // Without tests, the questions may come in any order.
+    while (node >= 0 && this.#sums.length === 0) followQuestion();
+    for (const step of path) {
+      if ('question' in step && passed.has(2 * step.question + step.side)) continue;
+      if (node === isUnknown) node = link(this.#addNode(step));
+      if (!this.#isNodeOf(node, step)) return undefined;
+      if ('question' in step) followQuestion();
+      else {
+        const { roots } = this.#sums[~this.#nodeQuestion[node]!]!;
+        for (const [index, test] of step.tests.entries()) {
+          const kept = this.#keep(roots[index]!, test, states, new Set(passed));
+          if (kept === undefined) return undefined;
+          roots[index] = kept;
+        }
+        follow(step.tests.filter((test) => test.end === isTrue).length);
+      }
     }
-    setTarget(result);
+    if (node !== isUnknown && node !== end) return undefined;
+    link(end);
+    return first;
+  }
+
+  #addNode(step: Path[number]): number {
+    if ('question' in step) {
+      this.#nodeQuestion.push(step.question);
+      this.#asked.add(2 * step.question + step.side);
+    } else {
+      const sum = { code: step.code, roots: step.tests.map(() => isUnknown) };
+      this.#nodeQuestion.push(~(this.#sums.push(sum) - 1));
+    }
+    const node = this.#nodeSide.push('side' in step ? step.side : 0) - 1;
+    if (node < nodesMax) this.#nodeNext.push([]);
+    return node;
+  }
+
+  #isNodeOf(node: number, step: Path[number]): boolean {
+    if (node < 0) return false;
+    const question = this.#nodeQuestion[node]!;
+    if ('question' in step) return question === step.question && this.#nodeSide[node] === step.side;
+    const sum = question < 0 ? this.#sums[~question] : undefined;
+    return sum?.code === step.code && sum.roots.length === step.tests.length;
   }
 }
 
+/** A node that counts the processes that pass a test. */
+interface Sum {
+  /** The same object for all closures of one function. */
+  readonly code: object;
+  /** For each process, the root of the test's tree. */
+  readonly roots: number[];
+}
+
 /** The number of a question that a predicate has asked, and the state that it was about. */
-interface PathStep {
+interface PathQuestion {
   readonly question: number;
   readonly side: 0 | 1;
+}
+
+/** The questions of a run and its tests of processes, in order. */
+type Path = readonly (
+  PathQuestion | { readonly code: object; readonly tests: readonly Branch[] }
+)[];
+
+/** A run of a predicate or of a test, and its result. */
+interface Branch {
+  readonly path: Path;
+  readonly end: number;
+}
+
+function questionsOn(path: Path): readonly PathQuestion[] {
+  return path.flatMap((step) =>
+    'question' in step ? step : step.tests.flatMap((test) => questionsOn(test.path)),
+  );
+}
+
+/** Collects the path of one run. */
+class RecordedRun implements Tally {
+  /** That of the test that is running, if there is one. */
+  path: Path[number][] = [];
+  hasGivenUp = false;
+
+  count(code: unknown, processCount: number, passes: (index: number) => boolean): number {
+    const outer = this.path;
+    const tests: Branch[] = [];
+    outer.push({ code: parseFunction(code)!, tests });
+    let count = 0;
+    for (let index = 0; index < processCount; index += 1) {
+      const test = { path: [], end: isUnknown };
+      tests.push(test);
+      this.path = test.path;
+      try {
+        test.end = passes(index) ? isTrue : isFalse;
+      } finally {
+        this.path = outer;
+        // The predicate may catch the error.
+        if (test.end === isUnknown) this.giveUp();
+      }
+      count += Number(test.end === isTrue);
+    }
+    return count;
+  }
+
+  giveUp(): void {
+    this.hasGivenUp = true;
+  }
 }

@@ -145,7 +145,7 @@ class AskedProperty implements Query {
   }
 
   /** @throws FaultlineError `FL302` if the result depends on anything else than the data of the states. */
-  readonly examine: Examine = (states, ask, count) => {
+  readonly examine: Examine = (states, ask, count, tally) => {
     const { propertyValues } = this.#stateSlots;
     const report: Seen['ask'] = (asked) => {
       this.asked.set(asked.key, asked.question);
@@ -153,12 +153,15 @@ class AskedProperty implements Query {
     };
     propertyValues.hasOrder = false;
     if (this.#withEntries.size > 0) this.#withEntries.clear();
-    const result = this.#result(states, 'written', report, count);
+    const result = this.#result(states, 'written', { ask: report, count, tally });
     const answered = { states, result };
     this.#count += 1;
     const isOften = this.#count <= againFirst || this.#count % againEvery === 0;
-    if (propertyValues.hasOrder) this.#noteListed(answered, isOften);
-    else if (isOften) this.#requireSame(answered, ['written']);
+    const { hasOrder } = propertyValues;
+    const seesOrder = hasOrder && this.#noteListed(answered, isOften);
+    if (!hasOrder && isOften) this.#requireSame(answered, ['written']);
+    // Another order may change the result of a test here, and that of the property only in another state.
+    if (seesOrder || this.#withEntries.size > 0) tally?.giveUp();
     const final = this.#withEntries.size > 0 ? this.#withEntryOrder(answered, report) : result;
     if (!isOften) return final;
     this.#requireSame(this.#answered[this.#count % this.#answered.length], ['written']);
@@ -166,8 +169,8 @@ class AskedProperty implements Query {
     return final;
   };
 
-  /** Finds out whose order the property sees. If it sees any, its states are kept for {@link compareOrders}. */
-  #noteListed(answered: Answered, isOften: boolean): void {
+  /** Finds out whose order the property sees. If it sees any, returns true, and keeps its states for {@link compareOrders}. */
+  #noteListed(answered: Answered, isOften: boolean): boolean {
     const orders = this.#orders;
     let order = new Reordering({ isEager: orders.isEager });
     if (this.#resultIfAny(answered.states, order) !== answered.result) {
@@ -177,11 +180,12 @@ class AskedProperty implements Query {
       order = new Reordering({ isEager: true });
       if (this.#result(answered.states, order) !== answered.result) throw this.#remembers();
     }
-    if (order.listed.size === 0) return;
+    if (order.listed.size === 0) return false;
     orders.add(answered.states, order.listed);
     // This only reports a mistake early, also in a walk.
     if (isOften && orders.listsKeys)
       this.#requireSame(answered, ['keys ascending', 'keys descending']);
+    return true;
   }
 
   /** The result of a property that has read Sets or Maps. Notes if their order makes a difference. */
@@ -193,7 +197,7 @@ class AskedProperty implements Query {
     const isAlike = ascending !== undefined && ascending === descending;
     const separate = new Reordering({ base: 'entries ascending', isSeparate: true, isEager: true });
     if (isAlike && this.#resultIfAny(states, separate) === result) {
-      return this.#result(states, 'entries ascending', report);
+      return this.#result(states, 'entries ascending', { ask: report });
     }
     for (const slot of this.#withEntries) this.#readInOrder.add(slot);
     return result;
@@ -254,8 +258,7 @@ class AskedProperty implements Query {
   #result(
     states: readonly Int32Array[],
     order: KeyOrder,
-    ask?: Seen['ask'],
-    count?: Seen['count'],
+    { ask, count, tally }: Partial<Pick<Seen, 'ask' | 'count' | 'tally'>> = {},
   ): boolean | number {
     const stateSlots = this.#stateSlots;
     // A memoized selector may keep a view, and read it while the property is asked about another state.
@@ -277,6 +280,7 @@ class AskedProperty implements Query {
         onEntries: this.#noteEntries,
         readsOnce: true,
         count: count && ((counting) => (isCurrent ? count(counting) : undefined)),
+        tally,
       });
     };
     const result = guarded(this.name, () => this.#call(view));

@@ -4,10 +4,11 @@ import type { Model } from '../../protocol/model.ts';
 import type { Envelope } from '../../protocol/role.ts';
 import type { FaultCounts, MonitorView, ProcessView, View } from '../../protocol/view.ts';
 import { jsonData } from '../../protocol/plain-data.ts';
+import { isProvedPure } from '../statechart/side-effects.ts';
 import { partitionText } from './action.ts';
 import { aheadOf } from './clock.ts';
 import type { ValueParts } from '../explore/test-table.ts';
-import type { Asked, Counting, QuestionSubject } from './decision-tree.ts';
+import type { Asked, Counting, QuestionSubject, Tally } from './decision-tree.ts';
 import { timerTest } from './declared-names.ts';
 import { getOrMake } from './merging.ts';
 import type { MonitorTable } from './monitor-table.ts';
@@ -35,6 +36,8 @@ export interface Seen {
   readsOnce?: boolean;
   /** May answer a call of `view.count`. */
   readonly count?: ((counting: Counting) => number | undefined) | undefined;
+  /** Runs the tests that `view.count`, `every`, `some` and `filter` apply to processes. */
+  readonly tally?: Tally | undefined;
 }
 
 /**
@@ -55,10 +58,15 @@ export function viewOf(seen: Seen): View {
   return Object.freeze<View>({
     parameters: model.parameters,
     get processes() {
-      return (processes ??= Object.freeze(model.processes.map((_, slot) => processAt(slot))));
+      return (processes ??= Object.freeze(
+        tallying(
+          seen,
+          model.processes.map((_, slot) => processAt(slot)),
+        ),
+      ));
     },
     process: (id: string) => processAt(indexOf('process', model.processes, id)) as never,
-    all: (role: string) => slotsOfRole(model, role).map(processAt) as never,
+    all: (role: string) => tallying(seen, slotsOfRole(model, role).map(processAt)) as never,
     count: (role: string, test) => {
       const slots = slotsOfRole(model, role);
       const passes = (slot: number, order = seen.order) => {
@@ -72,6 +80,9 @@ export function viewOf(seen: Seen): View {
           seen.readsOnce = readsOnce;
         }
       };
+      if (seen.tally !== undefined && isProvedPure(test)) {
+        return seen.tally.count(test, slots.length, (index) => passes(slots[index]!));
+      }
       const answer = seen.count?.({ side: seen.side, slots, test, passes });
       return answer ?? slots.filter((slot) => passes(slot)).length;
     },
@@ -88,6 +99,36 @@ export function viewOf(seen: Seen): View {
     get faults() {
       return countedFaults(seen.stateSlots.model, faultsOf(seen));
     },
+  });
+}
+
+type ProcessTest = (process: ProcessView, index: number, all: ProcessView[]) => unknown;
+
+/** Gives a list of processes its own `every`, `some` and `filter`, which let the tally run each pure test. */
+function tallying(seen: Seen, processes: ProcessView[]): ProcessView[] {
+  const { tally } = seen;
+  if (tally === undefined) return processes;
+  const method = (name: 'every' | 'some' | 'filter') => ({
+    value(this: ProcessView[], test: ProcessTest, owner?: unknown) {
+      const tallied: ProcessTest = (...given) => {
+        const { readsOnce = false } = seen;
+        // The answers of a test don't count outside it.
+        seen.readsOnce = false;
+        try {
+          return tally.count(test, 1, () => Boolean(test.apply(owner, given))) === 1;
+        } finally {
+          seen.readsOnce = readsOnce;
+        }
+      };
+      const passes = isProvedPure(test) ? tallied : test;
+      if (name !== 'filter') return Array.prototype[name].call(this, passes, owner);
+      return tallying(seen, Array.prototype.filter.call(this, passes, owner) as ProcessView[]);
+    },
+  });
+  return Object.defineProperties(processes, {
+    every: method('every'),
+    some: method('some'),
+    filter: method('filter'),
   });
 }
 

@@ -1,0 +1,121 @@
+import { hasCode } from './environment.ts';
+import {
+  dottedName,
+  isCallOf,
+  keyOf,
+  parseFunction,
+  parseSource,
+  refersTo,
+  unwrap,
+  type ParsedFunction,
+  type SyntaxNode,
+} from './function-source.ts';
+
+/** The methods of arrays, Sets and Maps that change them, and the functions of `Object` and `Reflect` that change an argument. */
+const mutators =
+  'push pop shift unshift splice sort reverse fill copyWithin add set delete clear next assign defineProperty deleteProperty'.split(
+    ' ',
+  );
+
+/** Whether the code of a function may change something outside it. It doesn't follow calls. */
+export function mayWriteOutside(code: unknown): boolean {
+  return writesOutside(parseFunction(code));
+}
+
+/** Whether a function defines another one that may change something outside itself, such as a variable of the first. */
+export function mayDefineWriter(code: unknown): boolean {
+  const parsed = parseFunction(code);
+  // A bound function hides its code. Its tests are still read one by one.
+  if (parsed === undefined) return false;
+  return parsed.nodes.some(
+    (node) =>
+      node !== parsed.root && 'params' in node && writesOutside(parseSource(parsed.textOf(node))),
+  );
+}
+
+/** Whether a declaration has code that catches errors or writes with `Reflect`, which hides a write to frozen data. */
+export function hidesWrites(declared: unknown): boolean {
+  return hasCode(declared, hidingWords, isHiding);
+}
+
+/** Like {@link hidesWrites}, for the code of a module. True if it has such a word and can't be parsed. */
+export function moduleHidesWrites(code: string): boolean {
+  if (!hidingWords.some((word) => code.includes(word))) return false;
+  return parseSource(`async () => {${code}\n}`)?.nodes.some(isHiding) ?? true;
+}
+
+const hidingWords = ['catch', 'finally', 'Reflect'];
+
+function isHiding(node: SyntaxNode): boolean {
+  return node.type === 'TryStatement' || refersTo(node, 'Reflect');
+}
+
+/**
+ * Proves that a function does nothing but return a value: it writes only to its own variables, and calls only
+ * functions of JavaScript and of views that change nothing.
+ *
+ * @returns False unless this is certain. A function that calls a helper may well be pure.
+ */
+export function isProvedPure(code: unknown): boolean {
+  const parsed = parseFunction(code);
+  if (parsed === undefined) return false;
+  if (!proved.has(parsed))
+    proved.set(parsed, !writesOutside(parsed) && !parsed.nodes.some(mayCallHelper));
+  return proved.get(parsed)!;
+}
+
+const proved = new WeakMap<ParsedFunction, boolean>();
+
+/** The methods that change nothing, and call nothing that they are given. */
+const readers = new Set(
+  'at concat endsWith get has includes indexOf join lastIndexOf slice startsWith all hasTag inFlight matches monitor process reaches ticksUntil'.split(
+    ' ',
+  ),
+);
+
+/** The methods that change nothing, but call an argument. */
+const iterators = new Set(
+  'count every filter find findIndex findLast flatMap map reduce some'.split(' '),
+);
+
+const pureGlobals =
+  /^(?:Boolean|Number|String|Array\.isArray|Math\.(?!random)\w+|Object\.(?:entries|hasOwn|is|keys|values))$/;
+
+function mayCallHelper(node: SyntaxNode): boolean {
+  if (node.type === 'NewExpression' || node.type === 'TaggedTemplateExpression') return true;
+  if (node.type !== 'CallExpression' || pureGlobals.test(dottedName(node.callee) ?? ''))
+    return false;
+  const method = keyOf(node.callee) ?? '';
+  if (!iterators.has(method)) return !readers.has(method);
+  return node.arguments[method === 'count' ? 1 : 0]?.type !== 'ArrowFunctionExpression';
+}
+
+const known = new WeakMap<ParsedFunction, boolean>();
+
+function writesOutside(parsed: ParsedFunction | undefined): boolean {
+  if (parsed === undefined) return true;
+  const isOwn = (target: SyntaxNode) => target.type === 'Identifier' && !parsed.isFree(target);
+  const writes = (node: SyntaxNode): boolean => {
+    switch (node.type) {
+      case 'AssignmentExpression':
+        return !isOwn(node.left);
+      case 'UpdateExpression':
+        return !isOwn(node.argument);
+      case 'ForInStatement':
+      case 'ForOfStatement':
+        return node.left.type !== 'VariableDeclaration' && !isOwn(node.left);
+      case 'UnaryExpression':
+        return node.operator === 'delete';
+      default:
+        return isCallOf(node, ...mutators) && !isOnNewValue(node.callee);
+    }
+  };
+  if (!known.has(parsed)) known.set(parsed, parsed.nodes.some(writes));
+  return known.get(parsed)!;
+}
+
+/** Whether a method is called on a list that is made for it, as in `[...items].sort()`. */
+function isOnNewValue(callee: SyntaxNode): boolean {
+  const method = unwrap(callee);
+  return method.type === 'MemberExpression' && method.object.type === 'ArrayExpression';
+}
