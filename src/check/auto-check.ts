@@ -134,7 +134,8 @@ class AutoCheck {
     this.#limit = { work: settings.workMax ?? Infinity, ending: 'statesMax' };
     this.#inference = newInference(model.processes.length);
     this.#decisions = new Decisions(model);
-    this.#steps = new SharedSteps(model.processes);
+    // With one process, the plain search has hardly any rivals, and its own table has each step.
+    this.#steps = new SharedSteps(model.processes, model.processes.length > 1 ? undefined : 0);
     try {
       this.#enter('plain');
     } catch (error) {
@@ -231,9 +232,11 @@ class AutoCheck {
     const roles = protocol.rolesFor(parameters);
     // To find ignored messages, a search must visit every state with all of its messages.
     const mayReduce = this.#options.ignored !== 'error';
+    const hasMessages =
+      processes.length > 1 || this.explicit?.run.system.stateSlots.messageTable.isEmpty !== true;
     const suits = {
       symbolic: processes.length > 1,
-      reduced: mayReduce && needsAllMessages(this.#model) === undefined,
+      reduced: mayReduce && hasMessages && needsAllMessages(this.#model) === undefined,
       symmetric:
         mayReduce && processes.some(({ role, index }) => index > 0 && roles[role]!.symmetric),
     };

@@ -27,6 +27,7 @@ export class ExactTexts implements Texts {
 
   readonly classes: Texts['classes'];
   readonly sortsKeys: boolean;
+  areChecked = false;
 
   /** For the parameters, see {@link Texts}. */
   constructor(classes?: Texts['classes'], sortsKeys = false) {
@@ -37,8 +38,11 @@ export class ExactTexts implements Texts {
   /**
    * The texts of several values, taken together: an object that occurs in two of them counts as
    * shared.
+   *
+   * @param areChecked - See {@link Texts.areChecked}.
    */
-  ofAll(values: readonly Named[]): BothTexts {
+  ofAll(values: readonly Named[], areChecked = false): BothTexts {
+    this.areChecked = areChecked;
     const objects: object[] = [];
     let exact = '';
     let canonical = '';

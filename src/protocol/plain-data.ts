@@ -55,6 +55,8 @@ export interface Texts {
   readonly sortsKeys?: boolean;
   /** Whether only values are allowed that JSON returns unchanged. */
   readonly isJson?: boolean;
+  /** Whether all values are known to be frozen arrays, records and simple values. Checking that takes half of the time. */
+  readonly areChecked?: boolean;
   /** Collects the classes of objects that are no data. Undefined if these are refused. */
   readonly classes?: Pick<Set<string>, 'add'> | undefined;
   /**
@@ -213,8 +215,9 @@ function exactText(value: unknown, cursor: Cursor): string {
   if (typeof value !== 'object' || value === null) {
     return (cursor.canonical = simpleText(value, cursor));
   }
-  if (isCollection(value)) return collectionText(value, cursor);
   const { path, inside, objects, texts } = cursor;
+  const isChecked = texts.areChecked === true;
+  if (!isChecked && isCollection(value)) return collectionText(value, cursor);
   const isWhole = inside.length === 0;
   const known = isWhole ? undefined : texts.known.get(value);
   if (known !== undefined) {
@@ -222,11 +225,19 @@ function exactText(value: unknown, cursor: Cursor): string {
     cursor.canonical = known.canonical;
     return known.exact;
   }
-  if (texts.classes !== undefined && isInstance(value)) return instanceText(value, cursor);
-  const keys = Array.isArray(value) ? undefined : keysOf(value, cursor);
-  const count = keys === undefined ? lengthOf(value as readonly unknown[], cursor) : keys.length;
-  requireOutside(value, cursor);
-  Object.freeze(value);
+  if (!isChecked && texts.classes !== undefined && isInstance(value))
+    return instanceText(value, cursor);
+  const list = value as readonly unknown[];
+  const keys = Array.isArray(value)
+    ? undefined
+    : isChecked
+      ? Object.keys(value)
+      : keysOf(value, cursor);
+  const count = keys?.length ?? (isChecked ? list.length : lengthOf(list, cursor));
+  if (!isChecked) {
+    requireOutside(value, cursor);
+    Object.freeze(value);
+  }
   inside.push(value);
   const first = objects.push(value) - 1;
   const parts: string[] = [];
@@ -365,11 +376,22 @@ function replacementFor(value: unknown): string | undefined {
 
 /** The texts of a record's parts, in the order of their keys. */
 function sortedBy(keys: readonly string[], parts: readonly string[]): readonly string[] {
-  if (keys.every((key, place) => place === 0 || (keys[place - 1] as string) < key)) return parts;
-  const places = keys.map((_, place) => place);
-  places.sort((one, other) => ((keys[one] as string) < (keys[other] as string) ? -1 : 1));
-  return places.map((place) => parts[place] as string);
+  if (keys.length > rankedKeysMax) {
+    const places = keys.map((_, place) => place);
+    places.sort((one, other) => (keys[one]! < keys[other]! ? -1 : 1));
+    return places.map((place) => parts[place]!);
+  }
+  const sorted = parts.slice();
+  for (let place = 0; place < keys.length; place += 1) {
+    let rank = 0;
+    for (let other = 0; other < keys.length; other += 1) if (keys[other]! < keys[place]!) rank += 1;
+    sorted[rank] = parts[place]!;
+  }
+  return sorted;
 }
+
+/** Up to this number of keys, counting the smaller ones is faster than `sort`. */
+const rankedKeysMax = 4;
 
 /** The length of a plain array. Refuses holes and other keys. */
 function lengthOf(array: readonly unknown[], cursor: Cursor): number {

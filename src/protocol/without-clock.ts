@@ -21,7 +21,9 @@ export function withoutClock<Value>(run: () => Value, stopped?: Set<string>): Ou
   const outerDraws = draws;
   draws = 0;
   depth += 1;
-  const isWrapped = Math.random === taken?.random && Date === taken.Date;
+  const { random } = Math;
+  const isWrapped =
+    (random === taken?.random && Date === taken.Date) || (depth > 1 && random === refuseRandom);
   const restore = isWrapped ? undefined : replaceClocks();
   try {
     return { value: run(), failure: undefined, used: firstUse };
@@ -34,6 +36,13 @@ export function withoutClock<Value>(run: () => Value, stopped?: Set<string>): Ou
     firstUse = outerFirstUse;
     stoppedNow = outerStopped;
   }
+}
+
+/** Runs a function that takes many steps. Replacing the clocks for each of them would take as long as most guards. */
+export function withClocksReplaced<Value>(run: () => Value): Value {
+  const { value, failure } = withoutClock(run);
+  if (failure !== undefined) throw failure.error;
+  return value;
 }
 
 /**

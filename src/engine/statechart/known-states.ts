@@ -3,7 +3,7 @@ import { constantsNoted, sharingText } from '../../protocol/exact-texts.ts';
 import { hasHiddenKeys } from '../../protocol/plain-data.ts';
 import { isObject } from '../../protocol/records.ts';
 import { ignoresEntryOrder } from './entry-order.ts';
-import { localState, type LocalState, type Timer } from './local-state.ts';
+import { localState, textsFor, type LocalState, type Timer } from './local-state.ts';
 import { placesIn, type Places } from './xstate.ts';
 
 /** A state that a step has led to. */
@@ -71,7 +71,8 @@ export class KnownStates {
         return { key: state.key, form: state.form, snapshot, timers, answers: state.answers };
       tried += 1;
     }
-    const state = localState(this.#chart, snapshot, timers);
+    const texts = textsFor(this.#chart);
+    const state = localState(this.#chart, snapshot, timers, texts, texts.classes === undefined);
     if (tried < sameHashMax)
       this.#byHash.set(hash, { state, context: snapshot.context, sharing, other: first });
     return state;

@@ -97,6 +97,7 @@ export interface ActorTree {
  * in which parallel regions are searched for transitions. It lists all of them, not only the leaves:
  * entering a history state can leave a parent out.
  *
+ * @param isChecked - Whether the data is known to be frozen arrays, records and simple values.
  * @throws FaultlineError `FL202` when the context or the event of a timer is not plain data.
  */
 export function localState(
@@ -104,6 +105,7 @@ export function localState(
   snapshot: AnyMachineSnapshot,
   timers: readonly Timer[],
   texts = textsFor(chart),
+  isChecked = false,
 ): LocalState {
   const { active, history } = placesIn(snapshot);
   const running = sortedById(timers);
@@ -114,7 +116,7 @@ export function localState(
       `the event of timer "${id}" of chart "${chart.id}"`,
     ]),
   ];
-  const { exact, canonical } = texts.ofAll(data);
+  const { exact, canonical } = texts.ofAll(data, isChecked);
   const { entered, sorted } = placesOf(active);
   let [form, key] = [`=${ignoresEntryOrder(chart) ? sorted : entered}`, sorted];
   for (const id of Object.keys(history).sort()) {

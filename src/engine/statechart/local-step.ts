@@ -4,6 +4,7 @@ import type {
   AnyActorScope,
   AnyMachineSnapshot,
   AnyStateMachine,
+  AnyTransitionDefinition,
   EventObject,
 } from 'xstate';
 import { FaultlineError } from '../../errors.ts';
@@ -16,11 +17,10 @@ import {
   noticesAllWrites,
   readyToExplore,
 } from './chart.ts';
-import { hasCode, neverFailing, requireActors, type DeclaredEnvironment } from './environment.ts';
+import { neverFailing, requireActors, type DeclaredEnvironment } from './environment.ts';
 import { noteConstants } from '../../protocol/exact-texts.ts';
 import { deepFreeze, frozenCopy, requireJson } from '../../protocol/plain-data.ts';
 import { requireNoReplacedField } from '../../protocol/send.ts';
-import { refersTo } from './function-source.ts';
 import { KnownStates } from './known-states.ts';
 import { localState, sortedById, type LocalState, type Timer } from './local-state.ts';
 import { answerText } from './answer.ts';
@@ -41,14 +41,17 @@ import {
   type Place,
   type ProcessSelf,
 } from './sandbox.ts';
+import { hidesWrites } from './side-effects.ts';
 import { steadied } from './steady-data.ts';
 import { withTimer, type RaiseParams } from './timers.ts';
 import {
   actionTypes,
+  isOwnType,
   requireXStateInside,
+  splitTransition,
   startType,
   transitionsIn,
-  transitionUnlessIgnored,
+  type SplitTransition,
 } from './xstate.ts';
 
 /** The result of one process handling one event. */
@@ -136,13 +139,14 @@ export function stepperOf(
   const unfailing = neverFailing(machine);
   const isHiding = hidesWrites([chart.config, chart.implementations]);
   const known = new KnownStates(machine);
-  const transition = transitionUnlessIgnored(machine);
+  const transition = splitTransition(machine);
   let steps = 0;
-  const stepsOnType = new Map<string, number>();
+  const stepsOnType = new Map<string, { steps: number }>();
   const recheckFor = (type: string): Recheck | undefined => {
     steps += 1;
-    const onType = (stepsOnType.get(type) ?? 0) + 1;
-    stepsOnType.set(type, onType);
+    let counter = stepsOnType.get(type);
+    if (counter === undefined) stepsOnType.set(type, (counter = { steps: 0 }));
+    const onType = (counter.steps += 1);
     if (onType <= recheckFirst / 64 || isHiding || noticesAllWrites()) return 'on copies';
     if (steps > recheckFirst && steps % recheckEvery !== 0) return undefined;
     return onType % 16 === 0 ? 'on copies' : 'on originals';
@@ -154,9 +158,14 @@ export function stepperOf(
     const runner: Runner = { machine, self, hasAlways, isSingle, known, transition };
     const inProcess = { ...surroundings, id: process };
     const asWriter = { chart: machine, isSingle };
-    const computedOnce = (given: StepInput): LocalStep =>
-      aloneOrWithActors(machine, inProcess, given, () => stepAlone(runner, given));
-    const computed = (given: StepInput): LocalStep => allowingWrites(asWriter, given, computedOnce);
+    const computedOnce = (given: StepInput, selected?: Selected): LocalStep =>
+      aloneOrWithActors(machine, inProcess, given, () => stepAlone(runner, given, selected));
+    const computed = (given: StepInput): LocalStep => {
+      if (isSingle === true) return allowingWrites(asWriter, given, computedOnce);
+      const selected = selectedBy(runner, given);
+      const isIgnored = selected?.transitions.length === 0;
+      return isIgnored ? stillStep(given.from!) : computedOnce(given, selected);
+    };
     /** @throws FaultlineError `FL207` when the chart writes to what it reads, even if nothing says so. */
     const requireNoWrites = (given: StepInput): void => {
       const copies = new WritableCopies();
@@ -210,15 +219,6 @@ export function stepperOf(
     };
   };
   return stepperAs(chart.id);
-}
-
-/** Whether a declaration has code that catches errors or writes with `Reflect`, which hides a write to frozen data. */
-export function hidesWrites(declared: unknown): boolean {
-  return hasCode(
-    declared,
-    ['catch', 'finally', 'Reflect'],
-    (node) => node.type === 'TryStatement' || refersTo(node, 'Reflect'),
-  );
 }
 
 /** The events on which single machines change their data in place, by the configuration of the machine. */
@@ -424,7 +424,7 @@ interface Runner extends Pick<DeclaredEnvironment, 'isSingle'> {
   readonly self: ProcessSelf;
   readonly hasAlways: boolean;
   readonly known: KnownStates;
-  readonly transition: ReturnType<typeof transitionUnlessIgnored>;
+  readonly transition: SplitTransition;
 }
 
 /**
@@ -440,12 +440,53 @@ function idleStep(
   return isIdle ? stillStep(from) : restingStep(from);
 }
 
-/** Lets XState take a step with the chart alone. */
-function stepAlone(runner: Runner, given: StepInput): LocalStep {
+/** A delivery of an event, and the transitions whose guards accept it. */
+interface Selected {
+  readonly event: EventObject;
+  readonly transitions: readonly AnyTransitionDefinition[];
+}
+
+/** For each event, a copy that only guards have seen. No chart holds it, so it is as good as a new one. */
+const unusedCopies = new WeakMap<EventObject, { event: EventObject | undefined }>();
+
+/** Evaluates the guards for an event from outside, which most often reject it. Undefined if the whole step has to tell. */
+function selectedBy(
+  { machine, hasAlways, transition }: Runner,
+  given: StepInput,
+): Selected | undefined {
+  const { from, event } = given;
+  const isPlain = given.isFromOutside && given.copies === undefined && from?.actors === undefined;
+  if (!isPlain || !canSelect(hasAlways, event)) return undefined;
+  let unused = unusedCopies.get(event);
+  if (unused === undefined) unusedCopies.set(event, (unused = { event: undefined }));
+  const copy = (unused.event ??= frozenCopy(event));
+  const before = inMachine(from!.snapshot, machine);
+  try {
+    const place = { chart: machine, from, event };
+    const transitions = attempt(place, () => transition.select(before, copy));
+    if (transitions.length > 0) unused.event = undefined;
+    return { event: copy, transitions };
+  } catch (error) {
+    if (error === needsActors) return undefined;
+    throw error;
+  }
+}
+
+/** XState treats some of its own events differently, such as an error that no transition handles. */
+function canSelect(hasAlways: boolean, { type }: EventObject): boolean {
+  return !hasAlways && !isOwnType(type);
+}
+
+/**
+ * Lets XState take a step with the chart alone.
+ *
+ * @param selected - The result of {@link selectedBy}.
+ */
+function stepAlone(runner: Runner, given: StepInput, selected?: Selected): LocalStep {
   const { machine, self, hasAlways, isSingle } = runner;
   const { from, isFromOutside, copies } = given;
   // Each delivery creates new objects, which the chart cannot hold yet.
-  const sent = isFromOutside ? frozenCopy(given.event) : given.event;
+  const sent = selected?.event ?? (isFromOutside ? frozenCopy(given.event) : given.event);
   const originals = { context: from?.snapshot.context as unknown, event: sent, input: given.input };
   const { context, event, input } = copies?.read(originals) ?? originals;
   // Another copy of the chart may have made the state.
@@ -469,9 +510,10 @@ function stepAlone(runner: Runner, given: StepInput): LocalStep {
     if (before === undefined) {
       return (copies ? withContextIn(machine, copies) : machine).getInitialSnapshot(scope(), input);
     }
-    return hasAlways
-      ? machine.transition(before, event, scope())
-      : runner.transition(before, event, scope);
+    const { select, take } = runner.transition;
+    const transitions =
+      selected?.transitions ?? (canSelect(hasAlways, event) ? select(before, event) : undefined);
+    return transitions?.length === 0 ? before : take(before, event, scope(), transitions);
   }) as AnyMachineSnapshot;
   // XState returns the identical snapshot when the chart has no transition, so its key is known.
   if (from !== undefined && isFromOutside && snapshot === from.snapshot && executed.length === 0) {

@@ -217,38 +217,47 @@ export function transitionsIn(event: InspectionEvent): readonly AnyTransitionDef
   return event.type === '@xstate.microstep' ? event._transitions : [];
 }
 
+/** The two halves of `machine.transition`. */
+export interface SplitTransition {
+  /** Evaluates the guards. Without `always`, a chart ignores an event for which this finds no transition. */
+  readonly select: (
+    snapshot: AnyMachineSnapshot,
+    event: EventObject,
+  ) => readonly AnyTransitionDefinition[];
+  /** Takes the step. If transitions are given, it doesn't evaluate their guards again. */
+  readonly take: (
+    snapshot: AnyMachineSnapshot,
+    event: EventObject,
+    scope: AnyActorScope,
+    transitions?: readonly AnyTransitionDefinition[],
+  ) => AnyMachineSnapshot;
+}
+
 /**
- * Makes a function like `machine.transition`, for a machine without `always`. It ends as soon as XState finds no
- * transition for the event, which saves half of the time of such a step. Guards are evaluated once, as usual.
+ * Splits `machine.transition`, so that an ignored event costs little more than its guards.
  *
  * @param machine - A copy of the author's chart. It is changed.
  */
-export function transitionUnlessIgnored(machine: AnyStateMachine) {
+export function splitTransition(machine: AnyStateMachine): SplitTransition {
   const select = machine.getTransitionData.bind(machine);
-  let selected:
-    { readonly event: EventObject; readonly transitions: ReturnType<typeof select> } | undefined;
+  let selected: readonly AnyTransitionDefinition[] | undefined;
+  let selectedFor: EventObject | undefined;
   machine.getTransitionData = (snapshot, event) => {
-    const known = selected;
+    const known = selectedFor === event ? selected : undefined;
     selected = undefined;
-    return known !== undefined && known.event === event
-      ? known.transitions
-      : select(snapshot, event);
+    return (known as ReturnType<typeof select> | undefined) ?? select(snapshot, event);
   };
-  return (
-    snapshot: AnyMachineSnapshot,
-    event: EventObject,
-    scope: () => AnyActorScope,
-  ): AnyMachineSnapshot => {
-    // XState treats some of its own events differently, such as an error that no transition handles.
-    if (isOwnType(event.type)) return machine.transition(snapshot, event, scope());
-    const transitions = select(snapshot, event);
-    if (transitions.length === 0) return snapshot;
-    selected = { event, transitions };
-    try {
-      return machine.transition(snapshot, event, scope());
-    } finally {
-      selected = undefined;
-    }
+  return {
+    select,
+    take: (snapshot, event, scope, transitions) => {
+      selected = transitions;
+      selectedFor = event;
+      try {
+        return machine.transition(snapshot, event, scope) as AnyMachineSnapshot;
+      } finally {
+        selected = undefined;
+      }
+    },
   };
 }
 

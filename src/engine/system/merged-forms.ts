@@ -143,10 +143,12 @@ export class MergedForms {
     for (let tries = 1, before = -1; before < this.#made; tries *= 2) {
       before = this.#made;
       this.#needed = 0;
-      for (const trial of this.#trials()) {
-        this.#needed += trial.stateCount() * trial.eventCount() - 1;
+      for (const [trial, owner] of this.#trials()) {
+        const { stepCount = 1 } = trial;
+        this.#needed += stepCount * (trial.stateCount() * trial.eventCount() - 1);
         const made = this.#made;
-        if (made < limit) this.#try(trial, Math.min(tries, limit - made));
+        if (made < limit)
+          this.#try(trial, owner, Math.min(tries, Math.ceil((limit - made) / stepCount)));
         const isDue = this.#made >= pauseAt || (this.#made > made && this.#isPauseDue?.() === true);
         if (!isDue) continue;
         pauseAt = this.#made + stepsPerSlice;
@@ -157,7 +159,7 @@ export class MergedForms {
   }
 
   /** The steps of all roles and monitors that don't distinguish forms, as far as is known. */
-  *#trials(): Generator<Trial & { readonly owner: string }> {
+  *#trials(): Generator<readonly [trial: Trial, owner: string]> {
     const { merging, messageTable } = this.#stateSlots;
     const emitted = (from: ProcessTable, step: LocalStep) =>
       emittedText(this.#stateSlots, from, step);
@@ -165,14 +167,14 @@ export class MergedForms {
       const { owner } = table;
       if (!merging.merges(owner)) continue;
       for (const trial of table.trials({ messageTable, emitted })) {
-        yield { ...trial, owner };
+        yield [trial, owner];
         if (!merging.merges(owner)) break;
       }
     }
   }
 
-  #try(trial: Trial & { readonly owner: string }, tries: number): void {
-    const { owner, stateCount, eventCount, counts } = trial;
+  #try(trial: Trial, owner: string, tries: number): void {
+    const { stateCount, eventCount, stepCount = 1, counts } = trial;
     let first: string | undefined;
     let left = tries;
     for (let state = 0; state < stateCount(); state += 1) {
@@ -182,7 +184,7 @@ export class MergedForms {
         left -= 1;
         first ??= resultOf(trial, 0, 0);
         counts[state] = event + 1;
-        this.#made += 1;
+        this.#made += stepCount;
         if (resultOf(trial, state, event) === first) continue;
         this.#stateSlots.merging.separate(owner);
         this.isRefuted = true;
@@ -211,6 +213,7 @@ function emittedText(
   process: ProcessTable,
   { emissions }: LocalStep,
 ): string {
+  if (emissions.length === 0) return '';
   const from = processes.indexOf(process);
   const { id } = process.declaration;
   const texts = emissions.map(({ event }) => {

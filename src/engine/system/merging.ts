@@ -125,6 +125,8 @@ export interface Trial {
   /** The number of forms of each. They can grow. */
   readonly stateCount: () => number;
   readonly eventCount: () => number;
+  /** The number of steps that it takes from each form. Default: 1. */
+  readonly stepCount?: number;
   /** For each form of the state, the number of forms of the event that were compared. */
   readonly counts: number[];
   /** Takes the step from one form with another, and gives its result as text. */

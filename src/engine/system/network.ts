@@ -57,6 +57,11 @@ export class MessageTable {
     this.#delayMax = delayMax;
   }
 
+  /** Whether no step so far has sent a message. */
+  get isEmpty(): boolean {
+    return this.#known.size === 0;
+  }
+
   /** The message with this number. */
   message(message: number): Message {
     return this.#messages.valueOf(message);

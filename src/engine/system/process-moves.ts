@@ -1,5 +1,6 @@
 import { faultKindsOn, type FaultKindOn } from '../../protocol/faults.ts';
 import { emptyDisk } from '../../protocol/role.ts';
+import { withClocksReplaced } from '../../protocol/without-clock.ts';
 import type { Timer } from '../statechart/local-state.ts';
 import type { Trigger } from '../statechart/trigger.ts';
 import { accurateTimeout } from './accurate-timeouts.ts';
@@ -7,6 +8,8 @@ import { amnesia, restart } from './process-table.ts';
 import type { Move } from './slot-tables.ts';
 import type { ProcessSteps } from './process-steps.ts';
 import type { Pair } from './state-slots.ts';
+
+const noMoves: readonly Move[] = [];
 
 const processFaults = faultKindsOn('process');
 
@@ -41,7 +44,12 @@ export class ProcessMoves {
       for (const move of found) moves.push(move);
     };
     for (const timer of state.timers) add(this.#timeouts(index, pair, timer));
-    for (const trigger of table.offersIn(pair.local)) add(this.#offers(index, pair, trigger));
+    const offers = table.offersIn(pair.local);
+    const addOffers = () => {
+      for (const trigger of offers) add(this.#offers(index, pair, trigger));
+    };
+    if (table.declaration.isSingle === true) addOffers();
+    else if (offers.length > 0) withClocksReplaced(addOffers);
     for (const kind of processFaults) add(this.#faults[kind](index, pair));
     return moves;
   }
@@ -63,7 +71,7 @@ export class ProcessMoves {
   /** The moves for a stimulus or an answer, if the chart doesn't ignore it. */
   #offers(index: number, { local, inbox }: Pair, trigger: Trigger): readonly Move[] {
     const outcome = this.#steps.table(index).take(local, trigger);
-    if (!outcome.step.taken) return [];
+    if (!outcome.step.taken) return noMoves;
     const action = this.#steps.actions.step(index, trigger);
     return this.#steps.movesOf({ index, local, outcome, inbox, action });
   }

@@ -445,6 +445,8 @@ export class ProcessTable {
       },
       take: (state, trigger) => this.#attempt(state, trigger, this.#stepper.once),
       textOf: (step) => this.#textNow(step, surroundings),
+      // The comparison for a single machine has to end after an exact number of steps, which can be slow.
+      joinsStimuli: this.declaration.isSingle !== true,
       // The context that a crash would leave, the processes that the timers await, and the stimuli.
       restingText: (state) => {
         const context = state.snapshot.context as Context;
@@ -470,10 +472,12 @@ export class ProcessTable {
   /** The results of a step as text. Results that a new search would merge have the same text. */
   #textNow(step: LocalStep, { emitted }: TrialTables): string {
     const { next, taken, timersBefore, timersStarted, emissions } = step;
+    // Steps are compared only while states are merged, so the number stands for the data. Asking for it notes the form.
+    const number = this.#steps.forms.numberOf(next);
+    if (!taken) return 'ignored';
     const isCut = this.#model.faults.crash?.cutsBroadcast === true;
     const written = isCut ? emissions.map(({ context }) => this.#durableNow(context)) : [];
-    const texts = [this.#steps.forms.textNow(next), taken, timersBefore, timersStarted];
-    return [...texts, emitted(this, step), written].join(' ');
+    return `${number} ${timersBefore.join()} ${timersStarted.join()} ${emitted(this, step)} ${written.join()}`;
   }
 
   /**

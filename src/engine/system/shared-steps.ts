@@ -20,9 +20,6 @@ export function sharedStepper(process: ProcessDeclaration): Stepper | undefined 
   return steppers.get(process);
 }
 
-/** The maximum number of steps to keep for a process. A model with a bug can lead it through ever new states. */
-const stepsMax = 200_000;
-
 /**
  * Keeps the local steps of processes from one search to the next. Until {@link release}, every model that contains the
  * same declaration of a process, by identity, reuses its steps.
@@ -38,8 +35,14 @@ export class SharedSteps {
   /** The lists of parts that steps have passed, by role. Equal lists are the same object. */
   readonly #passed = new Map<string, Set<readonly ChartPart[]>>();
 
-  /** @throws FaultlineError of `stepperOf`. */
-  constructor(processes: readonly ProcessDeclaration[]) {
+  readonly #stepsMax: number;
+
+  /**
+   * @param stepsMax - The maximum number of steps to keep for a process. A model with a bug can lead it through ever new states.
+   * @throws FaultlineError of `stepperOf`.
+   */
+  constructor(processes: readonly ProcessDeclaration[], stepsMax = 200_000) {
+    this.#stepsMax = stepsMax;
     this.#processes = processes;
     const ofCharts = new Map<unknown, Stepper>();
     for (const process of processes) {
@@ -73,8 +76,8 @@ export class SharedSteps {
           ignoresOrder = !ignoresOrder;
           known.clear();
         }
-        const key = keyOf(process, trigger, texts);
-        const found = from && known.get(from.form)?.get(key);
+        const key = this.#stepsMax === 0 ? undefined : keyOf(process, trigger, texts);
+        const found = from && key !== undefined ? known.get(from.form)?.get(key) : undefined;
         if (found !== undefined) {
           this.reused += 1;
           return stepFrom(from!, found);
@@ -82,7 +85,7 @@ export class SharedSteps {
         const step = take(from, trigger);
         this.computed += 1;
         passed.add(step.visited);
-        if (from !== undefined && key !== undefined && count < stepsMax) {
+        if (from !== undefined && key !== undefined && count < this.#stepsMax) {
           getOrMake(known, from.form, () => new Map<unknown, KnownStep>()).set(key, { from, step });
           count += 1;
         }

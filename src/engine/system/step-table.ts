@@ -1,5 +1,6 @@
 import { ExactTexts } from '../../protocol/exact-texts.ts';
 import type { ProcessDeclaration } from '../../protocol/model.ts';
+import { withClocksReplaced } from '../../protocol/without-clock.ts';
 import { ignoresEntryOrder } from '../statechart/entry-order.ts';
 import { areSameItems } from '../statechart/known-states.ts';
 import { localState, type LocalState } from '../statechart/local-state.ts';
@@ -11,8 +12,8 @@ import type { Stimulus, StimulusTable } from './stimulus-table.ts';
 /** The steps computed so far from one state and those that are merged with it. */
 export class KnownSteps {
   readonly state: LocalState;
-  /** For each trigger, or none, how many merged forms were compared: see `Trial`. */
-  compared: Map<Trigger | undefined, number[]> | undefined;
+  /** How many merged forms were compared: for a trigger, for so many stimuli together, or without an event. See `Trial`. */
+  compared: Map<Trigger | number | undefined, number[]> | undefined;
   readonly #table: StimulusTable | undefined;
   #stimuli: readonly Stimulus[] | undefined;
   /** The number of stimuli that were tried in their order. Most are ignored in most states, and aren't stored. */
@@ -57,9 +58,15 @@ export class KnownSteps {
     if (this.#tried === this.#stimuli.length) this.#offered = this.#offered.slice();
   }
 
-  /** The triggers of all known steps. */
-  get triggers(): readonly Trigger[] {
-    return [...(this.#stimuli?.slice(0, this.#tried) ?? []), ...(this.#steps?.keys() ?? [])];
+  /** The stimuli that were tried in their order. */
+  get triedStimuli(): readonly Trigger[] {
+    const stimuli = this.#stimuli ?? [];
+    return this.#tried === stimuli.length ? stimuli : stimuli.slice(0, this.#tried);
+  }
+
+  /** The triggers of all other known steps. */
+  get otherTriggers(): Iterable<Trigger> {
+    return this.#steps?.keys() ?? [];
   }
 }
 
@@ -75,6 +82,8 @@ interface Comparing {
   readonly textOf: (step: LocalStep) => string;
   /** What is read from a state without an event, as text. */
   readonly restingText?: (state: LocalState) => string;
+  /** Whether all stimuli of a state are one trial. That saves more time than most of their steps take. */
+  readonly joinsStimuli?: boolean;
 }
 
 /** The steps of a chart: those of a process or of a monitor. Each is kept once for all states that are merged. */
@@ -144,20 +153,20 @@ export class StepTable {
     const isSilent = step.emissions.length === 0;
     if (isSilent) for (const other of arrivals) if (areAlike(step, other)) return other;
     const { emissions, timersBefore, timersStarted, actorsStarted, visited, taken } = step;
-    const first = this.forms.like(step.next)[0]!;
-    const next = first.form === step.next.form ? first : step.next;
+    const next = this.forms.like(step.next).find(({ form }) => form === step.next.form)!;
     const kept = { next, emissions, timersBefore, timersStarted, actorsStarted, visited, taken };
     if (isSilent && arrivals.length < arrivalsMax) this.#arrivals[number] = arrivals.concat(kept);
     return kept;
   }
 
   /** The steps to compare between merged forms. */
-  *trials({ formsOf, take, textOf, restingText }: Comparing): Generator<Trial> {
+  *trials(comparing: Comparing): Generator<Trial> {
+    const { formsOf, take, textOf, restingText, joinsStimuli = false } = comparing;
     for (const steps of this.#known.values()) {
       const first = steps.state;
-      const countsOn = (trigger: Trigger | undefined) =>
+      const countsOn = (trigger: Trigger | number | undefined) =>
         getOrMake(
-          (steps.compared ??= new Map<Trigger | undefined, number[]>()),
+          (steps.compared ??= new Map<typeof trigger, number[]>()),
           trigger,
           (): number[] => [],
         );
@@ -167,19 +176,33 @@ export class StepTable {
         const counts = countsOn(undefined);
         yield { stateCount, eventCount: () => 1, counts, take: (at) => restingText(states[at]!) };
       }
-      for (const trigger of steps.triggers) {
+      // The search has already computed the steps of the first form.
+      const textOn = (at: number, trigger: Trigger, form = trigger, isFirstForm = true) => {
+        const known = states[at] === first && isFirstForm ? steps.get(trigger) : undefined;
+        return textOf(known ?? take(states[at]!, form));
+      };
+      // A stimulus has a single form.
+      const stimuli = states.length === 1 ? [] : steps.triedStimuli;
+      if (joinsStimuli && stimuli.length > 0) {
+        yield {
+          stateCount,
+          eventCount: () => 1,
+          stepCount: stimuli.length,
+          counts: countsOn(stimuli.length),
+          take: (at) =>
+            withClocksReplaced(() => stimuli.map((trigger) => textOn(at, trigger)).join('\n')),
+        };
+      }
+      for (const trigger of joinsStimuli
+        ? steps.otherTriggers
+        : [...stimuli, ...steps.otherTriggers]) {
         const events = formsOf(trigger);
         if (states.length * events.length === 1) continue;
         yield {
           stateCount,
           eventCount: () => events.length,
           counts: countsOn(trigger),
-          take: (at, event) => {
-            const state = states[at]!;
-            // The search has already computed the step of the first form.
-            const known = state === first && event === 0 ? steps.get(trigger) : undefined;
-            return textOf(known ?? take(state, events[event]!.trigger));
-          },
+          take: (at, event) => textOn(at, trigger, events[event]!.trigger, event === 0),
         };
       }
     }
