@@ -4,7 +4,7 @@ import { Session } from 'node:inspector';
 /** The variables in the innermost scope around a function. For one at the top level, they are those of its module. */
 export function moduleScope(code: object): readonly (readonly [string, unknown])[] {
   return inspect(code, ({ scopes, valueOf }) =>
-    (scopes()[0] ?? []).flatMap(({ name, value }) =>
+    (scopes()[0]?.variables ?? []).flatMap(({ name, value }) =>
       value === undefined
         ? []
         : [[name, value.type === 'function' ? undefined : valueOf(value)] as const],
@@ -14,12 +14,28 @@ export function moduleScope(code: object): readonly (readonly [string, unknown])
 
 /** The value of a variable that a function uses and doesn't declare. Undefined if there is none. */
 export function closureVariable(code: object, variable: string): unknown {
+  return variablesAround(code, [variable])[0]?.value;
+}
+
+/** A variable that a function uses and doesn't declare. */
+interface OuterVariable {
+  readonly name: string;
+  readonly value: unknown;
+  readonly isOfModule: boolean;
+}
+
+/** The variables with these names around a function, except global ones. */
+export function variablesAround(code: object, names: readonly string[]): readonly OuterVariable[] {
   return inspect(code, ({ scopes, valueOf }) => {
-    const { value } =
-      scopes()
-        .flat()
-        .find(({ name }) => name === variable) ?? {};
-    return value && valueOf(value);
+    const all = scopes();
+    return names.flatMap((name) => {
+      for (const { isModule, variables } of all) {
+        const found = variables.find((variable) => variable.name === name);
+        if (found === undefined) continue;
+        return { name, value: found.value && valueOf(found.value), isOfModule: isModule };
+      }
+      return [];
+    });
   });
 }
 
@@ -46,7 +62,10 @@ interface Properties {
 interface InspectedFunction {
   readonly internal: (name: string) => RemoteObject | undefined;
   /** The variables of each scope but the global one, the innermost first. */
-  readonly scopes: () => readonly Properties['result'][];
+  readonly scopes: () => readonly {
+    readonly isModule: boolean;
+    readonly variables: Properties['result'];
+  }[];
   readonly valueOf: (remote: RemoteObject) => unknown;
 }
 
@@ -83,7 +102,10 @@ function inspect<Result>(code: object, read: (inspected: InspectedFunction) => R
         .result.filter(
           ({ value }) => value?.objectId !== undefined && value.description !== 'Global',
         )
-        .map(({ value }) => propertiesOf(value).result);
+        .map(({ value }) => ({
+          isModule: value?.description === 'Module',
+          variables: propertiesOf(value).result,
+        }));
     return read({ internal, scopes, valueOf });
   } finally {
     delete exchange.faultline$$exchange;

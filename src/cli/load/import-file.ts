@@ -121,6 +121,11 @@ export function findWrittenPlace(code: object): WrittenPlace | undefined {
     .find((place) => place !== undefined);
 }
 
+/** The code of an imported file with the modules that it imports, except packages, as it runs. */
+export function bundledCode(path: string): string | undefined {
+  return bundles.get(path)?.code;
+}
+
 /** A bundle without the folders of packages, of Faultline and of the project, which other installations have elsewhere. */
 function withoutFolders(code: string, path: string): string {
   const folders: string[] = [];

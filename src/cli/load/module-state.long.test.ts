@@ -1,5 +1,6 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { assign, createMachine, emit, fromPromise, sendTo, spawnChild } from 'xstate';
+import { noticeAllWrites } from '../../engine/statechart/chart.ts';
 import { checkSync, defineProtocol, monitor, role, type Protocol } from '../../index.ts';
 import { ModuleState } from './module-state.ts';
 
@@ -38,6 +39,70 @@ function copyWith(moduleOf: () => Decide): () => Protocol {
 function required(moduleOf: () => Decide): Promise<void> {
   return requireNoModuleState(copyWith(moduleOf));
 }
+
+describe('what only a helper does, late in a search', () => {
+  /** A counter with a helper that gets each of its contexts. Each call creates a fresh copy. */
+  const counterWith =
+    (makeHelper: () => (context: { count: number; seen: number[] }) => boolean) => () =>
+      defineProtocol({
+        id: 'counter',
+        roles: () => {
+          const mayCount = makeHelper();
+          const counter = createMachine({
+            context: { count: 0, seen: [] as number[] },
+            on: {
+              up: {
+                guard: ({ context }) => context.count < 1300 && mayCount(context),
+                actions: assign({ count: ({ context }) => context.count + 1 }),
+              },
+            },
+          });
+          return { counter: role(counter, { stimuli: ['up'] }) };
+        },
+      });
+
+  async function checkAsCommand(makeHelper: Parameters<typeof counterWith>[0]): Promise<void> {
+    onTestFinished(() => noticeAllWrites(false));
+    const copy = counterWith(makeHelper);
+    const [protocol, code] = [
+      copy(),
+      `const all = [${String(counterWith)}, ${String(makeHelper)}];`,
+    ];
+    const freshCopy = () => Promise.resolve(copy());
+    const state = new ModuleState({ path: 'counter.ts', protocol, freshCopy, code });
+    await state.requireNone();
+    await state.requireNoneAfter({}, checkSync(protocol));
+  }
+
+  it('is refused if it changes a variable of its closure', async () => {
+    const makeHelper = () => {
+      let highest = 0;
+      const note = (count: number) => (highest = Math.max(highest, count));
+      return ({ count }: { count: number }) => count < 1000 || note(count) === count;
+    };
+    await expect(checkAsCommand(makeHelper)).rejects.toThrow(/FL214.*"highest"/);
+  });
+
+  it('is accepted if the variable is a cache', async () => {
+    const makeHelper = () => {
+      const known: boolean[] = [];
+      return ({ count }: { count: number }) => (known[count] ??= count < 300);
+    };
+    await expect(checkAsCommand(makeHelper)).resolves.toBeUndefined();
+  });
+
+  it('is refused if it swallows the error of a write to the context', async () => {
+    const makeHelper = () => (context: { count: number; seen: number[] }) => {
+      try {
+        if (context.count === 1202) context.seen.push(1);
+      } catch {
+        // In production, the write succeeds.
+      }
+      return true;
+    };
+    await expect(checkAsCommand(makeHelper)).rejects.toThrow(/FL207/);
+  });
+});
 
 describe('a chart that depends on a variable of its module', () => {
   it.each<[string, () => Decide]>([

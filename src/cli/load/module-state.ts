@@ -8,6 +8,8 @@ import {
 } from '../../protocol/model.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
 import { answerText, type Answer } from '../../engine/statechart/answer.ts';
+import { noticeAllWrites } from '../../engine/statechart/chart.ts';
+import { moduleHidesWrites } from '../../engine/statechart/side-effects.ts';
 import { clocksRead } from '../../engine/statechart/sandbox.ts';
 import { startType } from '../../engine/statechart/xstate.ts';
 import type { LocalState } from '../../engine/statechart/local-state.ts';
@@ -26,6 +28,7 @@ import {
   globalValues,
   moduleVariables,
   restoreGlobals,
+  writtenClosureVariables,
   type ModuleVariables,
 } from './module-variables.ts';
 import { machineStatesMax } from '../../machine/findings.ts';
@@ -53,6 +56,8 @@ export interface WatchedFile {
   readonly freshCopy: () => Promise<Protocol>;
   /** Any function at the top level of the spec. By default, errors don't name the variables. */
   readonly scope?: (() => unknown) | undefined;
+  /** The code of its modules. By default, the variables of closures aren't looked for. */
+  readonly code?: string | undefined;
 }
 
 /**
@@ -66,12 +71,17 @@ export class ModuleState {
   readonly #spec: WatchedFile;
   readonly #globals = globalValues();
   readonly #variables: ModuleVariables;
+  /** The variables of closures that a search may have changed. */
+  #ofClosures: readonly string[] = [];
   /** The first steps of each process. */
   #first: readonly (readonly Followed[])[] = [];
 
   constructor(spec: WatchedFile) {
     this.#spec = spec;
     this.#variables = moduleVariables(spec.scope);
+    // A chart's own code doesn't show that a helper swallows the error of a write. A single machine may write.
+    if (spec.protocol.machine === undefined && moduleHidesWrites(spec.code ?? ''))
+      noticeAllWrites();
   }
 
   /**
@@ -101,17 +111,30 @@ export class ModuleState {
   ): Promise<void> {
     // A search that has filled the memory leaves none for a comparison.
     if (ending === 'interrupted' || ending === 'bytesMax') return;
+    this.#ofClosures = this.#writtenInClosures(choices);
     if (this.#changed().length > 0) {
       await this.#compare(choices, Math.min(statesMax, distinctStates));
     } else if (this.#spec.protocol.machine === undefined) {
-      // Private fields and the variables of a closure can't be read.
+      // Private fields can't be read, and a helper may write to its argument.
       const other = this.#first.flatMap(allOf).find(isDifferentNow);
       if (other !== undefined) throw this.#dependsOn([], other.step, 'after the check');
     }
   }
 
   #changed(): readonly string[] {
-    return changedSince(this.#variables, moduleVariables(this.#spec.scope));
+    const ofModules = changedSince(this.#variables, moduleVariables(this.#spec.scope));
+    return [...ofModules, ...this.#ofClosures];
+  }
+
+  #writtenInClosures(choices: ModelChoices): readonly string[] {
+    const { protocol, code } = this.#spec;
+    if (code === undefined || protocol.machine !== undefined) return [];
+    const { processes, monitors } = modelOf(protocol, choices);
+    const charts = [...processes, ...monitors].map(({ chart }) => chart);
+    return writtenClosureVariables(
+      [charts, processes.map(({ chooseStimuli }) => chooseStimuli)],
+      code,
+    );
   }
 
   async #compare(choices: ModelChoices, states: number): Promise<readonly (readonly Followed[])[]> {
@@ -414,6 +437,8 @@ function different(
 /** Repeats what a process or a monitor does in one copy of the modules. */
 interface Repeater {
   readonly take: TakeStep;
+  /** By the form of the state. Most steps lead to a known one. */
+  readonly stateTexts: Map<string, string>;
   /** Undefined for a monitor. */
   readonly declaration?: ProcessDeclaration;
 }
@@ -421,34 +446,40 @@ interface Repeater {
 function stepsIn(model: Model, index: number): Repeater {
   const declaration = model.processes[index];
   if (declaration === undefined) {
-    return { take: stepperOf(model.monitors[index - model.processes.length]!.chart).once };
+    return {
+      take: stepperOf(model.monitors[index - model.processes.length]!.chart).once,
+      stateTexts: new Map(),
+    };
   }
   const { once, step } = stepperOf(declaration.chart).as(declaration.id, declaration);
   // Only compared steps have constants instead of what a single machine makes up anew.
-  return { take: declaration.isSingle === true ? step : once, declaration };
+  return { take: declaration.isSingle === true ? step : once, declaration, stateTexts: new Map() };
 }
 
-function taken({ take, declaration }: Repeater, step: TakenStep, from: LocalState | undefined) {
+function taken(
+  { take, declaration, stateTexts }: Repeater,
+  step: TakenStep,
+  from: LocalState | undefined,
+) {
   try {
     if (step.trigger === undefined) {
       return { result: steadyText(stimuliIn(declaration!, from!.snapshot)), next: undefined };
     }
     const local = take(from, step.trigger);
-    return { result: resultText(local), next: local.next };
+    return { result: resultText(local, stateTexts), next: local.next };
   } catch (error) {
     return { result: String(error), next: undefined };
   }
 }
 
-function resultText({ next, emissions, taken: isTaken }: LocalStep): string {
-  let state = stateTexts.get(next);
-  if (state === undefined) stateTexts.set(next, (state = steadyText(dataOf(next))));
+function resultText(
+  { next, emissions, taken: isTaken }: LocalStep,
+  stateTexts: Map<string, string>,
+): string {
+  const state = getOrMake(stateTexts, next.form, () => steadyText(dataOf(next)));
   const events = emissions.length === 0 ? '' : steadyText(emissions.map(({ event }) => event));
   return `${isTaken}${events}${state}`;
 }
-
-/** Most steps stay in their state. */
-const stateTexts = new WeakMap<LocalState, string>();
 
 function dataOf({ snapshot, actors, timers }: LocalState): readonly unknown[] {
   const { value, context, status } = snapshot as unknown as Readonly<

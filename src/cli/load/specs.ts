@@ -90,7 +90,7 @@ export async function findSpec(
   if (!takesSteps) return untyped;
   const found = { ...untyped, ...(await withDeclaredTypes(untyped, exports)) };
   protocol = found.protocol;
-  const { importCopy, scopes } = await import('./import-file.ts');
+  const { bundledCode, importCopy, scopes } = await import('./import-file.ts');
   const { ModuleState } = await import('./module-state.ts');
   // What was made up for the machine doesn't have to be found again.
   const known = protocol.machine?.assumed ?? {};
@@ -109,7 +109,13 @@ export async function findSpec(
     });
     return chosenProtocol(copy, { path, id, notes: all });
   };
-  const moduleState = new ModuleState({ path, protocol, freshCopy, scope: scopes.get(file) });
+  const moduleState = new ModuleState({
+    path,
+    protocol,
+    freshCopy,
+    scope: scopes.get(file),
+    code: bundledCode(file),
+  });
   await moduleState.requireNone();
   return { ...found, moduleState };
 }

@@ -21,13 +21,18 @@ import { isMachine, ownCodeFields } from './xstate.ts';
  * Cost: parses the functions that may write to anything.
  */
 export function changingVariables(declarations: readonly unknown[]): readonly string[] {
-  const functions = [...functionsIn(declarations, false, new Set())];
+  const functions = runFunctionsIn(declarations);
   const written = functions.filter(mayWrite).flatMap((code) => outerUses(code).written);
   return [...new Set(written)].filter((name) =>
     functions.some(
       (code) => mayContain(code, [name], () => true) && outerUses(code).read.includes(name),
     ),
   );
+}
+
+/** The functions of some declarations that a check runs. */
+export function runFunctionsIn(declarations: unknown): readonly object[] {
+  return [...functionsIn(declarations, false, new Set())];
 }
 
 const actionKeys = ['actions', 'entry', 'exit'];
@@ -61,7 +66,8 @@ interface OuterUses {
 
 const knownUses = new WeakMap<ParsedFunction, OuterUses>();
 
-function outerUses(code: object): OuterUses {
+/** Finds the variables from outside in the code of a function. Those of a function that can't be parsed are unknown. */
+export function outerUses(code: object): OuterUses {
   const parsed = parseFunction(code);
   const uses: OuterUses = { written: [], read: [] };
   if (parsed === undefined) return uses;
