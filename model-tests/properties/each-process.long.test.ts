@@ -73,6 +73,30 @@ describe('A property about each process', () => {
       },
     ],
     [
+      'calls a method that writes, under the name of one that reads',
+      (view) => {
+        const all: number[] = [];
+        const log = { includes: (item: number) => add(all, item) };
+        view.count('worker', ({ context }) => log.includes(context.done));
+        return all.join() !== '7,6,7,7';
+      },
+    ],
+    [
+      'reads a getter that remembers its value',
+      (view) => {
+        const doneOf = (id: string) => view.process(id as 'worker1').context.done;
+        let known: number | undefined;
+        const lazy = {
+          get done() {
+            return (known ??= doneOf('worker2'));
+          },
+        };
+        const isSane = view.all('worker').some(() => lazy.done >= 0);
+        const others = doneOf('worker1') + doneOf('worker3') + doneOf('worker4');
+        return isSane && (others < 21 || lazy.done !== 6);
+      },
+    ],
+    [
       'throws an error that the property catches',
       (view) => {
         const isLast = (id: string) => view.process(id as 'worker1').context.done === 7;

@@ -51,43 +51,80 @@ function isHiding(node: SyntaxNode): boolean {
 }
 
 /**
- * Proves that a function does nothing but return a value: it writes only to its own variables, and calls only
- * functions of JavaScript and of views that change nothing.
+ * Proves that a test does nothing but return a value: it writes only to its own variables, and calls only methods that
+ * change nothing, on what it gets as arguments. An object from outside may have other methods of these names, so it only
+ * reads those.
  *
  * @returns False unless this is certain. A function that calls a helper may well be pure.
  */
 export function isProvedPure(code: unknown): boolean {
   const parsed = parseFunction(code);
   if (parsed === undefined) return false;
-  if (!proved.has(parsed))
-    proved.set(parsed, !writesOutside(parsed) && !parsed.nodes.some(mayCallHelper));
+  if (!proved.has(parsed)) {
+    const isPure =
+      !writesOutside(parsed) &&
+      !parsed.nodes.some(mayCallHelper) &&
+      parsed.variables.every((name) => !parsed.isFree(name) || isOnlyRead(parsed, name));
+    proved.set(parsed, isPure);
+  }
   return proved.get(parsed)!;
 }
 
 const proved = new WeakMap<ParsedFunction, boolean>();
 
-/** The methods that change nothing, and call nothing that they are given. */
+/** The methods that change nothing, and neither call nor return what they are given. */
 const readers = new Set(
-  'at concat endsWith get has includes indexOf join lastIndexOf slice startsWith all hasTag inFlight matches monitor process reaches ticksUntil'.split(
+  'at endsWith get has hasTag includes indexOf join lastIndexOf matches monitor process slice startsWith ticksUntil'.split(
     ' ',
   ),
 );
 
 /** The methods that change nothing, but call an argument. */
 const iterators = new Set(
-  'count every filter find findIndex findLast flatMap map reduce some'.split(' '),
+  'every filter find findIndex findLast flatMap map reduce some'.split(' '),
 );
 
 const pureGlobals =
   /^(?:Boolean|Number|String|Array\.isArray|Math\.(?!random)\w+|Object\.(?:entries|hasOwn|is|keys|values))$/;
 
 function mayCallHelper(node: SyntaxNode): boolean {
-  if (node.type === 'NewExpression' || node.type === 'TaggedTemplateExpression') return true;
+  if (['NewExpression', 'TaggedTemplateExpression', 'ThisExpression'].includes(node.type))
+    return true;
   if (node.type !== 'CallExpression' || pureGlobals.test(dottedName(node.callee) ?? ''))
     return false;
   const method = keyOf(node.callee) ?? '';
   if (!iterators.has(method)) return !readers.has(method);
-  return node.arguments[method === 'count' ? 1 : 0]?.type !== 'ArrowFunctionExpression';
+  return node.arguments[0]?.type !== 'ArrowFunctionExpression';
+}
+
+/** Whether a value from outside is only compared or computed with, so that none of its methods gets data of the test. */
+function isOnlyRead(parsed: ParsedFunction, value: SyntaxNode): boolean {
+  const use = parsed.parentOf(value)!;
+  switch (use.type) {
+    case 'BinaryExpression':
+    case 'UnaryExpression':
+    case 'TemplateLiteral':
+      return true;
+    case 'MemberExpression':
+      return use.object !== value || isOnlyRead(parsed, use);
+    case 'ChainExpression':
+    case 'ConditionalExpression':
+    case 'LogicalExpression':
+      return isOnlyRead(parsed, use);
+    case 'CallExpression': {
+      if (use.callee !== value) return readers.has(keyOf(use.callee) ?? '') || isOfMath(use.callee);
+      if (pureGlobals.test(dottedName(value) ?? '')) return true;
+      // As in `view.process('primary')`.
+      const isOfView = isCallOf(use, 'hasTag', 'matches', 'monitor', 'process');
+      return isOfView && use.arguments[0]?.type === 'Literal' && isOnlyRead(parsed, use);
+    }
+    default:
+      return use === parsed.root;
+  }
+}
+
+function isOfMath(callee: SyntaxNode): boolean {
+  return dottedName(callee)?.startsWith('Math.') === true;
 }
 
 const known = new WeakMap<ParsedFunction, boolean>();

@@ -407,24 +407,30 @@ class RecordedRun implements Tally {
   hasGivenUp = false;
 
   count(code: unknown, processCount: number, passes: (index: number) => boolean): number {
-    const outer = this.path;
     const tests: Branch[] = [];
-    outer.push({ code: parseFunction(code)!, tests });
-    let count = 0;
+    this.path.push({ code: parseFunction(code)!, tests });
     for (let index = 0; index < processCount; index += 1) {
-      const test = { path: [], end: isUnknown };
-      tests.push(test);
-      this.path = test.path;
-      try {
-        test.end = passes(index) ? isTrue : isFalse;
-      } finally {
-        this.path = outer;
-        // The predicate may catch the error.
-        if (test.end === isUnknown) this.giveUp();
-      }
-      count += Number(test.end === isTrue);
+      const { path } = this.#addTest(tests, () => passes(index));
+      // A getter that remembers its value would hide its questions from the rest of the run.
+      const again = this.#addTest([], () => passes(index));
+      if (again.path.length !== path.length) this.giveUp();
     }
-    return count;
+    return tests.filter(({ end }) => end === isTrue).length;
+  }
+
+  #addTest(tests: Branch[], passes: () => boolean): Branch {
+    const outer = this.path;
+    const test = { path: [], end: isUnknown };
+    tests.push(test);
+    this.path = test.path;
+    try {
+      test.end = passes() ? isTrue : isFalse;
+    } finally {
+      this.path = outer;
+      // The predicate may catch the error.
+      if (test.end === isUnknown) this.giveUp();
+    }
+    return test;
   }
 
   giveUp(): void {
