@@ -24,7 +24,6 @@ export const pagesWithCommands: readonly GeneratedPage[] = [
   { path: 'docs/guide/counterexamples.md', render: withShownOutput },
   { path: 'docs/guide/large-models.md', render: withShownOutput },
   { path: 'docs/guide/mutants.md', render: withShownOutput },
-  { path: 'docs/guide/state-logs.md', render: withShownOutput },
   { path: 'docs/reference/other-tools.md', render: withShownOutput },
   ordersPage,
   { path: 'docs/learn/3-invariants.md', render: withShownOutput },

@@ -27,9 +27,9 @@ export const picturePages: readonly GeneratedPage[] = [
   { path: 'docs/pictures/order.svg', render: drawOrder },
 ];
 
-/** Draws the machine that the guide to drawing prints. */
+/** Draws the machine that the guide to pictures prints. */
 async function drawOrder(): Promise<string> {
-  const blocks = codeBlocksIn(readPage('docs/guide/draw.md'));
+  const blocks = codeBlocksIn(readPage('docs/guide/documentation.md'));
   const folder = mkdtempSync(join(tmpdir(), 'faultline-order-'));
   const file = join(folder, 'order.ts');
   try {

@@ -11,7 +11,9 @@ export async function runBlock(
   for (const [, names = '', from = ''] of imports) {
     if (from === 'vitest') continue;
     const exported = (await import(from)) as Record<string, unknown>;
-    for (const name of names.split(', ')) scope[name] = exported[name];
+    for (const name of names.split(', ')) {
+      if (!name.startsWith('type ')) scope[name] = exported[name];
+    }
   }
   const all = { ...scope, ...given };
   const body = ts.transpileModule(module.replace(/^import .*$/gm, ''), {

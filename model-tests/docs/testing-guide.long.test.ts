@@ -1,5 +1,10 @@
+import { copyFileSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it } from 'vitest';
 import * as testing from '../../src/testing/index.ts';
-import { describe, expect, it } from 'vitest';
+import { top } from '../cli/support/built.ts';
+import { faultline } from '../cli/support/faultline.ts';
 import { codeBlocksIn } from './code-blocks.ts';
 import { readPage } from './page-files.ts';
 import { testsIn } from './run-block.ts';
@@ -7,11 +12,30 @@ import { testsIn } from './run-block.ts';
 const guide = readPage('docs/guide/testing.md');
 const blocks = codeBlocksIn(guide).filter(({ language }) => language === 'ts');
 
+const textOf = (file: string) => blocks.find(({ name }) => name === file)?.text ?? '';
+
+/** A test file of the guide, with the protocol in place of its import. */
+const readTestFile = (file: string) =>
+  textOf(file).replace("import { deposits } from './deposits.ts';", () =>
+    textOf('deposits.ts').replace(/^export /gm, ''),
+  );
+
 describe('The guide to testing', () => {
-  it.each(blocks.map(({ name, text }) => [name, text]))('tests: %s', async (_, text = '') => {
-    const tests = await testsIn(text);
+  const files = blocks.flatMap(({ name = '' }) => (name.endsWith('.test.ts') ? name : []));
+
+  it.each(files)('tests: %s', async (file) => {
+    const tests = await testsIn(readTestFile(file));
     expect(tests).not.toHaveLength(0);
     for (const [, test] of tests) await test();
+  });
+
+  it.each([
+    ['a timer that is not canceled', "host.timers.delete('retry');", /timer too many/],
+    ['a disk that is lost', 'if (input?.recovered) host.disk = disk;', /restart bank/],
+  ])('has an implementation whose tests find %s', async (_, line, error) => {
+    const tests = await testsIn(readTestFile('deposits.test.ts').replace(line, ''));
+    expect(tests).toHaveLength(2);
+    for (const [, test] of tests) await expect(test()).rejects.toThrow(error);
   });
 
   it('names functions that exist', () => {
@@ -20,5 +44,25 @@ describe('The guide to testing', () => {
     const names = [...rows.matchAll(/`(\w+)`/g)].map(([, name = '']) => name);
     expect(names).toContain('expectConforms');
     expect(names.filter((name) => !(name in testing))).toEqual([]);
+  });
+});
+
+describe('The workflow in the guide to testing', () => {
+  const cwd = mkdtempSync(join(tmpdir(), 'faultline-guide-'));
+  afterAll(() => rmSync(cwd, { recursive: true }));
+  const workflow = codeBlocksIn(guide)
+    .filter(({ language }) => language === 'yaml')
+    .flatMap(({ text }) => [...text.matchAll(/^- run: npx faultline (.*)$/gm)])
+    .map(([, words = '']) => words);
+
+  it('shows a check, and a comparison of the pages once they are written', async () => {
+    copyFileSync(`${top}model-tests/cli/fixtures/ping-pong.ts`, join(cwd, 'protocol.ts'));
+    const [check = '', docs = '', ...more] = workflow;
+    expect(more).toEqual([]);
+    const ends = async (command: string) => (await faultline(command.split(' '), { cwd })).code;
+    expect(await ends(check)).toBe(0);
+    expect(await ends(docs)).toBe(1);
+    expect(await ends(docs.replace(' --check', ''))).toBe(0);
+    expect(await ends(docs)).toBe(0);
   });
 });
