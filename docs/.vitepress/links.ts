@@ -13,7 +13,8 @@ export function stayInside(md: MarkdownRenderer): void {
   md.renderer.rules.link_open = (tokens, index, ...more) => {
     const token = tokens[index];
     const path = token?.attrGet('href') ?? '';
-    const [, spec] = /^(?:\.\.\/)+specs\/([\w-]+)\/(?:README\.md)?$/.exec(path) ?? [];
+    // The page of a protocol has other headings than its README.
+    const [, spec] = /^(?:\.\.\/)+specs\/([\w-]+)\/(?:README\.md(?:#.*)?)?$/.exec(path) ?? [];
     if (spec !== undefined) token?.attrSet('href', `/protocols/${spec}`);
     else if (/^(?:\.\.\/)+README\.md/.test(path)) token?.attrSet('href', '/');
     else if (/^(?:\.\.\/)+src\/api\.ts$/.test(path)) token?.attrSet('href', '/reference/api/');
