@@ -274,7 +274,7 @@ export type NoteBody =
 export interface LevelResult {
   readonly kind: 'stored';
   readonly level: number;
-  readonly tally: Tally;
+  readonly tally: ShardTally;
   /** The memory for all states of the shard. */
   readonly bytes: number;
   readonly found: readonly StateFound[];
@@ -290,7 +290,7 @@ interface ErrorData {
 }
 
 /** The counts of a search. */
-export interface Tally {
+export interface ShardTally {
   readonly distinct: number;
   readonly generated: number;
   readonly constrained: number;

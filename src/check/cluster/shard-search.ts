@@ -11,7 +11,7 @@ import {
   type LevelResult,
   type ShardLink,
   type StateFound,
-  type Tally,
+  type ShardTally,
 } from './shard-notes.ts';
 import { ownersFor, type OwnerOf } from './shard-owners.ts';
 import { SharedTables } from './shared-tables.ts';
@@ -100,7 +100,7 @@ export class ShardSearch {
   /** The index of the first state of each level, including the one that is being found. */
   readonly #levels: number[] = [0];
   /** The results of all shards in the finished levels. */
-  #total: Tally = { distinct: 0, generated: 0, constrained: 0, stuck: 0 };
+  #total: ShardTally = { distinct: 0, generated: 0, constrained: 0, stuck: 0 };
   #bytes = 0;
   #depth = 0;
   /** The number of states in the last finished level. */
@@ -474,7 +474,7 @@ export class ShardSearch {
   }
 }
 
-function sumOfTallies(one: Tally, other: Tally): Tally {
+function sumOfTallies(one: ShardTally, other: ShardTally): ShardTally {
   return {
     distinct: one.distinct + other.distinct,
     generated: one.generated + other.generated,
