@@ -186,8 +186,10 @@ class AutoCheck {
 
   /** Adds the last slice to the work of its search. */
   #charge(): void {
-    const { computed, reused } = this.#steps;
-    const steps = computed * workOf.computedStep + reused * workOf.reusedStep;
+    const { computed, reused, ignored } = this.#steps;
+    // An ignored step takes little time unless it is kept for other searches.
+    const cheap = this.#model.processes.length > 1 ? 0 : ignored;
+    const steps = (computed - cheap) * workOf.computedStep + (reused + cheap) * workOf.reusedStep;
     const own = this.#current.contender.work;
     const work = own - this.#charged.own + steps - this.#charged.steps;
     this.#charged = { own, steps };

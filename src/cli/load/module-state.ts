@@ -258,7 +258,8 @@ function exploredSteps(
     const heard = run.system.stateSlots.monitors.map((table, at) =>
       stepsOfMonitor(table, model.processes.length + at),
     );
-    while (run.advance(states));
+    // At the limit, the steps are a sample, and stay one if merged states are compared. That can take ten times as long.
+    while (run.advance(states) && run.search.ending !== 'statesMax');
     return { model, steps: [...stepsOf(run, model), ...heard] };
   } catch (error) {
     // A constraint with a memory would behave differently the second time.

@@ -357,12 +357,19 @@ export function inMachine(
 /** For each state, whether it or one of its ancestors has a transition for an event type. */
 const typesHeard = new WeakMap<AnyStateNode, Map<string, boolean>>();
 
+let lastHeard = { active: [] as readonly AnyStateNode[], type: '', isHeard: false };
+
 /**
  * Whether the active states have a transition for events of this type, regardless of guards. If
  * not, the event calls none of the author's functions, except through an `always`.
  */
 export function hearsIn(snapshot: AnyMachineSnapshot, type: string): boolean {
-  return placesIn(snapshot).active.some((node) => hearsAt(node, type));
+  const { active } = placesIn(snapshot);
+  // Stimuli of one type come in a row.
+  if (active !== lastHeard.active || type !== lastHeard.type) {
+    lastHeard = { active, type, isHeard: active.some((node) => hearsAt(node, type)) };
+  }
+  return lastHeard.isHeard;
 }
 
 /** Whether a state or one of its ancestors has a transition for events of this type, regardless of guards. */

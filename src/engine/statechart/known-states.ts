@@ -164,25 +164,30 @@ class Scan {
 
   #record(record: Fields, before: unknown, depth: number): boolean {
     if (Object.getPrototypeOf(record) !== Object.prototype) return false;
-    const keys = Object.keys(record);
     if (record !== before) {
+      const keys = Object.keys(record);
       if (hasHiddenKeys(record, keys)) return false;
       for (const key of keys) {
         if (Object.getOwnPropertyDescriptor(record, key)?.get !== undefined) return false;
       }
       Object.freeze(record);
     }
-    this.add(keys.length << 16);
+    this.add(1 << 16);
     const old = isObject(before) && Object.getPrototypeOf(before) === Object.prototype;
-    for (const key of keys) {
+    // V8 reads the fields in such a loop without looking up their keys.
+    for (const key in record) {
+      if (!hasOwnProperty.call(record, key)) continue;
       this.#text(key);
       const part = record[key];
-      const was = old && isObject(part) ? before[key] : undefined;
+      const was = old && isObject(part) ? (record === before ? part : before[key]) : undefined;
       if (!this.value(part, was, depth)) return false;
     }
     return true;
   }
 }
+
+// eslint-disable-next-line @typescript-eslint/unbound-method -- V8 removes this call from a `for … in`, but not `Object.hasOwn`.
+const { hasOwnProperty } = Object.prototype;
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -190,17 +195,21 @@ const none: readonly unknown[] = [];
 
 /** Whether two values that a {@link Scan} has accepted are equal, with their keys in the same order. */
 function isSameValue(one: unknown, other: unknown): boolean {
-  if (Object.is(one, other)) return true;
-  if (!isObject(one) || !isObject(other)) return false;
+  if (!isObject(one) || !isObject(other)) return Object.is(one, other);
+  if (one === other) return true;
   if (Array.isArray(one)) {
     if (!Array.isArray(other) || one.length !== other.length) return false;
     for (let at = 0; at < one.length; at += 1) if (!isSameValue(one[at], other[at])) return false;
     return true;
   }
-  const keys = Object.keys(one);
-  if (Array.isArray(other) || !areSameItems(keys, Object.keys(other))) return false;
-  for (const key of keys) if (!isSameValue(one[key], other[key])) return false;
-  return true;
+  if (Array.isArray(other)) return false;
+  const keys = Object.keys(other);
+  let count = 0;
+  for (const key in one) {
+    if (!hasOwnProperty.call(one, key)) continue;
+    if (key !== keys[count++] || !isSameValue(one[key], other[key])) return false;
+  }
+  return count === keys.length;
 }
 
 function areSamePlaces(one: Places, other: Places): boolean {

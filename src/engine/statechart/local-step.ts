@@ -340,8 +340,9 @@ export function stillStep(state: LocalState, parts?: Reaction['parts']): LocalSt
   // A transition that only forbids an event is passed, although nothing happens.
   const visited = parts?.all ?? nothing;
   if (visited.length > 0) return { ...stillStep(state), visited, taken: parts!.hasActed };
+  if (lastStillStep?.next === state) return lastStillStep;
   const cached = stillSteps.get(state);
-  if (cached !== undefined) return cached;
+  if (cached !== undefined) return (lastStillStep = cached);
   const step = {
     next: state,
     emissions: nothing,
@@ -359,6 +360,8 @@ export function stillStep(state: LocalState, parts?: Reaction['parts']): LocalSt
 const nothing: readonly never[] = [];
 
 const stillSteps = new WeakMap<LocalState, LocalStep>();
+/** A search tries all events in one state before it goes on. */
+let lastStillStep: LocalStep | undefined;
 
 /**
  * Converts XState's result to a local step.
@@ -387,8 +390,6 @@ export function stepOf(
   const timersStarted = timers.every(isOld)
     ? nothing
     : timers.filter((timer) => !isOld(timer)).map(({ id }) => id);
-  // An `always` may react to an event for which the chart has no transition.
-  const reacted = next.key !== from?.key || executed.length > 0;
   return {
     next,
     emissions,
@@ -396,7 +397,8 @@ export function stepOf(
     timersStarted,
     actorsStarted: nothing,
     visited: parts.all,
-    taken: parts.hasActed || reacted,
+    // An `always` may react to an event for which the chart has no transition.
+    taken: parts.hasActed || executed.length > 0 || next.key !== from?.key,
   };
 }
 

@@ -11,6 +11,7 @@ import type {
   InspectionEvent,
 } from 'xstate';
 import { FaultlineError } from '../../errors.ts';
+import { fastSelection, type SelectTransitions } from './select-transitions.ts';
 
 // Everything that Faultline uses of XState, but XState doesn't document: fields, names of events and texts of errors. Any
 // version may change it, so no other file names it, and a contract test tries it with the oldest and the newest version.
@@ -220,10 +221,7 @@ export function transitionsIn(event: InspectionEvent): readonly AnyTransitionDef
 /** The two halves of `machine.transition`. */
 export interface SplitTransition {
   /** Evaluates the guards. Without `always`, a chart ignores an event for which this finds no transition. */
-  readonly select: (
-    snapshot: AnyMachineSnapshot,
-    event: EventObject,
-  ) => readonly AnyTransitionDefinition[];
+  readonly select: SelectTransitions;
   /** Takes the step. If transitions are given, it doesn't evaluate their guards again. */
   readonly take: (
     snapshot: AnyMachineSnapshot,
@@ -248,7 +246,7 @@ export function splitTransition(machine: AnyStateMachine): SplitTransition {
     return (known as ReturnType<typeof select> | undefined) ?? select(snapshot, event);
   };
   return {
-    select,
+    select: fastSelection(machine, select),
     take: (snapshot, event, scope, transitions) => {
       selected = transitions;
       selectedFor = event;

@@ -34,6 +34,8 @@ export interface ProcessStep {
 
 type Context = Readonly<Record<string, unknown>>;
 
+const noActions: readonly number[] = [];
+
 /** What the first step of a process leads to. */
 export interface FirstStep {
   /** The local state after it. */
@@ -83,8 +85,9 @@ export class ProcessSteps {
   /** The timeouts and answers of what runs before and after a step, but is started anew by it. */
   #restartedBy({ index, local, outcome, action }: ProcessStep): readonly number[] {
     const { timersBefore, actorsStarted, next } = outcome.step;
+    if (timersBefore.length === 0 && actorsStarted.length === 0) return noActions;
     const started = next.timers.filter(({ id }, at) => timersBefore[at] !== id);
-    if (started.length === 0 && actorsStarted.length === 0) return [];
+    if (started.length === 0 && actorsStarted.length === 0) return noActions;
     const table = this.table(index);
     const { alive, state } = table.local(local);
     if (!alive) return [];

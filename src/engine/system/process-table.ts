@@ -123,6 +123,8 @@ export class ProcessTable {
   readonly #model: Pick<Model, 'time' | 'faults'>;
   /** A healthy process has the number of its chart's state as its key, any other a text. */
   readonly #locals = new Interner<string | number, ProcessState>();
+  /** By the number of a chart's state, that of the healthy process, or -1. A Map would wait for memory several times. */
+  readonly #healthy: number[] = [];
   readonly #steps: StepTable;
   /** Whether the process can crash. */
   readonly #crashes: boolean;
@@ -583,7 +585,16 @@ export class ProcessTable {
 
   #up(state: LocalState, condition: Condition): number {
     const number = this.#steps.forms.numberOf(state);
-    const key = isHealthy(condition) ? number : `up ${number}${conditionText(condition)}`;
+    if (!isHealthy(condition)) {
+      return this.#internUp(`up ${number}${conditionText(condition)}`, state, condition);
+    }
+    while (this.#healthy.length <= number) this.#healthy.push(-1);
+    if (this.#healthy[number]! < 0)
+      this.#healthy[number] = this.#internUp(number, state, condition);
+    return this.#healthy[number]!;
+  }
+
+  #internUp(key: string | number, state: LocalState, condition: Condition): number {
     return this.#locals.intern(key, () => {
       // A real process would write it now, whether it crashes or not.
       const { durable } = this.declaration;

@@ -156,6 +156,9 @@ export class PropertyValues {
   /** The order of all Sets and Maps in a value, as text. Empty if none has several entries. */
   #entryOrderIn(value: unknown): string {
     if (typeof value !== 'object' || value === null) return '';
+    // A step keeps most parts of a context.
+    const known = this.#known.get(value);
+    if (known !== undefined && known.data === known.ordered) return '';
     if (value instanceof Map || value instanceof Set) {
       const members = membersOf(value);
       if (value.size <= 1 && !members.some((member) => this.hasEntryOrder(member))) return '';

@@ -31,6 +31,8 @@ export class SharedSteps {
   reused = 0;
   /** The number of steps that it had to compute. */
   computed = 0;
+  /** The number of those in which the chart ignored its event. */
+  ignored = 0;
   readonly #processes: readonly ProcessDeclaration[];
   /** The lists of parts that steps have passed, by role. Equal lists are the same object. */
   readonly #passed = new Map<string, Set<readonly ChartPart[]>>();
@@ -84,6 +86,7 @@ export class SharedSteps {
         }
         const step = take(from, trigger);
         this.computed += 1;
+        if (!step.taken) this.ignored += 1;
         passed.add(step.visited);
         if (from !== undefined && key !== undefined && count < this.#stepsMax) {
           getOrMake(known, from.form, () => new Map<unknown, KnownStep>()).set(key, { from, step });
