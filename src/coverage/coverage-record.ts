@@ -7,7 +7,7 @@ import type { LocalState } from '../engine/statechart/local-state.ts';
 import type { LocalStep } from '../engine/statechart/local-step.ts';
 import { partsOf } from '../engine/statechart/parts.ts';
 import { publicStart } from '../engine/reference/public-step.ts';
-import { labelOf } from '../engine/system/action.ts';
+import { fullLabelOf } from '../engine/system/action.ts';
 import { startedStep, TimerNames } from '../engine/reference/reference-steps.ts';
 import type { System } from '../engine/system/system.ts';
 import type { FollowedStep } from '../traces/logs/explain-event.ts';
@@ -85,7 +85,7 @@ export class VisitedParts {
   addLogged({ action, before }: FollowedStep): void {
     if (!('process' in action)) return;
     const process = before.processes.find(({ declaration: { id } }) => id === action.process);
-    const key = `${labelOf(action)} ${process?.state.key} ${process?.wake === undefined}`;
+    const key = `${fullLabelOf(action)} ${process?.state.key} ${process?.wake === undefined}`;
     if (this.#seenInLogs.has(key)) return;
     if (this.#seenInLogs.size === seenMax) this.#seenInLogs.clear();
     this.#seenInLogs.add(key);

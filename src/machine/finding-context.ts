@@ -4,7 +4,7 @@ import type { MachineEvent, SingleMachine } from '../protocol/machine.ts';
 import type { Model } from '../protocol/model.ts';
 import { answerText } from '../engine/statechart/answer.ts';
 import { isAnswer } from '../engine/statechart/program-answers.ts';
-import { eventText, labelOf, type Action } from '../engine/system/action.ts';
+import { labelOf, stimulusText, type Action } from '../engine/system/action.ts';
 import type { System } from '../engine/system/system.ts';
 import type { ExploredStates } from './explored-states.ts';
 import { hasStandIn } from './stand-in.ts';
@@ -92,7 +92,7 @@ export function pathEvent(surroundings: FindingContext, action: Action): PathEve
 export function machineEventText(action: Action): string {
   switch (action.kind) {
     case 'stimulus':
-      return eventText(action.event);
+      return stimulusText(action.event);
     case 'timeout':
       return `after ${action.timer}`;
     case 'answer':

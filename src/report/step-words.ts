@@ -2,6 +2,8 @@ import { answerText } from '../engine/statechart/answer.ts';
 import {
   driftText,
   eventText,
+  fullLabelOf,
+  stimulusText,
   heardText,
   partitionText,
   type Action,
@@ -51,8 +53,8 @@ export const actionStyles: { readonly [Kind in ActionKind]: ActionStyle<Kind> } 
     glyph: 'event',
     tint: undefined,
     mark: 'local',
-    sentence: ({ process, event }, code) => `${process}: event ${code(eventText(event))}`,
-    brief: ({ event }) => eventText(event),
+    sentence: ({ process, event }, code) => `${process}: event ${code(stimulusText(event))}`,
+    brief: ({ event }) => stimulusText(event),
   },
   answer: {
     symbol: '◌',
@@ -269,7 +271,8 @@ export function stepName(
   { action, label, says }: Pick<Choice, 'action' | 'label' | 'says'>,
   { arrow }: Glyphs,
 ): string {
-  const text = 'from' in action && says !== undefined ? `${label}: ${says}` : (says ?? label);
+  const name = action.kind === 'stimulus' ? fullLabelOf(action) : label;
+  const text = 'from' in action && says !== undefined ? `${name}: ${says}` : (says ?? name);
   return onOneLine(text).replaceAll('→', arrow);
 }
 

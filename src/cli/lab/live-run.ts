@@ -2,6 +2,7 @@ import type { ServerResponse } from 'node:http';
 import type { Model } from '../../protocol/model.ts';
 import { traceToJson } from '../../traces/files/trace-file.ts';
 import type { TraceStep } from '../../engine/verdict/trace.ts';
+import { fullLabelOf } from '../../engine/system/action.ts';
 import type { StateRecord } from '../../engine/system/view.ts';
 import type { FoundSpec } from '../load/specs.ts';
 import { serveLab } from './serve.ts';
@@ -63,7 +64,7 @@ export async function serveRun(
     address: `${address}?run${place}`,
     add: (steps) => {
       const free = stepsMax - labels.length;
-      if (free > 0) labels.push(...steps.slice(0, free).map(({ label }) => label));
+      if (free > 0) labels.push(...steps.slice(0, free).map(({ action }) => fullLabelOf(action)));
     },
     end: () => {
       isOver = true;

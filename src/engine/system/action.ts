@@ -96,6 +96,18 @@ export type ActionKind = Action['kind'];
  * The stable one-line label of an action: `deliver voteYes participant2 → coordinator`.
  */
 export function labelOf(action: Action): string {
+  return writeLabel(action, eventText);
+}
+
+/**
+ * Like {@link labelOf}, with the fields `from` and `to` of a stimulus, in which two choices may differ. Saved traces and
+ * links contain the label without them.
+ */
+export function fullLabelOf(action: Action): string {
+  return writeLabel(action, stimulusText);
+}
+
+function writeLabel(action: Action, writeStimulus: typeof eventText): string {
   switch (action.kind) {
     case 'deliver':
     case 'drop':
@@ -105,11 +117,11 @@ export function labelOf(action: Action): string {
     case 'timeout':
       return `timeout ${action.timer} at ${action.process}`;
     case 'stimulus':
-      return `stimulus ${eventText(action.event)} at ${action.process}`;
+      return `stimulus ${writeStimulus(action.event)} at ${action.process}`;
     case 'answer':
       return `${answerText(action)} at ${action.process}`;
     case 'crash':
-      return `crash ${action.process}${action.during ? duringText(action.during) : ''}`;
+      return `crash ${action.process}${action.during ? duringText(action.during, writeStimulus) : ''}`;
     case 'restart':
       return `restart ${action.process}${action.amnesia ? ' without what was durable' : ''}`;
     case 'pause':
@@ -136,11 +148,14 @@ export function driftText(drift: Readonly<Record<ProcessId, 1 | -1>>): string {
     .join(', ');
 }
 
-function duringText({ action, sent, writes, heard }: CutStep): string {
+function duringText(
+  { action, sent, writes, heard }: CutStep,
+  writeStimulus: typeof eventText,
+): string {
   const sentText = sent.length === 0 ? 'nothing sent' : `message ${sent.join(' and ')} sent`;
   const writesText = `, ${writes} ${writes === 1 ? 'write' : 'writes'} made`;
   const written = writes > 0 ? writesText : heard ? ', nothing written' : '';
-  return ` during ${labelOf(action)}, ${sentText}${heardText(heard)}${written}`;
+  return ` during ${writeLabel(action, writeStimulus)}, ${sentText}${heardText(heard)}${written}`;
 }
 
 /** Identifies a crash in the middle of a given step. */
@@ -162,8 +177,17 @@ function placeText(place: number | undefined): string {
  * addresses `from` and `to`.
  */
 export function eventText(event: EventData): string {
+  return writeEvent(event, ['type', 'from', 'to']);
+}
+
+/** A stimulus as text. It has no arrow that shows its `from` and `to`, so they are fields: `pay(from=ann, to=bob)`. */
+export function stimulusText(event: EventData): string {
+  return writeEvent(event, ['type']);
+}
+
+function writeEvent(event: EventData, omitted: readonly string[]): string {
   const fields = Object.entries(jsonData(event) as EventData)
-    .filter(([key]) => key !== 'type' && key !== 'from' && key !== 'to')
+    .filter(([key]) => !omitted.includes(key))
     .map(([key, value]) => `${key}=${typeof value === 'string' ? value : JSON.stringify(value)}`);
   return fields.length === 0 ? event.type : `${event.type}(${fields.join(', ')})`;
 }

@@ -5,7 +5,13 @@ import { didYouMean } from '../../protocol/nearest.ts';
 import { isFairKind, type ActionClass, type Fairness } from '../../protocol/property.ts';
 import { hasActors, matchesType } from '../statechart/chart.ts';
 import { timerNamesIn, timersCalled } from '../statechart/names.ts';
-import { eventText, isTimerCalled, labelOf, type Action } from '../system/action.ts';
+import {
+  eventText,
+  fullLabelOf,
+  isTimerCalled,
+  stimulusText,
+  type Action,
+} from '../system/action.ts';
 import { eventsIn, requireKnownName } from '../system/declared-names.ts';
 import type { System } from '../system/system.ts';
 import { stopsTime } from './time.ts';
@@ -278,7 +284,7 @@ function actionText(action: Action): string {
       return classText({ kind, process, from, message: eventText(message) });
     }
     case 'stimulus':
-      return classText({ ...action, event: eventText(action.event) });
+      return classText({ ...action, event: stimulusText(action.event) });
     case 'timeout':
     case 'answer':
       return classText(action);
@@ -402,7 +408,7 @@ function notAssumed(
   { enabled, taken, changing }: CycleActions,
 ): readonly string[] {
   const byLabel = (ids: readonly number[]) =>
-    new Map(ids.map((id) => [labelOf(system.action(id)), system.action(id)]));
+    new Map(ids.map((id) => [fullLabelOf(system.action(id)), system.action(id)]));
   const [first = new Map<string, Action>(), ...others] = enabled.map(byLabel);
   const [isTaken, isChanging] = [byLabel(taken), byLabel(changing)];
   const isAssumed = (action: Action) => fairness.some((one) => isOfClass(action, one));

@@ -1,6 +1,6 @@
 import type { Protocol } from '../../protocol/protocol.ts';
 import { actionSentence } from '../../report/step-words.ts';
-import type { Action } from '../../engine/system/action.ts';
+import { fullLabelOf, type Action } from '../../engine/system/action.ts';
 import type { Settings } from '../../traces/files/link.ts';
 import type { Step } from '../../traces/simulation/step.ts';
 import type { Effects } from '../../traces/simulation/step.ts';
@@ -42,7 +42,7 @@ export function inNewVersion(
   let current = 0;
   let notices: readonly string[] = [];
   for (const tip of tipsOf(before)) {
-    const labels = tip.path.flatMap(({ taken }) => taken?.label ?? []);
+    const labels = tip.path.flatMap(({ taken }) => (taken ? fullLabelOf(taken.action) : []));
     const followed = follow(select(session, 0), { steps: labels });
     session = followed.session;
     const end = session.selected;

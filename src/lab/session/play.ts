@@ -8,6 +8,7 @@ import {
 } from '../../traces/simulation/run.ts';
 import { follow } from '../../traces/simulation/script.ts';
 import { ModelStepper, type Enabled } from '../../traces/simulation/stepper.ts';
+import { fullLabelOf } from '../../engine/system/action.ts';
 import type { Model } from '../../protocol/model.ts';
 
 /** A model with the run that the reader plays. */
@@ -36,7 +37,9 @@ export function inOtherModel(
   const settings = { ...own, ...changes };
   const stepper = new ModelStepper(modelFor(model.protocol, settings));
   const branch = branchOf(before);
-  const labels = keepSteps ? branch.flatMap(({ taken }) => taken?.label ?? []) : [];
+  const labels = keepSteps
+    ? branch.flatMap(({ taken }) => (taken ? fullLabelOf(taken.action) : []))
+    : [];
   const { session, steps } = follow(begin(stepper, branch[0]?.choice), { steps: labels });
   const isWhole = steps === labels.length;
   const left = `Only ${steps} of the ${labels.length} steps are possible in this model.`;

@@ -1,5 +1,5 @@
 import { useLayoutEffect } from 'preact/hooks';
-import { eventText, type Action } from '../../engine/system/action.ts';
+import { stimulusText, type Action } from '../../engine/system/action.ts';
 import type { FaultKindOn, RepairKind } from '../../protocol/faults.ts';
 import type { InFlightPicture } from '../../report/network/network-picture.ts';
 import { withCapital } from '../../report/step-words.ts';
@@ -92,7 +92,7 @@ const verbs: Partial<Record<string, string>> = {
 /** What an action does to a process, in a few words. Undefined if it is none of the card. */
 function verbOf(action: Action, id: string): string | undefined {
   if (!('process' in action) || action.process !== id) return undefined;
-  if (action.kind === 'stimulus') return `Request: ${eventText(action.event)}`;
+  if (action.kind === 'stimulus') return `Request: ${stimulusText(action.event)}`;
   if (action.kind === 'timeout') return `Time out: ${action.timer}`;
   if (action.kind === 'restart') return action.amnesia ? 'Restart without its data' : 'Restart';
   // Crashes in the middle of a step are among the failures.

@@ -1,6 +1,6 @@
 import { FaultlineError } from '../../errors.ts';
 import type { ModelChoices } from '../../protocol/model.ts';
-import type { Action } from '../../engine/system/action.ts';
+import { fullLabelOf, type Action } from '../../engine/system/action.ts';
 import { isSameData } from '../../protocol/plain-data.ts';
 import type { Step } from './step.ts';
 import { ModelStepper, type Enabled } from './stepper.ts';
@@ -19,6 +19,7 @@ import {
  * How a script writes a step:
  *
  * - a label, in which `*` stands for any text: `deliver vote* server2 → server1`;
+ * - a label with the `from` and `to` of a stimulus: `stimulus pay(to=bob) at ann`;
  * - several labels, of which one has to fit;
  * - the action itself;
  * - its index among the enabled actions;
@@ -101,6 +102,9 @@ function enabledStep(
   const labels = [written].flat();
   // A label can contain an asterisk itself.
   return (
+    enabled.find(
+      ({ action }) => action.kind === 'stimulus' && labels.includes(fullLabelOf(action)),
+    ) ??
     enabled.find(({ label }) => labels.includes(label)) ??
     enabled.find(({ label }) => labels.some((one) => fitsLabel(one, label)))
   );
