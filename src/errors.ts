@@ -38,7 +38,7 @@ export const errorCodes = {
   FL216: "A chart reads an answer of an actor, or a field of an event, that isn't declared.",
   FL219: 'A chart is written for XState 4, which XState 5 would misread.',
   FL301:
-    "A property refers to a process, role or state that doesn't exist, or reads the number of faults that have no limit.",
+    "A property or a function of stimuli refers to a process, role or state that doesn't exist, or reads the number of faults that have no limit.",
   FL302:
     'A property, constraint or sequential object threw an error, or gave two answers for the same data.',
   FL303: "A fairness assumption names a fault, or a process, message or timer that doesn't exist.",

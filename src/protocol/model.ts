@@ -332,16 +332,22 @@ function declaredStimuli(
     readCount += 1;
     throw new Error('There is no local state yet.');
   };
-  const call = (enumerable: boolean) => {
+  const call = (local: PropertyDescriptor) => {
     const process = { ...info };
-    for (const key of ['context', 'matches', 'hasTag']) {
-      Object.defineProperty(process, key, { enumerable, get });
-    }
-    return withoutClock(() => stimuliOf(process));
+    for (const key of ['context', 'matches', 'hasTag']) Object.defineProperty(process, key, local);
+    const called = withoutClock(() => stimuliOf(process));
+    // An async function is refused later, and its rejection must not end the program first.
+    if (called.value instanceof Promise) called.value.catch(() => undefined);
+    return called;
   };
   // A function that spreads its argument into an event gets the id and the index only.
-  const { value, failure, used } = call(false);
-  if (failure !== undefined && readCount === 0) call(true);
+  const { value, failure, used } = call({ get });
+  if (readCount === 0 && failure !== undefined) call({ enumerable: true, get });
+  if (readCount === 0) {
+    // It may also read the state from a copy of its argument, and tolerate that it is missing there.
+    const read = (_: unknown, key: PropertyKey) => (key === 'toJSON' ? undefined : get());
+    call({ enumerable: true, value: new Proxy(get, { get: read, has: get, ownKeys: get }) });
+  }
   if (readCount > 0) return { stimuli: [], chooseStimuli };
   if (used?.name.startsWith('Math.random') === true) {
     throw new FaultlineError(

@@ -19,9 +19,10 @@ export interface Vocabulary {
    * Checks that the chart has the state that a property refers to.
    *
    * @param value - The argument of `matches`: `prepared`, `open.idle`, `{ open: 'idle' }`.
+   * @param asker - The subject of the error. Default: `A property`.
    * @throws FaultlineError `FL301` when the chart does not have the state.
    */
-  requireState(value: unknown): void;
+  requireState(value: unknown, asker?: string): void;
 }
 
 /**
@@ -36,9 +37,9 @@ export function vocabularyOf(chart: AnyStateMachine, name = unnamed): Vocabulary
   return {
     tags: new Set(nodes.flatMap(({ tags }) => tags)),
     timerName: ({ id }) => names.get(id) ?? (taken.has(id) ? `raise ${id}` : id),
-    requireState: (value) => {
+    requireState: (value, asker = 'A property') => {
       for (const path of pathsOf(value))
-        requirePath(chart, path, chart.id === unnamed ? name : chart.id);
+        requirePath(chart, path, chart.id === unnamed ? name : chart.id, asker);
     },
   };
 }
@@ -90,7 +91,12 @@ function pathsOf(value: unknown): string[][] {
   });
 }
 
-function requirePath(chart: AnyStateMachine, path: readonly string[], name: string): void {
+function requirePath(
+  chart: AnyStateMachine,
+  path: readonly string[],
+  name: string,
+  asker: string,
+): void {
   let node = chart.root as AnyStateNode;
   for (const key of path) {
     // A history state is never active: entering it activates other states.
@@ -100,7 +106,7 @@ function requirePath(chart: AnyStateMachine, path: readonly string[], name: stri
       const names = children.map((candidate) => candidate.key).join(', ');
       throw new FaultlineError(
         'FL301',
-        `A property asks whether chart "${name}" is in state "${path.join('.')}", which it does not have.`,
+        `${asker} asks whether chart "${name}" is in state "${path.join('.')}", which it does not have.`,
         `use ${names || `"${node.key}", which has no states inside`}.`,
       );
     }

@@ -3,6 +3,7 @@ import { FaultlineError } from '../../errors.ts';
 import type { ProcessDeclaration } from '../../protocol/model.ts';
 import { transportedCopy } from '../../protocol/plain-data.ts';
 import { isObject } from '../../protocol/records.ts';
+import { vocabularyOf, type Vocabulary } from './chart.ts';
 import type { LocalState } from './local-state.ts';
 import type { WritableCopies } from './repeated-step.ts';
 import { attempt, placeText, type Place } from './sandbox.ts';
@@ -28,7 +29,8 @@ export function stimuliIn(process: ProcessDeclaration, snapshot: Snapshot): read
  * Calls the function `stimuli` of a role, under the same restrictions as a guard.
  *
  * @param copies - If given, the function reads a writable copy of the context, and must not change it.
- * @throws FaultlineError `FL108` unless it returns a list of events, and the errors of `attempt`.
+ * @throws FaultlineError `FL108` unless it returns a list of events, `FL301` if it asks for a state or tag that the chart
+ * doesn't have, and the errors of `attempt`.
  */
 export function callStimuli(
   process: ProcessDeclaration,
@@ -44,8 +46,8 @@ export function callStimuli(
       id: process.id,
       index: process.index,
       context: copies === undefined ? own : copies.read({ context: own }).context,
-      matches: (state) => snapshot.matches(state),
-      hasTag: (tag) => snapshot.hasTag(tag),
+      matches: (state) => snapshot.matches(state) || requireState(process, state),
+      hasTag: (tag) => snapshot.hasTag(tag) || requireTag(process, tag),
     });
     copies?.requireUnchanged();
     return events;
@@ -60,6 +62,30 @@ export function callStimuli(
   return events;
 }
 
+const vocabularies = new WeakMap<ProcessDeclaration, Vocabulary>();
+
+function vocabularyFor(process: ProcessDeclaration): Vocabulary {
+  const vocabulary = vocabularies.get(process) ?? vocabularyOf(process.chart, process.role);
+  vocabularies.set(process, vocabulary);
+  return vocabulary;
+}
+
+/** A misspelled state would never offer its choices, and the search would skip them. */
+function requireState(process: ProcessDeclaration, state: unknown): false {
+  vocabularyFor(process).requireState(state, `The function "stimuli" of role "${process.role}"`);
+  return false;
+}
+
+function requireTag(process: ProcessDeclaration, tag: string): false {
+  const { tags } = vocabularyFor(process);
+  if (tags.has(tag)) return false;
+  throw new FaultlineError(
+    'FL301',
+    `The function "stimuli" of role "${process.role}" asks for the tag "${tag}", which no state has.`,
+    tags.size === 0 ? `add tags: '${tag}' to a state.` : `use ${[...tags].join(', ')}.`,
+  );
+}
+
 /** A call of a role's function `stimuli`, for errors. */
 export function placeOfStimuli({ chart, role }: ProcessDeclaration, snapshot: Snapshot): Place {
   return { chart, from: { snapshot }, event: noEvent, stimuliOfRole: role };
@@ -68,7 +94,9 @@ export function placeOfStimuli({ chart, role }: ProcessDeclaration, snapshot: Sn
 const noEvent: EventObject = { type: '' };
 
 function notEvents(place: Place, given: unknown, expected: string): FaultlineError {
-  const kind = Array.isArray(given) ? 'a list' : isObject(given) ? 'an object' : String(given);
+  const type = isObject(given) ? Object.prototype.toString.call(given).slice(8, -1) : undefined;
+  const named = type === 'Object' ? 'an object' : `an object of the type ${type}`;
+  const kind = Array.isArray(given) ? 'a list' : isObject(given) ? named : String(given);
   return new FaultlineError(
     'FL108',
     `${placeText(place)} gives ${kind} in place of ${expected}.`,

@@ -17,6 +17,12 @@ interface Seats {
   readonly free: readonly number[];
 }
 
+interface Office {
+  readonly context: Seats;
+  readonly matches: (state: string) => boolean;
+  readonly hasTag: (tag: string) => boolean;
+}
+
 const office = setup({
   types: { context: {} as Seats, events: {} as { type: 'book' | 'look'; seat: number } },
 }).createMachine({
@@ -39,7 +45,7 @@ const office = setup({
 
 const bookings = ({ free }: Seats) => free.map((seat) => ({ type: 'book' as const, seat }));
 
-function booking(stimuli: (process: { context: Seats }) => unknown, ...fairness: Fairness[]) {
+function booking(stimuli: (process: Office) => unknown, ...fairness: Fairness[]) {
   return defineProtocol({
     id: 'booking',
     roles: () => ({ office: role(office, { stimuli: stimuli as never }) }),
@@ -83,6 +89,15 @@ describe('A function of the local state as stimuli', () => {
     expect(process?.stimuli).toEqual([{ type: 'book', id: 'office', index: 0 }]);
     expect(process?.chooseStimuli).toBeUndefined();
     expect(checkSync(booking(({ ...all }) => bookings(all.context))).distinctStates).toBe(8);
+  });
+
+  it('can read the state from a copy of its argument, and tolerate that it is missing', () => {
+    const fromRest = ({ ...rest }: { context?: Seats }) =>
+      rest.context ? bookings(rest.context) : [];
+    const inHelper = ({ context = { free: [] } }: { context?: Seats }) => bookings(context);
+    for (const stimuli of [fromRest, (process: object) => inHelper({ ...process })]) {
+      expect(checkSync(booking(stimuli), { keepGoing: true }).distinctStates).toBe(8);
+    }
   });
 
   it('keeps events apart that JSON would confuse', () => {
@@ -196,7 +211,7 @@ describe('A function of the local state as stimuli', () => {
     }
   };
 
-  it.each<[string, (process: { context: Seats }) => unknown, RegExp]>([
+  it.each<[string, (process: Office) => unknown, RegExp]>([
     ['chance', ({ context }) => (Math.random() < 2 ? bookings(context) : []), /FL206.*random/],
     ['chance before the state', (now) => (Math.random() < 2 ? [] : now.context), /FL206/],
     ['the clock', ({ context }) => (Date.now() > 0 ? bookings(context) : []), /FL206.*Date/],
@@ -209,6 +224,10 @@ describe('A function of the local state as stimuli', () => {
     ],
     ['an error', ({ context }) => context.free[7]!.toFixed(), /FL203.*"stimuli" of role "office"/],
     ['no list', ({ context }) => context.free.length, /FL108.*3 in place of a list/],
+    // eslint-disable-next-line @typescript-eslint/require-await -- It rejects when it is called without a state.
+    ['a promise', async ({ context }) => bookings(context), /FL108.*Promise in place of a list/],
+    ['a misspelled state', (now) => (now.matches('opne') ? ['look'] : []), /FL301.*"opne".*open/s],
+    ['an unknown tag', (now) => (now.hasTag('busy') ? ['look'] : []), /FL301.*"stimuli".*"busy"/],
     ['a nested list', ({ context }) => [bookings(context)], /FL108.*a list in place of an event/],
     ['no data', ({ context }) => [{ type: 'book', seat: () => context }], /FL202/],
     ['a misspelled type', ({ context }) => [{ type: 'boko', ...context }], /FL104.*"boko".*book/s],
