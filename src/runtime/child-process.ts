@@ -1,4 +1,3 @@
-import type { EventData } from '../engine/system/action.ts';
 import type { LoggedEvent } from '../traces/logs/logged-event.ts';
 import { startProcess, type RunOptions } from './run-process.ts';
 import type { TransportFrame, Transport } from './transport.ts';
@@ -13,7 +12,6 @@ export type FromChild =
 /** What the program that started a process tells it. */
 export type ToChild =
   | { readonly kind: 'frame'; readonly frame: TransportFrame }
-  | { readonly kind: 'stimulus'; readonly event: EventData }
   /** One of the stimuli that are possible when it takes the step. */
   | { readonly kind: 'choice'; readonly fraction: number };
 
@@ -40,7 +38,6 @@ export async function runChildProcess(
     });
     process.on('message', (message: ToChild) => {
       // `ended` reports an error.
-      if (message.kind === 'stimulus') running.send(message.event).catch(() => undefined);
       if (message.kind === 'choice') running.sendChoice(message.fraction).catch(() => undefined);
     });
     tell({ kind: 'ready' });

@@ -14,6 +14,7 @@ import { isOwnType, startType } from '../engine/statechart/xstate.ts';
 import { explain } from '../engine/statechart/sandbox.ts';
 import { stimuliIn } from '../engine/statechart/stimuli.ts';
 import type { EventData } from '../engine/system/action.ts';
+import { jsonData } from '../protocol/plain-data.ts';
 import type { LoggedEvent } from '../traces/logs/logged-event.ts';
 import { ProcessTimers } from './process-timers.ts';
 import { ReliableDelivery, type WaitingLimit } from './reliable-delivery.ts';
@@ -270,7 +271,7 @@ class Running implements RunningProcess {
   }
 
   send(event: EventData): Promise<void> {
-    return this.#send(() => event);
+    return this.#send(() => ({ event, logged: event }));
   }
 
   /**
@@ -281,22 +282,24 @@ class Running implements RunningProcess {
   sendChoice(fraction: number): Promise<void> {
     return this.#send(() => {
       const stimuli = stimuliIn(this.#declaration, this.#chart.snapshot);
-      return stimuli[Math.floor(fraction * stimuli.length)];
+      const event = stimuli[Math.floor(fraction * stimuli.length)];
+      return event && { event, logged: jsonData(event) as EventData };
     });
   }
 
-  #send(chooseEvent: () => EventData | undefined): Promise<void> {
+  #send(chooseEvent: () => Record<'event' | 'logged', EventData> | undefined): Promise<void> {
     return new Promise((resolve, reject) => {
       const take = (): LoggedEvent | undefined => {
-        const event = chooseEvent();
-        if (event === undefined) return undefined;
+        const chosen = chooseEvent();
+        if (chosen === undefined) return undefined;
+        const { event, logged } = chosen;
         const receiver = this.#fullReceiverOn(event);
         if (receiver !== undefined) {
           reject(this.#fullError(receiver));
           return undefined;
         }
         this.#react(event, () => this.#chart.receive(event));
-        return { kind: 'stimulus', process: this.id, event };
+        return { kind: 'stimulus', process: this.id, event: logged };
       };
       this.#enqueue(take).then(resolve, reject);
     });

@@ -200,18 +200,15 @@ class ProtocolRun {
 
   #stimulate(): void {
     const all = this.#options.model.processes.flatMap(({ id, stimuli, chooseStimuli }) => {
-      // Only the process knows its local state.
-      const messages: readonly ToChild[] =
-        chooseStimuli === undefined
-          ? stimuli
-              .filter(({ type }) => type !== nonceType)
-              .map((event) => ({ kind: 'stimulus', event }))
-          : [{ kind: 'choice', fraction: this.#random.fraction() }];
-      return messages.map((message) => ({ id, message }));
+      // Only the process knows its local state, and JSON wouldn't carry a Set to it.
+      if (chooseStimuli !== undefined) return { id, fraction: this.#random.fraction() };
+      return stimuli.flatMap(({ type }, index) =>
+        type === nonceType ? [] : { id, fraction: (index + 0.5) / stimuli.length },
+      );
     });
     const chosen = all[Math.floor(this.#random.fraction() * all.length)];
     if (chosen === undefined) return;
-    this.#tell(chosen.id, chosen.message);
+    this.#tell(chosen.id, { kind: 'choice', fraction: chosen.fraction });
     this.#after(this.#options.stimulusEveryMs, () => {
       this.#stimulate();
     });

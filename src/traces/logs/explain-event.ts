@@ -8,6 +8,7 @@ import { publicStart, publicStep } from '../../engine/reference/public-step.ts';
 import type { LocalStep } from '../../engine/statechart/local-step.ts';
 import { stimuliIn } from '../../engine/statechart/stimuli.ts';
 import { labelOf, type Action, type EventData } from '../../engine/system/action.ts';
+import { jsonKey } from '../../engine/verdict/trace.ts';
 import {
   channelOf,
   emitAll,
@@ -356,12 +357,13 @@ export class EventExplainer {
           `The timer "${event.timer}" of ${id} does not run.`
         );
       case 'stimulus': {
+        const stimulus = process.wake === undefined ? declaredAs(process, event.event) : undefined;
         // Without a transition for it, a chart ignores an event, and the model has no action for it.
-        const isHandled = process.wake === undefined && handles(process, event.event);
-        if (!isHandled) return { ...explanation, before: state, steps: [] };
+        if (stimulus === undefined || !handles(process, stimulus))
+          return { ...explanation, before: state, steps: [] };
         return (
-          this.#after(explanation, [{ kind: 'stimulus', process: id, event: event.event }]) ??
-          `${id} handles ${JSON.stringify(event.event)}, which the protocol does not declare as a stimulus${processIn(explanation.state, id).declaration.chooseStimuli === undefined ? '' : ' in this state'}.`
+          this.#after(explanation, [{ kind: 'stimulus', process: id, event: stimulus }]) ??
+          `${id} handles ${JSON.stringify(event.event)}, which the protocol does not declare as a stimulus${process.declaration.chooseStimuli === undefined ? '' : ' in this state'}.`
         );
       }
       case 'received': {
@@ -548,9 +550,23 @@ function isFirst(
   return all.findIndex((one) => one.key === key) === index;
 }
 
+/** A logged stimulus as its role declares it, with the data that JSON doesn't keep, such as a Set. */
+function declaredAs({ declaration, state }: ReferenceProcess, logged: EventData): EventData {
+  const lossy = stimuliIn(declaration, state.snapshot).filter(
+    (stimulus) => stimulus.type === logged.type && jsonData(stimulus) !== stimulus,
+  );
+  return lossy.find((stimulus) => jsonKey(stimulus) === jsonKey(logged)) ?? logged;
+}
+
 /** Whether the chart of a process has a transition for an event now. */
 function handles({ declaration, state }: ReferenceProcess, event: EventData): boolean {
-  return publicStep(declaration.chart, state, { kind: 'event', event }, declaration).taken;
+  try {
+    return publicStep(declaration.chart, state, { kind: 'event', event }, declaration).taken;
+  } catch (error) {
+    // A chart need not work for a choice that isn't possible here. If it is possible, its step throws again.
+    if (declaration.chooseStimuli === undefined) throw error;
+    return true;
+  }
 }
 
 /** A process in a state. */
