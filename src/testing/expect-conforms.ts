@@ -8,6 +8,7 @@ import { coverSteps, repeatSteps, shortcuts } from './cover-steps.ts';
 import {
   DrivenProcess,
   requireRole,
+  warnOfAnswers,
   warnOfTimers,
   type Implement,
   type TestedProcess,
@@ -58,7 +59,7 @@ export interface Conformance {
   /** False if some steps may be missing: the search was cut at `statesMax`, or an invoked actor answers. Otherwise absent. */
   readonly complete?: false;
   /**
-   * False if the chart starts timers and the implementation has no `runningTimers`. Otherwise absent. It isn't enumerable, so
+   * False if the implementation has no `runningTimers`. Otherwise absent. It isn't enumerable, so
    * a test that compares the other fields with `toEqual` needn't list it.
    */
   readonly timersCompared?: false;
@@ -135,7 +136,7 @@ export async function expectConforms<Chart extends AnyChart = never>(
         paths: paths.length,
         ...(complete === false && { complete }),
       });
-      if (subject.hasUncomparedTimers) {
+      if (!subject.tellsTimers) {
         Object.defineProperty(tested.at(-1), 'timersCompared', { value: false });
       }
     }
@@ -199,12 +200,7 @@ async function plannedProcesses(
     );
   }
   if (isCut) console.warn(cutText(protocol, choices));
-  const answered = graphs.filter(({ hasAnswers }) => hasAnswers).map(({ process }) => process);
-  if (answered.length > 0) {
-    console.warn(
-      `Not tested: the steps in which an invoked actor answers ${answered.join(', ')}, and the states that only they lead to. To test them, make the actor a role.`,
-    );
-  }
+  warnOfAnswers(graphs.filter(({ hasAnswers }) => hasAnswers).map(({ process }) => process));
   return graphs.map((graph) => ({
     ...pathsOf(graph, stepsMax, runner),
     visit: graph.visit,

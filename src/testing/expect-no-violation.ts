@@ -10,7 +10,7 @@ import type { Protocol } from '../protocol/protocol.ts';
 import { counted, plainPalette, shellWord } from '../report/text-layout.ts';
 import { traceText } from '../report/text/trace-text.ts';
 import { backUpJson, firstFreeName, makeFolders, replaceFile } from '../report/write-files.ts';
-import { isFault, labelOf, type Action } from '../engine/system/action.ts';
+import { fullLabelOf, isFault, type Action } from '../engine/system/action.ts';
 import type { System } from '../engine/system/system.ts';
 import { isEarlierTrace, traceToJson } from '../traces/files/trace-file.ts';
 import type { VisitedParts } from '../coverage/coverage-record.ts';
@@ -367,7 +367,7 @@ export class ChosenRuns {
     if (known !== undefined) return known;
     const action = this.#walked.system.action(id);
     const about = {
-      label: hashText(labelOf(action)),
+      label: hashText(fullLabelOf(action)),
       kind: hashText(this.#kindOf(action)),
       weight: isFault(action) ? this.#faultWeight : 1,
     };

@@ -2,13 +2,15 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { assign, setup } from 'xstate';
+import { assign, createMachine, fromPromise, setup } from 'xstate';
 import { defineProtocol, integer, role, send, type Received, type Sent } from '../index.ts';
 import {
   ConformanceError,
   expectConforms,
+  expectNoViolation,
   expectRunsConform,
   type Implementation,
+  type RunsConformanceOptions,
 } from './index.ts';
 
 /** A lamp that counts how often it was switched on, and goes out by itself. */
@@ -80,10 +82,7 @@ function plainLamp(bug?: Bug): Implementation<typeof lamp> {
   };
 }
 
-function runsWith(
-  bug?: Bug,
-  options: { readonly seed?: number; readonly path?: string; readonly runs?: number } = {},
-) {
+function runsWith(bug?: Bug, options: RunsConformanceOptions<typeof lamp> = {}) {
   const implementation = () => plainLamp(bug);
   return expectRunsConform<typeof lamp>(protocol, {
     role: 'lamp',
@@ -93,6 +92,15 @@ function runsWith(
     ...options,
   });
 }
+
+const nothing = () => undefined;
+const idle = () => ({
+  start: nothing,
+  receive: nothing,
+  fire: nothing,
+  crash: nothing,
+  look: nothing,
+});
 
 const failureOf = (runs: Promise<unknown>) =>
   runs.catch((error: unknown) => error) as Promise<ConformanceError>;
@@ -147,6 +155,72 @@ describe('expectRunsConform', () => {
     );
   });
 
+  it('shrinks the failure that it found, although look has left something behind', async () => {
+    const implementation = (): Implementation<typeof lamp> => {
+      const plain = plainLamp('saves only once');
+      let isUncollected = false;
+      return {
+        ...plain,
+        look: async (step) => {
+          const wasLeft = isUncollected;
+          isUncollected = !wasLeft;
+          if (wasLeft) throw new Error('A message is left.');
+          await plain.look(step);
+          isUncollected = false;
+        },
+      };
+    };
+    const error = await failureOf(runsWith(undefined, { implementation }));
+    expect(error.message).toContain('It counts 1.');
+    expect(error.steps).toEqual((await failureOf(runsWith('saves only once'))).steps);
+  });
+
+  it('says if a failure does not repeat', async () => {
+    let looks = 0;
+    const look = () => expect(++looks).not.toBe(100);
+    const implementation = () => ({ ...plainLamp(), look });
+    await expect(runsWith(undefined, { implementation })).rejects.toThrow(
+      /didn't fail again.*\{ seed: 1 \}/,
+    );
+  });
+
+  it('takes functions that return a value, and says that it has not compared timers', async () => {
+    const implementation = () => {
+      const { runningTimers: _, ...plain } = plainLamp();
+      return { ...plain, crash: () => true as never };
+    };
+    const warn = vi.spyOn(console, 'warn').mockImplementation(() => undefined);
+    onTestFinished(() => warn.mockRestore());
+    expect((await runsWith(undefined, { implementation, runs: 10 })).timersCompared).toBe(false);
+    const ofHand = await expectRunsConform(protocol, {
+      role: 'hand',
+      implementation: idle,
+      runs: 3,
+      seed: 1,
+    });
+    expect(ofHand.timersCompared).toBe(false);
+    expect(vi.mocked(console.info).mock.lastCall?.[0]).toContain("Timers weren't compared.");
+  });
+
+  it('warns that it leaves out the answers of invoked actors', async () => {
+    const warn = vi.spyOn(console, 'warn').mockImplementation(() => undefined);
+    onTestFinished(() => warn.mockRestore());
+    const loader = createMachine({
+      initial: 'idle',
+      states: {
+        idle: { on: { load: 'loading' } },
+        loading: { invoke: { src: fromPromise(() => Promise.resolve()), onDone: 'idle' } },
+      },
+    });
+    const roles = () => ({ loader: role(loader, { stimuli: ['load'] }) });
+    await expectRunsConform(defineProtocol({ id: 'loading', roles }), {
+      implementation: idle,
+      runs: 3,
+      seed: 1,
+    });
+    expect(warn.mock.calls.join()).toContain('an invoked actor answers loader');
+  });
+
   it('evaluates the properties', async () => {
     const save = mkdtempSync(join(tmpdir(), 'faultline-runs-'));
     onTestFinished(() => rmSync(save, { recursive: true }));
@@ -159,11 +233,12 @@ describe('expectRunsConform', () => {
     await expect(runs).rejects.toThrow('"lamp" violates lasts');
   });
 
-  it('rejects a misspelled option or role', async () => {
+  it('rejects a misspelled option or role, and a path without its seed', async () => {
     await expect(
       expectRunsConform(protocol, { implementaton: plainLamp } as object),
     ).rejects.toThrow('implementation');
     await expect(expectRunsConform(protocol, { role: 'lamps' })).rejects.toThrow('[FL108]');
+    await expect(expectRunsConform(protocol, { path: '3' })).rejects.toThrow('without its "seed"');
   });
 });
 
@@ -177,4 +252,67 @@ it('compares the timers in expectConforms, too', async () => {
     statesMax: 30,
   });
   await expect(paths).rejects.toThrow('It runs a timer too many: "patience".');
+});
+
+describe('Steps with the same label', () => {
+  const keeper = createMachine({
+    types: { input: {} as { value: unknown } },
+    context: ({ input }) => ({ value: input.value }),
+    on: {
+      keep: {
+        actions: assign({ value: ({ event }): unknown => event.to ?? event.from ?? event.value }),
+      },
+    },
+  });
+
+  function keeping(inputs: readonly { value: unknown }[], choices: readonly object[]) {
+    const events = choices.map((fields) => ({ type: 'keep', ...fields }));
+    return defineProtocol({
+      id: 'keeping',
+      roles: () => ({
+        keeper: role(keeper, {
+          inputs,
+          stimuli: ({ context }) => (context.value === 0 ? events : []),
+        }),
+      }),
+      properties: ({ invariant }) => ({
+        other: invariant('not 2', (view) => view.process('keeper').context.value !== '2'),
+      }),
+    });
+  }
+
+  /** Fails for the value '2'. */
+  const implementation = (): Implementation<typeof keeper> => ({
+    ...idle(),
+    look: ({ state }) => expect(state?.context.value).not.toBe('2'),
+  });
+
+  const zero = { value: 0, log: nothing };
+  const byReceiver = keeping([zero], [{ to: '1' }, { to: '2' }, { to: '3' }]);
+  const bySender = keeping([zero], [{ from: '1' }, { from: '2' }, { from: '3' }]);
+
+  it.each([
+    ['their receiver', byReceiver, 'keep(to=2)'],
+    ['their sender', bySender, 'keep(from=2)'],
+    ['the type of a value', keeping([zero], [{ value: 2 }, { value: '2' }]), 'keep(value=2)'],
+    ['their input', keeping([zero, { value: '2' }], [{ value: 1 }]), 'start keeper'],
+  ])('are all taken by expectConforms if they differ in %s', async (_, choosing, step) => {
+    await expect(expectConforms(choosing, { implementation })).rejects.toThrow(step);
+  });
+
+  it.each([
+    ['to', byReceiver],
+    ['from', bySender],
+  ])('are all chosen in random runs if they differ in %s', async (field, choosing) => {
+    const options = { seed: 1, stepsMax: 5 };
+    const error = await failureOf(expectRunsConform(choosing, { ...options, implementation }));
+    expect(error.steps).toEqual([`stimulus keep(${field}=2) at keeper`]);
+    expect(error.message).toContain(`● keep(${field}=2)`);
+
+    const save = mkdtempSync(join(tmpdir(), 'faultline-runs-'));
+    onTestFinished(() => rmSync(save, { recursive: true }));
+    await expect(expectNoViolation(choosing, { ...options, save })).rejects.toThrow(
+      'violates other',
+    );
+  });
 });

@@ -51,8 +51,11 @@ export class Handlers {
     const returned = this.#current.run(handler, call);
     if (returned !== undefined) {
       this.#running.add(handler);
-      void returned
-        .catch((error: unknown) => (this.#failure ??= { error }))
+      void Promise.resolve(returned)
+        .catch((error: unknown) => {
+          // A call from before a crash is no part of the process that runs now.
+          if (this.#running.has(handler)) this.#failure ??= { error };
+        })
         .finally(() => {
           this.#running.delete(handler);
           this.#notify();
@@ -68,6 +71,8 @@ export class Handlers {
     if (question === undefined) return false;
     this.#questions = this.#questions.filter((one) => one !== question);
     question.resolve(answer);
+    // The function that asked may have returned without awaiting the answer.
+    await setImmediate();
     await this.#settled();
     return true;
   }

@@ -4,6 +4,7 @@ import { didYouMean } from '../protocol/nearest.ts';
 import { canonical } from '../protocol/plain-data.ts';
 import type { ContextOf, ProcessId, ReceivedEvent, StartInput } from '../protocol/role.ts';
 import { LiveChart, type Inspector } from '../engine/reference/live-chart.ts';
+import { WritableCopies } from '../engine/statechart/repeated-step.ts';
 import { isTimerCalled, type EventData } from '../engine/system/action.ts';
 import { Handlers, type ServiceAnswer } from './handlers.ts';
 import type { Chart as AnyChart, ExpectedStep } from './local-steps.ts';
@@ -93,6 +94,11 @@ export class DrivenProcess {
     this.#implementation = implement({ ...process, answerFrom }) as Implementation;
   }
 
+  /** Whether the implementation has `runningTimers`. */
+  get tellsTimers(): boolean {
+    return this.#implementation.runningTimers !== undefined;
+  }
+
   /** A sentence about a call that holds up the test, after a space. Empty if there is none. */
   get delayText(): string {
     const [busy] = this.#handlers.busy;
@@ -107,9 +113,9 @@ export class DrivenProcess {
       // As from a disk or a socket, the data belongs to the implementation, which may change it.
       case 'start':
         handlers.forget();
-        return handlers.run(label, () => implementation.start(structuredClone(cause.input)));
+        return handlers.run(label, () => implementation.start(copyData(cause.input)));
       case 'receive': {
-        const event = structuredClone(cause.event);
+        const event = copyData(cause.event);
         if (await handlers.answer(event)) return undefined;
         return handlers.run(label, () => implementation.receive(event));
       }
@@ -143,6 +149,11 @@ export class DrivenProcess {
   }
 }
 
+/** A deep copy that keeps functions and objects of classes, such as a logger in an input. */
+function copyData<Value>(value: Value): Value {
+  return new WritableCopies().read({ value }).value;
+}
+
 function requireTimers(running: readonly string[], expected: readonly string[]): void {
   const missing = [...expected];
   const chartText = `The chart runs ${expected.map((name) => `"${name}"`).join(' and ') || 'no timer'}.`;
@@ -161,6 +172,14 @@ export function warnOfTimers(processes: readonly DrivenProcess[]): void {
   if (roles.length === 0) return;
   console.warn(
     `The timers of ${[...new Set(roles)].join(', ')} weren't compared, so a timer that is never canceled goes unnoticed. To compare them, give the implementation a function runningTimers() that returns their names.`,
+  );
+}
+
+/** Warns on the console about the processes that an invoked actor answers, if there are any. */
+export function warnOfAnswers(processes: readonly ProcessId[]): void {
+  if (processes.length === 0) return;
+  console.warn(
+    `Not tested: the steps in which an invoked actor answers ${processes.join(', ')}, and the states that only they lead to. To test them, make the actor a role.`,
   );
 }
 

@@ -18,12 +18,8 @@ export {
   type PathsOptions,
   type ProcessPaths,
 } from './expect-conforms.ts';
-export {
-  ConformanceError,
-  expectRunsConform,
-  type RunsConformance,
-  type RunsConformanceOptions,
-} from './expect-runs-conform.ts';
+export { expectRunsConform, type RunsConformanceOptions } from './expect-runs-conform.ts';
+export { ConformanceError, type RunsConformance } from './compared-runs.ts';
 export {
   liveActor,
   type Implementation,

@@ -15,13 +15,13 @@ import type { Timer } from '../engine/statechart/local-state.ts';
 import type { LocalStep } from '../engine/statechart/local-step.ts';
 import type { Trigger } from '../engine/statechart/trigger.ts';
 import { getOrMake } from '../engine/system/merging.ts';
-import { labelOf, type Action, type EventData } from '../engine/system/action.ts';
+import { fullLabelOf, type Action, type EventData } from '../engine/system/action.ts';
 import type { ProcessState, ProcessTable } from '../engine/system/process-table.ts';
 import type { System } from '../engine/system/system.ts';
 import type { SearchRun } from '../engine/verdict/search-run.ts';
 import { searchedRun } from '../traces/simulation/state-graph.ts';
 import type { VisitedParts } from '../coverage/coverage-record.ts';
-import { storedSlots } from '../engine/verdict/trace.ts';
+import { jsonKey, storedSlots } from '../engine/verdict/trace.ts';
 
 /** An XState chart. */
 export type Chart = ProcessDeclaration['chart'];
@@ -257,20 +257,21 @@ class Collector {
     if (step === undefined || cause === undefined) return;
     // The receiver can't distinguish equal messages.
     const { place: _, ...same } = { place: undefined, ...action };
-    this.#take(from, labelOf(same), cause, step);
+    this.#take(from, fullLabelOf(same), cause, step);
   }
 
   /** Adds an event that the chart ignores in a local state. */
   ignore(local: ProcessState, trigger: Trigger, step: LocalStep): void {
     const action = this.#process.actionOn(trigger);
     const key = keyOf(local);
-    const label = labelOf(action);
-    // Only an explored step makes a place reachable.
-    if (!this.#places.has(key) || this.#arrows.has(arrowKey(key, label))) return;
-    const place = this.#place(key);
+    const label = fullLabelOf(action);
     const cause = findCause(this.#process, local, action)!;
+    const arrow = arrowKey(key, { label, cause });
+    // Only an explored step makes a place reachable.
+    if (!this.#places.has(key) || this.#arrows.has(arrow)) return;
+    const place = this.#place(key);
     const expected = describeStep(this.#process, label, cause, step);
-    this.#ignored.set(arrowKey(key, label), { from: place, to: place, step: expected });
+    this.#ignored.set(arrow, { from: place, to: place, step: expected });
   }
 
   /** The collected steps. */
@@ -301,13 +302,13 @@ class Collector {
 
   #take(from: string, label: string, cause: Cause, step: LocalStep): void {
     this.#taken.add(step);
-    if (this.#arrows.has(arrowKey(from, label))) return;
+    if (this.#arrows.has(arrowKey(from, { label, cause }))) return;
     this.#add(from, step.next.key, describeStep(this.#process, label, cause, step));
   }
 
   #add(from: string, to: string, step: ExpectedStep): void {
     const arrow = { from: this.#place(from), to: this.#place(to), step };
-    this.#arrows.set(arrowKey(from, step.label), arrow);
+    this.#arrows.set(arrowKey(from, step), arrow);
   }
 
   #place(key: string): number {
@@ -378,8 +379,9 @@ export function describeCrash(label: string): ExpectedStep {
   return { label, cause: { kind: 'crash' }, emitted: [], started: [], state: undefined };
 }
 
-function arrowKey(from: string, label: string): string {
-  return `${from}\n${label}`;
+/** A label shows no input, and is the same for the number 1 and the string '1'. */
+function arrowKey(from: string, { label, cause }: Pick<ExpectedStep, 'label' | 'cause'>): string {
+  return `${from}\n${label}\n${jsonKey(cause)}`;
 }
 
 /** Identifies the state of a chart, and the ways in which a process can be down. */

@@ -1,9 +1,10 @@
 import { modelOf, type Model } from '../protocol/model.ts';
 import type { Protocol } from '../protocol/protocol.ts';
+import type { ProcessId } from '../protocol/role.ts';
 import type { StateTest } from '../engine/explore/checks.ts';
 import { sameSlots, Successors } from '../engine/explore/transition-system.ts';
 import type { LocalStep } from '../engine/statechart/local-step.ts';
-import { labelOf, type Action } from '../engine/system/action.ts';
+import { fullLabelOf, type Action } from '../engine/system/action.ts';
 import { getOrMake } from '../engine/system/merging.ts';
 import { compileStatePredicate } from '../engine/system/predicate.ts';
 import type { ProcessState, ProcessTable } from '../engine/system/process-table.ts';
@@ -63,6 +64,8 @@ export class RunSteps {
   readonly system: System;
   /** The initial states. */
   readonly starts: readonly Int32Array[];
+  /** The implemented processes for which an answer was left out. */
+  readonly answered = new Set<ProcessId>();
   readonly #isTested: (process: ProcessTable) => boolean;
   readonly #constraint: StateTest | undefined;
   readonly #slots: ReadonlyMap<string, number>;
@@ -98,7 +101,10 @@ export class RunSteps {
     for (const { action, id, slots } of stepsFrom(system, before, this.#sink)) {
       const slot = 'process' in action ? this.#slots.get(action.process)! : -1;
       const process = system.stateSlots.processes[slot];
-      if (action.kind === 'answer' && this.#isTested(process!)) continue;
+      if (action.kind === 'answer' && this.#isTested(process!)) {
+        this.answered.add(action.process);
+        continue;
+      }
       const local = process?.local(this.#localIn(before, slot));
       const step = system.stepIn(id, before) ?? this.#takeDuplicate(action, before, slot);
       found.push({
@@ -141,12 +147,12 @@ export class RunSteps {
   expectStep({ action, process, local, step }: RunStep): Expectation | undefined {
     if (process === undefined || local === undefined || !this.#isTested(process)) return undefined;
     if (action.kind === 'crash' && local.alive) {
-      return { process, step, expected: describeCrash(labelOf(action)) };
+      return { process, step, expected: describeCrash(fullLabelOf(action)) };
     }
     if (step === undefined) return undefined;
     const handled = action.kind === 'duplicate' ? { ...action, kind: 'deliver' as const } : action;
     const cause = findCause(process, local, handled)!;
-    return { process, step, expected: describeStep(process, labelOf(action), cause, step) };
+    return { process, step, expected: describeStep(process, fullLabelOf(action), cause, step) };
   }
 
   /** A set holds each message once, so it delivers a duplicate immediately. */

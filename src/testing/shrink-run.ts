@@ -1,4 +1,4 @@
-import { labelOf, type Action } from '../engine/system/action.ts';
+import { fullLabelOf, type Action } from '../engine/system/action.ts';
 import { handledEvent } from '../engine/verdict/trace.ts';
 import type { ProtocolRun, RunStep, RunSteps } from './protocol-run.ts';
 
@@ -64,10 +64,10 @@ function retake(
     const similar = enabled.filter(
       (step) => isSimilar(step.action, action) && runSteps.isInside(step.slots),
     );
-    const label = labelOf(action);
+    const label = fullLabelOf(action);
     // The order of the enabled steps depends on earlier runs.
     const labeled = similar
-      .map((step) => ({ step, label: labelOf(step.action) }))
+      .map((step) => ({ step, label: fullLabelOf(step.action) }))
       .sort((first, second) => (first.label < second.label ? 1 : -1));
     const found =
       labeled.find((other) => other.label === label) ??

@@ -1,5 +1,5 @@
 import { stateText } from '../engine/statechart/chart.ts';
-import { labelOf, roleOf, type Action } from '../engine/system/action.ts';
+import { fullLabelOf, roleOf, type Action } from '../engine/system/action.ts';
 import { getOrMake } from '../engine/system/merging.ts';
 import { handledEvent } from '../engine/verdict/trace.ts';
 import type { RunStep } from './protocol-run.ts';
@@ -159,7 +159,7 @@ function hashAction({ action, process }: RunStep) {
   const known = actionHashes.get(action);
   if (known !== undefined) return known;
   const type = `${action.kind} ${roleOf(action)} ${process?.declaration.role} ${handledEvent(action)?.type}`;
-  const hashes = { label: hashText(labelOf(action)), type: hashText(type) };
+  const hashes = { label: hashText(fullLabelOf(action)), type: hashText(type) };
   actionHashes.set(action, hashes);
   return hashes;
 }

@@ -66,12 +66,13 @@ export function pathTests(
   paths: readonly (readonly ExpectedStep[])[],
   TestModel: TestModelClass,
 ): readonly PathTest[] {
+  // `TestModel` drops a path whose events are those of another, and different steps can have the same label.
+  const types = new Map([...new Set(paths.flat())].map((step, index) => [step, `step ${index}`]));
   const statePaths = paths.map((steps): StatePath => ({
     state: steps.at(-1)!,
-    steps: steps.map((step) => ({ event: { type: step.label }, state: step })),
+    steps: steps.map((step) => ({ event: { type: types.get(step)! }, state: step })),
     weight: steps.length,
   }));
-  const types = new Set(paths.flat().map(({ label }) => label));
   const model = new (TestModel as unknown as UsedTestModel)(logic, {
     events: [],
     stateMatcher: (_: ExpectedStep, key: string) => key === '*',
@@ -91,7 +92,7 @@ export function pathTests(
         try {
           await path.test({
             states: { '*': look },
-            events: Object.fromEntries([...types].map((type) => [type, take])),
+            events: Object.fromEntries(path.steps.map(({ event }) => [event.type, take])),
           });
         } catch (error) {
           // `TestModel` lists each state before the event that leads to it.

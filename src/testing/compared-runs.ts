@@ -1,0 +1,349 @@
+import { setImmediate } from 'node:timers/promises';
+import { FaultlineError } from '../errors.ts';
+import type { Model } from '../protocol/model.ts';
+import { isLiveness } from '../protocol/property.ts';
+import type { ProcessId } from '../protocol/role.ts';
+import { nothingInside } from '../engine/explore/stored-checks.ts';
+import { partsOf } from '../engine/statechart/parts.ts';
+import { fullLabelOf } from '../engine/system/action.ts';
+import { SpecError, traceAlong, type Trace } from '../engine/verdict/trace.ts';
+import { VisitedParts } from '../coverage/coverage-record.ts';
+import { plainPalette } from '../report/text-layout.ts';
+import { traceText } from '../report/text/trace-text.ts';
+import { ChosenRuns, type FoundInRun } from './expect-no-violation.ts';
+import { DrivenProcess, warnOfAnswers, warnOfTimers } from './implementation.ts';
+import {
+  dropLargeRefinements,
+  RunSteps,
+  type Expectation,
+  type ProtocolRun,
+  type RunStep,
+} from './protocol-run.ts';
+import { shrinkRun } from './shrink-run.ts';
+import { Swarm } from './swarm.ts';
+
+/** What random runs have covered. They prove nothing about other runs. */
+export interface RunsConformance {
+  /** Pass it as `seed` to repeat the runs. */
+  readonly seed: number;
+  readonly runs: number;
+  /** The steps that implementations took in all runs. Each was compared with the chart. */
+  readonly steps: number;
+  /** How many of them were restarts after a crash. */
+  readonly restarts: number;
+  /** For each implemented role, the transitions of its chart that no run took, such as `prepared.on.commit`. */
+  readonly untaken: Readonly<Record<string, readonly string[]>>;
+  /** The liveness properties that no run could judge, and the refinements of abstract protocols that are too large. */
+  readonly unjudged: readonly string[];
+  /** False if an implementation has no `runningTimers`. */
+  readonly timersCompared: boolean;
+}
+
+/** The error that fails a test if an implementation differs from its chart. Its `cause` is what the implementation threw. */
+export class ConformanceError extends Error {
+  override readonly name = 'ConformanceError';
+  /** The process that differs. */
+  readonly process: ProcessId;
+  /** The labels of the steps of the shrunk run. The last one differs. Empty if the start differs. */
+  readonly steps: readonly string[];
+
+  constructor(message: string, shown: Pick<ConformanceError, 'process' | 'steps' | 'cause'>) {
+    super(message, { cause: shown.cause });
+    this.process = shown.process;
+    this.steps = shown.steps;
+  }
+}
+
+/** A run ends after this many steps in a row that change nothing. */
+export const idleStepsMax = 20;
+/** The tables of steps are discarded when they have this many, to limit memory. */
+const localStepsMax = 200_000;
+
+/** A run that is being taken. */
+export interface OpenRun extends ProtocolRun {
+  readonly steps: RunStep[];
+  readonly swarm: Swarm;
+  /** The steps from its last state, once they are known. */
+  enabled: readonly RunStep[] | undefined;
+  /** How many of its last steps changed nothing. */
+  idleCount: number;
+}
+
+/** A run whose last step differs. */
+interface Difference {
+  readonly run: ProtocolRun;
+  readonly expectation: Expectation;
+  readonly error: unknown;
+}
+
+interface TestSettings {
+  readonly role: string | undefined;
+  readonly implementation: ConstructorParameters<typeof DrivenProcess>[1];
+  readonly visited: VisitedParts;
+  readonly faultWeight: number;
+}
+
+/** Takes runs in the charts and in the implementations. */
+export class RunsTest {
+  /** The shortest run so far that differs. */
+  difference: Difference | undefined;
+  violation: { readonly property: string; readonly trace: Trace } | undefined;
+  /** The number of runs that have passed. */
+  runCount = 0;
+  /** Set when the test has timed out. The implementations then get no further run. */
+  isCanceled = false;
+  readonly #model: Model;
+  readonly #settings: TestSettings;
+  readonly #driven = new Map<ProcessId, DrivenProcess>();
+  /** The implementations that are running. */
+  readonly #up = new Set<DrivenProcess>();
+  /** The properties that no run has judged. */
+  readonly #open: Set<string>;
+  /** The implemented processes that an invoked actor could have answered. */
+  readonly #answered = new Set<ProcessId>();
+  readonly #counts = { steps: 0, restarts: 0 };
+  #chosen: ChosenRuns;
+  #runSteps: RunSteps;
+
+  constructor(model: Model, settings: TestSettings) {
+    this.#model = dropLargeRefinements(model);
+    this.#open = new Set(
+      Object.entries(model.properties).flatMap(([name, property]) =>
+        isLiveness(property) || !(name in this.#model.properties) ? name : [],
+      ),
+    );
+    this.#settings = settings;
+    [this.#chosen, this.#runSteps] = this.#compile();
+    for (const { id, role, chart } of model.processes) {
+      if (role !== (settings.role ?? role)) continue;
+      this.#driven.set(id, new DrivenProcess({ id, role, chart }, settings.implementation));
+    }
+  }
+
+  #compile(): [ChosenRuns, RunSteps] {
+    const { role, faultWeight } = this.#settings;
+    const chosen = new ChosenRuns(this.#model, { stepsMax: Infinity, faultWeight });
+    return [chosen, new RunSteps(chosen.system, role)];
+  }
+
+  /** See `DrivenProcess`. */
+  get delayText(): string {
+    return [...this.#driven.values()].map(({ delayText }) => delayText).join('');
+  }
+
+  /**
+   * Takes one run, and evaluates the properties along it.
+   *
+   * @throws If it fails. `difference` or `violation` then says how, unless the error is one of the spec.
+   */
+  async run(seed: number, takeSteps: (run: OpenRun) => Promise<void>): Promise<void> {
+    if (this.#chosen.system.localSteps > localStepsMax)
+      [this.#chosen, this.#runSteps] = this.#compile();
+    const { starts } = this.#runSteps;
+    const inside = [...starts.keys()].filter((index) => this.#runSteps.isInside(starts[index]!));
+    if (inside.length === 0) throw nothingInside();
+    const run: OpenRun = {
+      initial: inside[seed % inside.length]!,
+      steps: [],
+      swarm: new Swarm(seed, this.#settings.faultWeight),
+      enabled: undefined,
+      idleCount: 0,
+    };
+    await this.#whileStarted(run, () => takeSteps(run));
+    for (const id of this.#runSteps.answered) this.#answered.add(id);
+    const found = this.#evaluate(run);
+    if (found !== undefined) {
+      this.violation = { property: found.property, trace: this.#chosen.traceTo(found) };
+      throw new Error(`The run violates ${found.property}.`);
+    }
+    this.runCount += 1;
+  }
+
+  /** Takes the step that comes first in a random order. */
+  async advance(run: OpenRun, order: number): Promise<void> {
+    const step = this.#choose(run, order);
+    if (step === undefined) {
+      run.idleCount = idleStepsMax;
+      return;
+    }
+    run.steps.push(step);
+    run.idleCount = step.id === undefined ? run.idleCount + 1 : 0;
+    if (step.id !== undefined) run.enabled = undefined;
+    await this.#compare(run, this.#runSteps.expectStep(step));
+  }
+
+  #choose(run: OpenRun, order: number): RunStep | undefined {
+    const runSteps = this.#runSteps;
+    try {
+      run.enabled ??= runSteps.listFrom(run.steps.at(-1)?.slots ?? runSteps.starts[run.initial]!);
+      return run.swarm.choose(run.enabled, order, ({ slots }) => runSteps.isInside(slots));
+    } catch (error) {
+      if (!(error instanceof FaultlineError)) throw error;
+      const steps = run.steps.filter(({ id }) => id !== undefined);
+      throw new SpecError(error, this.#trace({ initial: run.initial, steps }));
+    }
+  }
+
+  async #whileStarted({ initial }: ProtocolRun, work: () => Promise<void>): Promise<void> {
+    // Synchronous implementations would never let the timeout fire.
+    await setImmediate();
+    if (this.isCanceled) throw new Error('The test has timed out.');
+    try {
+      for (const start of this.#runSteps.expectStart(this.#runSteps.starts[initial]!)) {
+        await this.#compare({ initial, steps: [] }, start);
+      }
+      await work();
+    } finally {
+      const running = [...this.#up];
+      this.#up.clear();
+      for (const driven of running) await driven.stop();
+    }
+  }
+
+  /** Takes the last step of a run in the implementation. */
+  async #compare(run: ProtocolRun, expectation: Expectation | undefined): Promise<void> {
+    if (expectation === undefined) return;
+    const { process, expected, step } = expectation;
+    const driven = this.#driven.get(process.declaration.id)!;
+    if (step !== undefined) this.#settings.visited.add(process.declaration, step);
+    if (run.steps.length > 0) {
+      this.#counts.steps += 1;
+      if (expected.cause.kind === 'start') this.#counts.restarts += 1;
+    }
+    try {
+      this.#up.delete(driven);
+      if (expected.cause.kind !== 'crash' && expected.cause.kind !== 'start') this.#up.add(driven);
+      await driven.take(expected);
+      if (expected.cause.kind === 'start') this.#up.add(driven);
+      await driven.compare(expected);
+    } catch (error) {
+      this.difference = { run, expectation, error };
+      throw error;
+    }
+  }
+
+  /** Finds the first violation along a run. The implementations have done the same as the charts, which are judged. */
+  #evaluate({ initial, steps }: ProtocolRun): FoundInRun | undefined {
+    const ids = steps.flatMap(({ id }) => id ?? []).values();
+    const chosen = this.#chosen;
+    const found = chosen.walk((actions, count) => {
+      if (count > 0 && actions[0] === -1) return initial;
+      const { value: id } = ids.next();
+      if (id === undefined) return -1;
+      const at = actions.subarray(0, count).indexOf(id);
+      if (at >= 0) return at;
+      // Otherwise, the rest of the run would pass without being evaluated.
+      throw new FaultlineError(
+        'FL901',
+        'A step of a run cannot be taken again.',
+        'please report this.',
+      );
+    });
+    for (const name of chosen.judged) this.#open.delete(name);
+    return found ?? chosen.sideEffect;
+  }
+
+  /**
+   * Shortens `difference`.
+   *
+   * @returns Whether its steps fail again when they are repeated.
+   */
+  async shrink(): Promise<boolean> {
+    const attempt = async (run: ProtocolRun) => {
+      const best = this.difference!;
+      // A failed `look` may leave something behind, such as messages that it didn't collect, and fail the next start.
+      for (let tries = 2; tries > 0; tries -= 1) {
+        await this.#repeat(run);
+        if (this.difference === best) return undefined;
+        if (!hasPassed(this.difference!.run, best.run)) return this.difference!.run;
+        this.difference = best;
+      }
+      return undefined;
+    };
+    await shrinkRun(this.#runSteps, this.difference!.run, attempt);
+    return (await attempt(this.difference!.run)) !== undefined;
+  }
+
+  async #repeat({ initial, steps }: ProtocolRun): Promise<void> {
+    const run = { initial, steps: [] as RunStep[] };
+    await this.#whileStarted(run, async () => {
+      for (const step of steps) {
+        run.steps.push(step);
+        await this.#compare(run, this.#runSteps.expectStep(step));
+      }
+    }).catch((error: unknown) => {
+      if (this.isCanceled) throw error;
+    });
+  }
+
+  /**
+   * The error that shows `difference`.
+   *
+   * @param found - How it was found, and how to repeat it.
+   */
+  report(found: string): ConformanceError {
+    const { run, expectation, error } = this.difference!;
+    const { id } = expectation.process.declaration;
+    const trace = this.#trace(run);
+    const where = run.steps.length === 0 ? 'when it starts' : `in step ${run.steps.length}`;
+    const ignored = expectation.step?.taken === false ? ' The chart ignores this event.' : '';
+    const message = [
+      `In "${this.#model.protocol.id}", ${id} differs from its chart ${where}:\n${error instanceof Error ? error.message : String(error)}`,
+      traceText(trace, { columns: 100, unicode: true, palette: plainPalette, isBrief: true }),
+      `The diagram shows what the charts do. The step that differs is "${expectation.expected.label}".${ignored}`,
+      `${found}\n`,
+    ].join('\n\n');
+    const steps = trace.steps.map(({ action }) => fullLabelOf(action));
+    return new ConformanceError(message, { process: id, steps, cause: error });
+  }
+
+  #trace({ initial, steps }: ProtocolRun): Trace {
+    const { system, starts } = this.#runSteps;
+    const path = [starts[initial]!, ...steps.map(({ slots }) => slots)];
+    return traceAlong(
+      this.#model,
+      system,
+      path,
+      steps.map(({ action }) => action),
+    );
+  }
+
+  /**
+   * What the runs have covered. It warns about timers that weren't compared.
+   *
+   * @throws Error if no implementation took a step.
+   */
+  summarize(): Omit<RunsConformance, 'seed' | 'runs'> {
+    const { protocol, processes } = this.#model;
+    if (this.#counts.steps === 0) {
+      throw new Error(
+        `There is nothing to test: in these runs, no ${this.#settings.role ?? 'process'} of "${protocol.id}" does more than to start.\n  Fix: give a role "stimuli", choose a size in which it acts, or raise "runs" and "stepsMax".`,
+      );
+    }
+    const driven = [...this.#driven.values()];
+    warnOfTimers(driven);
+    warnOfAnswers([...this.#answered]);
+    const { roles } = this.#settings.visited.record('tests', protocol.id);
+    const untaken = processes
+      .filter(({ id }) => this.#driven.has(id))
+      .map(({ role, chart }) => {
+        const names = partsOf(chart).flatMap(({ kind, name }) =>
+          kind === 'transition' ? name : [],
+        );
+        return [role, names.filter((name) => !roles[role]!.transitions.includes(name))] as const;
+      });
+    return {
+      ...this.#counts,
+      untaken: Object.fromEntries(untaken),
+      unjudged: [...this.#open],
+      timersCompared: driven.every(({ tellsTimers }) => tellsTimers),
+    };
+  }
+}
+
+/** Whether a run is a part of a failing one that ends before the failure. */
+function hasPassed({ steps }: ProtocolRun, failing: ProtocolRun): boolean {
+  return (
+    steps.length < failing.steps.length && steps.every((step, at) => step === failing.steps[at])
+  );
+}
