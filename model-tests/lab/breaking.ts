@@ -17,6 +17,8 @@ export function testBreaking(): void {
     await page.locator('.checked', { hasText: '5 steps.' }).waitFor();
     await page.getByRole('button', { name: 'Watch', exact: true }).click();
     await page.locator('#found').getByRole('button', { name: 'Try to avoid it' }).click();
+    // If the run played on, it would take the step to avoid.
+    expect(await page.locator('#run').getAttribute('aria-label')).toBe('Play');
     const avoiding = page.locator('#avoiding [role=status]');
     await doIt(page, 'deliver commit coordinator → participant1');
     expect(await avoiding.textContent()).toContain('Get past step 5.');

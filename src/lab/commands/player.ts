@@ -38,6 +38,8 @@ export function beatMs(): number {
 export const beat = signal<Beat | undefined>(undefined);
 
 let beatTimer: ReturnType<typeof setTimeout> | undefined;
+/** The step that playing a branch has selected last. */
+let played: Step | undefined;
 
 /** Plays the beats of every step that follows the selected one, whoever takes it. */
 export function playBeats(): void {
@@ -48,6 +50,8 @@ export function playBeats(): void {
     if (node === last) return;
     // What was playing belongs to the protocol that the reader has left.
     if (last !== undefined && last.model.protocol.id !== node?.model.protocol.id) stopPlaying();
+    // The reader has chosen another step.
+    if (playing.peek() === 'branch' && node !== played) stopPlaying();
     const isNext = last !== undefined && node?.before === last;
     last = node;
     playFrom(isNext ? beatsHere() : []);
@@ -143,8 +147,9 @@ function toNextStep(last: number): boolean {
   const repeats = last === Infinity && cycle !== undefined && cycle.start < end;
   if (depth >= Math.min(end, last) && !repeats) return false;
   const next = selectStep(session, depth < end ? depth + 1 : (cycle?.start ?? 0));
+  played = selectedNode(next);
   show(next);
-  return last < Infinity || !isHarm(selectedNode(next));
+  return last < Infinity || !isHarm(played);
 }
 
 /** Whether a step is the first to violate a property, or its picture shows a new harm. Playing stops there. */
