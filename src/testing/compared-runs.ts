@@ -7,7 +7,7 @@ import { nothingInside } from '../engine/explore/stored-checks.ts';
 import { partsOf } from '../engine/statechart/parts.ts';
 import { fullLabelOf } from '../engine/system/action.ts';
 import { SpecError, traceAlong, type Trace } from '../engine/verdict/trace.ts';
-import { VisitedParts } from '../coverage/coverage-record.ts';
+import type { VisitedParts } from '../coverage/coverage-record.ts';
 import { plainPalette } from '../report/text-layout.ts';
 import { traceText } from '../report/text/trace-text.ts';
 import { ChosenRuns, type FoundInRun } from './expect-no-violation.ts';

@@ -224,7 +224,6 @@ describe('A function of the local state as stimuli', () => {
     ],
     ['an error', ({ context }) => context.free[7]!.toFixed(), /FL203.*"stimuli" of role "office"/],
     ['no list', ({ context }) => context.free.length, /FL108.*3 in place of a list/],
-    // eslint-disable-next-line @typescript-eslint/require-await -- It rejects when it is called without a state.
     ['a promise', async ({ context }) => bookings(context), /FL108.*Promise in place of a list/],
     ['a misspelled state', (now) => (now.matches('opne') ? ['look'] : []), /FL301.*"opne".*open/s],
     ['an unknown tag', (now) => (now.hasTag('busy') ? ['look'] : []), /FL301.*"stimuli".*"busy"/],

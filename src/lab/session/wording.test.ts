@@ -52,6 +52,20 @@ describe('shortNames', () => {
     ]);
   });
 
+  it('tells choices apart by a Set, and by their field to', () => {
+    const paying = (coin: string, to: string) => ({
+      ...stepWith(),
+      action: {
+        kind: 'stimulus',
+        process: 'a',
+        event: { type: 'pay', coins: new Set([coin]), to },
+      } as const,
+    });
+    const names = shortNames([paying('x', 'ann'), paying('x', 'bob'), paying('y', 'ann')]);
+    expect(names[1]).toBe('a: event pay(coins={"Set":["x"]}, to=bob)');
+    expect(new Set(names).size).toBe(3);
+  });
+
   it('tells messages apart by what they carry, and by no more fields than it takes', () => {
     const carrying = (index: number, entries: readonly object[]) => ({
       ...stepWith(),

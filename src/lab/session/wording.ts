@@ -1,3 +1,4 @@
+import { jsonData } from '../../protocol/plain-data.ts';
 import { hasTrait, showsWitness } from '../../protocol/property-scopes.ts';
 import type { Effects } from '../../traces/simulation/step.ts';
 import { changesInside, effectTexts, valueText } from '../../report/step-text.ts';
@@ -65,7 +66,7 @@ export function shortNames(actions: readonly Effects[]): readonly string[] {
     // Lists come first: a reader knows a message by what it carries.
     const lists = Object.entries(own).filter(([, value]) => Array.isArray(value));
     for (const [name, value] of [...lists, ...Object.entries(own)]) {
-      const same = rivals.filter((other) => JSON.stringify(other[name]) === JSON.stringify(value));
+      const same = rivals.filter((other) => toJson(other[name]) === toJson(value));
       if (same.length === rivals.length) continue;
       const values = carriedValues(value);
       told[name] = values.length === 0 ? value : values.join(' ');
@@ -74,6 +75,10 @@ export function shortNames(actions: readonly Effects[]): readonly string[] {
     if (step.says !== undefined) return `${brief}: ${differenceOf(step, told, rivals.length > 1)}`;
     return actionSentence({ action: withOtherEvent(step.action, told) });
   });
+}
+
+function toJson(value: unknown): string {
+  return JSON.stringify(jsonData(value));
 }
 
 /** Steps with the same sentence of the protocol differ in the fields of their events, or else in who takes them. */

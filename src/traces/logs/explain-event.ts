@@ -356,16 +356,8 @@ export class EventExplainer {
           this.#after(explanation, [{ kind: 'timeout', process: id, timer: event.timer }]) ??
           `The timer "${event.timer}" of ${id} does not run.`
         );
-      case 'stimulus': {
-        const stimulus = process.wake === undefined ? declaredAs(process, event.event) : undefined;
-        // Without a transition for it, a chart ignores an event, and the model has no action for it.
-        if (stimulus === undefined || !handles(process, stimulus))
-          return { ...explanation, before: state, steps: [] };
-        return (
-          this.#after(explanation, [{ kind: 'stimulus', process: id, event: stimulus }]) ??
-          `${id} handles ${JSON.stringify(event.event)}, which the protocol does not declare as a stimulus${process.declaration.chooseStimuli === undefined ? '' : ' in this state'}.`
-        );
-      }
+      case 'stimulus':
+        return this.#stimulated(explanation, process, event.event);
       case 'received': {
         const { type, from } = event.message;
         const steps = this.deliveryOf(state, event.message, id);
@@ -386,6 +378,22 @@ export class EventExplainer {
         return { ...explanation, before: state, steps: [] };
       }
     }
+  }
+
+  #stimulated(
+    explanation: Explanation,
+    process: ReferenceProcess,
+    logged: EventData,
+  ): Explanation | string {
+    const { id, chooseStimuli } = process.declaration;
+    const event = process.wake === undefined ? declaredAs(process, logged) : undefined;
+    // Without a transition for it, a chart ignores an event, and the model has no action for it.
+    if (event === undefined || !handles(process, event))
+      return { ...explanation, before: explanation.state, steps: [] };
+    return (
+      this.#after(explanation, [{ kind: 'stimulus', process: id, event }]) ??
+      `${id} handles ${JSON.stringify(logged)}, which the protocol does not declare as a stimulus${chooseStimuli === undefined ? '' : ' in this state'}.`
+    );
   }
 
   #started(explanation: Explanation, id: ProcessId): Explanation | string {
