@@ -72,7 +72,10 @@ export class KnownStates {
       tried += 1;
     }
     const texts = textsFor(this.#chart);
-    const state = localState(this.#chart, snapshot, timers, texts, texts.classes === undefined);
+    const state = localState(this.#chart, snapshot, timers, {
+      texts,
+      isChecked: texts.classes === undefined,
+    });
     if (tried < sameHashMax)
       this.#byHash.set(hash, { state, context: snapshot.context, sharing, other: first });
     return state;

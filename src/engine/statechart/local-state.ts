@@ -97,15 +97,14 @@ export interface ActorTree {
  * in which parallel regions are searched for transitions. It lists all of them, not only the leaves:
  * entering a history state can leave a parent out.
  *
- * @param isChecked - Whether the data is known to be frozen arrays, records and simple values.
+ * @param options - `isChecked` says that the data is known to be frozen arrays, records and simple values.
  * @throws FaultlineError `FL202` when the context or the event of a timer is not plain data.
  */
 export function localState(
   chart: AnyStateMachine,
   snapshot: AnyMachineSnapshot,
   timers: readonly Timer[],
-  texts = textsFor(chart),
-  isChecked = false,
+  { texts = textsFor(chart), isChecked = false } = {},
 ): LocalState {
   const { active, history } = placesIn(snapshot);
   const running = sortedById(timers);

@@ -326,7 +326,8 @@ export class DecisionTree implements Questions {
       follow(this.#answer(question, states[side]![this.#slotOf[question]!]!));
     };
     // Without tests, the questions may come in any order.
-    while (node >= 0 && this.#sums.length === 0) followQuestion();
+    const isAtOldQuestion = () => node >= 0 && this.#sums.length === 0;
+    while (isAtOldQuestion()) followQuestion();
     for (const step of path) {
       if ('question' in step && passed.has(2 * step.question + step.side)) continue;
       if (node === isUnknown) node = link(this.#addNode(step));

@@ -122,7 +122,7 @@ export class StepTable {
   get differInKeyOrder(): boolean {
     const texts = new ExactTexts(undefined, true);
     const formOf = ({ snapshot, timers }: LocalState) =>
-      localState(this.#chart, snapshot, timers, texts).form;
+      localState(this.#chart, snapshot, timers, { texts }).form;
     return [...this.forms.all].every(
       (states) =>
         states.length === 1 ||
