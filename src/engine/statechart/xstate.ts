@@ -11,7 +11,6 @@ import type {
   InspectionEvent,
 } from 'xstate';
 import { FaultlineError } from '../../errors.ts';
-import { fastSelection, type SelectTransitions } from './select-transitions.ts';
 
 // Everything that Faultline uses of XState, but XState doesn't document: fields, names of events and texts of errors. Any
 // version may change it, so no other file names it, and a contract test tries it with the oldest and the newest version.
@@ -221,7 +220,10 @@ export function transitionsIn(event: InspectionEvent): readonly AnyTransitionDef
 /** The two halves of `machine.transition`. */
 export interface SplitTransition {
   /** Evaluates the guards. Without `always`, a chart ignores an event for which this finds no transition. */
-  readonly select: SelectTransitions;
+  readonly select: (
+    snapshot: AnyMachineSnapshot,
+    event: EventObject,
+  ) => readonly AnyTransitionDefinition[];
   /** Takes the step. If transitions are given, it doesn't evaluate their guards again. */
   readonly take: (
     snapshot: AnyMachineSnapshot,
@@ -246,7 +248,7 @@ export function splitTransition(machine: AnyStateMachine): SplitTransition {
     return (known as ReturnType<typeof select> | undefined) ?? select(snapshot, event);
   };
   return {
-    select: fastSelection(machine, select),
+    select,
     take: (snapshot, event, scope, transitions) => {
       selected = transitions;
       selectedFor = event;
