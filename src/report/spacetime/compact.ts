@@ -13,14 +13,7 @@ import { fitted, textWidth, type Point } from '../geometry.ts';
 import { drawingOf, drawnMessage, withNames } from '../network/process-look.ts';
 import { briefSentence } from '../step-caption.ts';
 import { actionStyles, actionText, eventOf } from '../step-words.ts';
-import {
-  arrowHead,
-  element,
-  pointsText,
-  type Picture,
-  type StyleRules,
-  type SvgElement,
-} from '../svg.ts';
+import { element, type Picture, type StyleRules, type SvgElement } from '../svg.ts';
 import { fonts } from '../theme.ts';
 import {
   layOutRows,
@@ -31,8 +24,8 @@ import {
 } from './arrows.ts';
 import { fontSize, type StepRow } from './diagram.ts';
 import { partitionCuts } from './frame.ts';
+import { arrowElement, markElement } from './shapes.ts';
 import { arrowOfStep, placeOfStep } from './spacetime.ts';
-import { markElement, pointShortOf } from './svg.ts';
 
 /** How to lay out a compact diagram. */
 export interface CompactOptions {
@@ -116,7 +109,8 @@ export function compactPicture(diagram: CompactDiagram, part: CompactPart): Pict
       .map((arrow) => {
         const sender = path[sentIn] as Step;
         const { hue, label } = drawnMessage(sender, message, part.looksAt(sender));
-        return arrowElement(arrow, hue, label);
+        const kind = `${arrow.end} hue-${hue}`;
+        return arrowElement(arrow, { kind, says: label, headLength: 6, isOpenInFlight: false });
       }),
   );
   return {
@@ -163,22 +157,6 @@ function laneElements(
     const [y1, y2] = [yOf(from) ?? 0, yOf(to + 1) ?? height];
     return element('line', { class: `lane ${value}`, x1: x, x2: x, y1, y2 });
   });
-}
-
-function arrowElement(
-  { way, end }: LifetimeArrows['arrows'][number],
-  hue: number,
-  says: string,
-): SvgElement {
-  const [before, last] = way.slice(-2) as [Point, Point];
-  const tip = end === 'received' ? pointShortOf(before, last, 6) : last;
-  return element('g', { class: `arrow ${end} hue-${hue}` }, [
-    element('title', {}, [says]),
-    element('polyline', { points: pointsText([...way.slice(0, -1), tip]) }),
-    end === 'lost'
-      ? markElement('lost', tip)
-      : element('polygon', { points: pointsText(arrowHead(before, tip, 6)) }),
-  ]);
 }
 
 /** The steps that repeat forever are in a frame. */

@@ -1,5 +1,5 @@
 import type { Trace } from '../../engine/verdict/trace.ts';
-import { baseline, type Point } from '../geometry.ts';
+import { baseline } from '../geometry.ts';
 import {
   arrowHead,
   element,
@@ -15,20 +15,18 @@ import {
 } from '../svg.ts';
 import {
   fontSize,
-  lineHeight,
   type MessageArrow,
   type Band,
   type Chip,
   type Cut,
   type Happening,
-  type Label,
   type Lane,
-  type Mark,
   type StepRow,
   type Spacetime,
   type TimerLine,
 } from './diagram.ts';
 import { spacetimePages, type PagesOptions } from './pages.ts';
+import { arrowElement, labelElements, markElement } from './shapes.ts';
 
 /** How to draw a space-time diagram. */
 export interface SpacetimeSvgOptions extends PictureOptions, PagesOptions {}
@@ -100,7 +98,7 @@ function contentOf(diagram: Spacetime): readonly SvgElement[] {
     ...cuts.map(cutElement),
     ...lanes.flatMap(stretchElements),
     ...timers.map(timerElement),
-    ...arrows.map(arrowElement),
+    ...arrows.map(messageElement),
     ...bands.flatMap(({ kind, label }) => labelElements(label, `halo tab ${kind}`)),
     ...happenings.map((one) => happeningElement(one, diagram)),
     ...arrows.flatMap(({ label, end }) => (label ? labelElements(label, `halo ${end}`) : [])),
@@ -229,39 +227,10 @@ function chipElements(chip: Chip | undefined): readonly SvgElement[] {
   ];
 }
 
-function arrowElement({ way, end, sender, isCopy, says }: MessageArrow): SvgElement {
-  const last = way.at(-1) as Point;
-  const before = way.at(-2) as Point;
-  const tip = end === 'received' ? pointShortOf(before, last, 6) : last;
-  const points = [...way.slice(0, -1), tip];
-  const kind = end === 'inFlight' ? 'in-flight' : end;
-  return element(
-    'g',
-    { class: `arrow ${kind}${isCopy ? ' copy' : ''} process-${(sender % 8) + 1}` },
-    [
-      element('title', {}, [says]),
-      element('polyline', { points: pointsText(points) }),
-      ...endElements(end, before, tip),
-    ],
-  );
-}
-
-function endElements(end: MessageArrow['end'], before: Point, tip: Point): readonly SvgElement[] {
-  switch (end) {
-    case 'received':
-      return [element('polygon', { points: pointsText(arrowHead(before, tip, 9)) })];
-    case 'lost':
-      return [markElement('lost', tip)];
-    case 'inFlight':
-      return [element('circle', { class: 'open', cx: tip.x, cy: tip.y, r: 3 })];
-  }
-}
-
-/** The end of a line that stops short of a point. */
-export function pointShortOf(from: Point, to: Point, by: number): Point {
-  const far = Math.hypot(to.x - from.x, to.y - from.y);
-  if (far === 0) return to;
-  return { x: to.x - ((to.x - from.x) * by) / far, y: to.y - ((to.y - from.y) * by) / far };
+function messageElement(arrow: MessageArrow): SvgElement {
+  const { end, sender, isCopy, says } = arrow;
+  const kind = `${end === 'inFlight' ? 'in-flight' : end}${isCopy ? ' copy' : ''} process-${(sender % 8) + 1}`;
+  return arrowElement(arrow, { kind, says, headLength: 9, isOpenInFlight: true });
 }
 
 function happeningElement(happening: Happening, { lanes }: Spacetime): SvgElement {
@@ -285,72 +254,6 @@ function acrossElements({ label, y }: Happening, lanes: readonly Lane[]): readon
     element('line', { class: 'across', x1: first - 12, y1: y, x2: last + 12, y2: y }),
     element('rect', { class: 'pill', ...box, rx: 8 }),
   ];
-}
-
-/**
- * Draws the lines of a label.
- *
- * @param kind - The CSS classes.
- */
-export function labelElements(label: Label, kind: string): readonly SvgElement[] {
-  const { x, y, width, lines, align, size, bold } = label;
-  const at = { left: x, middle: x + width / 2, right: x + width }[align];
-  const anchor = ({ left: 'start', middle: 'middle', right: 'end' } as const)[align];
-  const height = lineHeight(size);
-  return lines.map((line, index) =>
-    textElement(line, {
-      x: at,
-      y: y + index * height + baseline(height, { size }),
-      kind,
-      anchor,
-      size,
-      bold,
-    }),
-  );
-}
-
-/** Draws a symbol. Symbols differ in shape, not only in color. */
-export function markElement(mark: Mark, { x, y }: Point): SvgElement {
-  const polygon = (...corners: readonly (readonly [number, number])[]) =>
-    element('polygon', {
-      class: `mark ${mark}`,
-      points: pointsText(corners.map(([right, down]) => ({ x: x + right, y: y + down }))),
-    });
-  switch (mark) {
-    case 'received':
-      return element('circle', { class: 'mark received', cx: x, cy: y, r: 5 });
-    case 'local':
-    case 'everywhere':
-      return element('circle', { class: 'mark local', cx: x, cy: y, r: 4.5 });
-    case 'timer':
-      return polygon([0, -7], [7, 0], [0, 7], [-7, 0]);
-    case 'timerSet':
-      return element('path', { class: 'timer-line', d: `M${x} ${y - 7} v14` });
-    case 'timerStopped':
-      return element('path', { class: 'timer-end', d: `M${x - 5} ${y} h10` });
-    case 'restart':
-      return polygon([0, -7], [7, 5], [-7, 5]);
-    case 'resume':
-      return polygon([-5, -6], [7, 0], [-5, 6]);
-    case 'crash':
-    case 'lost': {
-      const arm = mark === 'crash' ? 6 : 5;
-      return path(
-        mark,
-        `M${x - arm} ${y - arm} l${2 * arm} ${2 * arm} m0 ${-2 * arm} l${-2 * arm} ${2 * arm}`,
-      );
-    }
-    case 'pause':
-      return path(mark, `M${x - 3} ${y - 6} v12 m6 -12 v12`);
-    case 'overtakes':
-      return path(mark, `M${x - 5} ${y - 5} l5 5 l-5 5 m6 -10 l5 5 l-5 5`);
-    case 'forked':
-      return path(mark, `M${x - 5} ${y} h10 m-5 -5 v10`);
-  }
-}
-
-function path(mark: Mark, d: string): SvgElement {
-  return element('path', { class: `mark ${mark}`, d });
 }
 
 const processes = Array.from({ length: 8 }, (_, index) => index + 1);

@@ -1,6 +1,6 @@
 import type { StateGraph } from '../../traces/simulation/state-graph.ts';
 import { baseline, type Box, type Point } from '../geometry.ts';
-import { labelElements, markElement } from '../spacetime/svg.ts';
+import { labelElements, markElement } from '../spacetime/shapes.ts';
 import {
   arrowHead,
   element,
