@@ -136,10 +136,18 @@ export const STORE_PACKING: usize = 20;
 /** The free entry at which the last lookup ended. */
 export const FREE: usize = 24;
 
+/* A segment of a store. It begins with the pointer to its states. */
+/** Points to their parents. */
+export const SEGMENT_PARENTS: usize = 4;
+/** Points to their origins. */
+export const SEGMENT_ORIGINS: usize = 8;
+
 /* The part of a thread in a round, see `Round`. */
 /** Points to the new states of all threads, each with its first parent and its hash. */
 export const ARRIVALS: usize = 0;
-/** The bytes of these two. */
+/** The hash, counted from the end of the state. */
+export const ARRIVAL_HASH: usize = 4;
+/** The bytes of the parent and the hash. */
 export const ARRIVAL_BYTES = 8;
 /** Points to a log. */
 export const LOG: usize = 4;
@@ -147,7 +155,15 @@ export const LOG: usize = 4;
 export const ARRIVAL: usize = 8;
 /** The number of notes in the log. */
 export const LOGGED: usize = 12;
-/** The length of a note. A new state got a parent: the state, its place in the hash table, the parent, the origin. */
+
+/* A note in a log: a new state got a parent. It begins with the state's number among the arrivals. */
+/** The place of the state in the hash table. */
+export const NOTE_PLACE: usize = 4;
+/** The index of the parent. */
+export const NOTE_PARENT: usize = 8;
+/** The origin of the state: {@link SOURCE_MASK}. */
+export const NOTE_ORIGIN: usize = 12;
+/** The length of a note. */
 export const NOTE_BYTES = 16;
 /** The parent in the last note of a log. */
 export const LAST = 0x7fffffff;
@@ -159,10 +175,18 @@ export const READINGS: usize = 4;
 export const SECOND_READINGS: usize = 8;
 /** The bytes of these. */
 export const SECOND_BYTES: usize = 12;
-/** Points to three integers for each result: the first code plus one, the second code, and the result. */
+/** Points to an entry for each result: {@link RESULT_VALUE}. */
 export const RESULTS: usize = 16;
 /** The number of entries for results, minus one. */
 export const RESULTS_MASK: usize = 20;
+
+/* An entry for a result. It begins with the first code plus one. */
+/** The second code. */
+export const RESULT_SECOND: usize = 4;
+/** The result. */
+export const RESULT_VALUE: usize = 8;
+/** The length of an entry. */
+export const RESULT_BYTES = 12;
 
 /* A reading begins like a slot in a packing. */
 /** Points to the class of each value. */

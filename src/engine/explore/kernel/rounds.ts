@@ -2,11 +2,15 @@ import {
   ARRIVAL,
   ARRIVALS,
   ARRIVAL_BYTES,
+  ARRIVAL_HASH,
   HASHES,
   LAST,
   LOG,
   LOGGED,
   NOTE_BYTES,
+  NOTE_ORIGIN,
+  NOTE_PARENT,
+  NOTE_PLACE,
   ORIGINS,
   PARENTS,
   SEGMENTS,
@@ -50,7 +54,7 @@ export function arrive(sink: usize, store: usize, part: usize, first: i32, end: 
     const own = arrivals + i32.mul(arrival, size);
     copy(state, own, bytes);
     i32.store(own + bytes, parent);
-    i32.store(own + bytes, hash, 4);
+    i32.store(own + bytes, hash, ARRIVAL_HASH);
     const start = (hash >>> START_SHIFT) & GROUP_MASK;
     let group = hash & mask & ~GROUP_MASK;
     let at = start;
@@ -87,9 +91,9 @@ export function arrive(sink: usize, store: usize, part: usize, first: i32, end: 
     }
     if (found >= 0) {
       i32.store(note, found);
-      i32.store(note, group + at, 4);
-      i32.store(note, parent, 8);
-      i32.store(note, i32.load(origins + (item << 2)), 12);
+      i32.store(note, group + at, NOTE_PLACE);
+      i32.store(note, parent, NOTE_PARENT);
+      i32.store(note, i32.load(origins + (item << 2)), NOTE_ORIGIN);
       note += NOTE_BYTES;
       logged++;
     }
@@ -117,7 +121,7 @@ export function countNew(store: usize, arrivals: usize, log: usize, count: i32):
   let note = log;
   for (let left = count; left > 0; left--) {
     const state = arrivals + i32.mul(i32.load(note), bytes + ARRIVAL_BYTES);
-    if (i32.load(state + bytes) === i32.load(note, 8)) found++;
+    if (i32.load(state + bytes) === i32.load(note, NOTE_PARENT)) found++;
     note += NOTE_BYTES;
   }
   return found;
@@ -143,18 +147,25 @@ export function numberNew(
   let one = log;
   let two = other;
   for (;;) {
-    const isOther = i32.load(two, 8) < i32.load(one, 8);
+    const isOther = i32.load(two, NOTE_PARENT) < i32.load(one, NOTE_PARENT);
     const note = isOther ? two : one;
-    const parent = i32.load(note, 8);
+    const parent = i32.load(note, NOTE_PARENT);
     if (parent === LAST) break;
     if (isOther) two += NOTE_BYTES;
     else one += NOTE_BYTES;
     const state = arrivals + i32.mul(i32.load(note), bytes + ARRIVAL_BYTES);
     if (i32.load(state + bytes) !== parent) continue;
     copy(state, stateIn(segments, bits, bytes, index), bytes);
-    setOrigin(segments, bits, index, parent, i32.load(note, 12), i32.load(state + bytes, 4));
+    setOrigin(
+      segments,
+      bits,
+      index,
+      parent,
+      i32.load(note, NOTE_ORIGIN),
+      i32.load(state + bytes, ARRIVAL_HASH),
+    );
     index++;
-    const place = table + (i32.load(note, 4) << 2);
+    const place = table + (i32.load(note, NOTE_PLACE) << 2);
     i32.store(place, (i32.load(place) & ~mask) | index);
   }
 }

@@ -4,11 +4,14 @@ import {
   INDICES,
   INSIDE,
   ORIGINS,
+  ORIGIN_HASH,
   OUTSIDE,
   OUTSIDE_COUNT,
   PARENTS,
   RECENT_MASK,
   SEGMENTS,
+  SEGMENT_ORIGINS,
+  SEGMENT_PARENTS,
   STATE_BITS,
   STORED,
   STORE_PACKING,
@@ -115,12 +118,12 @@ export function add(store: usize, state: usize, hash: i32, parent: i32, origin: 
 ): void {
   const segment = segments + ((index >>> bits) << 4);
   const at = index & ((1 << bits) - 1);
-  const parents = pointer(segment + 4);
+  const parents = pointer(segment + SEGMENT_PARENTS);
   if (parents !== 0) i32.store(parents + (at << 2), parent);
-  const origins = pointer(segment + 8);
+  const origins = pointer(segment + SEGMENT_ORIGINS);
   if (origins === 0) return;
   i32.store(origins + (at << 3), origin);
-  i32.store(origins + (at << 3), hash, 4);
+  i32.store(origins + (at << 3), hash, ORIGIN_HASH);
 }
 
 /** The address of the origin and the hash of a stored state, or 0. */

@@ -10,6 +10,9 @@ import {
   READING_BYTES,
   RESULTS,
   RESULTS_MASK,
+  RESULT_BYTES,
+  RESULT_SECOND,
+  RESULT_VALUE,
   SECOND_BYTES,
   SECOND_READINGS,
   SEGMENTS,
@@ -37,14 +40,14 @@ import { i32, type bool, type usize } from './words.ts';
 /* inline */ function resultFor(results: usize, mask: i32, one: i32, other: i32): i32 {
   const hash = i32.mul(i32.mul(one + 1, -1640531535) ^ other, -2048144789);
   let place = (hash ^ (hash >>> 15)) & mask;
-  let entry = results + i32.mul(place, 12);
+  let entry = results + i32.mul(place, RESULT_BYTES);
   let present = i32.load(entry);
-  while (present !== 0 && (present !== one + 1 || i32.load(entry, 4) !== other)) {
+  while (present !== 0 && (present !== one + 1 || i32.load(entry, RESULT_SECOND) !== other)) {
     place = (place + 1) & mask;
-    entry = results + i32.mul(place, 12);
+    entry = results + i32.mul(place, RESULT_BYTES);
     present = i32.load(entry);
   }
-  return i32.load(entry, 8);
+  return i32.load(entry, RESULT_VALUE);
 }
 
 /** The stored result of tests for a state, or 0. */
