@@ -25,19 +25,28 @@ export const importProgram = bundleOnce('./cli/cluster/import-thread.ts', 'node'
 /** The script of a page that plays a run. */
 export const playerProgram = bundleOnce('./lab/player.ts', 'browser');
 
-function bundleOnce(path: string, platform: 'node' | 'browser'): () => string {
+/** The module that converts a user's machine to a protocol in the lab. */
+export const exportedMachineProgram = bundleOnce('./cli/lab/exported-machine.ts', 'neutral');
+
+/** The module that stands for a web worker in a user's code. */
+export const idleWorkerProgram = bundleOnce('./cli/load/idle-worker.ts', 'neutral');
+
+/** The format of a program, by where it runs. */
+const formats = { node: 'cjs', browser: 'iife', neutral: 'esm' } as const;
+
+function bundleOnce(path: string, platform: keyof typeof formats): () => string {
   let text: string | undefined;
   return () => (text ??= bundle(path, platform));
 }
 
-function bundle(path: string, platform: 'node' | 'browser'): string {
+function bundle(path: string, platform: keyof typeof formats): string {
   const { createRequire } = process.getBuiltinModule('node:module');
   const require = createRequire(import.meta.url);
   const { outputFiles } = require('esbuild').buildSync({
     entryPoints: [require.resolve(path)],
     bundle: true,
     platform,
-    format: platform === 'node' ? 'cjs' : 'iife',
+    format: formats[platform],
     target: 'es2022',
     minify: platform === 'browser',
     write: false,

@@ -398,13 +398,8 @@ async function wholeLab(
     stdin: {
       resolveDir: source,
       contents: `
-        import { setEmbeddedFiles } from './state/spec-files.ts';
-        setEmbeddedFiles({
-          modules: { ${modules.join(', ')} },
-          texts: faultlineTexts,
-          worker: '(' + faultlineLab + ')({})',
-        });
-        void (typeof document === 'undefined' ? import('./worker.ts') : import('./main.tsx'));`,
+        import { startWholeLab } from './whole.ts';
+        startWholeLab({ modules: { ${modules.join(', ')} }, texts: faultlineTexts }, String(faultlineLab));`,
     },
     outdir: join(source, 'whole'),
   });

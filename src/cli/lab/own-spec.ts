@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { build, type BuildOptions, type Plugin } from '#esbuild';
+import { exportedMachineProgram } from '../../programs.ts';
 import { browserPlugins, entry } from '../load/bundle-file.ts';
 import { loadError } from '../failure.ts';
 import { hiddenMachines } from '../load/spec-exports.ts';
@@ -87,13 +88,12 @@ export function ownBundle(found: Pick<FoundSpec, 'protocol' | 'file' | 'notes'>,
 
 /** The source of a module that converts the machine to a protocol, like the command does. */
 function machineModule({ protocol, notes }: Pick<FoundSpec, 'protocol' | 'notes'>): string {
-  const name = JSON.stringify(protocol.title);
+  const named = JSON.stringify({ ...notes, name: protocol.title });
   return `
     import * as file from '${entry}';
-    import { machineFromJson, protocolOfMachine } from 'faultline';
-    const found = file[${name}] ?? file.default?.[${name}] ?? file.default ?? file.${hiddenMachines}?.[${name}];
-    const machine = typeof found.provide === 'function' ? found : machineFromJson(found);
-    export const protocol = protocolOfMachine(machine, ${JSON.stringify({ ...notes, name: protocol.title })});`;
+    import * as library from 'faultline';
+    ${exportedMachineProgram()}
+    export const protocol = convertExportedMachine(library, file, ${named}, '${hiddenMachines}');`;
 }
 
 /** Uses the copies of Faultline and XState that the page has already loaded. */

@@ -78,7 +78,7 @@ function isProtocol(value: unknown): value is Protocol {
  * Files embedded in the page. A page opened from a disk can load neither modules nor workers, so `faultline lab`
  * writes them into `whole.js`.
  */
-interface EmbeddedFiles {
+export interface EmbeddedFiles {
   /** Functions that load the specs, by their paths. */
   readonly modules: Readonly<Record<string, () => Promise<unknown>>>;
   /** The contents of other files, by their paths. */
