@@ -72,6 +72,18 @@ export const options = defineProtocol({
     expect(JSON.parse(stdout)).toMatchObject({ parameters: { version: 'old' } });
   });
 
+  it.each(['phase1-quorum', 'phase1Quorum'])('may be called %s', async (name) => {
+    const file = join(folder, `${name}.mjs`);
+    writeFileSync(
+      file,
+      readFileSync(path, 'utf8').replace('parameters: {', `$& '${name}': ${one},`),
+    );
+    const argv = ['check', file, '--option:json', '--phase1-quorum', '02'];
+    expect(JSON.parse((await warmFaultline(argv)).stdout)).toMatchObject({
+      parameters: { [name]: 2 },
+    });
+  });
+
   it('is in the help, with the second name of the option', async () => {
     const { stdout } = await warmFaultline(['check', path, '--help', '--all']);
     expect(stdout).toContain(
