@@ -25,7 +25,7 @@ import { keyOfInvoke } from './structure.ts';
 import { isRecord } from '../protocol/records.ts';
 import { actorEvents, isMachine } from '../engine/statechart/xstate.ts';
 import { OpenGuards } from './open-guards.ts';
-import { runProbe, type Explored } from './probe-run.ts';
+import { runProbe, type ProbeResult } from './probe-run.ts';
 
 /** Examples of undeclared data that a machine reads. */
 export interface ExamplePayloads {
@@ -36,7 +36,7 @@ export interface ExamplePayloads {
 }
 
 /** What {@link examplePayloads} finds out. */
-export interface Probed extends Pick<Explored, 'sizes' | 'missesValue'> {
+export interface Probed extends Pick<ProbeResult, 'sizes' | 'missesValue'> {
   readonly examples: ExamplePayloads;
   /** Whether the machine gets to its first state. */
   readonly starts: boolean;
@@ -199,7 +199,7 @@ function probe(
       ),
     },
   };
-  const resultOfRun = ({ sizes, reached, missesValue, boundOf }: Explored) => ({
+  const resultOfRun = ({ sizes, reached, missesValue, boundOf }: ProbeResult) => ({
     sizes: new Map(
       [...sizes].map(([part, size]) => [
         part,

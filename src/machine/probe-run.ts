@@ -22,7 +22,7 @@ interface ProbeContext {
 }
 
 /** What running a machine has shown. */
-export interface Explored {
+export interface ProbeResult {
   /** For each part of the context, how many items it has first, and how many more one step can add. */
   readonly sizes: ReadonlyMap<string, number>;
   /** Whether a step has failed because it read a field of `undefined`. */
@@ -48,7 +48,7 @@ export function runProbe(
   input: unknown,
   guards: OpenGuards,
   { isOver, eventsFor, inputsFor }: ProbeContext,
-): Explored {
+): ProbeResult {
   const self = selfOf(machine, machine.id, outsideActor('parent'));
   const clocks = clocksRead(machine);
   const visits = new Map<string, number>();
