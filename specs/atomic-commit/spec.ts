@@ -227,6 +227,7 @@ export const atomicCommit = defineProtocol({
       (view) => !hasOutcome(view, 'open') && decidedIn(view).length > 0,
     ),
   }),
+  promises: [{ properties: ['stability', 'progress'] }],
   mutations,
   looks,
   sentences,

@@ -390,8 +390,7 @@ export const etcdElection = defineProtocol({
   promises: [
     { properties: ['fencedByEpoch', 'leaderByKey', 'epochsGrow'] },
     {
-      asLongAs:
-        'no lease expires while its candidate is running, as it can in a pause or a partition',
+      asLongAs: 'no candidate is paused or cut off for so long that its lease expires',
       properties: ['oneLeader'],
     },
   ],

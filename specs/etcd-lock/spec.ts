@@ -393,13 +393,7 @@ export const etcdLock = defineProtocol({
     }),
     ...((expiries === 0 || !writes) && { canBeRefused: 'violated' }),
   }),
-  promises: [
-    { properties: ['exclusionByKey', 'fencingSafety'] },
-    {
-      asLongAs: 'no lease expires while its client is running, as it can in a pause or a partition',
-      properties: ['mutualExclusion'],
-    },
-  ],
+  promises: [{ properties: ['exclusion', 'exclusionByKey', 'fencingSafety'] }],
   mutations,
   looks,
   sentences,

@@ -353,7 +353,7 @@ export const multiPaxos = defineProtocol({
       properties: ['agreement', 'prefixes', 'linearizable', 'logsChosen', 'refinesConsensus'],
     },
     {
-      asLongAs: 'a majority is up, and replicas stop starting new ballots',
+      asLongAs: 'a majority is up and connected, and replicas stop starting new ballots',
       properties: ['termination'],
     },
   ],

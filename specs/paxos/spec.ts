@@ -371,7 +371,8 @@ export const paxos = defineProtocol({
       ],
     },
     {
-      asLongAs: 'a majority of the acceptors is up, and proposers stop starting new ballots',
+      asLongAs:
+        'a majority of the acceptors is up and connected to the proposers and learners, and proposers stop starting new ballots',
       properties: ['termination', 'progress'],
     },
   ],

@@ -339,7 +339,7 @@ export const raft = defineProtocol({
     },
     {
       asLongAs:
-        "a majority is up, candidates don't split the vote forever, requests for pre-votes are answered, and an outdated leader learns of the newer term",
+        "a majority is up and connected, candidates don't split the vote forever, requests for pre-votes are answered, and an outdated leader learns of the newer term",
       properties: ['elects', 'commits'],
     },
     { asLongAs: 'servers ask for pre-votes', properties: ['noDisruption', 'preVotesForElectable'] },

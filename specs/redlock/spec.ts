@@ -315,7 +315,7 @@ export const redlock = defineProtocol({
     },
     {
       asLongAs:
-        'clocks drift by no more than the margin, and no server loses a key that is still valid',
+        'clocks drift by less than the margin, and no server loses a key that is still valid',
       properties: ['exclusionInTime'],
     },
     { properties: ['deadlockFreedom', 'ownerOnlyRelease'] },

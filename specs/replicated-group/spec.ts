@@ -193,6 +193,7 @@ export const replicatedGroup = defineProtocol({
         view.process('group').matches('leaderless') && view.process('group').context.log.length > 0,
     ),
   }),
+  promises: [{ properties: ['leaderCompleteness', 'stability'] }],
   mutations,
   looks,
   sentences,

@@ -316,7 +316,8 @@ export const replicatedService = defineProtocol({
     replicas > 2 && candidates > 1 && epochs > 1 ? { singleLeader: 'violated' } : {},
   promises: [
     {
-      asLongAs: 'replicas keep their disks, and no two leaders get the same epoch',
+      asLongAs:
+        'replicas keep their disks, and the election service gives out each epoch only once',
       properties: ['stateMachineSafety', 'leaderCompleteness', 'fencingSafety', 'electionSafety'],
     },
   ],

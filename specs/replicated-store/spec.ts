@@ -271,7 +271,8 @@ export const replicatedStore = defineProtocol({
   }),
   promises: [
     {
-      asLongAs: 'at most one server at a time has lost its log',
+      asLongAs:
+        'a server loses its log only while there are others, and all of them have their logs or have caught up',
       properties: ['linearizable', 'noLostWrite', 'agreement', 'electionSafety'],
     },
   ],

@@ -229,16 +229,16 @@ function hasFailed({ faults }: View): boolean {
 /** The main guarantees, with their conditions. */
 export const promises = [
   {
-    asLongAs: 'timeouts are accurate, so no process is paused and the network is not partitioned',
+    asLongAs: 'timeouts are accurate, no process is paused, and the network is not partitioned',
     properties: ['agreement', 'refinesAtomicCommit', 'abortedBesidePreCommitted'],
   },
   {
     asLongAs:
-      'timeouts are accurate, and not all processes crash (in the variant with quorums, only a minority)',
+      'timeouts are accurate, crashed processes stay down, and in the variant with quorums each process can reach a majority',
     properties: ['neverBlocks', 'termination'],
   },
   {
-    asLongAs: 'timeouts are accurate, in the variants without quorums',
+    asLongAs: 'timeouts are accurate, the network is not partitioned, and decisions need no quorum',
     properties: ['committedBesideWaiting'],
   },
   { properties: ['commitValidity', 'stability'] },

@@ -160,6 +160,7 @@ export const twoPhaseCommitAbstract = defineProtocol({
       view.all('resourceManager').every((manager) => manager.matches('aborted')),
     ),
   }),
+  promises: [{ properties: ['consistent'] }],
   mutations: {
     'hasty-commit': {
       says: 'the transaction manager commits without waiting until all are prepared',

@@ -352,7 +352,7 @@ export const twoPhaseCommit = defineProtocol({
       ],
     },
     {
-      asLongAs: 'crashed processes restart, and the coordinator stops waiting for a missing vote',
+      asLongAs: 'processes keep their logs, and the coordinator stops waiting for a missing vote',
       properties: ['decides', 'termination'],
     },
   ],

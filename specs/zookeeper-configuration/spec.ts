@@ -434,6 +434,7 @@ export const zookeeperConfiguration = defineProtocol({
     // No connection is lost.
     ...(accurate && partitions === 0 && { canMissEvent: 'violated', canExpire: 'violated' }),
   }),
+  promises: [{ properties: ['neverMixed', 'neverGoesBack', 'quiescentFresh', 'catchesUp'] }],
   mutations,
   looks,
   sentences,

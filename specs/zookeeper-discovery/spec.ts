@@ -397,6 +397,9 @@ export const zookeeperDiscovery = defineProtocol({
     ...(accurate && crashes === 0 && partitions === 0 && { canVanish: 'violated' }),
     ...((reopenings === 0 || (accurate && partitions === 0)) && { canComeBack: 'violated' }),
   }),
+  promises: [
+    { properties: ['readyIsListed', 'deadIsDropped', 'settledAccurate', 'listedIsReady'] },
+  ],
   mutations,
   looks,
   sentences,

@@ -300,8 +300,7 @@ export const zookeeperElection = defineProtocol({
   promises: [
     { properties: ['oneLeaderInSessions', 'oneLeaderPerEpoch', 'epochsGrow', 'newLeader'] },
     {
-      asLongAs:
-        'no session ends while its candidate is running, as it can in a pause or a partition',
+      asLongAs: 'no candidate is paused or cut off for so long that its session expires',
       properties: ['oneLeader'],
     },
   ],

@@ -297,7 +297,7 @@ export const zookeeperLock = defineProtocol({
   },
   promises: [
     {
-      asLongAs: 'no session ends while its client is running, as it can in a pause or a partition',
+      asLongAs: 'no client is paused or cut off for so long that its session expires',
       properties: ['mutualExclusion'],
     },
     { properties: ['exclusionInSessions', 'fencingSafety', 'grantedInOrder'] },

@@ -278,6 +278,17 @@ export const zookeeper = defineProtocol({
     ...(requests === 1 && { canEndAtOnce: 'violated' }),
     ...(clients * requests === 1 && { canBeTold: 'violated' }),
   }),
+  promises: [
+    {
+      properties: [
+        'zxidOrder',
+        'ephemeralLifetime',
+        'watchBeforeData',
+        'watchAtMostOnce',
+        'numbersDiffer',
+      ],
+    },
+  ],
   mutations,
   looks,
   sentences,
