@@ -65,11 +65,13 @@ function chartedAt(context: Context, reflection: DeclarationReflection): readonl
   if (symbol === undefined || declaration === undefined) return [];
   const type = context.checker.getTypeOfSymbolAtLocation(symbol, declaration);
   const [signature] = type.getCallSignatures();
+  const returned = signature?.getReturnType();
+  // A function such as `<Chart>(chart: Chart) => Chart` passes on a machine of its caller's.
+  if (returned?.isTypeParameter() === true) return [];
   const has = (names: readonly string[], of = type) =>
     names.every((name) => of.getProperty(name) !== undefined);
   const isCharted =
-    has(['getStateNodeById', 'provide'], signature?.getReturnType()) ||
-    has(['kind', 'mutations', 'expectationsFor']);
+    has(['getStateNodeById', 'provide'], returned) || has(['kind', 'mutations', 'expectationsFor']);
   const source = declaration.getSourceFile();
   if (!isCharted || source.isDeclarationFile) return [];
   const { checker } = context;
