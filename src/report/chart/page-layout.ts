@@ -128,12 +128,14 @@ async function untangle(outline: DrawnOutline, setting: LayoutSetting): Promise<
   for (const count of new Set(counts)) {
     if (count < spare.length && lines.length - count > linesMax) continue;
     const written = spare.slice(0, count);
-    if (!(await attempt(written)) && branches.length > 0) await attempt([...written, ...branches]);
+    if (!(await attempt(written)) && branches.length > 0)
+      await attempt(withoutOnlyEntries([...written, ...branches], outline));
     if (best!.layout.width <= pictureWidthMax && countCrossedArrows(best!.layout) <= 3) break;
   }
   // Without any line, the states stand below each other, which always fits.
-  for (const count of [spare.length + (needed.length >> 1), lines.length]) {
-    if (best!.layout.width > pictureWidthMax) await attempt(lines.slice(0, count));
+  const half = needed.slice(0, needed.length >> 1);
+  for (const written of [branches, half, needed].filter(({ length }) => length > 0)) {
+    if (best!.layout.width > pictureWidthMax) await attempt([...spare, ...written]);
   }
   return best!.layout;
 }
@@ -151,6 +153,25 @@ function extraBranches(outline: DrawnOutline): readonly Connection[] {
     .flatMap((branches) =>
       branches.toSorted((first, second) => weigh(second) - weigh(first)).slice(3),
     );
+}
+
+/** Takes back one of the written lines into each state that would have none, from the state with the fewest other lines. */
+function withoutOnlyEntries(
+  written: readonly Connection[],
+  outline: DrawnOutline,
+): readonly Connection[] {
+  const forward = connectionsOf(outline).filter((line) => !leadsBack(outline, line));
+  const drawn = forward.filter((line) => !written.includes(line));
+  const countFrom = ({ source }: Connection) =>
+    drawn.filter((line) => line.source === source).length;
+  for (const { path } of outline.states) {
+    const entries = forward.filter(({ source, target }) => target === path && source !== path);
+    if (entries.some((line) => drawn.includes(line))) continue;
+    drawn.push(
+      ...entries.toSorted((first, second) => countFrom(first) - countFrom(second)).slice(0, 1),
+    );
+  }
+  return written.filter((line) => !drawn.includes(line));
 }
 
 /** An arrow without a line is a little worse than a long line with a crossing. */

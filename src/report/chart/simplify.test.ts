@@ -3,7 +3,7 @@ import { and, createMachine, raise } from 'xstate';
 import { outlineWithCode } from '../../engine/statechart/chart-outline.ts';
 import { lampOutline } from '../samples.fixture.ts';
 import { arrowTexts, noNotes } from './labels.ts';
-import { drawnOutline, insideOf, withShortLabels } from './simplify.ts';
+import { drawnOutline, insideOf, withClosedStates, withShortLabels } from './simplify.ts';
 
 type Outline = typeof lampOutline;
 const arrowOf = ({ arrows }: Outline, name: string) =>
@@ -72,6 +72,37 @@ describe('insideOf', () => {
     expect(inside.states).toHaveLength(5);
     expect(arrowOf(inside, 'on.after.patience')).toMatchObject({ targets: [], leadsTo: 'off' });
     expect(insideOf(lampOutline, 'o')).toBeUndefined();
+  });
+});
+
+describe('the arrows that leave a compound state', () => {
+  const fail = (guard: string) => ({ on: { fail: { guard, target: '#failed' } } });
+  const machine = createMachine({
+    initial: 'paying',
+    states: {
+      paying: {
+        initial: 'waitingForTheBank',
+        states: {
+          waitingForTheBank: fail('isLate'),
+          waitingForTheCustomer: fail('isGone'),
+          card: { initial: 'start', states: { start: { on: { back: '#start' } } } },
+          start: { id: 'start', on: { quit: { guard: 'isFree', target: '#failed' } } },
+        },
+      },
+      failed: { id: 'failed' },
+    },
+  });
+  const outline = drawnOutline(outlineWithCode(machine));
+
+  it('are one for each event and target in an overview', () => {
+    const closed = withClosedStates(outline, ['paying'], noNotes);
+    expect(
+      closed.arrows.map((arrow) => arrowTexts(arrow, { ...closed, notes: noNotes }).join(' ')),
+    ).toEqual(['fail [various guards] from 2 states', 'quit [isFree] from start']);
+  });
+
+  it('name a target so that it is not taken for their source', () => {
+    expect(insideOf(outline, 'paying.card')?.arrows).toMatchObject([{ leadsTo: 'paying.start' }]);
   });
 });
 

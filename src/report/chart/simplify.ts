@@ -97,7 +97,8 @@ export function withoutLine(arrow: DrawnArrow, outline: ChartOutline): DrawnArro
 
 /**
  * An overview in which some states are closed. An arrow that crosses the border of one starts or ends there, and names the
- * state inside. All other arrows of a closed state are left to {@link insideOf}.
+ * state inside. Those that lead out of it on the same event to the same state become one. Their alternatives, and all other
+ * arrows of a closed state, are left to {@link insideOf}.
  *
  * @param closed - The paths of states of which none is inside another.
  * @param notes - Arrows with a note keep their own labels.
@@ -118,32 +119,54 @@ export function withClosedStates(
   });
   const alike = new Map<string, DrawnArrow[]>();
   for (const arrow of outline.arrows) {
-    const { name, source, targets, kind, trigger, choice, effects } = arrow;
+    const { name, source, targets, kind, trigger, effects } = arrow;
     const from = shown(source);
     if (closed.includes(from) && targets.every((target) => shown(target) === from)) continue;
     const own = from === source || notes.has(name) ? name : '';
-    const key = JSON.stringify([own, from, targets, kind, trigger, choice, effects]);
+    const key = JSON.stringify([own, from, targets.map(shown), kind, trigger, effects]);
     alike.set(key, [...(alike.get(key) ?? []), arrow]);
   }
   const inner = (word: string, paths: readonly string[]) => {
     const hidden = [...new Set(paths)].filter((path) => shown(path) !== path);
-    const names = hidden.map((path) => path.slice(shown(path).length + 1));
-    if (names.length === 0) return [];
-    return [`${word} ${names.length > 3 ? counted(names.length, 'state') : names.join(', ')}`];
+    if (hidden.length === 0) return [];
+    const keys = hidden.map((path) => path.slice(shown(path).length + 1));
+    const names = keys.join(', ');
+    if (names.length <= innerNamesLengthMax) return [`${word} ${names}`];
+    return [`${word} ${keys.length > 1 ? counted(keys.length, 'state') : names.split('.').at(-1)}`];
   };
   const arrows = [...alike.values()].map((group): DrawnArrow => {
     const [arrow] = group as [DrawnArrow];
     const sources = group.map(({ source }) => source);
+    const targets = [...new Set(arrow.targets.map(shown))];
+    const isOwn = sources.includes(shown(arrow.source)) || notes.has(arrow.name);
     return {
       ...arrow,
+      ...(!isOwn && { choice: { place: 0, guard: sharedGuard(group) } }),
       name: sharedName(group),
       source: shown(arrow.source),
-      targets: [...new Set(arrow.targets.map(shown))],
-      via: [...inner('from', sources), ...inner('to', arrow.targets)],
+      targets,
+      // With several targets, the label also stands on lines that lead elsewhere.
+      via: [
+        ...inner('from', sources),
+        ...inner(
+          targets.length > 1 ? 'enters' : 'to',
+          group.flatMap((member) => member.targets),
+        ),
+      ],
     };
   });
   const mainPath = outline.mainPath?.map(shown);
   return { ...outline, states, arrows, ...(mainPath && { mainPath }) };
+}
+
+/** Longer names of the states inside a closed one would make its arrows too wide. */
+const innerNamesLengthMax = 32;
+
+/** The guard of one arrow that stands for several. */
+function sharedGuard(arrows: readonly DrawnArrow[]): string {
+  const guards = new Set(arrows.map(({ choice }) => choice?.guard ?? ''));
+  if (guards.has('')) return '';
+  return guards.size > 1 ? '[various guards]' : [...guards][0]!;
 }
 
 /** Whether a transition leads to its own state without leaving it: only what is inside starts again. */
@@ -158,5 +181,8 @@ function nameOf(path: string, source: string, { states }: ChartOutline): string 
   const keys = path.split('.');
   const own = source.split('.');
   const common = keys.findIndex((one, index) => one !== own[index]);
-  return keys.slice(Math.min(common < 0 ? Infinity : common, keys.length - 1)).join('.');
+  // A key alone would be taken for that of the source, or of a state beside it.
+  const isBeside = keys.length === own.length && common === keys.length - 1;
+  const start = Math.min(common < 0 ? Infinity : common, keys.length - (isBeside ? 1 : 2));
+  return keys.slice(Math.max(start, 0)).join('.');
 }
