@@ -30,6 +30,20 @@ describe.concurrent('faultline draw', () => {
     expect([code, stderr]).toEqual([2, expect.stringContaining('write --out chart.svg.')]);
   });
 
+  it('shows no delay that comes from a made-up argument', async () => {
+    const path = join(folder, 'kettle.ts');
+    writeFileSync(
+      path,
+      `import { createMachine } from 'xstate';
+      export const makeKettle = (boilMs: number) => createMachine({
+        initial: 'heating',
+        states: { heating: { after: { [boilMs]: 'hot' } }, hot: { after: { 700: 'cold' } }, cold: {} },
+      });`,
+    );
+    const { stdout } = await warmFaultline(['draw', path, '--format', 'mermaid']);
+    expect(stdout.match(/after .*/g)).toEqual(['after boilMs', 'after 700 ms']);
+  });
+
   it('draws with a single theme', async () => {
     const { code, stdout } = await warmFaultline([...participant, '--theme', 'dark']);
     expect(code).toBe(0);

@@ -92,6 +92,18 @@ describe('faultline docs for a folder', () => {
     expect(read('README.md')).toContain('![The statechart of pay](docs/chart-pay.svg)');
     expect(read('docs/chart-pay.svg')).toContain('data-state="due"');
   });
+
+  it("puts the types of a protocol's chart into a README", async () => {
+    writeFileSync(
+      join(folder, 'till.ts'),
+      `import { defineProtocol, role } from 'faultline';
+      import { machine } from './src/pay';
+      export const till = defineProtocol({ id: 'till', roles: () => ({ pay: role(machine) }) });`,
+    );
+    writeFileSync(join(folder, 'till.md'), '<!-- generated: tables -->\n<!-- end -->\n');
+    expect((await run('docs', 'till.ts', '--into', 'till.md', '--out', 'till')).code).toBe(0);
+    expect(read('till.md')).toContain('| `PAY` | `mode: Mode` | `due` | The customer is ready. |');
+  });
 });
 
 it('faultline check has a line for each machine of a glob', async () => {
@@ -125,16 +137,22 @@ it('the TypeDoc plugin adds the chart and its tables, in HTML and in Markdown', 
     export { lamp as light };
     export namespace Garden {
       export const pump = createMachine({ id: 'pump' });
-    }`,
+    }
+    export const same = <Chart extends typeof lamp>(chart: Chart): Chart => chart;`,
   );
   writeFileSync(join(folder, 'typedoc.json'), JSON.stringify(options));
   writeFileSync(
     join(folder, 'tsconfig.json'),
     JSON.stringify({ compilerOptions, files: ['api.ts'] }),
   );
-  await promisify(execFile)(process.execPath, ['node_modules/typedoc/bin/typedoc'], {
-    cwd: folder,
-  });
+  const { stdout, stderr } = await promisify(execFile)(
+    process.execPath,
+    ['node_modules/typedoc/bin/typedoc'],
+    {
+      cwd: folder,
+    },
+  );
+  expect(stdout + stderr).not.toContain('No chart');
   expect(read('html/variables/machine.html')).toMatch(
     /<img src="\.\.\/media\/chart-pay\.svg"[^]*<table>/,
   );

@@ -30,7 +30,7 @@ export function machineTables(
 ): string {
   const codeAt: CodeAt = (place) =>
     (machine.code[place] ?? []).map((part) => codePartText(part, pathTo)).join(', ');
-  const why = prose(machine.types?.whyUnknown ?? 'only the types of single machines are read');
+  const why = prose(machine.types?.whyUnknown ?? 'its source was not read');
   const typed = {
     Events: eventsTable(machine),
     Context: dataTable(machine, 'context'),

@@ -77,6 +77,8 @@ export interface Unloaded {
   readonly names: readonly string[];
   /** The errors that occurred. */
   readonly reasons: readonly string[];
+  /** Whether any environment variable has got an example. */
+  readonly lacksVariables?: boolean;
 }
 
 /** An event with its payload. */

@@ -11,6 +11,7 @@ import { flowLayout, flowMermaid, flowPicture } from '../../report/message-flow.
 import { pictureText, type Theme } from '../../report/svg.ts';
 import { counted, jsonText, shellWord, type Text } from '../../report/text-layout.ts';
 import {
+  outlineWithCode,
   relatedCharts,
   type ChartOutline,
   type RelatedChart,
@@ -102,7 +103,8 @@ function exploredJson({ distinctStates, complete }: ExploredSteps) {
 
 async function chartText(drawing: Drawing): Promise<Text> {
   const { found, choices, trace, format, theme, given } = drawing;
-  const { role, charts } = await chartOf(trace?.model ?? modelOf(found.protocol, choices), given);
+  const model = trace?.model ?? modelOf(found.protocol, choices);
+  const { role, charts } = await chartOf(model, drawing);
   const { outline } = charts.get(role) as RelatedChart;
   const inside = stateOf(outline, given);
   const part = inside === undefined ? outline : (insideOf(outline, inside) ?? outline);
@@ -182,14 +184,14 @@ function requireTrace({ trace, format, given }: Drawing): void {
 }
 
 /** The chart of the requested role, or the only chart; and all others. */
-async function chartOf(model: Model, given: DrawInput): Promise<Drawn> {
+async function chartOf(model: Model, { found, given }: Drawing): Promise<Drawn> {
   const own = new Map([
     ...model.processes.map(({ role, chart }) => [role, chart] as const),
     ...model.monitors.map(({ id, chart }) => [monitorChart(id, model), chart] as const),
   ]);
   const name = given.options.chart;
   const [only = '', ...more] = own.keys();
-  const charts = relatedCharts(own);
+  const charts = relatedCharts(own, await chooseOutliner(found));
   const names = [...charts.keys()];
   const role = name ?? (more.length === 0 ? only : '');
   if (charts.has(role)) return { role, charts };
@@ -197,6 +199,26 @@ async function chartOf(model: Model, given: DrawInput): Promise<Drawn> {
   if (name === undefined) throw new FaultlineError('FL601', 'There are several charts.', use);
   const { didYouMean } = await import('../../protocol/nearest.ts');
   throw new FaultlineError('FL601', `There is no chart "${name}".`, didYouMean(name, names, use));
+}
+
+/** A machine from made-up arguments or variables shows its delays as its page does: as they are written, or as not known. */
+async function chooseOutliner({ protocol, file }: FoundSpec): Promise<typeof outlineWithCode> {
+  const { madeWith, unloaded } = protocol.machine ?? {};
+  if (madeWith === undefined && unloaded?.lacksVariables !== true) return outlineWithCode;
+  const { readFiles } = await import('../project/read-files.ts');
+  const { unknownDelay } = await import('../../machine/description.ts');
+  const described = (await readFiles([file])).flatMap(({ machines }) => machines);
+  const arrowNames = ({ arrows }: ChartOutline) => arrows.map(({ name }) => name).join('\n');
+  return (chart) => {
+    const outline = outlineWithCode(chart);
+    const same = described.find((machine) => arrowNames(machine.outline) === arrowNames(outline));
+    const arrows = outline.arrows.map((arrow, index) =>
+      arrow.kind === 'after'
+        ? { ...arrow, trigger: same?.outline.arrows[index]?.trigger ?? unknownDelay }
+        : arrow,
+    );
+    return { ...outline, arrows };
+  };
 }
 
 interface Drawn {

@@ -93,8 +93,6 @@ function importedName(specifier: ImportDeclaration['specifiers'][number]): strin
 export interface LoadedPart extends Unloaded {
   /** Whether all of the file has run, with examples for environment variables. */
   readonly lacksOnlyVariables: boolean;
-  /** Whether any environment variable has got an example. */
-  readonly lacksVariables: boolean;
 }
 
 /** What a bundle from {@link withEachStatementTried} calls while it loads. */

@@ -4,9 +4,11 @@ import { describeMachines, type MachineDescription } from '../../machine/descrip
 import { modelOf } from '../../protocol/model.ts';
 import { monitorChart } from '../../report/chart/graph.ts';
 import { requireDrawable } from '../../report/chart/layout.ts';
+import type { FoundSpec } from '../load/specs.ts';
 import type { DocsSources } from './docs-sources.ts';
 import { machinesNamed, pathFrom } from './machine-pages.ts';
-import { machinesOf } from './read-files.ts';
+import { machinesOf, readFiles } from './read-files.ts';
+import { withTypes } from './read-types.ts';
 
 /** A hand-written page with its charts, and their pictures by path in the output folder. */
 export interface PageWithCharts {
@@ -28,7 +30,8 @@ export async function withCharts(
 ): Promise<PageWithCharts> {
   const docgen = await import('faultline/docgen');
   const sections = docgen.sectionsOf(page).filter((name) => /^(?:chart|tables)(?: |$)/.test(name));
-  const charts = sections.length === 0 ? [] : chartsOf(sources);
+  const hasTables = sections.some((name) => name.startsWith('tables'));
+  const charts = sections.length === 0 ? [] : await chartsOf(sources, hasTables);
   const pictures = new Map<string, string>();
   const pathTo = (file: string) => pathFrom(dirname(path), file);
   let text = page;
@@ -60,24 +63,41 @@ interface NamedChart {
   readonly machine: MachineDescription;
 }
 
-function chartsOf({ protocols, named, project = [] }: DocsSources): readonly NamedChart[] {
+async function chartsOf(
+  { protocols, named, project = [] }: DocsSources,
+  hasTables: boolean,
+): Promise<readonly NamedChart[]> {
   const machines = [...named.flatMap(machinesNamed), ...machinesOf(project)];
-  const roles = protocols.flatMap(({ protocol }) => {
-    const model = modelOf(protocol);
-    return [
-      ...new Map([
-        ...model.processes.map(({ role, chart }) => [role, chart] as const),
-        ...model.monitors.map(({ id, chart }) => [monitorChart(id, model), chart] as const),
-      ]),
-    ];
+  const charts: NamedChart[] = machines.map((machine) => {
+    return { names: [machine.title, machine.name], machine };
   });
-  return [
-    ...machines.map((machine) => ({ names: [machine.title, machine.name], machine })),
-    ...roles.map(([name, chart]) => {
-      const [machine] = describeMachines(chart, (_, title = name) => ({ key: title, title }));
-      return { names: [name], machine: machine! };
-    }),
-  ];
+  for (const found of protocols) {
+    const typed = hasTables ? await readTypedCharts(found) : undefined;
+    for (const [name, machine] of typed ?? describeCharts(found)) {
+      charts.push({ names: [name], machine });
+    }
+  }
+  return charts;
+}
+
+type ChartsByName = readonly (readonly [name: string, MachineDescription])[];
+
+/** The charts of a protocol with their types and doc comments. Undefined if its file can't be read by itself. */
+async function readTypedCharts({ file, protocol }: FoundSpec): Promise<ChartsByName | undefined> {
+  const [contents] = await withTypes(await readFiles([file]), () => true);
+  return contents?.protocols.find(({ id }) => id === protocol.id)?.charts;
+}
+
+function describeCharts({ protocol }: FoundSpec): ChartsByName {
+  const model = modelOf(protocol);
+  const charts = new Map([
+    ...model.processes.map(({ role, chart }) => [role, chart] as const),
+    ...model.monitors.map(({ id, chart }) => [monitorChart(id, model), chart] as const),
+  ]);
+  return [...charts].map(([name, chart]) => {
+    const [machine] = describeMachines(chart, (_, title = name) => ({ key: title, title }));
+    return [name, machine!];
+  });
 }
 
 function unclear(section: string, kind: string, charts: readonly NamedChart[]): FaultlineError {

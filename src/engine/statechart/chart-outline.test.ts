@@ -243,3 +243,18 @@ describe('The operator that combines guards', () => {
     );
   });
 });
+
+it('tells apart the events of an actor that a state invokes twice', () => {
+  const machine = createMachine({
+    invoke: [
+      { src: 'load', id: 'avatar', onDone: {} },
+      { src: 'load', onError: {} },
+      { src: 'save', onDone: {} },
+    ],
+  }) as AnyStateMachine;
+  expect(chartOutline(machine).arrows.map(({ trigger }) => trigger)).toEqual([
+    'load (avatar) done',
+    'load (2) error',
+    'save done',
+  ]);
+});

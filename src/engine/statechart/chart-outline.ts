@@ -202,13 +202,18 @@ function triggerOf(
   return { kind: 'event', trigger: actorEventText(node, String(eventType)) ?? String(eventType) };
 }
 
-/** Formats an event of an invoked actor: `load done`. */
+/** Formats an event of an invoked actor: `load done`; `load (avatar) done` if its state invokes `load` more than once. */
 function actorEventText(node: AnyStateNode, eventType: string): string | undefined {
   const names = invokedBy(node);
   const texts = node.invoke.flatMap(({ id }, index) => {
     const { onDone, onError, onSnapshot } = actorEvents(id);
     const words = { [onDone]: 'done', [onError]: 'error', [onSnapshot]: 'snapshot' };
-    return words[eventType] === undefined ? [] : [`${names[index]!.name} ${words[eventType]}`];
+    if (words[eventType] === undefined) return [];
+    const { name, logic } = names[index]!;
+    const isRepeated =
+      names.filter((other) => other.name === name && other.logic === logic).length > 1;
+    const which = isRepeated ? ` (${[node.config.invoke].flat()[index]?.id ?? index + 1})` : '';
+    return [`${name}${which} ${words[eventType]}`];
   });
   return texts[0];
 }
@@ -260,10 +265,12 @@ export interface RelatedChart {
  * The outlines of some charts, with their code, and those of the state machines that they invoke or spawn. Each has a
  * name of its own.
  *
+ * @param outlineChart - Makes the outline of each.
  * @throws FaultlineError `FL211` when an initial state does not exist.
  */
 export function relatedCharts(
   charts: ReadonlyMap<string, AnyStateMachine>,
+  outlineChart: (chart: AnyStateMachine) => ChartOutline = outlineWithCode,
 ): ReadonlyMap<string, RelatedChart> {
   const names = new Map([...charts].map(([name, chart]) => [chart, name]));
   const found = new Map<string, RelatedChart>();
@@ -283,7 +290,7 @@ export function relatedCharts(
       children.set(actor.name, known);
     }
     for (const actor of ambiguous) children.delete(actor);
-    const outline = outlineWithCode(chart);
+    const outline = outlineChart(chart);
     found.set(name, {
       outline: chart.id === unnamed ? renamedOutline(outline, name) : outline,
       children,
