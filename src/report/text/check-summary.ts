@@ -8,13 +8,13 @@ import {
   failuresText,
   holdsText,
   missedBy,
-  neverText,
   obsoleteText,
   propertyLines,
   traceLines,
   verdictWords,
   type CheckTextOptions,
 } from './check-text.ts';
+import { neverText } from './unexercised-text.ts';
 import { caveatLines, shortestTrap, trapLines } from './caveat-text.ts';
 import { growthLines } from './growth-text.ts';
 import { largestLines } from './profile-text.ts';

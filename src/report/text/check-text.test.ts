@@ -10,10 +10,10 @@ import {
   checkText,
   completenessText,
   levelsText,
-  neverText,
   searchText,
   type CheckTextOptions,
 } from './check-text.ts';
+import { neverText } from './unexercised-text.ts';
 import {
   messageAction,
   paymentTrace,
