@@ -182,8 +182,11 @@ function specModules(top: string, forSpecs: string): Plugin {
       bundling.onResolve({ filter: /^#faultline$/ }, () => ({ path: forSpecs }));
       // A check is three times as fast in WebAssembly.
       bundling.onLoad({ filter: /[\\/]kernel[\\/]code\.ts$/ }, () => {
-        const contents = `export const kernelCode = Uint8Array.of(${kernelCode?.join()});`;
-        return kernelCode && { contents };
+        if (kernelCode === undefined) return undefined;
+        // Compressed, hex is smaller than decimal numbers or Base64.
+        const pairs = `'${Buffer.from(kernelCode).toString('hex')}'.match(/../g)`;
+        const bytes = `Uint8Array.from(${pairs}, (pair) => parseInt(pair, 16))`;
+        return { contents: `export const kernelCode = ${bytes};` };
       });
       bundling.onLoad({ filter: /[\\/]src[\\/]programs\.ts$/ }, () => ({
         contents: embedPrograms(),
