@@ -107,7 +107,7 @@ const ofPackages = Object.entries(packagesOfFew).map(([name, users]) => ({
 
 /** Files that are started or read from outside, so no file has to import them. */
 const entries = [
-  '^src/(index|exports/for-specs)\\.ts$',
+  '^src/(index|exports/for-(specs|lab))\\.ts$',
   '^src/(testing|docgen|runtime)/index\\.ts$',
   '^src/testing/\\w+-entry\\.ts$',
   '^src/(cli|docgen|runtime|lab|cli/lab)/main\\.tsx?$',

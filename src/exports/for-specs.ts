@@ -13,5 +13,3 @@ export { observer } from '../protocol/observer.ts';
 export { alterChart } from '../protocol/chart-change.ts';
 export { broadcast, reply, send, withEvent, sharedEffect } from '../protocol/send.ts';
 export { lesson, reaches, violates } from '../lessons/lesson.ts';
-export { machineFromJson } from '../machine/json.ts';
-export { protocolOfMachine } from '../machine/protocol-of-machine.ts';

@@ -120,7 +120,7 @@ async function writeLab(top: string, folder: string) {
       { in: join(source, 'protocol-lab.ts'), out: 'protocol-lab' },
       { in: join(source, 'from-disk.ts'), out: 'from-disk' },
       { in: join(source, 'editor.ts'), out: 'editor' },
-      { in: forSpecs, out: 'faultline' },
+      { in: join(top, 'src/exports/for-lab.ts'), out: 'faultline' },
       { in: 'xstate', out: 'xstate' },
       { in: join(source, 'style.css'), out: 'style' },
       { in: join(source, 'print.css'), out: 'print' },
