@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { everyLesson } from '../model-tests/support/every-lesson.ts';
 import { Random } from '../src/check/walk/random-walk.ts';
 import { isGoalReached, momentOf, stageStart } from '../src/lessons/follow-lesson.ts';
-import { adviseOnTask, leavesBounds, staysInBounds } from '../src/lessons/tutor.ts';
+import { adviseOnTask } from '../src/lessons/tutor.ts';
 import { modelOf } from '../src/protocol/model.ts';
 import { select, selectedNode, take, type Run } from '../src/traces/simulation/run.ts';
 import { follow, runOfScript } from '../src/traces/simulation/script.ts';
@@ -22,14 +22,11 @@ it.each(tasks)(
   ({ protocol, lesson, stage, task }) => {
     const start = stageStart(lesson, stage);
     const stepper = new ModelStepper(modelOf(protocol, start.model));
-    const isBounded = staysInBounds({ lesson, stage }, stepper);
     const random = new Random(stage);
     const isSolved = (run: Run) => isGoalReached(task, momentOf(selectedNode(run)));
     const blunder = (run: Run, count: number): Run => {
-      const { enabled, slots } = selectedNode(run);
-      const moves = enabled.filter(
-        (move) => !move.isIdle && !(isBounded && leavesBounds(stepper, slots, move.slots)),
-      );
+      const { enabled } = selectedNode(run);
+      const moves = enabled.filter((move) => !move.isIdle);
       const move = moves[random.next() % moves.length];
       if (count === 0 || move === undefined || isSolved(run)) return run;
       return blunder(take(run, enabled.indexOf(move), move), count - 1);
@@ -37,8 +34,8 @@ it.each(tasks)(
     for (const count of [1, 4]) {
       const run = blunder(runOfScript(stepper, start), count);
       const step = selectedNode(run);
-      const { lostAt, way } = adviseOnTask(
-        { lesson, stage, isBounded },
+      const { lostAt, isInBounds, way } = adviseOnTask(
+        { lesson, stage },
         step,
         (states) => states > statesMax,
       );
@@ -46,7 +43,7 @@ it.each(tasks)(
       expect(from).toBeGreaterThanOrEqual(start.steps.length);
       const back = select(run, step.path[from]!.id);
       expect(isSolved(follow(back, { steps: actions }).session)).toBe(true);
-      if (lostAt !== undefined) expect(isSolved(blunder(run, 10))).toBe(false);
+      if (lostAt !== undefined && !isInBounds) expect(isSolved(blunder(run, 10))).toBe(false);
     }
   },
 );

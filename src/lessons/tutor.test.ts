@@ -8,7 +8,7 @@ import { selectedNode } from '../traces/simulation/run.ts';
 import { runOfScript } from '../traces/simulation/script.ts';
 import { ModelStepper } from '../traces/simulation/stepper.ts';
 import { violates, type DoStage, type Goal, type Lesson } from './lesson.ts';
-import { adviseOnTask, staysInBounds } from './tutor.ts';
+import { adviseOnTask } from './tutor.ts';
 
 /** A walker goes from the hall to the garden, directly or through the kitchen. From the cellar, stairs lead down forever. */
 const house = defineProtocol({
@@ -65,10 +65,10 @@ function placeOf(task: Partial<DoStage>) {
 }
 
 /** The step after which the task is hopeless, the steps that the way keeps, and its moves. */
-function advice(moves: string, task: Partial<DoStage>, { isBounded = true, statesMax = 200 } = {}) {
+function advice(moves: string, task: Partial<DoStage>, { statesMax = 200 } = {}) {
   const step = selectedNode(runOfScript(stepper, { steps: labelsOf(moves) }));
   const isEnough = (states: number) => states > statesMax;
-  const { lostAt, way } = adviseOnTask({ ...placeOf(task), isBounded }, step, isEnough);
+  const { lostAt, way } = adviseOnTask(placeOf(task), step, isEnough);
   return [lostAt, way?.from, way?.actions.map((action) => labelOf(action).split(' ')[1]).join(' ')];
 }
 
@@ -85,17 +85,15 @@ describe('the advice on a task', () => {
   });
 
   it('visits a hopeless state once, however many moves it goes back', () => {
-    const step = selectedNode(runOfScript(stepper, { steps: labelsOf('down down down') }));
-    const floors: unknown[] = [];
+    const step = selectedNode(runOfScript(stepper, { steps: labelsOf('right down') }));
+    let visits = 0;
     const goal: Goal = (moment) => {
-      const walker = moment.view.process('walker');
-      if (walker.matches('cellar')) floors.push(walker.context.floor);
+      if (isIn('bottom')(moment)) visits += 1;
       return isIn('garden')(moment);
     };
-    const { lostAt } = adviseOnTask({ ...placeOf({ goal }), isBounded: true }, step, () => false);
-    expect(lostAt).toBe(1);
-    // Both searches from a state test it: the one along the author's solution, and the full one. Floor 3 is out of bounds.
-    expect(floors).toEqual([2, 2, 3, 1, 1, 0, 0]);
+    expect(adviseOnTask(placeOf({ goal }), step, () => false).lostAt).toBe(1);
+    // Both searches that start there test it: the one along the author's solution, and the full one.
+    expect(visits).toBe(2);
   });
 
   it('counts the steps of a task that limits them', () => {
@@ -104,17 +102,29 @@ describe('the advice on a task', () => {
   });
 
   it('gives no verdict if the search is cut off, and goes back to the author’s way', () => {
-    expect(advice('down down', detour, { isBounded: false })).toEqual([undefined, 0, 'left out']);
+    expect(advice('down down down down', detour)).toEqual([undefined, 0, 'left out']);
     expect(advice('left right', detour, { statesMax: 0 })).toEqual([undefined, 2, 'out']);
   });
 
-  it('uses the bounds only if they hold for the learner', () => {
-    expect(advice('down down', detour)).toEqual([1, 0, 'out']);
-    // A link can lead beyond them, where nothing limits the moves.
-    expect(advice('down down down down', detour)).toEqual([undefined, 0, 'left out']);
-    const solutions = ['down down down', 'down down down down'].map(labelsOf);
-    const results = solutions.map((solution) => staysInBounds(placeOf({ solution }), stepper));
-    expect(results).toEqual([true, false]);
+  it('says when its proof covers only the runs within the bounds', () => {
+    const adviceAfter = (moves: string) => {
+      const step = selectedNode(runOfScript(stepper, { steps: labelsOf(moves) }));
+      return adviseOnTask(placeOf(detour), step, (states) => states > 50);
+    };
+    expect(adviceAfter('down down')).toMatchObject({ lostAt: 1, isInBounds: true });
+    expect(adviceAfter('right down')).toMatchObject({ lostAt: 1, isInBounds: false });
+  });
+
+  it('leads beyond the bounds if only that reaches the goal', () => {
+    const goal: Goal = (moment) =>
+      isIn('garden')(moment) || moment.view.process('walker').context.floor === 5;
+    expect(advice('down down down', { ...detour, goal })).toEqual([undefined, 3, 'down down down']);
+  });
+
+  it('ignores bounds that the author’s solution leaves', () => {
+    const goal: Goal = ({ view }) => view.process('walker').context.floor === -1;
+    const solution = labelsOf('down down down down');
+    expect(advice('down', { goal, solution })).toEqual([undefined, undefined, undefined]);
   });
 
   it('has no way if no run reaches the goal', () => {
@@ -166,7 +176,7 @@ describe('the advice on a task whose spec throws an error', () => {
       }),
     });
     const step = selectedNode(runOfScript(new ModelStepper(modelOf(protocol, {})), { steps: [] }));
-    const { lostAt, way } = adviseOnTask({ ...placeOf(task), isBounded: true }, step, () => false);
+    const { lostAt, way } = adviseOnTask(placeOf(task), step, () => false);
     return [lostAt, way?.actions.map(labelOf)];
   }
 
@@ -175,11 +185,12 @@ describe('the advice on a task whose spec throws an error', () => {
     expect(adviceIn(rotten, { goal })).toEqual([undefined, labelsOf('left out')]);
   });
 
-  it.each(['action', 'constraint'] as const)(
-    'gives no verdict if the %s throws on the author’s way',
-    (rotten) => {
-      const task = { goal: () => false, solution: labelsOf('out out') };
-      expect(adviceIn(rotten, task)).toEqual([undefined, undefined]);
-    },
-  );
+  it('gives no verdict if an action throws on the author’s way', () => {
+    const task = { goal: () => false, solution: labelsOf('out out') };
+    expect(adviceIn('action', task)).toEqual([undefined, undefined]);
+  });
+
+  it('goes on through a state whose constraint throws', () => {
+    expect(adviceIn('constraint', { goal: () => false })).toEqual([0, undefined]);
+  });
 });

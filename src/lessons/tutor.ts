@@ -14,6 +14,8 @@ export interface Advice {
    * reached, or if the search was cut off.
    */
   readonly lostAt: number | undefined;
+  /** Whether that proof has left out the runs beyond the `constraint` of the protocol. */
+  readonly isInBounds?: boolean;
   /** A solution from the learner's state or else from an earlier one. Undefined if none was found. */
   readonly way: Way | undefined;
 }
@@ -26,15 +28,9 @@ interface Way {
 }
 
 /** A stage of the kind `do`, by its index. */
-interface TaskPlace {
+export interface TutoredTask {
   readonly lesson: Lesson;
   readonly stage: number;
-}
-
-/** A task, and the moves that the learner has. */
-export interface TutoredTask extends TaskPlace {
-  /** Whether the learner can't make the moves for which {@link leavesBounds} is true. */
-  readonly isBounded: boolean;
 }
 
 /** Whether a search that has found this many states is cut off. */
@@ -42,6 +38,8 @@ type SearchLimit = (states: number) => boolean;
 
 /** The most states on the ways along the author's solution. */
 const authorsStatesMax = 2000;
+/** The most states of a search beyond the bounds. It rarely succeeds, and the learner waits for it. */
+const beyondStatesMax = 300;
 
 /**
  * Searches for a shortest solution of a task from the learner's state. If there is none, it goes back along the learner's
@@ -50,55 +48,64 @@ const authorsStatesMax = 2000;
  * Only a complete search shows that the goal is out of reach. If the search is cut off, the way is made of the moves of the
  * author's solution. It may then be longer than necessary, or start in an earlier state.
  *
+ * With unbounded terms or clocks, no search would end. So it stays within the `constraint` of the protocol, if the author's
+ * solution does. Only if that fails, a short search looks beyond it.
+ *
  * Cost: a breadth-first search for each hopeless move, and one more. They share the states that can't reach the goal, unless
  * the task limits its steps.
  */
 export function adviseOnTask(task: TutoredTask, step: Step, isEnough: SearchLimit): Advice {
-  const search = new TaskSearch(task, step.stepper);
-  let lostAt: number | undefined;
+  const search = new TaskSearch(task, step.stepper, staysInBounds(task, step.stepper));
+  const beyond = new TaskSearch(task, step.stepper, false);
+  const isEnoughBeyond = (states: number) => states > beyondStatesMax || isEnough(states);
+  let lost: Omit<Advice, 'way'> = { lostAt: undefined };
   let isCutOff = false;
   for (let node: Node | undefined = nodeOf(step); node !== undefined; node = node.before) {
-    const known = search.authorsWay(node);
+    const known = beyond.authorsWay(node);
     const found: Outcome = isCutOff ? 'cut off' : search.shortestWay(node, isEnough, known?.depth);
-    const end = typeof found === 'string' ? known : found;
+    const mayBeBeyond = found === 'none' && search.hasMetBounds && known === undefined;
+    const widest = mayBeBeyond ? beyond.shortestWay(node, isEnoughBeyond) : found;
+    const end = typeof widest === 'string' ? known : widest;
     if (end !== undefined) {
       const actions = pathTo(end).flatMap(({ action }) => action ?? []);
-      return { lostAt, way: { from: node.depth, actions: actions.slice(node.depth) } };
+      return { ...lost, way: { from: node.depth, actions: actions.slice(node.depth) } };
     }
-    if (found === 'none') lostAt = node.depth;
+    if (found === 'none') lost = { lostAt: node.depth, isInBounds: widest !== 'none' };
     else isCutOff = true;
   }
-  return { lostAt, way: undefined };
+  return { ...lost, way: undefined };
 }
 
-/**
- * Whether a move leads from a state within the constraint of the protocol to one outside. Without these moves, a task about
- * a protocol with unbounded terms or clocks has finitely many states.
- */
+/** Whether a move leads from a state within the constraint of the protocol to one outside. */
 export function leavesBounds(stepper: ModelStepper, from: Int32Array, to: Int32Array): boolean {
   const { constraint } = stepper.model.protocol;
-  return (
-    constraint !== undefined && !constraint(stepper.view(to)) && constraint(stepper.view(from))
-  );
+  try {
+    return (
+      constraint !== undefined && !constraint(stepper.view(to)) && constraint(stepper.view(from))
+    );
+  } catch {
+    // The learner can make the move all the same. A check reports the error.
+    return false;
+  }
 }
 
 /** Whether no move of the author's solution leaves the bounds. */
-export function staysInBounds(place: TaskPlace, stepper: ModelStepper): boolean {
+function staysInBounds(task: TutoredTask, stepper: ModelStepper): boolean {
   if (stepper.model.protocol.constraint === undefined) return true;
-  const { path } = selectedNode(follow(begin(stepper), { steps: solutionLabels(place) }).session);
+  const { path } = selectedNode(follow(begin(stepper), { steps: solutionLabels(task) }).session);
   return !path.some(({ before, slots }) => before && leavesBounds(stepper, before.slots, slots));
 }
 
 /** The labels of the author's moves after a step; undefined if the learner has made other moves. */
-export function restOfSolution(place: TaskPlace, { path }: Step): readonly string[] | undefined {
-  const solution = solutionLabels(place);
+export function restOfSolution(task: TutoredTask, { path }: Step): readonly string[] | undefined {
+  const solution = solutionLabels(task);
   const made = path.flatMap(({ taken }) => taken?.label ?? []);
   const isSame = made.every((label, index) => fitsLabel(solution[index], label));
   return isSame ? solution.slice(made.length) : undefined;
 }
 
 /** The labels of the author's solution, from the initial state on. */
-function solutionLabels({ lesson, stage }: TaskPlace): readonly string[] {
+function solutionLabels({ lesson, stage }: TutoredTask): readonly string[] {
   return [...stageStart(lesson, stage).steps, ...(lesson.stages[stage] as DoStage).solution];
 }
 
@@ -138,12 +145,15 @@ class TaskSearch {
   readonly #dead = new Set<string>();
   /** Whether an action has thrown an error, so that the states after it are unknown. */
   #hasThrown = false;
+  /** Whether a search has left out a move because it leaves the bounds. */
+  hasMetBounds = false;
 
-  constructor(task: TutoredTask, stepper: ModelStepper) {
+  /** @param isBounded - Whether to leave out the moves that leave the bounds. */
+  constructor(task: TutoredTask, stepper: ModelStepper, isBounded: boolean) {
     this.#stepper = stepper;
     this.#stage = task.lesson.stages[task.stage] as DoStage;
     this.#solution = solutionLabels(task);
-    this.#isBounded = task.isBounded;
+    this.#isBounded = isBounded;
   }
 
   /** Tries all moves, for a solution that ends before a depth. */
@@ -179,7 +189,7 @@ class TaskSearch {
     try {
       return this.#search(start, movesOf, isEnough, seen);
     } catch {
-      // The constraint or a property throws an error in some state.
+      // A property throws an error in some state.
       return 'cut off';
     }
   }
@@ -200,8 +210,8 @@ class TaskSearch {
         if (!isNew && !this.#read.has('violated')) continue;
         const isGoal = this.#isGoal(next);
         if (this.#read.size > fieldCount) return this.#search(start, movesOf, isEnough, seen);
-        if (!(isGoal || isNew) || this.#isForbidden(node, next)) continue;
         if (isGoal) return next;
+        if (!isNew || this.#skipsAtBounds(node, next)) continue;
         if (isEnough(seen.add(key).size)) return 'cut off';
         queue.push(next);
       }
@@ -209,8 +219,10 @@ class TaskSearch {
     return this.#hasThrown ? 'cut off' : 'none';
   }
 
-  #isForbidden(node: Node, next: Node): boolean {
-    return this.#isBounded && leavesBounds(this.#stepper, node.slots, next.slots);
+  #skipsAtBounds(node: Node, next: Node): boolean {
+    const isSkipped = this.#isBounded && leavesBounds(this.#stepper, node.slots, next.slots);
+    this.hasMetBounds ||= isSkipped;
+    return isSkipped;
   }
 
   #moves(before: Node): readonly Node[] {

@@ -18,6 +18,7 @@ import {
 import { actionSentence } from '../../report/step-words.ts';
 import { withNames } from '../../report/network/process-look.ts';
 import { inWordsOf } from '../../lessons/lesson-looks.ts';
+import { leavesBounds } from '../../lessons/tutor.ts';
 import {
   indicesAmong,
   isModelOfStage,
@@ -34,7 +35,6 @@ import { recordWork } from '../state/homework.ts';
 import { currentPlace, lessonPlace, open, type LessonPlace } from '../state/lab.ts';
 import { hidden, isFigure, isGuided, isInView, isSimple, showOnly } from '../state/layout.ts';
 import { doneLessons, notices, rememberLessons, sitePath, specs } from '../state/page.ts';
-import { isAllowedMove } from '../state/task.ts';
 import { show, showPlay, writeAddress } from './open.ts';
 import { playing, playSteps, stopPlaying } from './player.ts';
 import { goTo, shownOrder } from './steps.ts';
@@ -160,19 +160,21 @@ export const listedChoices = computed<readonly number[]>(() => {
   if (shown === undefined || hasNoActions.value) return [];
   const order = shownOrder(shown);
   if (!isGuided.value && !isSimple.value) return order;
-  const step = selectedNode(shown.session);
-  const { enabled, stepper } = step;
+  const { enabled, stepper, slots } = selectedNode(shown.session);
   const [place, stage] = [lessonPlace.value, stageNow.value];
   const left = place && leftovers(place, stepper);
   const hasFailures = !isGuided.value || !hidden.value.has('failures');
-  return order.filter((choice) => {
+  const listed = order.filter((choice) => {
     const one = enabled[choice]!;
     return (
-      (hasFailures || !isFault(one.action)) &&
-      isWorthListing(one, stepper.model, { stage, left }) &&
-      isAllowedMove(step, one)
+      (hasFailures || !isFault(one.action)) && isWorthListing(one, stepper.model, { stage, left })
     );
   });
+  if (stage?.kind !== 'do') return listed;
+  // A task rarely needs a move beyond the bounds of its model. Failures have a list of their own, which follows.
+  const rank = ({ action, slots: next }: Enabled) =>
+    isFault(action) ? 2 : Number(leavesBounds(stepper, slots, next));
+  return listed.sort((first, second) => rank(enabled[first]!) - rank(enabled[second]!));
 });
 
 /** The names of the listed actions, which tell them apart. */

@@ -7,7 +7,6 @@ import { cutsOff } from '../session/faults.ts';
 import { swapped } from '../session/swap.ts';
 import { open, type OpenModel, type OpenProtocol } from '../state/lab.ts';
 import { announcement, notices, problemOf, tellUndoable } from '../state/page.ts';
-import { isAllowedMove } from '../state/task.ts';
 import { show, showPlay } from './open.ts';
 import { playing, stopPlaying } from './player.ts';
 import {
@@ -34,10 +33,6 @@ export function takeAction(choice: number): void {
   const { session } = shown;
   const taken = enabledHere(shown)[choice];
   if (taken === undefined) return;
-  if (!isAllowedMove(selectedNode(session), taken)) {
-    notices.value = ['This move is beyond the bounds of the model. The task is solved without it.'];
-    return;
-  }
   // Time passes on after the reader has interfered.
   if (playing.value !== 'time') stopPlaying();
   const next = take(session, choice, taken);

@@ -6,8 +6,7 @@ import { choicesTo, follow, type WrittenStep } from '../../traces/simulation/scr
 import type { Step } from '../../traces/simulation/step.ts';
 import { stepWith } from '../../engine/verdict/trace.ts';
 import { isModelOfStage } from '../session/lessons.ts';
-import { lessonPlace, open } from '../state/lab.ts';
-import { taskNow } from '../state/task.ts';
+import { currentPlace, lessonPlace, open } from '../state/lab.ts';
 import { askWorker } from './check.ts';
 import { beginStage, isReached, playSolution } from './lesson.ts';
 import { show } from './open.ts';
@@ -16,6 +15,12 @@ import { goToNode, takeAction } from './steps.ts';
 
 /** The milliseconds before a search starts by itself. A quick learner has made the next move by then. */
 const restMs = 300;
+
+/** The task in which the learner takes steps; undefined if there is none. */
+const taskNow = computed<TutoredTask | undefined>(() => {
+  const place = currentPlace.value;
+  return place?.lesson.stages[place.stage]?.kind === 'do' ? place : undefined;
+});
 
 /** The state in which the learner is. */
 const here = computed(() => open.value && selectedNode(open.value.session));
@@ -87,9 +92,9 @@ effect(() => {
 
 /** The first step after which the goal is proved to be out of reach, and whether it could still be reached before. */
 export const hopelessMove = computed(() => {
-  const { lostAt, way } = adviceHere.value ?? {};
+  const { lostAt, way, isInBounds = false } = adviceHere.value ?? {};
   const step = lostAt === undefined || isReached.value ? undefined : here.value?.path[lostAt];
-  return step && { step, isDeciding: way?.from === step.depth - 1 };
+  return step && { step, isInBounds, isDeciding: way?.from === step.depth - 1 };
 });
 
 /**

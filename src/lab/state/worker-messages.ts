@@ -6,7 +6,7 @@ import { linkedBudgets, type Settings } from '../../traces/files/link.ts';
 import type { TraceFile } from '../../traces/files/trace-file.ts';
 import type { NearestViolation } from '../../traces/simulation/nearest-violation.ts';
 import type { StateGraph } from '../../traces/simulation/state-graph.ts';
-import type { Advice, TutoredTask } from '../../lessons/tutor.ts';
+import type { Advice } from '../../lessons/tutor.ts';
 import type { CheckResult } from '../../check/check.ts';
 import type { SearchOrder, Verdict } from '../../engine/verdict/verdict.ts';
 
@@ -27,10 +27,12 @@ export type WorkerTask =
   /** The nearest violation from a state, of any property by default. */
   | { readonly kind: 'hint'; readonly from: Path; readonly property: string | undefined }
   /** A solution of a task from a state. The lesson is given by its id. */
-  | ({ readonly kind: 'advice'; readonly from: Path; readonly lesson: string } & Omit<
-      TutoredTask,
-      'lesson'
-    >)
+  | {
+      readonly kind: 'advice';
+      readonly from: Path;
+      readonly lesson: string;
+      readonly stage: number;
+    }
   /** Removes unnecessary steps from a counterexample. */
   | { readonly kind: 'shorten'; readonly from: Path; readonly property: string };
 

@@ -10,7 +10,6 @@ import { moveHint } from '../commands/tutor.ts';
 import { effectsOf, wholeSentence } from '../session/wording.ts';
 import type { OpenProtocol } from '../state/lab.ts';
 import { areActionsListed, isGuided, isSimple } from '../state/layout.ts';
-import { isAllowedMove } from '../state/task.ts';
 import { Pane, scrollToShow, useRoving } from './pane.tsx';
 import { enabledHere, leadsBackTo, selectedNode } from '../../traces/simulation/run.ts';
 
@@ -60,10 +59,7 @@ export function ActionsPane({ shown }: { readonly shown: OpenProtocol }) {
 function whyNoAction({ session }: OpenProtocol, hasFailures: boolean): string {
   const step = selectedNode(session);
   if (step.enabled.length === 0) return 'No action is possible.';
-  if (hasFailures) return 'Only failures are possible.';
-  return step.enabled.every((move) => isAllowedMove(step, move))
-    ? 'No action would change anything.'
-    : 'No action within the bounds of the model would change anything.';
+  return hasFailures ? 'Only failures are possible.' : 'No action would change anything.';
 }
 
 /** The heading of a group of actions. */

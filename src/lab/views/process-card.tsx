@@ -9,7 +9,6 @@ import { allowAndTake, cutOffProcess, takeAction } from '../commands/steps.ts';
 import { cutsOff, faultBudgets } from '../session/faults.ts';
 import { lessonPlace, type OpenProtocol } from '../state/lab.ts';
 import { isFigure } from '../state/layout.ts';
-import { isAllowedMove } from '../state/task.ts';
 import { placeBeside } from './message-row.tsx';
 
 interface ProcessCardProps {
@@ -29,8 +28,7 @@ export function ProcessCard({ shown, picture, id }: ProcessCardProps) {
   const possible = enabledHere(shown).flatMap((move, choice) => {
     const { action, label, says } = move;
     const does = verbOf(action, id);
-    const isOffered = does !== undefined && isAllowedMove(selectedNode(shown.session), move);
-    return isOffered ? [{ does, says, label, action, choice }] : [];
+    return does === undefined ? [] : [{ does, says, label, action, choice }];
   });
   // A lesson decides which failures its tasks allow.
   const mayFail = box.isUp && !box.isFrozen && lessonPlace.value === undefined;

@@ -104,7 +104,7 @@ function solveSets(place: LessonPlace, { solution }: SetsStage): void {
 /** Says that the goal is out of reach, names the move that decided it, and offers to take it back. */
 export function HopelessNotice() {
   const box = useRef<HTMLDivElement>(null);
-  const { step, isDeciding } = hopelessMove.value ?? {};
+  const { step, isDeciding, isInBounds } = hopelessMove.value ?? {};
   useLayoutEffect(() => scrollToShow(box.current), [step]);
   if (step === undefined) return null;
   const undo = () => {
@@ -115,7 +115,10 @@ export function HopelessNotice() {
   return (
     <div class="hopeless" role="alert" ref={box}>
       <p>
-        <strong>The goal can’t be reached anymore.</strong> {causeText(step, isDeciding)}
+        <strong>
+          The goal can’t be reached anymore{isInBounds && ' within the bounds of the model'}.
+        </strong>{' '}
+        {causeText(step, isDeciding)}
       </p>
       <button type="button" class="strong" onClick={undo}>
         {step.isTaken() ? 'Take it back' : 'Restart'}
