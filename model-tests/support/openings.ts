@@ -26,16 +26,10 @@ const withoutCrashes = [
   'zookeeper-followers',
 ];
 
-/** Three-phase commit has no rules for a process that was given up and wakes. A partition shows what that does. */
-const withoutPauses = ['three-phase-commit'];
-
 /** Checks whether a bundled protocol can go wrong, as the lab does. Its page opens with this answer. */
 export async function openingOf(protocol: Protocol) {
   const size = sizes[protocol.id];
-  const unmodeled = [
-    ...(withoutCrashes.includes(protocol.id) ? ['crash'] : []),
-    ...(withoutPauses.includes(protocol.id) ? ['pause'] : []),
-  ];
+  const unmodeled = withoutCrashes.includes(protocol.id) ? ['crash'] : [];
   const question = { statesMax: usualSearch.statesMax, unmodeled };
   // A link with the name of a size would open the task about that size, too.
   const values = Object.entries(protocol.sizes[size ?? ''] ?? {});

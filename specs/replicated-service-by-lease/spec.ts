@@ -221,6 +221,7 @@ export const replicatedServiceByLease = defineProtocol({
       properties: ['oneLease'],
     },
   ],
+  tradeOffs: ['oneLease', 'singleLeader'],
   mutations,
   looks,
   sentences,

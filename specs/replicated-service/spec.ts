@@ -321,6 +321,7 @@ export const replicatedService = defineProtocol({
       properties: ['stateMachineSafety', 'leaderCompleteness', 'fencingSafety', 'electionSafety'],
     },
   ],
+  tradeOffs: ['singleLeader'],
   mutations,
   looks,
   sentences,

@@ -70,10 +70,16 @@ export async function findAnswer(
   let whole = await search(protocol, own, plainLimit);
   const others: (typeof whole)[] = [];
   const isHarmed = () => worstFound([whole, ...others])?.isEndless === false;
+  // One failure may break only a side rule, and the next one the rule that the protocol is about.
+  const isSettled = () => {
+    const main = mainProperty(whole.model);
+    const isMain = main === undefined || worstFound([whole, ...others])?.property.name === main;
+    return isHarmed() && (isMain || worstFound([whole])?.isEndless === false);
+  };
   const isCut = whole.checked.ending !== 'complete';
   const further = isProven(whole) ? furtherFailures(whole.model, unmodeled) : [];
   for (const settings of (isCut ? fewerFailures(whole.model) : further).map(withBudgets)) {
-    if (isHarmed() || !isPossible(protocol, settings)) continue;
+    if ((isCut ? isHarmed() : isSettled()) || !isPossible(protocol, settings)) continue;
     const fewer = () => search(protocol, settings, plainLimit);
     others.push(await (isCut ? fewer() : search(withRepairs(protocol), settings)));
   }

@@ -43,12 +43,12 @@ export function fewerFailures(model: Model): readonly Settings['budgets'][] {
 
 /**
  * The violation to show. A finite counterexample comes before an infinite one. Of each, that which a mutation is about
- * comes first, then an unexpected one, then a known weakness. Otherwise, the order of the searches and of the spec decides.
+ * comes first, then an unexpected one, then a known weakness. Otherwise, the order of the spec and of the searches decides.
  */
 export function worstFound<One extends Searched>(searches: readonly One[]) {
   const found = searches.flatMap((searched, order) => {
     const { protocol, mutation = '' } = searched.model;
-    return searched.checked.properties.flatMap((property) => {
+    return searched.checked.properties.flatMap((property, place) => {
       const { name, verdict, expected, trace } = property;
       if (verdict !== 'violated' || trace === undefined) return [];
       if (isTradeOff(searched.model, name)) return [];
@@ -57,10 +57,10 @@ export function worstFound<One extends Searched>(searches: readonly One[]) {
       const isEndless = trace.cycleStart !== undefined;
       // Starvation in the model itself says more than starvation after a further failure.
       const rank = isAimed ? 0 : isEndless ? 3 + order + Number(isKnown) / 2 : 1 + Number(isKnown);
-      return { searched, property, trace, isKnown, isEndless, rank };
+      return { searched, property, trace, isKnown, isEndless, rank, place };
     });
   });
-  return found.sort((one, other) => one.rank - other.rank)[0];
+  return found.sort((one, other) => one.rank - other.rank || one.place - other.place)[0];
 }
 
 /** Whether the protocol gives up a property by design in this model, so that its violation is no harm. */
