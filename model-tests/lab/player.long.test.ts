@@ -77,14 +77,16 @@ describe.skipIf(!hasBrowser)('a run as a page', () => {
     expect(errors).toEqual([]);
   });
 
-  it('ends a story with one main button, and a bad ending in red, also on a phone', async () => {
-    const { page, errors } = await opened(await storyHtml('one-crash-blocks-all'));
+  it('ends a story with its conclusion as the headline, and one main button, also on a phone', async () => {
+    const story = (await storyOf('one-crash-blocks-all')) as Story;
+    const { page, errors } = await opened(storyPage(story));
     await page.setViewportSize({ width: 390, height: 844 });
     const more = page.getByRole('button', { name: 'Next', exact: true });
     while (await more.isVisible()) await more.press('Enter');
     const { next } = placeInCourse('one-crash-blocks-all') ?? {};
     expect(await page.locator('#onward:focus').getAttribute('href')).toContain(`n=${next?.lesson}`);
-    expect(await page.locator('#end .wrong').isVisible()).toBe(true);
+    const headline = await page.locator('.headline').textContent();
+    expect(headline?.startsWith(story.stage.because)).toBe(true);
     await expect
       .poll(() => page.locator('figure svg').getAttribute('viewBox'))
       .toMatch(/^0 0 3\d\d /);

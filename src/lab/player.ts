@@ -152,7 +152,6 @@ function show(step: number, isAnimated = false): void {
     button.parentElement?.classList.toggle('later', index + 1 > now);
   }
   for (const { dataset } of events) dataset.cause = dataset.step === `${now}` ? 'itself' : '';
-  byId('end').hidden = !isOver;
   slider.value = `${now}`;
   slider.parentElement?.style.setProperty('--done', `${now / steps.length}`);
   if (isStory) {
@@ -161,6 +160,7 @@ function show(step: number, isAnimated = false): void {
     byId('onward').hidden = !isOver;
     if (hadFocus && isOver) byId('onward').focus();
   } else {
+    byId('end').hidden = !isOver;
     byId('back').toggleAttribute('disabled', now === 0);
     byId('next').toggleAttribute('disabled', isOver);
   }

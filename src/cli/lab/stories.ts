@@ -58,7 +58,6 @@ export function storyPage({ protocol, lesson, stage, path, from }: Story): strin
       steps: steps.length,
     })),
     because: stage.because,
-    isBad: stage.endsBadly === true,
     path: path.slice(from),
     looksAt: (step) => looksInLesson(lesson, step),
     kept: stage.keeps ?? [],

@@ -191,8 +191,6 @@ export interface StoryToTell {
   readonly parts: readonly (UserWords & { readonly says: string; readonly steps: number })[];
   /** What is learned from it. */
   readonly because: string;
-  /** Whether it ends in harm. */
-  readonly isBad: boolean;
   /** The state in which it begins, and its steps. */
   readonly path: readonly Step[];
   readonly looksAt: (step: Step) => StateLooks;
@@ -203,7 +201,7 @@ export interface StoryToTell {
 
 /** Writes a story as one HTML file that tells it offline, one sentence at a time. */
 export function storyHtml(story: StoryToTell): string {
-  const { title, path, kept, parts, says, because, isBad, looksAt, course } = story;
+  const { title, path, kept, parts, says, because, looksAt, course } = story;
   let end = 0;
   const ends = parts.map((part) => (end += part.steps));
   const users = new Map(parts.map((part, index) => [ends[index] ?? 0, part]));
@@ -225,7 +223,7 @@ export function storyHtml(story: StoryToTell): string {
     title,
     about: '',
     outcome: because,
-    isBad,
+    isBad: false,
     start: says,
     films,
     marks: marksWithRoom(marks, () => 1),

@@ -51,7 +51,7 @@ export interface PlayerPage {
   readonly steps: readonly PlayedStep[];
   /** How to repeat the run, as a command or an option. */
   readonly repeat: string | undefined;
-  /** For a story, which starts by itself and tells its outcome at its end. */
+  /** For a story, which starts by itself and whose outcome is its last headline. */
   readonly course?: {
     readonly title: string;
     /** The place of the story in the course, from 1, and the length of the course. */
@@ -89,9 +89,7 @@ ${playerStyle}</style>
 <body>
 ${course === undefined ? traceBody(page) : storyBody(page, course)}`;
   const after = `<script>\n${playerProgram()}</script>\n</body>\n</html>\n`;
-  const says = [page.start, ...steps.map((step) => step.caption ?? step.says)].map((text) =>
-    captionHtml(text, page.hues ?? new Map()),
-  );
+  const says = captionsOf(page);
   const stops = steps.flatMap(({ isHarm }, index) => (isHarm === true ? index + 1 : []));
   const told = JSON.stringify({ says, stops }).replaceAll('<', '\\u003c');
   const room = course === undefined ? bytesMax - bytesOf(before + told + after) - 100 : Infinity;
@@ -134,13 +132,28 @@ function storyBody(page: PlayerPage, course: NonNullable<PlayerPage['course']>):
 <main class="story">
 <div class="crumb"><span>${escaped(course.title)} /</span><h1>${escaped(page.title)}</h1><span class="bars">${bars.join('')}</span><span>${number} of ${count}</span></div>
 <div role="status"><p id="caption" class="headline"></p></div>
-${figureHtml(page)}${transportHtml(page)}<p id="end" role="status" hidden>${outcomeHtml(page)}</p>
-<p class="onward"><button id="more" class="btn main big" hidden>Next${iconHtml('next')}</button><a id="onward" class="btn main big" href="${escaped(next.link)}">${escaped(next.title)}${iconHtml('next')}</a></p>
+${figureHtml(page)}${transportHtml(page)}<p class="onward"><button id="more" class="btn main big" hidden>Next${iconHtml('next')}</button><a id="onward" class="btn main big" href="${escaped(next.link)}">${escaped(next.title)}${iconHtml('next')}</a></p>
 <details><summary>All sentences</summary>
 ${listHtml(page)}<p><a href="${escaped(course.lab)}">Open this story in the lab</a></p>
 </details>
 </main>
 `;
+}
+
+/** The captions of the initial state and of each step. A story ends on its outcome, above its last sentence. */
+function captionsOf({
+  start,
+  steps,
+  outcome,
+  course,
+  hues = new Map(),
+}: PlayerPage): readonly string[] {
+  const texts = [start, ...steps.map((step) => step.caption ?? step.says)];
+  return texts.map((text, index) =>
+    course === undefined || index < steps.length
+      ? captionHtml(text, hues)
+      : `<span class="conclusion">${captionHtml(`${outcome}\n${text}`, hues)}</span>`,
+  );
 }
 
 /** A text with its code and its colored names. A second line is an explanation, in smaller type. */

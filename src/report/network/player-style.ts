@@ -38,6 +38,7 @@ section [role=status] { min-height: 4.5em; font-weight: 600 }
 #end { font-weight: 600 }
 .story { display: grid; grid-template-columns: minmax(0, 1fr) auto; column-gap: 32px }
 .story .headline { font-size: var(--large) }
+.conclusion { display: block; font-size: max(17px, var(--large) * .7) }
 .headline small { margin-top: 4px; font: var(--body)/1.45 var(--sans); letter-spacing: 0 }
 .story > * { grid-column: 1 / -1 }
 .story > div[role=status] { grid-area: 2 / 1 }
