@@ -54,24 +54,44 @@ function longCard(course: Course, lab: string, { utils }: MarkdownRenderer): str
 }
 
 const question =
-  /^((?:- .+\n)+)\n<details><summary>Answer<\/summary>\n\n\*\*(.+)\*\*\n\n([^]+?)\n\n<\/details>$/gm;
+  /^((?:- .+\n)+)\n<details><summary>Answer<\/summary>\n\n\*\*(.+)\*\*\n\n([^]+?)\n\n<\/details>(?:\n\n<details><summary>Why not the others\?<\/summary>\n\n([^]+?)\n\n<\/details>)?$/gm;
 
 /** Turns the choices of each question into radio buttons. The stylesheet shows the feedback, so no script is needed. */
 function withChoices(page: string, md: MarkdownRenderer): string {
   let number = 0;
-  return page.replace(question, (_, list: string, answer: string, because: string) => {
-    number += 1;
-    const choices = list
-      .trim()
-      .split('\n')
-      .map((line) => {
-        const choice = line.slice('- '.length);
+  return page.replace(
+    question,
+    (_, list: string, answer: string, because: string, runs?: string) => {
+      number += 1;
+      const choices = list
+        .trim()
+        .split('\n')
+        .map((line) => line.slice('- '.length));
+      const labels = choices.map((choice) => {
         const [kind, says] = choice === answer ? ['right', 'Right.'] : ['wrong', 'Not quite.'];
         return `<label class="${kind}"><input type="radio" name="question-${number}"><span>${md.renderInline(choice)}</span><b>${says}</b></label>`;
       });
-    const group = `<div role="radiogroup" aria-label="Answers to question ${number}">${choices.join('')}</div>`;
-    return `<div class="question">${group}<div class="because">\n\n${because}\n\n</div></div>`;
+      const group = `<div role="radiogroup" aria-label="Answers to question ${number}">${labels.join('')}</div>`;
+      const wrong = choices.flatMap((choice, index) => (choice === answer ? [] : index + 1));
+      const refutations = runs === undefined ? '' : refutationsHtml(runs, wrong);
+      return `<div class="question">${group}${refutations}<div class="because">\n\n${because}\n\n</div></div>`;
+    },
+  );
+}
+
+/**
+ * The runs that refute the wrong choices of a question.
+ *
+ * @param runs - A sentence and a *Watch* paragraph for each wrong choice, in order, or a single such pair for all.
+ * @param wrong - The numbers of the wrong choices, from 1.
+ */
+function refutationsHtml(runs: string, wrong: readonly number[]): string {
+  const pairs = runs.split(/(?<=^Watch: .+)\n\n/m);
+  const blocks = pairs.map((pair, index) => {
+    const refuted = pairs.length === 1 ? wrong.join(' ') : wrong[index];
+    return `<div data-refutes="${refuted}">\n\n${pair}\n\n</div>`;
   });
+  return blocks.join('');
 }
 
 function withHeadings(glossary: string): string {

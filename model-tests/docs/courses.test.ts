@@ -25,6 +25,8 @@ import { drawInFlight } from '../../src/report/network/network-drawing.ts';
 import { inFlightPicture } from '../../src/report/network/network-picture.ts';
 import { drawingOf, withNames } from '../../src/report/network/process-look.ts';
 import { clockLabel, clockRun, exampleOf } from '../../src/report/spacetime/clock-events.ts';
+import { linkIn } from '../../src/traces/files/link.ts';
+import { openLink } from '../../src/traces/files/trace-link.ts';
 import { branchOf } from '../../src/traces/simulation/run.ts';
 import { fitsLabel, runOfScript } from '../../src/traces/simulation/script.ts';
 import type { Step } from '../../src/traces/simulation/step.ts';
@@ -97,12 +99,27 @@ describe('the path through the courses', () => {
   });
 
   it('ends with a quiz on each course, and on nothing else', () => {
-    const asked = lessonsOn('quiz');
+    const asked = [...pageText('quiz').matchAll(/^\*\*See it .+\?n=([\w-]+)/gm)].map(
+      ([, id = '']) => id,
+    );
     expect(asked.filter((id) => !learningPath.includes(id))).toEqual([]);
     const counts = courses.map(
       ({ steps }) => steps.filter(({ lesson }) => asked.includes(lesson)).length,
     );
     expect(counts).toEqual([3, 2, 2, 2]);
+  });
+
+  it('refutes the wrong answers of the quiz by runs, unless it asks for a definition', () => {
+    const [, ...sections] = pageText('quiz').split('\n## ');
+    const unrefuted = sections.filter((section) => !section.includes('\nWatch: '));
+    expect(unrefuted.map((section) => section.split('\n')[0])).toEqual(['4. Consensus']);
+    for (const [, address = ''] of pageText('quiz').matchAll(/^Watch: `(.+)`$/gm)) {
+      const [, spec, id] = /^#([\w-]+)(?:\?n=(.+))?/.exec(address) ?? [];
+      const own = everyLesson.filter(({ protocol }) => protocol.id === spec);
+      if (id === undefined)
+        expect(openLink(own[0]!.protocol, linkIn(address)!).problems).toEqual([]);
+      else expect(own.find(({ lesson }) => lesson.id === id)?.lesson.stages[0]?.kind).toBe('tell');
+    }
   });
 
   it('refutes each wrong answer by a run', () => {

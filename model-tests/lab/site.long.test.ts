@@ -205,7 +205,7 @@ describe.runIf(isBuilt && hasBrowser)('the site in a browser', () => {
     await close();
   });
 
-  it('tells right from wrong in the quiz, and explains only the right answer', async () => {
+  it('tells right from wrong in the quiz, plays a run for a wrong answer, and explains the right one', async () => {
     const { page, close } = await opened('learn/quiz.html', 'light');
     expect(await page.locator('.question .right').count()).toBe(10);
     const first = page.locator('.question').first();
@@ -213,15 +213,16 @@ describe.runIf(isBuilt && hasBrowser)('the site in a browser', () => {
       const texts = [
         first.getByText('Not quite.').first(),
         first.getByText('Right.'),
-        first.getByRole('link'),
+        first.getByRole('link', { name: 'See it in' }),
+        first.locator('protocol-lab').first(),
       ];
       return Promise.all(texts.map((text) => text.isVisible()));
     };
-    expect(await shown()).toEqual([false, false, false]);
+    expect(await shown()).toEqual([false, false, false, false]);
     await first.getByRole('radio').first().check();
-    expect(await shown()).toEqual([true, false, false]);
+    expect(await shown()).toEqual([true, false, false, true]);
     await page.keyboard.press('ArrowDown');
-    expect(await shown()).toEqual([false, true, true]);
+    expect(await shown()).toEqual([false, true, true, false]);
     await close();
   });
 
