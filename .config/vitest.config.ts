@@ -23,6 +23,8 @@ const quickMeansModels =
 const slowest = [
   'lab/lab',
   'specs/results',
+  'lab/openings',
+  'lab/lab-tasks',
   'lab/lab-lessons',
   'specs/mutations',
   'published/published-counts',

@@ -135,7 +135,7 @@ function testForEver(): void {
     );
     expect(widths[0]).toBeLessThanOrEqual(widths[1] as number);
     await shot(page, 'graph-narrow');
-    await clean(page);
+    await clean(page, '#graph');
   });
 }
 

@@ -73,7 +73,7 @@ export function testOwnFile(): void {
       'The new version allows only 2 of the 3 steps. Step 3 was "server receives pong from returner", but no pong is in flight to server.',
     );
     expect(await placeIn(page)).toBe('step 2 of 2');
-    await clean(page);
+    await clean(page, '.notices');
   });
 
   it('shows an error in the file with its line, and keeps the last version that works', async () => {
@@ -85,7 +85,7 @@ export function testOwnFile(): void {
     expect(await problem.textContent()).toMatch(
       new RegExp(`^\\[FL211\\] \\S*ping-pong\\.ts:${line}: Chart "server" .*\\n {2}Fix: `),
     );
-    await clean(page);
+    await clean(page, '#file-problem');
     await shot(page, 'file-problem');
     await page.keyboard.press('z');
     expect(await placeIn(page)).toBe('step 2 of 3');

@@ -13,7 +13,7 @@ export function testOwnProtocol(): void {
     expect(await placeIn(page)).toBe('step 3 of 3');
     // Its charts are laid out when the lab starts, because the lab has no stored layouts for them.
     await page.locator('[data-chart=server] svg').first().waitFor();
-    await clean(page);
+    await clean(page, '#charts');
     const again = await opened(await linkOf(page));
     expect(await placeIn(again)).toBe('step 3 of 3');
   });

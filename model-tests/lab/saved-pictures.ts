@@ -31,7 +31,7 @@ export function testSavedPictures(): void {
         expect(svg).toContain(says);
         expect(svg).toContain(colours[theme]);
       }
-      await clean(page);
+      await clean(page, '#network');
     },
   );
 }

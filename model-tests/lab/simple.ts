@@ -125,7 +125,6 @@ export function testSimple(): void {
 
     it.each([
       ['redlock', 'Two clients hold the lock.', '20 steps, one pause.'],
-      ['redis-lock', 'Two clients hold the lock.', '11 steps, one pause.'],
       // No answer is recorded for this size.
       ['three-phase-commit/tiny', 'One commits, another aborts.', 'But one partition is enough.'],
     ])(

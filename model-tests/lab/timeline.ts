@@ -108,6 +108,6 @@ function testFinger(): void {
     );
     expect(widths[0]).toBeLessThanOrEqual(widths[1] as number);
     await shot(page, 'scrubbed');
-    await clean(page);
+    await clean(page, '.timeline');
   });
 }

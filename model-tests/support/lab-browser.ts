@@ -13,7 +13,10 @@ const pictures = process.env.LAB_PICTURES;
 
 let server: LabServer;
 let browser: Browser;
-let context: BrowserContext;
+/** The contexts of the running test. New tabs open in the last one. */
+let contexts: BrowserContext[] = [];
+/** How a test sees the lab unless it passes options. */
+let usual: { readonly options: Options; readonly panes: string };
 /** Requests to other servers than the lab, and errors on the page. */
 let strayed: string[];
 let errors: string[];
@@ -25,7 +28,18 @@ let errors: string[];
  * @param words - The arguments of `faultline lab`.
  */
 export function useLab(...words: readonly string[]): void {
+  // Most tests look into several panes.
+  serveLab(words, { options: {}, panes: 'all' });
+}
+
+/** Like {@link useLab}, but with the panes that a student sees, and without motion, for which each click would wait. */
+export function useLessons(): void {
+  serveLab([], { options: { reducedMotion: 'reduce' }, panes: 'tabs' });
+}
+
+function serveLab(words: readonly string[], view: typeof usual): void {
   beforeAll(async () => {
+    usual = view;
     server = await startLab(...words);
     browser = await launched();
   });
@@ -33,13 +47,14 @@ export function useLab(...words: readonly string[]): void {
     await browser.close();
     server.stop();
   });
-  beforeEach(async () => {
+  beforeEach(() => {
     errors = [];
     strayed = [];
-    await freshContext();
   });
   afterEach(async () => {
-    await context.close();
+    // A page that stayed open would go on playing and checking during all later tests.
+    await Promise.all(contexts.map((context) => context.close()));
+    contexts = [];
     expect(errors).toEqual([]);
     expect(strayed).toEqual([]);
   });
@@ -48,9 +63,9 @@ export function useLab(...words: readonly string[]): void {
 type Options = Parameters<Browser['newContext']>[0];
 
 /** Opens the lab in a new tab or, with options, in a new browser context without stored data. */
-export async function opened(hash: string, options?: Options, panes = 'all'): Promise<Page> {
+export async function opened(hash: string, options?: Options, panes?: string): Promise<Page> {
   if (options !== undefined) await freshContext(options, panes);
-  const page = await context.newPage();
+  const page = await newTab();
   page.on('pageerror', (error) => errors.push(String(error)));
   page.on('console', (message) => {
     if (message.type() === 'error') errors.push(message.text());
@@ -71,7 +86,7 @@ export function openedAnew(hash: string, viewport = { width: 1440, height: 1000 
 
 /** Opens the lab from disk, where the browser refuses to load modules and reports that on the console. */
 export async function openedFromDisk(hash: string): Promise<Page> {
-  const page = await context.newPage();
+  const page = await newTab();
   page.on('pageerror', (error) => errors.push(String(error)));
   page.on('request', (request) => {
     if (!/^(?:file|data|blob):/.test(request.url())) strayed.push(request.url());
@@ -81,11 +96,16 @@ export async function openedFromDisk(hash: string): Promise<Page> {
   return page;
 }
 
-async function freshContext(options: Options = {}, panes = 'all'): Promise<void> {
-  context = await browser.newContext({ viewport: { width: 1440, height: 1000 }, ...options });
+async function newTab(): Promise<Page> {
+  return (contexts.at(-1) ?? (await freshContext())).newPage();
+}
+
+async function freshContext(options = usual.options, panes = usual.panes): Promise<BrowserContext> {
+  const context = await browser.newContext({ viewport: { width: 1440, height: 1000 }, ...options });
+  contexts.push(context);
   context.setDefaultTimeout(busyTimeout);
-  // Most tests look into several panes.
   await context.addInitScript(`localStorage.setItem('faultline-lab-panes', '${panes}')`);
+  return context;
 }
 
 /** Takes the action with this label. */
