@@ -10,7 +10,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { build, transform, type BuildOptions, type Plugin } from '#esbuild';
+import { build, type BuildOptions, type Plugin } from '#esbuild';
 import { kernelCode } from '../../engine/explore/kernel/code.ts';
 import { modelOf, type ModelChoices } from '../../protocol/model.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
@@ -30,6 +30,7 @@ import { lessonsOf } from '../lessons.ts';
 import { bundledSpecs, type FoundSpec } from '../load/specs.ts';
 import { embedPrograms } from './embed-programs.ts';
 import { chartTexts, fileText, type ChartText } from './chart-source.ts';
+import { compileKeepingNames } from './keep-names.ts';
 import { storyOf, storyPage, type Story } from './stories.ts';
 
 type Counted = Readonly<Record<string, { readonly distinct: number; readonly depth: number }>>;
@@ -205,8 +206,7 @@ function specModules(top: string, forSpecs: string): Plugin {
         };
       });
       bundling.onLoad({ filter: /[\\/]specs[\\/].*\.ts$/ }, async ({ path }) => {
-        const options = { loader: 'ts', keepNames: true, target: browserOptions.target } as const;
-        const { code } = await transform(readFileSync(path, 'utf8'), options);
+        const code = await compileKeepingNames(readFileSync(path, 'utf8'), browserOptions.target);
         return { contents: code, loader: 'js' };
       });
     },
