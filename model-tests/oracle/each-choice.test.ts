@@ -155,3 +155,34 @@ describe('A cache that flushes its pages', () => {
     );
   });
 });
+
+it.each([
+  ['a Set and a record', new Set([1]), { Set: [1] }],
+  ['a number and a text', Infinity, 'Infinity'],
+])('Two choices that look alike in JSON are two: %s', (_, first, second) => {
+  // Each choice is enabled only in every other state, so weak fairness requires neither.
+  const chart = setup({
+    types: { events: {} as { type: 'flip' } | { type: 'end'; value: unknown } },
+  }).createMachine({
+    initial: 'left',
+    states: { left: { on: { flip: 'right' } }, right: { on: { flip: 'left' } }, over: {} },
+    on: { end: '.over' },
+  });
+  const protocol = defineProtocol({
+    id: 'alike',
+    roles: () => ({
+      user: role(chart, {
+        stimuli: ({ matches }) => [
+          { type: 'flip' },
+          { type: 'end', value: matches('left') ? first : second },
+        ],
+      }),
+    }),
+    properties: ({ eventually }) => ({
+      ends: eventually('ends', (view) => view.process('user').matches('over'), {
+        fairness: [weak({ kind: 'stimulus', event: 'end', each: true })],
+      }),
+    }),
+  });
+  expect(checkSync(protocol).verdict).toBe('violated');
+});

@@ -2,6 +2,7 @@ import { FaultlineError } from '../../errors.ts';
 import { FairnessJudge, type FairClasses } from '../explore/liveness/fairness.ts';
 import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
 import { didYouMean } from '../../protocol/nearest.ts';
+import { canonical } from '../../protocol/plain-data.ts';
 import { isFairKind, type ActionClass, type Fairness } from '../../protocol/property.ts';
 import { hasActors, matchesType } from '../statechart/chart.ts';
 import { timerNamesIn, timersCalled } from '../statechart/names.ts';
@@ -192,7 +193,7 @@ function classKey(action: Action, { of }: ProcessFairness): string {
   if (kind === 'stimulus' && of.kind === kind && of.each) {
     const { process, event } = action;
     const choice = of.each === true ? event : of.each.map((field) => [field, event[field]]);
-    return JSON.stringify([kind, process, event.type, jsonKey(choice)]);
+    return JSON.stringify([kind, process, event.type, canonical(choice, 'a stimulus', 'any')]);
   }
   if (kind === 'timeout') return JSON.stringify([kind, action.process, action.timer]);
   if (kind === 'answer') return JSON.stringify([kind, action.process, action.actor]);
