@@ -189,6 +189,10 @@ function specModules(top: string, forSpecs: string): Plugin {
         const bytes = `Uint8Array.from(${pairs}, (pair) => parseInt(pair, 16))`;
         return { contents: `export const kernelCode = ${bytes};` };
       });
+      // The lab never asks for a profile, so it never imports this.
+      bundling.onLoad({ filter: /[\\/]src[\\/]coverage[\\/]profile\.ts$/ }, () => ({
+        contents: 'export {};',
+      }));
       bundling.onLoad({ filter: /[\\/]src[\\/]programs\.ts$/ }, () => ({
         contents: embedPrograms(),
       }));
