@@ -61,7 +61,7 @@ function withChoices(page: string, md: MarkdownRenderer): string {
   let number = 0;
   return page.replace(
     question,
-    (_, list: string, answer: string, because: string, runs?: string) => {
+    (_, ...[list = '', answer, because, runs]: (string | undefined)[]) => {
       number += 1;
       const choices = list
         .trim()
