@@ -137,9 +137,11 @@ export const replication = election.extend({
       return event.term === context.currentTerm && event.success;
     },
     // A duplicated or late refusal must not decrement nextIndex again.
-    hasRefused: ({ context: { currentTerm, nextIndex }, event }) => {
+    hasRefused: ({ context: { currentTerm, nextIndex, answersStale }, event }) => {
       assertEvent(event, 'appended');
       const { term, success, index, from } = event;
+      // All logs match at index 0, so this answers a request from an earlier term of the same leader.
+      if (answersStale && index === 0) return false;
       return term === currentTerm && !success && nextIndex[from] === index + 1;
     },
     canCommit: ({ context }) => committable(context) > context.commitIndex,

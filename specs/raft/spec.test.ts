@@ -1,5 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import { transition } from 'xstate';
 import { lengthsIn } from '../../model-tests/support/results.ts';
+import { server } from './spec.ts';
+import { startOf } from './state.ts';
 
 describe('Raft', () => {
   it('has witnesses of the lengths worked out by hand', () => {
@@ -23,5 +26,29 @@ describe('Raft', () => {
       electionSafety: 8,
       stateMachineSafety: 13,
     });
+  });
+
+  it.each([
+    [2, 1],
+    [1, 1],
+  ])('moves nextIndex from %i to %i when a request of an old term is refused', (before, after) => {
+    const ids = ['server1', 'server2'];
+    const given = {
+      id: 'server1',
+      servers: ids,
+      members: ids,
+      answersStale: true,
+      asksFirst: false,
+    };
+    const log = [{ term: 1, command: 'x' }];
+    const context = { ...startOf(given), currentTerm: 3, log, nextIndex: { server2: before } };
+    const [next] = transition(server, server.resolveState({ value: 'leader', context }), {
+      type: 'appended',
+      from: 'server2',
+      term: 3,
+      success: false,
+      index: before - 1,
+    });
+    expect(next.context.nextIndex).toEqual({ server2: after });
   });
 });
