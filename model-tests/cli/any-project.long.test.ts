@@ -47,7 +47,7 @@ describe.concurrent('a file of any project', () => {
     });
     expect(made).toMatchObject({ code: 0, stderr: '' });
     const text = readFileSync(join(folder, 'lab/own/spec.js'), 'utf8');
-    expect(text).toContain('protocolOfMachine(machine, { "name": "order" })');
+    expect(text).toMatch(/protocol = convertExportedMachine\(.*\{ "name": "order" \}/);
   });
 
   it('may require Faultline', async () => {

@@ -236,6 +236,7 @@ it.each([
   'nats://u:top/secret@127.0.0.1:1',
   'nats://u:123#secret@127.0.0.1:1',
   'nats://u:%secret@127.0.0.1:1',
+  'nats://u%2:0secret@127.0.0.1:1',
   'nats://u:secret@127.0.0.1:1,nats://u:secret@127.0.0.1:2',
   'u:secret@127.0.0.1:1',
 ])('refuses the address %s without showing its password', async (url) => {

@@ -168,7 +168,7 @@ export function urlOf(url: string): URL {
     ['nats:', 'tls:'].includes(parsed.protocol) &&
     // With "/", "?" or "#" in a password, its start would be taken for the port.
     ['', '/'].includes(parsed.pathname + parsed.search + parsed.hash) &&
-    canDecode(parsed.username + parsed.password);
+    [parsed.username, parsed.password].every((text) => decode(text) !== undefined);
   if (isAddress) return parsed;
   const hasSecret = url.includes('@');
   throw new FaultlineError(
@@ -178,12 +178,12 @@ export function urlOf(url: string): URL {
   );
 }
 
-function canDecode(text: string): boolean {
+/** Undefined if the text is malformed. It returns the result because the bundler removes a call whose result is unused. */
+function decode(text: string): string | undefined {
   try {
-    decodeURIComponent(text);
-    return true;
+    return decodeURIComponent(text);
   } catch {
-    return false;
+    return undefined;
   }
 }
 
