@@ -63,7 +63,12 @@ describe('choicesText', () => {
         isIdle: false,
         changes: [{ ...change, before: 'x', after: 'y' }],
       },
-      { label: 'stimulus stay at a', action, changes: [], isIdle: true },
+      {
+        label: 'stimulus stay at a',
+        action: { ...action, event: { type: 'stay' } },
+        changes: [],
+        isIdle: true,
+      },
       // What it changes is no process: its label says all.
       { label: 'heal', action: { kind: 'heal' }, changes: [], isIdle: false } as const,
     ];
