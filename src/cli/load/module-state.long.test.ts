@@ -402,3 +402,23 @@ it('refuses a monitor that remembers something in its module', async () => {
   };
   await expect(requireNoModuleState(copy)).rejects.toThrow('[FL214] The chart of monitor once');
 });
+
+it.each([3, 4])('accepts %i regions that start their actors in any order', async (count) => {
+  const copy = () => {
+    const src = fromPromise(() => Promise.resolve());
+    const turning = {
+      initial: 'left',
+      states: {
+        left: { invoke: { src, onDone: 'right' } },
+        right: { invoke: { src, onDone: 'left' } },
+      },
+    };
+    const regions = Array.from(
+      { length: count },
+      (_, index) => [`wheel${index}`, turning] as const,
+    );
+    const cart = createMachine({ type: 'parallel', states: Object.fromEntries(regions) });
+    return defineProtocol({ id: 'cart', roles: () => ({ cart: role(cart) }) });
+  };
+  await expect(requireNoModuleState(copy)).resolves.toBeUndefined();
+});

@@ -438,8 +438,6 @@ function different(
 /** Repeats what a process or a monitor does in one copy of the modules. */
 interface Repeater {
   readonly take: TakeStep;
-  /** By the form of the state. Most steps lead to a known one. */
-  readonly stateTexts: Map<string, string>;
   /** Undefined for a monitor. */
   readonly declaration?: ProcessDeclaration;
 }
@@ -447,40 +445,34 @@ interface Repeater {
 function stepsIn(model: Model, index: number): Repeater {
   const declaration = model.processes[index];
   if (declaration === undefined) {
-    return {
-      take: stepperOf(model.monitors[index - model.processes.length]!.chart).once,
-      stateTexts: new Map(),
-    };
+    return { take: stepperOf(model.monitors[index - model.processes.length]!.chart).once };
   }
   const { once, step } = stepperOf(declaration.chart).as(declaration.id, declaration);
   // Only compared steps have constants instead of what a single machine makes up anew.
-  return { take: declaration.isSingle === true ? step : once, declaration, stateTexts: new Map() };
+  return { take: declaration.isSingle === true ? step : once, declaration };
 }
 
-function taken(
-  { take, declaration, stateTexts }: Repeater,
-  step: TakenStep,
-  from: LocalState | undefined,
-) {
+function taken({ take, declaration }: Repeater, step: TakenStep, from: LocalState | undefined) {
   try {
     if (step.trigger === undefined) {
       return { result: steadyText(stimuliIn(declaration!, from!.snapshot)), next: undefined };
     }
     const local = take(from, step.trigger);
-    return { result: resultText(local, stateTexts), next: local.next };
+    return { result: resultText(local), next: local.next };
   } catch (error) {
     return { result: String(error), next: undefined };
   }
 }
 
-function resultText(
-  { next, emissions, taken: isTaken }: LocalStep,
-  stateTexts: Map<string, string>,
-): string {
-  const state = getOrMake(stateTexts, next.form, () => steadyText(dataOf(next)));
+function resultText({ next, emissions, taken: isTaken }: LocalStep): string {
+  let state = stateTexts.get(next);
+  if (state === undefined) stateTexts.set(next, (state = steadyText(dataOf(next))));
   const events = emissions.length === 0 ? '' : steadyText(emissions.map(({ event }) => event));
   return `${isTaken}${events}${state}`;
 }
+
+/** Most steps stay in their state. Not by form: states of one form may list their actors in different orders. */
+const stateTexts = new WeakMap<LocalState, string>();
 
 function dataOf({ snapshot, actors, timers }: LocalState): readonly unknown[] {
   const { value, context, status } = snapshot as unknown as Readonly<
