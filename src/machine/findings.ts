@@ -19,7 +19,7 @@ import { exploredStates } from './explored-states.ts';
 import { hintsAbout } from './hints.ts';
 import { ignoredConfig } from './ignored-config.ts';
 import { groupedBy, listed } from './transitions.ts';
-import { writersIn } from '../engine/statechart/local-step.ts';
+import { writersIn } from '../engine/statechart/chart-stepper.ts';
 import type { SearchResult } from '../engine/verdict/verdict.ts';
 import type { SpecCoverage } from '../coverage/coverage.ts';
 import type { FindingOptions, MachineFinding, MachineFindings } from './finding.ts';

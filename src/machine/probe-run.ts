@@ -1,7 +1,7 @@
 import type { AnyMachineSnapshot, AnyStateMachine, AnyStateNode, EventObject } from 'xstate';
 import { isActor } from '../engine/statechart/actor-tree.ts';
 import { stateText } from '../engine/statechart/chart.ts';
-import { scopeFor } from '../engine/statechart/local-step.ts';
+import { scopeFor } from '../engine/statechart/compute-step.ts';
 import { outsideActor } from '../engine/statechart/outside-actor.ts';
 import { keysRead, calledNames, payloadOf, spreadNow, typesRead, unnamedKey } from './payload.ts';
 import type { Executable } from '../engine/statechart/repeated-step.ts';

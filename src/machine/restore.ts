@@ -1,6 +1,6 @@
 import type { AnyMachineSnapshot } from 'xstate';
 import { nodesOf, vocabularyOf } from '../engine/statechart/chart.ts';
-import { scopeFor } from '../engine/statechart/local-step.ts';
+import { scopeFor } from '../engine/statechart/compute-step.ts';
 import type { LocalState, RestingActor } from '../engine/statechart/local-state.ts';
 import { activeLeaves, stateName } from './structure.ts';
 import { isCollection, isDate } from '../protocol/plain-data.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { assign, setup, type AnyStateMachine } from 'xstate';
-import { stepperOf } from '../engine/statechart/local-step.ts';
+import { stepperOf } from '../engine/statechart/chart-stepper.ts';
 import { alterChart, changedChart, type ChartPatch } from './chart-change.ts';
 
 const chart = setup({

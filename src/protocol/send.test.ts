@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { assign, createActor, setup, type AnyStateMachine, type EventObject } from 'xstate';
 import type { Received, Sent } from './role.ts';
-import { stepperOf } from '../engine/statechart/local-step.ts';
+import { stepperOf } from '../engine/statechart/chart-stepper.ts';
 import { broadcast, reply, send, withEvent } from './send.ts';
 
 type Message = { type: 'vote'; value: string } | { type: 'note' };

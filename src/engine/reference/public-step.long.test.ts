@@ -14,7 +14,8 @@ import {
 import { FaultlineError } from '../../errors.ts';
 import type { LocalState, Timer } from '../statechart/local-state.ts';
 import { publicStart, publicStep } from './public-step.ts';
-import { stepperOf, type LocalStep } from '../statechart/local-step.ts';
+import { stepperOf } from '../statechart/chart-stepper.ts';
+import type { LocalStep } from '../statechart/local-step.ts';
 
 /** The effects of the random charts. Most depend on the context, and some change it. */
 const actions = {

@@ -2,17 +2,14 @@ import * as xstate from 'xstate';
 import type { AnyActorScope, AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
 import { readyToExplore } from '../statechart/chart.ts';
 import type { LocalState } from '../statechart/local-state.ts';
+import { allowingWrites } from '../statechart/chart-stepper.ts';
 import {
   aloneOrWithActors,
-  allowingWrites,
-  restingStep,
-  stepOf,
   stepInput,
-  stillStep,
-  type LocalStep,
   type StepInput,
   type StepRunner,
-} from '../statechart/local-step.ts';
+} from '../statechart/compute-step.ts';
+import { restingStep, stepOf, stillStep, type LocalStep } from '../statechart/local-step.ts';
 import type { Trigger } from '../statechart/trigger.ts';
 import { PassedParts, reportParts } from '../statechart/parts.ts';
 import { frozenCopy } from '../../protocol/plain-data.ts';

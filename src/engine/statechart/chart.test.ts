@@ -24,7 +24,7 @@ import {
   readyToExplore,
   vocabularyOf,
 } from './chart.ts';
-import { stepperOf } from './local-step.ts';
+import { stepperOf } from './chart-stepper.ts';
 
 const doors = createMachine({
   id: 'doors',

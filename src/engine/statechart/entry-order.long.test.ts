@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { createMachine, emit, stateIn, type AnyStateMachine } from 'xstate';
 import { ignoresEntryOrder } from './entry-order.ts';
 import type { LocalState } from './local-state.ts';
-import { stepperOf } from './local-step.ts';
+import { stepperOf } from './chart-stepper.ts';
 
 const events = ['a', 'b', 'c'] as const;
 

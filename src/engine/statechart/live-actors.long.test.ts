@@ -23,7 +23,8 @@ import {
 import { FaultlineError } from '../../errors.ts';
 import type { Answer } from './answer.ts';
 import type { ActorMark, LocalState, Timer } from './local-state.ts';
-import { stepperOf, type LocalStep } from './local-step.ts';
+import { stepperOf } from './chart-stepper.ts';
+import type { LocalStep } from './local-step.ts';
 
 /** An action of an environment actor, chosen by the walk. */
 interface Environment {

@@ -4,7 +4,8 @@ import { assign, createMachine, type AnyStateMachine, type EventObject } from 'x
 import { ExactTexts } from '../../protocol/exact-texts.ts';
 import { canonical, deepFreeze, requireJson } from '../../protocol/plain-data.ts';
 import type { LocalState } from './local-state.ts';
-import { stepperOf, type LocalStep } from './local-step.ts';
+import { stepperOf } from './chart-stepper.ts';
+import type { LocalStep } from './local-step.ts';
 
 describe('a local state', () => {
   it("doesn't depend on the order in which parallel states were entered", () => {

@@ -11,7 +11,8 @@ import {
 } from 'xstate';
 import { noticeAllWrites, noticesAllWrites } from './chart.ts';
 import type { Sent } from '../../protocol/role.ts';
-import { stepperOf, type LocalStep } from './local-step.ts';
+import { stepperOf } from './chart-stepper.ts';
+import type { LocalStep } from './local-step.ts';
 import { send } from '../../protocol/send.ts';
 
 describe('a local step', () => {

@@ -11,7 +11,7 @@ import {
   type Spawner,
   type AnyStateMachine,
 } from 'xstate';
-import { stepperOf } from './local-step.ts';
+import { stepperOf } from './chart-stepper.ts';
 
 const child = createMachine({ id: 'child' });
 

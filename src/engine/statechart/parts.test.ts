@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { assign, createActor, createMachine, raise, type AnyStateMachine } from 'xstate';
-import { stepperOf, type LocalStep } from './local-step.ts';
+import { stepperOf } from './chart-stepper.ts';
+import type { LocalStep } from './local-step.ts';
 import { partsOf } from './parts.ts';
 
 const chart = createMachine({

@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
 import { assign, createMachine, emit, enqueueActions, type AnyStateMachine } from 'xstate';
-import { stepperOf } from './local-step.ts';
+import { stepperOf } from './chart-stepper.ts';
 import type { PlainAction } from './plain-actions.ts';
 
 describe('an action that is a plain function', () => {

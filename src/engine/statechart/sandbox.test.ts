@@ -16,7 +16,7 @@ import {
   type AnyStateMachine,
 } from 'xstate';
 import { publicStart, publicStep } from '../reference/public-step.ts';
-import { stepperOf } from './local-step.ts';
+import { stepperOf } from './chart-stepper.ts';
 import { refusal, refuseInSteps, withoutClock } from '../../protocol/without-clock.ts';
 
 const child = fromTransition(() => 0, 0);

@@ -5,7 +5,8 @@ import { hasActors, vocabularyOf, type Vocabulary } from '../statechart/chart.ts
 import { noteConstant } from '../../protocol/exact-texts.ts';
 import { canonical } from '../../protocol/plain-data.ts';
 import type { LocalState } from '../statechart/local-state.ts';
-import { stepperOf, type LocalStep, type Stepper } from '../statechart/local-step.ts';
+import { stepperOf, type Stepper } from '../statechart/chart-stepper.ts';
+import type { LocalStep } from '../statechart/local-step.ts';
 import { passedStates } from '../statechart/passed-states.ts';
 import type { Trigger } from '../statechart/trigger.ts';
 import type { EventData } from './action.ts';

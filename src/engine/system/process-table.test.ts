@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { assign, setup } from 'xstate';
 import { untimed, type Time } from '../../protocol/faults.ts';
 import type { ProcessDeclaration } from '../../protocol/model.ts';
-import { stepperOf } from '../statechart/local-step.ts';
+import { stepperOf } from '../statechart/chart-stepper.ts';
 import type { Trigger } from '../statechart/trigger.ts';
 import { amnesia, ProcessTable, restart } from './process-table.ts';
 

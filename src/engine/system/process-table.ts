@@ -7,13 +7,8 @@ import { hasActors, vocabularyOf, type Vocabulary } from '../statechart/chart.ts
 import { noteConstant } from '../../protocol/exact-texts.ts';
 import { canonical, requireJson, transportedCopy } from '../../protocol/plain-data.ts';
 import type { LocalState, Timer } from '../statechart/local-state.ts';
-import {
-  stillStep,
-  type Emission,
-  type LocalStep,
-  type Stepper,
-  type TakeStep,
-} from '../statechart/local-step.ts';
+import type { Stepper, TakeStep } from '../statechart/chart-stepper.ts';
+import { stillStep, type Emission, type LocalStep } from '../statechart/local-step.ts';
 import type { Trigger } from '../statechart/trigger.ts';
 import type { Action, EventData } from './action.ts';
 import {

@@ -2,13 +2,8 @@ import { ExactTexts } from '../../protocol/exact-texts.ts';
 import type { ProcessDeclaration } from '../../protocol/model.ts';
 import { ignoresEntryOrder } from '../statechart/entry-order.ts';
 import type { LocalState } from '../statechart/local-state.ts';
-import {
-  stepperOf,
-  stillStep,
-  type LocalStep,
-  type Stepper,
-  type TakeStep,
-} from '../statechart/local-step.ts';
+import { stepperOf, type Stepper, type TakeStep } from '../statechart/chart-stepper.ts';
+import { stillStep, type LocalStep } from '../statechart/local-step.ts';
 import type { ChartPart } from '../statechart/parts.ts';
 import type { Trigger } from '../statechart/trigger.ts';
 import { getOrMake } from './merging.ts';

@@ -14,12 +14,8 @@ import type { FaultCounts } from '../../protocol/view.ts';
 import { withSender } from '../../protocol/send.ts';
 import type { Pausable } from '../explore/pausable.ts';
 import type { SentMessage } from '../statechart/local-state.ts';
-import {
-  stepperOf,
-  type LocalStep,
-  type RecheckOptions,
-  type Stepper,
-} from '../statechart/local-step.ts';
+import { stepperOf, type RecheckOptions, type Stepper } from '../statechart/chart-stepper.ts';
+import type { LocalStep } from '../statechart/local-step.ts';
 import { refuseRenamedKeys } from '../statechart/xstate4.ts';
 import type { ValueParts } from '../explore/test-table.ts';
 import type { EventData } from './action.ts';

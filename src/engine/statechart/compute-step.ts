@@ -1,0 +1,246 @@
+import type {
+  AnyActor,
+  AnyActorScope,
+  AnyMachineSnapshot,
+  AnyStateMachine,
+  AnyTransitionDefinition,
+  EventObject,
+} from 'xstate';
+import { FaultlineError } from '../../errors.ts';
+import { hearsIn, inMachine } from './chart.ts';
+import type { DeclaredEnvironment } from './environment.ts';
+import { deepFreeze, frozenCopy } from '../../protocol/plain-data.ts';
+import type { KnownStates } from './known-states.ts';
+import type { LocalState } from './local-state.ts';
+import { answerText } from './answer.ts';
+import type { Trigger } from './trigger.ts';
+import { reactWithActors, type ActorRunner } from './actor-step.ts';
+import { hasOutsideMark } from './outside-actor.ts';
+import { PassedParts } from './parts.ts';
+import { withContextIn, type WritableCopies, type Executable } from './repeated-step.ts';
+import { attempt, needsActors, type ProcessSelf } from './sandbox.ts';
+import { isOwnType, startType, transitionsIn, type SplitTransition } from './xstate.ts';
+import { applyEffects, restingStep, stepOf, stillStep, type LocalStep } from './local-step.ts';
+
+/** What a step is computed from. */
+export interface StepInput {
+  readonly from: LocalState | undefined;
+  readonly event: EventObject;
+  /**
+   * Whether the event comes from outside the process. A timer's event may share objects with the context, and `from` lacks
+   * that timer, so its key isn't valid.
+   */
+  readonly isFromOutside: boolean;
+  readonly input?: unknown;
+  readonly trigger: Trigger;
+  /** If given, the chart reads writable copies of its data. */
+  readonly copies?: WritableCopies | undefined;
+}
+
+/** What XState needs for a step. */
+export function stepInput(from: LocalState | undefined, trigger: Trigger): StepInput {
+  const given = {
+    from,
+    event: startEvent,
+    isFromOutside: false,
+    input: undefined as unknown,
+    trigger,
+    copies: undefined,
+  };
+  switch (trigger.kind) {
+    case 'start':
+      deepFreeze(trigger.input);
+      given.input = trigger.input;
+      return given;
+    case 'event':
+      given.event = trigger.event;
+      given.isFromOutside = true;
+      return given;
+    case 'timer': {
+      const { key, form, snapshot, timers, answers, actors } = from!;
+      given.event = timers.find(({ id }) => id === trigger.id)!.event;
+      if (actors !== undefined) return given;
+      // The chart alone receives its event.
+      const others = timers.filter(({ id }) => id !== trigger.id);
+      given.from = { key, form, snapshot, timers: others, answers };
+      given.trigger = { kind: 'event', event: given.event };
+      return given;
+    }
+    case 'answer':
+      given.event = { type: answerText(trigger.answer) };
+      return given;
+  }
+}
+
+const startEvent: EventObject = Object.freeze({ type: startType });
+
+/** The process that takes a step, with its environment. */
+export interface StepRunner extends DeclaredEnvironment {
+  /** The id that the chart reads as `self.id`. By default, that of the chart. */
+  readonly id?: string;
+}
+
+/** Computes a step with the chart alone, unless it needs the other actors of the process. */
+export function aloneOrWithActors(
+  machine: AnyStateMachine,
+  runner: StepRunner,
+  given: StepInput,
+  alone: () => LocalStep,
+): LocalStep {
+  const usesOutside = runner.isSingle === true && hasOutsideMark(given.input);
+  if (given.from?.actors === undefined && !usesOutside) {
+    try {
+      return alone();
+    } catch (error) {
+      if (error !== needsActors && !(runner.isSingle === true && holdsActor(error))) throw error;
+    }
+  }
+  return stepWithActors({ machine, process: runner.id ?? machine.id, surroundings: runner }, given);
+}
+
+/** Whether data was refused because it contains an actor, which a step with actors can store. */
+function holdsActor(error: unknown): boolean {
+  return error instanceof FaultlineError && /\ban instance of Actor\b/.test(error.problem);
+}
+
+/** A chart and the process that runs it. */
+export interface Runner extends Pick<DeclaredEnvironment, 'isSingle'> {
+  readonly machine: AnyStateMachine;
+  readonly self: ProcessSelf;
+  readonly hasAlways: boolean;
+  readonly known: KnownStates;
+  readonly transition: SplitTransition;
+}
+
+/**
+ * The step on an event that cannot call any of the author's functions; undefined when it may call
+ * one.
+ */
+export function idleStep(
+  { hasAlways }: Runner,
+  { from, isFromOutside, event }: StepInput,
+): LocalStep | undefined {
+  if (from === undefined) return undefined;
+  const isIdle = isFromOutside && !hasAlways && !hearsIn(from.snapshot, event.type);
+  return isIdle ? stillStep(from) : restingStep(from);
+}
+
+/** A delivery of an event, and the transitions whose guards accept it. */
+export interface SelectedTransitions {
+  readonly event: EventObject;
+  readonly transitions: readonly AnyTransitionDefinition[];
+}
+
+/** For each event, a copy that only guards have seen. No chart holds it, so it is as good as a new one. */
+const unusedCopies = new WeakMap<EventObject, { event: EventObject | undefined }>();
+
+/** Evaluates the guards for an event from outside, which most often reject it. Undefined if the whole step has to tell. */
+export function selectedBy(
+  { machine, hasAlways, transition }: Runner,
+  given: StepInput,
+): SelectedTransitions | undefined {
+  const { from, event } = given;
+  const isPlain = given.isFromOutside && given.copies === undefined && from?.actors === undefined;
+  if (!isPlain || !canSelect(hasAlways, event)) return undefined;
+  let unused = unusedCopies.get(event);
+  if (unused === undefined) unusedCopies.set(event, (unused = { event: undefined }));
+  const copy = (unused.event ??= frozenCopy(event));
+  const before = inMachine(from!.snapshot, machine);
+  try {
+    const place = { chart: machine, from, event };
+    const transitions = attempt(place, () => transition.select(before, copy));
+    if (transitions.length > 0) unused.event = undefined;
+    return { event: copy, transitions };
+  } catch (error) {
+    if (error === needsActors) return undefined;
+    throw error;
+  }
+}
+
+/** XState treats some of its own events differently, such as an error that no transition handles. */
+function canSelect(hasAlways: boolean, { type }: EventObject): boolean {
+  return !hasAlways && !isOwnType(type);
+}
+
+/**
+ * Lets XState take a step with the chart alone.
+ *
+ * @param selected - The result of {@link selectedBy}.
+ */
+export function stepAlone(
+  runner: Runner,
+  given: StepInput,
+  selected?: SelectedTransitions,
+): LocalStep {
+  const { machine, self, hasAlways, isSingle } = runner;
+  const { from, isFromOutside, copies } = given;
+  // Each delivery creates new objects, which the chart cannot hold yet.
+  const sent = selected?.event ?? (isFromOutside ? frozenCopy(given.event) : given.event);
+  const originals = { context: from?.snapshot.context as unknown, event: sent, input: given.input };
+  const { context, event, input } = copies?.read(originals) ?? originals;
+  // Another copy of the chart may have made the state.
+  const before =
+    from && inMachine(copies ? ({ ...from.snapshot, context } as never) : from.snapshot, machine);
+  const place = { chart: machine, from, event, isSingle };
+  const executed: Executable[] = [];
+  const parts = new PassedParts();
+  const scope = () =>
+    scopeFor(
+      (action) => {
+        if (parts.pass(action)) return;
+        const { type, params, exec, info } = action;
+        executed.push({ type, params, exec, info, state: parts.state });
+      },
+      self.in(before, (step) => {
+        parts.take(transitionsIn(step));
+      }),
+    );
+  const snapshot = attempt(place, () => {
+    if (before === undefined) {
+      return (copies ? withContextIn(machine, copies) : machine).getInitialSnapshot(scope(), input);
+    }
+    const { select, take } = runner.transition;
+    const transitions =
+      selected?.transitions ?? (canSelect(hasAlways, event) ? select(before, event) : undefined);
+    return transitions?.length === 0 ? before : take(before, event, scope(), transitions);
+  }) as AnyMachineSnapshot;
+  // XState returns the identical snapshot when the chart has no transition, so its key is known.
+  if (from !== undefined && isFromOutside && snapshot === from.snapshot && executed.length === 0) {
+    return stillStep(from, parts);
+  }
+  return stepOf(place, { snapshot, executed, parts }, runner.known);
+}
+
+/** The scope in which XState computes a step: it passes every effect to `execute` and runs none. */
+export function scopeFor(execute: (action: Executable) => void, self: AnyActor): AnyActorScope {
+  return {
+    self,
+    system: self.system,
+    id: self.id,
+    sessionId: '',
+    logger: noop,
+    defer: noop,
+    emit: noop,
+    stopChild: noop,
+    actionExecutor: execute,
+  };
+}
+
+function noop(): void {}
+
+/** The step of a process with several actors. */
+function stepWithActors(runner: ActorRunner, given: StepInput): LocalStep {
+  const { from, isFromOutside, copies } = given;
+  const event = isFromOutside ? frozenCopy(given.event) : given.event;
+  const read = copies?.read({ event }).event ?? event;
+  const trigger: Trigger = isFromOutside ? { kind: 'event', event: read } : given.trigger;
+  const place = { chart: runner.machine, from, event };
+  const { next, executed, parts, ...started } = attempt(place, () =>
+    reactWithActors(runner, place, trigger, copies),
+  );
+  const { isSingle } = runner.surroundings;
+  const { emissions } = applyEffects({ ...place, isSingle }, executed);
+  const taken = parts.hasActed || next.key !== from?.key || executed.length > 0;
+  if (!taken && next.form === from?.form) return stillStep(from, parts);
+  return { next, emissions, ...started, visited: parts.all, taken };
+}
