@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Page } from 'playwright-core';
+import type { Page, Route } from 'playwright-core';
 import { afterAll, beforeEach, expect, it } from 'vitest';
 import { replaceInEditor } from '../support/code-editor.ts';
 import { clean, doIt, focusedIn, opened, placeIn, shot } from '../support/lab-browser.ts';
@@ -32,6 +32,9 @@ const saved = () => readFileSync(ownFile, 'utf8');
 
 /** A new version is built in a process of its own, which takes a second, and longer while other tests run. */
 const built = { timeout: 120_000 };
+
+/** The address of a version of the user's spec. */
+const ownCode = /\/own\/spec\.js\?/;
 
 /** The line of a part of the file, from 1. */
 const lineOf = (part: string) => text.slice(0, text.indexOf(part)).split('\n').length;
@@ -74,6 +77,32 @@ export function testOwnFile(): void {
     );
     expect(await placeIn(page)).toBe('step 2 of 2');
     await clean(page, '.notices');
+  });
+
+  it('shows a version that arrives while the last one is still loading', async () => {
+    const page = await withSteps();
+    // Another protocol is open, and the page hasn't loaded the user's.
+    await page.goto(page.url().replace(/#.*/, '#two-phase-commit/tiny'));
+    await page.reload();
+    await page.locator('.lab h1').waitFor();
+    const held: Route[] = [];
+    await page.route(ownCode, (route) => (held.push(route) > 1 ? route.continue() : undefined));
+    await page.evaluate(`location.hash = '#ping-pong/tiny'`);
+    await expect.poll(() => held.length).toBe(1);
+    const newer = page.waitForRequest(ownCode, built);
+    writeTitle('Table tennis');
+    await page.evaluate(`import(${JSON.stringify((await newer).url())}).then(() => {})`);
+    await held[0]?.continue();
+    await page.getByRole('heading', { name: 'Table tennis' }).waitFor();
+  });
+
+  it('builds a file again that was written with the same text', async () => {
+    // It may have been empty, or missing, when the last version was built.
+    const page = await withSteps();
+    const newer = page.waitForResponse(ownCode, built);
+    writeFileSync(ownFile, text);
+    expect((await newer).status()).toBe(200);
+    expect(await placeIn(page)).toBe('step 3 of 3');
   });
 
   it('shows an error in the file with its line, and keeps the last version that works', async () => {

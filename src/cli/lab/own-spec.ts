@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { build, type BuildOptions, type Plugin } from '#esbuild';
@@ -20,7 +21,7 @@ export const draftModule = 'own/draft.js';
  *
  * @param found - The protocol, and its name on the command line: `path` or `path#id`.
  * @param folder - The folder of the lab.
- * @param isWatched - Whether the server watches the file. Then the address of its code is different for each version.
+ * @param isWatched - Whether the server watches the file. Then the address of its code is different for each build.
  * @throws FaultlineError `FL603` when the file cannot be bundled.
  */
 export async function ownFiles(
@@ -34,12 +35,11 @@ export async function ownFiles(
   const others = all.filter(({ name }) => name !== id);
   try {
     const { outputFiles } = await build(ownBundle(found));
-    // The source map contains the comments, too.
-    const version = outputFiles.map(({ hash }) => encodeURIComponent(hash)).join('.');
     const listed: ListedSpec = {
       name: id,
       title,
-      module: isWatched ? `${ownModule}?${version}` : ownModule,
+      // Not a hash: a late request gets newer code, which the browser would keep for an edit that is undone.
+      module: isWatched ? `${ownModule}?${randomUUID()}` : ownModule,
       protocol: id,
       path: spec,
       lessons: listedLessons(found.lessons ?? []),

@@ -82,7 +82,7 @@ export function watchSpec(found: FoundSpec, site: LabSite): WatchedSpec {
 const pauseMs = 250;
 
 /**
- * Calls a function whenever a file or one that it imports has changed. Folders are watched, too: a missing file may
+ * Calls a function whenever a file or one that it imports was written. Folders are watched, too: a missing file may
  * appear in them.
  *
  * The watch mode of esbuild isn't used because its process would outlive a command that is killed.
@@ -95,6 +95,7 @@ function watch(found: FoundSpec, known: string | undefined, changed: () => void)
   let version = known;
   let stamps: string | undefined;
   let isBusy = false;
+  let sources = { files: [] as readonly string[], stamps: stampOf([]) };
   const look = async () => {
     const now = stampOf(paths);
     if (isBusy || now === stamps) return;
@@ -107,8 +108,10 @@ function watch(found: FoundSpec, known: string | undefined, changed: () => void)
     // Other files are looked at again, since they may have changed in the meantime.
     if (next.join() !== paths.join()) stamps = undefined;
     paths = next;
-    const isSame = bundled.version === version;
+    // A file that has its old text again may have been empty while the last version was built.
+    const isSame = bundled.version === version && stampOf(sources.files) === sources.stamps;
     version = bundled.version;
+    sources = { files: bundled.files, stamps: stampOf(bundled.files) };
     isBusy = false;
     if (!isSame) changed();
   };

@@ -39,6 +39,8 @@ export async function openAddress(hash: string): Promise<void> {
   }
   try {
     const loaded = await loadSpec(addressOf(entry.module), entry.protocol);
+    // A new version of the user's file has arrived in the meantime.
+    if (!specs.value.includes(entry)) return await openAddress(hash);
     const lesson = loaded.lessons.find(({ id }) => id === link.lesson?.id);
     const place = lesson && { lesson, stage: link.lesson?.stage ?? 0 };
     const { settings, session, problems } = openLink(loaded.protocol, link);
