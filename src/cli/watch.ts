@@ -65,7 +65,6 @@ export async function watchChecks(typed: CheckInput): Promise<never> {
       process.exit(exitCodes.interrupted);
     });
   }
-  check();
   return watchFiles(typed, check);
 }
 
@@ -76,15 +75,14 @@ function startCheck(argv: readonly string[]): ChildProcess {
   });
 }
 
-async function watchFiles(typed: CheckInput, changed: () => void): Promise<never> {
+/** Calls `check` now and after each change. The files are known by then, so that no change falls in between. */
+async function watchFiles(typed: CheckInput, check: () => void): Promise<never> {
   const file = resolve(splitSpec(typed.argument).path);
   const events = typed.options.events;
   const given = events === undefined ? [file] : [file, resolve(events)];
   let paths: readonly string[] = given;
-  let last = stampOf(paths);
-  let known = last;
-  const follow = async () => {
-    const before = paths.join();
+  for (;;) {
+    const known = stampOf(paths);
     const { files, isWhole } = await importedFiles(file, {
       entryPoints: [file],
       outfile: file,
@@ -96,18 +94,19 @@ async function watchFiles(typed: CheckInput, changed: () => void): Promise<never
     // A missing file may appear in its folder.
     const more = isWhole ? given : [...paths, ...files.map((path) => dirname(path))];
     paths = [...new Set([...files, ...more])];
-    // A known file may have changed again in the meantime.
-    if (paths.join() !== before) known = stampOf(paths);
-  };
-  await follow();
+    // These are other files, or one was written in the meantime.
+    if (stampOf(paths) !== known) continue;
+    check();
+    await waitForChange(paths, known);
+  }
+}
+
+async function waitForChange(paths: readonly string[], known: string): Promise<void> {
+  let last = known;
   for (;;) {
     await new Promise((resolve) => setTimeout(resolve, lookEveryMs));
     const now = stampOf(paths);
-    if (now !== known && now === last) {
-      known = now;
-      changed();
-      await follow();
-    }
+    if (now !== known && now === last) return;
     last = now;
   }
 }
