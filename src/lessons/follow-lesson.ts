@@ -1,4 +1,5 @@
 import { sameSlots } from '../engine/explore/transition-system.ts';
+import type { Action } from '../engine/system/action.ts';
 import { FaultlineError, unreachable } from '../errors.ts';
 import { modelOf } from '../protocol/model.ts';
 import type { Protocol } from '../protocol/protocol.ts';
@@ -16,7 +17,7 @@ import type {
 } from './lesson.ts';
 import { looksOfStage } from './lesson-looks.ts';
 import { branchOf } from '../traces/simulation/run.ts';
-import { fitsLabel, runOfScript, type Script } from '../traces/simulation/script.ts';
+import { fitsAction, fitsLabel, runOfScript, type Script } from '../traces/simulation/script.ts';
 import type { Step } from '../traces/simulation/step.ts';
 import { ModelStepper } from '../traces/simulation/stepper.ts';
 
@@ -237,14 +238,14 @@ export function isGoalReached(stage: DoStage | TellStage, moment: Moment): boole
  * Finds how much of a story the learner has seen.
  *
  * @param stage - The index of the story in the lesson.
- * @param labels - The labels of the steps up to the current state.
+ * @param taken - The actions up to the current state, or their labels.
  * @returns The number of parts that have begun, the steps from the initial state to the end of the current part, and
  * those to the next sentence, if there is one. Undefined if the steps are not those of the story.
  */
 export function storyProgress(
   lesson: Lesson,
   stage: number,
-  labels: readonly string[],
+  taken: readonly (Action | string)[],
 ):
   | {
       readonly parts: number;
@@ -256,11 +257,14 @@ export function storyProgress(
   if (story?.kind !== 'tell') return undefined;
   const start = stageStart(lesson, stage).steps;
   const whole = [...start, ...stepsOfStage(story)];
-  if (!labels.every((label, index) => fitsLabel(whole[index], label))) return undefined;
+  const isTold = taken.every((step, index) =>
+    typeof step === 'string' ? fitsLabel(whole[index], step) : fitsAction(whole[index], step),
+  );
+  if (!isTold) return undefined;
   let end = start.length;
   const ends = story.parts.map(({ steps }) => (end += steps.length));
-  const next = [start.length, ...ends].find((one) => one > labels.length);
-  const parts = [start.length, ...ends].filter((begin) => begin < labels.length).length;
+  const next = [start.length, ...ends].find((one) => one > taken.length);
+  const parts = [start.length, ...ends].filter((begin) => begin < taken.length).length;
   return {
     parts,
     current: whole.slice(0, ends[parts - 1] ?? start.length),

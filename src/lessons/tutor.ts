@@ -1,7 +1,7 @@
 import { sameSlots } from '../engine/explore/transition-system.ts';
 import { labelOf, type Action } from '../engine/system/action.ts';
 import { begin, selectedNode } from '../traces/simulation/run.ts';
-import { fitsLabel, follow } from '../traces/simulation/script.ts';
+import { fitsAction, follow, isWrittenAs } from '../traces/simulation/script.ts';
 import type { Step } from '../traces/simulation/step.ts';
 import { violatedNames, type ModelStepper } from '../traces/simulation/stepper.ts';
 import { stageStart } from './follow-lesson.ts';
@@ -99,8 +99,8 @@ function staysInBounds(task: TutoredTask, stepper: ModelStepper): boolean {
 /** The labels of the author's moves after a step; undefined if the learner has made other moves. */
 export function restOfSolution(task: TutoredTask, { path }: Step): readonly string[] | undefined {
   const solution = solutionLabels(task);
-  const made = path.flatMap(({ taken }) => taken?.label ?? []);
-  const isSame = made.every((label, index) => fitsLabel(solution[index], label));
+  const made = path.slice(1);
+  const isSame = made.every((step, index) => isWrittenAs(solution[index], step));
   return isSame ? solution.slice(made.length) : undefined;
 }
 
@@ -169,13 +169,13 @@ class TaskSearch {
 
   /** Tries the moves of the author's solution in their order. Any may be left out if the learner has left that solution. */
   authorsWay(start: Node): Node | undefined {
-    const labels = labelsTo(start);
-    const parting = labels.findIndex((label, at) => !fitsLabel(this.#solution[at], label));
+    const made = pathTo(start).slice(1);
+    const parting = made.findIndex(({ action }, at) => !fitsAction(this.#solution[at], action!));
     const movesOf = (node: Node) =>
       this.#moves(node).flatMap((next) => {
-        const [label, from] = [labelOf(next.action as Action), node.passed as number];
+        const [move, from] = [next.action as Action, node.passed as number];
         const isOpen = (at: number) => (parting < 0 ? at === from : at >= from);
-        const at = this.#solution.findIndex((own, index) => isOpen(index) && fitsLabel(own, label));
+        const at = this.#solution.findIndex((own, index) => isOpen(index) && fitsAction(own, move));
         return at < 0 ? [] : { ...next, passed: at + 1 };
       });
     const passed = parting < 0 ? start.depth : parting;

@@ -15,6 +15,7 @@ import type {
 } from '../state/worker-messages.ts';
 import { branchOf, isSameState, selectedNode } from '../../traces/simulation/run.ts';
 import { choicesTo, follow } from '../../traces/simulation/script.ts';
+import { fullLabelOf } from '../../engine/system/action.ts';
 
 /** A model, and where its code is. */
 type Subject = Pick<OpenProtocol, 'entry' | 'settings'>;
@@ -154,9 +155,9 @@ function hintOf({ model, session }: OpenProtocol, found: NearestViolation): Hint
   const path = branchOf(follow(session, { steps: actions }).session).slice(
     selectedNode(session).depth,
   );
-  const steps = actions.map((_, index) => ({
+  const steps = actions.map((action, index) => ({
     slots: path[index]?.slots as Int32Array,
-    label: path[index + 1]?.taken?.label ?? '',
+    label: fullLabelOf(path[index + 1]?.taken?.action ?? action),
     text: `★ leads to ${goal}: ${counted(actions.length - index, 'step')} more.`,
   }));
   return { model, steps, text: 'You have left the path of the hint. Search again from here.' };

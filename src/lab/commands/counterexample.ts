@@ -29,6 +29,7 @@ import {
 } from '../../traces/simulation/run.ts';
 import { choicesTo } from '../../traces/simulation/script.ts';
 import type { Step } from '../../traces/simulation/step.ts';
+import { fullLabelOf } from '../../engine/system/action.ts';
 
 /**
  * Where the branch decides a property: the first state that violates it or, for a `reachable` property, makes it
@@ -261,5 +262,5 @@ export function takeStarvedAction({ label, after: [first = 0] }: NeverTaken): vo
   goTo({ step: first });
   const shown = open.value;
   if (shown === undefined) return;
-  takeAction(enabledHere(shown).findIndex((one) => one.label === label));
+  takeAction(enabledHere(shown).findIndex(({ action }) => fullLabelOf(action) === label));
 }

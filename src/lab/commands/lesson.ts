@@ -40,18 +40,18 @@ import { playing, playSteps, stopPlaying } from './player.ts';
 import { goTo, shownOrder } from './steps.ts';
 import { inOtherModel } from '../session/play.ts';
 import { unusedMessages } from '../../report/network/network-step.ts';
-import { isFault } from '../../engine/system/action.ts';
+import { fullLabelOf, isFault, type Action } from '../../engine/system/action.ts';
 import { begin, branchOf, enabledHere, select, selectedNode } from '../../traces/simulation/run.ts';
-import { fitsLabel, follow } from '../../traces/simulation/script.ts';
+import { fitsAction, follow } from '../../traces/simulation/script.ts';
 import type { Step } from '../../traces/simulation/step.ts';
 import { memoizeLast } from '../../traces/simulation/memoize-last.ts';
 import type { Enabled, ModelStepper } from '../../traces/simulation/stepper.ts';
 
-/** The labels of the steps from the initial state to the selected one. */
-const labelsHere = computed(() => {
+/** The actions from the initial state to the selected one. */
+const actionsHere = computed(() => {
   const session = open.value?.session;
   if (session === undefined) return [];
-  return selectedNode(session).path.flatMap(({ taken }) => taken?.label ?? []);
+  return selectedNode(session).path.flatMap(({ taken }) => taken?.action ?? []);
 });
 
 /** The stage of the lesson; undefined without a lesson, and after its last stage. */
@@ -89,14 +89,14 @@ export interface StoryNow {
 export const storyNow = computed<StoryNow | undefined>(() => {
   const [place, stage] = [lessonPlace.value, stageNow.value];
   if (place === undefined || stage?.kind !== 'tell') return undefined;
-  const progress = storyProgress(place.lesson, place.stage, labelsHere.value);
+  const progress = storyProgress(place.lesson, place.stage, actionsHere.value);
   if (progress === undefined) return undefined;
   const { parts: told, current, next } = progress;
   return {
     said: stage.parts[told - 1]?.say ?? stage.say,
     parts: stage.parts.length,
     told,
-    ended: labelsHere.value.length === current.length ? stage.parts[told - 1] : undefined,
+    ended: actionsHere.value.length === current.length ? stage.parts[told - 1] : undefined,
     isOver: next === undefined && playing.value === 'no',
     because: stage.because,
   };
@@ -125,7 +125,7 @@ export function returnToStory(): boolean {
   const stage = (place?.stage ?? 0) - 1;
   if (place?.stage !== place?.lesson.stages.length || place?.lesson.stages[stage]?.kind !== 'tell')
     return false;
-  if (storyProgress(place.lesson, stage, labelsHere.value) === undefined) return false;
+  if (storyProgress(place.lesson, stage, actionsHere.value) === undefined) return false;
   moveTo({ lesson: place.lesson, stage });
   writeAddress('place');
   return true;
@@ -210,10 +210,10 @@ function tellNext(): void {
   const place = lessonPlace.value;
   const shown = open.value;
   if (place === undefined || shown === undefined) return;
-  const progressAt = (labels: readonly string[]) =>
-    storyProgress(place.lesson, place.stage, labels);
+  const progressAt = (steps: readonly (Action | string)[]) =>
+    storyProgress(place.lesson, place.stage, steps);
   // A reader who continues while steps are played has seen enough of them.
-  const seen = playing.value === 'no' ? labelsHere.value : progressAt(labelsHere.value)?.current;
+  const seen = playing.value === 'no' ? actionsHere.value : progressAt(actionsHere.value)?.current;
   const labels = seen && progressAt(seen)?.next;
   if (seen === undefined || labels === undefined) {
     goTo({ step: Infinity });
@@ -263,7 +263,7 @@ effect(() => {
   untracked(() => {
     const shown = open.value;
     if (shown && isModelOfStage(shown.settings, { spec: shown.entry.name, ...place })) {
-      recordSolution(place, { steps: labelsHere.value });
+      recordSolution(place, { steps: actionsHere.value.map(fullLabelOf) });
     }
   });
 });
@@ -393,8 +393,10 @@ function playRefutation(place: LessonPlace, refuting: Refutation): void {
   const play = isSameModel ? shown : inOtherModel(shown, settings, false).play;
   const { session } = follow(select(play.session, 0), { steps });
   // Play what differs from the state of the question.
-  const asked = labelsHere.value;
-  const shared = steps.findIndex((step, index) => !fitsLabel(step, asked[index] ?? ''));
+  const asked = actionsHere.value;
+  const shared = steps.findIndex(
+    (step, index) => !(asked[index] && fitsAction(step, asked[index])),
+  );
   showPlay({ ...play, session });
   playSteps(shared < 0 ? 0 : shared);
 }

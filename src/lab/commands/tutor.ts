@@ -1,5 +1,5 @@
 import { computed, effect, signal, untracked } from '@preact/signals';
-import { labelOf } from '../../engine/system/action.ts';
+import { fullLabelOf } from '../../engine/system/action.ts';
 import { restOfSolution, type Advice, type TutoredTask } from '../../lessons/tutor.ts';
 import { select, selectedNode } from '../../traces/simulation/run.ts';
 import { choicesTo, follow, type WrittenStep } from '../../traces/simulation/script.ts';
@@ -50,9 +50,10 @@ const adviceHere = computed<Advice | undefined>(() => {
   if (step === last.step || passes(last.lostAt)) return last;
   const { way } = last;
   if (way === undefined || !passes(way.from)) return undefined;
-  const labels = way.actions.map(labelOf);
+  const labels = way.actions.map(fullLabelOf);
   const made = path.slice(way.from + 1);
-  if (made.some(({ taken }, index) => taken?.label !== labels[index])) return undefined;
+  if (made.some(({ taken }, index) => fullLabelOf(taken!.action) !== labels[index]))
+    return undefined;
   return { lostAt: undefined, way: { from: step.depth, actions: way.actions.slice(made.length) } };
 });
 

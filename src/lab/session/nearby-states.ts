@@ -4,7 +4,7 @@ import { changeTexts } from '../../report/step-text.ts';
 import { glyphsFor } from '../../report/text-layout.ts';
 import { stateText } from '../../engine/statechart/chart.ts';
 import { canonical } from '../../protocol/plain-data.ts';
-import { eventText } from '../../engine/system/action.ts';
+import { eventText, fullLabelOf } from '../../engine/system/action.ts';
 import type { StateRecord } from '../../engine/system/view.ts';
 import type { Enabled, ModelStepper } from '../../traces/simulation/stepper.ts';
 import type { GraphEdge, GraphState, StateGraph } from '../../traces/simulation/state-graph.ts';
@@ -68,9 +68,9 @@ export function nearbyStates(session: Run, steps: number): NearbyStates {
     layer = [...known.values()].slice(count);
   }
   const edges = [...expanded].flatMap(({ id, slots }) =>
-    expand(stepper, slots).flatMap(({ label, slots: next }): readonly GraphEdge[] => {
+    expand(stepper, slots).flatMap(({ action, slots: next }): readonly GraphEdge[] => {
       const to = known.get(keyOf(next))?.id;
-      return to === undefined ? [] : [{ from: id, to, label }];
+      return to === undefined ? [] : [{ from: id, to, label: fullLabelOf(action) }];
     }),
   );
   const states = [...known.values()].map((met) => stateOf(stepper, met, expanded.has(met)));
@@ -237,7 +237,9 @@ export function jumpedTo(
     root === undefined ? startIn(session, textOf(way[0]?.from ?? to)) : select(session, root);
   const followed = follow(start, {
     steps: way.map(({ label, to: next }) => (one) => {
-      return one.label === label && text(one.state) === textOf(next);
+      return (
+        [one.label, fullLabelOf(one.action)].includes(label) && text(one.state) === textOf(next)
+      );
     }),
   });
   return followed.steps === way.length ? followed.session : undefined;

@@ -11,7 +11,7 @@ import {
 } from '../../traces/simulation/run.ts';
 import { follow } from '../../traces/simulation/script.ts';
 import type { Step } from '../../traces/simulation/step.ts';
-import { isFault } from '../../engine/system/action.ts';
+import { fullLabelOf, isFault } from '../../engine/system/action.ts';
 import type { LassoJudgement } from '../../engine/verdict/liveness.ts';
 import type { Enabled } from '../../traces/simulation/stepper.ts';
 
@@ -182,10 +182,14 @@ export function starvedActions(session: Run): readonly NeverTaken[] {
   // The last state of a cycle equals its first one, unless the run only stutters.
   const end = branch.length - 1;
   const states = start < end ? branch.slice(start, end) : branch.slice(end);
-  const taken = new Set(branch.slice(start + 1).map((node) => node.taken?.label));
+  const describe = ({ action, label }: Pick<Enabled, 'action' | 'label'>) =>
+    action.kind === 'stimulus' ? fullLabelOf(action) : label;
+  const taken = new Set(branch.slice(start + 1).map((node) => describe(node.taken!)));
   const found = new Map<string, NeverTaken>();
   for (const node of states) {
-    for (const { label, action, says, isIdle } of node.enabled) {
+    for (const move of node.enabled) {
+      const { action, says, isIdle } = move;
+      const label = describe(move);
       if (taken.has(label) || isFault(action) || isIdle) continue;
       const after = [...(found.get(label)?.after ?? []), node.depth];
       found.set(label, { label, action, ...(says && { says }), after, states: states.length });

@@ -1,7 +1,7 @@
 import { signal } from '@preact/signals';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { actionSentence, actionStyles } from '../../report/step-words.ts';
-import { isFault } from '../../engine/system/action.ts';
+import { fullLabelOf, isFault } from '../../engine/system/action.ts';
 import type { Enabled } from '../../traces/simulation/stepper.ts';
 import { askForHint, hintHere } from '../commands/check.ts';
 import { hasNoActions, isQuestionOpen, listedChoices, nameOfMove } from '../commands/lesson.ts';
@@ -83,7 +83,7 @@ interface ActionButtonProps {
 export function ActionButton({ shown, step, choice }: ActionButtonProps) {
   const key = listedChoices.value.indexOf(choice) + 1;
   const back = step.isIdle ? undefined : leadsBackTo(shown.session, step);
-  const isHinted = hintHere(shown).label === step.label;
+  const isHinted = hintHere(shown).label === fullLabelOf(step.action);
   const isAdvised = moveHint.value?.choice === choice;
   const button = useRef<HTMLButtonElement>(null);
   useLayoutEffect(() => scrollToShow(isAdvised ? button.current : null), [isAdvised]);

@@ -136,7 +136,7 @@ function withoutSuspicion(
     );
   const earlier = runOfLink({ ...protocol, rolesFor }, link);
   if (earlier.problems.length > 0) return undefined;
-  const steps = branchOf(earlier.session).flatMap(({ taken }) => taken?.label ?? []);
+  const steps = branchOf(earlier.session).flatMap(({ taken }) => taken?.action ?? []);
   const { session } = follow(begin(stepper, link.initial), { steps, cycleStart: link.cycleStart });
   return { ...earlier, session: selectStep(session, link.selected) };
 }

@@ -1,5 +1,5 @@
 import { sameSlots } from '../../engine/explore/transition-system.ts';
-import { isFault } from '../../engine/system/action.ts';
+import { fullLabelOf, isFault } from '../../engine/system/action.ts';
 import { memoizeLast } from './memoize-last.ts';
 import type { Enabled, ModelStepper } from './stepper.ts';
 import type { Trace, TraceCycle } from '../../engine/verdict/trace.ts';
@@ -249,8 +249,9 @@ export function comparisonOf(session: Run, left: number, right: number): BranchC
 
 function compared(steps: readonly Step[], others: readonly Step[]): readonly ComparedStep[] {
   const left = [...others];
+  const describe = ({ taken }: Step) => taken && fullLabelOf(taken.action);
   return steps.map((node) => {
-    const at = left.findIndex(({ taken }) => taken?.label === node.taken?.label);
+    const at = left.findIndex((other) => describe(other) === describe(node));
     const [same] = at < 0 ? [] : left.splice(at, 1);
     return { node, alsoAt: same?.depth };
   });

@@ -1,6 +1,6 @@
 import { FaultlineError } from '../../errors.ts';
 import type { ModelChoices } from '../../protocol/model.ts';
-import { fullLabelOf, type Action } from '../../engine/system/action.ts';
+import { fullLabelOf, labelOf, type Action } from '../../engine/system/action.ts';
 import { isSameData } from '../../protocol/plain-data.ts';
 import type { Step } from './step.ts';
 import { ModelStepper, type Enabled } from './stepper.ts';
@@ -102,12 +102,23 @@ function enabledStep(
   const labels = [written].flat();
   // A label can contain an asterisk itself.
   return (
-    enabled.find(
-      ({ action }) => action.kind === 'stimulus' && labels.includes(fullLabelOf(action)),
-    ) ??
+    enabled.find(({ action }) => mayHaveAddress(action) && labels.includes(fullLabelOf(action))) ??
     enabled.find(({ label }) => labels.includes(label)) ??
-    enabled.find(({ label }) => labels.some((one) => fitsLabel(one, label)))
+    enabled.find(({ label }) => labels.some((text) => fitsLabel(text, label))) ??
+    enabled.find(({ action }) => labels.some((text) => fitsAction(text, action)))
   );
+}
+
+/** Whether the label of an action may lack the `from` or `to` of a stimulus. */
+function mayHaveAddress(action: Action): boolean {
+  return (action.kind === 'crash' ? action.during?.action : action)?.kind === 'stimulus';
+}
+
+/** Whether a step is the one that a script takes for a label. */
+export function isWrittenAs(written: string | undefined, { before, taken }: Step): boolean {
+  if (written === undefined || before === undefined || taken === undefined) return false;
+  const meant = enabledStep(before.enabled, written);
+  return meant !== undefined && fullLabelOf(meant.action) === fullLabelOf(taken.action);
 }
 
 /** A path that a new stepper has followed, and the index of each step there. */
@@ -142,7 +153,8 @@ export function choicesTo({ stepper, path }: Step): {
   }
   for (const step of path.slice(known.path.length)) {
     const enabled = known.stepper.enabled(known.slots);
-    const alike = enabled.filter(({ label }) => label === step.taken?.label);
+    const label = fullLabelOf(step.taken!.action);
+    const alike = enabled.filter(({ action }) => fullLabelOf(action) === label);
     const taken =
       alike.length === 1 ? alike[0]! : alike.find(({ state }) => isSameData(state, step.state))!;
     known.path.push(step);
@@ -164,15 +176,22 @@ export function runOfScript(stepper: ModelStepper, script: Script<string>): Run 
   for (const [index, label] of script.steps.entries()) {
     const isPossible = index < count;
     if (isPossible && !label.includes('*')) continue;
-    const labels = (path[index]?.enabled ?? []).map((one) => one.label);
-    if (isPossible && new Set(labels.filter((one) => fitsLabel(label, one))).size === 1) continue;
+    const actions = (path[index]?.enabled ?? []).map(({ action }) => action);
+    const fitting = actions.filter((action) => fitsAction(label, action));
+    if (isPossible && new Set(fitting.map(labelOf)).size === 1) continue;
     throw new FaultlineError(
       'FL505',
       `The lesson cannot go on with "${label}"${isPossible ? ', which fits several steps' : ''}.`,
-      `enabled there is: ${labels.join(', ')}.`,
+      `enabled there is: ${actions.map(fullLabelOf).join(', ')}.`,
     );
   }
   return session;
+}
+
+/** Whether an action has the written label, with or without the `from` and `to` of a stimulus. See {@link fitsLabel}. */
+export function fitsAction(written: string | undefined, action: Action): boolean {
+  if (fitsLabel(written, labelOf(action))) return true;
+  return mayHaveAddress(action) && fitsLabel(written, fullLabelOf(action));
 }
 
 /**

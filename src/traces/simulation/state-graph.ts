@@ -4,7 +4,7 @@ import { hasTrait } from '../../protocol/property-scopes.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
 import type { FaultCounts } from '../../protocol/view.ts';
 import { stateText } from '../../engine/statechart/chart.ts';
-import { eventText, labelOf } from '../../engine/system/action.ts';
+import { eventText, fullLabelOf, labelOf, type Action } from '../../engine/system/action.ts';
 import {
   faultsOf,
   stateRecord,
@@ -15,6 +15,7 @@ import { judges } from '../../engine/refinement.ts';
 import { SearchRun } from '../../engine/verdict/search-run.ts';
 import { testPathEnd } from '../../engine/verdict/property-kinds.ts';
 import { storedSlots, stepsFrom } from '../../engine/verdict/trace.ts';
+import { getOrMake } from '../../engine/system/merging.ts';
 
 /** A state of a state graph. */
 export interface GraphState {
@@ -156,10 +157,27 @@ function edgesOf(run: SearchRun, slots: readonly Int32Array[]): readonly GraphEd
   const lastParent = search.store.parentOf(slots.length - 1);
   const ids = new Map(slots.map((state, id) => [state.join(), id]));
   const sink = new Successors();
-  return slots.slice(0, Math.max(distinct - frontier, lastParent + 1)).flatMap((state, from) =>
+  const expanded = slots.slice(0, Math.max(distinct - frontier, lastParent + 1));
+  const edges = expanded.flatMap((state, from) =>
     stepsFrom(system, state, sink).flatMap((next) => {
       const to = ids.get(next.slots.join());
-      return to === undefined ? [] : [{ from, to, label: labelOf(next.action) }];
+      return to === undefined ? [] : [{ from, to, action: next.action }];
+    }),
+  );
+  const labels = labelDistinctly(new Set(edges.map(({ action }) => action)));
+  return edges.map(({ from, to, action }) => ({ from, to, label: labels.get(action)! }));
+}
+
+/** Labels actions as traces do. Stimuli that would share a label get their `from` and `to`. */
+function labelDistinctly(actions: ReadonlySet<Action>): ReadonlyMap<Action, string> {
+  const meanings = new Map<string, Set<string>>();
+  for (const action of actions) {
+    getOrMake(meanings, labelOf(action), () => new Set<string>()).add(fullLabelOf(action));
+  }
+  return new Map(
+    [...actions].map((action) => {
+      const label = labelOf(action);
+      return [action, meanings.get(label)!.size === 1 ? label : fullLabelOf(action)];
     }),
   );
 }
