@@ -317,6 +317,7 @@ export const microservices = defineProtocol({
     },
     { asLongAs: 'the lock never expires', properties: ['oneAtWork', 'noDirtyRead'] },
   ],
+  tradeOffs: ['oneAtWork', 'noDirtyRead'],
   mutations,
   expectations: ({ workers, sagas, expires, fences, crashes, partitions }) => ({
     // Two workers can run a saga at the same time only if the first one can lose the lock.

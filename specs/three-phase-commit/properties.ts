@@ -234,11 +234,12 @@ export const promises = [
   },
   {
     asLongAs:
-      'timeouts are accurate, crashed processes stay down, and in the variant with quorums each process can reach a majority',
+      'timeouts are accurate, no process is paused, crashed processes stay down, and in the variant with quorums each process can reach a majority',
     properties: ['neverBlocks', 'termination'],
   },
   {
-    asLongAs: 'timeouts are accurate, the network is not partitioned, and decisions need no quorum',
+    asLongAs:
+      'timeouts are accurate, no process is paused, the network is not partitioned, and decisions need no quorum',
     properties: ['committedBesideWaiting'],
   },
   { properties: ['commitValidity', 'stability'] },

@@ -98,6 +98,22 @@ describe('A partition', () => {
   });
 });
 
+describe('A pause', () => {
+  const parameters = { participants: 1, crashes: 0 };
+
+  it('leaves the coordinator waiting, and a second one splits the decision', () => {
+    const faults = { pause: { max: 1 } };
+    const result = checkSync(threePhaseCommit, { parameters, faults, keepGoing: true });
+    expect(verdictsOf(result)).toMatchObject({
+      agreement: 'holds',
+      committedBesideWaiting: 'violated',
+      neverBlocks: 'violated',
+    });
+    // Three steps up to the vote, the pause, the abort, the resume, the vote arrives, a second pause, and the commit.
+    expect(agreementOf({ parameters, faults: { pause: { max: 2 } } })).toEqual(['violated', 9]);
+  });
+});
+
 describe('Processes that recover', () => {
   // Skeen 1981: no process blocks unless all fail.
   it('wait forever if each of them has crashed, but stay safe', () => {

@@ -444,7 +444,7 @@ export const threePhaseCommit = defineProtocol({
   id: 'three-phase-commit',
   title: 'Three-phase commit',
   about:
-    "Three-phase commit lets participants end a transaction even if the coordinator crashes. Two-phase commit blocks in that case: participants that have voted yes can neither commit nor abort, because they don't know the decision. Three-phase commit adds a phase. After all yes votes, the coordinator first announces the commit (preCommit), and commits when every process that is up has received this. So no process commits while another one that is up is uncertain, and the remaining processes can finish. This takes timeouts that are never wrong: a slow process or a partition breaks the protocol.",
+    "Three-phase commit lets participants end a transaction even if the coordinator crashes. Two-phase commit blocks in that case: participants that have voted yes can neither commit nor abort, because they don't know the decision. Three-phase commit adds a phase. After all yes votes, the coordinator first announces the commit (preCommit), and commits when every process that is up has received this. So no process commits while another one that is up is uncertain, and the remaining processes can finish. This takes timeouts that are never wrong: after a partition or a pause, one process may commit and another abort. This model needs two pauses where a real system needs one, because its timers never give up on a process that is running.",
   source: 'Skeen 1981; Bernstein, Hadzilacos & Goodman 1987, §7.5',
   parameters,
   sizes: {
