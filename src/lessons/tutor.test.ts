@@ -86,14 +86,21 @@ describe('the advice on a task', () => {
 
   it('visits a hopeless state once, however many moves it goes back', () => {
     const step = selectedNode(runOfScript(stepper, { steps: labelsOf('right down') }));
-    let visits = 0;
+    const sizes: number[] = [];
+    const isEnough = (states: number) => sizes.push(states) < 0;
+    expect(adviseOnTask(placeOf({}), step, isEnough).lostAt).toBe(1);
+    // Only the search from the hall finds a new state, the kitchen, before it reaches the garden.
+    expect(sizes).toEqual([2]);
+  });
+
+  it('asks a goal about few states, if it reads little of them', () => {
+    let calls = 0;
     const goal: Goal = (moment) => {
-      if (isIn('bottom')(moment)) visits += 1;
+      calls += 1;
       return isIn('garden')(moment);
     };
-    expect(adviseOnTask(placeOf({ goal }), step, () => false).lostAt).toBe(1);
-    // Both searches that start there test it: the one along the author's solution, and the full one.
-    expect(visits).toBe(2);
+    advice('down down down down', { goal }, { statesMax: 100 });
+    expect(calls).toBeLessThan(50);
   });
 
   it('counts the steps of a task that limits them', () => {
@@ -139,6 +146,11 @@ describe('the advice on a task', () => {
       'wereViolated',
       (moment) => isIn('pit')(moment) && moment.wereViolated.includes('hungry'),
       'left right right',
+    ],
+    [
+      'a copy of the moment',
+      ({ view, ...path }) => view.process('walker').matches('kitchen') && path.isAgain,
+      'left right left',
     ],
     ['isAgain', (moment) => isIn('kitchen')(moment) && moment.isAgain, 'left right left'],
   ])('keeps paths apart for a goal that reads %s', (_, goal, way) => {

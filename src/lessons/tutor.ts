@@ -5,7 +5,7 @@ import { fitsAction, follow, isWrittenAs } from '../traces/simulation/script.ts'
 import type { Step } from '../traces/simulation/step.ts';
 import { violatedNames, type ModelStepper } from '../traces/simulation/stepper.ts';
 import { stageStart } from './follow-lesson.ts';
-import type { DoStage, Lesson, Moment } from './lesson.ts';
+import type { DoStage, Goal, Lesson, Moment } from './lesson.ts';
 
 /** What the checker knows about a task after some moves. */
 export interface Advice {
@@ -78,11 +78,8 @@ export function adviseOnTask(task: TutoredTask, step: Step, isEnough: SearchLimi
 
 /** Whether a move leads from a state within the constraint of the protocol to one outside. */
 export function leavesBounds(stepper: ModelStepper, from: Int32Array, to: Int32Array): boolean {
-  const { constraint } = stepper.model.protocol;
   try {
-    return (
-      constraint !== undefined && !constraint(stepper.view(to)) && constraint(stepper.view(from))
-    );
+    return !stepper.isWithinBounds(to) && stepper.isWithinBounds(from);
   } catch {
     // The learner can make the move all the same. A check reports the error.
     return false;
@@ -127,7 +124,8 @@ type Outcome = Node | 'none' | 'cut off';
 type Moves = (node: Node) => readonly Node[];
 
 /** The fields of a {@link Moment} that the state doesn't determine. */
-type PathField = Exclude<keyof Moment, 'view'>;
+const pathFields = ['steps', 'violated', 'wereViolated', 'isAgain'] as const;
+type PathField = (typeof pathFields)[number];
 
 /**
  * Breadth-first searches for the goal of a task.
@@ -140,6 +138,8 @@ class TaskSearch {
   readonly #stage: DoStage;
   readonly #solution: readonly string[];
   readonly #isBounded: boolean;
+  /** False if the state alone shows that the goal isn't reached. Far cheaper than the goal. */
+  readonly #mayBeGoal: (slots: Int32Array) => boolean;
   readonly #read = new Set<PathField>();
   /** The keys of the paths that are proved to have no solution. */
   readonly #dead = new Set<string>();
@@ -154,6 +154,7 @@ class TaskSearch {
     this.#stage = task.lesson.stages[task.stage] as DoStage;
     this.#solution = solutionLabels(task);
     this.#isBounded = isBounded;
+    this.#mayBeGoal = compileGoal(stepper, this.#stage.goal);
   }
 
   /** Tries all moves, for a solution that ends before a depth. */
@@ -249,28 +250,17 @@ class TaskSearch {
   }
 
   #isGoal(node: Node): boolean {
-    const view = this.#stepper.view(node.slots);
-    const reads = (field: PathField) => {
+    if (!this.#mayBeGoal(node.slots)) return false;
+    const fields = {
+      steps: () => labelsTo(node),
+      violated: () => this.#violated(node),
+      wereViolated: () => this.#wereViolated(node),
+      isAgain: () => isAgain(node),
+    } satisfies Record<Exclude<keyof Moment, 'view'>, unknown>;
+    const moment = lazyMoment(this.#stepper.view(node.slots), (field) => {
       this.#read.add(field);
-      return this;
-    };
-    const moment: Moment = {
-      view,
-      get steps() {
-        reads('steps');
-        return labelsTo(node);
-      },
-      get violated() {
-        return reads('violated').#violated(node);
-      },
-      get wereViolated() {
-        return reads('wereViolated').#wereViolated(node);
-      },
-      get isAgain() {
-        reads('isAgain');
-        return isAgain(node);
-      },
-    };
+      return fields[field]();
+    });
     try {
       if (!this.#stage.goal(moment)) return false;
       this.#stepper.successors(node.slots);
@@ -290,6 +280,34 @@ class TaskSearch {
   #wereViolated(node: Node): string[] {
     return [...new Set(pathTo(node).flatMap((earlier) => this.#violated(earlier)))];
   }
+}
+
+/** Compiles a goal like an invariant. The result is also true where the goal reads the path or throws an error. */
+function compileGoal(stepper: ModelStepper, goal: Goal): (slots: Int32Array) => boolean {
+  const test = stepper.compile('goal', (view) => {
+    let readsPath = false;
+    const moment = lazyMoment(view, () => (readsPath = true));
+    return isTrueOrThrows(() => goal(moment)) || readsPath;
+  });
+  // The test throws if the goal depends on more than its arguments.
+  return (slots) => isTrueOrThrows(() => test(slots));
+}
+
+function isTrueOrThrows(test: () => unknown): boolean {
+  try {
+    return Boolean(test());
+  } catch {
+    return true;
+  }
+}
+
+/** A moment that asks for a field of the path only when the goal reads it. */
+function lazyMoment(view: Moment['view'], read: (field: PathField) => unknown): Moment {
+  const moment = { view } as Moment;
+  for (const field of pathFields) {
+    Object.defineProperty(moment, field, { get: () => read(field), enumerable: true });
+  }
+  return moment;
 }
 
 function nodeOf({ path }: Step): Node | undefined {

@@ -7,6 +7,7 @@ import type { View } from '../../protocol/view.ts';
 import type { RecheckOptions } from '../../engine/statechart/chart-stepper.ts';
 import type { LocalStep } from '../../engine/statechart/local-step.ts';
 import type { Action } from '../../engine/system/action.ts';
+import { compileStatePredicate } from '../../engine/system/predicate.ts';
 import { System } from '../../engine/system/system.ts';
 import { stateRecord, viewOf, type StateRecord } from '../../engine/system/view.ts';
 import { judges } from '../../engine/refinement.ts';
@@ -25,6 +26,7 @@ import {
 import {
   changesBetween,
   initialStates,
+  packedState,
   slotsNow,
   stepsFrom,
   stepWith,
@@ -88,6 +90,8 @@ export class ModelStepper {
   readonly model: Model;
   /** The slots of the initial states, in order. */
   readonly starts: readonly Int32Array[];
+  /** Whether a state meets the constraint of the protocol. It throws `FL302` if the constraint throws an error. */
+  readonly isWithinBounds: (slots: Int32Array) => boolean;
   readonly #system: System;
   readonly #sink = new Successors();
   readonly #tests: ReadonlyMap<string, PathEndTest>;
@@ -99,6 +103,8 @@ export class ModelStepper {
     const system = new System(model, recheck);
     this.#system = system;
     this.starts = initialStates(system);
+    const { constraint } = model.protocol;
+    this.isWithinBounds = constraint ? this.compile('constraint', constraint) : () => true;
     this.#tests = new Map(
       Object.entries(model.properties).map(([name, property]) => [
         name,
@@ -161,6 +167,12 @@ export class ModelStepper {
       side: 0,
       ask: () => undefined,
     });
+  }
+
+  /** Makes a predicate fast for many states: see {@link compileStatePredicate}. */
+  compile(name: string, predicate: (view: View) => boolean): (slots: Int32Array) => boolean {
+    const test = compileStatePredicate(this.#system, name, predicate);
+    return (slots) => test(packedState(this.#system, slots), 0);
   }
 
   /**
