@@ -9,6 +9,16 @@ const client1Writes = [
   'deliver txn(call=2* client1 → server',
   'deliver txnResponse(call=2* server → client1',
 ];
+/** client1 writes while it has the lock, but its write arrives after that of client2. */
+const slowWrite = [
+  ...stepsOfLock('client1'),
+  'stimulus work at client1',
+  expired,
+  ...stepsOfLock('client2'),
+  'stimulus work at client2',
+  unguardedWrite('client2', 4),
+  unguardedWrite('client1', 2),
+];
 
 /** Two clients hold the lock, but only one can write. */
 export const twoHoldersOneWriter = lesson<typeof roles>({
@@ -91,6 +101,16 @@ export const twoHoldersOneWriter = lesson<typeof roles>({
       formerAnswers: [
         'Each write contains the number of its key, and the file server refuses a lower number than it has seen',
       ],
+      refutations: {
+        0: {
+          says: "client1 wrote right after etcd had confirmed its key. But the write was slow. Meanwhile the key was deleted, and client2 wrote. Then client1's write overwrote that change.",
+          steps: slowWrite,
+        },
+        2: {
+          says: "Here, client1's write took longer than its lease, and overwrote client2's change. A write can be slower than any time limit.",
+          steps: slowWrite,
+        },
+      },
       because:
         'The key could be deleted right after the client has asked, however long the lease is. But later keys have higher revisions, so the revision is a fencing token.',
     },

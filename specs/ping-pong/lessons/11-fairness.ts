@@ -63,6 +63,12 @@ export const fairness = lesson<typeof roles>({
       cycleStart: 1,
       choices: ['Yes', 'No'],
       answer: 0,
+      refutations: {
+        1: {
+          says: 'Here, the ping is in flight for the fourth time. Its delivery is enabled again and again, but never taken, and strong fairness forbids that.',
+          steps: thriceLost,
+        },
+      },
       because:
         'The ping can be delivered once in each cycle. Under strong fairness, it eventually is, and the round ends.',
       claims: [{ property: 'endsStrongly', verdict: 'holds' }],

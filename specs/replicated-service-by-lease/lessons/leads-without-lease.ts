@@ -2,6 +2,8 @@ import { lesson } from '#faultline';
 import { leadersAmong } from '../../replicated-service/properties.ts';
 import type { roles } from '../spec.ts';
 
+const expiry = ['timeout ttl at store', 'timeout alarm 1 at candidate1'];
+
 /** A replica leads although its lease has ended. */
 export const leadsWithoutLease = lesson<typeof roles>({
   id: 'leads-without-a-lease',
@@ -21,7 +23,7 @@ export const leadsWithoutLease = lesson<typeof roles>({
         },
         {
           say: "The lease expires. The store and candidate1 know it, but replica1 doesn't. It still leads.",
-          steps: ['timeout ttl at store', 'timeout alarm 1 at candidate1'],
+          steps: expiry,
         },
         {
           say: 'candidate2 gets lease 2, so replica2 leads, and replica3 follows it. Now there are two leaders!',
@@ -49,6 +51,12 @@ export const leadsWithoutLease = lesson<typeof roles>({
       say: 'candidate1 noticed at once that its lease had expired. Would it be enough to tell replica1?',
       choices: ['Yes: replica1 would stop in time', 'No: the message may arrive too late'],
       answer: 1,
+      refutations: {
+        0: {
+          says: 'Here, replica2 already leads, and nothing has reached replica1 since the lease expired. A warning from candidate1 could still be on its way.',
+          steps: [...stepsOfLease(1, 'replica2'), ...expiry, ...stepsOfLease(2, 'replica3')],
+        },
+      },
       because:
         'A message can be slow, and replica1 can be paused. A process can never be sure that another one has stopped. So the others have to refuse the old leader themselves.',
     },

@@ -17,6 +17,15 @@ const bothAsk = [
 ];
 /** The second timeout changes nothing. */
 const bothAskAgain = [...waiting, ...bothAsk, ...bothAsk];
+const recovery = [
+  'restart coordinator',
+  'deliver abort coordinator → participant1',
+  'deliver abort coordinator → participant2',
+];
+const decidesAfterRestart = {
+  says: 'Here, the coordinator has restarted, as "decides" assumes, and every process has decided.',
+  steps: [...bothAskAgain, ...recovery],
+};
 
 /** How a liveness property is violated. */
 export const liveness = lesson<typeof roles>({
@@ -40,12 +49,7 @@ export const liveness = lesson<typeof roles>({
       refutations: {
         1: {
           says: 'Here, the coordinator has restarted, and every process has decided after all.',
-          steps: [
-            ...waiting,
-            'restart coordinator',
-            'deliver abort coordinator → participant1',
-            'deliver abort coordinator → participant2',
-          ],
+          steps: [...waiting, ...recovery],
         },
       },
       because:
@@ -93,6 +97,7 @@ export const liveness = lesson<typeof roles>({
       cycleStart: waiting.length + bothAsk.length,
       choices: ['Both', 'Only neverBlocks', 'Only decides'],
       answer: 1,
+      refutations: { 0: decidesAfterRestart, 2: decidesAfterRestart },
       because:
         'The coordinator never restarts. In that case, "decides" promises nothing, but "neverBlocks" does.',
       claims: [
