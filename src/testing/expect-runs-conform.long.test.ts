@@ -2,7 +2,17 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { assign, createMachine, fromPromise, setup } from 'xstate';
+import {
+  assign,
+  createMachine,
+  enqueueActions,
+  fromPromise,
+  raise,
+  sendParent,
+  sendTo,
+  setup,
+  spawnChild,
+} from 'xstate';
 import { defineProtocol, integer, role, send, type Received, type Sent } from '../index.ts';
 import {
   ConformanceError,
@@ -252,6 +262,55 @@ it('compares the timers in expectConforms, too', async () => {
     statesMax: 30,
   });
   await expect(paths).rejects.toThrow('It runs a timer too many: "patience".');
+});
+
+describe('The default implementation', () => {
+  beforeEach(() => {
+    const info = vi.spyOn(console, 'info').mockImplementation(() => undefined);
+    return () => info.mockRestore();
+  });
+
+  const ring = { type: 'ring' };
+  const waiter = createMachine({ after: { 5: { actions: sendParent(ring) } } });
+  const sender = createMachine({ entry: sendParent(ring, { delay: 5 }) });
+  const nested = createMachine({
+    invoke: { src: waiter },
+    on: { ring: { actions: sendParent(ring) } },
+  });
+  const raising = enqueueActions(({ enqueue }) => enqueue.raise(ring, { delay: 5 }));
+
+  it.each([
+    ['a raise without an id', { entry: raise(ring, { delay: 5 }) }],
+    ['an enqueued raise', { entry: raising }],
+    ['an event to itself', { entry: sendTo(({ self }) => self, ring, { delay: 5 }) }],
+    ['a grandchild', { invoke: { id: 'relay', src: nested } }],
+    ['an invoked machine', { invoke: { src: 'waiter' } }],
+    [
+      'two invoked machines',
+      {
+        invoke: [
+          { src: 'waiter', id: 'left' },
+          { src: 'waiter', id: 'right' },
+        ],
+      },
+    ],
+    ['a child without ids', { invoke: { src: sender } }],
+    ['a spawned machine', { entry: spawnChild('waiter') }],
+  ])('names the timer of %s as the chart does', async (_, waiting) => {
+    const bell = setup({ actors: { waiter } }).createMachine({
+      initial: 'idle',
+      states: {
+        idle: { on: { set: 'waiting' } },
+        waiting: { ...(waiting as object), on: { ring: 'rung' } },
+        rung: {},
+      },
+    });
+    const roles = () => ({ bell: role(bell, { stimuli: ['set'] }) });
+    const bells = defineProtocol({ id: 'bell', roles });
+    const { untaken } = await expectRunsConform(bells, { runs: 5, stepsMax: 20, seed: 1 });
+    expect(untaken).toEqual({ bell: [] });
+    await expectConforms(bells, {});
+  });
 });
 
 describe('Steps with the same label', () => {

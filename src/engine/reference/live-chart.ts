@@ -7,7 +7,16 @@ import type {
   InspectionEvent,
 } from 'xstate';
 import { vocabularyOf, type Vocabulary } from '../statechart/chart.ts';
-import { actionTypes, scheduledIn } from '../statechart/xstate.ts';
+import {
+  actionTypes,
+  creatorOf,
+  scheduledIn,
+  snapshotOf,
+  systemOf,
+  type ScheduledEvent,
+} from '../statechart/xstate.ts';
+import { timerId } from '../statechart/timers.ts';
+import { nameChild } from '../statechart/environment.ts';
 
 /** The observable state of a running chart. */
 export interface ChartState<Context = unknown> {
@@ -36,6 +45,8 @@ export class LiveChart {
   /** The pending timers, by handle. */
   #timers = new Map<number, PendingTimer>();
   #handles = 0;
+  /** The id that the chart has given to the timer that XState is starting. XState records a random one if it has none. */
+  #givenId: string | undefined;
   #error: unknown;
 
   /**
@@ -62,6 +73,7 @@ export class LiveChart {
       ...(this.#id !== undefined && { id: this.#id }),
       ...(this.#inspect && { inspect: this.#inspect }),
     });
+    this.#noteGivenIds(this.#actor);
     this.#actor.on('*', (event: EventObject) => void this.#emitted.push(event));
     this.#actor.subscribe({ error: (error) => (this.#error = error) });
     this.#actor.start();
@@ -154,6 +166,15 @@ export class LiveChart {
     return this.#actor;
   }
 
+  #noteGivenIds(root: AnyActor): void {
+    const { scheduler } = systemOf(root);
+    const { schedule } = scheduler;
+    scheduler.schedule = (...given) => {
+      this.#givenId = given[4];
+      schedule(...given);
+    };
+  }
+
   /**
    * Registers a timer that XState starts. XState passes only a callback and a delay to the clock,
    * but it has just recorded the timer's event.
@@ -165,11 +186,22 @@ export class LiveChart {
     this.#handles += 1;
     this.#timers.set(this.#handles, {
       event,
-      name: this.#vocabulary.timerName(event),
+      name: this.#nameTimer(event),
       callback,
       isNew: true,
     });
     return this.#handles;
+  }
+
+  /** Names a timer as a check does. A check refuses two timers with one name; here, the second gets a number. */
+  #nameTimer({ source, event, delay }: ScheduledEvent): string {
+    const id = timerId({ event, delay, ...(this.#givenId !== undefined && { id: this.#givenId }) });
+    const name =
+      source === this.actor ? this.#vocabulary.timerName({ id }) : nameTimerOfChild(source, id);
+    const taken = new Set([...this.#timers.values()].map((timer) => timer.name));
+    let unique = name;
+    for (let number = 2; taken.has(unique); number += 1) unique = `${name} #${number}`;
+    return unique;
   }
 
   #throwErrors(): void {
@@ -179,6 +211,17 @@ export class LiveChart {
   }
 }
 
+/** The name of a timer of an invoked or spawned actor: `1000 in session.retrier`. */
+function nameTimerOfChild(child: AnyActor, id: string): string {
+  const machineOf = (actor: AnyActor) => snapshotOf(actor)?.machine as AnyStateMachine | undefined;
+  const path: string[] = [];
+  for (let actor = child, parent; (parent = creatorOf(actor)) !== undefined; actor = parent) {
+    path.unshift(nameChild(actor, machineOf(parent)));
+  }
+  const machine = machineOf(child);
+  return `${machine === undefined ? id : vocabularyOf(machine).timerName({ id })} in ${path.join('.')}`;
+}
+
 /** XState's class that runs the paths of a test. */
 export async function xstateTestModel() {
   return (await import('xstate/graph')).TestModel;
@@ -186,11 +229,7 @@ export async function xstateTestModel() {
 
 interface PendingTimer {
   /** XState's record of the timer. */
-  readonly event: {
-    readonly id: string;
-    readonly delay: number;
-    readonly event: EventObject;
-  };
+  readonly event: ScheduledEvent;
   readonly name: string;
   readonly callback: () => void;
   /** Whether the timer was started after the last call of `takeStarted`. */

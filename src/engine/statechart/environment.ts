@@ -192,7 +192,10 @@ export function actorNames({ actors }: ActorTree): readonly string[] {
     const { parent, id } = actor;
     if (parent < 0) return '';
     const above = (names[parent] ??= nameAt(parent));
-    const own = ownName(actor, actors[parent]!);
+    const own = nameChild(
+      actor,
+      actors[parent]!.machineSnapshot?.machine as AnyStateMachine | undefined,
+    );
     const name = above === '' ? own : `${above}.${own}`;
     let unique = name;
     if (taken.has(unique) && own !== id) unique = `${name} (${id})`;
@@ -213,8 +216,11 @@ export function actorNames({ actors }: ActorTree): readonly string[] {
 /** Matches the ids that XState makes up: `0.machine.state` for an invoke, `x:1` for a spawned actor. */
 const madeUpId = /^(?:\d+\.|x:\d+$)/;
 
-function ownName({ id, src }: RestingActor, parent: RestingActor): string {
-  const machine = parent.machineSnapshot?.machine as AnyStateMachine | undefined;
+/** The name of an actor among the children of a machine. */
+export function nameChild(
+  { id, src }: Pick<RestingActor, 'id' | 'src'>,
+  machine: AnyStateMachine | undefined,
+): string {
   const node = machine && nodesOf(machine).find((one) => one.invoke.some((each) => each.id === id));
   return nameOfInvoke({ id, src }, node);
 }

@@ -189,11 +189,18 @@ export function systemOf(actor: AnyActor): SystemInside {
   return actor.system as unknown as SystemInside;
 }
 
+/** XState's record of a running timer. */
+export interface ScheduledEvent {
+  readonly id: string;
+  /** The actor that started it. */
+  readonly source: AnyActor;
+  readonly event: EventObject;
+  readonly delay: number;
+}
+
 /** The timers that the system of an actor runs. */
-export function scheduledIn(
-  actor: AnyActor,
-): readonly { readonly id: string; readonly event: EventObject; readonly delay: number }[] {
-  return Object.values(actor.system.getSnapshot()._scheduledEvents);
+export function scheduledIn(actor: AnyActor): readonly ScheduledEvent[] {
+  return Object.values<object>(actor.system.getSnapshot()._scheduledEvents) as ScheduledEvent[];
 }
 
 /** Delivers an event in the name of another actor. */
