@@ -23,6 +23,14 @@ describe.each(planted.map((classes) => [classes.protocol.id, classes] as const))
       const error = await runs.catch((thrown: unknown) => thrown);
       expect(error).toBeInstanceOf(ConformanceError);
       expect((error as ConformanceError).steps.length).toBeLessThan(30);
+      // The diagram shows every message in full, however short its arrow is.
+      const { steps, message } = error as ConformanceError;
+      const shown = message.slice(0, message.indexOf('The diagram shows'));
+      const fields = steps.flatMap(
+        (step) => /^deliver \w+\((.*)\) /.exec(step)?.[1]?.split(', ') ?? [],
+      );
+      expect(fields.filter((field) => !shown.includes(field))).toEqual([]);
+      expect(shown).not.toMatch(/… ─/);
     });
   },
 );

@@ -24,6 +24,8 @@ import {
 export interface StepTextOptions extends TextOptions {
   /** Shortens what messages contain. */
   readonly isBrief?: boolean | undefined;
+  /** Shows all fields of each delivered message, even in a brief text: above a short arrow, across the lanes. */
+  readonly showsFields?: boolean | undefined;
   /** Cuts each step to this many rows. Its action comes first, then its effects, then the fields of its message. */
   readonly stepRowsMax?: number | undefined;
 }

@@ -289,7 +289,13 @@ export class RunsTest {
     const ignored = expectation.step?.taken === false ? ' The chart ignores this event.' : '';
     const message = [
       `In "${this.#model.protocol.id}", ${id} differs from its chart ${where}:\n${error instanceof Error ? error.message : String(error)}`,
-      traceText(trace, { columns: 100, unicode: true, palette: plainPalette, isBrief: true }),
+      traceText(trace, {
+        columns: 100,
+        unicode: true,
+        palette: plainPalette,
+        isBrief: true,
+        showsFields: true,
+      }),
       `The diagram shows what the charts do. The step that differs is "${expectation.expected.label}".${ignored}`,
       `${found}\n`,
     ].join('\n\n');

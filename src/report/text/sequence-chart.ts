@@ -409,7 +409,8 @@ function wantedGap(trace: Trace, steps: readonly TakenStep[], shown: readonly st
 }
 
 /** The data needed to draw a row. */
-interface Chart extends SequenceLayout, Pick<StepTextOptions, 'isBrief' | 'stepRowsMax'> {
+interface Chart
+  extends SequenceLayout, Pick<StepTextOptions, 'isBrief' | 'showsFields' | 'stepRowsMax'> {
   readonly glyphs: Glyphs;
 }
 
@@ -482,7 +483,8 @@ function rowsAbove(
   middle: number,
   text: ChartText,
 ): readonly Row[] {
-  const { isBrief = false, stepRowsMax } = chart;
+  const { isBrief = false, showsFields = false, stepRowsMax, columns } = chart;
+  if (showsFields) return textRows(chart, state, middle, { ...text, widthMin: columns });
   if (stepRowsMax !== undefined)
     return joinedRows(chart, state, middle, stepRowsMax > 2 ? [text] : []);
   const rows = textRows(chart, state, middle, text);
