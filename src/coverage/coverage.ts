@@ -1,4 +1,5 @@
 import { FaultlineError } from '../errors.ts';
+import { findUnofferedStimuli, type UnofferedStimuli } from './unoffered-stimuli.ts';
 import type { BreadthFirst } from '../engine/explore/breadth-first.ts';
 import type { StateTest } from '../engine/explore/checks.ts';
 import type { CanonicalForm } from '../engine/verdict/search-result.ts';
@@ -37,6 +38,8 @@ export interface SpecCoverage {
   readonly complete: boolean;
   /** Roles, states, transitions, messages, stimuli, timers, faults, durable keys, observations and premises, in this order. */
   readonly items: readonly CoverageItem[];
+  /** The functions `stimuli` that never offered an event, or read a key that never exists. Missing if there are none. */
+  readonly unoffered?: readonly UnofferedStimuli[];
 }
 
 /** A part of a spec, and whether the check exercised it. */
@@ -136,7 +139,8 @@ export function coverageOfSearch(system: System, covered: Covered): SpecCoverage
   covered.markMoves(log);
   markObservations(system, log);
   markPremises(system, covered, log);
-  return { complete: covered.complete, items: sorted(log.items()) };
+  const unoffered = findUnofferedStimuli(system);
+  return { complete: covered.complete, items: sorted(log.items()), ...(unoffered.length > 0 && { unoffered }) };
 }
 
 /**

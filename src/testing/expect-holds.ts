@@ -5,6 +5,7 @@ import { checkText, conditionText, emptyTexts, failuresText } from '../report/te
 import { counted, plainPalette, sectionsText } from '../report/text-layout.ts';
 import { checkSync, type CheckOptions, type CheckResult } from '../check/check.ts';
 import { shareTraceText } from './shared-page.ts';
+import { unofferedTexts } from '../report/text/unexercised-text.ts';
 
 /**
  * Fails the test if a protocol doesn't hold. The message is the report of the check, with a diagram of each
@@ -93,8 +94,15 @@ function gapsOf(result: CheckResult): readonly string[] {
   const cut = `Only the first ${counted(result.distinctStates, 'state')} were visited.`;
   const condition = conditionText(result);
   const failures = failuresText(result);
+  const { protocol, parameters, processes } = result.model;
+  const roles = protocol.rolesFor(parameters);
+  const mayOfferNone = processes.some(
+    ({ role, stimuli }) => stimuli.length === 0 && roles[role]?.chooseStimuli !== undefined,
+  );
   return [
     ...emptyTexts(result),
+    // This computes the coverage, which takes time.
+    ...(mayOfferNone ? unofferedTexts(result) : []),
     ...(result.ending === 'statesMax' ? [cut] : []),
     ...(condition === '' ? [] : [`It holds${condition}.`]),
     ...(failures === undefined ? [] : [failures]),

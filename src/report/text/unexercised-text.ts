@@ -33,11 +33,35 @@ export function neverText(
     .filter(({ kind, name }) => kind !== 'premise' || !told.some((known) => known.name === name))
     // A misspelled name makes a property pointless, so it comes first.
     .sort((one, other) => Number(mayBeMisspelled(other)) - Number(mayBeMisspelled(one)));
-  if (news.length === 0) return undefined;
+  const causes = unofferedTexts(result);
+  if (news.length === 0) return causes.join(' ') || undefined;
   const rest = news.length - namedMax;
   const more = rest > 0 ? `; and ${rest} more${whereRest}` : '';
   const where = complete ? '' : ' so far';
-  return onOneLine(`Unexercised${where}: ${groups(news.slice(0, namedMax)).join('; ')}${more}.`);
+  const listed = `Unexercised${where}: ${groups(news.slice(0, namedMax)).join('; ')}${more}.`;
+  return [...causes, onOneLine(listed)].join(' ');
+}
+
+/** The roles whose function `stimuli` never offered an event or reads a key that never exists, with the likely cause. */
+export function unofferedTexts(result: CheckResult): readonly string[] {
+  if (result.ending === 'stopped' || isCoverageCostly(result)) return [];
+  const { unoffered = [], complete } = result.coverage;
+  return unoffered.map(({ role, hasOffered, missing }) => {
+    const subject = `The function "stimuli" of role "${role}"`;
+    const keys = missing.map(({ of, name, nearest }) => {
+      const hint = nearest === null ? '' : ` (did you mean "${nearest}"?)`;
+      return of === 'context'
+        ? `the key "${name}", which ${complete ? 'the context never has' : 'no context has had so far'}${hint}`
+        : `"${name}" from its argument, which has only id, index, context, matches and hasTag`;
+    });
+    const reads = `reads ${keys.join(', and ')}`;
+    if (hasOffered) return onOneLine(`${subject} ${reads}, so it may offer too few events.`);
+    const cause =
+      keys.length > 0
+        ? `It ${reads}`
+        : 'Look for a misspelled key or a condition that is never true';
+    return onOneLine(`${subject} never offered an event${complete ? '' : ' so far'}. ${cause}.`);
+  });
 }
 
 function mayBeMisspelled({ kind }: CoverageItem): boolean {
