@@ -92,7 +92,13 @@ export default defineConfig({
   define: { kernelIntegers },
   test: {
     pool: 'forks',
-    maxWorkers: 2,
+    // The projects inherit this value, and would prefer it to that of the command line.
+    ...(process.argv.some((argument) => argument.startsWith('--maxWorkers'))
+      ? {}
+      : { maxWorkers: 2 }),
+    // A search makes much short-lived garbage, and the other workers leave no core for parallel collection. These save
+    // about a tenth of the CPU time.
+    execArgv: ['--min-semi-space-size=32', '--max-semi-space-size=64', '--single-threaded-gc'],
     // What is compiled for the quick tests need not be compiled again for the long ones.
     experimental: { fsModuleCache: true },
     sequence: { sequencer: SlowFirst },
