@@ -56,10 +56,14 @@ describe('The naive search', () => {
     }
   }
 
-  /** `concerns`: the sketches that can expose it. Default: all. */
+  /**
+   * `concerns`: the sketches that can expose it. Default: all.
+   * `from`: the index of the one to try first, where the earlier ones take long and don't expose it.
+   */
   const wrongs: readonly (Wrong & {
     readonly how: string;
     readonly concerns?: (sketch: ProtocolSketch) => boolean;
+    readonly from?: number;
   })[] = [
     { how: 'does not count steps that change nothing', reference: WithoutStutters },
     { how: 'merges states with different remaining budgets', reference: BlindToBudgets },
@@ -67,6 +71,7 @@ describe('The naive search', () => {
       how: 'merges queues with different orders',
       reference: BlindToOrder,
       concerns: ({ failures: { network } }) => network.order === 'fifo',
+      from: 75,
     },
     { how: 'ignores which partition is active', reference: BlindToPartitions },
     { how: 'ignores clocks', reference: BlindToClocks },
@@ -74,6 +79,7 @@ describe('The naive search', () => {
     {
       how: 'never crashes a process right after an observation',
       reference: CutsAsSoonAsItCan,
+      from: 61,
     },
     {
       how: 'never cuts off a broadcast',
@@ -98,6 +104,7 @@ describe('The naive search', () => {
     },
     {
       how: 'has no limit on message delays',
+      from: 22,
       sketch: altered(({ time: { delayMax: _, ...time }, ...rest }) => ({ ...rest, time })),
     },
     {
@@ -124,6 +131,7 @@ describe('The naive search', () => {
     },
     {
       how: 'lets messages overtake one another',
+      from: 11,
       sketch: altered(({ network: { reordering: _, ...network }, ...rest }) => ({
         ...rest,
         network: network.order === 'fifo' ? { ...network, order: 'unordered' } : network,
@@ -135,6 +143,7 @@ describe('The naive search', () => {
     },
     {
       how: 'makes everything durable',
+      from: 13,
       sketch: (sketch) => ({
         ...sketch,
         roles: sketch.roles.map((role) => ({ ...role, durable: ['count', 'peer'] })),
@@ -152,9 +161,12 @@ describe('The naive search', () => {
     },
   ];
 
+  const sample = fc.sample(protocolSketch, { seed, numRuns: 800 });
+
   it.each(wrongs)('exposes a search that $how', (wrong) => {
-    const { concerns = () => true } = wrong;
-    const sketches = fc.sample(protocolSketch, { seed, numRuns: 800 }).filter(concerns);
+    const { concerns = () => true, from = 0 } = wrong;
+    const concerned = sample.filter(concerns);
+    const sketches = [...concerned.slice(from), ...concerned.slice(0, from)];
     expect(sketches.some((sketch) => isNoticed(sketch, wrong, statesMax))).toBe(true);
   });
 });
