@@ -1,46 +1,42 @@
-import { basename, join } from 'node:path';
-import ts from 'typescript';
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join, relative } from 'node:path';
 import { repositoryRoot } from '../support/read-tree.ts';
 
+const tsc = join(repositoryRoot, 'node_modules/typescript-native/bin/tsc');
+
 /**
- * Finds type errors in files that aren't on disk.
+ * Finds type errors in files that aren't on disk, with the compiler and the options of `npm run typecheck`.
  *
- * @param files - The texts, by absolute path.
+ * @param files - The texts, by absolute path in the repository.
  * @param lenient - Compiler options that override the repository's.
+ * @returns The lines that the compiler prints.
  */
 export function typeProblems(
   files: ReadonlyMap<string, string>,
-  lenient: ts.CompilerOptions = {},
+  lenient: Readonly<Record<string, boolean>> = {},
 ): readonly string[] {
-  const program = programOf(files, lenient);
-  return [...files.keys()].flatMap((name) =>
-    ts
-      .getPreEmitDiagnostics(program, program.getSourceFile(name))
-      .map(({ messageText }) => ts.flattenDiagnosticMessageText(messageText, '\n'))
-      .map((problem) => `${basename(name)}: ${problem}`),
-  );
-}
-
-/** A TypeScript program of files that aren't on disk, with the compiler options of the repository. */
-function programOf(files: ReadonlyMap<string, string>, lenient: ts.CompilerOptions): ts.Program {
-  const path = join(repositoryRoot, 'tsconfig.json');
-  const { config } = ts.readConfigFile(path, (name) => ts.sys.readFile(name)) as { config: object };
-  const { options } = ts.parseJsonConfigFileContent(config, ts.sys, repositoryRoot);
-  const host = ts.createCompilerHost(options);
-  const { fileExists, readFile, getSourceFile } = host;
-  host.fileExists = (name) => files.has(name) || fileExists(name);
-  // The folders of these files need not be on disk either.
-  host.directoryExists = () => true;
-  host.readFile = (name) => files.get(name) ?? readFile(name);
-  host.getSourceFile = (name, target, ...rest) => {
-    const text = files.get(name);
-    return text === undefined
-      ? getSourceFile(name, target, ...rest)
-      : ts.createSourceFile(name, text, target);
-  };
-  return ts.createProgram({
-    rootNames: [...files.keys()],
-    options: { ...options, types: ['node'], ...lenient },
-    host,
-  });
+  // Within the repository, so that the files find the package.
+  mkdirSync(join(repositoryRoot, '.faultline'), { recursive: true });
+  const folder = mkdtempSync(join(repositoryRoot, '.faultline', 'types-'));
+  try {
+    const paths = [...files].map(([name, text]) => {
+      const path = join(folder, relative(repositoryRoot, name));
+      mkdirSync(dirname(path), { recursive: true });
+      writeFileSync(path, text);
+      return path;
+    });
+    const config = {
+      extends: join(repositoryRoot, 'tsconfig.json'),
+      compilerOptions: { types: ['node'], rootDirs: [folder, repositoryRoot], ...lenient },
+      files: paths,
+      include: [],
+    };
+    writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify(config));
+    const options = { cwd: folder, encoding: 'utf8' } as const;
+    const { status, stdout, stderr } = spawnSync(process.execPath, [tsc, '-p', '.'], options);
+    return status === 0 ? [] : `${stdout}${stderr}`.trim().split('\n');
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
 }
