@@ -1,7 +1,8 @@
 import { spawn, type ChildProcess } from 'node:child_process';
+import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { accessSync, constants, mkdtempSync, rmSync } from 'node:fs';
-import { createServer, type AddressInfo } from 'node:net';
+import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -81,13 +82,33 @@ async function succeeds(ping: () => Promise<unknown>): Promise<boolean> {
   return Promise.race([answer, sleep(pingMsMax, false)]);
 }
 
+/**
+ * Each worker of Vitest has its own ports. They are below those that the system hands out, which any other program could
+ * get while a server is down.
+ */
+const portCount = 4000;
+const portMin = 12_000 + (Number(process.env.VITEST_POOL_ID ?? 0) % 5) * portCount;
+/** It begins anywhere, because other runs of the tests may use the same ports. */
+let portIndex = randomInt(portCount);
+
 /** Ports of the loopback interface that nothing listens on. */
 export async function freePorts(count: number): Promise<readonly number[]> {
-  const servers = Array.from({ length: count }, () => createServer().listen(0, '127.0.0.1'));
-  await Promise.all(servers.map((server) => once(server, 'listening')));
-  const ports = servers.map((server) => (server.address() as AddressInfo).port);
-  await Promise.all(servers.map((server) => once(server.close(), 'close')));
+  const ports: number[] = [];
+  for (let tries = 0; ports.length < count; tries += 1) {
+    if (tries === portCount)
+      throw new Error(`There are no ${count} free ports from ${portMin} on.`);
+    portIndex = (portIndex + 1) % portCount;
+    const port = portMin + portIndex;
+    if (await isPortFree(port)) ports.push(port);
+  }
   return ports;
+}
+
+function isPortFree(port: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    const server = createServer().once('error', () => resolve(false));
+    server.listen(port, '127.0.0.1', () => server.close(() => resolve(true)));
+  });
 }
 
 /** A new empty folder, and a function that deletes it. */
