@@ -3,16 +3,15 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { hasBrowser, launched } from '../support/browser.ts';
+import { hasBrowser, launched, openContext } from '../support/browser.ts';
+import { programWithLab } from '../support/lab-server.ts';
 import { top } from './support/built.ts';
-
-const program = ['--conditions=source', '--import', 'tsx', 'src/cli/main.ts'];
 
 describe.skipIf(!hasBrowser)('faultline run --lab (needs Chromium)', () => {
   it('shows every step in the lab, until Ctrl-C', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'faultline-live-'));
     const words = ['run', 'model-tests/cli/fixtures/full-box.ts', '--lab', '--save', folder];
-    const run = spawn(process.execPath, [...program, ...words], {
+    const run = spawn(process.execPath, [...programWithLab, ...words], {
       cwd: top,
       stdio: ['ignore', 'pipe', 'inherit'],
     });
@@ -29,7 +28,7 @@ describe.skipIf(!hasBrowser)('faultline run --lab (needs Chromium)', () => {
         run.on('exit', () => reject(new Error(`The run ended: ${said}`)));
       });
       expect(address).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/\?run#full-box$/);
-      const page = await browser.newPage();
+      const page = await (await openContext(browser)).newPage();
       await page.goto(address);
       // The third ball is one too many.
       await page.getByText('The run has ended.').waitFor();

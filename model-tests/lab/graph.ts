@@ -98,7 +98,7 @@ function testTooMany(): void {
       await page.keyboard.press('g');
       await page.locator('#graph').getByRole('button', { name: 'all states' }).click();
       const large = page.locator('#graph .too-large');
-      await large.waitFor({ timeout: 90_000 });
+      await large.waitFor();
       expect(await large.textContent()).toContain(says);
       expect(await page.locator('#graph svg').count()).toBe(0);
       await large.locator('summary').click();
@@ -120,7 +120,7 @@ function testForEver(): void {
       viewport: { width: 390, height: 844 },
     });
     await page.getByRole('button', { name: 'Check every state' }).click();
-    await page.locator('[data-verdict=holds]').waitFor({ timeout: 90_000 });
+    await page.locator('[data-verdict=holds]').waitFor();
     await page.locator('[data-found=neverBlocks]').getByRole('button').click();
     await page.keyboard.press('End');
     await page.keyboard.press('End');

@@ -196,9 +196,7 @@ describe.skipIf(!hasBrowser)('the lab in a browser', () => {
     const page = await opened('#two-phase-commit/small');
     await page.getByRole('button', { name: 'Check every state' }).click();
     await page.getByRole('button', { name: 'Stop' }).first().click();
-    expect(await page.locator('#check').textContent()).toContain(
-      'Stopped before there was a verdict.',
-    );
+    await page.locator('#check', { hasText: 'Stopped before there was a verdict.' }).waitFor();
     await page.locator('#check').getByRole('button', { name: 'Continue' }).click();
     expect(await page.locator('[data-verdict=holds] .counters').textContent()).toMatch(
       /^168,944 states/,
@@ -216,9 +214,9 @@ describe.skipIf(!hasBrowser)('the lab in a browser', () => {
     const text = readFileSync(await download.path(), 'utf8');
     const other = await opened(catalog);
     await dropped(other, '.front input[type=file] >> nth=0', text);
-    expect(await placeIn(other)).toBe('step 1 of 1');
+    await expect.poll(() => placeIn(other)).toBe('step 1 of 1');
     await dropped(other, '#export input[type=file]', '{ "format": "cake" }');
-    expect(await other.locator('.notices').textContent()).toContain('FL501');
+    await other.locator('.notices', { hasText: 'FL501' }).waitFor();
     for (const [hash, target] of [
       ['', '.front'],
       ['#ping-pong', '.lab'],

@@ -8,7 +8,7 @@ import { storyOf, storyPage, type Story } from '../../src/cli/lab/stories.ts';
 import { courses, placeInCourse } from '../../src/lessons/courses.ts';
 import { faultsIn } from '../support/axe.ts';
 import { faultline } from '../cli/support/faultline.ts';
-import { hasBrowser, launched } from '../support/browser.ts';
+import { hasBrowser, launched, openContext } from '../support/browser.ts';
 
 describe.skipIf(!hasBrowser)('a run as a page', () => {
   const folder = mkdtempSync(join(tmpdir(), 'faultline-player-'));
@@ -25,7 +25,7 @@ describe.skipIf(!hasBrowser)('a run as a page', () => {
   async function opened(html: string): Promise<{ page: Page; errors: readonly string[] }> {
     const file = join(folder, 'bug.html');
     writeFileSync(file, html);
-    const context = await browser.newContext({ offline: true, reducedMotion: 'reduce' });
+    const context = await openContext(browser, { offline: true, reducedMotion: 'reduce' });
     const page = await context.newPage();
     const errors: string[] = [];
     page.on('pageerror', ({ message }) => errors.push(message));

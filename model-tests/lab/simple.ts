@@ -62,14 +62,14 @@ export function testSimple(): void {
       await page.locator('.envelope-actions').getByRole('button', { name: 'Delay' }).click();
       await page.mouse.move(0, 0);
       const leader = network.locator('.process.solid').first();
-      await leader.waitFor({ timeout: 60_000 });
+      await leader.waitFor();
       expect(await network.locator('.waits').count()).toBe(1);
       await leader.click();
       await page.locator('.process-card').getByRole('button', { name: 'Crash' }).click();
       await network.locator('.process.down').waitFor();
       await checked.filter({ hasText: '1 crash' }).waitFor();
       // Time passes on, and another server takes over.
-      await leader.waitFor({ timeout: 60_000 });
+      await leader.waitFor();
       const { x, y, width, height } = (await leader.boundingBox())!;
       await page.mouse.move(x + width / 2, y + height / 2);
       await page.mouse.down();
@@ -137,7 +137,7 @@ export function testSimple(): void {
         await page.locator('#speed').selectOption('8');
         await page.getByRole('button', { name: 'Watch', exact: true }).click();
         expect(await page.locator('.headline').textContent()).toContain(`Yes. ${harm}`);
-        await expect.poll(() => placeIn(page), { timeout: 60_000 }).toMatch(/^step (\d+) of \1$/);
+        await expect.poll(() => placeIn(page)).toMatch(/^step ([1-9]\d*) of \1$/);
         await shot(page, `can-go-wrong-${spec.replace('/', '-')}`);
         const other = await opened(await linkOf(page));
         expect(await placeIn(other)).toBe(await placeIn(page));
@@ -150,7 +150,7 @@ export function testSimple(): void {
       await page.getByRole('button', { name: 'Check more' }).click();
       const answer = page.locator('.checked', { hasText: 'holds in all 10,340,352 states' });
       await answer.waitFor({ timeout: 200_000 });
-    }, 240_000);
+    });
 
     it('gives up a recorded No as soon as a rule is removed, and stops playing at the harm', async () => {
       const page = await openedAnew('#raft');

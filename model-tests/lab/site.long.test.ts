@@ -6,7 +6,7 @@ import type { Browser, Page, Response } from 'playwright-core';
 import { siteSections } from '../../src/report/header.ts';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { faultsIn } from '../support/axe.ts';
-import { hasBrowser, launched } from '../support/browser.ts';
+import { hasBrowser, launched, openContext } from '../support/browser.ts';
 import { fileAt, serveSite, type SiteServer } from '../support/site-server.ts';
 
 /** Created by `npm run docs:build`. The tests don't run it, because it takes longer than all of them. */
@@ -143,7 +143,7 @@ describe.runIf(isBuilt && hasBrowser)('the site in a browser', () => {
 
   /** Opens a page, and records the size of its resources and its errors. */
   async function opened(path: string, theme: 'light' | 'dark', width = 1280) {
-    const context = await browser.newContext({
+    const context = await openContext(browser, {
       viewport: { width, height: 900 },
       colorScheme: theme,
       // Colors that fade into the other theme have too little contrast for a moment.
@@ -182,10 +182,10 @@ describe.runIf(isBuilt && hasBrowser)('the site in a browser', () => {
       await page.emulateMedia({ colorScheme: theme });
       await page.locator(theme === 'dark' ? 'html.dark' : 'html:not(.dark)').waitFor();
       await page.setViewportSize({ width: 1280, height: 900 });
-      expect(await overhang(page)).toBe(0);
+      await expect.poll(() => overhang(page)).toBe(0);
       expect(await faultsIn(page, { ...rules, onlyColours: theme === 'dark' })).toEqual([]);
       await page.setViewportSize({ width: 390, height: 800 });
-      expect(await overhang(page)).toBe(0);
+      await expect.poll(() => overhang(page)).toBe(0);
     }
     expect(errors).toEqual([]);
     await close();
@@ -231,7 +231,7 @@ describe.runIf(isBuilt && hasBrowser)('the site in a browser', () => {
     await page.locator('.figure').first().scrollIntoViewIfNeeded();
     expect(await cornerOf(page)).toBe('255,255,255');
     await page.getByRole('button', { name: 'Switch between light and dark' }).click();
-    expect(await page.locator('html.dark').count()).toBe(1);
+    await page.locator('html.dark').waitFor();
     expect(await cornerOf(page)).toBe('23,26,33');
     await close();
   });
@@ -245,7 +245,7 @@ describe.runIf(isBuilt && hasBrowser)('the site in a browser', () => {
     );
     expect(kinds).not.toContain(undefined);
     for (const theme of ['light', 'dark'] as const) {
-      const context = await browser.newContext({ colorScheme: theme });
+      const context = await openContext(browser, { colorScheme: theme });
       const page = await context.newPage();
       for (const path of kinds as string[]) {
         const picture = readFileSync(join(place, path), 'utf8');
@@ -262,7 +262,7 @@ describe.runIf(isBuilt && hasBrowser)('the site in a browser', () => {
   });
 
   it('links the list of lessons to the lab', async () => {
-    const page = await browser.newPage();
+    const page = await (await openContext(browser)).newPage();
     await page.goto(`${server.url}learn/index.html`);
     await page.getByText('All numbered lessons').click();
     await page.getByRole('link', { name: '8 · Two candidates, no leader' }).click();
@@ -300,7 +300,7 @@ describe.runIf(isBuilt && hasBrowser)('the site in a browser', () => {
   });
 
   it('shows the pictures of its figures without JavaScript', async () => {
-    const context = await browser.newContext({ javaScriptEnabled: false });
+    const context = await openContext(browser, { javaScriptEnabled: false });
     const page = await context.newPage();
     await page.goto(`${server.url}learn/3-invariants.html`);
     expect(await page.locator('protocol-lab img.in-light').isVisible()).toBe(true);
@@ -308,7 +308,8 @@ describe.runIf(isBuilt && hasBrowser)('the site in a browser', () => {
   });
 
   it('can be read from disk, where browsers run no modules', async () => {
-    const page = await browser.newPage({ viewport: { width: 1280, height: 900 } });
+    const context = await openContext(browser, { viewport: { width: 1280, height: 900 } });
+    const page = await context.newPage();
     const missing: string[] = [];
     page.on('requestfailed', (request) => {
       if (request.resourceType() !== 'script') missing.push(request.url());

@@ -23,7 +23,8 @@ const made = {
 export function testSituations(): void {
   it('creates situations with one click, undoes them, and reports if one is impossible', async () => {
     for (const [link, steps] of Object.entries(made)) {
-      const page = await opened(link);
+      // A click waits until its button stands still.
+      const page = await opened(link, { reducedMotion: 'reduce' });
       const situations = page.locator('.situations');
       const titles = Object.keys(steps);
       expect(await situations.getByRole('button').allTextContents()).toEqual(titles);
@@ -34,6 +35,8 @@ export function testSituations(): void {
         await page.locator('.notices').getByRole('button', { name: 'Undo' }).click();
         expect(await placeIn(page)).toBe('step 0 of 0');
       }
+      // Its check would go on during the others.
+      await page.close();
     }
     const page = await opened('#ping-pong/together');
     await page.locator('.situations').getByRole('button').click();

@@ -47,8 +47,13 @@ export function testStage(): void {
     it('starts over from the last step', async () => {
       const page = await opened(twoLeaders);
       await page.locator('#speed').selectOption('8');
+      await page.evaluate(`{
+        globalThis.places = new Set();
+        new MutationObserver(() => places.add(document.querySelector('.place').textContent))
+          .observe(document.body, { subtree: true, childList: true, characterData: true });
+      }`);
       await page.getByRole('button', { name: 'Play' }).click();
-      await page.locator('.place', { hasText: /^step [1-7] of 8$/ }).waitFor();
+      await page.waitForFunction("places.has('step 1 of 8')");
       await page.getByRole('button', { name: 'Play' }).waitFor();
       expect(await placeIn(page)).toBe('step 8 of 8');
     });

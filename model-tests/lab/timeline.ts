@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { clean, opened, placeIn, shot } from '../support/lab-browser.ts';
+import { clean, opened, placeIn, shot, slowDownAt } from '../support/lab-browser.ts';
 
 /** Tests of the timeline and of walks. All of them share one browser. */
 export function testTimeline(): void {
@@ -21,6 +21,7 @@ export function testTimeline(): void {
       );
       await page.keyboard.press('Home');
       await page.locator('#speed').selectOption('4');
+      await slowDownAt(page, 2);
       await page.getByRole('button', { name: 'Play' }).click();
       await page.locator('.place', { hasText: /^step [2-8] of 8$/ }).waitFor();
       await page.getByRole('button', { name: 'Stop' }).first().click();
@@ -63,6 +64,7 @@ async function stepsOfWalk(): Promise<string> {
   await page.locator('#walk-title').click();
   await page.locator('#walk-strategy').selectOption('adversarial');
   await page.locator('#seed').fill('7');
+  await slowDownAt(page, 6);
   await page.getByRole('button', { name: 'Walk', exact: true }).press('Enter');
   await page.locator('button.step').nth(6).waitFor();
   // Another press stops the walk. The notice contains its seed, and the next walk gets another one.

@@ -1,5 +1,10 @@
 import { existsSync } from 'node:fs';
-import { chromium, type Browser } from 'playwright-core';
+import {
+  chromium,
+  type Browser,
+  type BrowserContext,
+  type BrowserContextOptions,
+} from 'playwright-core';
 
 // The headless shell is the same browser without windows, and needs half the time for a page.
 const found = [process.env.CHROMIUM, '/usr/bin/chromium-headless-shell', '/usr/bin/chromium'].find(
@@ -7,7 +12,7 @@ const found = [process.env.CHROMIUM, '/usr/bin/chromium-headless-shell', '/usr/b
 );
 
 /** How long to wait for a page, in milliseconds: with other tests beside it, a click may take many seconds. */
-export const busyTimeout = 120_000;
+const busyTimeout = 120_000;
 
 /** Whether a browser for tests is installed. */
 export const hasBrowser = found !== undefined;
@@ -21,4 +26,14 @@ export async function launched(): Promise<Browser> {
     '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1',
   ];
   return chromium.launch({ executablePath: found, args });
+}
+
+/** Opens a context without stored data, whose pages wait long enough for a busy machine. */
+export async function openContext(
+  browser: Browser,
+  options: BrowserContextOptions = {},
+): Promise<BrowserContext> {
+  const context = await browser.newContext(options);
+  context.setDefaultTimeout(busyTimeout);
+  return context;
 }

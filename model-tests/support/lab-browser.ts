@@ -5,7 +5,7 @@ import { gzipSync } from 'node:zlib';
 import type { Browser, BrowserContext, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, expect } from 'vitest';
 import { faultsIn } from './axe.ts';
-import { busyTimeout, launched } from './browser.ts';
+import { launched, openContext } from './browser.ts';
 import { labFolder, startLab, type LabServer } from './lab-server.ts';
 
 /** The folder for screenshots to review. Without it, none are taken. */
@@ -101,9 +101,11 @@ async function newTab(): Promise<Page> {
 }
 
 async function freshContext(options = usual.options, panes = usual.panes): Promise<BrowserContext> {
-  const context = await browser.newContext({ viewport: { width: 1440, height: 1000 }, ...options });
+  const context = await openContext(browser, {
+    viewport: { width: 1440, height: 1000 },
+    ...options,
+  });
   contexts.push(context);
-  context.setDefaultTimeout(busyTimeout);
   await context.addInitScript(`localStorage.setItem('faultline-lab-panes', '${panes}')`);
   return context;
 }
@@ -132,17 +134,29 @@ export async function linkOf(page: Page): Promise<string> {
   return page.evaluate<string>('new Promise((done) => setTimeout(() => done(location.hash), 200))');
 }
 
+/**
+ * Lets the page choose its lowest speed as soon as it shows this step. Otherwise, fast playback may end before the next
+ * action of a test on a busy machine.
+ */
+export async function slowDownAt(page: Page, step: number): Promise<void> {
+  await page.evaluate(`new MutationObserver((changes, observer) => {
+    if (!document.querySelector('.place').textContent.startsWith('step ${step} of')) return;
+    observer.disconnect();
+    const speed = document.querySelector('#speed');
+    speed.selectedIndex = 0;
+    speed.dispatchEvent(new Event('change', { bubbles: true }));
+  }).observe(document.body, { subtree: true, childList: true, characterData: true })`);
+}
+
 /** The id of the focused element. */
 export async function focusedIn(page: Page): Promise<string> {
   return page.evaluate<string>('document.activeElement.id');
 }
 
-/** Selects a trace file in a file input. */
+/** Selects a trace file in a file input. The page reads it later. */
 export async function dropped(page: Page, input: string, text: string): Promise<void> {
   const file = { name: 'trace.json', mimeType: 'application/json', buffer: Buffer.from(text) };
   await page.locator(input).setInputFiles(file);
-  await page.locator('.lab .place').waitFor();
-  await page.waitForTimeout(300);
 }
 
 /** Drops a trace file on an element, like a mouse that drags it from a folder. */

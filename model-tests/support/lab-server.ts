@@ -10,7 +10,8 @@ const isBuilt = process.env.CI !== undefined;
 /** The folder of the files that the server serves. */
 export const labFolder = join(top, isBuilt ? 'dist/lab' : '.faultline/lab');
 
-const command = isBuilt
+/** The arguments of Node for a `faultline` that has the lab. */
+export const programWithLab = isBuilt
   ? [join(top, 'dist/src/cli/main.js')]
   : ['--conditions=source', '--import', 'tsx', join(top, 'src/cli/main.ts')];
 
@@ -23,7 +24,7 @@ export interface LabServer {
 
 /** Serves the current lab on a free port. */
 export async function startLab(...words: readonly string[]): Promise<LabServer> {
-  const child = spawn(process.execPath, [...command, 'lab', ...words, '--port', '0'], {
+  const child = spawn(process.execPath, [...programWithLab, 'lab', ...words, '--port', '0'], {
     cwd: top,
     stdio: ['ignore', 'pipe', 'pipe'],
   });
