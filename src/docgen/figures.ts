@@ -1,6 +1,4 @@
 import { FaultlineError } from '../errors.ts';
-import { faultKinds } from '../protocol/faults.ts';
-import { showsWitness } from '../protocol/property-scopes.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import type { Role } from '../protocol/role.ts';
 import type { LayoutEngine, LayoutNode } from '../report/chart/graph.ts';
@@ -33,8 +31,8 @@ import { replayTrace } from '../traces/files/replay.ts';
 import type { TraceFile, TraceProperty } from '../traces/files/trace-file.ts';
 import { linkTextTo } from '../traces/files/trace-link.ts';
 import { stateGraph } from '../traces/simulation/state-graph.ts';
-import { stepsOf, type TakenStep } from '../traces/simulation/step.ts';
 import type { Trace } from '../engine/verdict/trace.ts';
+import { findGoodRun } from './good-run.ts';
 import { code, image, joined, numberedSteps, plain, type Part } from './markdown.ts';
 import { pictureMark } from './output.ts';
 import { fileName, monitorsOf, rolesOf, type Charted, type Study } from './study.ts';
@@ -45,7 +43,7 @@ export interface Figures {
   chart(charted: Pick<Charted<unknown>, 'picture'>): ChartFigure;
   /** The space-time diagram of a counterexample or witness. */
   trace(check: CheckJson, property: CheckJsonProperty): Part;
-  /** A run without faults that reaches a goal of the protocol. Undefined if no `reachable` property has one. */
+  /** A run without faults to a goal or to the end of the protocol. Undefined if none is known. */
   goodRun(): Part;
   /** The steps of a trace as a list. */
   story(property: CheckJsonProperty): string;
@@ -86,10 +84,10 @@ export async function makeFigures(
       return traceFigure(replayed(trace), property, { file, keep });
     },
     goodRun: () => {
-      const found = firstGoodRun(protocol, study, replayed);
+      const found = findGoodRun(protocol, study, replayed);
       if (found === undefined) return undefined;
       const shown = traceFigure(found.trace, found.property, { file: 'good-run', keep });
-      return joined(`A run that goes well. At its end, ${plain(found.property.says)}:`, shown);
+      return joined(`${plain(found.caption)}:`, shown);
     },
     way: (check, property) =>
       first?.check === check && first.property === property
@@ -110,26 +108,6 @@ export async function makeFigures(
       return picture('messages', 'Who sends what to whom', svg);
     },
   };
-}
-
-/** The witness of the first `reachable` property that has one with steps, but without faults and harm. */
-function firstGoodRun(protocol: Protocol, { sizes }: Study, replayed: (file: TraceFile) => Trace) {
-  const faults: readonly string[] = Object.values(faultKinds).flatMap((fault) =>
-    'cause' in fault ? fault.action : [],
-  );
-  for (const [name, { kind, says }] of Object.entries(protocol.properties)) {
-    if (!showsWitness(kind)) continue;
-    for (const { properties } of sizes) {
-      const file = properties.find((result) => result.name === name)?.trace ?? null;
-      if (file === null || file.steps.length === 0) continue;
-      const trace = replayed(file);
-      const isBad = ({ taken, violated }: TakenStep) =>
-        faults.includes(taken.action.kind) ||
-        violated.some((broken) => protocol.tradeOffs?.includes(broken) !== true);
-      if (!stepsOf(trace).some(isBad)) return { trace, property: { name, kind, says } };
-    }
-  }
-  return undefined;
 }
 
 /** Draws a trace as a space-time diagram, in several pictures if it is long. */

@@ -72,7 +72,7 @@ function reportPage(protocol: Protocol, { study, figures, prose }: PageParts): s
     `# ${plain(title)}${prose === undefined ? '' : ': the report'}`,
     prose === undefined && about !== undefined ? plain(about) : undefined,
     source && `**Source.** ${plain(source)}`,
-    prose,
+    prose ?? figures.goodRun(),
     sizesSection(protocol, study),
     propertiesSection(protocol, study),
     rolesSection(study, figures),

@@ -1,0 +1,199 @@
+import { FaultlineError } from '../errors.ts';
+import { stateText } from '../engine/statechart/chart.ts';
+import { chartOutline } from '../engine/statechart/chart-outline.ts';
+import { sameSlots } from '../engine/explore/transition-system.ts';
+import type { Action } from '../engine/system/action.ts';
+import type { Trace } from '../engine/verdict/trace.ts';
+import { faultKinds } from '../protocol/faults.ts';
+import type { Model } from '../protocol/model.ts';
+import { hasTrait, showsWitness } from '../protocol/property-scopes.ts';
+import { propertiesFor } from '../protocol/property.ts';
+import type { Protocol } from '../protocol/protocol.ts';
+import type { View } from '../protocol/view.ts';
+import type { TraceFile, TraceProperty } from '../traces/files/trace-file.ts';
+import { stepsOf, type TakenStep } from '../traces/simulation/step.ts';
+import { ModelStepper, violatedNames, type Judgement } from '../traces/simulation/stepper.ts';
+import type { Study } from './study.ts';
+
+/** A run without faults, with which a page begins. */
+export interface GoodRun {
+  readonly trace: Trace;
+  /** The sentence that introduces it, without punctuation at the end. */
+  readonly caption: string;
+  /** The `reachable` property that it shows, if any. */
+  readonly property?: TraceProperty;
+}
+
+/**
+ * Finds a run without faults and violations. It leads to the first of these that exists: the goal of a `reachable` property, a
+ * proper end at which the declared main paths end, or the only proper end.
+ *
+ * @returns Undefined if there is none, or if nothing says which of several ends is the good one.
+ *
+ * Cost: if no check has such a witness, two searches of at most 5,000 states in the first size.
+ */
+export function findGoodRun(
+  protocol: Protocol,
+  study: Study,
+  replay: (file: TraceFile) => Trace,
+): GoodRun | undefined {
+  const witness = findWitness(protocol, study, replay);
+  const [first] = study.steps;
+  if (witness !== undefined || first === undefined) return witness;
+  // The limit of the page applies here, too.
+  const statesMax = Math.min(first.distinctStates, searchedMax);
+  try {
+    return searchGoodRun(first.model, statesMax);
+  } catch (error) {
+    // The check may have ended before the step that throws. Its page is still true.
+    if (error instanceof FaultlineError) return undefined;
+    throw error;
+  }
+}
+
+const searchedMax = 5_000;
+
+/** The witness of the first `reachable` property that has one with steps, but without faults and harm. */
+function findWitness(
+  protocol: Protocol,
+  { sizes }: Study,
+  replay: (file: TraceFile) => Trace,
+): GoodRun | undefined {
+  const isBad = ({ taken, violated }: TakenStep) =>
+    isFault(taken.action) || isHarmful(violated, protocol);
+  for (const [name, { kind, says }] of Object.entries(protocol.properties)) {
+    if (!showsWitness(kind)) continue;
+    for (const { properties } of sizes) {
+      const file = properties.find((result) => result.name === name)?.trace ?? null;
+      if (file === null || file.steps.length === 0) continue;
+      const trace = replay(file);
+      if (!stepsOf(trace).some(isBad)) return toGoal(trace, { name, kind, says });
+    }
+  }
+  return undefined;
+}
+
+function toGoal(trace: Trace, property: TraceProperty): GoodRun {
+  return { trace, property, caption: `A run that goes well. At its end, ${property.says}` };
+}
+
+const faultActions: readonly string[] = Object.values(faultKinds).flatMap((fault) =>
+  'cause' in fault ? fault.action : [],
+);
+
+function isFault(action: Action): boolean {
+  return action.kind === 'tick' ? action.drift !== undefined : faultActions.includes(action.kind);
+}
+
+function isHarmful(violated: readonly string[], { tradeOffs = [] }: Protocol): boolean {
+  return violated.some((name) => !tradeOffs.includes(name));
+}
+
+/** Tries without timeouts first: where a protocol can do without them, they mean that something went wrong. */
+function searchGoodRun(model: Model, statesMax: number): GoodRun | undefined {
+  const stepper = new ModelStepper(model);
+  const [name, goal] =
+    Object.entries(model.properties).find(([, { kind }]) => showsWitness(kind)) ?? [];
+  const isProperEnd = testProperEnd(model);
+  for (const hasTimeouts of [false, true]) {
+    const { visited, isComplete } = visitStates(stepper, { statesMax, hasTimeouts });
+    const traceTo = (state: Visited) => {
+      const path = pathTo(state);
+      const actions = path.flatMap(({ action }) => action ?? []);
+      return stepper.trace(
+        path.map(({ slots }) => slots),
+        actions,
+      );
+    };
+    if (name !== undefined && goal !== undefined) {
+      const reached = visited.find(({ judged }) =>
+        judged.some((each) => each.name === name && each.is === true),
+      );
+      if (reached?.before !== undefined) {
+        return toGoal(traceTo(reached), { name, kind: goal.kind, says: goal.says });
+      }
+    }
+    const ends = visited.filter(
+      ({ isLast, before, slots }) => isLast && before && isProperEnd(stepper.view(slots)),
+    );
+    const chosen = chooseEnd(stepper, ends, isComplete);
+    if (chosen !== undefined) return { trace: traceTo(chosen.end), caption: chosen.caption };
+  }
+  return undefined;
+}
+
+/** Whether a run may end in a state: as the `deadlockFree` properties say, or else as one would by default. */
+function testProperEnd({ properties }: Model): (view: View) => boolean {
+  const declared = Object.values(properties).filter((each) => hasTrait(each, 'readsDeadlocks'));
+  const all = declared.length > 0 ? declared : [propertiesFor().deadlockFree('it ends')];
+  return (view) => all.every(({ ends }) => ends(view));
+}
+
+/** The nearest end that completes the declared main paths. Without any, the nearest end if all have the same chart states. */
+function chooseEnd(stepper: ModelStepper, ends: readonly Visited[], isComplete: boolean) {
+  const goals = stepper.model.processes.map(({ chart }) => chartOutline(chart).mainPath?.at(-1));
+  if (goals.some((goal) => goal !== undefined)) {
+    const end = ends.find(({ slots }) =>
+      stepper.view(slots).processes.every((process, index) => {
+        const goal = goals[index];
+        return goal === undefined || process.matches(goal);
+      }),
+    );
+    return end && { end, caption: 'A run that goes well, to the end of each main path' };
+  }
+  const outcomes = ends.map(({ slots }) =>
+    stepper
+      .record(slots)
+      .processes.map(({ role, state }) => `${role} ${stateText(state)}`)
+      .sort()
+      .join('\n'),
+  );
+  const isOnly = isComplete && new Set(outcomes).size === 1;
+  return isOnly ? { end: ends[0]!, caption: 'A run without faults, from start to end' } : undefined;
+}
+
+/** A state, with a shortest path to it. */
+interface Visited {
+  readonly slots: Int32Array;
+  readonly judged: readonly Judgement[];
+  readonly before?: Visited;
+  readonly action?: Action;
+  /** Whether only a fault can change it. */
+  isLast?: boolean;
+}
+
+function pathTo(state: Visited): readonly Visited[] {
+  const path = [state];
+  for (let at = state.before; at !== undefined; at = at.before) path.push(at);
+  return path.reverse();
+}
+
+/** Searches breadth first, without faults, errors of actors and violations. */
+function visitStates(
+  stepper: ModelStepper,
+  { statesMax, hasTimeouts }: { readonly statesMax: number; readonly hasTimeouts: boolean },
+): { readonly visited: readonly Visited[]; readonly isComplete: boolean } {
+  const { protocol } = stepper.model;
+  const isHarmless = ({ judged }: Visited) => !isHarmful(violatedNames(judged), protocol);
+  const visited = stepper.starts
+    .map((slots): Visited => ({ slots, judged: stepper.judge([slots]) }))
+    .filter(isHarmless);
+  const seen = new Set(visited.map(({ slots }) => slots.join()));
+  for (const before of visited) {
+    if (visited.length > statesMax) return { visited, isComplete: false };
+    const steps = stepper
+      .successors(before.slots)
+      .filter(({ action, slots }) => !isFault(action) && !sameSlots(before.slots, slots));
+    before.isLast = steps.length === 0;
+    for (const { action, slots } of steps) {
+      if (action.kind === 'answer' && action.outcome === 'error') continue;
+      if ((action.kind === 'timeout' && !hasTimeouts) || seen.has(slots.join())) continue;
+      if (protocol.constraint?.(stepper.view(slots)) === false) continue;
+      const next = { slots, judged: stepper.judge([before.slots, slots]), before, action };
+      if (!isHarmless(next)) continue;
+      seen.add(slots.join());
+      visited.push(next);
+    }
+  }
+  return { visited, isComplete: true };
+}
