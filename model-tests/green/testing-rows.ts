@@ -147,6 +147,15 @@ export const testingRows: Rows = {
       const events = [{ type: 'enter', code: 'x'.repeat(17) }];
       return passes(() => expectNever(door('away'), ({ done }) => done, { events }));
     },
+    'payloads were made up, without the declared types': () => {
+      const sorter = createMachine({
+        types: {} as { context: { lane: string }; events: { type: 'choose'; lane: 'left' } },
+        context: { lane: 'none' },
+        on: { choose: { actions: assign({ lane: ({ event }) => event.lane }) } },
+      });
+      const isLeft = () => expectNever(sorter, ({ context }) => context.lane === 'left');
+      return passes(isLeft, 'Values for choose were made up without reading your types.');
+    },
     'a limit or made-up payloads leave out other states than the test asks for': async () => {
       const isNegative = () =>
         expectNever(counter, ({ context }) => context.count < 0, { statesMax: 9 });

@@ -39,7 +39,9 @@ describe('expectNever', () => {
   it('fails with the shortest path to such a state', () => {
     expect(() =>
       expectNever(upload, (state) => state.matches('uploading') && state.context.file === null),
-    ).toThrow('These events lead there:\n  choose(file=file) → fail → cancel → retry');
+    ).toThrow(
+      'These events lead there:\n  choose(file=file) → fail → cancel → retry\nValues for choose were made up without reading your types.',
+    );
   });
 
   it('tries every state otherwise', () => {

@@ -21,9 +21,9 @@ export interface NeverOptions extends Omit<MachineNotes, 'name'>, Pick<CheckOpti
  * Fails the test if an XState machine can get into a state that it must never reach. The message has a shortest list of
  * events that lead there.
  *
- * It tries every event in every state, with the payloads that `faultline check` makes up, unless you declare some. If the
- * machine has too many states, it tries every list of events up to a length. If it passes, it warns on the console about what
- * it didn't reach.
+ * It tries every event in every state, and makes up the payloads that you don't declare. Unlike `faultline check`, it can't fit
+ * them to your types, which are gone when a test runs. If the machine has too many states, it tries every list of events up
+ * to a length. If it passes, it warns on the console about what it made up or didn't reach.
  *
  * @param machine - A machine made by XState's `createMachine`. No protocol is needed.
  * @param isWrong - Whether a state is one of those. It must depend on nothing but the state.
@@ -68,7 +68,8 @@ export function expectNever<Machine extends AnyStateMachine>(
         ? 'It starts there.'
         : `These events lead there:\n  ${events.join(' → ')}`;
     const page = () => traceHtml(trace, { spec: protocol.id, property });
-    throw failure(`${name} gets into such a state. ${way}\n${shareText(protocol.id, page)}`);
+    const lines = [way, ...madeUpTexts(result), shareText(protocol.id, page)];
+    throw failure(`${name} gets into such a state. ${lines.join('\n')}`);
   }
   const tagged = nodesOf(machine).filter(({ tags }) => tags.some((tag) => asked.tags.has(tag)));
   const doubt = doubtText(result, [...asked.states, ...tagged.map(({ path }) => path.join('.'))]);
@@ -152,8 +153,23 @@ function gapTexts(result: CheckResult): readonly string[] {
   return [
     ...(ending === 'statesMax' ? [cut] : []),
     ...lines,
+    ...madeUpTexts(result),
     ...(clocks.length === 0 ? [] : [`${clocks.join(' and ')} always returned the same.`]),
     ...(condition === '' ? [] : [`It never does${condition}.`]),
+  ];
+}
+
+/** Which values were made up. They may lie outside the declared types, or miss members of them. */
+function madeUpTexts({ model }: CheckResult): readonly string[] {
+  const { events = [], input, actors = {} } = model.protocol.machine!.assumed;
+  const names = [
+    ...new Set(events.filter((event) => Object.keys(event).length > 1).map(({ type }) => type)),
+    ...(input === undefined ? [] : ['the input']),
+    ...Object.keys(actors),
+  ];
+  if (names.length === 0) return [];
+  return [
+    `Values for ${names.join(', ')} were made up without reading your types. Pass your own as "events", "input" or "actors".`,
   ];
 }
 
