@@ -344,6 +344,16 @@ describe.runIf(isBuilt && hasBrowser)('the site in a browser', () => {
     await close();
   });
 
+  it.each(['guide/documentation.html', 'protocols/two-phase-commit/report.html'])(
+    'has a column of 880 px for the pictures of %s, and an outline',
+    async (path) => {
+      const { page, close } = await opened(path, 'light');
+      expect((await page.locator('.vp-doc').boundingBox())?.width).toBeGreaterThanOrEqual(880);
+      expect(await page.getByRole('button', { name: 'On this page' }).isVisible()).toBe(true);
+      await close();
+    },
+  );
+
   it('opens a scaled-down picture on its own', async () => {
     const { page, close } = await opened('protocols/two-phase-commit.html', 'dark');
     const picture = page.getByRole('group', { name: 'The statechart of participant' }).first();
