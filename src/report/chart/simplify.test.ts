@@ -123,3 +123,23 @@ describe('withShortLabels', () => {
     expect(stateOf(short, 'off').entry).toEqual([]);
   });
 });
+
+it('shows inside a state how those are entered that would look unreachable', () => {
+  const chart = createMachine({
+    id: 'player',
+    initial: 'off',
+    on: { panic: '.on.muted' },
+    states: {
+      off: { on: { start: 'on.playing', resume: 'on.paused', record: 'on.recording' } },
+      on: {
+        initial: 'playing',
+        states: { playing: { on: { pause: 'paused' } }, paused: {}, muted: {}, recording: {} },
+      },
+    },
+  });
+  expect(insideOf(outlineWithCode(chart), 'on')?.arrows).toMatchObject([
+    { trigger: 'panic', source: 'on', targets: ['on.muted'], via: ['from player'] },
+    { trigger: 'record', source: 'on', targets: [], leadsTo: 'recording', via: ['from off'] },
+    { trigger: 'pause', source: 'on.playing', targets: ['on.paused'] },
+  ]);
+});

@@ -74,7 +74,10 @@ export function hasDetails({ states, arrows }: ChartOutline): boolean {
   );
 }
 
-/** What is inside a state, as a chart of its own. Arrows that leave the state say where they lead. */
+/**
+ * What is inside a state, as a chart of its own. Arrows that leave the state say where they lead. One that enters it is shown
+ * if its target would otherwise look unreachable.
+ */
 export function insideOf(whole: ChartOutline, path: string): DrawnOutline | undefined {
   const outline = drawnOutline(whole);
   const isInside = (other: string) => other === path || isWithin(other, path);
@@ -86,7 +89,35 @@ export function insideOf(whole: ChartOutline, path: string): DrawnOutline | unde
   const arrows = outline.arrows
     .filter(({ source }) => isInside(source))
     .map((arrow) => (arrow.targets.every(isInside) ? arrow : withoutLine(arrow, outline)));
-  return { ...outline, id: `${outline.id} ${path}`, states, arrows };
+  const looksUnreachable = (target: string) =>
+    isWithin(target, path) && !isEntered(target, { states, arrows });
+  const entries = outline.arrows
+    .filter(({ source, targets }) => !isInside(source) && targets.some(looksUnreachable))
+    .map((arrow) => asEntry(arrow, path, outline));
+  return { ...outline, id: `${outline.id} ${path}`, states, arrows: [...entries, ...arrows] };
+}
+
+/** Whether a state is entered with its parent, or by an arrow from outside it. */
+function isEntered(path: string, { states, arrows }: Pick<DrawnOutline, 'states' | 'arrows'>) {
+  const isInside = (other: string) => other === path || isWithin(other, path);
+  const { parent } = states.find((state) => state.path === path)!;
+  const { kind, initial } = states.find((state) => state.path === parent)!;
+  return (
+    kind === 'parallel' ||
+    initial === path ||
+    arrows.some(({ source, targets }) => !isInside(source) && targets.some(isInside))
+  );
+}
+
+/**
+ * An arrow from outside a state, as one of its frame. That of a state around it applies to every state inside, so it gets a
+ * line. Any other is written into the frame.
+ */
+function asEntry(arrow: DrawnArrow, path: string, outline: ChartOutline): DrawnArrow {
+  const targets = arrow.targets.filter((target) => isWithin(target, path));
+  const via = [`from ${arrow.source === '' ? outline.id : nameOf(arrow.source, path, outline)}`];
+  const entry = { ...arrow, source: path, targets, reenters: false, via };
+  return isWithin(path, arrow.source) ? entry : withoutLine(entry, outline);
 }
 
 /** An arrow that is written into its state, with the names of its targets. */
@@ -147,6 +178,7 @@ export function withClosedStates(
       targets,
       // With several targets, the label also stands on lines that lead elsewhere.
       via: [
+        ...(arrow.via ?? []),
         ...inner('from', sources),
         ...inner(
           targets.length > 1 ? 'enters' : 'to',
