@@ -52,6 +52,16 @@ const files = {
         ] } },
       },
     });`,
+  'src/chime.ts': `import { raise, sendTo, setup, stateIn } from 'xstate';
+    type MachineContext = Partial<{ volume: number }>;
+    export const chime = setup({ types: { context: {} as MachineContext } }).createMachine({
+      type: 'parallel',
+      context: { volume: undefined },
+      states: {
+        power: { initial: 'up', states: { up: { on: { hit: { actions: raise({ type: 'ring' }, { delay: 50 }) } } } } },
+        tone: { on: { ring: { guard: stateIn({ power: 'up' }), actions: sendTo('hall', { type: 'echo' }, { delay: 9 }) } } },
+      },
+    });`,
   'src/cabin.ts': `${xstate}
     export default createMachine({ initial: 'dark', states: { dark: {} } });
     export const makeFan = (spinMs: number) => createMachine({
@@ -107,6 +117,10 @@ it.each([
   ['lift', 'if `(!context.key \\|\\| context.key > 0)`'],
   ['lift', "if `context.speed === 'slow'`"],
   ['lift', 'else if [inline code in line 15](../src/lift.ts#L15)'],
+  ['chime', '| `volume?` | `number` |'],
+  ['chime', '| the whole machine (parallel) |'],
+  ['chime', '| `hit` | stays | `raise ring (delayed)` |'],
+  ['chime', 'if `in power.up` | stays | `send echo to hall (delayed)` |'],
   ['fan', '| `on` | after `spinMs` | `off` |\n| `off` | after 500 ms | `on` |'],
   ['tower', '| `quit` | not known | any state, but blocked in `saving` |'],
   ['tower', '| `saving` | `quit` | stays, and blocks the event |'],

@@ -121,7 +121,10 @@ function statesTable({ outline: { states }, notes }: MachineDescription, codeAt:
   const rows = states.flatMap((state) => {
     const { path, kind, tags, description } = state;
     // The description of the whole machine is above its picture.
-    if (path === '') return doings(state) === '' ? [] : [['the whole machine', '', doings(state)]];
+    if (path === '') {
+      if (kind === 'parallel') return [['the whole machine (parallel)', '', doings(state)]];
+      return doings(state) === '' ? [] : [['the whole machine', '', doings(state)]];
+    }
     const kinds = [
       ...(initials.has(path) ? ['initial'] : []),
       ...(kind === 'atomic' || kind === 'compound' ? [] : [kind]),

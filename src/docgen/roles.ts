@@ -38,7 +38,7 @@ function roleText(role: Charted<Role>, all: number, figures: Figures): string {
   const { description } = outline.states[0] ?? {};
   const figure = figures.chart(role);
   return joined(
-    `### ${plain(name)}${id === name ? '' : plain(` in ${first?.size}`)}`,
+    `### ${plain(id === name ? name : `${name} in ${first?.size}`)}`,
     description ? plain(description) : undefined,
     roleFacts(role, all),
     pictureWithLinks(figure),

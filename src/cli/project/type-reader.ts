@@ -111,7 +111,8 @@ export class TypeReader {
       (type.flags & (Any | Unknown | Never | TypeParameter)) !== 0 ||
       // What XState assumes without a declaration.
       (this.#text(this.#checker.getNonNullableType(type)) === '{}' && type.isUnion()) ||
-      ['MachineContext', 'NonReducibleUnknown'].includes(type.aliasSymbol?.name ?? '');
+      (['MachineContext', 'NonReducibleUnknown'].includes(type.aliasSymbol?.name ?? '') &&
+        type.aliasSymbol?.declarations?.some(isInXState) === true);
     return isOpen ? undefined : type;
   }
 
@@ -225,7 +226,7 @@ export class TypeReader {
 
   #comment(declarations: readonly TypeScript.Node[]): string | undefined {
     return declarations
-      .filter((node) => !/[\\/]xstate[\\/]dist[\\/]/.test(node.getSourceFile().fileName))
+      .filter((node) => !isInXState(node))
       .map((node) => docCommentBefore(node.getSourceFile().text, node.getStart()))
       .find((comment) => comment !== undefined);
   }
@@ -317,6 +318,10 @@ export class TypeReader {
   #isAny({ flags }: Type): boolean {
     return (flags & this.#ts.TypeFlags.Any) !== 0;
   }
+}
+
+function isInXState(node: TypeScript.Node): boolean {
+  return /[\\/]xstate[\\/]dist[\\/]/.test(node.getSourceFile().fileName);
 }
 
 function membersOf(type: Type | undefined): readonly Type[] {

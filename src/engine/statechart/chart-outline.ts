@@ -1,6 +1,6 @@
 import * as xstate from 'xstate';
 import type { AnyStateMachine, AnyStateNode, AnyTransitionDefinition } from 'xstate';
-import { nodesOf, startOf, unnamed } from './chart.ts';
+import { nodesOf, startOf, stateText, unnamed } from './chart.ts';
 import { codeText, shortExpression, type CodeText } from './code-text.ts';
 import { partsOf, type ChartPart } from './parts.ts';
 import { actionTypes, actorEvents, isAfter, stateDoneType } from './xstate.ts';
@@ -321,6 +321,7 @@ interface BuiltIn {
   readonly assignment?: unknown;
   readonly id?: unknown;
   readonly sendId?: unknown;
+  readonly delay?: unknown;
   readonly to?: unknown;
   readonly src?: unknown;
   readonly actorRef?: unknown;
@@ -334,14 +335,14 @@ interface BuiltIn {
 /** Describes an effect briefly: by its name, or by its code if it is inline. */
 export function effectText(effect: unknown, read: ReadCode): string {
   if (typeof effect !== 'function') return namedText(effect);
-  const { type, event, assignment, sendId, collect, label } = effect as unknown as BuiltIn;
+  const { type, event, assignment, sendId, collect, label, delay } = effect as unknown as BuiltIn;
   switch (type) {
     case actionTypes.assign: {
       const keys = isRecord(assignment) ? Object.keys(assignment) : codeOf(assignment, read)?.keys;
       return words('assign', keys?.join(', '));
     }
     case actionTypes.raise:
-      return words('raise', eventName(event, read));
+      return words('raise', eventName(event, read), delayNote(delay));
     case actionTypes.emit:
       return words('emit', eventName(event, read));
     case actionTypes.cancel:
@@ -359,12 +360,12 @@ export function effectText(effect: unknown, read: ReadCode): string {
 
 /** Describes an effect on another actor. */
 function actorEffectText(
-  { type = '', to, event, src, id, actorRef }: BuiltIn,
+  { type = '', to, event, src, id, actorRef, delay }: BuiltIn,
   read: ReadCode,
 ): string {
   switch (type) {
     case actionTypes.sendTo:
-      return sendText(to, event, read);
+      return words(sendText(to, event, read), delayNote(delay));
     case actionTypes.spawnChild: {
       const name = typeof src === 'string' ? src : chartIdOf(src);
       return words('spawn', name === unnamed ? textOf(id, read) : name);
@@ -374,6 +375,11 @@ function actorEffectText(
     default:
       return type;
   }
+}
+
+/** The length is left out: it may come from an argument that was made up. */
+function delayNote(delay: unknown): string | undefined {
+  return delay === undefined ? undefined : '(delayed)';
 }
 
 function textOf(value: unknown, read: ReadCode): string | undefined {
@@ -453,7 +459,7 @@ export function guardText(guard: unknown, read: ReadCode = () => undefined): str
     const combinator = combinatorOf(guard);
     return combinator === 'not' ? `not ${inside.join(' ')}` : inside.join(` ${combinator} `);
   }
-  if (stateValue !== undefined) return `in ${valueText(stateValue)}`;
+  if (stateValue !== undefined) return `in ${stateText(stateValue)}`;
   return functionText(guard, read);
 }
 
