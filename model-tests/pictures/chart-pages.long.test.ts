@@ -92,6 +92,23 @@ describe('the pictures of a large chart', () => {
     expect([others, quits.length, height > width]).toEqual([[], 1, true]);
   });
 
+  it('keep the lines between the steps of a wizard that can resume at each', async () => {
+    const steps = numbered(10, 'question');
+    const chain = steps.map(
+      (step, at) => [step, { on: { next: steps[at + 1], back: steps[at - 1] } }] as const,
+    );
+    const jumps = Object.fromEntries(steps.map((step) => [`resume_at_${step}`, step]));
+    const states = {
+      loading: { on: { skip: 'done', load: 'loaded' } },
+      loaded: { on: jumps },
+      ...Object.fromEntries(chain),
+      done: { type: 'final' },
+    };
+    const [page] = await drawChecked(outlineFor({ initial: 'loading', states }));
+    const forward = page!.layout.arrows.filter(({ name }) => name.endsWith('.on.next'));
+    expect(forward.map(({ source }) => source).sort()).toEqual(steps.slice(0, -1));
+  });
+
   it.each([
     ['a star', (from: number) => from === 0],
     ['a clique', (from: number, to: number) => from < 7 && to < 7],

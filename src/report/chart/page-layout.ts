@@ -140,6 +140,9 @@ async function untangle(outline: DrawnOutline, setting: LayoutSetting): Promise<
   return best!.layout;
 }
 
+/** A state with more lines than this has many branches. */
+const branchesMax = 4;
+
 /** The lines that make a chart wide: of each state with many branches, all but the three that lead on to the most. */
 function extraBranches(outline: DrawnOutline): readonly Connection[] {
   const forward = connectionsOf(outline).filter((line) => !leadsBack(outline, line));
@@ -149,7 +152,7 @@ function extraBranches(outline: DrawnOutline): readonly Connection[] {
     straight.has(target) ? forward.length : linesFrom(target).length;
   return outline.states
     .map(({ path }) => linesFrom(path))
-    .filter((branches) => branches.length > 4)
+    .filter((branches) => branches.length > branchesMax)
     .flatMap((branches) =>
       branches.toSorted((first, second) => weigh(second) - weigh(first)).slice(3),
     );
@@ -194,10 +197,18 @@ function rankLines(outline: DrawnOutline) {
   const lists = new Set(outline.states.flatMap(({ path, lists }) => (lists ? path : [])));
   const starts = outline.states.flatMap(({ initial }) => initial ?? []);
   const tree = new Set(lines.filter((line) => isStraight(line) || lists.has(line.source)));
+  const linesFrom = (path: string) => lines.filter(({ source }) => source === path);
   // A breadth-first search: the set grows while it is visited.
   const reached = new Set([...starts, ...lines.filter(isStraight).map(({ target }) => target)]);
   for (const path of reached) {
-    for (const line of lines.filter(({ source }) => source === path)) {
+    const branches = linesFrom(path);
+    // Where many branches lead to the steps of a wizard, the lines from step to step matter more.
+    const steps = branches.flatMap(({ target }) => (target === path ? [] : linesFrom(target)));
+    const shortcuts = branches.filter(({ target }) =>
+      steps.some((step) => step.target === target && spanOf(step) === 1),
+    );
+    const skipped = shortcuts.length > branchesMax ? shortcuts : [];
+    for (const line of branches.filter((branch) => !skipped.includes(branch))) {
       if (!reached.has(line.target)) tree.add(line);
       reached.add(line.target);
     }
