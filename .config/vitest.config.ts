@@ -65,6 +65,18 @@ const kernelIntegers = existsSync('node_modules/assemblyscript')
 /** In milliseconds. Only a test that hangs takes so long, however busy the machine is. */
 const testTimeout = 20 * 60_000;
 
+/**
+ * Together, these save about a fifth of the CPU time. A search makes much short-lived garbage, and the other workers leave
+ * no core for collecting it in parallel. Node 20 optimizes too early for code that meets many protocols; later versions
+ * don't know that flag.
+ */
+const v8Flags = [
+  '--min-semi-space-size=32',
+  '--max-semi-space-size=64',
+  '--single-threaded-gc',
+  ...(process.versions.node.startsWith('20.') ? ['--interrupt-budget=1000000'] : []),
+];
+
 /** A project whose files share the modules that a worker loads: a fresh set for each costs a minute. */
 function sharing(name: string, include: string[], exclude: readonly string[] = []) {
   return {
@@ -96,9 +108,7 @@ export default defineConfig({
     ...(process.argv.some((argument) => argument.startsWith('--maxWorkers'))
       ? {}
       : { maxWorkers: 2 }),
-    // A search makes much short-lived garbage, and the other workers leave no core for parallel collection. These save
-    // about a tenth of the CPU time.
-    execArgv: ['--min-semi-space-size=32', '--max-semi-space-size=64', '--single-threaded-gc'],
+    execArgv: v8Flags,
     // What is compiled for the quick tests need not be compiled again for the long ones.
     experimental: { fsModuleCache: true },
     sequence: { sequencer: SlowFirst },

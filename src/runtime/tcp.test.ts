@@ -182,6 +182,7 @@ describe('tcpTransport', () => {
     }
     let bytes = 0;
     sockets[0]?.on('data', (chunk) => (bytes += chunk.length)).resume();
+    await until(() => bytes > 4_000_000);
     for (let before = -1; before < bytes;) {
       before = bytes;
       await new Promise((resolve) => setTimeout(resolve, 100));
@@ -189,7 +190,6 @@ describe('tcpTransport', () => {
     await sender.stop();
     for (const socket of sockets) socket.destroy();
     server.close();
-    expect(bytes).toBeGreaterThan(4_000_000);
     expect(bytes).toBeLessThan(60_000_000);
   });
 

@@ -9,7 +9,7 @@ import { defineProtocol, type Protocol } from '../../protocol/protocol.ts';
 import { role, type Received, type RoleRecord, type Sent } from '../../protocol/role.ts';
 import { alterChart } from '../../protocol/chart-change.ts';
 import { reply, send } from '../../protocol/send.ts';
-import { checkSync, CheckRun, type CheckOptions } from '../../check/check.ts';
+import { checkSync, CheckRun, type CheckOptions, type CheckResult } from '../../check/check.ts';
 import { SpecError, type Change, type Trace } from '../../engine/verdict/trace.ts';
 import type { PropertyResult } from '../../engine/verdict/verdict.ts';
 import { replayTrace, traceFromJson } from './replay.ts';
@@ -108,8 +108,19 @@ const coffee = defineProtocol({
   },
 });
 
+const checked = new Map<string, CheckResult['properties']>();
+
+/** The results of a check. Tests with the same options share one. */
+function checkedProperties(options: CheckOptions): CheckResult['properties'] {
+  const key = JSON.stringify(options);
+  const properties =
+    checked.get(key) ?? checkSync(coffee, { ...options, keepGoing: true }).properties;
+  checked.set(key, properties);
+  return properties;
+}
+
 function traces(options: CheckOptions): Record<string, Trace> {
-  const { properties } = checkSync(coffee, { ...options, keepGoing: true });
+  const properties = checkedProperties(options);
   return Object.fromEntries(
     properties.flatMap(({ name, trace }) => (trace === undefined ? [] : [[name, trace]])),
   );
@@ -121,7 +132,7 @@ function labelsOf(trace: Trace | undefined) {
 
 /** The trace file of a property, parsed again. */
 async function fileOf(name: string, options: CheckOptions = {}): Promise<TraceFile> {
-  const { properties } = checkSync(coffee, { ...options, keepGoing: true });
+  const properties = checkedProperties(options);
   const property = properties.find((each) => each.name === name);
   return traceFromJson(
     JSON.stringify(traceToJson(property?.trace as Trace, { spec: 'coffee', property })),

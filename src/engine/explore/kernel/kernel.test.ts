@@ -21,13 +21,12 @@ function search(memory: KernelMemory) {
   const actions = memory.allocate(2).fill(1);
   const reader = new StepReader(found.explored, { actions, components });
   reader.read(0, () => true, 500);
+  const indexes = Array.from({ length: store.count }, (_, index) => index);
   return {
     ...found.progress(),
     recurring: [...reader.targets.subarray(0, reader.ends[reader.count - 1])],
-    states: Array.from({ length: store.count }, (_, index) => [
-      numberAt(store.layout, store.segmentOf(index), store.offsetOf(index)),
-      store.parentOf(index),
-    ]),
+    numbers: indexes.map((at) => numberAt(store.layout, store.segmentOf(at), store.offsetOf(at))),
+    parents: indexes.map((at) => store.parentOf(at)),
   };
 }
 
@@ -38,7 +37,7 @@ describe('A kernel', () => {
     expect(compiled.kernel).not.toBe(plainKernel);
     const found = search(compiled);
     expect(found.distinct).toBe(30_000);
-    const numbers = found.states.map(([state]) => state!);
+    const { numbers } = found;
     expect(found.recurring).toEqual(
       numbers
         .slice(0, 500)
