@@ -34,3 +34,12 @@ describe.each(planted.map((classes) => [classes.protocol.id, classes] as const))
     });
   },
 );
+
+it.each(['prefers long logs to new ones', 'keeps matchIndex of an earlier term'])(
+  'Random runs get through enough leaderships to find a Raft server that %s',
+  async (bug) => {
+    const { protocol, optionsFor } = planted.find((classes) => classes.protocol.id === 'raft')!;
+    const runs = expectRunsConform(protocol, { ...optionsFor(bug), seed: 3, runs: 10 });
+    await expect(runs).rejects.toBeInstanceOf(ConformanceError);
+  },
+);
