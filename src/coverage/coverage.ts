@@ -140,7 +140,11 @@ export function coverageOfSearch(system: System, covered: Covered): SpecCoverage
   markObservations(system, log);
   markPremises(system, covered, log);
   const unoffered = findUnofferedStimuli(system);
-  return { complete: covered.complete, items: sorted(log.items()), ...(unoffered.length > 0 && { unoffered }) };
+  return {
+    complete: covered.complete,
+    items: sorted(log.items()),
+    ...(unoffered.length > 0 && { unoffered }),
+  };
 }
 
 /**

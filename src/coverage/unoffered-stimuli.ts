@@ -51,7 +51,11 @@ function findMissingKeys(
     new Proxy(data, {
       get: (target, name) => {
         if (typeof name === 'string' && !(name in target) && name !== 'toJSON') {
-          found.set(`${of} ${name}`, { of, name, nearest: nearest(name, Object.keys(data)) ?? null });
+          found.set(`${of} ${name}`, {
+            of,
+            name,
+            nearest: nearest(name, Object.keys(data)) ?? null,
+          });
         }
         return Reflect.get(target, name);
       },

@@ -30,7 +30,7 @@ export function hashAction({ action, process }: RunStep): ActionHashes {
 
 /** A number between 0 and 1, both excluded, that depends only on the arguments. */
 export function drawFraction(order: number, hash: number): number {
-  return (mixed(hash ^ Math.imul(order, 0x9e37_79b1)) + 0.5) / 2 ** 32;
+  return (mixBits(hash ^ Math.imul(order, 0x9e37_79b1)) + 0.5) / 2 ** 32;
 }
 
 /** Draws an exponentially distributed wait for an action: each action has the minimum with a probability proportional to its weight. */
@@ -44,11 +44,11 @@ export function hashText(text: string): number {
   for (let at = 0; at < text.length; at += 1) {
     hash = Math.imul(hash ^ text.charCodeAt(at), 0x0100_0193);
   }
-  return mixed(hash);
+  return mixBits(hash);
 }
 
 /** Mixes a number so that every output bit depends on every input bit. Source: Appleby, MurmurHash3, 2011: `fmix32`. */
-export function mixed(number: number): number {
+export function mixBits(number: number): number {
   let hash = number;
   hash = Math.imul(hash ^ (hash >>> 16), 0x85eb_ca6b);
   hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2_ae35);

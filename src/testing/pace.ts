@@ -1,5 +1,5 @@
 import { isFault, type Action } from '../engine/system/action.ts';
-import { drawFraction, hashAction, hashText, mixed } from './draws.ts';
+import { drawFraction, hashAction, hashText, mixBits } from './draws.ts';
 import type { RunStep } from './protocol-run.ts';
 
 /** Changes the weights of steps in the course of a run. It is only asked about steps that change the state. */
@@ -53,7 +53,7 @@ export class Phases implements Pace {
   }
 
   #drawPhase(): Phase {
-    const seed = mixed(this.#seed ^ mixed(this.#stepCount + 1));
+    const seed = mixBits(this.#seed ^ mixBits(this.#stepCount + 1));
     const lengthMax = 15 * 5 ** drawFraction(this.#seed, 1);
     const isCalm = drawFraction(seed, 1) < (this.#stepCount === 0 ? 0.8 : 0.4);
     return {
@@ -94,7 +94,7 @@ const roundStepsMax = 120;
  *
  * A round ends when all remaining steps have to wait.
  */
-export class Rounds implements Pace {
+export class SplitRounds implements Pace {
   readonly idleShare = 0.1;
   readonly #faultWeight: number;
   #round: Round;
@@ -178,7 +178,7 @@ interface Round {
 }
 
 function beginRound(seedBefore: number, isSplit: boolean): Round {
-  return { seed: mixed(seedBefore + 1), isSplit, counts: new Map(), stepCount: 0 };
+  return { seed: mixBits(seedBefore + 1), isSplit, counts: new Map(), stepCount: 0 };
 }
 
 /** The ration of all timeouts that change a state. */

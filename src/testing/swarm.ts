@@ -1,8 +1,8 @@
 import { stateText } from '../engine/statechart/chart.ts';
 import { roleOf, type Action } from '../engine/system/action.ts';
 import { getOrMake } from '../engine/system/merging.ts';
-import { drawFraction, drawWait, hashAction, hashText, mixed } from './draws.ts';
-import { isOfTime, Phases, Rounds, type Pace } from './pace.ts';
+import { drawFraction, drawWait, hashAction, hashText, mixBits } from './draws.ts';
+import { isOfTime, Phases, SplitRounds, type Pace } from './pace.ts';
 import type { RunStep } from './protocol-run.ts';
 
 /** The share of runs that have rounds. */
@@ -18,7 +18,7 @@ const movesOnMax = 4;
  *
  * - Each run has its own weight for each type of message, stimulus, timer and fault. They span orders of magnitude.
  * - Steps that take the same transitions share one weight, so a rare transition is as likely as a common one.
- * - Most runs have {@link Phases}, which find races. The others have {@link Rounds}, which find bugs that need a long history.
+ * - Most runs have {@link Phases}, which find races. The others have {@link SplitRounds}, which find bugs that need a long history.
  * - Each run prefers to crash a process right after certain transitions, whose changes it may not have saved.
  *
  * A choice depends only on the seed and on the run so far, not on earlier runs.
@@ -39,7 +39,7 @@ export class Swarm {
     this.#seed = seed;
     this.#faultWeight = faultWeight;
     this.#pace =
-      drawFraction(seed, 2) < roundsShare ? new Rounds(seed, faultWeight) : new Phases(seed);
+      drawFraction(seed, 2) < roundsShare ? new SplitRounds(seed, faultWeight) : new Phases(seed);
   }
 
   /**
@@ -97,7 +97,7 @@ export class Swarm {
     if (step === undefined || local === undefined) return type;
     const state = hashOnce(local.state, () => stateText(local.state.snapshot.value));
     const parts = hashOnce(step.visited, () => step.visited.map(({ name }) => name).join());
-    return mixed(type ^ state) + parts + Number(step.next === local.state);
+    return mixBits(type ^ state) + parts + Number(step.next === local.state);
   }
 
   #weigh(step: RunStep): number {
