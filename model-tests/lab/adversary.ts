@@ -55,16 +55,19 @@ export function testWaysOfAdversary(): void {
       'show a solution of %s that needs its last step, and remember that it is done',
       async (link) => {
         const page = await opened(link);
+        await page.locator('#speed').selectOption('8');
         await page.locator('#adversary').getByRole('button', { name: 'Show me' }).click();
         await page.locator('.move .reached').waitFor();
         expect(await page.locator('.notices').count()).toBe(0);
         const again = await opened(await linkOf(page));
         await again.locator('.move .reached').waitFor();
+        await again.close();
         const steps = /[?&]t=([\w.]+)/.exec(await linkOf(page))?.[1] ?? '';
         const without = steps.replace(/\.\w+$/, '');
         const before = await opened(`${link}${link.includes('?') ? '&' : '?'}t=${without}`);
         await before.locator('#adversary').waitFor();
         expect(await before.locator('#adversary .reached').count()).toBe(0);
+        await before.close();
         await page.locator('.go-on').click();
         await fromMenu(page, 'All lessons');
         await page.locator('#adversary-title + ol a', { hasText: '✓ done' }).waitFor();
@@ -139,6 +142,7 @@ export function testReading(): void {
           return document.elementFromPoint(left + width / 2, top + 60).closest('.timeline') !== null;
         })()`);
         expect(isFree).toBe(true);
+        await page.close();
       }
     });
 

@@ -110,6 +110,7 @@ function testTooMany(): void {
       const last = counts.length - 1;
       expect(await placeIn(page)).toBe(`step ${last} of ${last}`);
       await shot(page, `graph-too-large${hash.replace(/\W/g, '-')}`);
+      await page.close();
     }
   });
 }

@@ -80,6 +80,7 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
     await cluster.locator('.process.down').waitFor();
     await page.goto(new URL('#redis-lock?n=a-lock-that-breaks.4', page.url()).href);
     await page.getByRole('button', { name: 'Show me' }).click();
+    await page.keyboard.press('End');
     await page.locator('.go-on').click();
     await page.getByRole('link', { name: 'Next: Redlock' }).waitFor();
     await page.locator('.brand').click();
@@ -174,6 +175,7 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
   it('can save, reset and load the progress', async () => {
     const page = await opened('#ping-pong?n=interleaving.4');
     await page.getByRole('button', { name: 'Show me' }).click();
+    await page.keyboard.press('End');
     await page.locator('.go-on').click();
     await fromMenu(page, 'All lessons');
     const [download] = await Promise.all([
@@ -222,6 +224,7 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
     );
     await page.reload();
     await page.getByRole('button', { name: 'Show me' }).click();
+    await page.keyboard.press('End');
     await page.locator('.go-on').click();
     await page.locator('.stage-count', { hasText: 'Done' }).waitFor();
     await fromMenu(page, 'All lessons');

@@ -225,6 +225,7 @@ describe.skipIf(!hasBrowser)('the lab in a browser', () => {
       await draggedOnto(third, target, text);
       await third.locator('.lab h1', { hasText: 'Two-phase commit' }).waitFor();
       await third.locator('.place', { hasText: 'step 1 of 1' }).waitFor();
+      await third.close();
     }
   });
 
@@ -232,6 +233,8 @@ describe.skipIf(!hasBrowser)('the lab in a browser', () => {
     const front = await opened('');
     await clean(front);
     await shot(front, 'front');
+    // Its cluster would go on playing.
+    await front.close();
     await clean(await opened(catalog));
     const page = await opened('#two-phase-commit/tiny');
     for (let step = 0; step < 5; step += 1) await page.keyboard.press('1');

@@ -67,6 +67,7 @@ export function testNarrow(): void {
         await fits(page);
         await clean(page);
         await shot(page, `narrow${hash.replace(/\W/g, '-')}`);
+        await page.close();
       }
     });
   });
@@ -144,8 +145,15 @@ export function testTabs(): void {
     }
     await page.keyboard.press('1');
     expect(await placeIn(page)).toBe('step 3 of 3');
+    // The page stops the check itself, which could end before a click.
+    await page.evaluate(`new MutationObserver((changes, observer) => {
+      const stop = [...document.querySelectorAll('#check button')].find((button) => button.textContent.includes('Stop'));
+      if (stop === undefined) return;
+      observer.disconnect();
+      stop.click();
+    }).observe(document.body, { subtree: true, childList: true })`);
     await page.keyboard.press('c');
-    await page.locator('#check').getByRole('button', { name: 'Stop' }).click();
+    await page.locator('#check').getByRole('button', { name: 'Continue' }).waitFor();
     expect(await now()).toBe('Checker');
     await fits(page);
     // Printing includes every printable pane, whichever tab is open.
@@ -174,8 +182,6 @@ function sizesOf(page: Page, selector: string): Promise<readonly number[]> {
 
 /** Expects that nothing except pictures is wider than the screen. */
 async function fits(page: Page): Promise<void> {
-  const [needed = 0, has = 0] = await page.evaluate<number[]>(
-    '[document.documentElement.scrollWidth, document.documentElement.clientWidth]',
-  );
-  expect(needed).toBeLessThanOrEqual(has);
+  const overhang = 'document.documentElement.scrollWidth - document.documentElement.clientWidth';
+  await expect.poll(() => page.evaluate<number>(overhang)).toBeLessThanOrEqual(0);
 }

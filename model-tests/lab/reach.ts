@@ -66,6 +66,7 @@ function testSizes(): void {
   ])('is at least $least pixels wide and high', async ({ least, options }) => {
     const page = await opened('', options);
     expect(await smallerThan(least, page)).toEqual([]);
+    await page.close();
     expect(await smallerThan(least, await opened(catalog))).toEqual([]);
     for (const hash of ['#two-phase-commit/tiny?f=l1&t=0.0.0', '#paxos?n=quorums-intersect.1']) {
       const lab = await opened(hash);
