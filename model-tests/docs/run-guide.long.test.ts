@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, it } from 'vitest';
 import { freePorts, ServerProcess } from '../services/server-process.ts';
+import { typeScriptArguments } from '../support/built-package.ts';
 import { repositoryRoot } from '../support/read-tree.ts';
 import { readPage } from './page-files.ts';
 
-const node = ['--conditions=source', '--import', 'tsx'];
 const run = promisify(execFile);
 
 it('serves a store as the guide shows, also after a server is killed', async () => {
@@ -27,7 +27,7 @@ it('serves a store as the guide shows, also after a server is killed', async () 
     (port, at) =>
       new ServerProcess({
         command: process.execPath,
-        args: [...node, path, `server${at + 1}`],
+        args: [...typeScriptArguments, path, `server${at + 1}`],
         cwd: folder,
         ping: () =>
           new Promise((resolve, reject) => {
@@ -37,7 +37,7 @@ it('serves a store as the guide shows, also after a server is killed', async () 
       }),
   );
   const call = async (...words: readonly string[]): Promise<unknown> => {
-    const args = [...node, path, 'client1', ...words];
+    const args = [...typeScriptArguments, path, 'client1', ...words];
     const { stdout } = await run(process.execPath, args, { cwd: folder, timeout: 60_000 });
     return JSON.parse(stdout);
   };

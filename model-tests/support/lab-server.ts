@@ -1,17 +1,15 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { isDistCurrent } from './built-package.ts';
 
 const top = fileURLToPath(new URL('../..', import.meta.url));
 
-/** CI has just built the package, so the tests need not build the lab again for each server. */
-const isBuilt = process.env.CI !== undefined;
-
 /** The folder of the files that the server serves. */
-export const labFolder = join(top, isBuilt ? 'dist/lab' : '.faultline/lab');
+export const labFolder = join(top, isDistCurrent ? 'dist/lab' : '.faultline/lab');
 
 /** The arguments of Node for a `faultline` that has the lab. */
-export const programWithLab = isBuilt
+export const programWithLab = isDistCurrent
   ? [join(top, 'dist/src/cli/main.js')]
   : ['--conditions=source', '--import', 'tsx', join(top, 'src/cli/main.ts')];
 
