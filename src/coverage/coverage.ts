@@ -17,7 +17,13 @@ import type { Model, ProcessDeclaration } from '../protocol/model.ts';
 import { showsWitness } from '../protocol/property-scopes.ts';
 import type { Property } from '../protocol/property.ts';
 import { guardText } from '../engine/statechart/chart-outline.ts';
-import { hasActors, matchesType, nodesOf, stateText, vocabularyOf } from '../engine/statechart/chart.ts';
+import {
+  hasActors,
+  matchesType,
+  nodesOf,
+  stateText,
+  vocabularyOf,
+} from '../engine/statechart/chart.ts';
 import type { LocalState } from '../engine/statechart/local-state.ts';
 import type { LocalStep } from '../engine/statechart/local-step.ts';
 import { timerNamesIn } from '../engine/statechart/names.ts';
@@ -110,7 +116,8 @@ export function specCoverage(
     results,
     markMoves: (log) => markMoves(system, search, log),
     isEver: (name, holds) => {
-      const make = () => ({ kind: 'state', finds: compileStatePredicate(system, name, holds) }) as const;
+      const make = () =>
+        ({ kind: 'state', finds: compileStatePredicate(system, name, holds) }) as const;
       const { finds } = canonicalForm?.everywhere(name, make) ?? make();
       try {
         return isEver(search.store, finds as StateTest, onState);
@@ -151,7 +158,10 @@ export function coverageOfSearch(system: System, covered: Covered): SpecCoverage
  * Whether a report leaves coverage out. It may expand all states again, for which there is no memory after `bytesMax`, and
  * no time after the interruption of a large search.
  */
-export function isCoverageCostly({ ending, distinctStates }: Pick<SearchResult, 'ending' | 'distinctStates'>): boolean {
+export function isCoverageCostly({
+  ending,
+  distinctStates,
+}: Pick<SearchResult, 'ending' | 'distinctStates'>): boolean {
   return ending === 'bytesMax' || (ending === 'interrupted' && distinctStates > 100_000);
 }
 
@@ -171,7 +181,11 @@ function sorted(items: readonly CoverageItem[]): readonly CoverageItem[] {
  * Cost: one pass over the tables. If some parts remain open, one expansion of each state until all are found.
  */
 function markMoves(system: System, search: BreadthFirst, log: CoverageLog): void {
-  const open = markCertain(system, log, search.hasProbedBorder ? expandedValues(search.explored) : undefined);
+  const open = markCertain(
+    system,
+    log,
+    search.hasProbedBorder ? expandedValues(search.explored) : undefined,
+  );
   if (open.length > 0) markTaken(search, log, open);
 }
 
@@ -236,17 +250,25 @@ function expandedValues({ store, expandedCount }: Explored): readonly ReadonlySe
  *
  * @param expanded - The values of each slot whose moves count, if the tables also have others.
  */
-function markCertain(system: System, log: CoverageLog, expanded: readonly ReadonlySet<number>[] | undefined): readonly Open[] {
+function markCertain(
+  system: System,
+  log: CoverageLog,
+  expanded: readonly ReadonlySet<number>[] | undefined,
+): readonly Open[] {
   const exercises = new Exercises(system);
-  const uncertain = knownMoves(system, (slot, value, id, isCertain) => {
-    if (expanded?.[slot]?.has(value) === false) return false;
-    const exercise = exercises.of(slot, value, id);
-    if (isCertain && !exercise.isMarked) {
-      exercise.isMarked = true;
-      exercise.marks.forEach((mark) => log.mark(mark));
-    }
-    return !exercise.isMarked;
-  }, expanded === undefined);
+  const uncertain = knownMoves(
+    system,
+    (slot, value, id, isCertain) => {
+      if (expanded?.[slot]?.has(value) === false) return false;
+      const exercise = exercises.of(slot, value, id);
+      if (isCertain && !exercise.isMarked) {
+        exercise.isMarked = true;
+        exercise.marks.forEach((mark) => log.mark(mark));
+      }
+      return !exercise.isMarked;
+    },
+    expanded === undefined,
+  );
   for (const exercise of exercises.all) exercise.isMarked ||= isSettled(exercise, log);
   return uncertain.flatMap((move) => {
     const { marks, isMarked } = exercises.of(move.slot, move.value, move.id);
@@ -314,7 +336,10 @@ function lookAlike(one: LocalState | undefined, other: LocalState | undefined): 
     one.snapshot.status === other.snapshot.status &&
     areSameItems(placesIn(one.snapshot).active, placesIn(other.snapshot).active) &&
     one.timers.length === other.timers.length &&
-    one.timers.every(({ id, event }, at) => id === other.timers[at]!.id && event.type === other.timers[at]!.event.type)
+    one.timers.every(
+      ({ id, event }, at) =>
+        id === other.timers[at]!.id && event.type === other.timers[at]!.event.type,
+    )
   );
 }
 
@@ -323,11 +348,7 @@ function isSettled({ marks }: Pick<Open, 'marks'>, log: CoverageLog): boolean {
 }
 
 /** Searches the expanded states for the open moves until all their parts are exercised. */
-function markTaken(
-  search: BreadthFirst,
-  log: CoverageLog,
-  open: readonly Open[],
-): void {
+function markTaken(search: BreadthFirst, log: CoverageLog, open: readonly Open[]): void {
   let waiting = byAction(open);
   for (const { slots, steps } of expandedAgain(search.explored)) {
     for (const action of steps.actions.subarray(0, steps.count)) {
@@ -507,7 +528,9 @@ export class CoverageLog {
    */
   items(): readonly CoverageItem[] {
     const declared = [...this.#entries.keys()].filter((key) => !this.#discovered.has(key));
-    const entries = [...declared, ...[...this.#discovered].sort()].map((key) => this.#entries.get(key)!);
+    const entries = [...declared, ...[...this.#discovered].sort()].map((key) =>
+      this.#entries.get(key)!,
+    );
     return entries.map(({ item, exercised, states }) => ({
       ...item,
       exercised,

@@ -31,7 +31,9 @@ export function partsIn(
   slot: number,
   part: 'locals' | 'inboxes',
 ): readonly number[] {
-  const table = stateSlots.partsOf(slot)[part].table.subarray(0, stateSlots.tables.valueCount(slot));
+  const table = stateSlots
+    .partsOf(slot)
+    [part].table.subarray(0, stateSlots.tables.valueCount(slot));
   let most = 0;
   for (let value = 0; value < table.length; value += 1) most = Math.max(most, table[value]!);
   const isSeen = new Uint8Array(most + 1);

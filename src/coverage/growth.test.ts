@@ -51,11 +51,16 @@ describe('The advice of a stopped search', () => {
   });
 
   it('proposes no constraint for a small value while other searches are untried', () => {
-    const result = checkSync(changing(0, (term) => term + 1), { statesMax: 20 });
+    const result = checkSync(
+      changing(0, (term) => term + 1),
+      { statesMax: 20 },
+    );
     expect(growthLines({ ...result, distinctStates: 10_000 }, 300)).toEqual([
       'Grew during the search: data of node (20).',
     ]);
-    expect(growingLines(result.growth, result.model.protocol, 300).join()).not.toContain('constraint');
+    expect(growingLines(result.growth, result.model.protocol, 300).join()).not.toContain(
+      'constraint',
+    );
   });
 
   it("doesn't replace a constraint", () => {
@@ -67,7 +72,10 @@ describe('The advice of a stopped search', () => {
 
   it.each<[string, Protocol]>([
     ['a number', changing(0, (term) => term + 1)],
-    ['a number that is missing at first', changing<number | undefined>(undefined, (n = 0) => n + 1)],
+    [
+      'a number that is missing at first',
+      changing<number | undefined>(undefined, (n = 0) => n + 1),
+    ],
     ['a list that is null at first', changing<number[] | null>(null, (log) => [...(log ?? []), 1])],
     ['a list of records', changing<object[]>([], (log) => [...log, { term: 1, value: 2 }])],
     ['a record', changing<object>({}, (all) => ({ ...all, [`k${Object.keys(all).length}`]: 1 }))],
@@ -75,7 +83,9 @@ describe('The advice of a stopped search', () => {
     ['a fifo channel', asking(sender, 'fifo')],
   ])('bounds %s so that the search ends, and keeps all that was seen', (_name, protocol) => {
     const { growth, distinctStates } = checkSync(protocol, { statesMax: 12 });
-    const field = (new Function(`return { ${growth[0]!.bound} }`) as () => Pick<Protocol, 'constraint'>)();
+    const field = (
+      new Function(`return { ${growth[0]!.bound} }`) as () => Pick<Protocol, 'constraint'>
+    )();
     const bounded = checkSync({ ...protocol, ...field }, { statesMax: 30 });
     expect(bounded.ending).toBe('complete');
     expect(bounded.distinctStates).toBeGreaterThanOrEqual(distinctStates);

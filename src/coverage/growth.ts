@@ -50,12 +50,19 @@ export function growthUntil(
       ([, { seen, records, lastRecord, most }]) =>
         records >= recordsMin && lastRecord > seen / 4 && most > usual,
     )
-    .map(([what, { most, boundOf }]) => ({ what, most, bound: boundOf(), ...causeOf(what, stateSlots) }))
+    .map(([what, { most, boundOf }]) => ({
+      what,
+      most,
+      bound: boundOf(),
+      ...causeOf(what, stateSlots),
+    }))
     .sort((one, other) => other.most - one.most);
 }
 
 function causeOf(what: string, { model, processes }: StateSlots): Pick<Growth, 'stimulus'> {
-  const receivers = model.processes.flatMap(({ id, role }) => (what === `messages to ${role}` ? id : []));
+  const receivers = model.processes.flatMap(({ id, role }) =>
+    what === `messages to ${role}` ? id : [],
+  );
   for (const process of processes) {
     const type = process.endlessStimulus(receivers);
     if (type !== undefined) return { stimulus: `${type} of ${process.declaration.role}` };

@@ -66,7 +66,8 @@ export function obsoleteConditions(
   const isCovered = (arrival: ArrivalWhileUp) => chosen.some(({ holds }) => holds(arrival));
   const staysTrue = ({ holds }: ObsoleteCondition) =>
     idle.every(
-      (arrival) => !holds(arrival) || nextWhileUp(arrival).every((next) => holds(next) || isCovered(next)),
+      (arrival) =>
+        !holds(arrival) || nextWhileUp(arrival).every((next) => holds(next) || isCovered(next)),
     );
   while (chosen.length < conditionsMax) {
     const left = samples.filter((arrival) => !isCovered(arrival));
@@ -126,7 +127,10 @@ function nextWhileUp({ later }: Arrival): readonly ArrivalWhileUp[] {
 }
 
 /** The conditions to try, the simplest first. Each is valid code for all of the arrivals. */
-function candidatesFor(arrivals: readonly ArrivalWhileUp[], isRelated: Relation): readonly ObsoleteCondition[] {
+function candidatesFor(
+  arrivals: readonly ArrivalWhileUp[],
+  isRelated: Relation,
+): readonly ObsoleteCondition[] {
   const snapshots = [...new Set(arrivals.map(({ snapshot }) => snapshot))];
   const contexts = snapshots.map(({ context }) => context as Data);
   const events = [...new Set(arrivals.map(({ event }) => event as Data))];
@@ -140,8 +144,11 @@ function candidatesFor(arrivals: readonly ArrivalWhileUp[], isRelated: Relation)
   const compared = (isStrict: boolean) =>
     fields
       .flatMap((field) => columns.map((column) => ({ field, column })))
-.filter(({ field, column }) => isRelated(field, column.key))
-      .sort((one, other) => Number(other.field === other.column.key) - Number(one.field === one.column.key))
+      .filter(({ field, column }) => isRelated(field, column.key))
+      .sort(
+        (one, other) =>
+          Number(other.field === other.column.key) - Number(one.field === one.column.key),
+      )
       .flatMap(({ field, column }) => comparison(field, column, isStrict));
   const atMost = compared(false);
   const tests = [...stateTests(snapshots), ...columns.flatMap(contextTests), ...atMost];
@@ -166,7 +173,11 @@ function valueIn({ snapshot }: ArrivalWhileUp, key: string): unknown {
 }
 
 /** Compares a number in the message with a number in the context, or with the length of a list. */
-function comparison(field: string, { key, values }: Column, isStrict: boolean): ObsoleteCondition[] {
+function comparison(
+  field: string,
+  { key, values }: Column,
+  isStrict: boolean,
+): ObsoleteCondition[] {
   const isList = values.every((value) => Array.isArray(value));
   if (!isList && !values.every((value) => typeof value === 'number')) return [];
   const right = `${fieldCode('context', key)}${isList ? '.length' : ''}`;

@@ -15,7 +15,10 @@ import {
 } from './coverage.ts';
 
 /** Measures which parts of the spec the states of a symbolic search exercise. */
-export function symbolicCoverage(space: StateSpace, results: readonly PropertyResult[]): SpecCoverage {
+export function symbolicCoverage(
+  space: StateSpace,
+  results: readonly PropertyResult[],
+): SpecCoverage {
   const { universe, reached } = space;
   const { system } = universe.encoding;
   return coverageOfSearch(system, {
@@ -23,7 +26,11 @@ export function symbolicCoverage(space: StateSpace, results: readonly PropertyRe
     results,
     markMoves: (log) => markMoves(space, log),
     isEver: (name, holds) => {
-      const premise = new SetPredicate(universe, examinerOf(system, name, (view) => holds(view(0))), holds);
+      const premise = new SetPredicate(
+        universe,
+        examinerOf(system, name, (view) => holds(view(0))),
+        holds,
+      );
       return finish(premise.isEver(reached));
     },
   });

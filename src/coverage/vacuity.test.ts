@@ -58,8 +58,14 @@ describe('A property that asks for what never occurs', () => {
 
   it.each<[string, Property]>([
     ['an invariant', sameTerm],
-    ['one that also reads what changes', always((view) => dataOf(view, 'voter1').epoch !== dataOf(view, 'voter2').epohc)],
-    ['a step invariant', stepInvariant('it stays', (_: View, after: View) => !dataOf(after, 'voter1').epohc)],
+    [
+      'one that also reads what changes',
+      always((view) => dataOf(view, 'voter1').epoch !== dataOf(view, 'voter2').epohc),
+    ],
+    [
+      'a step invariant',
+      stepInvariant('it stays', (_: View, after: View) => !dataOf(after, 'voter1').epohc),
+    ],
     ['a liveness property', eventually('it comes', (view: View) => !dataOf(view, 'voter1').epohc)],
     ['a goal', reachable('it can come', (view: View) => dataOf(view, 'voter1').epohc === 1)],
   ])('is told the key and the nearest one: %s', (_name, asked) => {
@@ -91,7 +97,9 @@ describe('A property that asks for what never occurs', () => {
 
   it('has the names in its JSON', () => {
     const [json] = checkJson(checked(sameTerm), { seconds: 0, spec: '' }).properties;
-    expect(json?.missing).toEqual([{ kind: 'key', name: 'epohc', of: ['voter'], nearest: 'epoch' }]);
+    expect(json?.missing).toEqual([
+      { kind: 'key', name: 'epohc', of: ['voter'], nearest: 'epoch' },
+    ]);
   });
 });
 
@@ -104,7 +112,9 @@ describe('An invariant whose data never changes', () => {
 
   it('is told several values, also if it compares steps', () => {
     const asked = stepInvariant('the log stays', (before: View, after: View) =>
-      ['log', 'decided'].every((key) => dataOf(before, 'voter1')[key] === dataOf(after, 'voter1')[key]),
+      ['log', 'decided'].every(
+        (key) => dataOf(before, 'voter1')[key] === dataOf(after, 'voter1')[key],
+      ),
     );
     expect(checkJson(checked(asked), { seconds: 0, spec: '' }).properties[0]?.constants).toEqual([
       { of: 'voter1', key: 'log', value: [] },
@@ -115,10 +125,16 @@ describe('An invariant whose data never changes', () => {
 
 it.each<[string, Property, CheckOptions?]>([
   ['a key that appears later', always((view) => dataOf(view, 'bank').late !== false)],
-  ['a key that some of the asked roles have', always((view) => view.processes.every(({ id }) => dataOf(view, id).epoch !== 2))],
+  [
+    'a key that some of the asked roles have',
+    always((view) => view.processes.every(({ id }) => dataOf(view, id).epoch !== 2)),
+  ],
   ['a whole context as JSON', always((view) => JSON.stringify(dataOf(view, 'bank')) !== '')],
   ['a state that is never entered', always((view) => !view.process('voter1').matches('broken'))],
-  ['constant data beside a state', always((view) => view.process('voter1').matches('idle') || !dataOf(view, 'voter1').decided)],
+  [
+    'constant data beside a state',
+    always((view) => view.process('voter1').matches('idle') || !dataOf(view, 'voter1').decided),
+  ],
   ['a message that is sent', always((view) => view.inFlight('withdraw').length <= 2)],
   ['a search that was stopped', sameTerm, { statesMax: 2 }],
 ])('Nothing is said about %s', (_name, asked, options) => {

@@ -90,8 +90,8 @@ function missingTypes(
   if (names.length === 0) return [];
   const sent = [...new Set(stateSlots.messageTable.data.map((one) => (one as Typed).type))];
   const handled = stateSlots.model.processes
-.flatMap(({ chart }) => nodesOf(chart))
-.flatMap(({ transitions }) => [...transitions.keys()]);
+    .flatMap(({ chart }) => nodesOf(chart))
+    .flatMap(({ transitions }) => [...transitions.keys()]);
   return names
     .filter((name) => !sent.includes(name) && (isConstant || !handled.includes(name)))
     .map((name) => {
