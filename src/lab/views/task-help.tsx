@@ -50,7 +50,7 @@ export function TaskHelp() {
   const words = stage.hints[count - 1];
   const text = stage.kind === 'do' ? (moveHintText() ?? words) : (words ?? setsHint(stage, count));
   return (
-    <div class="help">
+    <div class={count > 0 ? 'help asked' : 'help'}>
       <div role="status">
         {text !== undefined && !isHopeless && <p class="hint">Hint: {text}</p>}
       </div>
