@@ -9,7 +9,12 @@ import { replicatedService } from '../../specs/replicated-service/spec.ts';
 import { zookeeperLock } from '../../specs/zookeeper-lock/spec.ts';
 import { modelOf, type ModelChoices } from '../../src/protocol/model.ts';
 import type { Protocol } from '../../src/protocol/protocol.ts';
-import { drawingOf, drawnMessage, thingSays } from '../../src/report/network/process-look.ts';
+import {
+  drawingOf,
+  drawnMessage,
+  thingSays,
+  withWords,
+} from '../../src/report/network/process-look.ts';
 import { branchOf } from '../../src/traces/simulation/run.ts';
 import { runOfScript } from '../../src/traces/simulation/script.ts';
 import { Step } from '../../src/traces/simulation/step.ts';
@@ -229,6 +234,30 @@ describe('the picture of consensus', () => {
         phrase: 'entry a from server1',
       }),
     );
+  });
+
+  it.each([
+    [['server1'], 'a'],
+    [['server1', 'server1', 'server1'], 'a b c'],
+    [['server1', 'server1', 'server2'], 'a b c'],
+  ])('names the commands in the data of a log: requests to %j', (leaders, names) => {
+    const takeOver = [
+      'deliver appendEntries*prevLogIndex=0*v1* server1 → server2',
+      'deliver appended* server2 → server1',
+      'timeout heartbeat at server1',
+      'deliver appendEntries*prevLogIndex=1*leaderCommit=1) server1 → server2',
+      'timeout electionTimeout at server2',
+      'deliver requestVote(term=2* server2 → server3',
+      'deliver vote* server3 → server2',
+    ];
+    const requests = leaders.flatMap((id) => [
+      ...(id === 'server2' ? takeOver : []),
+      `stimulus clientRequest* at ${id}`,
+    ]);
+    const step = endOfScript(raft, {}, [...asked, 'deliver vote* server2 → server1', ...requests]);
+    const { log } = step.state.processes.find(({ id }) => id === leaders.at(-1))!.context;
+    const said = withWords(JSON.stringify(log), step.looks);
+    expect(said.match(/(?<="command":")\w+/g)?.join(' ')).toBe(names);
   });
 
   it('tells replies from requests', () => {

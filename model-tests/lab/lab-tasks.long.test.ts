@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import type { DoStage } from '../../src/lessons/lesson.ts';
 import { faultsIn } from '../support/axe.ts';
 import { hasBrowser } from '../support/browser.ts';
 import { clean, fromMenu, linkOf, opened, useLessons } from '../support/lab-browser.ts';
@@ -100,6 +101,19 @@ describe.skipIf(!hasBrowser)('tasks and questions in a browser', () => {
       await expect.poll(askForHint).toBe(1);
     },
   );
+
+  it.each([1280, 390])('keep Hint in place after its move, %i pixels wide', async (width) => {
+    const page = await opened('#raft?n=committed-or-not.3');
+    await page.setViewportSize({ width, height: 700 });
+    const hint = page.getByRole('button', { name: 'Hint' });
+    const { hints } = bundledLesson('committed-or-not').stages[3] as DoStage;
+    for (let press = 0; press <= hints.length; press += 1) await hint.click();
+    await page.locator('.action.hinted').waitFor();
+    await expect.poll(() => isSeen(page, '.action.hinted')).toBe(true);
+    await hint.click();
+    await page.locator('.hint').waitFor({ state: 'detached' });
+    await expect.poll(() => isSeen(page, '.help button')).toBe(true);
+  });
 
   it('list no actions beside a question, and keep their effects secret in the whole lab', async () => {
     const page = await opened('#ping-pong?n=state-action-trace.1');

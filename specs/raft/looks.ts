@@ -70,7 +70,7 @@ function overwrittenAt(id: string, { steps }: RunSoFar<View>): Readonly<Record<n
   return overwritten;
 }
 
-/** The names of the entries that a server has had as a leader, and of its client's command if that was sent only once. */
+/** The names of the entries that a server has had as a leader, and of its client's commands. */
 function wordsOfLeader(
   id: string,
   { steps }: RunSoFar<View>,
@@ -78,12 +78,14 @@ function wordsOfLeader(
 ): Record<string, string> {
   const words: Record<string, string> = {};
   const commands = new Map<string, string>();
+  const logs: Record<string, string> = {};
   for (const { process, event, after } of steps) {
     // A vote makes a leader, and a request changes its log.
     if (process !== id || (event?.type !== 'vote' && event?.type !== 'clientRequest')) continue;
     const server = serverIn(after, id);
     if (server?.matches('leader') !== true) continue;
     const { log, currentTerm } = server.context;
+    Object.assign(logs, wordsOfLog(log, textOf));
     for (const [at, entry] of log.entries()) {
       if (entry.members !== undefined) continue;
       words[entryText(at + 1, currentTerm)] = `entry ${textOf(entry, at)}`;
@@ -92,8 +94,22 @@ function wordsOfLeader(
       }
     }
   }
-  for (const [name, command] of commands.size === 1 ? commands : []) words[command] = name;
+  // A client sends the same command each time. Only their places tell several of them apart.
+  if (commands.size > 1) return { ...words, ...logs };
+  for (const [name, command] of commands) words[command] = name;
   return words;
+}
+
+/** Replacements that name the commands in the JSON of a log, from the first to the last. */
+function wordsOfLog(log: Log, textOf: (entry: Entry, at: number) => string) {
+  const named = log.map((entry, at) =>
+    entry.members === undefined ? { ...entry, command: textOf(entry, at) } : entry,
+  );
+  const startWith = (at: number, last: Entry | undefined) =>
+    JSON.stringify([...named.slice(0, at), last]).slice(0, -1);
+  return Object.fromEntries(
+    log.map((entry, at) => [startWith(at, entry), startWith(at, named[at])]),
+  );
 }
 
 /** A term has one leader, which only appends. So an index and that term identify an entry. */

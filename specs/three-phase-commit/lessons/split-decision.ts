@@ -15,7 +15,7 @@ export const splitDecision = lesson({
       aim: 'break',
       say: "Three-phase commit never blocks, because it treats a process that doesn't answer as crashed. Split the network and make the two sides decide differently.",
       goal: violates('agreement'),
-      hints: ['Partition the network when one bank has received preCommit and the other has not.'],
+      hints: ['Partition the network when one voter has received preCommit and the other has not.'],
       endsBadly: true,
       because: 'From either side, a partition looks like a crash, so each side decides alone.',
       solution: [

@@ -13,7 +13,7 @@ export const blockedParticipants = lesson({
     {
       kind: 'do',
       aim: 'break',
-      say: 'Let both banks vote yes first. Leave them waiting for a decision that no live process knows.',
+      say: 'Get two yes votes first. Leave both voters waiting for a decision that no live process knows.',
       goal: reaches('canBlock', (view) => {
         const voted = view.all('participant').every((one) => one.matches('prepared'));
         const isAnnounced = view.inFlight('commit').length + view.inFlight('abort').length > 0;

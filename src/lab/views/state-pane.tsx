@@ -1,7 +1,7 @@
 import { signal } from '@preact/signals';
 import { stateText } from '../../engine/statechart/chart.ts';
 import type { ProcessRecord } from '../../engine/system/view.ts';
-import { drawingOf, withWords } from '../../report/network/process-look.ts';
+import { drawingOf, withNames } from '../../report/network/process-look.ts';
 import { changesInside, valueText } from '../../report/step-text.ts';
 import { counted } from '../../report/text-layout.ts';
 import { branchOf, selectedNode } from '../../traces/simulation/run.ts';
@@ -72,16 +72,22 @@ interface Owner {
   readonly values: readonly (readonly [field: string, value: unknown])[];
 }
 
-function ownersAt({ state: { processes, monitors = [] }, derived: own }: Step): readonly Owner[] {
-  const valuesOf = (state: unknown, context: unknown): Owner['values'] => [
-    ['state', stateText(state)],
-    ...Object.entries(context ?? {}),
-  ];
+function ownersAt({
+  state: { processes, monitors = [] },
+  derived: own,
+  model,
+}: Step): readonly Owner[] {
+  // The fields of the input rarely change, so they come last.
+  const valuesOf = (state: unknown, context: unknown, input?: unknown): Owner['values'] => {
+    const rank = ([field]: [string, unknown]) => Number(Object.hasOwn(input ?? {}, field));
+    const fields = Object.entries(context ?? {}).sort((left, right) => rank(left) - rank(right));
+    return [['state', stateText(state)], ...fields];
+  };
   return [
-    ...processes.map((one) => ({
-      id: one.id,
-      note: noteOf(one),
-      values: valuesOf(one.state, one.context),
+    ...processes.map((process, index) => ({
+      id: process.id,
+      note: noteOf(process),
+      values: valuesOf(process.state, process.context, model.processes[index]?.inputs[0]),
     })),
     ...monitors.map(({ id, state, context }) => ({
       id,
@@ -119,11 +125,11 @@ interface ValueProps {
 function Value({ shown, id, field, value, was }: ValueProps) {
   const path = `${id} ${field}`;
   const node = selectedNode(shown.session);
-  const textOf = (part: unknown) => withWords(valueText(part), node.looks);
+  const [old, now] = [was, value].map((data) => (field === 'state' ? data : named(data, node)));
   const violated = offendersAt(node).get(path);
   const isWatched = watched.value.has(path);
   const isChanged = valueText(was) !== valueText(value);
-  const inside = isChanged ? changesInside(was, value) : undefined;
+  const inside = isChanged ? changesInside(old, now) : undefined;
   return (
     <div class={`${isChanged ? 'changed' : ''}${violated === undefined ? '' : ' offends'}`}>
       <dt>
@@ -138,17 +144,28 @@ function Value({ shown, id, field, value, was }: ValueProps) {
         </button>
       </dt>
       <dd>
-        {isChanged && inside === undefined && <del>{textOf(was)}</del>}{' '}
-        <span class={field === 'state' ? 'now' : undefined}>{textOf(value)}</span>
+        {isChanged && inside === undefined && <del>{valueText(old)}</del>}{' '}
+        <span class={field === 'state' ? 'now' : undefined}>{valueText(now)}</span>
         {violated !== undefined && <span class="unseen"> violated: {violated.join(', ')}</span>}
         {inside?.map(({ sign, path: part, before, after }) => (
           <p class="inside" key={sign + part}>
-            {sign} {part} {sign !== '+' && <del>{textOf(before)}</del>}{' '}
-            {sign !== '−' && textOf(after)}
+            {sign} {part} {sign !== '+' && <del>{valueText(before)}</del>}{' '}
+            {sign !== '−' && valueText(after)}
           </p>
         ))}
         {isWatched && <TrackBars shown={shown} track={watchTrack(path, branchOf(shown.session))} />}
       </dd>
     </div>
   );
+}
+
+/** Data with the names and words of the picture. */
+function named(data: unknown, step: Step): unknown {
+  if (data === undefined) return data;
+  try {
+    return JSON.parse(withNames(JSON.stringify(data), looksAt(step)));
+  } catch {
+    // A name contains a quote.
+    return data;
+  }
 }
