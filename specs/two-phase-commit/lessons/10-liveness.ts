@@ -23,7 +23,7 @@ const recovery = [
   'deliver abort coordinator → participant2',
 ];
 const decidesAfterRestart = {
-  says: 'Here, the coordinator has restarted, as "decides" assumes, and every process has decided.',
+  says: 'In this other run, the coordinator restarts, as "decides" assumes, and every process decides.',
   steps: [...bothAskAgain, ...recovery],
 };
 
