@@ -58,11 +58,34 @@ describe('ProcessTimers', () => {
     expect(over).toEqual(['short', 'payment', 'later']);
   });
 
+  it('keeps apart the deadlines of two actors whose timers have one id', () => {
+    const startBoth = (timers: ProcessTimers) => {
+      timers.start('lease in long', 'xstate.after.lease.held', 9 * dayMs);
+      timers.start('lease in short', 'xstate.after.lease.held', 2 * dayMs);
+      return timers;
+    };
+    const before = startBoth(timersOf());
+    vi.advanceTimersByTime(dayMs);
+    before.keepOnly({});
+    startBoth(timersOf(stored));
+    vi.advanceTimersByTime(8 * dayMs - 1);
+    expect(over).toEqual(['lease in short']);
+    vi.advanceTimersByTime(1);
+    expect(over).toEqual(['lease in short', 'lease in long']);
+  });
+
+  it('keeps a deadline that an earlier version stored by the id alone', () => {
+    const id = 'xstate.after.lease.held';
+    timersOf({ [id]: Date.now() + dayMs }).start('lease in child', id, 9 * dayMs);
+    vi.advanceTimersByTime(dayMs);
+    expect(over).toEqual(['lease in child']);
+  });
+
   it('forgets the deadline of a timer that was stopped', () => {
     const timers = timersOf();
     timers.start('wait', 'wait', dayMs);
     vi.advanceTimersByTime(1000);
-    expect(Object.keys(stored)).toEqual(['wait']);
+    expect(Object.keys(stored)).toHaveLength(1);
     timers.stop('wait');
     expect(timers.takeDeadlines()).toEqual({});
     expect(timers.takeDeadlines()).toBeUndefined();

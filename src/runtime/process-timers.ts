@@ -8,7 +8,8 @@ const longMs = 1000;
 
 /** A timer of a chart. */
 interface RunningTimer {
-  readonly id: string;
+  /** Under which its deadline is stored. The timers of two actors can have the same id. */
+  readonly key: string;
   /** When it is over, in milliseconds since the program started, and since 1970. */
   readonly overAt: number;
   readonly deadline: number;
@@ -62,10 +63,12 @@ export class ProcessTimers {
       );
     }
     this.stop(name);
-    const before = this.#before[id];
+    const key = `${name} ${id}`;
+    // Earlier versions stored a deadline under the id alone.
+    const before = this.#before[key] ?? this.#before[id];
     const leftMs = Math.max(0, Math.min(delayMs, (before ?? Infinity) - Date.now()));
     const timer: RunningTimer = {
-      id,
+      key,
       overAt: performance.now() + leftMs,
       deadline: Date.now() + leftMs,
       timeout: undefined,
@@ -106,7 +109,7 @@ export class ProcessTimers {
     if (!this.#areDeadlinesNew) return undefined;
     this.#areDeadlinesNew = false;
     const long = [...this.#timers.values()].filter(({ isLong }) => isLong);
-    return Object.fromEntries(long.map(({ id, deadline }) => [id, deadline]));
+    return Object.fromEntries(long.map(({ key, deadline }) => [key, deadline]));
   }
 
   /** Waits until the timer is over, in parts that `setTimeout` keeps. */
