@@ -42,8 +42,13 @@ export async function importedFiles(file: string, options: BuildOptions): Promis
 export function stampOf(paths: readonly string[]): string {
   return paths
     .map((path) => {
-      const stats = statSync(path, { throwIfNoEntry: false });
-      return `${stats?.mtimeMs} ${stats?.size}`;
+      try {
+        const { mtimeMs, size } = statSync(path);
+        return `${mtimeMs} ${size}`;
+      } catch {
+        // Also a path that leads through a file, which a wrong import can name.
+        return 'missing';
+      }
     })
     .join();
 }
