@@ -1,4 +1,4 @@
-import { createMachine, emit, type AnyStateMachine } from 'xstate';
+import { assign, createMachine, emit, type AnyStateMachine } from 'xstate';
 import { expect, it } from 'vitest';
 import { defineProtocol, type Protocol } from '../protocol/protocol.ts';
 import { role } from '../protocol/role.ts';
@@ -97,9 +97,42 @@ it('reaches a goal without faults if its shortest witness has one', async () => 
     }),
   });
   expect(await describeGoodRun(protocol)).toEqual([
-    'A run that goes well. At its end, it is over',
+    'A run without faults. At its end, it is over',
     ...steps,
   ]);
+});
+
+it('shows no run that would fill the page with pictures', async () => {
+  const countTo = (last: number) =>
+    createMachine({
+      context: { count: 0 },
+      initial: 'counting',
+      states: {
+        counting: {
+          on: { add: { actions: assign({ count: ({ context }) => context.count + 1 }) } },
+          always: { guard: ({ context }) => context.count === last, target: 'done' },
+        },
+        done: { type: 'final' },
+      },
+    });
+  expect(await describeGoodRun(shopWith(countTo(100)), 200)).toHaveLength(101);
+  expect(await describeGoodRun(shopWith(countTo(101)), 200)).toBeUndefined();
+});
+
+it('survives a constraint that throws in a state that the check has not reached', async () => {
+  const chart = makeOrder({ on: { pay: 'paid' } });
+  const protocol = shopWith(chart, {
+    roles: () => ({
+      shop: role(chart, { stimuli: ['pay', 'ship'] }),
+      idle: role(createMachine({}), { count: 5 }),
+    }),
+    faults: { crash: { max: 1 } },
+    constraint: ({ processes: [shop] }) => {
+      if (shop!.matches('shipped')) throw new TypeError('no address');
+      return true;
+    },
+  });
+  expect(await describeGoodRun(protocol, 3)).toBeUndefined();
 });
 
 it('begins the page of a protocol without a README', async () => {

@@ -28,7 +28,7 @@ export interface GoodRun {
  * Finds a run without faults and violations. It leads to the first of these that exists: the goal of a `reachable` property, a
  * proper end at which the declared main paths end, or the only proper end.
  *
- * @returns Undefined if there is none, or if nothing says which of several ends is the good one.
+ * @returns Undefined if there is none, if it is too long, or if nothing says which of several ends is the good one.
  *
  * Cost: if no check has such a witness, two searches of at most 5,000 states in the first size.
  */
@@ -43,7 +43,8 @@ export function findGoodRun(
   // The limit of the page applies here, too.
   const statesMax = Math.min(first.distinctStates, searchedMax);
   try {
-    return searchGoodRun(first.model, statesMax);
+    const found = searchGoodRun(first.model, statesMax);
+    return found && found.trace.steps.length <= shownStepsMax ? found : undefined;
   } catch (error) {
     // The check may have ended before the step that throws. Its page is still true.
     if (error instanceof FaultlineError) return undefined;
@@ -52,6 +53,8 @@ export function findGoodRun(
 }
 
 const searchedMax = 5_000;
+/** The pictures of a longer run would bury the rest of the page. */
+const shownStepsMax = 100;
 
 /** The witness of the first `reachable` property that has one with steps, but without faults and harm. */
 function findWitness(
@@ -73,8 +76,9 @@ function findWitness(
   return undefined;
 }
 
+/** The caption doesn't say that the run goes well: a goal may be that an abort is possible. */
 function toGoal(trace: Trace, property: TraceProperty): GoodRun {
-  return { trace, property, caption: `A run that goes well. At its end, ${property.says}` };
+  return { trace, property, caption: `A run without faults. At its end, ${property.says}` };
 }
 
 const faultActions: readonly string[] = Object.values(faultKinds).flatMap((fault) =>
@@ -188,7 +192,7 @@ function visitStates(
     for (const { action, slots } of steps) {
       if (action.kind === 'answer' && action.outcome === 'error') continue;
       if ((action.kind === 'timeout' && !hasTimeouts) || seen.has(slots.join())) continue;
-      if (protocol.constraint?.(stepper.view(slots)) === false) continue;
+      if (!stepper.isWithinBounds(slots)) continue;
       const next = { slots, judged: stepper.judge([before.slots, slots]), before, action };
       if (!isHarmless(next)) continue;
       seen.add(slots.join());

@@ -76,7 +76,7 @@ it('begins with a run that goes well, in the words of the looks, and then has it
   expect(files.get('hall.md')).toContain(
     [
       'Lamps shine.',
-      'A run that goes well. At its end, both are on:',
+      'A run without faults. At its end, both are on:',
       '![A trace: lit](hall/good-run.svg)',
       '## What it promises',
       `As long as the power is steady ${scope}`,
