@@ -27,7 +27,7 @@ export interface Owner {
   readonly process: string;
 }
 
-/** The times at which timers are over, by their name and the id that XState gives them. */
+/** The times at which timers are over, by their name and id. */
 export type Deadlines = Readonly<Record<string, number>>;
 
 /** The new value of a field. For an array, how many of its first items stay, and those that follow. */

@@ -71,6 +71,19 @@ describe('LiveChart', () => {
     expect(live.takeStarted()).toEqual([]);
   });
 
+  it('gives a timer without an id the same one after a restart, for its deadline', () => {
+    const live = new LiveChart(
+      setup({}).createMachine({ entry: raise({ type: 'remind' }, { delay: 5000 }) }),
+    );
+    const ids = [1, 2].map(() => {
+      live.start(undefined);
+      const timers = live.takeStarted().map((name) => live.timer(name)?.id);
+      live.crash();
+      return timers;
+    });
+    expect(ids).toEqual([['anonymous remind'], ['anonymous remind']]);
+  });
+
   it('receives nothing in a final state', () => {
     const live = started(3);
     live.receive({ type: 'push' });

@@ -116,9 +116,10 @@ export class LiveChart {
     );
   }
 
-  /** The event that a running timer causes, and the id that XState gives it. It names the state that waits. */
+  /** The event that a running timer causes, and an id that is the same after a restart. That of `after` names the state. */
   timer(name: string): { readonly id: string; readonly event: EventObject } | undefined {
-    return [...this.#timers.values()].find((timer) => timer.name === name)?.event;
+    const found = [...this.#timers.values()].find((timer) => timer.name === name);
+    return found && { id: found.id, event: found.event.event };
   }
 
   /** Stops the actor immediately, and discards its timers and emitted events. */
@@ -183,10 +184,16 @@ export class LiveChart {
     const known = new Set<object>([...this.#timers.values()].map(({ event }) => event));
     const event = scheduledIn(this.actor).find((one) => !known.has(one));
     if (event === undefined) throw new Error('XState has started a timer and does not know it.');
+    const id = timerId({
+      event: event.event,
+      delay: event.delay,
+      ...(this.#givenId !== undefined && { id: this.#givenId }),
+    });
     this.#handles += 1;
     this.#timers.set(this.#handles, {
       event,
-      name: this.#nameTimer(event),
+      id,
+      name: this.#nameTimer(event.source, id),
       callback,
       isNew: true,
     });
@@ -194,8 +201,7 @@ export class LiveChart {
   }
 
   /** Names a timer as a check does. A check refuses two timers with one name; here, the second gets a number. */
-  #nameTimer({ source, event, delay }: ScheduledEvent): string {
-    const id = timerId({ event, delay, ...(this.#givenId !== undefined && { id: this.#givenId }) });
+  #nameTimer(source: AnyActor, id: string): string {
     const name =
       source === this.actor ? this.#vocabulary.timerName({ id }) : nameTimerOfChild(source, id);
     const taken = new Set([...this.#timers.values()].map((timer) => timer.name));
@@ -230,6 +236,8 @@ export async function xstateTestModel() {
 interface PendingTimer {
   /** XState's record of the timer. */
   readonly event: ScheduledEvent;
+  /** The id that a check gives it. */
+  readonly id: string;
   readonly name: string;
   readonly callback: () => void;
   /** Whether the timer was started after the last call of `takeStarted`. */
