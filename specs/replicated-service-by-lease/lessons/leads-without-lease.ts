@@ -54,7 +54,10 @@ export const leadsWithoutLease = lesson<typeof roles>({
       refutations: {
         0: {
           says: 'Here, replica2 already leads, and nothing has reached replica1 since the lease expired. A warning from candidate1 could still be on its way.',
-          steps: [...stepsOfLease(1, 'replica3'), ...expiry, ...stepsOfLease(2, 'replica3')],
+          steps: [
+            ...stepsOfLease(1, 'replica2'),
+            ...stepsOfLease(2, 'replica3').toSpliced(1, 0, ...expiry),
+          ],
         },
       },
       because:
