@@ -11,7 +11,7 @@ const core = [
 const configs = ['**/*.config.{js,ts}', 'docs/.vitepress/**'];
 
 /** The one core file that names the clock and `Math.random`: in order to forbid them. */
-const clockGuards = ['src/protocol/without-clock.ts', 'src/engine/statechart/xstate.ts'];
+const clockGuards = ['src/protocol/without-clock.ts', 'src/engine/xstate.ts'];
 
 /** Bugs that neither the compiler nor the typed rules report. */
 const correctness = {
@@ -145,7 +145,7 @@ const purity = {
 
 /** Reports code that turns a function into its text. Only `function-source.ts` may, so that one parser reads all of it. */
 const noFunctionText = {
-  meta: { messages: { text: 'Read functions with src/engine/statechart/function-source.ts.' } },
+  meta: { messages: { text: 'Read functions with src/engine/functions/function-source.ts.' } },
   create: (context) => {
     const { getTypeAtLocation } = context.sourceCode.parserServices;
     const report = (node) => context.report({ node, messageId: 'text' });
@@ -211,7 +211,7 @@ export default defineConfig(
   { files: core, ignores: tests, rules: purity },
   {
     files: core,
-    ignores: [...tests, 'src/engine/statechart/function-source.ts'],
+    ignores: [...tests, 'src/engine/functions/function-source.ts'],
     plugins: { faultline: { rules: { 'no-function-text': noFunctionText } } },
     rules: { 'faultline/no-function-text': 'error' },
   },
@@ -224,7 +224,10 @@ export default defineConfig(
   { files: codeGenerators, rules: { '@typescript-eslint/no-implied-eval': 'off' } },
   // XState's own types hold `any`, so handing one of them on looks unsafe where it is not.
   {
-    files: ['src/{engine/statechart,engine/reference,machine}/**/*.ts'],
+    files: [
+      'src/{engine/functions,engine/statechart,engine/reference,machine}/**/*.ts',
+      'src/engine/xstate.ts',
+    ],
     rules: { '@typescript-eslint/no-unsafe-argument': 'off' },
   },
   { files: tests, rules: relaxedInTests },

@@ -5,7 +5,7 @@ import { assign, setup } from 'xstate';
 import { compileStatePredicate } from '../../src/engine/system/predicate.ts';
 import { System } from '../../src/engine/system/system.ts';
 import { viewOf } from '../../src/engine/system/view.ts';
-import { initialStates, packedState } from '../../src/engine/verdict/trace.ts';
+import { initialStates, packedState } from '../../src/engine/system/steps.ts';
 import type { View } from '../../src/protocol/view.ts';
 
 interface Counters {

@@ -14,6 +14,7 @@ export interface Layer {
 /** The layers of `src/`, in order. `.config/dependencies.config.js` forbids all other imports. */
 export const layers: readonly Layer[] = [
   { name: 'errors.ts', job: 'every error code', packages: 'none' },
+  { name: 'maps.ts', job: 'fills a map on demand', packages: 'none' },
   { name: 'programs.ts', job: 'the programs of threads and pages, as text', packages: 'any' },
   { name: 'protocol/', job: 'what you declare: roles, faults, properties', packages: 'xstate' },
   { name: 'engine/', job: 'from a model to a verdict', packages: 'xstate' },
@@ -43,6 +44,8 @@ export const layers: readonly Layer[] = [
 
 /** The layers of `src/engine/`, in order. */
 export const engineLayers: readonly Layer[] = [
+  { name: 'xstate.ts', job: 'the undocumented parts of XState', packages: 'xstate' },
+  { name: 'functions/', job: "analyzes the source of users' functions", packages: 'xstate' },
   { name: 'statechart/', job: 'one step of one process, computed by XState', packages: 'xstate' },
   {
     name: 'explore/',
@@ -76,7 +79,7 @@ export const firstWithHost = 'package-files.ts';
  * a page in a browser receives coordinates.
  */
 export const packagesOfFew: Readonly<Record<string, readonly string[]>> = {
-  acorn: ['src/engine/statechart/function-source.ts', 'src/cli/'],
+  acorn: ['src/engine/functions/function-source.ts', 'src/cli/'],
   elkjs: ['src/cli/', 'src/docgen/', 'model-tests/'],
 };
 

@@ -1,4 +1,4 @@
-import { getOrMake } from '../engine/system/merging.ts';
+import { getOrMake } from '../maps.ts';
 import { ObsoleteMessages } from '../engine/system/obsolete-messages.ts';
 import type { StateSlots } from '../engine/system/state-slots.ts';
 import type { System } from '../engine/system/system.ts';

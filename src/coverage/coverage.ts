@@ -30,7 +30,7 @@ import { timerNamesIn } from '../engine/statechart/names.ts';
 import { partsOf } from '../engine/statechart/parts.ts';
 import { areSameItems } from '../engine/statechart/known-states.ts';
 import { absent, PairMap } from '../engine/explore/pair-map.ts';
-import { isOwnType, placesIn } from '../engine/statechart/xstate.ts';
+import { isOwnType, placesIn } from '../engine/xstate.ts';
 import { isTimerCalled, type Action } from '../engine/system/action.ts';
 import { compileStatePredicate } from '../engine/system/predicate.ts';
 import { knownMoves, type KnownMove, type System } from '../engine/system/system.ts';

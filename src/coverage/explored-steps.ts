@@ -1,3 +1,4 @@
+import { getOrMake } from '../maps.ts';
 import { expandedAgain } from '../engine/explore/explored.ts';
 import { modelOf, type Model, type ModelChoices } from '../protocol/model.ts';
 import type { Protocol } from '../protocol/protocol.ts';
@@ -6,7 +7,6 @@ import { canonical } from '../protocol/plain-data.ts';
 import type { SentMessage } from '../engine/statechart/local-state.ts';
 import type { LocalStep } from '../engine/statechart/local-step.ts';
 import type { Action } from '../engine/system/action.ts';
-import { getOrMake } from '../engine/system/merging.ts';
 import type { ProcessTable } from '../engine/system/process-table.ts';
 import { System } from '../engine/system/system.ts';
 import type { SearchRun } from '../engine/verdict/search-run.ts';

@@ -1,5 +1,5 @@
+import { getOrMake } from '../maps.ts';
 import { hears } from '../engine/statechart/chart.ts';
-import { getOrMake } from '../engine/system/merging.ts';
 import type { System } from '../engine/system/system.ts';
 import { needsAllMessages } from '../engine/verdict/obsolete-reduction.ts';
 import { arrivalsAt } from './arrivals.ts';

@@ -1,9 +1,9 @@
+import { getOrMake } from '../maps.ts';
 import { finish } from '../engine/explore/pausable.ts';
 import { none } from '../engine/symbolic/diagrams.ts';
 import type { SymbolicMove } from '../engine/symbolic/move.ts';
 import { SetPredicate } from '../engine/symbolic/set-predicate.ts';
 import type { StateSpace } from '../engine/symbolic/state-space.ts';
-import { getOrMake } from '../engine/system/merging.ts';
 import { examinerOf } from '../engine/system/predicate.ts';
 import type { PropertyResult } from '../engine/verdict/verdict.ts';
 import {

@@ -1,6 +1,6 @@
+import { getOrMake } from '../maps.ts';
 import { stateText } from '../engine/statechart/chart.ts';
 import type { LocalState } from '../engine/statechart/local-state.ts';
-import { getOrMake } from '../engine/system/merging.ts';
 import type { StateSlots } from '../engine/system/state-slots.ts';
 import { partsIn } from './found-values.ts';
 

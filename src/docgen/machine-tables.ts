@@ -1,5 +1,5 @@
 import type { OutlineArrow, OutlineState } from '../engine/statechart/chart-outline.ts';
-import { isOwnType } from '../engine/statechart/xstate.ts';
+import { isOwnType } from '../engine/xstate.ts';
 import type { DeclaredEvent, DeclaredField } from '../machine/declared-types.ts';
 import type { DescribedActor } from '../machine/described-actors.ts';
 import { unknownDelay, type MachineDescription } from '../machine/description.ts';

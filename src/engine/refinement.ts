@@ -1,3 +1,4 @@
+import { getOrMake } from '../maps.ts';
 import { FaultlineError } from '../errors.ts';
 import { hasTrait } from '../protocol/property-scopes.ts';
 import { BreadthFirst } from './explore/breadth-first.ts';
@@ -14,15 +15,14 @@ import { labelOf } from './system/action.ts';
 import { compileStateNumber } from './system/predicate.ts';
 import type { ProcessTable } from './system/process-table.ts';
 import { MergedForms } from './system/merged-forms.ts';
-import { getOrMake, Merging } from './system/merging.ts';
+import { Merging } from './system/merging.ts';
 import { System } from './system/system.ts';
 import { stateRecord, type StateRecord } from './system/view.ts';
 import type { Judges } from './verdict/property-kinds.ts';
+import { initialStates, packedState } from './system/steps.ts';
 import {
   changesBetween,
   retraceActions,
-  initialStates,
-  packedState,
   storedSlots,
   type Change,
   type Trace,

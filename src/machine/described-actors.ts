@@ -9,9 +9,9 @@ import {
   stringIn,
   unwrap,
   type SyntaxNode,
-} from '../engine/statechart/function-source.ts';
+} from '../engine/functions/function-source.ts';
 import { partsOf } from '../engine/statechart/parts.ts';
-import { actionTypes, isMachine } from '../engine/statechart/xstate.ts';
+import { actionTypes, isMachine } from '../engine/xstate.ts';
 import { listInlineFunctions } from './inline-code.ts';
 import { groupedBy } from './transitions.ts';
 

@@ -6,9 +6,9 @@ import {
   renamedOutline,
   type ChartOutline,
 } from '../engine/statechart/chart-outline.ts';
-import { codeText } from '../engine/statechart/code-text.ts';
-import { descriptorsOf } from '../engine/statechart/event-types.ts';
-import { mayContain, refersTo } from '../engine/statechart/function-source.ts';
+import { codeText } from '../engine/functions/code-text.ts';
+import { descriptorsOf } from '../engine/functions/event-types.ts';
+import { mayContain, refersTo } from '../engine/functions/function-source.ts';
 import { partsOf } from '../engine/statechart/parts.ts';
 import { isRecord } from '../protocol/records.ts';
 import type { DeclaredTypes } from './declared-types.ts';

@@ -3,7 +3,7 @@ import { expandedAgain } from '../engine/explore/explored.ts';
 import { slotsAt } from '../engine/explore/transition-system.ts';
 import { stateText } from '../engine/statechart/chart.ts';
 import type { LocalState } from '../engine/statechart/local-state.ts';
-import { isMachine } from '../engine/statechart/xstate.ts';
+import { isMachine } from '../engine/xstate.ts';
 import type { MachineQuestion } from './finding.ts';
 import type { ProcessTable } from '../engine/system/process-table.ts';
 import type { System } from '../engine/system/system.ts';

@@ -10,7 +10,8 @@ import type { ExploredStates } from './explored-states.ts';
 import { hasStandIn } from './stand-in.ts';
 import type { SpecCoverage } from '../coverage/coverage.ts';
 import type { Growth } from '../coverage/growth.ts';
-import { storedPath, successorsOf } from '../engine/verdict/trace.ts';
+import { successorsOf } from '../engine/system/steps.ts';
+import { storedPath } from '../engine/verdict/trace.ts';
 import type { MachineFinding, MachineFindingKind } from './finding.ts';
 
 /** What the findings are read from, besides the search. */

@@ -13,7 +13,7 @@ import {
 } from './structure.ts';
 import { nodesOf } from '../engine/statechart/chart.ts';
 import { clocksRead } from '../engine/statechart/sandbox.ts';
-import { isOwnType } from '../engine/statechart/xstate.ts';
+import { isOwnType } from '../engine/xstate.ts';
 import type { ProcessTable } from '../engine/system/process-table.ts';
 import { exploredStates } from './explored-states.ts';
 import { hintsAbout } from './hints.ts';

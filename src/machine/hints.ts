@@ -1,8 +1,8 @@
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import { ancestorsOf, nodesOf } from '../engine/statechart/chart.ts';
-import { parseFunction } from '../engine/statechart/function-source.ts';
+import { parseFunction } from '../engine/functions/function-source.ts';
 import type { LocalState } from '../engine/statechart/local-state.ts';
-import { isOwnType } from '../engine/statechart/xstate.ts';
+import { isOwnType } from '../engine/xstate.ts';
 import { isActive, stateName } from './structure.ts';
 import {
   effectsIn,

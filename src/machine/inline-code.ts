@@ -1,6 +1,6 @@
 import { effectText, guardText, inlineFunction } from '../engine/statechart/chart-outline.ts';
-import { codeText } from '../engine/statechart/code-text.ts';
-import { parseFunction } from '../engine/statechart/function-source.ts';
+import { codeText } from '../engine/functions/code-text.ts';
+import { parseFunction } from '../engine/functions/function-source.ts';
 import { isPlainObject } from '../protocol/records.ts';
 import { expressionsOf } from '../protocol/send.ts';
 

@@ -1,7 +1,7 @@
 import * as xstate from 'xstate';
 import type { AnyStateMachine } from 'xstate';
 import { nodesOf } from '../engine/statechart/chart.ts';
-import { actionTypes, actorEvents, isOwnType, stateDoneType } from '../engine/statechart/xstate.ts';
+import { actionTypes, actorEvents, isOwnType, stateDoneType } from '../engine/xstate.ts';
 import { implementMissing } from './missing-names.ts';
 import { isRecord } from '../protocol/records.ts';
 

@@ -1,7 +1,7 @@
 import type { AnyStateMachine } from 'xstate';
 import type { MachineNotes } from '../protocol/machine.ts';
-import { isCallOf, mayContain, parseFunction } from '../engine/statechart/function-source.ts';
-import { eventTypesOf } from '../engine/statechart/event-types.ts';
+import { isCallOf, mayContain, parseFunction } from '../engine/functions/function-source.ts';
+import { eventTypesOf } from '../engine/functions/event-types.ts';
 import { implementMissing } from './missing-names.ts';
 import { examplePayloads, type Probed } from './payload-probe.ts';
 import { nodesOf } from '../engine/statechart/chart.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { parseSource } from '../engine/statechart/function-source.ts';
+import { parseSource } from '../engine/functions/function-source.ts';
 import { mayReject } from './may-reject.ts';
 
 it.each([

@@ -4,7 +4,7 @@ import {
   refersTo,
   type ParsedFunction,
   type SyntaxNode,
-} from '../engine/statechart/function-source.ts';
+} from '../engine/functions/function-source.ts';
 
 /**
  * Whether the code of a function shows that its promise can be rejected: outside `try`, it throws, rejects, or waits for

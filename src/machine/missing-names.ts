@@ -1,6 +1,6 @@
 import * as xstate from 'xstate';
 import type { AnyActorLogic, AnyStateMachine, AnyStateNode } from 'xstate';
-import { actorEvents, isMachine } from '../engine/statechart/xstate.ts';
+import { actorEvents, isMachine } from '../engine/xstate.ts';
 import { missingNames, nodesOf, type MissingName } from '../engine/statechart/chart.ts';
 import { payloadOf } from './payload.ts';
 

@@ -7,8 +7,8 @@ import {
   unwrap,
   type ParsedFunction,
   type SyntaxNode,
-} from '../engine/statechart/function-source.ts';
-import { eventTypesOf } from '../engine/statechart/event-types.ts';
+} from '../engine/functions/function-source.ts';
+import { eventTypesOf } from '../engine/functions/event-types.ts';
 import type { ActorAnswers } from '../protocol/role.ts';
 import { knownKind } from '../engine/statechart/actor-logic.ts';
 import { hearsAt, invokedLogic, nodesOf, readyToExplore } from '../engine/statechart/chart.ts';
@@ -23,7 +23,7 @@ import {
 } from './payload.ts';
 import { keyOfInvoke } from './structure.ts';
 import { isRecord } from '../protocol/records.ts';
-import { actorEvents, isMachine } from '../engine/statechart/xstate.ts';
+import { actorEvents, isMachine } from '../engine/xstate.ts';
 import { OpenGuards } from './open-guards.ts';
 import { runProbe, type ProbeResult } from './probe-run.ts';
 

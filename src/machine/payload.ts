@@ -1,5 +1,5 @@
 import { outsideActor, outsideMark } from '../engine/statechart/outside-actor.ts';
-import { parseFunction, type SyntaxNode } from '../engine/statechart/function-source.ts';
+import { parseFunction, type SyntaxNode } from '../engine/functions/function-source.ts';
 import { withParts } from '../protocol/plain-data.ts';
 import { searchedBy } from './searched-values.ts';
 

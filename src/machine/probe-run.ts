@@ -7,7 +7,7 @@ import { keysRead, calledNames, payloadOf, spreadNow, typesRead, unnamedKey } fr
 import type { Executable } from '../engine/statechart/repeated-step.ts';
 import { withoutClock } from '../protocol/without-clock.ts';
 import { clocksRead, selfOf } from '../engine/statechart/sandbox.ts';
-import { actionTypes, errorTexts, placesIn, startType } from '../engine/statechart/xstate.ts';
+import { actionTypes, errorTexts, placesIn, startType } from '../engine/xstate.ts';
 import { type OpenGuards, shapeOf, type ProbedContext } from './open-guards.ts';
 
 /** How often a configuration of states is explored regardless of the context. */

@@ -1,14 +1,14 @@
 import * as xstate from 'xstate';
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import { FaultlineError } from '../errors.ts';
-import { dottedName, type SyntaxNode } from '../engine/statechart/function-source.ts';
+import { dottedName, type SyntaxNode } from '../engine/functions/function-source.ts';
 import {
   itemsIn,
   type MachineEvent,
   type MachineNotes,
   type SingleMachine,
 } from '../protocol/machine.ts';
-import { descriptorsOf, eventTypesOf, routesOf } from '../engine/statechart/event-types.ts';
+import { descriptorsOf, eventTypesOf, routesOf } from '../engine/functions/event-types.ts';
 import { defineProtocol, type Protocol } from '../protocol/protocol.ts';
 import { role, type RoleOptions } from '../protocol/role.ts';
 import { transitionsLost } from './json.ts';
@@ -16,7 +16,7 @@ import { madeUpArguments } from './made-machine.ts';
 import { withFunctions } from './payload.ts';
 import { examplePayloads, namesInCode } from './payload-probe.ts';
 import { clocksRead, stopClocks } from '../engine/statechart/sandbox.ts';
-import { requireXStateInside } from '../engine/statechart/xstate.ts';
+import { requireXStateInside } from '../engine/xstate.ts';
 import { implementMissing } from './missing-names.ts';
 import { fitExamples } from './typed-examples.ts';
 

@@ -5,7 +5,7 @@ import type { LocalState, RestingActor } from '../engine/statechart/local-state.
 import { activeLeaves, stateName } from './structure.ts';
 import { isCollection, isDate } from '../protocol/plain-data.ts';
 import { selfOf } from '../engine/statechart/sandbox.ts';
-import { isNamed, placesIn } from '../engine/statechart/xstate.ts';
+import { isNamed, placesIn } from '../engine/xstate.ts';
 
 /** A difference between a machine and the same machine after it was stored and restored. */
 export interface RestoreLoss {

@@ -1,5 +1,5 @@
 import type { AnyMachineSnapshot, AnyStateMachine, AnyStateNode } from 'xstate';
-import { parseFunction } from '../engine/statechart/function-source.ts';
+import { parseFunction } from '../engine/functions/function-source.ts';
 import { mayReject } from './may-reject.ts';
 import { knownKind } from '../engine/statechart/actor-logic.ts';
 import {
@@ -11,13 +11,7 @@ import {
 } from '../engine/statechart/chart.ts';
 import { nameOfInvoke } from '../engine/statechart/environment.ts';
 import { partsOf } from '../engine/statechart/parts.ts';
-import {
-  actorEvents,
-  isMachine,
-  isNamed,
-  placesIn,
-  stateDoneType,
-} from '../engine/statechart/xstate.ts';
+import { actorEvents, isMachine, isNamed, placesIn, stateDoneType } from '../engine/xstate.ts';
 
 /** The name of a state as its author wrote it: its path from the root, `form.editing`. */
 export function stateName({ path, machine }: AnyStateNode): string {

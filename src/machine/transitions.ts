@@ -1,13 +1,13 @@
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
-import { codeText } from '../engine/statechart/code-text.ts';
+import { getOrMake } from '../maps.ts';
+import { codeText } from '../engine/functions/code-text.ts';
 import {
   refersTo,
   parseFunction,
   type ParsedFunction,
-} from '../engine/statechart/function-source.ts';
-import { getOrMake } from '../engine/system/merging.ts';
+} from '../engine/functions/function-source.ts';
 import { partsOf } from '../engine/statechart/parts.ts';
-import { actionTypes, handlerOf, ownCodeFields } from '../engine/statechart/xstate.ts';
+import { actionTypes, handlerOf, ownCodeFields } from '../engine/xstate.ts';
 import { stateName } from './structure.ts';
 
 /** A transition, and what can be read off its code. */

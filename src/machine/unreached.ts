@@ -1,8 +1,8 @@
 import type { AnyStateNode } from 'xstate';
-import { codeText } from '../engine/statechart/code-text.ts';
-import { refersTo, stringIn, type ParsedFunction } from '../engine/statechart/function-source.ts';
+import { codeText } from '../engine/functions/code-text.ts';
+import { refersTo, stringIn, type ParsedFunction } from '../engine/functions/function-source.ts';
 import type { MachineNotes } from '../protocol/machine.ts';
-import { actorEvents, isOwnType } from '../engine/statechart/xstate.ts';
+import { actorEvents, isOwnType } from '../engine/xstate.ts';
 import type { ProcessTable } from '../engine/system/process-table.ts';
 import type { MachineFinding } from './finding.ts';
 import {

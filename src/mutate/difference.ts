@@ -1,7 +1,7 @@
+import { getOrMake } from '../maps.ts';
 import type { Pausable } from '../engine/explore/pausable.ts';
 import { sameSlots, Successors } from '../engine/explore/transition-system.ts';
 import { isTimerCalled, type Action } from '../engine/system/action.ts';
-import { getOrMake } from '../engine/system/merging.ts';
 import { compileStatePredicate } from '../engine/system/predicate.ts';
 import { System } from '../engine/system/system.ts';
 import {
@@ -13,10 +13,8 @@ import {
   stepWith,
   packedState,
   successorsOf,
-  traceAlong,
-  verifyTrace,
-  type Trace,
-} from '../engine/verdict/trace.ts';
+} from '../engine/system/steps.ts';
+import { traceAlong, verifyTrace, type Trace } from '../engine/verdict/trace.ts';
 import type { Model } from '../protocol/model.ts';
 import { canonical } from '../protocol/plain-data.ts';
 import { chartStateAt } from './budget.ts';

@@ -1,7 +1,7 @@
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import { nodesOf } from '../engine/statechart/chart.ts';
 import { effectText, guardText } from '../engine/statechart/chart-outline.ts';
-import { codeText } from '../engine/statechart/code-text.ts';
+import { codeText } from '../engine/functions/code-text.ts';
 import { changedChart, type ChartPatch } from '../protocol/chart-change.ts';
 import type { Model, ProcessDeclaration } from '../protocol/model.ts';
 import { isRecord } from '../protocol/records.ts';

@@ -1,6 +1,6 @@
 import type { Pausable } from '../engine/explore/pausable.ts';
 import type { System } from '../engine/system/system.ts';
-import { initialStates, slotKey } from '../engine/verdict/trace.ts';
+import { initialStates, slotKey } from '../engine/system/steps.ts';
 import { isRecord } from '../protocol/records.ts';
 import { Side } from './difference.ts';
 

@@ -10,7 +10,7 @@ import type { Protocol } from '../protocol/protocol.ts';
 import { durablePart, nonceType, type ProcessId } from '../protocol/role.ts';
 import { hears, unnamed } from '../engine/statechart/chart.ts';
 import { LiveChart, type ChartState } from '../engine/reference/live-chart.ts';
-import { isOwnType, startType } from '../engine/statechart/xstate.ts';
+import { isOwnType, startType } from '../engine/xstate.ts';
 import { explain } from '../engine/statechart/sandbox.ts';
 import { stimuliIn } from '../engine/statechart/stimuli.ts';
 import type { EventData } from '../engine/system/action.ts';

@@ -1,3 +1,4 @@
+import { getOrMake } from '../maps.ts';
 import { Successors } from '../engine/explore/transition-system.ts';
 import { unreachable } from '../errors.ts';
 import { isMessageFault } from '../protocol/faults.ts';
@@ -14,14 +15,14 @@ import { canonical } from '../protocol/plain-data.ts';
 import type { Timer } from '../engine/statechart/local-state.ts';
 import type { LocalStep } from '../engine/statechart/local-step.ts';
 import type { Trigger } from '../engine/statechart/trigger.ts';
-import { getOrMake } from '../engine/system/merging.ts';
 import { fullLabelOf, type Action, type EventData } from '../engine/system/action.ts';
 import type { ProcessState, ProcessTable } from '../engine/system/process-table.ts';
 import type { System } from '../engine/system/system.ts';
 import type { SearchRun } from '../engine/verdict/search-run.ts';
 import { searchedRun } from '../traces/simulation/state-graph.ts';
 import type { VisitedParts } from '../coverage/coverage-record.ts';
-import { jsonKey, storedSlots } from '../engine/verdict/trace.ts';
+import { jsonKey } from '../engine/system/steps.ts';
+import { storedSlots } from '../engine/verdict/trace.ts';
 
 /** An XState chart. */
 export type Chart = ProcessDeclaration['chart'];

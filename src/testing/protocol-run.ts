@@ -1,3 +1,4 @@
+import { getOrMake } from '../maps.ts';
 import { modelOf, type Model } from '../protocol/model.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import type { ProcessId } from '../protocol/role.ts';
@@ -5,7 +6,6 @@ import type { StateTest } from '../engine/explore/checks.ts';
 import { sameSlots, Successors } from '../engine/explore/transition-system.ts';
 import type { LocalStep } from '../engine/statechart/local-step.ts';
 import { fullLabelOf, type Action } from '../engine/system/action.ts';
-import { getOrMake } from '../engine/system/merging.ts';
 import { compileStatePredicate } from '../engine/system/predicate.ts';
 import type { ProcessState, ProcessTable } from '../engine/system/process-table.ts';
 import { System } from '../engine/system/system.ts';
@@ -15,7 +15,7 @@ import {
   slotKey,
   stepsFrom,
   successorsOf,
-} from '../engine/verdict/trace.ts';
+} from '../engine/system/steps.ts';
 import {
   describeCrash,
   describeStep,

@@ -1,6 +1,6 @@
+import { getOrMake } from '../maps.ts';
 import { stateText } from '../engine/statechart/chart.ts';
 import { roleOf, type Action } from '../engine/system/action.ts';
-import { getOrMake } from '../engine/system/merging.ts';
 import { drawFraction, drawWait, hashAction, hashText, mixBits } from './draws.ts';
 import { isOfTime, Phases, SplitRounds, type Pace } from './pace.ts';
 import type { RunStep } from './protocol-run.ts';

@@ -1,6 +1,6 @@
 import { parse, type AnyNode, type CallExpression } from 'acorn';
 import { transform } from '#esbuild';
-import { nodesIn } from '../../engine/statechart/function-source.ts';
+import { nodesIn } from '../../engine/functions/function-source.ts';
 
 /**
  * Compiles a TypeScript module so that its functions keep their names when it is minified.

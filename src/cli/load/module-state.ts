@@ -1,3 +1,4 @@
+import { getOrMake } from '../../maps.ts';
 import { FaultlineError } from '../../errors.ts';
 import {
   modelOf,
@@ -9,9 +10,9 @@ import {
 import type { Protocol } from '../../protocol/protocol.ts';
 import { answerText, type Answer } from '../../engine/statechart/answer.ts';
 import { noticeAllWrites } from '../../engine/statechart/chart.ts';
-import { moduleHidesWrites } from '../../engine/statechart/side-effects.ts';
+import { moduleHidesWrites } from '../../engine/functions/side-effects.ts';
 import { clocksRead } from '../../engine/statechart/sandbox.ts';
-import { startType } from '../../engine/statechart/xstate.ts';
+import { startType } from '../../engine/xstate.ts';
 import type { LocalState } from '../../engine/statechart/local-state.ts';
 import { stepperOf, type TakeStep } from '../../engine/statechart/chart-stepper.ts';
 import type { LocalStep } from '../../engine/statechart/local-step.ts';
@@ -19,7 +20,6 @@ import { stimuliIn } from '../../engine/statechart/stimuli.ts';
 import type { Trigger } from '../../engine/statechart/trigger.ts';
 import { canonical } from '../../protocol/plain-data.ts';
 import type { EventData } from '../../engine/system/action.ts';
-import { getOrMake } from '../../engine/system/merging.ts';
 import type { MonitorTable } from '../../engine/system/monitor-table.ts';
 import type { ProcessState, ProcessTable } from '../../engine/system/process-table.ts';
 import { knownMoves, type KnownMove } from '../../engine/system/system.ts';

@@ -1,5 +1,5 @@
-import { sourceText } from '../../engine/statechart/function-source.ts';
-import { outerUses, runFunctionsIn } from '../../engine/statechart/outer-variables.ts';
+import { sourceText } from '../../engine/functions/function-source.ts';
+import { outerUses, runFunctionsIn } from '../../engine/functions/outer-variables.ts';
 import { moduleScope, variablesAround } from './function-internals.ts';
 
 /** The values that functions of a module share, as text, by the name of their variable. */

@@ -4,7 +4,7 @@ import {
   namesIn,
   nodesIn,
   type SyntaxNode,
-} from '../../engine/statechart/function-source.ts';
+} from '../../engine/functions/function-source.ts';
 import { standIn } from '../../machine/stand-in.ts';
 import type { Unloaded } from '../../protocol/machine.ts';
 import { noteFixedSource } from '../../protocol/without-clock.ts';

@@ -2,7 +2,7 @@ import { createRequire } from 'node:module';
 import { relative } from 'node:path';
 import { moduleUrl } from '../../package-files.ts';
 import { FaultlineError } from '../../errors.ts';
-import { isSupportedXState, oldestXState as oldest } from '../../engine/statechart/xstate.ts';
+import { isSupportedXState, oldestXState as oldest } from '../../engine/xstate.ts';
 
 const needed = `Faultline needs XState 5`;
 

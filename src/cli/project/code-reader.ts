@@ -1,7 +1,7 @@
 import type { SyntaxNode, Tree } from '@lezer/common';
+import { getOrMake } from '../../maps.ts';
 import type { CodeReader } from '../../machine/description.ts';
 import type { WrittenFunction } from '../../machine/inline-code.ts';
-import { getOrMake } from '../../engine/system/merging.ts';
 import { syntaxOf } from '../lab/chart-source.ts';
 import { closureVariable } from '../load/function-internals.ts';
 import { findWrittenPlace } from '../load/import-file.ts';

@@ -14,7 +14,7 @@ import {
   snapshotOf,
   systemOf,
   type ScheduledEvent,
-} from '../statechart/xstate.ts';
+} from '../xstate.ts';
 import { timerId } from '../statechart/timers.ts';
 import { nameChild } from '../statechart/environment.ts';
 

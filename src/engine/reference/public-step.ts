@@ -15,7 +15,7 @@ import { PassedParts, reportParts } from '../statechart/parts.ts';
 import { frozenCopy } from '../../protocol/plain-data.ts';
 import type { Executable } from '../statechart/repeated-step.ts';
 import { attempt, selfOf } from '../statechart/sandbox.ts';
-import { startType, transitionsIn } from '../statechart/xstate.ts';
+import { startType, transitionsIn } from '../xstate.ts';
 
 /**
  * Computes the first step of a chart with XState's public `initialTransition`. It is slow but

@@ -1,8 +1,8 @@
 import type { AnyActorLogic, AnyActorScope, AnyStateMachine, EventObject } from 'xstate';
 import { FaultlineError } from '../../errors.ts';
-import { keyOf, mayContain, nodesIn, parseFunction } from './function-source.ts';
+import { keyOf, mayContain, nodesIn, parseFunction } from '../functions/function-source.ts';
 import { checkRestrictions, readyToExplore } from './chart.ts';
-import { isMachine, noSubscription, resultEvents, stopType } from './xstate.ts';
+import { isMachine, noSubscription, resultEvents, stopType } from '../xstate.ts';
 
 /**
  * What an actor runs. Promises, observables and callbacks belong to the environment: their own code

@@ -32,7 +32,7 @@ import { PassedParts } from './parts.ts';
 import { withContextIn, type Executable, type WritableCopies } from './repeated-step.ts';
 import { explain, placeText, type Place } from './sandbox.ts';
 import { StandIn, UndeclaredError, type Undeclared } from './undeclared.ts';
-import { actorEvents, isOwnType, placesIn, resultEvents } from './xstate.ts';
+import { actorEvents, isOwnType, placesIn, resultEvents } from '../xstate.ts';
 
 /** The process that takes a step, and its chart. */
 export interface ActorRunner {

@@ -45,7 +45,7 @@ import {
   systemOf,
   transitionsIn,
   type SystemInside,
-} from './xstate.ts';
+} from '../xstate.ts';
 
 /** A running timer of a live actor. */
 interface LiveTimer {

@@ -1,9 +1,9 @@
 import * as xstate from 'xstate';
 import type { AnyStateMachine, AnyStateNode, AnyTransitionDefinition } from 'xstate';
 import { nodesOf, startOf, stateText, unnamed } from './chart.ts';
-import { codeText, shortExpression, type CodeText } from './code-text.ts';
+import { codeText, shortExpression, type CodeText } from '../functions/code-text.ts';
 import { partsOf, type ChartPart } from './parts.ts';
-import { actionTypes, actorEvents, isAfter, stateDoneType } from './xstate.ts';
+import { actionTypes, actorEvents, isAfter, stateDoneType } from '../xstate.ts';
 import { isRecord } from '../../protocol/records.ts';
 import { expressionsOf } from '../../protocol/send.ts';
 

@@ -11,9 +11,9 @@ import { reportParts } from './parts.ts';
 import { assumedIn } from './plain-actions.ts';
 import { WritableCopies } from './repeated-step.ts';
 import { explain, placeText, selfOf, type Place } from './sandbox.ts';
-import { hidesWrites } from './side-effects.ts';
+import { hidesWrites } from '../functions/side-effects.ts';
 import { steadied } from './steady-data.ts';
-import { requireXStateInside, splitTransition } from './xstate.ts';
+import { requireXStateInside, splitTransition } from '../xstate.ts';
 import { stillStep, type LocalStep } from './local-step.ts';
 import {
   aloneOrWithActors,

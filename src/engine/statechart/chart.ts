@@ -4,7 +4,7 @@ import { noteConstant } from '../../protocol/exact-texts.ts';
 import { deepFreeze } from '../../protocol/plain-data.ts';
 import type { Timer } from './local-state.ts';
 import { implementing, wrapGuards, type GuardResult } from './sandbox.ts';
-import { actionTypes, isNamed, oldestXState, placesIn, withPlaces } from './xstate.ts';
+import { actionTypes, isNamed, oldestXState, placesIn, withPlaces } from '../xstate.ts';
 import { requireXState5 } from './xstate4.ts';
 
 /** The names in a chart that properties and labels may use. */

@@ -19,7 +19,7 @@ import { hasOutsideMark } from './outside-actor.ts';
 import { PassedParts } from './parts.ts';
 import { withContextIn, type WritableCopies, type Executable } from './repeated-step.ts';
 import { attempt, needsActors, type ProcessSelf } from './sandbox.ts';
-import { isOwnType, startType, transitionsIn, type SplitTransition } from './xstate.ts';
+import { isOwnType, startType, transitionsIn, type SplitTransition } from '../xstate.ts';
 import { applyEffects, restingStep, stepOf, stillStep, type LocalStep } from './local-step.ts';
 
 /** What a step is computed from. */

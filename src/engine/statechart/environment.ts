@@ -1,7 +1,7 @@
 import type { AnyMachineSnapshot, AnyStateMachine, AnyStateNode, EventObject } from 'xstate';
 import { FaultlineError } from '../../errors.ts';
-import { eventTypesOf } from './event-types.ts';
-import { mayContain, type SyntaxNode } from './function-source.ts';
+import { eventTypesOf } from '../functions/event-types.ts';
+import { hasCode } from '../functions/function-source.ts';
 import type { ActorAnswers } from '../../protocol/role.ts';
 import { explorable } from './actor-logic.ts';
 import type { Answer } from './answer.ts';
@@ -9,7 +9,7 @@ import { canBeTogether, hearsIn, nodesOf } from './chart.ts';
 import type { ActorTree, RestingActor } from './local-state.ts';
 import { assumeIn } from './plain-actions.ts';
 import type { Undeclared } from './undeclared.ts';
-import { actorEvents, isMachine, isNamed, ownCodeFields, placesIn } from './xstate.ts';
+import { actorEvents, isMachine, isNamed, placesIn } from '../xstate.ts';
 
 /** The possible actions of a process's environment, as its role declares them. */
 export interface DeclaredEnvironment {
@@ -320,20 +320,4 @@ function actorsOf(chart: AnyStateMachine, seen: Set<unknown>): KnownActors {
     isOpen ||= below.isOpen;
   }
   return { names, isOpen };
-}
-
-/** Whether a function in a configuration may have a node that passes a test: see {@link mayContain}. */
-export function hasCode(
-  config: unknown,
-  words: readonly string[],
-  test: (node: SyntaxNode) => boolean,
-  seen = new Set<unknown>(),
-): boolean {
-  if (typeof config === 'function' && mayContain(config, words, test)) return true;
-  const isObject = typeof config === 'function' || (typeof config === 'object' && config !== null);
-  if (!isObject || seen.has(config) || isMachine(config)) return false;
-  seen.add(config);
-  return Object.entries(config).some(
-    ([key, part]) => !ownCodeFields.includes(key) && hasCode(part, words, test, seen),
-  );
 }

@@ -4,7 +4,7 @@ import { hasHiddenKeys } from '../../protocol/plain-data.ts';
 import { isObject } from '../../protocol/records.ts';
 import { ignoresEntryOrder } from './entry-order.ts';
 import { localState, textsFor, type LocalState, type Timer } from './local-state.ts';
-import { placesIn, type Places } from './xstate.ts';
+import { placesIn, type Places } from '../xstate.ts';
 
 /** A state that a step has led to. */
 interface Known {

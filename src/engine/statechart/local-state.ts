@@ -9,7 +9,7 @@ import type { Answer } from './answer.ts';
 import { ExactTexts, type Named } from '../../protocol/exact-texts.ts';
 import { ignoresEntryOrder } from './entry-order.ts';
 import { clocksRead } from './sandbox.ts';
-import { placesIn } from './xstate.ts';
+import { placesIn } from '../xstate.ts';
 
 /** A running timer: XState's `after`, or a `raise` with a delay. */
 export interface Timer {

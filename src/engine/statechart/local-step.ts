@@ -12,7 +12,7 @@ import { assumeInert, type PlainAction } from './plain-actions.ts';
 import type { Executable, Reaction } from './repeated-step.ts';
 import { explain, implementing, needsActors, placeText, type Place } from './sandbox.ts';
 import { withTimer, type RaiseParams } from './timers.ts';
-import { actionTypes } from './xstate.ts';
+import { actionTypes } from '../xstate.ts';
 
 /** The result of one process handling one event. */
 export interface LocalStep {

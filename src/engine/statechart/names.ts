@@ -1,10 +1,15 @@
 import type { AnyStateMachine } from 'xstate';
 import { FaultlineError } from '../../errors.ts';
 import { invokedLogic, nodesOf, vocabularyOf } from './chart.ts';
-import { hasCode } from './environment.ts';
-import { isCallOf, keyOf, stringIn, type SyntaxNode } from './function-source.ts';
+import {
+  isCallOf,
+  keyOf,
+  stringIn,
+  hasCode,
+  type SyntaxNode,
+} from '../functions/function-source.ts';
 import { timerId, type RaiseParams } from './timers.ts';
-import { actionTypes, isAfter, isMachine } from './xstate.ts';
+import { actionTypes, isAfter, isMachine } from '../xstate.ts';
 
 /** Names in a chart, as far as they can be read from it. */
 export interface Names {

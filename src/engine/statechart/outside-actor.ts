@@ -1,6 +1,6 @@
 import type { AnyActor } from 'xstate';
 import { outOfReach } from './sandbox.ts';
-import { stoppedActor } from './xstate.ts';
+import { stoppedActor } from '../xstate.ts';
 
 /** A reference in data to an actor outside the process. XState writes references in the same way. */
 export interface OutsideMark {

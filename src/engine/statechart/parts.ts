@@ -1,6 +1,6 @@
 import type { AnyStateMachine, AnyStateNode, AnyTransitionDefinition } from 'xstate';
 import { nodesOf } from './chart.ts';
-import { actorEvents, stateDoneType } from './xstate.ts';
+import { actorEvents, stateDoneType } from '../xstate.ts';
 
 /** A state or a transition of a chart. */
 export interface ChartPart {

@@ -2,7 +2,7 @@ import type { AnyMachineSnapshot, AnyStateMachine, AnyStateNode, StateValue } fr
 import { canBeTogether, inMachine } from './chart.ts';
 import { localState, type LocalState } from './local-state.ts';
 import type { LocalStep } from './local-step.ts';
-import { placesIn } from './xstate.ts';
+import { placesIn } from '../xstate.ts';
 
 /**
  * The states that a chart is in during a step, and its result last. There are several if an `always` or a `raise` leaves a

@@ -12,7 +12,7 @@ import {
   unwrap,
   type ParsedFunction,
   type SyntaxNode,
-} from './function-source.ts';
+} from '../functions/function-source.ts';
 import { outsideMark } from './outside-actor.ts';
 import type { Executable } from './repeated-step.ts';
 import { placeText, type Place } from './sandbox.ts';

@@ -1,6 +1,6 @@
 import { clocksStandStill, noteFixedSource, standingAt } from '../../protocol/without-clock.ts';
 import { isObject } from '../../protocol/records.ts';
-import { parseFunction, type SyntaxNode } from './function-source.ts';
+import { parseFunction, type SyntaxNode } from '../functions/function-source.ts';
 
 /** A guard that XState evaluates. */
 export interface GuardCall {

@@ -11,10 +11,10 @@ import { FaultlineError, type ErrorCode } from '../../errors.ts';
 import { standInForBrowser } from './browser.ts';
 import { noteSnapshotRead } from './entry-order.ts';
 import { noteUse, refusal, withoutClock, type Use } from '../../protocol/without-clock.ts';
-import { nameOfGuard } from './code-text.ts';
+import { nameOfGuard } from '../functions/code-text.ts';
 import { guardResultOf, type GuardCall } from './program-answers.ts';
 import type { LocalState } from './local-state.ts';
-import { errorTexts, selfProperties, systemProperties } from './xstate.ts';
+import { errorTexts, selfProperties, systemProperties } from '../xstate.ts';
 
 /**
  * Runs an XState computation without access to the clock, and explains in plain words any error

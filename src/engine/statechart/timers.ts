@@ -2,7 +2,7 @@ import type { EventObject } from 'xstate';
 import { FaultlineError } from '../../errors.ts';
 import type { Timer } from './local-state.ts';
 import { placeText, type Place } from './sandbox.ts';
-import { isAfter } from './xstate.ts';
+import { isAfter } from '../xstate.ts';
 
 /** What XState's `raise` and `after` give to a timer. */
 export interface RaiseParams {

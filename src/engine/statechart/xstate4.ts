@@ -1,6 +1,6 @@
 import { FaultlineError } from '../../errors.ts';
-import { firstParameterName, parseFunction } from './function-source.ts';
-import { isMachine } from './xstate.ts';
+import { firstParameterName, parseFunction } from '../functions/function-source.ts';
+import { isMachine } from '../xstate.ts';
 
 /** Renamed keys: the names in XState 4 and in XState 5, which silently ignores the old ones. */
 const renamed = {

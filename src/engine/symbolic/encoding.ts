@@ -1,7 +1,7 @@
+import { getOrMake } from '../../maps.ts';
 import { FaultlineError } from '../../errors.ts';
 import type { SlotQuestion } from '../system/decision-tree.ts';
 import { ChannelMoves, environmentMoves, InboxMoves } from '../system/environment-moves.ts';
-import { getOrMake } from '../system/merging.ts';
 import { PairMoves } from '../system/pair-moves.ts';
 import type { Effect, Move, Operator } from '../system/slot-tables.ts';
 import type { StateSlots } from '../system/state-slots.ts';

@@ -1,6 +1,6 @@
+import { getOrMake } from '../../maps.ts';
 import { acceptingCycles } from '../explore/liveness/fair-components.ts';
 import type { Pausable } from '../explore/pausable.ts';
-import { getOrMake } from '../system/merging.ts';
 import { ActionClasses, requireFoundFields, type ProcessFairness } from '../verdict/fairness.ts';
 import { needsTime, tickClasses } from '../verdict/time.ts';
 import { none } from './diagrams.ts';

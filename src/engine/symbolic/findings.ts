@@ -1,12 +1,13 @@
+import { getOrMake } from '../../maps.ts';
 import { FaultlineError } from '../../errors.ts';
 import type { SafetyProperty } from '../../protocol/property.ts';
 import type { View } from '../../protocol/view.ts';
 import type { Pausable } from '../explore/pausable.ts';
 import { judges, refinementStep } from '../refinement.ts';
-import { getOrMake } from '../system/merging.ts';
 import { compileStatePredicate, examinerOf } from '../system/predicate.ts';
 import { testPathEnd } from '../verdict/property-kinds.ts';
-import { packedState, SpecError, successorsOf, traceAlong, type Trace } from '../verdict/trace.ts';
+import { packedState, successorsOf } from '../system/steps.ts';
+import { SpecError, traceAlong, type Trace } from '../verdict/trace.ts';
 import { none } from './diagrams.ts';
 import { SetPredicate, type Selected } from './set-predicate.ts';
 import { disagreement, ShortestPaths } from './shortest-path.ts';

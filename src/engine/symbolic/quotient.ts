@@ -1,4 +1,4 @@
-import { getOrMake } from '../system/merging.ts';
+import { getOrMake } from '../../maps.ts';
 import { none, unit } from './diagrams.ts';
 import { NodeDraft } from './draft.ts';
 import type { SymbolicMove, VariableOperator } from './move.ts';

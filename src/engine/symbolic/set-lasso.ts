@@ -4,7 +4,7 @@ import { listedGraph } from '../explore/liveness/stored-graph.ts';
 import type { Pausable } from '../explore/pausable.ts';
 import { idleTest } from '../system/environment-moves.ts';
 import type { CompiledLiveness, SlotLasso } from '../verdict/liveness.ts';
-import { packedState, slotKey, stepsFrom, type SystemStep } from '../verdict/trace.ts';
+import { packedState, slotKey, stepsFrom, type SystemStep } from '../system/steps.ts';
 import { none } from './diagrams.ts';
 import type { CycleRule, FairCycles } from './fair-cycles.ts';
 import type { SetProduct, Visit } from './set-product.ts';

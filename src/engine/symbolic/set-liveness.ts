@@ -1,7 +1,7 @@
+import { getOrMake } from '../../maps.ts';
 import type { AlwaysReachable, LivenessProperty } from '../../protocol/property.ts';
 import { sureStates } from '../explore/liveness/find-lasso.ts';
 import type { Pausable } from '../explore/pausable.ts';
-import { getOrMake } from '../system/merging.ts';
 import {
   counterexampleAlong,
   nothingInBounds,

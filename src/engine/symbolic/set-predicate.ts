@@ -1,8 +1,8 @@
+import { getOrMake } from '../../maps.ts';
 import { FaultlineError } from '../../errors.ts';
 import type { Pausable } from '../explore/pausable.ts';
-import { mayDefineWriter, mayWriteOutside } from '../statechart/side-effects.ts';
+import { mayDefineWriter, mayWriteOutside } from '../functions/side-effects.ts';
 import type { Asked, Counting, Examine, SlotQuestion } from '../system/decision-tree.ts';
-import { getOrMake } from '../system/merging.ts';
 import type { KeyOrder } from '../system/property-values.ts';
 import { Reordering } from '../system/reordering.ts';
 import { isOutOfMemory } from '../verdict/property-kinds.ts';

@@ -1,7 +1,7 @@
 import type { Buchi } from '../explore/liveness/buchi.ts';
 import { anyBehavior } from '../explore/liveness/find-lasso.ts';
 import type { Pausable } from '../explore/pausable.ts';
-import { stepsFrom, type SystemStep } from '../verdict/trace.ts';
+import { stepsFrom, type SystemStep } from '../system/steps.ts';
 import { none } from './diagrams.ts';
 import type { MoveSet } from './move-set.ts';
 import { anyState } from './relation.ts';

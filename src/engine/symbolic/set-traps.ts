@@ -8,7 +8,8 @@ import {
   type TrapFinding,
 } from '../verdict/always-reachable.ts';
 import type { GoalOutcome } from '../verdict/goal-search.ts';
-import { initialStates, retraceActions, traceAlong, type Trace } from '../verdict/trace.ts';
+import { initialStates } from '../system/steps.ts';
+import { retraceActions, traceAlong, type Trace } from '../verdict/trace.ts';
 import { none } from './diagrams.ts';
 import type { ShortestPaths } from './shortest-path.ts';
 import type { StateSpace } from './state-space.ts';

@@ -1,7 +1,7 @@
+import { getOrMake } from '../../maps.ts';
 import type { FaultlineError } from '../../errors.ts';
 import type { Pausable } from '../explore/pausable.ts';
 import type { Action } from '../system/action.ts';
-import { getOrMake } from '../system/merging.ts';
 import { examinerOf } from '../system/predicate.ts';
 import { comesBeforeTick } from '../verdict/time.ts';
 import { none } from './diagrams.ts';

@@ -6,7 +6,8 @@ import { isOutOfMemory, safetyOf } from '../verdict/property-kinds.ts';
 import { resultOf } from '../verdict/search-result.ts';
 import type { SearchRun } from '../verdict/search-run.ts';
 import { stoppedTime } from '../verdict/time.ts';
-import { initialStates, verifyTrace, type Trace } from '../verdict/trace.ts';
+import { initialStates } from '../system/steps.ts';
+import { verifyTrace, type Trace } from '../verdict/trace.ts';
 import {
   endsSearch,
   type CheckProgress,

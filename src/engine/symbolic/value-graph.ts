@@ -1,6 +1,6 @@
+import { getOrMake } from '../../maps.ts';
 import { strongComponents } from '../explore/liveness/strong-components.ts';
 import { finish } from '../explore/pausable.ts';
-import { getOrMake } from '../system/merging.ts';
 import type { SymbolicMove, VariableOperator } from './move.ts';
 import type { Variable } from './variables.ts';
 

@@ -1,5 +1,5 @@
+import { getOrMake } from '../../maps.ts';
 import { FaultlineError } from '../../errors.ts';
-import { getOrMake } from '../system/merging.ts';
 import type { StateSlots } from '../system/state-slots.ts';
 
 /** A part of the state that is one level of the diagrams. */

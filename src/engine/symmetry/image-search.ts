@@ -4,7 +4,7 @@ import type { SlotQuestion } from '../system/decision-tree.ts';
 import type { Query } from '../system/state-slots.ts';
 import type { System } from '../system/system.ts';
 import type { Exchange, Exchanges } from './process-exchange.ts';
-import { packedState, slotsNow } from '../verdict/trace.ts';
+import { packedState, slotsNow } from '../system/steps.ts';
 
 /** A test of a state, or of a step between two states. */
 export type ImageTest = (

@@ -1,3 +1,4 @@
+import { getOrMake } from '../../maps.ts';
 import { FaultlineError } from '../../errors.ts';
 import { allFaultKinds, budgetOf, isInScope, limitOf } from '../../protocol/faults.ts';
 import { durablePart } from '../../protocol/role.ts';
@@ -5,7 +6,6 @@ import { canonical } from '../../protocol/plain-data.ts';
 import { queuesIn, renamed, type ProcessNames } from './permutation.ts';
 import type { Trigger } from '../statechart/trigger.ts';
 import { labelOf, type EventData } from '../system/action.ts';
-import { getOrMake } from '../system/merging.ts';
 import type { HeardStep } from '../system/monitor-table.ts';
 import type { DroppedAt, MessageAt } from '../system/obsolete-messages.ts';
 import type { ProcessTable, TabledStep } from '../system/process-table.ts';

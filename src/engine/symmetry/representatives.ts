@@ -8,7 +8,7 @@ import { CanonicalOrder } from './canonical-order.ts';
 import { ImageSearch } from './image-search.ts';
 import { Interchangeability, notInterchangeable } from './interchangeable.ts';
 import { Exchanges, type Exchange } from './process-exchange.ts';
-import { initialStates, slotKey, slotsNow, successorsOf } from '../verdict/trace.ts';
+import { initialStates, slotKey, slotsNow, successorsOf } from '../system/steps.ts';
 
 /** Makes the systems of a check with symmetry. Each remembers what the one before has found out about lists. */
 export function symmetryReduction(): (system: System) => CanonicalForm {

@@ -1,7 +1,7 @@
+import { getOrMake } from '../../maps.ts';
 import type { FaultKindOn, Partition } from '../../protocol/faults.ts';
 import type { Trigger } from '../statechart/trigger.ts';
 import { cutText, type Action, type CutStep, type EventData } from './action.ts';
-import { getOrMake } from './merging.ts';
 import type { MessageTable } from './network.ts';
 import type { ProcessTable } from './process-table.ts';
 

@@ -1,6 +1,6 @@
 import type { Questions, SlotReading, ValueParts } from '../explore/test-table.ts';
 import { absent, PairMap } from '../explore/pair-map.ts';
-import { parseFunction } from '../statechart/function-source.ts';
+import { parseFunction } from '../functions/function-source.ts';
 import type { KeyOrder } from './property-values.ts';
 import type { Layout } from './slot-tables.ts';
 

@@ -2,11 +2,10 @@ import { FaultlineError, type ErrorCode } from '../../errors.ts';
 import { chartsEver, type Model, type ProcessDeclaration } from '../../protocol/model.ts';
 import { didYouMean } from '../../protocol/nearest.ts';
 import { matchesType } from '../statechart/chart.ts';
-import { hasCode } from '../statechart/environment.ts';
-import { stringIn } from '../statechart/function-source.ts';
-import { descriptorsOf } from '../statechart/event-types.ts';
+import { stringIn, hasCode } from '../functions/function-source.ts';
+import { descriptorsOf } from '../functions/event-types.ts';
 import { assignedKeysIn, timerNamesIn, timersCalled, type Names } from '../statechart/names.ts';
-import { isOwnType } from '../statechart/xstate.ts';
+import { isOwnType } from '../xstate.ts';
 import { isTimerCalled } from './action.ts';
 
 type Chart = ProcessDeclaration['chart'];

@@ -1,7 +1,8 @@
+import { getOrMake } from '../../maps.ts';
 import { objectsIn } from '../../protocol/plain-data.ts';
 import type { Pausable } from '../explore/pausable.ts';
 import { longer } from '../explore/transition-system.ts';
-import { getOrMake, type Comparison } from './merging.ts';
+import type { Comparison } from './merging.ts';
 import type { PropertyValues } from './property-values.ts';
 import { Reordering, type ReorderingOptions } from './reordering.ts';
 

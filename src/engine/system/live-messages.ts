@@ -1,4 +1,4 @@
-import { getOrMake } from './merging.ts';
+import { getOrMake } from '../../maps.ts';
 
 /**
  * What the searches of a check have learned about the messages to one process. A message is live in a state of its receiver

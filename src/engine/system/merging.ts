@@ -132,12 +132,3 @@ export interface Trial {
   /** Takes the step from one form with another, and gives its result as text. */
   readonly take: (state: number, event: number) => string;
 }
-
-/** The value of a key. A missing one is made and stored. */
-export function getOrMake<Key, Value>(map: Map<Key, Value>, key: Key, make: () => Value): Value {
-  const known = map.get(key);
-  if (known !== undefined) return known;
-  const added = make();
-  map.set(key, added);
-  return added;
-}

@@ -1,6 +1,7 @@
+import { getOrMake } from '../../maps.ts';
 import { FaultlineError } from '../../errors.ts';
 import type { MonitorDeclaration } from '../../protocol/model.ts';
-import { ignoresKeyOrder } from '../statechart/key-order.ts';
+import { ignoresKeyOrder } from '../functions/key-order.ts';
 import { hasActors, vocabularyOf, type Vocabulary } from '../statechart/chart.ts';
 import { noteConstant } from '../../protocol/exact-texts.ts';
 import { canonical } from '../../protocol/plain-data.ts';
@@ -10,7 +11,7 @@ import type { LocalStep } from '../statechart/local-step.ts';
 import { passedStates } from '../statechart/passed-states.ts';
 import type { Trigger } from '../statechart/trigger.ts';
 import type { EventData } from './action.ts';
-import { Forms, getOrMake, Merging, type Form, type Trial } from './merging.ts';
+import { Forms, Merging, type Form, type Trial } from './merging.ts';
 import { Interner } from './slot-tables.ts';
 import { StepTable } from './step-table.ts';
 

@@ -1,8 +1,9 @@
+import { getOrMake } from '../../maps.ts';
 import { FaultlineError } from '../../errors.ts';
 import { isInScope, limitOf } from '../../protocol/faults.ts';
 import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
 import { durablePart, emptyDisk, restartInput } from '../../protocol/role.ts';
-import { ignoresKeyOrder } from '../statechart/key-order.ts';
+import { ignoresKeyOrder } from '../functions/key-order.ts';
 import { hasActors, vocabularyOf, type Vocabulary } from '../statechart/chart.ts';
 import { noteConstant } from '../../protocol/exact-texts.ts';
 import { canonical, requireJson, transportedCopy } from '../../protocol/plain-data.ts';
@@ -23,7 +24,7 @@ import {
   type ClockMove,
 } from './clock.ts';
 import { awaitingName } from './declared-names.ts';
-import { Forms, getOrMake, Merging, type Form, type Trial } from './merging.ts';
+import { Forms, Merging, type Form, type Trial } from './merging.ts';
 import type { MessageTable } from './network.ts';
 import { Interner } from './slot-tables.ts';
 import { StepTable, type KnownSteps } from './step-table.ts';

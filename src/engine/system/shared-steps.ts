@@ -1,3 +1,4 @@
+import { getOrMake } from '../../maps.ts';
 import { ExactTexts } from '../../protocol/exact-texts.ts';
 import type { ProcessDeclaration } from '../../protocol/model.ts';
 import { ignoresEntryOrder } from '../statechart/entry-order.ts';
@@ -6,7 +7,6 @@ import { stepperOf, type Stepper, type TakeStep } from '../statechart/chart-step
 import { stillStep, type LocalStep } from '../statechart/local-step.ts';
 import type { ChartPart } from '../statechart/parts.ts';
 import type { Trigger } from '../statechart/trigger.ts';
-import { getOrMake } from './merging.ts';
 
 const steppers = new WeakMap<ProcessDeclaration, Stepper>();
 

@@ -1,3 +1,4 @@
+import { getOrMake } from '../../maps.ts';
 import {
   allFaultKinds,
   budgetOf,
@@ -21,7 +22,7 @@ import type { ValueParts } from '../explore/test-table.ts';
 import type { EventData } from './action.ts';
 import type { SlotQuestion } from './decision-tree.ts';
 import type { FoundOrders } from './found-orders.ts';
-import { getOrMake, Merging, type Comparison } from './merging.ts';
+import { Merging, type Comparison } from './merging.ts';
 import { Channel, Inboxes, MessageTable } from './network.ts';
 import { absent, PairMap } from '../explore/pair-map.ts';
 import { MonitorTable } from './monitor-table.ts';

@@ -1,3 +1,4 @@
+import { getOrMake } from '../../maps.ts';
 import { ExactTexts } from '../../protocol/exact-texts.ts';
 import type { ProcessDeclaration } from '../../protocol/model.ts';
 import { withClocksReplaced } from '../../protocol/without-clock.ts';
@@ -6,7 +7,7 @@ import { areSameItems } from '../statechart/known-states.ts';
 import { localState, type LocalState } from '../statechart/local-state.ts';
 import { stillStep, type LocalStep } from '../statechart/local-step.ts';
 import type { Trigger } from '../statechart/trigger.ts';
-import { Forms, getOrMake, type Merging, type Trial } from './merging.ts';
+import { Forms, type Merging, type Trial } from './merging.ts';
 import type { Stimulus, StimulusTable } from './stimulus-table.ts';
 
 /** The steps computed so far from one state and those that are merged with it. */

@@ -8,7 +8,7 @@ import { areSameItems } from '../statechart/known-states.ts';
 import type { LocalState } from '../statechart/local-state.ts';
 import { WritableCopies } from '../statechart/repeated-step.ts';
 import { placeText } from '../statechart/sandbox.ts';
-import { hidesWrites } from '../statechart/side-effects.ts';
+import { hidesWrites } from '../functions/side-effects.ts';
 import { callStimuli, placeOfStimuli, type StimulusEvent } from '../statechart/stimuli.ts';
 import type { Trigger } from '../statechart/trigger.ts';
 import { requireKnownStimulus } from './declared-names.ts';

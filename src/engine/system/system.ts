@@ -1,3 +1,4 @@
+import { getOrMake } from '../../maps.ts';
 import {
   GENERATED,
   IS_MISSING,
@@ -6,7 +7,7 @@ import {
   OWNER_COUNT,
   OWNERS,
 } from '../explore/kernel/fields.ts';
-import { changingVariables } from '../statechart/outer-variables.ts';
+import { changingVariables } from '../functions/outer-variables.ts';
 import type { KernelMemory } from '../explore/kernel/memory.ts';
 import { NotComputed, sameSlots, Successors, type Missing } from '../explore/transition-system.ts';
 import type { Recurrence } from '../explore/liveness/stored-graph.ts';
@@ -22,7 +23,7 @@ import type { NumberedStep } from './process-table.ts';
 import { ChannelMoves, environmentMoves } from './environment-moves.ts';
 import { requireRoleNames } from './declared-names.ts';
 import type { Inference } from './live-messages.ts';
-import { getOrMake, type Merging } from './merging.ts';
+import type { Merging } from './merging.ts';
 import { PairMoves } from './pair-moves.ts';
 import { ProcessSteps, type FirstStep } from './process-steps.ts';
 import {

@@ -7,7 +7,7 @@ import { defineProtocol, type Protocol } from '../../protocol/protocol.ts';
 import { role, type Received, type Sent } from '../../protocol/role.ts';
 import type { View } from '../../protocol/view.ts';
 import { broadcast } from '../../protocol/send.ts';
-import { initialStates, successorsOf } from '../verdict/trace.ts';
+import { initialStates, successorsOf } from './steps.ts';
 import { labelOf } from './action.ts';
 import { System } from './system.ts';
 import { stateRecord, viewOf } from './view.ts';

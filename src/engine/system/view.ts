@@ -1,16 +1,16 @@
+import { getOrMake } from '../../maps.ts';
 import { FaultlineError } from '../../errors.ts';
 import { allFaultKinds, faultKinds, isCounted } from '../../protocol/faults.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { Envelope } from '../../protocol/role.ts';
 import type { FaultCounts, MonitorView, ProcessView, View } from '../../protocol/view.ts';
 import { jsonData } from '../../protocol/plain-data.ts';
-import { isProvedPure } from '../statechart/side-effects.ts';
+import { isProvedPure } from '../functions/side-effects.ts';
 import { partitionText } from './action.ts';
 import { aheadOf } from './clock.ts';
 import type { ValueParts } from '../explore/test-table.ts';
 import type { Asked, Counting, QuestionSubject, Tally } from './decision-tree.ts';
 import { timerTest } from './declared-names.ts';
-import { getOrMake } from './merging.ts';
 import type { MonitorTable } from './monitor-table.ts';
 import { ticksUntil, type ProcessState, type ProcessTable } from './process-table.ts';
 import type { KeyOrder } from './property-values.ts';

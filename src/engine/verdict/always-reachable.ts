@@ -8,15 +8,8 @@ import { Successors } from '../explore/transition-system.ts';
 import { compileStatePredicate } from '../system/predicate.ts';
 import { System } from '../system/system.ts';
 import { GoalSearch, goalStatesMax, type GoalOutcome } from './goal-search.ts';
-import {
-  initialStates,
-  packedState,
-  stepsFrom,
-  stepWith,
-  storedPath,
-  traceAlong,
-  type Trace,
-} from './trace.ts';
+import { initialStates, packedState, stepsFrom, stepWith } from '../system/steps.ts';
+import { storedPath, traceAlong, type Trace } from './trace.ts';
 
 /** What is known about an `alwaysReachable` property. It holds if all fields are undefined. */
 export interface TrapFinding {

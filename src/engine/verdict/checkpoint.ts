@@ -1,5 +1,5 @@
 import { FaultlineError } from '../../errors.ts';
-import { sourceText } from '../statechart/function-source.ts';
+import { sourceText } from '../functions/function-source.ts';
 import { OutdatedSearch, type SavedSearch, type SearchSnapshot } from '../explore/saved-search.ts';
 import type { Model } from '../../protocol/model.ts';
 

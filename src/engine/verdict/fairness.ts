@@ -16,7 +16,7 @@ import {
 import { eventsIn, requireKnownName } from '../system/declared-names.ts';
 import type { System } from '../system/system.ts';
 import { stopsTime } from './time.ts';
-import { jsonKey } from './trace.ts';
+import { jsonKey } from '../system/steps.ts';
 
 type StimulusClass = Extract<ActionClass, { readonly kind: 'stimulus' }>;
 

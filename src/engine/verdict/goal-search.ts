@@ -2,7 +2,7 @@ import { FaultlineError } from '../../errors.ts';
 import type { Bytes, Pausable } from '../explore/pausable.ts';
 import { Successors } from '../explore/transition-system.ts';
 import type { System } from '../system/system.ts';
-import { slotKey, successorsOf, type SystemStep } from './trace.ts';
+import { slotKey, successorsOf, type SystemStep } from '../system/steps.ts';
 
 /** A search for a goal gives up after it has expanded this many states. */
 export const goalStatesMax = 5000;

@@ -33,7 +33,8 @@ import {
   type ProcessFairness,
 } from './fairness.ts';
 import { lassoInTime } from './time.ts';
-import { packedState, storedSlots, stepsFrom, stepWith, traceAlong, type Trace } from './trace.ts';
+import { packedState, stepsFrom, stepWith } from '../system/steps.ts';
+import { storedSlots, traceAlong, type Trace } from './trace.ts';
 import type { CutOff } from './verdict.ts';
 
 // Small enough that a slow property doesn't block other tasks.

@@ -30,7 +30,8 @@ import {
   type CompiledLiveness,
   type SlotLasso,
 } from './liveness.ts';
-import { packedState, type TraceCycle } from './trace.ts';
+import { packedState } from '../system/steps.ts';
+import type { TraceCycle } from './trace.ts';
 
 /** Tests the last state of a path, given the slots of all its states from an initial state on. */
 export type PathEndTest = (path: readonly Int32Array[]) => boolean;

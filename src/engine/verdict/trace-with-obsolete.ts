@@ -5,17 +5,8 @@ import { labelOf, type Action } from '../system/action.ts';
 import { System } from '../system/system.ts';
 import { stateRecord, type StateRecord } from '../system/view.ts';
 import { testPathEnd, violatingCycle, type Judges } from './property-kinds.ts';
-import {
-  changesBetween,
-  initialStates,
-  jsonKey,
-  stepsFrom,
-  stepWith,
-  traceAlong,
-  type SystemStep,
-  type Trace,
-  type TraceStep,
-} from './trace.ts';
+import { initialStates, jsonKey, stepsFrom, stepWith, type SystemStep } from '../system/steps.ts';
+import { changesBetween, traceAlong, type Trace, type TraceStep } from './trace.ts';
 
 /** Obsolete messages that stay in flight make the first round of a cycle differ from the later ones. */
 const roundsMax = 3;

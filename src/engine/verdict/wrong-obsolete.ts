@@ -6,7 +6,8 @@ import { eventText, labelOf } from '../system/action.ts';
 import { ObsoleteMessages, type DroppedAt, type MessageAt } from '../system/obsolete-messages.ts';
 import type { NumberedStep } from '../system/process-table.ts';
 import { System } from '../system/system.ts';
-import { initialStates, slotKey, SpecError, stepsFrom, stepWith, traceAlong } from './trace.ts';
+import { initialStates, slotKey, stepsFrom, stepWith } from '../system/steps.ts';
+import { SpecError, traceAlong } from './trace.ts';
 
 /** The number of states in which to look for a trace to the step. */
 const statesMax = 30_000;

@@ -4,7 +4,7 @@ import { restOfSolution, type Advice, type TutoredTask } from '../../lessons/tut
 import { select, selectedNode } from '../../traces/simulation/run.ts';
 import { choicesTo, follow, type WrittenStep } from '../../traces/simulation/script.ts';
 import type { Step } from '../../traces/simulation/step.ts';
-import { stepWith } from '../../engine/verdict/trace.ts';
+import { stepWith } from '../../engine/system/steps.ts';
 import { isModelOfStage } from '../session/lessons.ts';
 import { currentPlace, lessonPlace, open } from '../state/lab.ts';
 import { askWorker } from './check.ts';

@@ -1,4 +1,4 @@
-import { getOrMake } from '../../engine/system/merging.ts';
+import { getOrMake } from '../../maps.ts';
 import { changesBetween, SpecError, type Change, type Trace } from '../../engine/verdict/trace.ts';
 import type { PropertyResult } from '../../engine/verdict/verdict.ts';
 import type { Difference } from '../../mutate/difference.ts';

@@ -1,9 +1,9 @@
+import { getOrMake } from '../../maps.ts';
 import { FaultlineError } from '../../errors.ts';
 import type { FaultCounts, View } from '../../protocol/view.ts';
 import { stateText } from '../../engine/statechart/chart.ts';
 import { canonical } from '../../protocol/plain-data.ts';
 import type { Action } from '../../engine/system/action.ts';
-import { getOrMake } from '../../engine/system/merging.ts';
 import type { System } from '../../engine/system/system.ts';
 import {
   stateRecord,
@@ -12,7 +12,7 @@ import {
   type Seen,
   type StateRecord,
 } from '../../engine/system/view.ts';
-import { slotKey, slotsNow, successorsOf } from '../../engine/verdict/trace.ts';
+import { slotKey, slotsNow, successorsOf } from '../../engine/system/steps.ts';
 import {
   isList,
   networkVariables,

@@ -6,7 +6,8 @@ import { System } from '../../engine/system/system.ts';
 import { stateRecord } from '../../engine/system/view.ts';
 import { judges } from '../../engine/refinement.ts';
 import { violatedBy } from '../../engine/verdict/property-kinds.ts';
-import { initialStates, traceAlong, verifyTrace, type Trace } from '../../engine/verdict/trace.ts';
+import { initialStates } from '../../engine/system/steps.ts';
+import { traceAlong, verifyTrace, type Trace } from '../../engine/verdict/trace.ts';
 import {
   agreementsWith,
   keyed,

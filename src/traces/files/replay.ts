@@ -14,17 +14,19 @@ import { stateRecord, type StateRecord } from '../../engine/system/view.ts';
 import { judges } from '../../engine/refinement.ts';
 import { testPathEnd, violatingCycle } from '../../engine/verdict/property-kinds.ts';
 import {
-  changesBetween,
   initialStates,
   successorsOf,
   stepsFrom,
+  jsonKey,
+  stepWith,
+} from '../../engine/system/steps.ts';
+import {
+  changesBetween,
   verifyTrace,
+  textsOf,
   type Change,
   type Trace,
   type TraceStep,
-  jsonKey,
-  stepWith,
-  textsOf,
 } from '../../engine/verdict/trace.ts';
 import { withLostValues, type ItfTrace, type TraceFile, type TraceFileStep } from './trace-file.ts';
 

@@ -8,7 +8,7 @@ import { publicStart, publicStep } from '../../engine/reference/public-step.ts';
 import type { LocalStep } from '../../engine/statechart/local-step.ts';
 import { stimuliIn } from '../../engine/statechart/stimuli.ts';
 import { labelOf, type Action, type EventData } from '../../engine/system/action.ts';
-import { jsonKey } from '../../engine/verdict/trace.ts';
+import { jsonKey } from '../../engine/system/steps.ts';
 import {
   channelOf,
   emitAll,

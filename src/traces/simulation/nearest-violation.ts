@@ -7,13 +7,8 @@ import type { System } from '../../engine/system/system.ts';
 import { judges } from '../../engine/refinement.ts';
 import { safetyOf } from '../../engine/verdict/property-kinds.ts';
 import { prepareSearch } from '../../engine/verdict/search-result.ts';
-import {
-  initialStates,
-  slotsNow,
-  storedPath,
-  successorsOf,
-  traceAlong,
-} from '../../engine/verdict/trace.ts';
+import { initialStates, slotsNow, successorsOf } from '../../engine/system/steps.ts';
+import { storedPath, traceAlong } from '../../engine/verdict/trace.ts';
 import { hasTrait, showsWitness } from '../../protocol/property-scopes.ts';
 
 /** The shortest path from a state to a violation, if there is one. */

@@ -6,7 +6,8 @@ import { judges } from '../../engine/refinement.ts';
 import type { QuestionSubject } from '../../engine/system/decision-tree.ts';
 import { System } from '../../engine/system/system.ts';
 import { testPathEnd } from '../../engine/verdict/property-kinds.ts';
-import { initialStates, retraceActions, type Trace } from '../../engine/verdict/trace.ts';
+import { initialStates } from '../../engine/system/steps.ts';
+import { retraceActions, type Trace } from '../../engine/verdict/trace.ts';
 import type { StateRecord } from '../../engine/system/view.ts';
 
 /** The values that a property read, with the last one read at the end. */

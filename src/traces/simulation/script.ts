@@ -4,7 +4,7 @@ import { fullLabelOf, labelOf, type Action } from '../../engine/system/action.ts
 import { isSameData } from '../../protocol/plain-data.ts';
 import type { Step } from './step.ts';
 import { ModelStepper, type Enabled } from './stepper.ts';
-import { stepWith } from '../../engine/verdict/trace.ts';
+import { stepWith } from '../../engine/system/steps.ts';
 import {
   begin,
   branchOf,

@@ -12,15 +12,12 @@ import {
   testPathEnd,
   type PathEndTest,
 } from '../../engine/verdict/property-kinds.ts';
+import { initialStates, slotKey, stepsFrom, jsonKey } from '../../engine/system/steps.ts';
 import {
-  initialStates,
-  slotKey,
-  stepsFrom,
   traceAlong,
   verifyTrace,
   type Trace,
   type TraceCycle,
-  jsonKey,
 } from '../../engine/verdict/trace.ts';
 
 /** A trace, or the part of it that is needed to repeat it. */

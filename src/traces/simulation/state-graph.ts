@@ -1,3 +1,4 @@
+import { getOrMake } from '../../maps.ts';
 import { Successors } from '../../engine/explore/transition-system.ts';
 import { modelOf, type Model, type ModelChoices } from '../../protocol/model.ts';
 import { hasTrait } from '../../protocol/property-scopes.ts';
@@ -14,8 +15,8 @@ import {
 import { judges } from '../../engine/refinement.ts';
 import { SearchRun } from '../../engine/verdict/search-run.ts';
 import { testPathEnd } from '../../engine/verdict/property-kinds.ts';
-import { storedSlots, stepsFrom } from '../../engine/verdict/trace.ts';
-import { getOrMake } from '../../engine/system/merging.ts';
+import { stepsFrom } from '../../engine/system/steps.ts';
+import { storedSlots } from '../../engine/verdict/trace.ts';
 
 /** A state of a state graph. */
 export interface GraphState {

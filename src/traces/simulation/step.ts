@@ -20,9 +20,9 @@ import {
   type Judgement,
   type PartTaken,
 } from './stepper.ts';
+import { stepWith } from '../../engine/system/steps.ts';
 import {
   handledEvent,
-  stepWith,
   type Trace,
   type TraceCycle,
   type TraceStep,

@@ -24,16 +24,18 @@ import {
   type PathEndTest,
 } from '../../engine/verdict/property-kinds.ts';
 import {
-  changesBetween,
   initialStates,
   packedState,
   slotsNow,
   stepsFrom,
   stepWith,
+  type SystemStep,
+} from '../../engine/system/steps.ts';
+import {
+  changesBetween,
   textsOf,
   traceAlong,
   type Change,
-  type SystemStep,
   type Trace,
   type TraceStep,
 } from '../../engine/verdict/trace.ts';

@@ -10,7 +10,7 @@ import {
   type ParsedFunction,
   type SyntaxNode,
 } from './function-source.ts';
-import { isMachine, ownCodeFields } from './xstate.ts';
+import { isMachine, ownCodeFields } from '../xstate.ts';
 
 /**
  * The names of the variables outside some charts and properties that their functions both change and read.

@@ -10,7 +10,7 @@ import {
   type ParsedFunction,
   type SyntaxNode,
 } from './function-source.ts';
-import { isOwnType, ownCodeFields } from './xstate.ts';
+import { isOwnType, ownCodeFields } from '../xstate.ts';
 
 /**
  * Proves that no function in a declaration can read the order of keys in a record.

@@ -10,7 +10,7 @@ import {
   unwrap,
   type SyntaxNode,
 } from './function-source.ts';
-import { isMachine, isOwnType, routeType } from './xstate.ts';
+import { isMachine, isOwnType, routeType } from '../xstate.ts';
 
 /** The event types that a machine can receive from outside, in document order. */
 export function eventTypesOf(machine: AnyStateMachine): {

@@ -6,6 +6,7 @@ import {
   type Identifier,
   type Options,
 } from 'acorn';
+import { isMachine, ownCodeFields } from '../xstate.ts';
 
 /** A node of a syntax tree, in the format of ESTree. */
 export type SyntaxNode = AnyNode;
@@ -57,6 +58,22 @@ export function mayContain(
   // An escape can spell any name or string.
   if (![...words, '\\'].some((word) => text.includes(word))) return false;
   return parseFunction(code)?.nodes.some(test) ?? true;
+}
+
+/** Whether a function in a configuration may have a node that passes a test: see {@link mayContain}. */
+export function hasCode(
+  config: unknown,
+  words: readonly string[],
+  test: (node: SyntaxNode) => boolean,
+  seen = new Set<unknown>(),
+): boolean {
+  if (typeof config === 'function' && mayContain(config, words, test)) return true;
+  const isObject = typeof config === 'function' || (typeof config === 'object' && config !== null);
+  if (!isObject || seen.has(config) || isMachine(config)) return false;
+  seen.add(config);
+  return Object.entries(config).some(
+    ([key, part]) => !ownCodeFields.includes(key) && hasCode(part, words, test, seen),
+  );
 }
 
 /** False only if a function assigns to nothing, and calls none of the methods that change a list, a Set or a Map. */

@@ -1,4 +1,3 @@
-import { hasCode } from './environment.ts';
 import {
   dottedName,
   isCallOf,
@@ -7,6 +6,7 @@ import {
   parseSource,
   refersTo,
   unwrap,
+  hasCode,
   type ParsedFunction,
   type SyntaxNode,
 } from './function-source.ts';

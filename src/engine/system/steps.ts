@@ -1,0 +1,106 @@
+import { canonical, jsonData } from '../../protocol/plain-data.ts';
+import { expandSlots, slotsAt, Successors } from '../explore/transition-system.ts';
+import { labelOf, type Action } from './action.ts';
+import type { System } from './system.ts';
+
+/** A step of a system to the state with these slots. */
+export interface SystemStep {
+  readonly action: Action;
+  /** The number of the action. */
+  readonly id: number;
+  readonly slots: Int32Array;
+}
+
+/** The slots of the initial states, in order. */
+export function initialStates(system: System): readonly Int32Array[] {
+  const sink = new Successors();
+  system.initial(sink);
+  return statesIn(system, sink).map(({ slots }) => slots);
+}
+
+/**
+ * The successors of a state in order, each with its action.
+ *
+ * @param sink - Pass one if you call this for many states. Creating it takes longer than expanding a state.
+ */
+export function successorsOf(
+  system: System,
+  slots: Int32Array,
+  sink = new Successors(),
+): readonly SystemStep[] {
+  expandSlots(system, slots, sink);
+  return statesIn(system, sink).map(({ id, slots: next }) => ({
+    action: system.action(id),
+    id,
+    slots: next,
+  }));
+}
+
+/** All steps from a state, in order. Those that change nothing come last. `sink` is that of {@link successorsOf}. */
+export function stepsFrom(
+  system: System,
+  slots: Int32Array,
+  sink?: Successors,
+): readonly SystemStep[] {
+  // The system finds steps that change nothing while it expands the state.
+  const moving = successorsOf(system, slots, sink);
+  const idle = system.stutterNumbers(slots).map((id) => ({ action: system.action(id), id, slots }));
+  return [...moving, ...idle];
+}
+
+function statesIn(system: System, sink: Successors): { id: number; slots: Int32Array }[] {
+  const { layout } = system;
+  return Array.from({ length: sink.count }, (_, item) => ({
+    id: sink.actions[item] as number,
+    slots: slotsAt(layout, sink.words, item * layout.wordCount),
+  }));
+}
+
+/**
+ * Finds the step with this action. If several actions differ only in the order of a message's fields, it is the one with
+ * the same label.
+ */
+export function stepWith<Step extends { readonly action: Action }>(
+  steps: readonly Step[],
+  action: Action,
+  label = labelOf(action),
+): Step | undefined {
+  const wanted = jsonKey(action);
+  const found = steps.filter((step) => jsonKey(step.action) === wanted);
+  return (
+    found.find((step) => labelOf(step.action) === label) ??
+    found[0] ??
+    steps.find((step) => lossyKey(step.action) === wanted)
+  );
+}
+
+/** Like {@link jsonKey}, for older trace files: they have `{}` for a Map or a Set, and null for `NaN`. */
+function lossyKey(action: Action): string {
+  const written = (_: string, part: unknown) => (typeof part === 'bigint' ? `${part}n` : part);
+  return jsonKey(JSON.parse(JSON.stringify(action, written)));
+}
+
+/** A text that is the same for values that a trace file can't tell apart. */
+export function jsonKey(value: unknown): string {
+  return canonical(JSON.parse(JSON.stringify(jsonData(value))), 'a trace');
+}
+
+/** A single state, packed into words. */
+export function packedState(system: System, slots: Int32Array): Int32Array {
+  const { layout } = system;
+  const words = new Int32Array(layout.wordCount);
+  layout.pack(slots, words, 0);
+  return words;
+}
+
+/** A text that identifies a state. Slots that are added later are 0 in earlier states. */
+export function slotKey(slots: Int32Array): string {
+  return slots.join().replace(/(,0)+$/, '');
+}
+
+/** Extends a state by the slots that were added after it was found. @internal */
+export function slotsNow(system: System, slots: Int32Array): Int32Array {
+  const now = new Int32Array(system.layout.slotCount);
+  now.set(slots);
+  return now;
+}
