@@ -118,7 +118,8 @@ class Abstraction {
    */
   constructor(protocol: Protocol, parameters: Readonly<Record<string, unknown>>) {
     const model = modelOf(protocol, { parameters });
-    // No verdict could say that only some of its merged states were compared.
+    // Every merged state of the abstract protocol is compared, not a sample, since the verdict on a refinement has no
+    // place to report an incomplete comparison.
     const merging = Merging.ofData(true);
     const limits = { statesMax, depthMax: Infinity, bytesMax: Infinity };
     let system: System;

@@ -55,6 +55,11 @@ export interface Progress {
  * in order. The loops are short, so that the processor can overlap waits for memory. The result is the same
  * as when states are expanded one by one.
  *
+ * The store is also the queue. It numbers states in the order in which they are found, so a state is never nearer to
+ * the start than one with a smaller index. Between batches, the states before `#next` are expanded, and the states before
+ * `#checked` have been tested. A batch never spans two levels, so the first finding of each check has the least depth.
+ * A limit can end the search inside a batch; a saved search then repeats that batch from `#beforeBatch`.
+ *
  * Cost: one probe of the store for each generated state, and `StateStore` bytes for each distinct state.
  * Source: Holzmann, "Explicit-State Model Checking", Handbook of Model Checking, 2018, ch. 5.
  */

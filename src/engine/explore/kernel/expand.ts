@@ -224,7 +224,10 @@ function forget(sink: usize, recent: usize, first: i32, end: i32): void {
   return known === 0 ? hashOf(packing, state) : known;
 }
 
-/** The slots that a move of a source must not touch to be only counted: all of them if it has to be followed. */
+/**
+ * A mask of slots. A move of this source that touches none of them commutes with the move that led to the state, so it is
+ * counted without writing its successor. The mask has all slots if every move of the source must be followed.
+ */
 /* inline */ function touchedBefore(origin: i32, source: i32, skipsUnchanged: bool): i32 {
   const isEarlier = source < (origin & SOURCE_MASK) && !skipsUnchanged;
   return isEarlier ? origin & ~SOURCE_MASK : ~SOURCE_MASK;
