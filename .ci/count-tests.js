@@ -1,5 +1,6 @@
 // Reads a JSON report of Vitest. It prints "PASSED FAILED SKIPPED WITHOUT_TOOL", and lists skipped tests and the slowest
 // files on stderr. It appends the failures to the file that is its second argument. A test file that did not load is one.
+// The third argument is the filter of the run, `slow`, `!slow` or none. Other jobs run the tests that it leaves out.
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { relative } from 'node:path';
 
@@ -9,14 +10,16 @@ const skipsForOtherReasons = [
   'model-tests/services/etcd-lock.long.test.ts',
 ];
 
-const [path = '', failuresPath = ''] = process.argv.slice(2);
+const [path = '', failuresPath = '', tagsFilter = ''] = process.argv.slice(2);
 const report = existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : undefined;
 const files = (report?.testResults ?? []).map((file) => ({
   name: relative('.', file.name),
   seconds: (file.endTime - file.startTime) / 1000,
   failures: failuresOf(file),
   isUnloaded: file.status === 'failed' && file.assertionResults.length === 0,
-  skipped: file.assertionResults.filter(({ status }) => !['passed', 'failed'].includes(status)),
+  skipped: file.assertionResults
+    .filter(isSelected)
+    .filter(({ status }) => !['passed', 'failed'].includes(status)),
 }));
 
 console.error('\nThe slowest files, in seconds:');
@@ -35,6 +38,10 @@ console.log(
   skips.length,
   skips.filter(({ name }) => !skipsForOtherReasons.includes(name)).length,
 );
+
+function isSelected({ tags }) {
+  return tagsFilter === '' || tags.includes('slow') === (tagsFilter === 'slow');
+}
 
 /** The failed tests of a file, each with the start of its message, or else the error of the file itself. */
 function failuresOf({ status, message = '', assertionResults }) {

@@ -10,7 +10,12 @@ import { useCompiledCore } from './compiled-core.ts';
 const conditions = ['source', 'node', 'development|production'];
 const ignored = ['**/node_modules/**', '**/dist/**'];
 /** The parts, and each protocol in its smallest size. */
-const quickTests = ['src/**/*.test.ts', 'specs/results.test.ts'];
+const quickTests = [
+  'src/**/*.test.ts',
+  'specs/results.test.ts',
+  'model-tests/mutate/{mutate,outcomes}.test.ts',
+  'model-tests/races/scheduler.test.ts',
+];
 const modelTests = ['specs/**/*.test.ts', 'model-tests/**/*.test.ts'];
 const longTests = '**/*.long.test.ts';
 
@@ -112,6 +117,7 @@ export default defineConfig({
     // What is compiled for the quick tests need not be compiled again for the long ones.
     experimental: { fsModuleCache: true },
     sequence: { sequencer: SlowFirst },
+    tags: [{ name: 'slow', description: '`.ci/run` leaves these tests to `.ci/run all`.' }],
     setupFiles: ['model-tests/support/fixed-seed.ts'],
     // By default, what a test polls has to come within a second, which it may not on a busy machine.
     expect: { poll: { timeout: 120_000 } },

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { checkSync, modelOf, type Protocol } from '#faultline';
 import { expect, it } from 'vitest';
 import { databaseTransaction } from './database-transaction/spec.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { checkSync, type CheckResult, type Protocol } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { everyLesson } from '../model-tests/support/every-lesson.ts';

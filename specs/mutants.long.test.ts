@@ -1,3 +1,4 @@
+// @module-tag slow
 import { mutate } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { everySpec } from '../model-tests/support/every-spec.ts';

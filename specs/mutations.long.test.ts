@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { slowIf } from '../model-tests/support/slow.ts';
 import { caughtBy, labelsOf, replayedLabels } from '../model-tests/support/caught.ts';
 import { everySpec } from '../model-tests/support/every-spec.ts';
 
@@ -10,14 +11,15 @@ const examinedElsewhere = [
   'figure-8',
 ];
 
-it.each(
-  everySpec.flatMap((protocol) =>
-    Object.entries(protocol.mutations)
-      .filter(([name]) => !(protocol.id === 'raft' && examinedElsewhere.includes(name)))
-      .map(([name, { steps }]) => [protocol.id, name, steps, protocol] as const),
-  ),
-)('is caught: %s, %s, in %s steps', async (_, name, steps, protocol) => {
-  const property = caughtBy(protocol, name);
-  expect([property?.verdict, property?.trace?.steps.length]).toEqual(['violated', steps]);
-  expect(await replayedLabels(protocol, property)).toEqual(labelsOf(property));
-});
+for (const protocol of everySpec) {
+  for (const [name, { steps }] of Object.entries(protocol.mutations)) {
+    if (protocol.id === 'raft' && examinedElsewhere.includes(name)) continue;
+    // This search takes longer than all others together.
+    const options = slowIf(name === 'reads-without-log');
+    it(`is caught: ${protocol.id}, ${name}, in ${steps} steps`, options, async () => {
+      const property = caughtBy(protocol, name);
+      expect([property?.verdict, property?.trace?.steps.length]).toEqual(['violated', steps]);
+      expect(await replayedLabels(protocol, property)).toEqual(labelsOf(property));
+    });
+  }
+}

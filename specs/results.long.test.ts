@@ -1,32 +1,24 @@
-import { modelOf, type Protocol } from '#faultline';
 import { it } from 'vitest';
+import { hasChanged } from '../model-tests/support/changed-specs.ts';
 import { everySpec } from '../model-tests/support/every-spec.ts';
+import { resultIn } from '../model-tests/support/results.ts';
 import { expectSize } from '../model-tests/support/size.ts';
+import { slowIf } from '../model-tests/support/slow.ts';
 
-/** Each would take as long as all other sizes of several protocols together. Smaller sizes test the same charts. */
-const tooLarge = ['raft five', 'replicated-store large'];
+/** A size with at most so many steps takes about a second. */
+const generatedMax = 300_000;
 
-it.each(
-  everySpec.flatMap((protocol) =>
-    Object.keys(protocol.sizes)
-      .filter((size) => size !== 'tiny' && !isWithinLarge(protocol, size))
-      .filter((size) => !tooLarge.includes(`${protocol.id} ${size}`))
-      .map((size) => [protocol.id, size, protocol] as const),
-  ),
-)('has the results in results.json: %s, size %s', (_, size, protocol) => {
-  expectSize(protocol, size);
-});
+/** Each takes as long as all other sizes of several protocols together, so they are slow even after a change. */
+const largest = ['raft five', 'replicated-store large'];
 
-/**
- * Whether every state of a size occurs in `large`, too: no parameter is larger there, or another choice. A changed count
- * of such a size shows in those of `large`, and `npm run docs:update -- --check` writes the results of all sizes together.
- */
-function isWithinLarge(protocol: Protocol, size: string): boolean {
-  if (size === 'large' || protocol.sizes.large === undefined) return false;
-  if (tooLarge.includes(`${protocol.id} large`)) return false;
-  const [own, large] = [size, 'large'].map((name) => modelOf(protocol, { size: name }).parameters);
-  return Object.entries(own ?? {}).every(([name, value]) => {
-    const other = large?.[name];
-    return typeof value === 'number' ? value <= Number(other) : value === other;
-  });
+for (const protocol of everySpec) {
+  const { id, sizes } = protocol;
+  const isChanged = hasChanged(id);
+  for (const size of Object.keys(sizes).filter((name) => name !== 'tiny')) {
+    const isSmall = size === 'small' || resultIn(id, size).generated <= generatedMax;
+    const isSlow = largest.includes(`${id} ${size}`) || !(isSmall || isChanged);
+    it(`has the results in results.json: ${id}, size ${size}`, slowIf(isSlow), () => {
+      expectSize(protocol, size);
+    });
+  }
 }

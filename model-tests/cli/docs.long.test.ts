@@ -3,6 +3,7 @@ import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { slow } from '../support/slow.ts';
 import { faultline, shell } from './support/faultline.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'faultline-docs-'));
@@ -128,7 +129,7 @@ describe('faultline docs', () => {
     expect((await docs()).stdout).toContain('(3 checks run, 0 cached)');
   });
 
-  it('checks only the given sizes and mutations, and lists the omitted ones', async () => {
+  it('checks only the given sizes and mutations, and lists the omitted ones', slow, async () => {
     const few = join(folder, 'few');
     const named = (...more: readonly string[]) => docsInto(few, more);
     const text = () => readFileSync(join(few, 'lamp.md'), 'utf8');
@@ -151,7 +152,7 @@ describe('faultline docs', () => {
     expect(text()).toBe(readFileSync(page, 'utf8'));
   });
 
-  it('stops a check at the memory limit, and repeats it the next time', async () => {
+  it('stops a check at the memory limit, and repeats it the next time', slow, async () => {
     const small = join(folder, 'small');
     const words = ['two-phase-commit-abstract', '--size', 'large', '--memory-max', '1'];
     for (let run = 0; run < 2; run += 1) {
@@ -267,7 +268,7 @@ describe('faultline docs', () => {
   });
 });
 
-describe('a page written by faultline docs', () => {
+describe('a page written by faultline docs', slow, () => {
   const own = join(folder, 'clocks');
   let text = '';
   beforeAll(async () => {
@@ -314,7 +315,7 @@ describe('a page written by faultline docs', () => {
   });
 });
 
-it('documents Raft, and finds the pages up to date the second time', async () => {
+it('documents Raft, and finds the pages up to date the second time', slow, async () => {
   const seconds: string[] = [];
   const timed = async () => {
     const begin = performance.now();

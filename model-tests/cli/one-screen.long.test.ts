@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, it } from 'vitest';
 import { everySpec } from '../support/every-spec.ts';
 import { warmFaultline } from './support/warm.ts';

@@ -2,6 +2,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
+import { slow } from '../support/slow.ts';
 import { faultline, linesTooLong, program, run, shell } from './support/faultline.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'faultline-output-'));
@@ -141,7 +142,7 @@ describe.concurrent('--save', () => {
   });
 });
 
-describe('a counterexample of 30 000 steps', () => {
+describe('a counterexample of 30 000 steps', slow, () => {
   const spec = 'model-tests/cli/fixtures/long-count.ts';
   const traces = join(folder, 'long');
   const trace = join(traces, 'long-count.aboveZero.json');

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, describe, expect, it } from 'vitest';
+import { slow } from '../support/slow.ts';
 import { faultline, program } from './support/faultline.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'faultline-project-'));
@@ -81,7 +82,7 @@ describe('faultline docs for a folder', () => {
     expect(page + read('docs/order.md')).not.toMatch(/check|stuck|assumed/);
   });
 
-  it('adds findings on request', async () => {
+  it('adds findings on request', slow, async () => {
     await run('docs', 'src/shop/order.ts', '--findings', '--out', 'checked');
     expect(read('checked/machine.md')).toMatch(/## What a check found[^]*\| stuck.* \| `lost` \|/);
   });
@@ -93,7 +94,7 @@ describe('faultline docs for a folder', () => {
     expect(read('docs/chart-pay.svg')).toContain('data-state="due"');
   });
 
-  it("puts the types of a protocol's chart into a README", async () => {
+  it("puts the types of a protocol's chart into a README", slow, async () => {
     writeFileSync(
       join(folder, 'till.ts'),
       `import { defineProtocol, role } from 'faultline';
@@ -106,7 +107,7 @@ describe('faultline docs for a folder', () => {
   });
 });
 
-it('faultline check has a line for each machine of a glob', async () => {
+it('faultline check has a line for each machine of a glob', slow, async () => {
   const { code, stdout } = await run('check', 'src/**/*.ts', '--stuck', 'error');
   expect([code, stdout.split('\n').slice(0, 5)]).toEqual([
     1,
@@ -167,7 +168,7 @@ it('the TypeDoc plugin adds the chart and its tables, in HTML and in Markdown', 
   ]);
 });
 
-it('faultline docs notices a page whose machine is gone, and removes it', async () => {
+it('faultline docs notices a page whose machine is gone, and removes it', slow, async () => {
   rmSync(join(folder, 'src/shop'), { recursive: true });
   const { code, stdout } = await run('docs', 'src', '--check');
   expect([code, stdout]).toEqual([1, expect.stringContaining('order.md')]);

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { checkSync, type CheckResult } from '#faultline';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';

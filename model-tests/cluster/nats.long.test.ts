@@ -6,6 +6,7 @@ import { promisify } from 'node:util';
 import { connect as connectToNats } from '@nats-io/transport-node';
 import { natsTransport } from 'faultline/runtime';
 import { afterAll, describe, expect, it } from 'vitest';
+import { slow } from '../support/slow.ts';
 import { faultline, type Outcome } from '../cli/support/faultline.ts';
 import {
   freePorts,
@@ -50,7 +51,7 @@ function countsIn({ stdout }: Outcome): Counts {
 const spec = ['check', 'two-phase-commit', '--size', 'small', '--json'];
 
 describe.runIf(isInstalled('nats-server'))('Processes that share a check over NATS', () => {
-  it('find the same as one, although a process and the server are killed', async () => {
+  it('find the same as one, although a process and the server are killed', slow, async () => {
     const { server, host } = await natsServer('killed');
     const words = [...spec, '--cluster', `nats://${host}`, '--job', 'killed', '--shards', '4'];
     const alone = countsIn(await faultline(spec));
@@ -96,7 +97,7 @@ describe.runIf(isInstalled('nats-server'))('Processes that share a check over NA
     await server.kill();
   });
 
-  it('say which shards have no process, and go on once they have one', async () => {
+  it('say which shards have no process, and go on once they have one', slow, async () => {
     const { server, host } = await natsServer('waiting');
     const words = ['check', 'ping-pong', '--json', '--cluster', `nats://${host}`, '--job', 'late'];
     let second: Promise<Outcome> | undefined;

@@ -1,3 +1,4 @@
+// @module-tag slow
 import type { Protocol } from '#faultline';
 import type { AnyStateMachine } from 'xstate';
 import { describe, expect, it } from 'vitest';

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, expect, it } from 'vitest';
 import { falseAlarms, specsWithCrashes } from './merged-logs.ts';
 

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { join } from 'node:path';
 import * as faultline from '#faultline';
 import { describe, expect, it } from 'vitest';

@@ -1,4 +1,5 @@
 import type { CheckJson, Protocol } from '#faultline';
+import { recordAsChecked } from '../support/changed-specs.ts';
 import { program, run } from '../cli/support/faultline.ts';
 import { findingsOf, resultsOf, writeResults, type SizeResult } from '../support/results.ts';
 
@@ -27,4 +28,5 @@ export async function measureSpec({ id, sizes }: Protocol): Promise<void> {
     ]);
   }
   await writeResults(id, { sizes: Object.fromEntries(measured) });
+  recordAsChecked(id);
 }

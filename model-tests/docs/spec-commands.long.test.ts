@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, expect, it } from 'vitest';
 import { faultline } from '../cli/support/faultline.ts';
 import { warmFaultline } from '../cli/support/warm.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, it } from 'vitest';
 import { declaredMutation, expectAbsent, expectFound, titleOf } from './compare.ts';
 import { knownAbsences, knownLengths } from './rows.ts';

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import type { Lesson } from '#faultline';
 import type { Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
+import { slow } from '../support/slow.ts';
 import { courses } from '../../src/lessons/courses.ts';
 import { hasBrowser } from '../support/browser.ts';
 import { everyLesson, titleOnCard } from '../support/every-lesson.ts';
@@ -22,6 +23,7 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
   // These have every kind of stage. Without a browser, specs/lessons.test.ts solves all lessons.
   it.each(['redlock-and-fencing', 'quorums-intersect', 'two-phase-commit-blocks'])(
     'can be taken by clicks and printed on two pages: %s',
+    slow,
     async (id) => {
       const lesson = bundledLesson(id);
       const page = await opened(catalog);
@@ -120,38 +122,46 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
     expect(await again.locator('.place').textContent()).toBe('step 6 of 6');
   });
 
-  it('play in a frame only while it is in view, and never scroll the page around it', async () => {
-    const page = await opened(catalog);
-    await page.setContent(
-      `<iframe src="${new URL('#raft?n=two-leaders&v=stage', page.url()).href}" width="800" height="600"></iframe>
+  it(
+    'play in a frame only while it is in view, and never scroll the page around it',
+    slow,
+    async () => {
+      const page = await opened(catalog);
+      await page.setContent(
+        `<iframe src="${new URL('#raft?n=two-leaders&v=stage', page.url()).href}" width="800" height="600"></iframe>
        <div style="height: 5000px"></div>`,
-    );
-    const frame = page.frameLocator('iframe');
-    await frame.locator('#run').click();
-    await page.evaluate('scrollTo(0, 3000)');
-    await page.waitForTimeout(500);
-    const place = await frame.locator('.place').textContent();
-    // The first sentence is read within this time.
-    await page.waitForTimeout(5000);
-    expect(await frame.locator('.place').textContent()).toBe(place);
-    await page.evaluate('scrollTo(0, 0)');
-    await frame.locator('.place', { hasNotText: place ?? '' }).waitFor();
-    await page.evaluate('scrollTo(0, 3000)');
-    const tellOn = async () => {
-      await frame.getByRole('button', { name: 'Next' }).dispatchEvent('click');
-      return frame.locator('.reached').count();
-    };
-    await expect.poll(tellOn).toBe(1);
-    expect(await page.evaluate('scrollY')).toBe(3000);
-  });
+      );
+      const frame = page.frameLocator('iframe');
+      await frame.locator('#run').click();
+      await page.evaluate('scrollTo(0, 3000)');
+      await page.waitForTimeout(500);
+      const place = await frame.locator('.place').textContent();
+      // The first sentence is read within this time.
+      await page.waitForTimeout(5000);
+      expect(await frame.locator('.place').textContent()).toBe(place);
+      await page.evaluate('scrollTo(0, 0)');
+      await frame.locator('.place', { hasNotText: place ?? '' }).waitFor();
+      await page.evaluate('scrollTo(0, 3000)');
+      const tellOn = async () => {
+        await frame.getByRole('button', { name: 'Next' }).dispatchEvent('click');
+        return frame.locator('.reached').count();
+      };
+      await expect.poll(tellOn).toBe(1);
+      expect(await page.evaluate('scrollY')).toBe(3000);
+    },
+  );
 
-  it('tell of a partition that the protocol does not declare, and of the reply to a client', async () => {
-    const page = await opened('#raft?n=a-leader-is-cut-off.0');
-    for (let part = 0; part < 4; part += 1) await page.locator('button.tell').click();
-    await page.locator('.traveler', { hasText: 'to the client: b is committed' }).waitFor();
-    expect(await page.locator('#network .wall').count()).toBe(1);
-    expect(await page.locator('#network .process.solid').count()).toBe(2);
-  });
+  it(
+    'tell of a partition that the protocol does not declare, and of the reply to a client',
+    slow,
+    async () => {
+      const page = await opened('#raft?n=a-leader-is-cut-off.0');
+      for (let part = 0; part < 4; part += 1) await page.locator('button.tell').click();
+      await page.locator('.traveler', { hasText: 'to the client: b is committed' }).waitFor();
+      expect(await page.locator('#network .wall').count()).toBe(1);
+      expect(await page.locator('#network .process.solid').count()).toBe(2);
+    },
+  );
 
   it('show the request of a client in a story', async () => {
     const page = await opened('#multi-paxos?n=a-new-leader-finishes.0');

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { slow } from '../support/slow.ts';
 import type { DoStage } from '../../src/lessons/lesson.ts';
 import { faultsIn } from '../support/axe.ts';
 import { hasBrowser } from '../support/browser.ts';
@@ -18,7 +19,7 @@ describe.skipIf(!hasBrowser)('tasks and questions in a browser', () => {
     await page.locator('.place', { hasText: 'step 3 of 3' }).waitFor();
   });
 
-  it('points out only the violation that a stage is about', async () => {
+  it('points out only the violation that a stage is about', slow, async () => {
     const alarmsIn = async (stage: string, end: string) => {
       const page = await opened(stage);
       await page.getByRole('button', { name: 'Show me' }).click();
@@ -62,7 +63,7 @@ describe.skipIf(!hasBrowser)('tasks and questions in a browser', () => {
     },
   );
 
-  it('go back, give hints and show their solutions', async () => {
+  it('go back, give hints and show their solutions', slow, async () => {
     const lesson = bundledLesson('you-are-the-network');
     const page = await opened(`#ping-pong?n=${lesson.id}.1`);
     await page.getByRole('button', { name: 'Hint' }).click();
@@ -102,7 +103,7 @@ describe.skipIf(!hasBrowser)('tasks and questions in a browser', () => {
     },
   );
 
-  it.each([1280, 390])('keep Hint in place after its move, %i pixels wide', async (width) => {
+  it.each([1280, 390])('keep Hint in place after its move, %i pixels wide', slow, async (width) => {
     const page = await opened('#raft?n=committed-or-not.3');
     await page.setViewportSize({ width, height: 700 });
     const hint = page.getByRole('button', { name: 'Hint' });
@@ -115,42 +116,52 @@ describe.skipIf(!hasBrowser)('tasks and questions in a browser', () => {
     await expect.poll(() => isSeen(page, '.help button')).toBe(true);
   });
 
-  it('list no actions beside a question, and keep their effects secret in the whole lab', async () => {
-    const page = await opened('#ping-pong?n=state-action-trace.1');
-    expect(await page.locator('.action').count()).toBe(0);
-    await fromMenu(page, 'Show all panes');
-    await page.locator('.action').first().waitFor();
-    const effects = page.locator('#actions .action[title]');
-    expect(await effects.count()).toBe(0);
-    await page.locator('.choices button').first().click();
-    await effects.first().waitFor();
-  });
+  it(
+    'list no actions beside a question, and keep their effects secret in the whole lab',
+    slow,
+    async () => {
+      const page = await opened('#ping-pong?n=state-action-trace.1');
+      expect(await page.locator('.action').count()).toBe(0);
+      await fromMenu(page, 'Show all panes');
+      await page.locator('.action').first().waitFor();
+      const effects = page.locator('#actions .action[title]');
+      expect(await effects.count()).toBe(0);
+      await page.locator('.choices button').first().click();
+      await effects.first().waitFor();
+    },
+  );
 
-  it('leave out the messages that a task is not about, and actions without effect', async () => {
-    const page = await opened('#raft?n=committed-or-not.5');
-    // The commands and the timeout come last, because they leave the bounds of the model.
-    expect(await page.locator('#actions .what').allTextContents()).toEqual([
-      'server1 asks server2 for its vote in term 3',
-      'a client sends a command to server1',
-      'a client sends a command to server2',
-      'server3 times out',
-    ]);
-    const envelopes = page.locator('#network [data-messages]');
-    expect(await envelopes.count()).toBe(1);
-    await page.keyboard.press('1');
-    await page.locator('.sentence', { hasText: '17. server1 asks server2 for its vote' }).waitFor();
-    const other = await opened('#raft?n=committed-or-not.2');
-    const carried = other.locator(
-      '#network [data-messages][aria-label*=appendEntries][aria-label*=v2]',
-    );
-    expect(await carried.count()).toBe(2);
-    // This network delivers each message once, but the story has left many in flight.
-    const told = await opened('#replicated-service-by-lease?n=leads-without-a-lease.1');
-    await told.locator('#network .process').first().waitFor();
-    expect(await told.locator('#network [data-messages]').count()).toBe(0);
-  });
+  it(
+    'leave out the messages that a task is not about, and actions without effect',
+    slow,
+    async () => {
+      const page = await opened('#raft?n=committed-or-not.5');
+      // The commands and the timeout come last, because they leave the bounds of the model.
+      expect(await page.locator('#actions .what').allTextContents()).toEqual([
+        'server1 asks server2 for its vote in term 3',
+        'a client sends a command to server1',
+        'a client sends a command to server2',
+        'server3 times out',
+      ]);
+      const envelopes = page.locator('#network [data-messages]');
+      expect(await envelopes.count()).toBe(1);
+      await page.keyboard.press('1');
+      await page
+        .locator('.sentence', { hasText: '17. server1 asks server2 for its vote' })
+        .waitFor();
+      const other = await opened('#raft?n=committed-or-not.2');
+      const carried = other.locator(
+        '#network [data-messages][aria-label*=appendEntries][aria-label*=v2]',
+      );
+      expect(await carried.count()).toBe(2);
+      // This network delivers each message once, but the story has left many in flight.
+      const told = await opened('#replicated-service-by-lease?n=leads-without-a-lease.1');
+      await told.locator('#network .process').first().waitFor();
+      expect(await told.locator('#network [data-messages]').count()).toBe(0);
+    },
+  );
 
-  it('report too many steps and wrong answers', async () => {
+  it('report too many steps and wrong answers', slow, async () => {
     const page = await opened('#ping-pong?n=interleaving.1');
     await clickMove(page, 'stimulus play at pinger');
     for (const to of [3, 2, 1]) await clickMove(page, `deliver ping(round=1) pinger → ponger${to}`);
@@ -170,46 +181,54 @@ describe.skipIf(!hasBrowser)('tasks and questions in a browser', () => {
     await other.locator('.place', { hasText: 'step 3 of 3' }).waitFor();
   });
 
-  it('replay each wrong answer from the state of the question, in a size that shows it', async () => {
-    const page = await opened('#raft?n=two-candidates.2');
-    const place = page.locator('.place');
-    await page.getByRole('button', { name: 'Yes, if it crashes in between' }).click();
-    await page.keyboard.press('End');
-    expect(await linkOf(page)).toContain('#raft/small?');
-    await page.locator('#network text', { hasText: 'ignored: voted for' }).waitFor();
-    expect(await place.textContent()).toBe('step 5 of 5');
-    await page.locator('.choices button').first().click();
-    await page.keyboard.press('End');
-    expect(await linkOf(page)).toContain('#raft/deposing?');
-    expect(await place.textContent()).toBe('step 3 of 3');
-    await page.locator('.go-on').click();
-    await page.locator('.stage-count', { hasText: '4 of' }).waitFor();
-    expect(await place.textContent()).toBe('step 2 of 2');
-    // Earlier steps are kept next to the replay, because the question is about them.
-    const branches = await opened('#ping-pong?n=state-action-trace.2');
-    await branches.getByRole('button', { name: 'They are lost' }).click();
-    await branches.locator('#branches-title', { hasText: 'Branches: 2' }).waitFor();
-  });
+  it(
+    'replay each wrong answer from the state of the question, in a size that shows it',
+    slow,
+    async () => {
+      const page = await opened('#raft?n=two-candidates.2');
+      const place = page.locator('.place');
+      await page.getByRole('button', { name: 'Yes, if it crashes in between' }).click();
+      await page.keyboard.press('End');
+      expect(await linkOf(page)).toContain('#raft/small?');
+      await page.locator('#network text', { hasText: 'ignored: voted for' }).waitFor();
+      expect(await place.textContent()).toBe('step 5 of 5');
+      await page.locator('.choices button').first().click();
+      await page.keyboard.press('End');
+      expect(await linkOf(page)).toContain('#raft/deposing?');
+      expect(await place.textContent()).toBe('step 3 of 3');
+      await page.locator('.go-on').click();
+      await page.locator('.stage-count', { hasText: '4 of' }).waitFor();
+      expect(await place.textContent()).toBe('step 2 of 2');
+      // Earlier steps are kept next to the replay, because the question is about them.
+      const branches = await opened('#ping-pong?n=state-action-trace.2');
+      await branches.getByRole('button', { name: 'They are lost' }).click();
+      await branches.locator('#branches-title', { hasText: 'Branches: 2' }).waitFor();
+    },
+  );
 
-  it('give hints and answers in every kind of stage, and link to the other lessons', async () => {
-    const page = await opened('#raft?n=two-candidates.2');
-    await page.getByRole('button', { name: 'Show me' }).click();
-    expect(await page.locator('.reached').textContent()).toMatch(
-      /^The answer is “No: a server has one vote/,
-    );
-    const foreseen = await opened('#raft?n=two-candidates.6');
-    const states = foreseen.locator('.choices.states button');
-    expect(await states.allTextContents()).toEqual(['follower', 'candidate', 'leader']);
-    const choices = foreseen.locator('.choices.states');
-    await choices.getByRole('button', { name: 'candidate', exact: true }).focus();
-    await foreseen.keyboard.press('Enter');
-    await foreseen.keyboard.press('End');
-    expect(await foreseen.locator('.reached').textContent()).toMatch(/^Not quite\. /);
-    expect(await foreseen.locator('.place').textContent()).toBe('step 7 of 7');
-    await foreseen.locator('[data-chart=server1] .state.active[data-state=follower]').waitFor();
-    await fromMenu(foreseen, 'All lessons');
-    await foreseen.locator('#lessons-title').waitFor();
-  });
+  it(
+    'give hints and answers in every kind of stage, and link to the other lessons',
+    slow,
+    async () => {
+      const page = await opened('#raft?n=two-candidates.2');
+      await page.getByRole('button', { name: 'Show me' }).click();
+      expect(await page.locator('.reached').textContent()).toMatch(
+        /^The answer is “No: a server has one vote/,
+      );
+      const foreseen = await opened('#raft?n=two-candidates.6');
+      const states = foreseen.locator('.choices.states button');
+      expect(await states.allTextContents()).toEqual(['follower', 'candidate', 'leader']);
+      const choices = foreseen.locator('.choices.states');
+      await choices.getByRole('button', { name: 'candidate', exact: true }).focus();
+      await foreseen.keyboard.press('Enter');
+      await foreseen.keyboard.press('End');
+      expect(await foreseen.locator('.reached').textContent()).toMatch(/^Not quite\. /);
+      expect(await foreseen.locator('.place').textContent()).toBe('step 7 of 7');
+      await foreseen.locator('[data-chart=server1] .state.active[data-state=follower]').waitFor();
+      await fromMenu(foreseen, 'All lessons');
+      await foreseen.locator('#lessons-title').waitFor();
+    },
+  );
 
   it('lets sets be filled by keyboard as well as by clicking', async () => {
     const page = await opened('#paxos?n=quorums-intersect.1');
@@ -236,7 +255,7 @@ describe.skipIf(!hasBrowser)('tasks and questions in a browser', () => {
     expect(await page.locator('.hint').textContent()).toContain('Put two of them into A');
   });
 
-  it('have no accessibility violation in axe', async () => {
+  it('have no accessibility violation in axe', slow, async () => {
     const page = await opened('#ping-pong?n=interleaving.1');
     await clickMove(page, 'stimulus play at pinger');
     await page.getByRole('button', { name: 'Hint' }).click();
@@ -248,7 +267,7 @@ describe.skipIf(!hasBrowser)('tasks and questions in a browser', () => {
     await clean(page, '#lesson, .move');
   });
 
-  it('allow a move beyond the bounds of the model', async () => {
+  it('allow a move beyond the bounds of the model', slow, async () => {
     const page = await opened('#raft?n=two-candidates.0');
     for (const term of [1, 2, 3]) {
       await clickMove(page, 'timeout electionTimeout at server1');
@@ -299,7 +318,7 @@ describe.skipIf(!hasBrowser)('tasks and questions in a browser', () => {
     await page.locator('.action').first().waitFor();
   });
 
-  it('begin a question with its picture in view, and without a call to act', async () => {
+  it('begin a question with its picture in view, and without a call to act', slow, async () => {
     const page = await opened('#ping-pong?n=timeouts-guess.4');
     await page.setViewportSize({ width: 390, height: 500 });
     await page.getByRole('button', { name: 'Show me' }).click();

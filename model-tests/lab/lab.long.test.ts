@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { slow } from '../support/slow.ts';
 import {
   catalog,
   clean,
@@ -46,38 +47,8 @@ import { testTwins } from './twins.ts';
 
 describe.skipIf(!hasBrowser)('the lab in a browser', () => {
   useLab();
-  testSimple();
-  testCharts();
-  testAdversary();
-  testWaysOfAdversary();
-  testCauses();
-  testClocks();
-  testKeys();
-  testReach();
-  testTwins();
-  testBranches();
-  testTimeline();
-  testHints();
-  testGuards();
   testCheck();
-  testLargeModel();
-  testFound();
-  testBreaking();
-  testGraph();
-  testSavedPictures();
-  testReading();
-  testSurvival();
-  testFigures();
   testFromDisk();
-  testSituations();
-  testPartition();
-  testEnvelopes();
-  testStage();
-  testNarrow();
-  testFittedDiagram();
-  testTabs();
-  testLongLists();
-  testSpecViews();
 
   it('runs two-phase commit by clicks, with branches, and reopens the run from its link', async () => {
     const page = await opened('#two-phase-commit/tiny');
@@ -263,6 +234,40 @@ describe.skipIf(!hasBrowser)('the lab in a browser', () => {
       await page.locator('.front h1').waitFor();
     },
   );
+});
+
+describe.skipIf(!hasBrowser)('each part of the lab', slow, () => {
+  useLab();
+  testSimple();
+  testCharts();
+  testAdversary();
+  testWaysOfAdversary();
+  testCauses();
+  testClocks();
+  testKeys();
+  testReach();
+  testTwins();
+  testBranches();
+  testTimeline();
+  testHints();
+  testGuards();
+  testLargeModel();
+  testFound();
+  testBreaking();
+  testGraph();
+  testSavedPictures();
+  testReading();
+  testSurvival();
+  testFigures();
+  testSituations();
+  testPartition();
+  testEnvelopes();
+  testStage();
+  testNarrow();
+  testFittedDiagram();
+  testTabs();
+  testLongLists();
+  testSpecViews();
 });
 
 describe.skipIf(!hasBrowser)('the lab with a custom protocol', () => {

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, it } from 'vitest';
 import { raft } from '../../specs/raft/spec.ts';
 import { Random } from '../../src/check/walk/random-walk.ts';

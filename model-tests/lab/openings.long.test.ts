@@ -1,5 +1,7 @@
-import { modelOf } from '#faultline';
+import { modelOf, type Protocol } from '#faultline';
 import { expect, it } from 'vitest';
+import { hasChanged } from '../support/changed-specs.ts';
+import { slowIf } from '../support/slow.ts';
 import { redlock } from '../../specs/redlock/spec.ts';
 import { findAnswer } from '../../src/lab/answer.ts';
 import { linkIn, settingsFor } from '../../src/traces/files/link.ts';
@@ -10,9 +12,14 @@ import { everySpec } from '../support/every-spec.ts';
 import { openingOf } from '../support/openings.ts';
 import { recordOf } from '../support/results.ts';
 
-const specs = everySpec.map((protocol) => [protocol.id, protocol] as const);
+for (const protocol of everySpec) {
+  const { id } = protocol;
+  const isSlow = id !== 'two-phase-commit' && !hasChanged(id);
+  it(`opens with the answer of a real check: ${id}`, slowIf(isSlow), () => expectOpening(protocol));
+}
 
-it.each(specs)('opens with the answer of a real check: %s', async (id, protocol) => {
+async function expectOpening(protocol: Protocol): Promise<void> {
+  const { id } = protocol;
   const opening = await openingOf(protocol);
   expect(opening, `Run npm run docs:update -- --answer specs/${id}/`).toEqual(recordOf(id).opening);
   const { word, run } = opening.headline;
@@ -25,7 +32,7 @@ it.each(specs)('opens with the answer of a real check: %s', async (id, protocol)
   expect(protocol.properties[run.property]?.harm).toBeDefined();
   if (link.cycleStart === undefined) expect(violated).toContain(run.property);
   else expect(judgedOnCycle(path, link.cycleStart, run.property)?.kind).toBe('violated');
-});
+}
 
 it('does not say No if its limit ends the search before a further failure does harm', async () => {
   const question = { statesMax: 5000, unmodeled: ['crash', 'partition'] };

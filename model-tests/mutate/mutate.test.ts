@@ -1,7 +1,5 @@
-import { runInThisContext } from 'node:vm';
 import {
   alterChart,
-  checkSync,
   defineProtocol,
   integer,
   mutate,
@@ -9,34 +7,12 @@ import {
   mutationEntry,
   plainPalette,
   role,
-  type MutantResult,
-  type MutateOptions,
   type MutateResult,
-  type Protocol,
 } from '#faultline';
 import { describe, expect, it } from 'vitest';
-import { and, assign, createMachine, emit, fromPromise, setup, type AnyStateMachine } from 'xstate';
-import { lamportClocks } from '../../specs/lamport-clocks/spec.ts';
-import { paxos } from '../../specs/paxos/spec.ts';
-import { redisLock } from '../../specs/redis-lock/spec.ts';
-import { threePhaseCommit } from '../../specs/three-phase-commit/spec.ts';
+import { assign, createMachine, setup, type AnyStateMachine } from 'xstate';
 import { twoPhaseCommit } from '../../specs/two-phase-commit/spec.ts';
-
-type Declared = Partial<Parameters<typeof defineProtocol>[0]>;
-
-/** A protocol of one process, `it`, that must never be in a state with the tag `bad`. */
-function single(chart: AnyStateMachine, stimuli: readonly string[], more: Declared = {}): Protocol {
-  return defineProtocol({
-    id: 'single',
-    roles: () => ({ it: role(chart, { stimuli }) }),
-    properties: ({ invariant }) => ({
-      good: invariant('it is never bad', (view) => !view.process('it').hasTag('bad')),
-    }),
-    ...(more as object),
-  });
-}
-
-const bad = { tags: 'bad' };
+import { bad, count, deduplicating, everything, single } from './protocols.ts';
 
 function kindsIn({ mutants }: MutateResult): Readonly<Record<string, string>> {
   return Object.fromEntries(mutants.map(({ name, outcome }) => [name, outcome.kind]));
@@ -45,54 +21,6 @@ function kindsIn({ mutants }: MutateResult): Readonly<Record<string, string>> {
 function textOf(result: MutateResult, isVerbose = false): string {
   return mutateText(result, { columns: 200, unicode: false, palette: plainPalette, isVerbose });
 }
-
-const count = assign({ count: ({ context }) => (context as { count: number }).count + 1 });
-
-/** Has a place of every kind. */
-const everything = setup({
-  types: { context: {} as { count: number } },
-  guards: {
-    isBelow: ({ context }, limit: number) => context.count < limit,
-    isEven: ({ context }) => context.count % 2 === 0,
-  },
-  actions: { set: assign({ count: (_, value: number) => value }) },
-  actors: { job: fromPromise(async () => 1) },
-}).createMachine({
-  context: { count: 0 },
-  type: 'parallel',
-  entry: { type: 'set', params: 1 },
-  states: {
-    left: {
-      initial: { target: 'idle', actions: assign({ count: 2 }) } as never,
-      on: { stop: '.over' },
-      onDone: { actions: { type: 'set', params: 5 } },
-      states: {
-        idle: {
-          exit: [
-            { type: 'set', params: 2 },
-            { type: 'set', params: 3 },
-          ],
-          on: {
-            go: [
-              { guard: and(['isEven', { type: 'isBelow', params: 3 }]), target: 'busy' },
-              { target: 'over' },
-            ],
-            stop: undefined,
-          },
-        },
-        busy: { invoke: { src: 'job', onDone: 'over' }, after: { 10: 'idle' } },
-        over: { type: 'final' },
-      },
-    },
-    right: {
-      initial: 'low',
-      states: {
-        low: { always: { guard: ({ context }) => context.count > 8, target: 'high' } },
-        high: bad,
-      },
-    },
-  },
-});
 
 describe('the mutants of a chart', () => {
   it('cover every guard, action, transition and timer, and are told in its words', async () => {
@@ -132,94 +60,10 @@ describe('the mutants of a chart', () => {
   });
 });
 
-/** The protocol with the entry of a mutant, as if it was pasted into the spec. */
-function withEntry(protocol: Protocol, mutant: MutantResult): Protocol {
-  const { mutations } = defineProtocol({
-    id: 'pasted',
-    parameters: protocol.parameters,
-    roles: () => ({}),
-    properties: protocol.properties,
-    mutations: runInThisContext(`({ ${mutationEntry(mutant)} })`) as never,
-  });
-  return { ...protocol, mutations };
-}
-
-/** The server ignores a ping that it has seen, which its role declares obsolete. */
-const deduplicating = defineProtocol({
-  id: 'deduplicating',
-  roles: () => ({
-    client: role(createMachine({ on: { go: { actions: emit({ type: 'ping', to: 'server' }) } } }), {
-      stimuli: ['go'],
-    }),
-    server: role(
-      createMachine({
-        context: { count: 0 },
-        on: {
-          ping: {
-            guard: ({ context }) => context.count === 0,
-            actions: [count, emit({ type: 'pong', to: 'client' })],
-          },
-        },
-      }) as AnyStateMachine,
-      { obsolete: (context) => (context as { count: number }).count > 0 },
-    ),
-  }),
-  network: { order: 'set' },
-  properties: ({ invariant }) => ({
-    once: invariant('it counts one ping', (view) => view.process('server').context.count <= 1),
-  }),
-});
-
 it('reuses the steps of the roles that a mutant leaves as they are', async () => {
   const mutants = ['server:on.ping:without-action2'];
   const { stepsReused } = await mutate(deduplicating, { mutants });
   expect(stepsReused).toBeGreaterThan(0);
-});
-
-describe('a pasted entry', () => {
-  const paxosAlone = { parameters: { proposers: 1, acceptors: 2, ballots: 1, crashes: 1 } };
-  it.each<[string, Protocol, MutateOptions]>([
-    ['every kind of place', single(everything, ['go', 'stop']), {}],
-    ['obsolete messages', deduplicating, {}],
-    ['faults', twoPhaseCommit, { parameters: { participants: 1 }, network: { loss: { max: 1 } } }],
-    ['cut broadcasts', threePhaseCommit, { parameters: { participants: 1, crashes: 1 } }],
-    ['ticks', redisLock, { parameters: { clients: 1 } }],
-    ['monitors', paxos, paxosAlone],
-    ['queues', lamportClocks, { parameters: { rounds: 1 }, statesMax: 500 }],
-  ])('has the same outcome in a plain search: %s', async (_, protocol, options) => {
-    // Of a large chart, some mutants from its end to its start.
-    const all = await mutate(protocol, { ...options, signal: { aborted: true } });
-    const every = all.mutants.length > 20 ? Math.floor(all.mutants.length / 8) : 1;
-    const mutants = all.mutants.toReversed().flatMap(({ name }, at) => (at % every ? [] : name));
-    const result = await mutate(protocol, { ...options, mutants });
-    const holding = result.properties.map(({ name }) => name);
-    const decided = result.mutants.filter(({ outcome }) => outcome.kind !== 'cut off');
-    expect(decided.length).toBeGreaterThan(4);
-    for (const mutant of decided) {
-      const { name, outcome, states } = mutant;
-      const pasted = withEntry(protocol, mutant);
-      const [[mutation, declared]] = Object.entries(pasted.mutations) as [
-        [string, Protocol['mutations'][string]],
-      ];
-      const check = () => checkSync(pasted, { mutation, keepGoing: outcome.kind !== 'caught' });
-      if ('error' in outcome) {
-        expect(check, name).toThrow(outcome.error.code);
-        continue;
-      }
-      const { properties, distinctStates } = check();
-      const violated = properties.filter(
-        (one) => one.verdict === 'violated' && holding.includes(one.name),
-      );
-      if (outcome.kind === 'caught') {
-        const own = violated.find((one) => one.name === declared.violates);
-        const found = [name, own?.name, own?.trace?.steps.length];
-        expect(found).toEqual([name, outcome.property, declared.steps]);
-      } else {
-        const expected = outcome.kind === 'unnoticed' ? states : result.original?.distinctStates;
-        expect([name, violated, distinctStates]).toEqual([name, [], expected]);
-      }
-    }
-  });
 });
 
 /** A door that must not open while it is locked. */

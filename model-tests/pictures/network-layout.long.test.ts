@@ -1,3 +1,4 @@
+// @module-tag slow
 import { modelOf, type Protocol } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { spentMessages } from '../../src/lab/session/stage.ts';

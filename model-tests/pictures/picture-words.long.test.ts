@@ -1,3 +1,4 @@
+// @module-tag slow
 import Elk from 'elkjs/lib/elk.bundled.js';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';

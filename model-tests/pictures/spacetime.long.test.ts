@@ -1,3 +1,4 @@
+// @module-tag slow
 import { modelOf, Simulation, spacetimePages } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { raft } from '../../specs/raft/spec.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { checkSync, stateGraph } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { atomicCommitment } from './acp-nb.ts';

@@ -1,6 +1,7 @@
 import { PGlite } from '@electric-sql/pglite';
 import RedisMock from 'ioredis-mock';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { slow } from '../support/slow.ts';
 import {
   expectEveryInterleaving,
   type InterleavingOptions,
@@ -90,7 +91,7 @@ describe('A service with PostgreSQL', () => {
       expect(rows).toEqual([{ amount: 5 }]);
     };
 
-  it('credits a payment once, also after a crash', async () => {
+  it('credits a payment once, also after a crash', slow, async () => {
     await expectNoRace(payOnce(webhooks.handlePaid), { redeliveries: 1 });
     await expectRace(payOnce(webhooks.handlePaid), '✗ killed', { kills: 1 });
     await expectNoRace(payOnce(webhooks.handlePaidSafely), { kills: 1, redeliveries: 1 });
@@ -115,7 +116,7 @@ describe('A service with Redis', () => {
       expect(sent).toEqual(['ada']);
     };
 
-  it('reminds once, even if a lock expires', async () => {
+  it('reminds once, even if a lock expires', slow, async () => {
     await expectNoRace(remind(sendReminders));
     await expectRace(remind(sendReminders), '══ 60 s pass', { pauses: [60_000] });
     await expectNoRace(remind(sendRemindersSafely), { pauses: [60_000] });

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, it } from 'vitest';
 import { isInstalled } from '../services/server-process.ts';
 import { typeScriptArguments } from '../support/built-package.ts';

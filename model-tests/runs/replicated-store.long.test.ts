@@ -1,3 +1,4 @@
+// @module-tag slow
 import { setTimeout as sleep } from 'node:timers/promises';
 import { linearization, Random, withAnswer, withCall, type History } from '#faultline';
 import { afterEach, expect, it, vi } from 'vitest';

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { FaultlineError, modelOf, type CheckOptions, type Protocol } from '#faultline';
 import { describe, it } from 'vitest';
 import { everySpec } from '../support/every-spec.ts';

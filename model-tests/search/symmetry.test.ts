@@ -1,5 +1,6 @@
 import { checkSync, modelOf, type Protocol, CheckRun } from '#faultline';
 import { describe, expect, it } from 'vitest';
+import { slowIf } from '../support/slow.ts';
 import { lamportClocks } from '../../specs/lamport-clocks/spec.ts';
 import { paxos } from '../../specs/paxos/spec.ts';
 import { twoPhaseCommitAbstract } from '../../specs/two-phase-commit-abstract/spec.ts';
@@ -40,9 +41,9 @@ describe('A check with symmetry', () => {
     ]);
   });
 
-  it.each(claims.map((protocol) => [protocol.id, protocol] as const))(
-    'has the same verdicts and trace lengths, in one state of each class: %s',
-    (_, protocol) => {
+  for (const protocol of claims) {
+    const title = `has the same verdicts and trace lengths, in one state of each class: ${protocol.id}`;
+    it(title, slowIf(protocol.id === 'vector-clocks'), () => {
       const searched = (symmetry: boolean) => {
         const run = new CheckRun(modelOf(protocol, { size: 'tiny' }), {
           keepGoing: true,
@@ -55,8 +56,8 @@ describe('A check with symmetry', () => {
       const result = searched(true).result();
       expect(found(plain.result())).toMatchObject(found(result));
       expect(result.distinctStates).toBe(orbitCount(plain, queues));
-    },
-  );
+    });
+  }
 
   it('catches a mutation with a genuine trace of the same length', () => {
     const property = (symmetry: boolean) =>

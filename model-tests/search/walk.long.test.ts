@@ -1,3 +1,4 @@
+// @module-tag slow
 import { checkSync, replayTrace, traceFromJson, traceToJson, walkSync } from '#faultline';
 import type { Protocol, Trace, WalkResult } from '#faultline';
 import fc from 'fast-check';

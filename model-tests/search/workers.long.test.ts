@@ -1,3 +1,4 @@
+// @module-tag slow
 import { checkSync } from '#faultline';
 import { expect, it } from 'vitest';
 import { eagerWorkers } from '../support/eager-workers.ts';

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { processIds } from '#faultline';
-import { describe, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
+import { slowIf } from '../support/slow.ts';
 import { zookeeper } from '../../specs/zookeeper/spec.ts';
 import { zookeeperElection } from '../../specs/zookeeper-election/spec.ts';
 import { zookeeperLock } from '../../specs/zookeeper-lock/spec.ts';
@@ -39,22 +40,26 @@ const cases = [
   },
 ];
 
-describe('ZooKeeper', () => {
-  it.for(cases)('does what $protocol.id says', async ({ protocol, ...given }, { skip }) => {
-    skip(!isInstalled('java') || !existsSync(zooKeeperJar), 'ZooKeeper is not installed');
-    const taken = new Set<string>();
-    for (const seed of given.seeds) {
-      const service = await ZooKeeperService.start(given.clients, given.nodes);
-      try {
-        const choices = { parameters: given.parameters };
-        const services = { service };
-        const { restartEvery } = given;
-        const walk = { choices, services, seed, stepsMax: 200, restartEvery, slowTimers: true };
-        for (const name of await walkInLockstep(protocol, walk)) taken.add(name);
-      } finally {
-        await service.stop();
+for (const { protocol, ...given } of cases) {
+  it(
+    `ZooKeeper does what ${protocol.id} says`,
+    slowIf(protocol !== zookeeperElection),
+    async ({ skip }) => {
+      skip(!isInstalled('java') || !existsSync(zooKeeperJar), 'ZooKeeper is not installed');
+      const taken = new Set<string>();
+      for (const seed of given.seeds) {
+        const service = await ZooKeeperService.start(given.clients, given.nodes);
+        try {
+          const choices = { parameters: given.parameters };
+          const services = { service };
+          const { restartEvery } = given;
+          const walk = { choices, services, seed, stepsMax: 200, restartEvery, slowTimers: true };
+          for (const name of await walkInLockstep(protocol, walk)) taken.add(name);
+        } finally {
+          await service.stop();
+        }
       }
-    }
-    expect([...taken]).toEqual(expect.arrayContaining(given.does));
-  });
-});
+      expect([...taken]).toEqual(expect.arrayContaining(given.does));
+    },
+  );
+}

@@ -1,6 +1,7 @@
 import { readdirSync } from 'node:fs';
 import type { CheckOptions, Protocol } from '#faultline';
 import { expect, it } from 'vitest';
+import { slowIf } from '../support/slow.ts';
 import { everySpec } from '../support/every-spec.ts';
 import { agreedIn, explicitly, withDiagrams } from './comparison.ts';
 
@@ -28,10 +29,9 @@ const groups: Readonly<Record<string, readonly Choice[]>> = {
   'published models': (await published()).map((protocol) => [protocol, {}]),
 };
 
-it.each(Object.entries(groups))(
-  'agrees with the explicit search on %s',
-  { timeout: 3_600_000 },
-  async (group, all) => {
+for (const [group, all] of Object.entries(groups)) {
+  const testOptions = { timeout: 3_600_000, ...slowIf(group !== 'bundled specs') };
+  it(`agrees with the explicit search on ${group}`, testOptions, async () => {
     const chosen = all.filter((_, at) => isAll || at % 9 === 0);
     let compared = 0;
     for (const [protocol, options] of chosen) {
@@ -44,5 +44,5 @@ it.each(Object.entries(groups))(
     }
     if (isAll) console.log(`Compared ${compared} of ${chosen.length} ${group}.`);
     expect(compared).toBeGreaterThan(chosen.length / 3);
-  },
-);
+  });
+}
