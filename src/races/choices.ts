@@ -1,5 +1,6 @@
 import type { HeldConnection, PendingRequest } from './connection.ts';
 import type { Loop } from './polling.ts';
+import type { ScheduleFormat } from './schedule-format.ts';
 import type { TaskOperation, PendingCall, Task } from './task.ts';
 import type { TaskTimer } from './timers.ts';
 
@@ -74,10 +75,7 @@ export interface Situation {
   readonly mayRedeliver: (task: Task) => boolean;
   /** The preemptions that a late reply or commit counts as. */
   readonly lateCost: number;
-  /** See {@link TaskHost.isCallsOnly}. */
-  readonly isCallsOnly: boolean;
-  /** See {@link TaskHost.isOldNumbering}. */
-  readonly isOldNumbering: boolean;
+  readonly format: ScheduleFormat;
 }
 
 type Step = Exclude<ScheduleAction, { kind: 'fire' }>;
@@ -87,8 +85,9 @@ export const startLabel = '(start)';
 
 /** What can happen next. The first candidate continues the task that was let go last, if it can go on and doesn't only poll. */
 export function listCandidates(situation: Situation): readonly Candidate[] {
-  const { tasks, last, isLastLate, isCallsOnly } = situation;
-  const yields = (task: Task) => !isCallsOnly && (task.isPolling || (task === last && isLastLate));
+  const { tasks, last, isLastLate, format } = situation;
+  const yields = (task: Task) =>
+    format.pollersYield && (task.isPolling || (task === last && isLastLate));
   const rank = (task: Task) => (yields(task) ? 1 + task.steppedAt : task === last ? -1 : 0);
   const lanes: { readonly task: Task; readonly steps: readonly Step[] }[] = [];
   for (const task of tasks) {
@@ -108,10 +107,14 @@ export function listCandidates(situation: Situation): readonly Candidate[] {
     isStalled,
     canGoOn: leader !== undefined,
   });
-  // Timers come first if they are free while all tasks yield. Saved schedules have them after the running task's calls.
+  // Timers come first if they are free while all tasks yield.
   const timersAt = isStalled ? 0 : steps.length;
   const ownCount = continues ? (lanes[0]?.steps.length ?? 0) : 0;
-  const candidates = steps.toSpliced(isCallsOnly ? ownCount : timersAt, 0, ...timers);
+  const candidates = steps.toSpliced(
+    format.timersFollowOwnSteps ? ownCount : timersAt,
+    0,
+    ...timers,
+  );
   const lastsStep = lanes.find(({ task }) => task === last)?.steps[0];
   return [
     ...candidates,
@@ -225,10 +228,10 @@ function lateCandidates(
   candidateCount: number,
   situation: Situation,
 ): readonly Candidate[] {
-  const { connections, timers, lateCost, isOldNumbering } = situation;
+  const { connections, timers, lateCost, format } = situation;
   if (connections.length === 0) return [];
   const hasChoice = candidateCount > 1 || timers.some((timer) => isSoon(timer, situation));
-  if (!hasChoice && isOldNumbering) return [];
+  if (!hasChoice && !format.numbersLoneVariants) return [];
   const isMoot = !hasChoice && !mayWakeOthers(steps, situation);
   return steps.flatMap(({ action, preemptions }) => {
     if (action.kind !== 'send') return [];

@@ -7,6 +7,7 @@ import { readsServerClock } from './wire/wire-notes.ts';
 import { appended } from './wire/wire-protocol.ts';
 import type { Session, WireProtocol, WireRequest } from './wire/wire-protocol.ts';
 import { RequestTimeout } from './request-timeout.ts';
+import { currentFormat } from './schedule-format.ts';
 import { currentHost, runIn, type TaskOperation, type Task } from './task.ts';
 
 /** Who has written bytes to a socket. */
@@ -247,7 +248,7 @@ export class HeldConnection {
 
   /** Lets an unfinished reply end with what has arrived, so that the rest follows as a stream. False if it can't. */
   startStream(): boolean {
-    if (this.#awaited === undefined || currentHost()?.isOldNumbering === true) return false;
+    if (this.#awaited === undefined || !currentFormat().schedulesStreams) return false;
     if (this.session.startStream?.(this.#input) !== true) return false;
     this.read(noBytes);
     return true;
@@ -329,8 +330,7 @@ export class HeldConnection {
   }
 
   #enqueue(parsed: WireRequest, bytes: Buffer, origin: Origin): void {
-    const old = currentHost()?.isOldNumbering === true ? parsed.inOldNumbering : undefined;
-    const wire = old === undefined ? parsed : { ...parsed, ...old };
+    const wire = currentFormat().classify(parsed);
     const step = this.#isStep(wire) ? stepOf(wire, origin) : undefined;
     this.queue.push({ wire, bytes, origin, step, state: 'queued', reply: [], isLate: false });
     step?.task.host.noteChange(step.task);
@@ -351,7 +351,7 @@ export class HeldConnection {
     if (wire.kind !== 'upkeep') this.user = step?.task ?? origin.task;
     if (step !== undefined) this.#owner.wireState.clock().idleMs = 0;
     if (step !== undefined && this.server.lagMs > 0) await this.#catchUpFor(wire);
-    const followsClock = step !== undefined && !step.task.host.isOldNumbering;
+    const followsClock = step?.task.host.format.controlsServerTimeouts === true;
     if (followsClock) request.timeout = new RequestTimeout(step.task, wire.label);
     const { timeout } = request;
     const reply = await this.session.exchange({
@@ -449,10 +449,7 @@ export class HeldConnection {
     // A part of a stream can't overtake its head.
     const isInOrder = (this.queue[0]?.state ?? 'queued') === 'queued' && this.#behind.length === 0;
     const isStream = this.session.startStream !== undefined;
-    if (
-      label === undefined ||
-      (isStream && (!isInOrder || currentHost()?.isOldNumbering === true))
-    ) {
+    if (label === undefined || (isStream && (!isInOrder || !currentFormat().schedulesStreams))) {
       if (this.#awaited === undefined) this.#behind.push(message);
       else this.#awaited.take(message);
       return;
@@ -486,7 +483,7 @@ function stepOf(
   { task, place }: Origin,
 ): RequestStep | undefined {
   const host = currentHost();
-  if (host?.isRunning !== true || host.isCallsOnly) return undefined;
+  if (host?.isRunning !== true || !host.format.schedulesRequests) return undefined;
   const madeAt = host.stepCount;
   const own = task ?? host.fallbackTask();
   return { task: own, label, access, place, madeAt, result: '', wasBlocked: false };

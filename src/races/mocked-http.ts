@@ -3,7 +3,7 @@ import type { ClientRequest } from 'node:http';
 import { currentCallSite } from './call-sites.ts';
 import { mockedRequest } from './notes.ts';
 import type { Sockets } from './sockets.ts';
-import { callingTask, currentHost, runIn } from './task.ts';
+import { callingTask, runIn } from './task.ts';
 
 /** Node announces on these channels that `fetch` or `node:http` sends a request. */
 const sendChannels = ['undici:client:sendHeaders', 'http.client.request.start'];
@@ -85,7 +85,7 @@ export class MockedHttp {
   readonly #onResponse = (message: unknown): void => {
     const { socket, method, path } = (message as { request: ClientRequest }).request;
     const task = callingTask();
-    if (task === undefined || socket === null || currentHost()?.isOldNumbering === true) return;
+    if (task === undefined || socket === null || !task.host.format.watchesMocks) return;
     const isReal =
       this.#sockets.all.some((connection) => connection.socket === socket) ||
       this.#ignoredPorts.includes(socket.remotePort ?? 0);

@@ -38,6 +38,7 @@ export class LoopFinder {
   readonly #recent: RoundTrip[] = [];
   /** For each distance less one: how many exchanges in a row have equaled the one at that distance. */
   readonly #matches: number[] = [];
+  readonly #repeats = new Map<string, number>();
   readonly #task: string;
   readonly #onMisjudged: () => void;
   #insistedCount = 0;
@@ -64,6 +65,13 @@ export class LoopFinder {
     this.loop ??= this.#newLoop();
     this.#insistedCount = this.loop?.state === 'insists' ? this.#insistedCount + 1 : 0;
     if (this.loop && this.#insistedCount === loopLengthMax) this.loop.state = 'endless';
+  }
+
+  /** Counts how often the task has had this round trip, in a cycle or not. */
+  countRepeats(text: string): number {
+    const count = (this.#repeats.get(text) ?? 0) + 1;
+    this.#repeats.set(text, count);
+    return count;
   }
 
   /** Another task has done something that may end the loop. */

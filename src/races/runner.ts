@@ -9,6 +9,7 @@ import type { Decision, Failures, ScheduleAction } from './choices.ts';
 import { Outsiders } from './outsiders.ts';
 import { withCallSites } from './call-sites.ts';
 import { HangError, Schedule, type Choose, type ScheduleEvent } from './schedule.ts';
+import type { ScheduleFormat } from './schedule-format.ts';
 import { effectOf } from './search.ts';
 import { Sockets } from './sockets.ts';
 import { runIn, setHost, type SearchNote, type TaskOperation } from './task.ts';
@@ -29,8 +30,7 @@ export interface RunnerSettings {
   readonly failures: Failures;
   readonly preemptionsMax: number;
   readonly ignorePorts: readonly number[];
-  readonly isCallsOnly: boolean;
-  readonly isOldNumbering: boolean;
+  readonly format: ScheduleFormat;
 }
 
 /** In the first schedule, code is loaded and compiled, which no hook sees. */
@@ -83,7 +83,7 @@ export class ScheduleRunner {
     this.#connectionUse = new ConnectionUse();
     this.#restoreClocks = [
       controlDate(() => this.#schedule?.time.read()),
-      controlStopwatches(() => (settings.isOldNumbering ? 0 : this.#sockets.passedMs)),
+      controlStopwatches(() => (settings.format.controlsStopwatches ? this.#sockets.passedMs : 0)),
     ];
   }
 
@@ -172,7 +172,7 @@ export class ScheduleRunner {
 
   async #runOnce(choose: Choose | FreeRun, isWary: boolean) {
     if (this.#isClosed) throw new SetupError('The search has ended.');
-    const { failures, preemptionsMax, isCallsOnly, isOldNumbering } = this.#settings;
+    const { failures, preemptionsMax, format } = this.#settings;
     const isFirst = this.#isFirst;
     const graceMs = this.#graceMs;
     const usual = { ms: graceMs, countMax: graceMs > 0 ? Infinity : 0 };
@@ -184,8 +184,7 @@ export class ScheduleRunner {
       connectionUse: this.#connectionUse,
       failures: choose instanceof FreeRun ? noFailures : failures,
       lateCost: preemptionsMax < 2 ? 1 : 2,
-      isCallsOnly,
-      isOldNumbering,
+      format,
       usesSockets: this.usesSockets,
       grace: isWary && graceMs === 0 ? firstWaits.grace : usual,
       hangMs: this.#isFirst ? firstWaits.hangMs : usualHangMs,

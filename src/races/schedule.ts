@@ -10,6 +10,7 @@ import { actingTask, listCandidates, startLabel } from './choices.ts';
 import type { Decision, Failures, Candidate, ScheduleAction, Situation } from './choices.ts';
 import type { OutsideRequest } from './outsiders.ts';
 import type { CallSite } from './call-sites.ts';
+import type { ScheduleFormat } from './schedule-format.ts';
 import { settle } from './settle.ts';
 import type { Sockets } from './sockets.ts';
 import {
@@ -32,8 +33,7 @@ export interface ScheduleSettings {
   readonly failures: Failures;
   /** The preemptions that a late reply or commit counts as. */
   readonly lateCost: number;
-  readonly isCallsOnly: boolean;
-  readonly isOldNumbering: boolean;
+  readonly format: ScheduleFormat;
   /** Whether the tasks of an earlier schedule have used a socket. */
   readonly usesSockets: boolean;
   /** How long to wait for a task that is at no step, in case it waits for something that no hook sees, and how often. */
@@ -89,8 +89,7 @@ export class Schedule implements TaskHost {
   readonly time = new VirtualTime();
   /** Rejects if the tasks can't go on. */
   readonly failure: Promise<never>;
-  readonly isCallsOnly: boolean;
-  readonly isOldNumbering: boolean;
+  readonly format: ScheduleFormat;
   isRunning = false;
   usesSockets: boolean;
   /** A task went on by itself while the process seemed idle, so the same choices needn't lead to the same steps. */
@@ -125,8 +124,7 @@ export class Schedule implements TaskHost {
     this.#settings = settings;
     this.#freeRun = typeof settings.choose === 'function' ? undefined : settings.choose;
     this.#failures = settings.failures;
-    this.isCallsOnly = settings.isCallsOnly;
-    this.isOldNumbering = settings.isOldNumbering;
+    this.format = settings.format;
     this.usesSockets = settings.usesSockets;
     this.failure = new Promise((_, reject) => {
       this.fail = reject;
@@ -265,7 +263,7 @@ export class Schedule implements TaskHost {
     if (this.isRunning) return;
     this.isRunning = true;
     this.time.useVirtualClock();
-    if (!this.isOldNumbering) this.#settings.mocks.watchFetch();
+    if (this.format.watchesMocks) this.#settings.mocks.watchFetch();
     this.#freeRun?.begin({
       activity: this.#settings.activity,
       events: this.events,
@@ -294,7 +292,8 @@ export class Schedule implements TaskHost {
     // Timers that were left behind and did nothing must not let the data expire that the test will look at.
     this.time.now -= this.#leftover.idleMs;
     this.#leftover = { steps: 0, timers: [], idleMs: 0 };
-    for (const call of this.isCallsOnly ? [] : this.#tasks.flatMap(({ calls }) => [...calls])) {
+    const callers = this.format.schedulesLeftovers ? this.#tasks : [];
+    for (const call of callers.flatMap(({ calls }) => [...calls])) {
       if (call.state === 'made' && call.call.isEnabled?.() === false) continue;
       if (call.state === 'made') this.#begin(call);
       this.#return(call, call.answer);
@@ -401,27 +400,22 @@ export class Schedule implements TaskHost {
 
   #situation(): Situation {
     const { sockets, lateCost, failures } = this.#settings;
-    const isCounted = ({ state }: Task) =>
-      this.isCallsOnly ? state === 'running' : state !== 'killed';
+    const isScheduled = ({ state }: Task) => state === 'running' || this.format.schedulesLeftovers;
     const isOver = this.running.length === 0;
-    const slowMs = Math.max(slownessMs, ...failures.pauses);
-    const slownessLeftMs = this.isCallsOnly ? slowMs : 2 * slowMs - this.#earlyMs;
     return {
-      tasks: this.#tasks.filter(isCounted),
+      tasks: this.#tasks.filter((task) => task.state !== 'killed' && isScheduled(task)),
       connections: sockets.all,
-      timers: this.time.pending.filter((timer) => {
-        if (this.isCallsOnly) return isCounted(timer.task);
-        return !isOver || this.#outlivesTasks(timer);
-      }),
+      timers: this.time.pending.filter(
+        (timer) => isScheduled(timer.task) && (!isOver || this.#outlivesTasks(timer)),
+      ),
       now: this.time.now,
-      earlyMaxMs: Math.min(slowMs, slownessLeftMs),
+      earlyMaxMs: this.format.earlyMaxMs(Math.max(slownessMs, ...failures.pauses), this.#earlyMs),
       last: this.#turns.last,
       isLastLate: this.#turns.isLastLate,
       failures: this.#failures,
       mayRedeliver: (task) => this.#repeat.has(task),
       lateCost,
-      isCallsOnly: this.isCallsOnly,
-      isOldNumbering: this.isOldNumbering,
+      format: this.format,
     };
   }
 

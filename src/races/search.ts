@@ -188,33 +188,3 @@ export function randomInteger(value: number): number {
   hash = Math.imul(hash ^ (hash >>> 15), 0x846ca68b);
   return (hash ^ (hash >>> 16)) >>> 0;
 }
-
-/** Ends each schedule. It grows when other requests become steps, or other candidates come before existing ones. */
-const edition = 2;
-
-/**
- * Writes choices as pairs: the number of a choice, negative and counted from 1, and the candidate that is taken instead of the
- * first. The edition of the numbering follows.
- */
-export function encodeSchedule(choices: readonly number[]): readonly number[] {
-  const pairs = choices.flatMap((candidate, index) =>
-    candidate === 0 ? [] : [-1 - index, candidate],
-  );
-  return [...(pairs.length === 0 ? [-1, 0] : pairs), edition];
-}
-
-/** Reads the option `schedule`. A list without negative numbers names each choice, and only wrapped calls are its steps. */
-export function decodeSchedule(schedule: readonly number[]): {
-  readonly choices: readonly number[];
-  readonly isCallsOnly: boolean;
-  readonly isOldNumbering: boolean;
-} {
-  if (schedule.every((number) => number >= 0)) {
-    return { choices: schedule, isCallsOnly: true, isOldNumbering: true };
-  }
-  const choices: number[] = [];
-  schedule.forEach((number, index) => {
-    if (number < 0) choices[-1 - number] = schedule[index + 1] ?? 0;
-  });
-  return { choices, isCallsOnly: false, isOldNumbering: schedule.length % 2 === 0 };
-}

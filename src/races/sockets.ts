@@ -359,7 +359,7 @@ export class Sockets {
   #noteUnscheduled(socket: Socket): void {
     const speaks = this.#unscheduled.get(socket);
     const host = currentHost();
-    if (speaks === null || host?.isRunning !== true || host.isCallsOnly) return;
+    if (speaks === null || host?.isRunning !== true || !host.format.schedulesRequests) return;
     const context = currentContext();
     // A wrapped call is a step, whatever it speaks.
     if (typeof context === 'object' && context.client !== undefined) return;

@@ -2,7 +2,8 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { setImmediate } from 'node:timers';
 import type { CallSite } from './call-sites.ts';
 import { longLoop } from './notes.ts';
-import { LoopFinder, roundsMin, type RoundTrip } from './polling.ts';
+import { LoopFinder, type RoundTrip } from './polling.ts';
+import type { ScheduleFormat } from './schedule-format.ts';
 
 /** The data that an operation uses. The search tries conflicts first, so a wrong guess only delays a finding. */
 export interface Access {
@@ -57,10 +58,8 @@ export interface PendingCall extends TaskOperation {
 export interface TaskHost {
   /** Whether operations wait for their turn. Before and after the tasks, they happen at once. */
   readonly isRunning: boolean;
-  /** Whether it is numbered as before requests were steps: only the wrapped calls of running tasks are. */
-  readonly isCallsOnly: boolean;
-  /** Whether a saved schedule without an edition is repeated. It has to meet the steps and candidates that it was saved with. */
-  readonly isOldNumbering: boolean;
+  /** The latest format, unless a saved schedule is repeated. */
+  readonly format: ScheduleFormat;
   /** Whether a task has used a socket, so that a killed one must unwind and return its connections. */
   usesSockets: boolean;
   /** The number of choices so far. */
@@ -114,8 +113,6 @@ export class Task {
   isWaiting = false;
   readonly calls: PendingCall[] = [];
   readonly loops: LoopFinder;
-  /** How often it has got each result for each label. Only the old numbering tells polling by this. */
-  readonly #exchanges = new Map<string, number>();
   readonly #atKill = new Set<() => void | Promise<void>>();
 
   constructor({ name, index, place, host }: Pick<Task, 'name' | 'index' | 'place' | 'host'>) {
@@ -154,15 +151,8 @@ export class Task {
    * @param content - The bytes of a request and its reply. A call has only its label and result.
    */
   noteResult({ label, result }: TaskOperation, content?: Omit<RoundTrip, 'text'>): void {
-    const text = `${label}\n${result}`;
-    if (this.host.isOldNumbering) {
-      const count = (this.#exchanges.get(text) ?? 0) + 1;
-      this.#exchanges.set(text, count);
-      this.isPolling = count >= roundsMin;
-      return;
-    }
-    this.loops.add({ text, request: content?.request ?? label, reply: content?.reply ?? result });
-    this.isPolling = this.isInYieldingLoop;
+    const roundTrip = { text: `${label}\n${result}`, request: label, reply: result, ...content };
+    this.isPolling = this.host.format.detectPolling(this, roundTrip);
   }
 
   /** Whether it goes on to poll, unless another task changes something. */
@@ -237,7 +227,7 @@ export function callingTask(): Task | undefined {
   if (host === undefined || context === 'scheduler' || context?.client) return undefined;
   if (context?.task.state === 'killed') return context.task;
   if (!host.isRunning) return undefined;
-  return context?.task ?? (host.isCallsOnly ? undefined : host.fallbackTask());
+  return context?.task ?? (host.format.schedulesStrayCalls ? host.fallbackTask() : undefined);
 }
 
 /** Runs code in a context. */

@@ -16,7 +16,7 @@ export class Turns {
   /** Ends a turn that has lasted too long. Call it before the candidates are listed. */
   limit(): void {
     const { last } = this;
-    if (last === undefined || last.host.isOldNumbering || last.loops.loop !== undefined) return;
+    if (last?.host.format.limitsTurns !== true || last.loops.loop !== undefined) return;
     if (this.#streak >= streakMax) last.isPolling = true;
   }
 
@@ -39,8 +39,7 @@ export class Turns {
     const isSame = task === this.last;
     this.#streak = isSame && task.loops.loop === undefined ? this.#streak + 1 : 0;
     if (this.#streak >= streakMax) task.isPolling = true;
-    // What this step does may end the wait of the others.
-    const mayEndWaits = task.host.isOldNumbering ? !isSame : !task.isInYieldingLoop;
+    const mayEndWaits = task.host.format.mayEndWaits(task, this.last);
     for (const other of mayEndWaits && !task.isPolling ? tasks : []) {
       other.isPolling = false;
       if (other !== task) other.loops.disturb();

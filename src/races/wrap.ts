@@ -5,6 +5,7 @@ import { breakConnection, closeWithTask, isOpened, noteCall } from './fake-conne
 import { describeCall } from './labels.ts';
 import { poolTransaction, unscheduledCallback, wrappedData } from './notes.ts';
 import { callers, currentCallSite, isLibrary } from './call-sites.ts';
+import { currentFormat } from './schedule-format.ts';
 import { callingTask, currentContext, currentHost, isOutside, runIn } from './task.ts';
 import type { ClientCall, Task } from './task.ts';
 import { SocketClients } from './transparency.ts';
@@ -96,7 +97,7 @@ export class ClientWrapper {
   }
 
   #isTransparent(client: object): boolean {
-    return currentHost()?.isCallsOnly !== true && this.#socketClients.has(client);
+    return currentFormat().schedulesRequests && this.#socketClients.has(client);
   }
 
   #proxy(client: object): object {
@@ -217,7 +218,8 @@ export class ClientWrapper {
     };
     const pace = paces.get(key) ?? declaredPace(run);
     if (pace === 'async') return this.#step(task, made, () => begin(args));
-    if (pace === 'callback' && !task.host.isCallsOnly) return this.#callbackStep(task, made, begin);
+    if (pace === 'callback' && task.host.format.schedulesCallbacks)
+      return this.#callbackStep(task, made, begin);
     const value = this.#probe(task, made, call, begin);
     const isAsync = types.isPromise(value) && !isLazy(value);
     if (isAsync) this.#learn(key, 'async');
@@ -231,7 +233,8 @@ export class ClientWrapper {
 
   #clientCall(key: string, client: object): ClientCall {
     const noteRequest = () => {
-      if (currentHost()?.isCallsOnly !== false || this.#socketFunctions.has(key)) return;
+      if (currentHost()?.format.schedulesRequests !== true || this.#socketFunctions.has(key))
+        return;
       this.#socketFunctions.add(key);
       this.#socketClients.add(client);
       this.hasLearned = true;
@@ -290,7 +293,8 @@ export class ClientWrapper {
     const callback = args.at(-1);
     const isWatched =
       typeof callback === 'function' && !originals.has(callback) && !isClass(callback);
-    if (!isWatched || listens.test(name) || task.host.isCallsOnly) return begin(args);
+    if (!isWatched || listens.test(name) || !task.host.format.schedulesCallbacks)
+      return begin(args);
     const returned = { isDone: false, value: undefined as unknown };
     const inTask = this.#argument(task, callback) as AnyFunction;
     const watched: AnyFunction = (...results) => {

@@ -6,7 +6,8 @@ import { hideOwnFrames } from '../races/call-sites.ts';
 import { beginningWith, ScheduleRunner, takenIn } from '../races/runner.ts';
 import type { ScheduleOutcome } from '../races/runner.ts';
 import { HangError, type Choose } from '../races/schedule.ts';
-import { BoundedSearch, decodeSchedule, encodeSchedule, randomChoice } from '../races/search.ts';
+import { decodeSchedule, encodeSchedule, latestFormat } from '../races/schedule-format.ts';
+import { BoundedSearch, randomChoice } from '../races/search.ts';
 import type { InterleavingResult, World } from '../races/public-types.ts';
 import { shareText } from './share-text.ts';
 import { currentTimeout, longerTime, withinTimeout, type TestTimeout } from './test-timeout.ts';
@@ -197,8 +198,7 @@ class InterleavingSearch {
       failures: this.#failures,
       preemptionsMax,
       ignorePorts,
-      isCallsOnly: this.#repeated?.isCallsOnly ?? false,
-      isOldNumbering: this.#repeated?.isOldNumbering ?? false,
+      format: this.#repeated?.format ?? latestFormat,
     });
     // By default, the first schedule may take all of the test's time: it loads code and opens connections.
     if (options.timeMaxMs !== undefined) this.#runner.endsAt = this.#endsAt;

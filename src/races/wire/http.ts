@@ -50,15 +50,13 @@ class HttpSession implements Session {
     const access = { target: path.replace(/\?.*/, ''), isRead: method === 'GET' };
     if (sent === 0 && /^expect: *100-continue/im.test(head)) {
       this.#expecting = whole.subarray(0, head.length);
-      const inOldNumbering = { kind: 'begin' } as const;
-      const label = `${start}, without its body`;
       return {
         length: head.length,
-        label,
+        label: `${start}, without its body`,
         kind: 'step',
         isLast: () => true,
         access,
-        inOldNumbering,
+        beforeEditions: { kind: 'begin' },
       };
     }
     const length = endOfBody(whole, head) ?? head.length;

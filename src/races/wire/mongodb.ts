@@ -67,7 +67,7 @@ class MongodbSession implements Session {
         label: 'query',
         kind: 'step',
         access: anyData,
-        inOldNumbering: { kind: 'upkeep' },
+        beforeEditions: { kind: 'upkeep' },
       };
     }
     const command = bodyOf(bytes.subarray(0, length));

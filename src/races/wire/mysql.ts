@@ -127,7 +127,7 @@ class MysqlSession implements Session {
       kind: 'step',
       access: anyData,
       waitsFor: 'lock',
-      inOldNumbering: { kind: 'upkeep' },
+      beforeEditions: { kind: 'upkeep' },
     } as const;
     if (bytes[3] !== 0) return { ...upkeep, isLast: endsLogin };
     const packet = bytes.subarray(0, length);
@@ -140,7 +140,7 @@ class MysqlSession implements Session {
       case commands.execute:
         return this.#execution(packet, this.#queryPrefix === '');
       case commands.executeBulk:
-        return { ...this.#execution(packet, false), inOldNumbering: step.inOldNumbering };
+        return { ...this.#execution(packet, false), beforeEditions: step.beforeEditions };
       case commands.fetch:
         return { ...step, label: 'fetch', isLast: this.#read(ResultReader.ofCursor()) };
       case commands.prepare:

@@ -139,14 +139,14 @@ class PostgresSession implements Session {
     const commits = /Q|B.*E.*S/.test(types);
     this.#hasCursor = isFlush && (runs || this.#hasCursor);
     this.isListening ||= runs && statement.sql.parts.some((part) => /^listen\b/i.test(part));
-    const { kind, mayCommitLate } = { ...statement, ...statement.inOldNumbering };
+    const { kind, mayCommitLate } = { ...statement, ...statement.beforeEditions };
     return {
       ...statement,
       length,
       kind: runs || endsCursor ? statement.kind : 'upkeep',
       mayCommitLate: commits && (statement.mayCommitLate === true || this.#mayWrite(statement.sql)),
       isLast: isFlush ? endsFlush(batch) : endsQuery,
-      inOldNumbering: {
+      beforeEditions: {
         kind: runs || endsCursor ? kind : 'upkeep',
         mayCommitLate: commits && mayCommitLate === true,
       },

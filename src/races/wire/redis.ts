@@ -124,7 +124,7 @@ class RedisSession implements Session {
       access: commandAccess(argv),
       isRollback: name === 'unwatch' || name.endsWith('unsubscribe'),
       ...((name === 'wait' || timeoutArgument(argv) !== undefined) && { waitsFor: 'data' }),
-      ...(isFree && { inOldNumbering: { kind: 'upkeep' } }),
+      ...(isFree && { beforeEditions: { kind: 'upkeep' } }),
     };
   }
 

@@ -71,7 +71,7 @@ export function describeSql(
     isRollback: /^rollback$/i.test(code),
     mayCommitLate: wasLate || (!leavesOpen && parts.some(mayWrite)),
     waitsFor: 'lock',
-    inOldNumbering: { kind: isFree ? freeKind : 'step', mayCommitLate: wasLate },
+    beforeEditions: { kind: isFree ? freeKind : 'step', mayCommitLate: wasLate },
   };
 }
 
@@ -84,7 +84,7 @@ export function describeUnknownSql(label: string, values: readonly string[] = []
     sql: { text: undefined, parts: [], values },
     mayCommitLate: true,
     waitsFor: 'lock',
-    inOldNumbering: { mayCommitLate: false },
+    beforeEditions: { mayCommitLate: false },
   };
 }
 

@@ -60,8 +60,8 @@ export interface WireRequest {
   readonly isUpgrade?: boolean;
   /** Whether it is the body of an HTTP request whose head went ahead. */
   readonly isBody?: boolean;
-  /** What differs while a schedule with the old numbering is repeated. */
-  readonly inOldNumbering?: Partial<Pick<WireRequest, 'kind' | 'mayCommitLate'>>;
+  /** What differs while a saved schedule without an edition is repeated. */
+  readonly beforeEditions?: Partial<Pick<WireRequest, 'kind' | 'mayCommitLate'>>;
 }
 
 /** A request on its way to the server. */

@@ -1,0 +1,108 @@
+import { roundsMin, type RoundTrip } from './polling.ts';
+import { currentHost, type Task } from './task.ts';
+import type { WireRequest } from './wire/wire-protocol.ts';
+
+/**
+ * The rules that decide which candidates a choice has, and in which order. A saved schedule names candidates only by number,
+ * so it is repeated under the rules of its format. A change of these rules needs a new edition, and a row for the old one.
+ */
+export type ScheduleFormat = Readonly<typeof latestFormat>;
+
+/** The format of new schedules, such as `[-3, 1, 2]`. Each older format below lists how it differs from its successor. */
+export const latestFormat = {
+  /** Whether requests on sockets are steps. Otherwise, the calls of a wrapped driver are steps instead. */
+  schedulesRequests: true,
+  /** Whether a wrapped call that answers through a callback is a step. */
+  schedulesCallbacks: true,
+  /** Whether the calls and timers that an ended task has left behind are steps. */
+  schedulesLeftovers: true,
+  /** Whether a call that has lost its context is a step of the task that went last. */
+  schedulesStrayCalls: true,
+  /** Whether each part of a streamed response is a step. */
+  schedulesStreams: true,
+  /** Whether a mocked `fetch` is a step, and other mocked requests are reported. */
+  watchesMocks: true,
+  /** Whether a server's timeout for a blocked request is a timer of the task. */
+  controlsServerTimeouts: true,
+  /** Whether `performance.now()` and `process.hrtime()` follow sleeps and pauses. */
+  controlsStopwatches: true,
+  /** Whether a late reply or commit is a candidate even if no other step or timer is. */
+  numbersLoneVariants: true,
+  /** Whether timers come directly after the steps of the task that continues, instead of first or last. */
+  timersFollowOwnSteps: false,
+  /** Whether a task that polls lets the others go first. */
+  pollersYield: true,
+  /** Whether a task whose turn has lasted too long keeps yielding after each further result. */
+  limitsTurns: true,
+  /** Decides whether a request is a step, and whether it may commit late. */
+  classify: (request: WireRequest) => request,
+  /** How much time is left by which timers may be early: one timer by `slowMs`, and all together by twice as much. */
+  earlyMaxMs: (slowMs: number, usedMs: number) => Math.min(slowMs, 2 * slowMs - usedMs),
+  /** Counts a result that a task gets, and tells whether the task now polls. */
+  detectPolling: (task: Task, roundTrip: RoundTrip): boolean => {
+    task.loops.add(roundTrip);
+    return task.isInYieldingLoop;
+  },
+  /** Whether a step of this task may end the waits of tasks that poll. */
+  mayEndWaits: (task: Task, _last: Task | undefined): boolean => !task.isInYieldingLoop,
+};
+
+/** Pairs without an edition, such as `[-3, 1]`. */
+const pairsFormat: ScheduleFormat = {
+  ...latestFormat,
+  schedulesStreams: false,
+  watchesMocks: false,
+  controlsServerTimeouts: false,
+  controlsStopwatches: false,
+  numbersLoneVariants: false,
+  limitsTurns: false,
+  // A session may recognize its request by identity, so only one that differs is copied.
+  classify: (request) =>
+    request.beforeEditions === undefined ? request : { ...request, ...request.beforeEditions },
+  detectPolling: (task, { text }) => task.loops.countRepeats(text) >= roundsMin,
+  mayEndWaits: (task, last) => task !== last,
+};
+
+/** A list of every choice, such as `[0, 0, 1]`. */
+const listFormat: ScheduleFormat = {
+  ...pairsFormat,
+  schedulesRequests: false,
+  schedulesCallbacks: false,
+  schedulesLeftovers: false,
+  schedulesStrayCalls: false,
+  timersFollowOwnSteps: true,
+  pollersYield: false,
+  earlyMaxMs: (slowMs) => slowMs,
+};
+
+/** The last number of a schedule in {@link latestFormat}. */
+const edition = 2;
+
+/**
+ * Writes choices as pairs: the number of a choice, negative and counted from 1, and the candidate that is taken instead of the
+ * first. The edition of the numbering follows.
+ */
+export function encodeSchedule(choices: readonly number[]): readonly number[] {
+  const pairs = choices.flatMap((candidate, index) =>
+    candidate === 0 ? [] : [-1 - index, candidate],
+  );
+  return [...(pairs.length === 0 ? [-1, 0] : pairs), edition];
+}
+
+/** Reads the option `schedule`, and recognizes its format. */
+export function decodeSchedule(schedule: readonly number[]): {
+  readonly choices: readonly number[];
+  readonly format: ScheduleFormat;
+} {
+  if (schedule.every((number) => number >= 0)) return { choices: schedule, format: listFormat };
+  const choices: number[] = [];
+  schedule.forEach((number, index) => {
+    if (number < 0) choices[-1 - number] = schedule[index + 1] ?? 0;
+  });
+  return { choices, format: schedule.length % 2 === 0 ? pairsFormat : latestFormat };
+}
+
+/** The format of the running schedule. */
+export function currentFormat(): ScheduleFormat {
+  return currentHost()?.format ?? latestFormat;
+}
