@@ -80,7 +80,15 @@ const leftoverMax = { steps: 300, timers: 20 };
 /** How long a server may hold a request that has a timeout of its own, such as BLPOP. */
 const serverTimeoutMs = 10_000;
 
-/** Runs the tasks of a test once: one step at a time, or as a free run. */
+/**
+ * Runs the tasks of a test once: one step at a time, or as a free run.
+ *
+ * The same choices must lead to the same steps, or the search would miss orders and a saved schedule would not repeat. Three
+ * invariants ensure this. While `isRunning`, every step and timer of a task waits until it is chosen. Candidates are listed
+ * only after `#settle`, when nothing can happen by itself, so they don't depend on the machine's speed. And only choices move
+ * the tasks' clock. A task that goes on by itself anyway is recorded in `surprise`. A free run gives up the last two
+ * invariants, and so can't be repeated.
+ */
 export class Schedule implements TaskHost {
   readonly choices: Decision[] = [];
   readonly events: ScheduleEvent[] = [];

@@ -2,7 +2,7 @@ import { actingTask, type Decision, type Candidate, type ScheduleAction } from '
 import type { Access, TaskOperation } from './task.ts';
 
 /** The choices with which a schedule begins: those of an earlier one up to `at`, and there another candidate. */
-interface Beginning {
+interface SchedulePrefix {
   readonly earlier: readonly number[];
   readonly at: number;
   readonly candidate: number;
@@ -14,7 +14,7 @@ interface Beginning {
 }
 
 /** Runs one schedule with these first choices. It then takes the first candidate each time. */
-export type RunSchedule = (beginning: readonly number[]) => Promise<readonly Decision[]>;
+export type RunSchedule = (prefix: readonly number[]) => Promise<readonly Decision[]>;
 
 /**
  * Runs every schedule with a bounded number of preemptions once. Those with few interruptions come first, and among them
@@ -36,7 +36,7 @@ export class BoundedSearch {
   readonly #preemptionsMax: number;
   readonly #run: RunSchedule;
   /** A queue for each rank, the most promising first. */
-  readonly #queues: { next: number; readonly beginnings: Beginning[] }[] = [];
+  readonly #queues: { next: number; readonly prefixes: SchedulePrefix[] }[] = [];
   readonly #endlessLoops = new Set<string | undefined>();
 
   constructor(run: RunSchedule, preemptionsMax: number) {
@@ -48,12 +48,12 @@ export class BoundedSearch {
   /** Runs the next schedule. There must be a pending one. */
   async runNext(): Promise<void> {
     const rank = this.#queues.findIndex(
-      (one) => one !== undefined && one.next < one.beginnings.length,
+      (one) => one !== undefined && one.next < one.prefixes.length,
     );
-    const queue = this.#queues[rank] ?? { next: 0, beginnings: [] };
-    const { earlier, at, candidate, preemptions, hash, loop } = queue.beginnings[
+    const queue = this.#queues[rank] ?? { next: 0, prefixes: [] };
+    const { earlier, at, candidate, preemptions, hash, loop } = queue.prefixes[
       queue.next
-    ] as Beginning;
+    ] as SchedulePrefix;
     queue.next += 1;
     if (this.#endlessLoops.has(loop)) return void (this.pendingCount -= 1);
     const choices = at < 0 ? [] : [...earlier.slice(0, at), candidate];
@@ -76,7 +76,7 @@ export class BoundedSearch {
         if (spent > this.#preemptionsMax) return void (this.isBounded = true);
         const hash = hashes[index] ?? 0;
         this.pendingCount += 1;
-        const beginning = {
+        const prefix = {
           earlier: taken,
           at: index,
           candidate,
@@ -84,13 +84,13 @@ export class BoundedSearch {
           hash,
           loop: other.loop?.name,
         };
-        this.#add(rank + delays.of(other, index), beginning);
+        this.#add(rank + delays.of(other, index), prefix);
       });
     }
   }
 
-  #add(rank: number, beginning: Beginning): void {
-    (this.#queues[rank] ??= { next: 0, beginnings: [] }).beginnings.push(beginning);
+  #add(rank: number, prefix: SchedulePrefix): void {
+    (this.#queues[rank] ??= { next: 0, prefixes: [] }).prefixes.push(prefix);
   }
 }
 
