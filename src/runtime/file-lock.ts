@@ -1,8 +1,9 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { closeSync, existsSync, openSync } from 'node:fs';
-import { readdir, rm } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { open, readdir, rm, symlink } from 'node:fs/promises';
 import { connect, createServer, type Server } from 'node:net';
+import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
@@ -12,6 +13,9 @@ export type Unlock = () => Promise<void>;
 /** Programs that start at the same moment see each other, and all give way. They try again after different times. */
 const attemptsMax = 4;
 const pauseMsMax = 40;
+
+/** The longest address of a socket on macOS. Linux allows 107 bytes. Node 20 cuts off the rest without an error. */
+const addressBytesMax = 103;
 
 /**
  * Locks a file against all programs on this machine, including this one and those in other containers.
@@ -33,16 +37,14 @@ export async function lockFile(path: string): Promise<Unlock | undefined> {
 
 /** Each program first shows its own socket, and then looks for others. So of any two, at least one sees the other. */
 async function lockBySocket(path: string): Promise<Unlock | undefined> {
-  const folder = openSync(dirname(path), 'r');
-  // The address of a socket has at most 107 bytes, and the path of the folder may be longer.
-  const shortPath = `/proc/self/fd/${folder}`;
-  const at = existsSync(shortPath) ? shortPath : dirname(path);
   const prefix = `.lock-${shortHash(basename(path))}-`;
   const own = prefix + randomBytes(4).toString('hex');
+  const { at, release } = await shortPathTo(dirname(path), own);
   let server: Server | undefined;
   const unlock = async () => {
     if (server !== undefined) await closed(server);
-    closeSync(folder);
+    // Node removes a socket by its address, which no longer leads there.
+    await rm(join(dirname(path), own), { force: true });
   };
   try {
     server = await listening(join(at, own));
@@ -57,9 +59,29 @@ async function lockBySocket(path: string): Promise<Unlock | undefined> {
   } catch (error) {
     await unlock();
     throw error;
+  } finally {
+    await release();
   }
   await unlock();
   return undefined;
+}
+
+/**
+ * A path to a folder that is short enough for the address of a socket in it. The path is valid until `release`.
+ * The socket itself stays in the folder: programs that share a log may not share a temporary folder.
+ */
+async function shortPathTo(folder: string, socket: string) {
+  const fits = (at: string) => Buffer.byteLength(join(at, socket)) <= addressBytesMax;
+  if (fits(folder)) return { at: folder, release: () => Promise.resolve() };
+  // A container may have no temporary folder that can be written.
+  if (existsSync('/proc/self/fd')) {
+    const handle = await open(folder, 'r');
+    return { at: `/proc/self/fd/${handle.fd}`, release: () => handle.close() };
+  }
+  const name = `faultline-${randomBytes(6).toString('hex')}`;
+  const link = join(fits(join(tmpdir(), name)) ? tmpdir() : '/tmp', name);
+  await symlink(folder, link);
+  return { at: link, release: () => rm(link, { force: true }) };
 }
 
 /** Windows allows one server for each name of a pipe. */

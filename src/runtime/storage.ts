@@ -1,6 +1,6 @@
-import { fdatasync, writeFileSync } from 'node:fs';
-import { open, readlink, realpath, rename, rm, stat, type FileHandle } from 'node:fs/promises';
-import { basename, dirname, join, resolve } from 'node:path';
+import { existsSync, fdatasync, writeFileSync } from 'node:fs';
+import { appendFile, open, realpath, rename, rm, stat, type FileHandle } from 'node:fs/promises';
+import { dirname, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { crc32 } from 'node:zlib';
 import { cannotWrite, FaultlineError } from '../errors.ts';
@@ -131,7 +131,7 @@ class FileStorage implements Storage {
   }
 
   async #lock() {
-    const target = await withoutLinks(resolve(this.#path));
+    const target = await canonicalPath(resolve(this.#path));
     const unlock = await lockFile(target);
     if (unlock !== undefined) return { target, unlock };
     throw new FaultlineError(
@@ -153,13 +153,13 @@ class FileStorage implements Storage {
   async #readAll(take: (record: unknown) => void): Promise<void> {
     const file = await this.#openToRead();
     const first = Buffer.alloc(header.length);
-    const length = file === undefined ? 0 : (await file.read(first, 0, header.length, 0)).bytesRead;
+    const { bytesRead: length } = await file.read(first, 0, header.length, 0);
     const isOlder = first.equals(olderHeader);
-    // A crash can also cut off the header, before there is any record.
+    // A new file is empty, and a crash can cut off the header before there is any record.
     const isCut =
       length < header.length && first.subarray(0, length).equals(header.subarray(0, length));
-    if (file === undefined || isCut) {
-      await file?.close();
+    if (isCut) {
+      await file.close();
       await this.#write([]);
       return;
     }
@@ -178,18 +178,13 @@ class FileStorage implements Storage {
     if (hasRest) await this.#removeAfter(this.#bytes);
   }
 
-  /** Undefined if there is no file. */
-  async #openToRead(): Promise<FileHandle | undefined> {
-    const target = await this.#target();
-    try {
-      return await open(target, 'r');
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
+  async #openToRead(): Promise<FileHandle> {
+    return open(await this.#target(), 'r').catch((error: Error) => {
       throw this.#unreadable(
-        (error as Error).message,
+        error.message,
         'check the path, and let this user read and write the file.',
       );
-    }
+    });
   }
 
   /** Reads the lines after the header. Returns the length of the file without a last line that was cut off. */
@@ -302,16 +297,13 @@ function isTorn(line: Buffer): boolean {
 
 const syncData = promisify(fdatasync);
 
-/** The file that a path leads to. It need not exist yet, and neither need the target of a link. */
-async function withoutLinks(path: string): Promise<string> {
-  try {
-    return await realpath(path);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
-  }
-  const folder = await realpath(dirname(path));
-  const link = await readlink(path).catch(() => undefined);
-  return link === undefined ? join(folder, basename(path)) : withoutLinks(resolve(folder, link));
+/**
+ * The one name of a file, without symbolic links. A missing file is created empty: only for a file that exists can the
+ * system tell that `A.log` is `a.log`.
+ */
+async function canonicalPath(path: string): Promise<string> {
+  if (!existsSync(path)) await appendFile(path, '');
+  return realpath(path);
 }
 
 /** Makes a renamed file survive a power failure. Windows can't open folders and doesn't need it. */
