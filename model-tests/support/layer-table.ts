@@ -29,6 +29,7 @@ export const layers: readonly Layer[] = [
   { name: 'exports/', job: 'the names that the package exports', packages: 'none' },
   { name: 'index.ts', job: 'the main entry point', packages: 'none' },
   { name: 'package-files.ts', job: 'where the package has its files', packages: 'any but tests' },
+  { name: 'portable.ts', job: 'what differs between operating systems', packages: 'any but tests' },
   {
     name: 'races/',
     job: 'runs your async code in many orders',

@@ -6,7 +6,6 @@ import {
   openSync,
   readFileSync,
   readSync,
-  renameSync,
   rmSync,
   writeSync,
 } from 'node:fs';
@@ -15,6 +14,7 @@ import { toolKey } from '../docgen/cache.ts';
 import { cannotWrite, FaultlineError } from '../errors.ts';
 import type { OutdatedSearch, SavedCounters, SavedList } from '../engine/explore/saved-search.ts';
 import type { Checkpoint, CheckSnapshot, ModelParts } from '../engine/verdict/checkpoint.ts';
+import { renameWhenFree } from '../portable.ts';
 import type { CheckInput } from './commands/check-options.ts';
 import { versionText, writeOut } from './terminal.ts';
 import { makeFolder } from './trace-files.ts';
@@ -146,7 +146,7 @@ class CheckpointFolder implements Checkpoint {
       };
       const next = this.#newFile((serial) => `checkpoint-${serial}.new`);
       writeDurably(join(this.#folder, next), 'wx', 0, [Buffer.from(JSON.stringify(saved))]);
-      renameSync(join(this.#folder, next), path);
+      renameWhenFree(join(this.#folder, next), path);
       this.#files = files;
     } catch (error) {
       this.#removeUnused();

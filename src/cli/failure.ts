@@ -8,6 +8,7 @@ import type { TextOptions } from '../report/text-layout.ts';
 import { traceText } from '../report/text/trace-text.ts';
 import { exitCodes, type ExitCode } from './options/options.ts';
 import { fill } from '../report/text-layout.ts';
+import { stackFrames } from '../portable.ts';
 import { textOptions, writeOut } from './terminal.ts';
 
 /** Prints an error to stderr, and returns the exit code. */
@@ -74,10 +75,11 @@ export function loadError(
     error instanceof Error ? error : { message: `it throws ${String(error)}`, stack: '' };
   const known = missingEsbuild(message, error) ?? oldChart(path, message, error);
   if (known !== undefined) return known;
-  if (/[\\/]node_modules[\\/]xstate(?:-oldest)?[\\/]/.test(firstFrame(stack))) {
+  const [firstFrame = ''] = /^\s+at .*/m.exec(stack) ?? [];
+  if (/[\\/]node_modules[\\/]xstate(?:-oldest)?[\\/]/.test(firstFrame)) {
     return new FaultlineError(
       'FL211',
-      `XState does not accept a chart of "${path}"${placeIn(stack)}: ${oneLine(message)}`,
+      `XState does not accept a chart of "${path}"${errorPlace({ stack })}: ${oneLine(message)}`,
       chartFix(message),
       { cause: error },
     );
@@ -85,7 +87,7 @@ export function loadError(
   const syntax = syntaxPlace(message, stack);
   return new FaultlineError(
     'FL603',
-    `The spec file "${path}" could not be ${when}${syntax?.place ?? placeIn(stack)}: ${syntax?.says ?? oneLine(message)}`,
+    `The spec file "${path}" could not be ${when}${syntax?.place ?? errorPlace({ stack })}: ${syntax?.says ?? oneLine(message)}`,
     loadFix(message, syntax !== undefined || error instanceof SyntaxError, when),
     { cause: error },
   );
@@ -178,36 +180,22 @@ function syntaxPlace(
       (/[\\/]xstate[\\/]/.test(url) ? 'xstate' : 'faultline');
     return { place: '', says: `"${from}" has no export "${name}".` };
   }
-  const node = /^(file:\S+?|\/\S+?):(\d+)\n/.exec(stack);
+  const node = /^((?:file:|\/|[A-Za-z]:\\).+):(\d+)\n/.exec(stack);
   if (node === null) return undefined;
   return { place: ` (${near(node[1] ?? '')}:${node[2]})`, says: oneLine(message) };
 }
 
-function firstFrame(stack: string): string {
-  return framesOf(stack)[0] ?? '';
-}
-
-/** The line of the user's files that an error comes from, as ` (spec.ts:3:5)`. Empty if none is on the stack. */
-export function errorPlace({ stack = '' }: Error): string {
-  return placeIn(stack);
-}
-
-/** The first frame that is neither Node's nor a package's nor Faultline's. */
-function placeIn(stack: string): string {
-  const places = framesOf(stack)
-    .filter((frame) => !/node:|[\\/]node_modules[\\/]/.test(frame) && !frame.includes(ownFolder))
-    .map((frame) => /at (?:async )?(?:.*? \()?(.+):(\d+):(\d+)\)?$/.exec(frame));
-  const found = places.find((place) => place !== null);
-  return found ? ` (${near(found[1] ?? '')}:${found[2]}:${found[3]})` : '';
-}
-
-function framesOf(stack: string): readonly string[] {
-  return stack.split('\n').filter((line) => /^\s+at /.test(line));
+/** The first line of a stack that is neither Node's nor a package's nor Faultline's, as ` (spec.ts:3:5)`. Empty if there is none. */
+export function errorPlace({ stack }: { readonly stack?: string | undefined }): string {
+  const found = stackFrames(stack).find(
+    ({ file }) => !/[\\/]node_modules[\\/]/.test(file) && !file.startsWith(ownFolder),
+  );
+  return found ? ` (${near(found.file)}:${found.line}:${found.column})` : '';
 }
 
 /** The path of a file relative to the current folder, if it is inside. */
 export function near(file: string): string {
-  const path = file.startsWith('file:') ? fileURLToPath(file.replace(/\?.*$/, '')) : file;
+  const path = file.startsWith('file:') ? fileURLToPath(file) : file;
   const seen = relative(process.cwd(), path);
   return seen.startsWith('..') ? path : seen;
 }

@@ -7,6 +7,7 @@ import { ownFolder } from '../package-files.ts';
 import { FaultlineError } from '../errors.ts';
 import type { CheckJson } from '../report/formats/check-json.ts';
 import { decodeText } from '../report/decode-text.ts';
+import { pathFrom } from '../portable.ts';
 import { Manifest } from './manifest.ts';
 import type { PlannedFile } from './output.ts';
 import { isAsWritten, textHash, type WrittenFiles } from './text-files.ts';
@@ -205,8 +206,9 @@ function pageToolKey(): string {
 
 function keyOf(folder: string, folders: readonly string[], library: string): string {
   const hash = createHash('sha256');
-  for (const path of folders.flatMap((name) => codeIn(join(folder, name))).sort()) {
-    hash.update(`${relative(folder, path)}\n`).update(readFileSync(path));
+  const files = folders.flatMap((name) => codeIn(join(folder, name)));
+  for (const path of files.map((file) => pathFrom(folder, file)).sort()) {
+    hash.update(`${path}\n`).update(readFileSync(join(folder, path)));
   }
   const { version } = createRequire(import.meta.url)(`${library}/package.json`) as {
     version: string;

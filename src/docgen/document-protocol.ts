@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { dirname, relative, resolve, sep } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { unescape } from 'node:querystring';
 import { FaultlineError } from '../errors.ts';
 import { describeMachines } from '../machine/description.ts';
@@ -7,6 +7,7 @@ import { modelOf } from '../protocol/model.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import { requireDrawable } from '../report/chart/layout.ts';
 import { chartOutline } from '../engine/statechart/chart-outline.ts';
+import { pathFrom } from '../portable.ts';
 import {
   contentKey,
   keepKnown,
@@ -95,7 +96,7 @@ export async function documentProtocol(options: DocumentOptions): Promise<Docume
   const checks = [...found.checks].filter(([, { ending }]) => ending !== 'bytesMax');
   const kept = {
     key,
-    file: relative(folder, file),
+    file: pathFrom(folder, file),
     // The next page may need checks that this one doesn't use.
     checks: Object.fromEntries([...known.checks, ...checks]),
     steps: Object.fromEntries([...known.steps, ...found.steps]),
@@ -171,7 +172,7 @@ async function documentUnchecked(
     (writes ? writeFiles : planFiles)(folder, files, before?.pages?.files),
   );
   const pages = writtenPages('', files, 0);
-  const kept = { key, file: relative(folder, file), checks: {}, steps: {}, pages };
+  const kept = { key, file: pathFrom(folder, file), checks: {}, steps: {}, pages };
   if (writes) onDisk(() => keepKnown(folder, id, kept));
   return { files: planned, checked: 0, known: 0, interrupted: false, gaps: [], unchecked: error };
 }
@@ -199,7 +200,7 @@ function proseIn(readme: string, folder: string): string | undefined {
   if (!existsSync(readme)) return undefined;
   return proseOf(readUtf8(readme), (address) => {
     const file = resolve(dirname(readme), unescape(address.replace(/[?#].*/, '')));
-    if (existsSync(file)) return encodeURI(`./${relative(folder, file).split(sep).join('/')}`);
+    if (existsSync(file)) return encodeURI(`./${pathFrom(folder, file)}`);
     throw new FaultlineError(
       'FL604',
       `The picture "${address}" in "${readme}" does not exist.`,

@@ -1,9 +1,10 @@
 import { existsSync, fdatasync, writeFileSync } from 'node:fs';
-import { appendFile, open, realpath, rename, rm, stat, type FileHandle } from 'node:fs/promises';
+import { appendFile, open, realpath, rm, stat, type FileHandle } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { crc32 } from 'node:zlib';
 import { cannotWrite, FaultlineError } from '../errors.ts';
+import { renameWhenFree } from '../portable.ts';
 import { lockFile, type Unlock } from './file-lock.ts';
 
 /** Keeps the records of one process across crashes. Implement it to store them in a database. */
@@ -236,7 +237,7 @@ class FileStorage implements Storage {
       }
       await file.sync();
       await file.close();
-      await rename(beside, target);
+      renameWhenFree(beside, target);
       await syncFolder(dirname(target));
       this.#bytes = bytes;
     });

@@ -1,10 +1,9 @@
 import { existsSync } from 'node:fs';
-import { relative } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { specsFolder } from '../package-files.ts';
 import type { PropertyResult } from '../engine/verdict/verdict.ts';
 import { declarationStack, type Protocol } from '../protocol/protocol.ts';
 import { traceHtml } from '../report/network/network-player.ts';
+import { pathFrom, stackFrames } from '../portable.ts';
 import { shareText } from './share-text.ts';
 
 /** The longest counterexample that fits on a page, as for `--format html`. */
@@ -20,17 +19,12 @@ export function shareTraceText(protocol: Protocol, property: PropertyResult): st
 
 /** The file that declares a protocol, as a path from the current folder. Undefined if it isn't known. */
 export function fileOf(protocol: Protocol): string | undefined {
-  const places = (declarationStack(protocol) ?? '')
-    .split('\n')
-    // The message, and `defineProtocol` itself.
-    .slice(2)
-    .map(
-      (line) =>
-        /(?:\(|at )((?:file:\/\/)?\/?[^():]*(?::[\\/][^():]*)?):\d+:\d+\)?$/.exec(line)?.[1] ?? '',
-    )
-    .map((path) => (path.startsWith('file:') ? fileURLToPath(path) : path).replace(/\?.*$/, ''));
+  // The first frame is `defineProtocol` itself. A test runner may add a query to a path.
+  const places = stackFrames(declarationStack(protocol))
+    .slice(1)
+    .map(({ file }) => file.replace(/\?.*$/, ''));
   const file = places.find((path) => existsSync(path));
   // Bundled protocols are found by their ids.
   if (file === undefined || file.startsWith(specsFolder)) return undefined;
-  return `${relative('.', file)}#${protocol.id}`;
+  return `${pathFrom('.', file)}#${protocol.id}`;
 }

@@ -6,7 +6,8 @@ import { FaultlineError } from '../../errors.ts';
 import { counted, fill, grouped, shellWord } from '../../report/text-layout.ts';
 import { machineNotes } from '../options/events-file.ts';
 import { notesOn } from '../../docgen/output.ts';
-import { reportFailure } from '../failure.ts';
+import { pathFrom } from '../../portable.ts';
+import { near, reportFailure } from '../failure.ts';
 import {
   exitCodes,
   heapTest,
@@ -25,7 +26,6 @@ import {
   documentMachines,
   pagesOfFiles,
   pagesOfProject,
-  pathFrom,
   type PlannedPage,
 } from '../project/machine-pages.ts';
 import { inTurns } from '../project/read-files.ts';
@@ -304,12 +304,7 @@ function summary(spec: string, checks: string, { files: all, folder, compares }:
   const unused = stale.filter(({ state }) => state === 'unused').length;
   const written = `${counted(stale.length - unused, 'file')} of ${files.length - unused} written`;
   const removed = unused === 0 ? '' : `, ${unused} removed`;
-  return `${spec}: ${written}${removed}, ${relativeTo(page)} (${checks}).`;
-}
-
-function relativeTo(path: string): string {
-  const here = `${process.cwd()}/`;
-  return path.startsWith(here) ? path.slice(here.length) : path;
+  return `${spec}: ${written}${removed}, ${page && near(page)} (${checks}).`;
 }
 
 function again({ argv }: DocsInput): string {

@@ -1,8 +1,9 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { join, relative, sep } from 'node:path';
+import { join } from 'node:path';
 import { filesManifest, Manifest } from '../../docgen/manifest.ts';
 import { notesOn, updateFolder, type PlannedFile } from '../../docgen/output.ts';
 import { escaped } from '../../report/svg.ts';
+import { pathFrom } from '../../portable.ts';
 import { labPort } from '../lab/link.ts';
 import { serveLab, type OwnFiles } from '../lab/serve.ts';
 import { labSite, type LabSite } from '../lab/site.ts';
@@ -63,9 +64,7 @@ function write(folder: string, own: OwnFiles, out: string): readonly PlannedFile
   const files = readdirSync(folder, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
     .map((entry) => join(entry.parentPath, entry.name))
-    .map(
-      (path) => [relative(folder, path).replaceAll(sep, '/'), readFileSync(path, 'utf8')] as const,
-    );
+    .map((path) => [pathFrom(folder, path), readFileSync(path, 'utf8')] as const);
   const manifest = new Manifest(out, filesManifest);
   const isEarlierLab =
     manifest.hashes.size === 0 &&

@@ -1,14 +1,6 @@
 import { createHash } from 'node:crypto';
 import * as fs from 'node:fs';
-import {
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build, type BuildOptions, type Plugin } from '#esbuild';
 import { kernelCode } from '../../engine/explore/kernel/code.ts';
@@ -25,6 +17,7 @@ import { chartOutline, type ChartOutline } from '../../engine/statechart/chart-o
 import { courses } from '../../lessons/courses.ts';
 import { stageStart } from '../../lessons/follow-lesson.ts';
 import type { Lesson } from '../../lessons/lesson.ts';
+import { renameWhenFree } from '../../portable.ts';
 import { layoutEngine } from '../layout-engine.ts';
 import { lessonsOf } from '../lessons.ts';
 import { bundledSpecs, type FoundSpec } from '../load/specs.ts';
@@ -94,8 +87,8 @@ export async function buildLab(top: string, folder: string) {
 function replaceFolder(folder: string, by: string): void {
   const old = `${by}.old`;
   try {
-    if (existsSync(folder)) renameSync(folder, old);
-    renameSync(by, folder);
+    if (existsSync(folder)) renameWhenFree(folder, old);
+    renameWhenFree(by, folder);
   } catch (error) {
     // Another process has just written the same folder.
     if (!existsSync(folder)) throw error;

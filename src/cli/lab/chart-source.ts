@@ -1,8 +1,9 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { basename, dirname, join, relative } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import type { SyntaxNode, Tree } from '@lezer/common';
 import { highlightCode, tagHighlighter, tags } from '@lezer/highlight';
 import { parser } from '@lezer/javascript';
+import { pathFrom } from '../../portable.ts';
 
 // `npm run build` puts the parser into this module, so that it is no dependency of the package.
 const typescript = parser.configure({ dialect: 'ts' });
@@ -40,7 +41,7 @@ export function chartTexts(
     const source = readFileSync(path, 'utf8');
     for (const chart of chartsIn(source)) {
       if (!ids.has(chart.id) || found.has(chart.id)) continue;
-      found.set(chart.id, { ...chart, file: relative(top, path), lines: linesOf(source) });
+      found.set(chart.id, { ...chart, file: pathFrom(top, path), lines: linesOf(source) });
     }
     for (const [, imported] of source.matchAll(/ from ['"](\.[^'"]+)['"]/g)) {
       const next = sourceOf(join(dirname(path), imported as string));

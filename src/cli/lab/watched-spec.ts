@@ -3,11 +3,12 @@ import * as fs from 'node:fs';
 import { readFileSync } from 'node:fs';
 import type { ServerResponse } from 'node:http';
 import { SourceMap, type SourceMapPayload } from 'node:module';
-import { basename, dirname, relative, resolve } from 'node:path';
+import { basename, dirname, resolve } from 'node:path';
 import { build, type BuildFailure } from '#esbuild';
 import { modulePath } from '../../package-files.ts';
 import { FaultlineError } from '../../errors.ts';
 import { replaceFile } from '../../report/write-files.ts';
+import { pathFrom } from '../../portable.ts';
 import { importedFiles, stampOf } from '../load/imported-files.ts';
 import type { FoundSpec } from '../load/specs.ts';
 import { serverSentEvent } from './live-run.ts';
@@ -221,7 +222,7 @@ function textOf(file: string): string | undefined {
 function problemsIn({ errors }: BuildFailure, spec: string): readonly DraftProblem[] {
   return errors.map(({ text, location }) => ({
     says: text,
-    file: relative(dirname(spec), resolve(location?.file ?? spec)),
+    file: pathFrom(dirname(spec), resolve(location?.file ?? spec)),
     line: location?.line ?? 1,
     column: (location?.column ?? 0) + 1,
   }));

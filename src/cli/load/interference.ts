@@ -1,12 +1,11 @@
 import crypto from 'node:crypto';
 import { syncBuiltinESMExports } from 'node:module';
-import { relative } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 import { ownFolder, watchingModules } from '../../package-files.ts';
 import { FaultlineError } from '../../errors.ts';
 import { refusal, refuseInSteps, refuseTakenClocks } from '../../protocol/without-clock.ts';
-import { reportFailure } from '../failure.ts';
+import { stackFrames } from '../../portable.ts';
+import { near, reportFailure } from '../failure.ts';
 import { endAtOnce, isEnding } from '../options/options.ts';
 import { isGuarded } from './guard.ts';
 
@@ -262,18 +261,15 @@ interface Origin {
 
 /** The owner of the code that created a stack, ignoring packages. */
 function originOf(stack: string): Origin {
-  for (const line of stack.split('\n')) {
+  for (const { file, line, column, isAsync } of stackFrames(stack)) {
     // Faultline awaits the loading of every spec, so an asynchronous frame proves nothing.
-    const [, file, at] = /^\s+at (?!async )(?:.*\()?(.+?)(:\d+:\d+)\)?$/.exec(line) ?? [];
-    if (file === undefined || file.startsWith('node:')) continue;
-    const path = file.startsWith('file:') ? fileURLToPath(file.replace(/\?.*$/, '')) : file;
-    if (path.startsWith(ownFolder)) {
-      if (watchingModules.test(path)) continue;
+    if (isAsync) continue;
+    if (file.startsWith(ownFolder)) {
+      if (watchingModules.test(file)) continue;
       return { isOwn: true, place: '' };
     }
-    if (/[\\/]node_modules[\\/]/.test(path)) continue;
-    const near = relative(process.cwd(), path);
-    return { isOwn: false, place: ` (${near.startsWith('..') ? path : near}${at})` };
+    if (/[\\/]node_modules[\\/]/.test(file)) continue;
+    return { isOwn: false, place: ` (${near(file)}:${line}:${column})` };
   }
   return { isOwn: false, place: '' };
 }

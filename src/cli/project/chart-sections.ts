@@ -4,9 +4,10 @@ import { describeMachines, type MachineDescription } from '../../machine/descrip
 import { modelOf } from '../../protocol/model.ts';
 import { monitorChart } from '../../report/chart/graph.ts';
 import { requireDrawable } from '../../report/chart/layout.ts';
+import { pathFrom } from '../../portable.ts';
 import type { FoundSpec } from '../load/specs.ts';
 import type { DocsSources } from './docs-sources.ts';
-import { machinesNamed, pathFrom } from './machine-pages.ts';
+import { machinesNamed } from './machine-pages.ts';
 import { machinesOf, readFiles } from './read-files.ts';
 import { withTypes } from './read-types.ts';
 

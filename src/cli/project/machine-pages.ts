@@ -1,7 +1,8 @@
 import { existsSync } from 'node:fs';
-import { basename, dirname, extname, join, relative, resolve, sep } from 'node:path';
+import { basename, dirname, extname, join, resolve } from 'node:path';
 import type { IndexedProtocol, MachinePage, PlannedFile } from 'faultline/docgen';
 import { processName, protocolId } from '../../machine/protocol-of-machine.ts';
+import { pathFrom } from '../../portable.ts';
 import { unguarded } from '../load/guard.ts';
 import type { FileContents, FoundMachine } from './file-contents.ts';
 import { machinesOf, type ProjectMachine } from './read-files.ts';
@@ -90,11 +91,6 @@ function originOf({ file, access, name, spec }: ProjectMachine, folder: string) 
     madeBy: access === 'made' ? name : undefined,
     spec,
   };
-}
-
-/** The path of a file in a link on a page. */
-export function pathFrom(folder: string, file: string): string {
-  return relative(folder, file).replaceAll(sep, '/');
 }
 
 /** Names for the page of a machine, from the shortest to the most exact. */

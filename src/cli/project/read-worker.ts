@@ -2,7 +2,6 @@
 import './guarded-child.ts';
 import { readFileSync } from 'node:fs';
 import { basename, extname, relative, resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { ownFolder } from '../../package-files.ts';
 import { FaultlineError } from '../../errors.ts';
 import { unnamed } from '../../engine/statechart/chart.ts';
@@ -17,6 +16,7 @@ import { declarationStack, type Protocol } from '../../protocol/protocol.ts';
 import { monitorChart } from '../../report/chart/graph.ts';
 import { decodeText } from '../../report/decode-text.ts';
 import { plainPalette } from '../../report/text-layout.ts';
+import { stackFrames } from '../../portable.ts';
 import { failureText } from '../failure.ts';
 import { mayDeclareTypes, type Exports } from '../load/import-file.ts';
 import { settleErrors } from '../load/interference.ts';
@@ -230,14 +230,11 @@ function writtenIn(source: string): readonly WrittenMachine[] {
   return known;
 }
 
-function usersStack(stack = new Error().stack ?? ''): readonly Place[] {
-  return stack.split('\n').flatMap((text) => {
-    const [, place, line] = /^\s+at (?:.*? \()?(.+?):(\d+):\d+\)?$/.exec(text) ?? [];
-    const from = place?.startsWith('file:') === true ? fileURLToPath(place) : place;
-    const isOthers = /^node:|[\\/]node_modules[\\/]|[\\/]faultline-spec-/;
-    if (from === undefined || from.startsWith(ownFolder) || isOthers.test(from)) return [];
-    return [{ file: from, line: Number(line) }];
-  });
+function usersStack(stack = new Error().stack): readonly Place[] {
+  const isOthers = /[\\/]node_modules[\\/]|[\\/]faultline-spec-/;
+  return stackFrames(stack).filter(
+    (at) => !at.file.startsWith(ownFolder) && !isOthers.test(at.file),
+  );
 }
 
 function notMade(line: number): string {
