@@ -7,6 +7,7 @@ import type { CheckProgress } from '../engine/verdict/verdict.ts';
 import { unguarded } from './load/guard.ts';
 import { signalFields, signalStages } from './signal-state.ts';
 import type { Output } from './terminal.ts';
+import { endingSignals } from './options/options.ts';
 
 const redrawMs = 200;
 /** Frequent enough for CI services that cancel silent jobs, and rare enough for their logs. */
@@ -155,8 +156,6 @@ export interface Interruption {
   readonly stop: () => Promise<void>;
 }
 
-const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
-
 /**
  * Creates an {@link Interruption} that works even if a guard never returns and blocks the main thread.
  *
@@ -175,7 +174,7 @@ function interruption(): Interruption {
     void stop();
   };
   const stop = async () => {
-    for (const name of signals) process.removeListener(name, abort);
+    for (const name of endingSignals) process.removeListener(name, abort);
     // The worker ends by itself. V8 can crash if a thread is terminated while it waits.
     Atomics.compareExchange(state, stage, signalStages.running, signalStages.over);
     Atomics.notify(state, stage);
@@ -194,7 +193,7 @@ function interruption(): Interruption {
     listen: () => {
       Atomics.add(state, heartbeats, 1);
       if (worker !== undefined) return;
-      for (const name of signals) process.once(name, abort);
+      for (const name of endingSignals) process.once(name, abort);
       worker = unguarded(
         () => new Worker(signalProgram(), { eval: true, workerData: state, execArgv: [], env: {} }),
       );

@@ -4,7 +4,7 @@ import { modulePath } from '../package-files.ts';
 import { FaultlineError } from '../errors.ts';
 import type { CheckInput } from './commands/check-options.ts';
 import { importedFiles, stampOf } from './load/imported-files.ts';
-import { exitCodes, flagOf, secondName } from './options/options.ts';
+import { endingSignals, exitCodes, flagOf, secondName } from './options/options.ts';
 import { findSpec, splitSpec } from './load/specs.ts';
 import { clearScreen, writeOut } from './terminal.ts';
 
@@ -58,7 +58,7 @@ export async function watchChecks(typed: CheckInput): Promise<never> {
     });
     child.send('check');
   };
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
+  for (const signal of endingSignals) {
     process.once(signal, () => {
       checking?.kill('SIGKILL');
       next?.kill('SIGKILL');

@@ -121,7 +121,9 @@ interface FolderDisk {
  */
 export function makeFolders(folder: string, disk: FolderDisk): void {
   const { dirname, existsSync, mkdirSync, statSync } = disk;
-  if (!existsSync(dirname(folder))) makeFolders(dirname(folder), disk);
+  const parent = dirname(folder);
+  // On Windows, even the root may be missing, as in `Q:\`.
+  if (parent !== folder && !existsSync(parent)) makeFolders(parent, disk);
   try {
     mkdirSync(folder);
   } catch (error) {

@@ -33,6 +33,8 @@ export interface ProtocolRunOptions {
 const messageDelayMsMax = 5;
 const slowDelayMs = 300;
 const startMsMax = 60_000;
+/** Ctrl-C ends every process of a console. Windows reports that as an exit code, not as a signal. */
+const windowsCtrlCCode = 0xc000013a;
 /** How many messages wait for a process that is stopped. Further ones are lost, as in a real network. */
 const waitingMax = 500;
 
@@ -161,10 +163,9 @@ class ProtocolRun {
       });
       child.on('exit', (code) => {
         // A fault can kill it before it has started.
-        if (code === null) settle();
-        if (!this.#isOver && this.#children.get(id) === child && code !== null) {
+        if (code === null || code === windowsCtrlCCode) settle();
+        else if (!this.#isOver && this.#children.get(id) === child)
           fail(`ended with code ${code}.`);
-        }
       });
     });
   }

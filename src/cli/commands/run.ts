@@ -18,7 +18,7 @@ import { failureText } from '../failure.ts';
 import { FollowedRun } from '../followed-run.ts';
 import type { LiveRun } from '../lab/live-run.ts';
 import { modelChoices, openSpec } from '../options/model-options.ts';
-import { exitCodes, flagFor, type CommandRun } from '../options/options.ts';
+import { endingSignals, exitCodes, flagFor, type CommandRun } from '../options/options.ts';
 import type { ChildTask } from '../run-child.ts';
 import type { FoundSpec } from '../load/specs.ts';
 import { temporaryFolder } from '../load/temporary-folder.ts';
@@ -28,7 +28,6 @@ import type { RunInput } from './run-options.ts';
 
 const secondsDefault = 10;
 const stimuliPerSecond = 5;
-const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 /** `faultline run`. */
 export const runCommand: CommandRun<RunInput> = async (typed) => {
@@ -52,7 +51,7 @@ export const runCommand: CommandRun<RunInput> = async (typed) => {
     interrupted.abort();
     end.abort();
   };
-  for (const name of signals) process.once(name, interrupt);
+  for (const name of endingSignals) process.once(name, interrupt);
   const chaos = planChaos(model, plan.chaos, plan);
   let faultCount = 0;
   const started = performance.now();
@@ -66,7 +65,9 @@ export const runCommand: CommandRun<RunInput> = async (typed) => {
       childModule: modulePath('cli/run-child'),
       childArguments: (process) => {
         const { size, parameters, mutation } = choices;
-        const storage = join(data, `${process}.log`);
+        // On macOS and Windows, `a` and `A` are one name, and Windows reserves names such as `aux`.
+        const name = `${model.processes.findIndex(({ id }) => id === process)}-${process}`;
+        const storage = join(data, `${name}.log`);
         const { speed } = plan;
         const task: ChildTask = {
           spec: found.spec,
@@ -78,7 +79,7 @@ export const runCommand: CommandRun<RunInput> = async (typed) => {
           isOnTime: plan.chaos.size === 0,
         };
         // An argument holds only 128 KiB, and the events of a machine can be larger.
-        const file = join(data, `${process}.json`);
+        const file = join(data, `${name}.json`);
         writeFileSync(file, JSON.stringify(task));
         return [file];
       },
@@ -111,7 +112,7 @@ export const runCommand: CommandRun<RunInput> = async (typed) => {
     return code;
   } finally {
     live?.close();
-    for (const name of signals) process.removeListener(name, interrupt);
+    for (const name of endingSignals) process.removeListener(name, interrupt);
     rmSync(data, { recursive: true, force: true });
   }
 };

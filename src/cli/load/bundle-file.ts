@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { parseEnv } from 'node:util';
 import {
@@ -188,7 +188,10 @@ const missingImports = ({ broken }: Gaps): Plugin => ({
         return { path: `data:text/javascript,${code}`, external: true };
       }
       if (found?.errors.length === 0) return undefined;
-      return { path: path.startsWith('.') ? resolve(resolveDir, path) : path, external: true };
+      if (!path.startsWith('.')) return { path, external: true };
+      const file = resolve(resolveDir, path);
+      // `import` would take the `C:` of a path for the scheme of a URL.
+      return { path: kind.startsWith('require') ? file : pathToFileURL(file).href, external: true };
     });
   },
 });
@@ -253,7 +256,9 @@ function packagesFor(host: 'node' | 'browser'): Plugin {
     setup: (bundling) => {
       bundling.onResolve({ filter: /^[^./]/ }, async (args) => {
         const { path, kind, importer, resolveDir } = args;
-        if (args.pluginData === asked || kind === 'entry-point') return undefined;
+        // The filter lets the absolute paths of Windows pass.
+        if (args.pluginData === asked || kind === 'entry-point' || isAbsolute(path))
+          return undefined;
         // SvelteKit makes the first ones up, and the last one exists only inside the editor.
         if (/^\$(?:app|env)\/|^vscode$/.test(path)) return { path, namespace: 'asset' };
         if (isBuiltin(path)) {

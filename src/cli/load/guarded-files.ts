@@ -162,8 +162,9 @@ function mayChange(fd: number): boolean {
 
 /** The absolute path that an argument names. Undefined for a descriptor or a handle. */
 function pathIn(file: unknown): string | undefined {
-  if (typeof file === 'string') return resolve(file);
-  if (file instanceof Uint8Array) return resolve(Buffer.from(file).toString());
+  if (file instanceof Uint8Array) return pathIn(Buffer.from(file).toString());
+  // On Windows, `rm` calls the other functions with paths such as `\\?\C:\data`.
+  if (typeof file === 'string') return resolve(file.replace(/^\\\\\?\\(?=\w:)/, ''));
   const { href } = (file ?? {}) as Partial<URL>;
   return href === undefined ? undefined : resolve(fileURLToPath(href));
 }

@@ -16,7 +16,7 @@ export function temporaryFolder(prefix: string): string {
     throw new FaultlineError(
       'FL604',
       `The folder for temporary files, "${tmpdir()}", cannot be written: ${(error as Error).message}.`,
-      'set TMPDIR to a folder in which you may write.',
+      `set ${process.platform === 'win32' ? 'TEMP' : 'TMPDIR'} to a folder in which you may write.`,
       { cause: error },
     );
   }

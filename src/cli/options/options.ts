@@ -153,6 +153,9 @@ export function exitCodeOf({ ending, verdict }: Pick<CheckResult, 'ending' | 've
   return verdict === 'unknown' ? exitCodes.unknown : exitCodes.holds;
 }
 
+/** The signals that end a command. Windows has SIGINT for Ctrl-C and SIGHUP for a closed console, and never sends SIGTERM. */
+export const endingSignals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+
 let hasResult = false;
 
 /** Whether the command has ended or is about to. */
@@ -191,7 +194,8 @@ export function endAtOnce(code: ExitCode): never {
 export function endOnLostOutput(): void {
   for (const stream of [process.stdout, process.stderr]) {
     stream.on('error', ({ code, message }: NodeJS.ErrnoException) => {
-      if (code === 'EPIPE') endAtOnce(exitCodes.closedPipe);
+      // Windows also reports a closed pipe as `EOF`.
+      if (code === 'EPIPE' || code === 'EOF') endAtOnce(exitCodes.closedPipe);
       if (stream === process.stdout) {
         const problem = `The output cannot be written: ${message}.`;
         const error = new FaultlineError('FL604', problem, 'make room, or send it elsewhere.');

@@ -6,7 +6,7 @@ import type { Readable } from 'node:stream';
 import { modulePath, type AddressedModule } from '../../package-files.ts';
 import { addAttempt, unguarded, type BlockedAttempt } from '../load/guard.ts';
 import { requireXStateOf } from '../load/xstate-version.ts';
-import { endAtOnce, exitCodes } from '../options/options.ts';
+import { endingSignals, endAtOnce, exitCodes } from '../options/options.ts';
 import type { FileContents, FoundMachine } from './file-contents.ts';
 
 /** Finds the machines and protocols of some files. Each is loaded in a process of its own, so none can stop another. */
@@ -39,8 +39,6 @@ async function readFile(path: string): Promise<FileContents> {
 /** A file that takes longer is in an endless loop. */
 const readingMaxMs = 180_000;
 
-const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
-
 /** What another process has said. */
 export interface ProcessOutput {
   /** Null if a signal has ended it. */
@@ -56,19 +54,24 @@ export const attemptsFd = 4;
 
 /**
  * Runs a module of Faultline in another process, which ends with this one. The module imports `guarded-child.ts` first.
+ *
+ * @param input - Its standard input. Use it for lists: a command line of Windows has at most 32,767 characters.
  */
 export function runModule(
   module: AddressedModule,
   argv: readonly string[],
   timeout?: number,
+  input = '',
 ): Promise<ProcessOutput> {
   const child = unguarded(() =>
     fork(modulePath(module), argv, {
-      stdio: ['ignore', 'pipe', 'pipe', 'ipc', 'pipe'],
+      stdio: ['pipe', 'pipe', 'pipe', 'ipc', 'pipe'],
       killSignal: 'SIGKILL',
       timeout,
     }),
   );
+  // A child may end without reading it.
+  child.stdin!.on('error', () => undefined).end(input);
   createInterface(child.stdio[attemptsFd] as Readable).on('line', (line) =>
     addAttempt(JSON.parse(line) as BlockedAttempt),
   );
@@ -76,7 +79,7 @@ export function runModule(
   // A signal would end this process without the event, and leave the child running.
   const interrupt = () => endAtOnce(exitCodes.interrupted);
   process.on('exit', stop);
-  for (const signal of signals) process.on(signal, interrupt);
+  for (const signal of endingSignals) process.on(signal, interrupt);
   const output = { stdout: '', stderr: '', message: undefined as unknown };
   for (const name of ['stdout', 'stderr'] as const) {
     child[name]!.setEncoding('utf8').on('data', (text: string) => (output[name] += text));
@@ -85,7 +88,7 @@ export function runModule(
   return new Promise((done, fail) => {
     child.on('error', fail).on('close', (code) => {
       process.off('exit', stop);
-      for (const signal of signals) process.off(signal, interrupt);
+      for (const signal of endingSignals) process.off(signal, interrupt);
       done({ ...output, code });
     });
   });

@@ -38,7 +38,8 @@ const sourceFile = /\.(?:[cm]?[jt]s|[jt]sx|vue|svelte|astro)$/i;
 export function sourceFiles(argument: string): SourceFiles {
   const parts = argument.split(/[\\/]/);
   const fixed = existsSync(argument) ? parts.length : parts.findIndex((one) => wildcard.test(one));
-  const folder = parts.slice(0, fixed).join('/') || (fixed === 0 ? '.' : '/');
+  // Without its slash, `C:` would be the current folder of that drive.
+  const folder = fixed === 0 ? '.' : `${parts.slice(0, fixed).join('/')}/`;
   const pattern = globPattern(parts.slice(fixed).join('/') || '**');
   const top = join(resolve(folder), sep);
   const covers = (path: string) =>

@@ -1,6 +1,7 @@
 // The process that draws the machines of some files for the TypeDoc plugin, which can't wait for a promise.
 import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { json } from 'node:stream/consumers';
 import { aboutMachine, machineSvg, machineTables } from 'faultline/docgen';
 import type { MachineDescription } from '../../machine/description.ts';
 import { attemptText, reportAttempts } from '../load/guard.ts';
@@ -26,7 +27,8 @@ interface ShownChart {
   readonly parts: readonly ShownPart[];
 }
 
-const [folder = '', ...paths] = process.argv.slice(2);
+const folder = process.argv[2]!;
+const paths = (await json(process.stdin)) as readonly string[];
 const pictures = new Set<string>();
 
 async function partsOf(machine: MachineDescription, level: string): Promise<readonly ShownPart[]> {

@@ -94,7 +94,9 @@ function addCharts(app: Application, project: ProjectReflection, found: readonly
   process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
   const worker = modulePath('cli/project/typedoc-worker');
   const files = [...new Set(found.map(({ file }) => file))];
-  execFileSync(process.execPath, [...process.execArgv, worker, folder, ...files]);
+  execFileSync(process.execPath, [...process.execArgv, worker, folder], {
+    input: JSON.stringify(files),
+  });
   const shown = JSON.parse(
     readFileSync(join(folder, 'shown.json'), 'utf8'),
   ) as readonly ShownFile[];

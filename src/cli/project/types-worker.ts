@@ -2,6 +2,7 @@
 import './guarded-child.ts';
 import { createRequire } from 'node:module';
 import { dirname, resolve } from 'node:path';
+import { json } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import type TypeScript from 'typescript';
 import type { DeclaredTypes } from '../../machine/declared-types.ts';
@@ -15,7 +16,7 @@ const configs = new Map<string, TypeScript.ParsedCommandLine | undefined>();
 /** The packages of a monorepo have the same libraries, which take most of the time. */
 const parsedFiles = new Map<string, TypeScript.SourceFile | undefined>();
 
-const queries = process.argv.slice(2).map((text) => JSON.parse(text) as TypesQuery);
+const queries = (await json(process.stdin)) as readonly TypesQuery[];
 const answers = new Map<TypesQuery, DeclaredTypes>();
 for (const [compiler, same] of groupedBy(queries, ({ file }) => findCompiler(file))) {
   try {
