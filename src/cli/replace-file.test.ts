@@ -15,6 +15,7 @@ afterEach(() => {
   fs.rmSync(folder, { recursive: true });
 });
 
+const isWindows = process.platform === 'win32';
 const textOf = (path: string) => fs.readFileSync(path, 'utf8');
 
 /** A disk with space for this many characters. */
@@ -54,14 +55,16 @@ describe('replaceFile', () => {
     expect(fs.readdirSync(folder)).toEqual([]);
   });
 
-  it("keeps the file's permissions", () => {
+  // Windows has no permissions for groups.
+  it.skipIf(isWindows)("keeps the file's permissions", () => {
     fs.writeFileSync(file, 'before');
     fs.chmodSync(file, 0o640);
     replaceFile(file, 'after', fs);
     expect(fs.statSync(file).mode & 0o777).toBe(0o640);
   });
 
-  it('follows symbolic links, even to a missing file', () => {
+  // On Windows, a symbolic link needs a privilege.
+  it.skipIf(isWindows)('follows symbolic links, even to a missing file', () => {
     const link = join(folder, 'link.md');
     fs.symlinkSync('page.md', link);
     for (const text of ['first', 'second']) {
@@ -101,7 +104,8 @@ describe('replaceFile', () => {
     expect(textOf(file)).toBe('before');
   });
 
-  it('writes to a device directly', () => {
+  // Windows has no /dev.
+  it.skipIf(isWindows)('writes to a device directly', () => {
     replaceFile('/dev/null', 'text', fs);
     expect(fs.statSync('/dev/null').isFile()).toBe(false);
   });

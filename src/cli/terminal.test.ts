@@ -30,6 +30,7 @@ const others = [
 it('is the only way to a terminal', () => {
   const folder = new URL('./', import.meta.url);
   const direct = readdirSync(folder, { recursive: true, encoding: 'utf8' })
+    .map((file) => file.replaceAll('\\', '/'))
     .filter((file) => file.endsWith('.ts') && !file.endsWith('.test.ts') && !others.includes(file))
     .filter((file) =>
       /std(?:out|err)\.write\(|console\./.test(readFileSync(new URL(file, folder), 'utf8')),

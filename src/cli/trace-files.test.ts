@@ -42,9 +42,10 @@ it('prints a short text immediately', async () => {
 
 afterEach(() => vi.unstubAllEnvs());
 
-it('names TMPDIR if it is missing', () => {
-  vi.stubEnv('TMPDIR', '/no/such/folder');
-  expect(() => temporaryFolder('faultline-')).toThrow('set TMPDIR to a folder');
+it('names the variable for the temporary folder if that is missing', () => {
+  const variable = process.platform === 'win32' ? 'TEMP' : 'TMPDIR';
+  vi.stubEnv(variable, '/no/such/folder');
+  expect(() => temporaryFolder('faultline-')).toThrow(`set ${variable} to a folder`);
 });
 
 it('keeps the traces of variants that have the same id', async () => {

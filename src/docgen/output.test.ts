@@ -29,7 +29,8 @@ function removeAll() {
   return writeFiles(folder, new Map(), Object.fromEntries(before));
 }
 
-it("reports that the documentation folder can't be created", () => {
+// Windows would create the folder.
+it.skipIf(process.platform === 'win32')("reports that /proc/docs can't be created", () => {
   expect(() => writeFiles('/proc/docs', lamp('on'))).toThrow(
     '[FL604] "/proc/docs/.faultline-docs.json" cannot be written: ',
   );

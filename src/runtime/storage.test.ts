@@ -5,6 +5,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { fileStorage } from './index.ts';
 
+const isWindows = process.platform === 'win32';
+
 let folder = '';
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'faultline-storage-'));
@@ -29,17 +31,18 @@ describe('fileStorage', () => {
   it('is used by one at a time, under any name and in a folder with a long path', async () => {
     const inside = join(folder, 'long'.repeat(40));
     await mkdir(inside);
-    await symlink('own.log', join(inside, 'link.log'));
+    // On Windows, only a junction needs no privilege. Other systems make a symbolic link.
+    await symlink(inside, join(folder, 'link'), 'junction');
     const first = fileStorage(join(inside, 'own.log'));
     await first.read();
     await first.replace({ term: 1 });
-    const second = fileStorage(join(inside, 'link.log'));
-    await expect(second.append({ term: 2 })).rejects.toThrow(/FL703.*link\.log" is in use/);
+    const second = fileStorage(join(folder, 'link/own.log'));
+    await expect(second.append({ term: 2 })).rejects.toThrow(/FL703.*link.own\.log" is in use/);
     await second.close();
     await write(join(inside, 'other.log'), []);
     await first.close();
-    expect(await recordsIn(join(inside, 'link.log'))).toEqual([{ term: 1 }]);
-    expect((await readdir(inside)).sort()).toEqual(['link.log', 'other.log', 'own.log']);
+    expect(await recordsIn(join(folder, 'link/own.log'))).toEqual([{ term: 1 }]);
+    expect((await readdir(inside)).sort()).toEqual(['other.log', 'own.log']);
   });
 
   it('lets at most one of several that start together have the file', async () => {
@@ -49,13 +52,15 @@ describe('fileStorage', () => {
     expect(results.filter(({ status }) => status === 'fulfilled').length).toBeLessThanOrEqual(1);
   });
 
-  it('keeps the mode of the file, and writes to the target of a link that leads nowhere yet', async () => {
+  // Windows has no permissions for groups, and a link to a file needs a privilege there.
+  it.skipIf(isWindows)('keeps the mode, and follows a link to a missing file', async () => {
     const [link, target] = [join(folder, 'dangling'), join(folder, 'on-volume')];
     await symlink('on-volume', link);
     await write(link, [1]);
     await chmod(target, 0o660);
     const storage = fileStorage(link);
     await storage.replace(2);
+    await expect(recordsIn(target)).rejects.toThrow('FL703');
     await storage.close();
     expect((await lstat(link)).isSymbolicLink()).toBe(true);
     expect((await stat(target)).mode & 0o777).toBe(0o660);

@@ -75,7 +75,7 @@ it('The page of a failure names no command, because none would find the machine'
   const message = await Promise.resolve()
     .then(() => expectNever(machine, (state) => state.matches('b')))
     .then(() => '', String);
-  const page = readFileSync(/\S+\.html/.exec(message)![0], 'utf8');
+  const page = readFileSync(/plays it: (.+\.html)/.exec(message)![1]!, 'utf8');
   expect(page).toContain('a → b');
   expect(page).not.toContain('npx');
 });

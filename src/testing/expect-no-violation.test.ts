@@ -11,6 +11,7 @@ import {
   traceFromJson,
   type SpecError,
 } from '../index.ts';
+import { shellWord } from '../report/text-layout.ts';
 import { ChosenRuns, needed } from './expect-no-violation.ts';
 import { expectNoViolation, ViolationError, type RunsOptions } from './index.ts';
 
@@ -92,7 +93,7 @@ describe('expect no violation', () => {
         /^"lifts" violates low in 2 steps; fast-check found it in run \d+\.\n/,
       );
       expect(message).toContain('✗ violated after step 2: no lift is above floor 1 (low)');
-      expect(message).toContain(`npx faultline replay ${file}\n`);
+      expect(message).toContain(`npx faultline replay ${shellWord(file)}\n`);
       const trace = replayTrace(lifts(1), await traceFromJson(readFileSync(file, 'utf8')));
       expect(trace.steps).toHaveLength(2);
       // The command finds the protocol from the folder in which the test ran.
