@@ -61,17 +61,17 @@ export function runModule(
   module: AddressedModule,
   argv: readonly string[],
   timeout?: number,
-  input = '',
+  input?: string,
 ): Promise<ProcessOutput> {
   const child = unguarded(() =>
     fork(modulePath(module), argv, {
-      stdio: ['pipe', 'pipe', 'pipe', 'ipc', 'pipe'],
+      stdio: [input === undefined ? 'ignore' : 'pipe', 'pipe', 'pipe', 'ipc', 'pipe'],
       killSignal: 'SIGKILL',
       timeout,
     }),
   );
   // A child may end without reading it.
-  child.stdin!.on('error', () => undefined).end(input);
+  child.stdin?.on('error', () => undefined).end(input);
   createInterface(child.stdio[attemptsFd] as Readable).on('line', (line) =>
     addAttempt(JSON.parse(line) as BlockedAttempt),
   );
