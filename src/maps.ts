@@ -12,3 +12,20 @@ export function getOrMake<Key, Value>(map: Table<Key, Value>, key: Key, make: ()
   map.set(key, added);
   return added;
 }
+
+/**
+ * A function that computes its result once for each object. It forgets the result with the object.
+ *
+ * @param compute - Must not return undefined.
+ */
+/* @__NO_SIDE_EFFECTS__ */
+export function memoize<Key extends object, Value>(
+  compute: (key: Key) => Value,
+): (key: Key) => Value {
+  const results = new WeakMap<Key, Value>();
+  return (key) => {
+    let result = results.get(key);
+    if (result === undefined) results.set(key, (result = compute(key)));
+    return result;
+  };
+}

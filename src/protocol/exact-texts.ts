@@ -1,3 +1,4 @@
+import { memoize } from '../maps.ts';
 import {
   bothTexts,
   isInstance,
@@ -86,19 +87,14 @@ export function sharingText(objects: readonly object[]): string {
   return text;
 }
 
-const objectCounts = new WeakMap<object, number>();
-
 /** The number of arrays and records in a frozen object, including itself. One that occurs twice counts twice. */
-function objectCount(object: object): number {
-  const known = objectCounts.get(object);
-  if (known !== undefined) return known;
+const objectCount = memoize((object: object): number => {
   let count = 1;
   for (const part of membersOf(object)) {
     if (isObject(part) && !isInstance(part)) count += objectCount(part);
   }
-  objectCounts.set(object, count);
   return count;
-}
+});
 
 /**
  * Objects that live outside the states of charts, such as `const none = []` in a module. A chart

@@ -1,3 +1,4 @@
+import { memoize } from '../maps.ts';
 import { FaultlineError, requireKeys, requireKind } from '../errors.ts';
 import {
   lookFills,
@@ -47,14 +48,11 @@ export const validResource: Validator<SharedResource | undefined> = (where, decl
   };
 };
 
-const declarationErrors = new WeakMap<Model, readonly FaultlineError[]>();
-
 /** The `FL108` errors for the looks and sentences that are never used: those of no role, and sentences that are no functions. */
-export function unusedDeclarations(model: Model): readonly FaultlineError[] {
-  const errors = declarationErrors.get(model) ?? [...unknownRoles(model), ...nonFunctions(model)];
-  declarationErrors.set(model, errors);
-  return errors;
-}
+export const unusedDeclarations = memoize((model: Model): readonly FaultlineError[] => [
+  ...unknownRoles(model),
+  ...nonFunctions(model),
+]);
 
 function unknownRoles({ protocol, processes }: Model): readonly FaultlineError[] {
   const roles = new Set(processes.map(({ role }) => role));

@@ -1,3 +1,4 @@
+import { memoize } from '../../maps.ts';
 import { FaultlineError, type ErrorCode } from '../../errors.ts';
 
 /**
@@ -157,14 +158,8 @@ export interface HeldBack {
   frame?: Frame | undefined;
 }
 
-const heldBack = new WeakMap<ShardLink, HeldBack>();
-
 /** The same object for all searches over a link. */
-export function heldBackFrom(link: ShardLink): HeldBack {
-  const held = heldBack.get(link) ?? {};
-  heldBack.set(link, held);
-  return held;
-}
+export const heldBackFrom = memoize((_: ShardLink): HeldBack => ({}));
 
 /** The inputs that the result of a search depends on, by name. */
 export type Inputs = Readonly<Record<string, string>>;

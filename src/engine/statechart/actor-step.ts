@@ -1,4 +1,5 @@
 import type { AnyMachineSnapshot, AnyStateMachine, AnyStateNode, EventObject } from 'xstate';
+import { memoize } from '../../maps.ts';
 import { FaultlineError } from '../../errors.ts';
 import { ignoresEntryOrder, noteSnapshotRead } from './entry-order.ts';
 import { explorable, type EnvironmentKind } from './actor-logic.ts';
@@ -545,15 +546,10 @@ function placesText(
   return [positions(active), ids.map((id) => [id, positions(history[id] ?? [])])];
 }
 
-const logicNumbers = new WeakMap<object, number>();
 let logicCount = 0;
 
 /** A number for logic without a name. */
-function numberOf(logic: object): number {
-  const known = logicNumbers.get(logic) ?? logicCount++;
-  logicNumbers.set(logic, known);
-  return known;
-}
+const numberOf = memoize((_: object) => logicCount++);
 
 /** The ids of the timers of a tree, each unique. The root's timers keep the ids of the chart. */
 function timerNames(tree: ActorTree): readonly string[] {

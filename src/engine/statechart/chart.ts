@@ -1,4 +1,5 @@
 import type { AnyMachineSnapshot, AnyStateMachine, AnyStateNode } from 'xstate';
+import { memoize } from '../../maps.ts';
 import { FaultlineError } from '../../errors.ts';
 import { noteConstant } from '../../protocol/exact-texts.ts';
 import { deepFreeze } from '../../protocol/plain-data.ts';
@@ -294,17 +295,11 @@ interface BuiltIn {
 }
 
 /** Whether a chart names any actor that it may invoke or spawn. */
-export function hasActors(chart: AnyStateMachine): boolean {
-  const has =
-    withActors.get(chart) ??
-    (Object.keys(chart.implementations.actors).length > 0 ||
-      nodesOf(chart).some(({ invoke }) => invoke.length > 0));
-  withActors.set(chart, has);
-  return has;
-}
-
-/** The coverage asks for each step. */
-const withActors = new WeakMap<AnyStateMachine, boolean>();
+export const hasActors = memoize(
+  (chart: AnyStateMachine): boolean =>
+    Object.keys(chart.implementations.actors).length > 0 ||
+    nodesOf(chart).some(({ invoke }) => invoke.length > 0),
+);
 
 /** The logic of an actor that a state invokes, by its position in the state. */
 export function invokedLogic(chart: AnyStateMachine, node: AnyStateNode, index: number): unknown {

@@ -1,4 +1,5 @@
 import type { AnyMachineSnapshot, AnyStateMachine, AnyStateNode, EventObject } from 'xstate';
+import { memoize } from '../../maps.ts';
 import { FaultlineError } from '../../errors.ts';
 import { eventTypesOf } from '../functions/event-types.ts';
 import { hasCode } from '../functions/function-source.ts';
@@ -150,29 +151,17 @@ export function undeclaredValues(
   return { source: actorNames(tree)[index]!, outcome: 'next' };
 }
 
-const typesHeard = new WeakMap<AnyStateMachine, readonly string[]>();
-
 /** The event types that a machine handles, with one example for each wildcard. */
-function typesHeardBy(machine: AnyStateMachine): readonly string[] {
-  const known = typesHeard.get(machine);
-  if (known !== undefined) return known;
+const typesHeardBy = memoize((machine: AnyStateMachine): readonly string[] => {
   const { named, unnamed } = eventTypesOf(machine);
-  const types = [...named, ...unnamed];
-  typesHeard.set(machine, types);
-  return types;
-}
-
-const failuresLeftOut = new WeakMap<AnyStateMachine, Set<string>>();
+  return [...named, ...unnamed];
+});
 
 /**
  * The promises and observables whose failure was not explored so far, by name: the role declares no
  * error, and the chart has no `onError`.
  */
-export function neverFailing(chart: AnyStateMachine): ReadonlySet<string> {
-  const known = failuresLeftOut.get(chart) ?? new Set<string>();
-  failuresLeftOut.set(chart, known);
-  return known;
-}
+export const neverFailing = memoize((_: AnyStateMachine): ReadonlySet<string> => new Set());
 
 /**
  * The names of all actors in a tree, each unique: `fetchUser`, or `session.fetchUser` below a child.

@@ -5,6 +5,7 @@ import type {
   AnyStateNode,
   EventObject,
 } from 'xstate';
+import { memoize } from '../../maps.ts';
 import type { Answer } from './answer.ts';
 import { ExactTexts, type Named } from '../../protocol/exact-texts.ts';
 import { ignoresEntryOrder } from './entry-order.ts';
@@ -164,18 +165,10 @@ interface PlacesText {
 }
 
 /** XState keeps the list of active states when a step doesn't change it. */
-const placesTexts = new WeakMap<readonly AnyStateNode[], PlacesText>();
-
-function placesOf(nodes: readonly AnyStateNode[]): PlacesText {
-  const known = placesTexts.get(nodes);
-  if (known !== undefined) return known;
-  const text = {
-    entered: `[${positionsOf(nodes).join()}]`,
-    sorted: `[${sortedPositionsOf(nodes).join()}]`,
-  };
-  placesTexts.set(nodes, text);
-  return text;
-}
+const placesOf = memoize((nodes: readonly AnyStateNode[]): PlacesText => ({
+  entered: `[${positionsOf(nodes).join()}]`,
+  sorted: `[${sortedPositionsOf(nodes).join()}]`,
+}));
 
 /** The positions of the nodes in document order, which are unique within a chart. */
 export function positionsOf(nodes: readonly AnyStateNode[]): readonly number[] {

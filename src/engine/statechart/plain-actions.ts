@@ -1,4 +1,5 @@
 import type { AnyStateMachine } from 'xstate';
+import { memoize } from '../../maps.ts';
 import { FaultlineError } from '../../errors.ts';
 import { isActor } from './actor-tree.ts';
 import { nodesOf } from './chart.ts';
@@ -22,15 +23,8 @@ export type PlainAction = (...given: never[]) => unknown;
 
 type Called = Pick<Executable, 'type' | 'info' | 'params'> & { readonly exec: PlainAction };
 
-/** For each chart, the plain functions that its steps would have called, by name. */
-const assumedOf = new WeakMap<AnyStateMachine, Set<string>>();
-
 /** The plain functions that the chart's steps would have called so far, by name. */
-export function assumedIn(chart: AnyStateMachine): ReadonlySet<string> {
-  const known = assumedOf.get(chart) ?? new Set<string>();
-  assumedOf.set(chart, known);
-  return known;
-}
+export const assumedIn = memoize((_: AnyStateMachine): ReadonlySet<string> => new Set());
 
 /** Records code that a check doesn't run. The verdict names it as its condition. */
 export function assumeIn(chart: AnyStateMachine, name: string): void {

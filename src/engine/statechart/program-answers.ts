@@ -1,3 +1,4 @@
+import { memoize } from '../../maps.ts';
 import { clocksStandStill, noteFixedSource, standingAt } from '../../protocol/without-clock.ts';
 import { isObject } from '../../protocol/records.ts';
 import { parseFunction, type SyntaxNode } from '../functions/function-source.ts';
@@ -66,19 +67,14 @@ export function guardResultOf({ guard, name, given }: GuardCall, ask = answerIn)
   return at === undefined ? value : standingAt(at, () => guard(...given)).value;
 }
 
-const asking = new WeakMap<object, boolean>();
-
 /** Whether a guard takes no parameters and isn't a constant. One whose code can't be read may give either answer. */
-function asksProgram(guard: GuardCall['guard']): boolean {
+const asksProgram = memoize((guard: GuardCall['guard']): boolean => {
   if (guard.length > 0) return false;
-  if (!asking.has(guard)) {
-    const { parameters = [], results = [] } = parseFunction(guard) ?? {};
-    const values = new Set(results.map(booleanIn));
-    const isConstant = values.size === 1 && !values.has(undefined);
-    asking.set(guard, parameters.length === 0 && !isConstant);
-  }
-  return asking.get(guard)!;
-}
+  const { parameters = [], results = [] } = parseFunction(guard) ?? {};
+  const values = new Set(results.map(booleanIn));
+  const isConstant = values.size === 1 && !values.has(undefined);
+  return parameters.length === 0 && !isConstant;
+});
 
 /** The value of `true` and `false`, which a minifier writes as `!0` and `!1`. */
 function booleanIn(node: SyntaxNode): boolean | undefined {

@@ -1,4 +1,5 @@
 import type { EventObject } from 'xstate';
+import { memoize } from '../../maps.ts';
 import { FaultlineError } from '../../errors.ts';
 import type { ProcessDeclaration } from '../../protocol/model.ts';
 import { transportedCopy } from '../../protocol/plain-data.ts';
@@ -62,13 +63,9 @@ export function callStimuli(
   return events;
 }
 
-const vocabularies = new WeakMap<ProcessDeclaration, Vocabulary>();
-
-function vocabularyFor(process: ProcessDeclaration): Vocabulary {
-  const vocabulary = vocabularies.get(process) ?? vocabularyOf(process.chart, process.role);
-  vocabularies.set(process, vocabulary);
-  return vocabulary;
-}
+const vocabularyFor = memoize((process: ProcessDeclaration): Vocabulary =>
+  vocabularyOf(process.chart, process.role),
+);
 
 /** A misspelled state would never offer its choices, and the search would skip them. */
 function requireState(process: ProcessDeclaration, state: unknown): false {

@@ -1,3 +1,4 @@
+import { memoize } from '../../maps.ts';
 import type { Model } from '../../protocol/model.ts';
 import type {
   ChartOutline,
@@ -27,16 +28,7 @@ const historySize = 26;
 const innerGap = 18;
 
 /** All lines of a chart that have a label. */
-export function connectionsOf(outline: ChartOutline): readonly Connection[] {
-  const found = known.get(outline) ?? connectionsIn(outline);
-  known.set(outline, found);
-  return found;
-}
-
-/** Each state asks for the lines of its chart. */
-const known = new WeakMap<ChartOutline, readonly Connection[]>();
-
-function connectionsIn({ arrows }: ChartOutline): readonly Connection[] {
+export const connectionsOf = memoize(({ arrows }: ChartOutline): readonly Connection[] => {
   const connections = new Map<string, Connection>();
   for (const [index, arrow] of arrows.entries()) {
     const { source } = arrow;
@@ -52,7 +44,7 @@ function connectionsIn({ arrows }: ChartOutline): readonly Connection[] {
     }
   }
   return [...connections.values()];
-}
+});
 
 /** What stands in a state of the chart. */
 export function contentOf(outline: ChartOutline, state: OutlineState, notes: Notes): Content {

@@ -1,3 +1,4 @@
+import { memoize } from '../../maps.ts';
 import { FaultlineError } from '../../errors.ts';
 import type {
   ChartOutline,
@@ -405,22 +406,15 @@ function crossingsOf(band: Box, way: readonly Point[]): readonly Interval[] {
  * A name for what is drawn of a chart, such as `participant-9c20f1-03ab77`: charts with the same name look the
  * same. It can name a file.
  */
-export function chartName(outline: ChartOutline): string {
-  const name = names.get(outline) ?? nameOf(outline);
-  names.set(outline, name);
-  return name;
-}
-
-// A page asks for the names of its charts with every step.
-const names = new WeakMap<ChartOutline, string>();
-
-function nameOf(outline: ChartOutline): string {
+export const chartName = memoize((outline: ChartOutline): string => {
   const text = JSON.stringify(outline);
   // Two names of the two halves: of the many charts of one id no two are taken for each other.
   const half = text.length >> 1;
   const id = outline.id.replace(/[^\w-]/g, '_');
   return `${id}-${checkDigits(text.slice(0, half))}-${checkDigits(text.slice(half))}`;
-}
+});
+
+// A page asks for the names of its charts with every step.
 
 /**
  * The largest chart that is laid out. At the limit on rows, a layout takes 20 s and 1 GB; the largest of the bundled charts

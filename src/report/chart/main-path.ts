@@ -1,3 +1,4 @@
+import { memoize } from '../../maps.ts';
 import type {
   ChartOutline,
   OutlineArrow,
@@ -25,8 +26,6 @@ interface Link {
   readonly rank: number;
 }
 
-const flows = new WeakMap<ChartOutline, Flow>();
-
 /**
  * Finds the way through a chart that its layout keeps straight. It visits the states that the chart names. Otherwise it is
  * a guess: it leads to the farthest final state, because the nearest is often a cancellation; without one, to the farthest
@@ -35,11 +34,7 @@ const flows = new WeakMap<ChartOutline, Flow>();
  *
  * Cost: linear in states and arrows, times their depth.
  */
-export function flowOf(outline: ChartOutline): Flow {
-  const flow = flows.get(outline) ?? new FlowFinder(outline).flow;
-  flows.set(outline, flow);
-  return flow;
-}
+export const flowOf = memoize((outline: ChartOutline): Flow => new FlowFinder(outline).flow);
 
 class FlowFinder {
   readonly flow = {

@@ -1,3 +1,4 @@
+import { memoize } from '../../maps.ts';
 import { chartOutline, type ChartOutline } from '../../engine/statechart/chart-outline.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { StateRecord } from '../../engine/system/view.ts';
@@ -75,13 +76,7 @@ export function outlinesIn({ processes }: Model): readonly ChartOutline[] {
   return [...charts].map(outlineOf);
 }
 
-const outlines = new WeakMap<Chart, ChartOutline>();
-
-function outlineOf(chart: Chart): ChartOutline {
-  const known = outlines.get(chart) ?? chartOutline(chart);
-  outlines.set(chart, known);
-  return known;
-}
+const outlineOf = memoize(chartOutline);
 
 function waysOf(
   parts: readonly (readonly PartTaken[])[],
