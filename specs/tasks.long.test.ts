@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { everyLesson } from '../model-tests/support/every-lesson.ts';
-import { Random } from '../src/check/walk/random-walk.ts';
+import { Random } from '../src/random.ts';
 import { isGoalReached, momentOf, stageStart } from '../src/lessons/follow-lesson.ts';
 import { adviseOnTask } from '../src/lessons/tutor.ts';
 import { modelOf } from '../src/protocol/model.ts';

@@ -15,6 +15,7 @@ export interface Layer {
 export const layers: readonly Layer[] = [
   { name: 'errors.ts', job: 'every error code', packages: 'none' },
   { name: 'maps.ts', job: 'fills a map on demand', packages: 'none' },
+  { name: 'random.ts', job: 'seeded random numbers and integer hashes', packages: 'none' },
   { name: 'programs.ts', job: 'the programs of threads and pages, as text', packages: 'any' },
   { name: 'protocol/', job: 'what you declare: roles, faults, properties', packages: 'xstate' },
   { name: 'engine/', job: 'from a model to a verdict', packages: 'xstate' },
@@ -34,7 +35,7 @@ export const layers: readonly Layer[] = [
     name: 'races/',
     job: 'runs your async code in many orders',
     packages: 'any but tests',
-    importsOnly: ['errors.ts', 'report/'],
+    importsOnly: ['errors.ts', 'random.ts', 'report/'],
   },
   { name: 'runtime/', job: 'runs charts as real processes', packages: 'any but tests' },
   { name: 'docgen/', job: 'generates pages from charts', packages: 'any but tests' },

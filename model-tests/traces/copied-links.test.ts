@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { raft } from '../../specs/raft/spec.ts';
 import { twoPhaseCommit } from '../../specs/two-phase-commit/spec.ts';
-import { Random } from '../../src/check/walk/random-walk.ts';
+import { Random } from '../../src/random.ts';
 import type { Protocol } from '../../src/protocol/protocol.ts';
 import {
   linkIn,

@@ -26,7 +26,7 @@ export { isLiveness } from '../protocol/property.ts';
 export type { Frame, Note, ShardLink } from '../check/cluster/shard-notes.ts';
 export { checkTogether, type ClusterOptions } from '../check/cluster/cluster-check.ts';
 export { searchModes, type SearchMode } from '../check/search-modes.ts';
-export { Random } from '../check/walk/random-walk.ts';
+export { Random } from '../random.ts';
 export { buchiOf, type TemporalFormula, type Buchi } from '../engine/explore/liveness/buchi.ts';
 export {
   exploredSteps,

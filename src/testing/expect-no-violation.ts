@@ -20,7 +20,7 @@ import { declaredOf, endsSearch } from '../engine/verdict/verdict.ts';
 import { requireLimits, WalkedModel } from '../check/walk/walk.ts';
 import { testCoverage } from './coverage-file.ts';
 import { testFolder } from './share-text.ts';
-import { drawWait, hashText } from './draws.ts';
+import { drawWait, hashText } from '../random.ts';
 import { fileOf } from './shared-page.ts';
 
 /** The maximum number of steps for which a run keeps one order of actions. */

@@ -1,5 +1,6 @@
 import { isFault, type Action } from '../engine/system/action.ts';
-import { drawFraction, hashAction, hashText, mixBits } from './draws.ts';
+import { hashAction } from './draws.ts';
+import { drawFraction, hashText, mixBits } from '../random.ts';
 import type { RunStep } from './protocol-run.ts';
 
 /** Changes the weights of steps in the course of a run. It is only asked about steps that change the state. */

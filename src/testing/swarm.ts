@@ -1,7 +1,8 @@
 import { getOrMake } from '../maps.ts';
 import { stateText } from '../engine/statechart/chart.ts';
 import { roleOf, type Action } from '../engine/system/action.ts';
-import { drawFraction, drawWait, hashAction, hashText, mixBits } from './draws.ts';
+import { hashAction } from './draws.ts';
+import { drawFraction, drawWait, hashText, mixBits } from '../random.ts';
 import { isOfTime, Phases, SplitRounds, type Pace } from './pace.ts';
 import type { RunStep } from './protocol-run.ts';
 

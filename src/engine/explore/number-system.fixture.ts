@@ -1,6 +1,7 @@
 import { SLOT_BASE, ZOBRIST } from './kernel/fields.ts';
 import { KernelMemory } from './kernel/memory.ts';
 import type { ActionRole, StateLayout, Successors, TransitionSystem } from './transition-system.ts';
+import { mixBits } from '../../random.ts';
 
 /** The definition of a number system. */
 export interface NumberSystemOptions {
@@ -113,8 +114,5 @@ export function numberAt(layout: StateLayout, words: Int32Array, offset: number)
 
 /** Mixes the bits of a number, like the finalizer of MurmurHash3. */
 export function mixed(state: number): number {
-  let hash = Math.imul(state + 1, 0x9e3779b1);
-  hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
-  hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35);
-  return hash ^ (hash >>> 16);
+  return mixBits(Math.imul(state + 1, 0x9e3779b1)) | 0;
 }

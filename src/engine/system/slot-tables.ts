@@ -11,6 +11,7 @@ import {
   ZOBRIST,
 } from '../explore/kernel/fields.ts';
 import { KernelMemory } from '../explore/kernel/memory.ts';
+import { mixBits } from '../../random.ts';
 
 /** A table cell that has not been computed yet. */
 export const unknown = -1;
@@ -286,14 +287,7 @@ export class SlotTables {
  * Source: the finalizer of MurmurHash3 (Appleby 2011), applied twice.
  */
 function mix(slot: number, value: number): number {
-  return finalize(finalize(Math.imul(slot + 1, 0x9e3779b1)) ^ Math.imul(value + 1, 0x85ebca77));
-}
-
-function finalize(start: number): number {
-  let hash = start;
-  hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
-  hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35);
-  return hash ^ (hash >>> 16);
+  return mixBits(mixBits(Math.imul(slot + 1, 0x9e3779b1)) ^ Math.imul(value + 1, 0x85ebca77)) | 0;
 }
 
 function bitsFor(count: number): number {

@@ -4,7 +4,7 @@ import { isBlocked } from '../../report/network/network-picture.ts';
 import { channelText } from '../../report/network/network-step.ts';
 import { selectedNode, take } from '../../traces/simulation/run.ts';
 import type { Step } from '../../traces/simulation/step.ts';
-import { Random } from '../../check/walk/random-walk.ts';
+import { Random } from '../../random.ts';
 import { PassingTime, type Countdowns } from '../session/passing-time.ts';
 import { open } from '../state/lab.ts';
 import { notices } from '../state/page.ts';

@@ -1,5 +1,5 @@
 import { effect, signal, untracked } from '@preact/signals';
-import { Random } from '../../check/walk/random-walk.ts';
+import { Random } from '../../random.ts';
 import { timelineMarks } from '../../report/marks.ts';
 import { stagedStepTo, type Beat } from '../../report/network/network-step.ts';
 import { alarmsAt, open } from '../state/lab.ts';
