@@ -60,3 +60,18 @@ export function mixBits(number: number): number {
   hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2_ae35);
   return (hash ^ (hash >>> 16)) >>> 0;
 }
+
+/** Mixes the bits of a number. Source: Chris Wellons, "Prospecting for hash functions": lowbias32. */
+export function randomInteger(value: number): number {
+  let hash = value | 0;
+  hash = Math.imul(hash ^ (hash >>> 16), 0x7feb352d);
+  hash = Math.imul(hash ^ (hash >>> 15), 0x846ca68b);
+  return (hash ^ (hash >>> 16)) >>> 0;
+}
+
+/** A hash of two integers. */
+export function combinedHash(one: number, other: number): number {
+  let hash = Math.imul(one ^ 0x9e37_79b9, 0x85eb_ca6b) + other;
+  hash = Math.imul(hash ^ (hash >>> 15), 0x2c1b_3c6d);
+  return hash ^ (hash >>> 13);
+}

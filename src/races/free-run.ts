@@ -2,7 +2,8 @@ import { clearTimeout, setTimeout } from 'node:timers';
 import { realTime, type Activity } from './activity.ts';
 import { actingTask, isSoon, listCandidates } from './choices.ts';
 import type { Candidate, ScheduleAction, Situation } from './choices.ts';
-import { effectOf, mayConflict, randomInteger } from './search.ts';
+import { effectOf, mayConflict } from './search.ts';
+import { randomInteger } from '../random.ts';
 import { runIn, type TaskOperation } from './task.ts';
 import type { TaskTimer } from './timers.ts';
 

@@ -1,5 +1,6 @@
 import { actingTask, type Decision, type Candidate, type ScheduleAction } from './choices.ts';
 import type { Access, TaskOperation } from './task.ts';
+import { randomInteger } from '../random.ts';
 
 /** The choices with which a schedule begins: those of an earlier one up to `at`, and there another candidate. */
 interface SchedulePrefix {
@@ -179,12 +180,4 @@ export function randomChoice(
     const count = candidates.at(-1)?.loop === undefined ? candidates.length : candidates.length - 1;
     return random % 2 === 0 ? 0 : (random >>> 1) % count;
   };
-}
-
-/** Mixes the bits of a number. Source: Chris Wellons, "Prospecting for hash functions": lowbias32. */
-export function randomInteger(value: number): number {
-  let hash = value | 0;
-  hash = Math.imul(hash ^ (hash >>> 16), 0x7feb352d);
-  hash = Math.imul(hash ^ (hash >>> 15), 0x846ca68b);
-  return (hash ^ (hash >>> 16)) >>> 0;
 }

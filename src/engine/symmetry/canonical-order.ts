@@ -9,7 +9,8 @@ import {
 import type { KernelMemory } from '../explore/kernel/memory.ts';
 import type { StateLayout, Successors } from '../explore/transition-system.ts';
 import type { StateSlots } from '../system/state-slots.ts';
-import { Marks, combinedHash } from './marks.ts';
+import { Marks } from './marks.ts';
+import { combinedHash } from '../../random.ts';
 import type { Exchange, Exchanges } from './process-exchange.ts';
 
 /**

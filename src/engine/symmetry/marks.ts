@@ -3,6 +3,7 @@ import type { LocalState } from '../statechart/local-state.ts';
 import type { StateSlots } from '../system/state-slots.ts';
 import type { Exchanges } from './process-exchange.ts';
 import { SlotLists } from './slot-lists.ts';
+import { combinedHash } from '../../random.ts';
 
 /** How a process occurs in data: as itself, or as another process of its group. */
 const itself = 1;
@@ -215,11 +216,4 @@ function hashText(text: string): number {
   for (let at = 0; at < text.length; at += 1) hash = combinedHash(hash, text.charCodeAt(at));
   if (textHashes.size < textHashesMax) textHashes.set(text, hash);
   return hash;
-}
-
-/** A hash of two integers. */
-export function combinedHash(one: number, other: number): number {
-  let hash = Math.imul(one ^ 0x9e37_79b9, 0x85eb_ca6b) + other;
-  hash = Math.imul(hash ^ (hash >>> 15), 0x2c1b_3c6d);
-  return hash ^ (hash >>> 13);
 }
