@@ -11,15 +11,8 @@ import {
   type Settings,
 } from '../../src/traces/files/link.ts';
 import { linkToRun, openLink } from '../../src/traces/files/trace-link.ts';
-import {
-  begin,
-  choiceOfWalk,
-  selectedNode,
-  selectStep,
-  take,
-  traceOf,
-  type Run,
-} from '../../src/traces/simulation/run.ts';
+import { begin, selectedNode, selectStep, take, traceOf, type Run } from '../../src/traces/simulation/run.ts';
+import { sessionChooser } from '../../src/check/walk/choosers.ts';
 import { follow } from '../../src/traces/simulation/script.ts';
 import { ModelStepper } from '../../src/traces/simulation/stepper.ts';
 
@@ -57,7 +50,7 @@ describe('a link opens the run that it was copied from', () => {
     let run = begin(new ModelStepper(modelFor(twoPhaseCommit, settings)));
     for (let count = 1; count <= 60; count += 1) {
       const { enabled, depth } = selectedNode(run);
-      const choice = choiceOfWalk(run, enabled, rules);
+      const choice = sessionChooser(run, rules)(enabled);
       if (choice !== undefined) run = take(run, choice, enabled[choice]!);
       if (count % 5 === 0) expectSameRun(twoPhaseCommit, settings, run);
       if (count % 15 === 0) run = selectStep(run, Math.floor(depth / 3));

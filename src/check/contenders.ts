@@ -8,7 +8,7 @@ import { initialStates } from '../engine/system/steps.ts';
 import { retraceActions, type Trace } from '../engine/verdict/trace.ts';
 import type { CheckProgress } from '../engine/verdict/verdict.ts';
 import type { Model } from '../protocol/model.ts';
-import { shortenTrace } from '../traces/simulation/shorten.ts';
+import { shortenTrace } from './walk/shorten.ts';
 import { CheckRun, withIgnored } from './check-run.ts';
 import type { AsyncCheckOptions, CheckResult } from './check.ts';
 import { symbolicResult } from './symbolic-check.ts';

@@ -9,7 +9,7 @@ import { checkSync, type CheckResult } from '../check/check.ts';
 import { replayTrace, traceFromJson } from '../traces/files/replay.ts';
 import { traceToJson } from '../traces/files/trace-file.ts';
 import { abstractTrace } from './refinement.ts';
-import { shortenTrace } from '../traces/simulation/shorten.ts';
+import { shortenTrace } from '../check/walk/shorten.ts';
 import { walkSync } from '../check/walk/walk.ts';
 
 const dial = setup({

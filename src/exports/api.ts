@@ -134,7 +134,7 @@ export {
 } from '../traces/files/trace-file.ts';
 export { anyTraceFromJson, replayTrace, traceFromJson } from '../traces/files/replay.ts';
 export { replayItf, type ReplayedItf, type ReplayItfOptions } from '../traces/files/replay-itf.ts';
-export { shortenTrace, type ActionsTaken } from '../traces/simulation/shorten.ts';
+export { shortenTrace, type ActionsTaken } from '../check/walk/shorten.ts';
 export { abstractTrace, type AbstractStep, type AbstractTrace } from '../engine/refinement.ts';
 
 // Compare logs with the protocol.

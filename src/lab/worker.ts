@@ -6,7 +6,7 @@ import { traceToJson } from '../traces/files/trace-file.ts';
 import { nearestViolation } from '../traces/simulation/nearest-violation.ts';
 import { begin, selectedNode, traceOf } from '../traces/simulation/run.ts';
 import { follow } from '../traces/simulation/script.ts';
-import { shortenTrace } from '../traces/simulation/shorten.ts';
+import { shortenTrace } from '../check/walk/shorten.ts';
 import type { Step } from '../traces/simulation/step.ts';
 import { ModelStepper } from '../traces/simulation/stepper.ts';
 import { checkModel, findAnswer } from './answer.ts';

@@ -17,11 +17,11 @@ export interface Advice {
   /** Whether that proof has left out the runs beyond the `constraint` of the protocol. */
   readonly isInBounds?: boolean;
   /** A solution from the learner's state or else from an earlier one. Undefined if none was found. */
-  readonly way: Way | undefined;
+  readonly way: Path | undefined;
 }
 
 /** Moves that solve a task. */
-interface Way {
+interface Path {
   /** The number of the learner's steps that it keeps. */
   readonly from: number;
   readonly actions: readonly Action[];

@@ -16,3 +16,21 @@ export async function checkProperty<Values>(
     assert(property, { ...parameters, noDefaultPlugins: true, plugins: [plugin] }).catch(reject);
   });
 }
+
+/**
+ * Loads an optional package.
+ *
+ * @param packed - The package for npm to install, such as `fast-check@4`.
+ * @throws Error with the installation command if it is missing.
+ */
+export async function needed<Module>(packed: string, load: () => Promise<Module>): Promise<Module> {
+  try {
+    return await load();
+  } catch (error) {
+    if ((error as { code?: unknown }).code !== 'ERR_MODULE_NOT_FOUND') throw error;
+    const [name] = packed.split(/(?<!^)@/);
+    throw new Error(`"${name}" is not installed.\n  Fix: npm install --save-dev ${packed}`, {
+      cause: error,
+    });
+  }
+}

@@ -10,17 +10,19 @@ import { SpecError, traceAlong, type Trace } from '../engine/verdict/trace.ts';
 import type { VisitedParts } from '../coverage/coverage-record.ts';
 import { plainPalette } from '../report/text-layout.ts';
 import { traceText } from '../report/text/trace-text.ts';
-import { ChosenRuns, type FoundInRun } from './expect-no-violation.ts';
+import { ChosenRuns, type FoundInRun } from '../check/walk/chosen-runs.ts';
 import { DrivenProcess, warnOfAnswers, warnOfTimers } from './implementation.ts';
 import {
   dropLargeRefinements,
-  RunSteps,
-  type Expectation,
+  StepEnumerator,
   type ProtocolRun,
   type RunStep,
-} from './protocol-run.ts';
-import { shrinkRun } from './shrink-run.ts';
-import { Swarm } from './swarm.ts';
+} from '../check/walk/step-enumerator.ts';
+import { shrinkRun } from '../check/walk/shrink-run.ts';
+import { Swarm } from '../check/walk/swarm.ts';
+import { describeCrash, describeStep, findCause, type ExpectedStep } from './local-steps.ts';
+import type { ProcessTable } from '../engine/system/process-table.ts';
+import type { LocalStep } from '../engine/statechart/local-step.ts';
 
 /** What random runs have covered. They prove nothing about other runs. */
 export interface RunsConformance {
@@ -69,6 +71,14 @@ export interface OpenRun extends ProtocolRun {
   idleCount: number;
 }
 
+/** What one process is expected to do. */
+interface Expectation {
+  readonly process: ProcessTable;
+  readonly expected: ExpectedStep;
+  /** Undefined for a crash. */
+  readonly step: LocalStep | undefined;
+}
+
 /** A run whose last step differs. */
 interface Difference {
   readonly run: ProtocolRun;
@@ -84,7 +94,7 @@ interface TestSettings {
 }
 
 /** Takes runs in the charts and in the implementations. */
-export class RunsTest {
+export class ConformanceRunner {
   /** The shortest run so far that differs. */
   difference: Difference | undefined;
   violation: { readonly property: string; readonly trace: Trace } | undefined;
@@ -103,7 +113,7 @@ export class RunsTest {
   readonly #answered = new Set<ProcessId>();
   readonly #counts = { steps: 0, restarts: 0 };
   #chosen: ChosenRuns;
-  #runSteps: RunSteps;
+  #enumerator: StepEnumerator;
 
   constructor(model: Model, settings: TestSettings) {
     this.#model = dropLargeRefinements(model);
@@ -113,17 +123,17 @@ export class RunsTest {
       ),
     );
     this.#settings = settings;
-    [this.#chosen, this.#runSteps] = this.#compile();
+    [this.#chosen, this.#enumerator] = this.#compile();
     for (const { id, role, chart } of model.processes) {
       if (role !== (settings.role ?? role)) continue;
       this.#driven.set(id, new DrivenProcess({ id, role, chart }, settings.implementation));
     }
   }
 
-  #compile(): [ChosenRuns, RunSteps] {
+  #compile(): [ChosenRuns, StepEnumerator] {
     const { role, faultWeight } = this.#settings;
     const chosen = new ChosenRuns(this.#model, { stepsMax: Infinity, faultWeight });
-    return [chosen, new RunSteps(chosen.system, role)];
+    return [chosen, new StepEnumerator(chosen.system, role)];
   }
 
   /** See `DrivenProcess`. */
@@ -138,9 +148,9 @@ export class RunsTest {
    */
   async run(seed: number, takeSteps: (run: OpenRun) => Promise<void>): Promise<void> {
     if (this.#chosen.system.localSteps > localStepsMax)
-      [this.#chosen, this.#runSteps] = this.#compile();
-    const { starts } = this.#runSteps;
-    const inside = [...starts.keys()].filter((index) => this.#runSteps.isInside(starts[index]!));
+      [this.#chosen, this.#enumerator] = this.#compile();
+    const { starts } = this.#enumerator;
+    const inside = [...starts.keys()].filter((index) => this.#enumerator.isInside(starts[index]!));
     if (inside.length === 0) throw nothingInside();
     const run: OpenRun = {
       initial: inside[seed % inside.length]!,
@@ -150,7 +160,7 @@ export class RunsTest {
       idleCount: 0,
     };
     await this.#whileStarted(run, () => takeSteps(run));
-    for (const id of this.#runSteps.answered) this.#answered.add(id);
+    for (const id of this.#enumerator.answered) this.#answered.add(id);
     const found = this.#evaluate(run);
     if (found !== undefined) {
       this.violation = { property: found.property, trace: this.#chosen.traceTo(found) };
@@ -169,14 +179,18 @@ export class RunsTest {
     run.steps.push(step);
     run.idleCount = step.id === undefined ? run.idleCount + 1 : 0;
     if (step.id !== undefined) run.enabled = undefined;
-    await this.#compare(run, this.#runSteps.expectStep(step));
+    await this.#compare(run, expectStep(this.#enumerator, step));
   }
 
   #choose(run: OpenRun, order: number): RunStep | undefined {
-    const runSteps = this.#runSteps;
+    const enumerator = this.#enumerator;
     try {
-      run.enabled ??= runSteps.listFrom(run.steps.at(-1)?.slots ?? runSteps.starts[run.initial]!);
-      return run.swarm.choose(run.enabled, order, ({ slots }) => runSteps.isInside(slots));
+      run.enabled ??= enumerator.listFrom(
+        run.steps.at(-1)?.slots ?? enumerator.starts[run.initial]!,
+      );
+      const choose = run.swarm.chooser(order, ({ slots }) => enumerator.isInside(slots));
+      const index = choose(run.enabled);
+      return index === undefined ? undefined : run.enabled[index];
     } catch (error) {
       if (!(error instanceof FaultlineError)) throw error;
       const steps = run.steps.filter(({ id }) => id !== undefined);
@@ -189,7 +203,7 @@ export class RunsTest {
     await setImmediate();
     if (this.isCanceled) throw new Error('The test has timed out.');
     try {
-      for (const start of this.#runSteps.expectStart(this.#runSteps.starts[initial]!)) {
+      for (const start of expectStart(this.#enumerator, this.#enumerator.starts[initial]!)) {
         await this.#compare({ initial, steps: [] }, start);
       }
       await work();
@@ -226,11 +240,11 @@ export class RunsTest {
   #evaluate({ initial, steps }: ProtocolRun): FoundInRun | undefined {
     const ids = steps.flatMap(({ id }) => id ?? []).values();
     const chosen = this.#chosen;
-    const found = chosen.walk((actions, count) => {
-      if (count > 0 && actions[0] === -1) return initial;
+    const found = chosen.walk((actions) => {
+      if (actions[0] === -1) return initial;
       const { value: id } = ids.next();
-      if (id === undefined) return -1;
-      const at = actions.subarray(0, count).indexOf(id);
+      if (id === undefined) return undefined;
+      const at = actions.indexOf(id);
       if (at >= 0) return at;
       // Otherwise, the rest of the run would pass without being evaluated.
       throw new FaultlineError(
@@ -260,7 +274,7 @@ export class RunsTest {
       }
       return undefined;
     };
-    await shrinkRun(this.#runSteps, this.difference!.run, attempt);
+    await shrinkRun(this.#enumerator, this.difference!.run, attempt);
     return (await attempt(this.difference!.run)) !== undefined;
   }
 
@@ -269,7 +283,7 @@ export class RunsTest {
     await this.#whileStarted(run, async () => {
       for (const step of steps) {
         run.steps.push(step);
-        await this.#compare(run, this.#runSteps.expectStep(step));
+        await this.#compare(run, expectStep(this.#enumerator, step));
       }
     }).catch((error: unknown) => {
       if (this.isCanceled) throw error;
@@ -304,7 +318,7 @@ export class RunsTest {
   }
 
   #trace({ initial, steps }: ProtocolRun): Trace {
-    const { system, starts } = this.#runSteps;
+    const { system, starts } = this.#enumerator;
     const path = [starts[initial]!, ...steps.map(({ slots }) => slots)];
     return traceAlong(
       this.#model,
@@ -345,6 +359,39 @@ export class RunsTest {
       timersCompared: driven.every(({ tellsTimers }) => tellsTimers),
     };
   }
+}
+
+/** How the implemented processes get into an initial state. */
+function expectStart(enumerator: StepEnumerator, slots: Int32Array): readonly Expectation[] {
+  return enumerator.system.stateSlots.processes.flatMap((process, slot) => {
+    if (!enumerator.isTested(process)) return [];
+    const { id, inputs } = process.declaration;
+    const number = enumerator.localIn(slots, slot);
+    const { alive, input } = process.local(number);
+    const choice = alive ? process.starts().findIndex(({ next }) => next === number) : input;
+    const { step } = process.start(choice);
+    const cause = { kind: 'start', input: inputs[choice] } as const;
+    const start = { process, step, expected: describeStep(process, `start ${id}`, cause, step) };
+    // A crash can interrupt the first step.
+    if (alive) return [start];
+    return [start, { process, step: undefined, expected: describeCrash(`crash ${id}`) }];
+  });
+}
+
+/** What a step is to an implemented process. Undefined if none notices it. */
+function expectStep(
+  enumerator: StepEnumerator,
+  { action, process, local, step }: RunStep,
+): Expectation | undefined {
+  if (process === undefined || local === undefined || !enumerator.isTested(process))
+    return undefined;
+  if (action.kind === 'crash' && local.alive) {
+    return { process, step, expected: describeCrash(fullLabelOf(action)) };
+  }
+  if (step === undefined) return undefined;
+  const handled = action.kind === 'duplicate' ? { ...action, kind: 'deliver' as const } : action;
+  const cause = findCause(process, local, handled)!;
+  return { process, step, expected: describeStep(process, fullLabelOf(action), cause, step) };
 }
 
 /** Whether a run is a part of a failing one that ends before the failure. */

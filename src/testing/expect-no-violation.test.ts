@@ -12,7 +12,8 @@ import {
   type SpecError,
 } from '../index.ts';
 import { shellWord } from '../report/text-layout.ts';
-import { ChosenRuns, needed } from './expect-no-violation.ts';
+import { needed } from './check-property.ts';
+import { ChosenRuns } from '../check/walk/chosen-runs.ts';
 import { expectNoViolation, ViolationError, type RunsOptions } from './index.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'faultline-'));

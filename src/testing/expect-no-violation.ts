@@ -1,8 +1,7 @@
 import * as fs from 'node:fs';
 import { dirname, join } from 'node:path';
-import { checkProperty } from './check-property.ts';
+import { checkProperty, needed } from './check-property.ts';
 import { cannotWrite, requireKeys, type Keys } from '../errors.ts';
-import type { Chooser, WalkFinding } from '../check/walk/random-walk.ts';
 import { choiceKeys, modelOf, type Model, type ModelChoices } from '../protocol/model.ts';
 import { hasTrait, showsWitness } from '../protocol/property-scopes.ts';
 import { isLiveness, type Property } from '../protocol/property.ts';
@@ -10,18 +9,13 @@ import type { Protocol } from '../protocol/protocol.ts';
 import { counted, plainPalette, shellWord } from '../report/text-layout.ts';
 import { traceText } from '../report/text/trace-text.ts';
 import { backUpJson, firstFreeName, makeFolders, replaceFile } from '../report/write-files.ts';
-import { fullLabelOf, isFault, type Action } from '../engine/system/action.ts';
-import type { System } from '../engine/system/system.ts';
 import { isEarlierTrace, traceToJson } from '../traces/files/trace-file.ts';
-import type { VisitedParts } from '../coverage/coverage-record.ts';
-import { shortenTrace } from '../traces/simulation/shorten.ts';
 import type { Trace } from '../engine/verdict/trace.ts';
-import { declaredOf, endsSearch } from '../engine/verdict/verdict.ts';
-import { requireLimits, WalkedModel } from '../check/walk/walk.ts';
+import { requireLimits } from '../check/walk/walk.ts';
 import { testCoverage } from './coverage-file.ts';
 import { testFolder } from './share-text.ts';
-import { drawWait, hashText } from '../random.ts';
 import { fileOf } from './shared-page.ts';
+import { ChosenRuns } from '../check/walk/chosen-runs.ts';
 
 /** The maximum number of steps for which a run keeps one order of actions. */
 const timesMax = 30;
@@ -83,7 +77,7 @@ export async function expectNoViolation(
   protocol: Protocol,
   { runs = 100, stepsMax = 200, faultWeight = 1, ...options }: RunsOptions = {},
 ): Promise<void> {
-  requireKeys('What expectNoViolation is given', options, optionKeys);
+  requireKeys('What expectNoViolation is given', options, runsOptionKeys);
   requireLimits('expectNoViolation', { runs, stepsMax, faultWeight }, 1);
   const fc = await needed('fast-check', () => import('fast-check'));
   const { seed, path, save, spec, ...choices } = options;
@@ -123,7 +117,8 @@ export async function expectNoViolation(
   );
 }
 
-const optionKeys: Keys<RunsOptions> = {
+/** The keys of {@link RunsOptions}. */
+export const runsOptionKeys: Keys<RunsOptions> = {
   ...choiceKeys,
   runs: true,
   stepsMax: true,
@@ -213,212 +208,4 @@ export function reportViolation(
     `To share it, write a page that plays it:\n  npx faultline replay ${shellWord(file)} --format html > bug.html\n`,
   ].join('\n\n');
   return new ViolationError(message, { property: name, trace, file });
-}
-
-const stepsPerSlice = 10_000;
-
-/** A violation found by a run. */
-export interface FoundInRun {
-  /** The name of the property. */
-  readonly property: string;
-  readonly finding: WalkFinding;
-  /** The number of the run, counted from 1. */
-  readonly run: number;
-}
-
-/** A choice in a run. */
-export interface RunChoice {
-  /** A number from 0 to 2^31 - 1 that identifies an order of all actions: see {@link ChosenRuns}. */
-  readonly order: number;
-  /** The number of steps, at least 1. */
-  readonly times: number;
-}
-
-/**
- * Runs a protocol according to a list of choices.
- *
- * A choice takes the first enabled action in its order. An odd order groups actions of one kind, such as delivering
- * votes from any sender, so that all participants do the same. The relative order of two actions depends on nothing
- * else. Therefore, after some choices are removed, the others still take the same actions if possible, which makes
- * violating runs shrink.
- *
- * Cost: one expansion per step. All runs share their tables.
- * Source: Thaler & Ravishankar, "Using Name-Based Mappings to Increase Hit Rates", IEEE/ACM Transactions
- * on Networking 6(1), 1998: highest random weight.
- */
-export class ChosenRuns {
-  readonly model: Model;
-  /** The number of steps in all runs. */
-  steps = 0;
-  /** The liveness properties that some run could judge. */
-  readonly judged = new Set<string>();
-  /** With a mutation, the first unexpected violation of another property than the one that the mutation names. */
-  sideEffect: FoundInRun | undefined;
-  #runs = 0;
-  readonly #walked: WalkedModel;
-  readonly #faultWeight: number;
-  readonly #stepsMax: number;
-  readonly #visited: VisitedParts | undefined;
-  /** By the number of an action. */
-  readonly #known: About[] = [];
-
-  /**
-   * @param limits - The maximum number of steps in a run, and the weight of a fault relative to other actions.
-   * @param visited - Collects the states and transitions that the runs visit.
-   */
-  constructor(
-    model: Model,
-    limits: { readonly stepsMax: number; readonly faultWeight: number },
-    visited?: VisitedParts,
-  ) {
-    this.#visited = visited;
-    this.#walked = new WalkedModel(model);
-    this.model = model;
-    this.#stepsMax = limits.stepsMax;
-    this.#faultWeight = limits.faultWeight;
-  }
-
-  /**
-   * Takes the chosen steps until no action is enabled or a property is violated.
-   *
-   * @returns Undefined if there is no unexpected violation.
-   * @throws SpecError for an error in a chart or a property.
-   */
-  follow(choices: readonly RunChoice[]): FoundInRun | undefined {
-    return this.walk(this.#picking(choices));
-  }
-
-  /** The transition system, whose actions `walk` offers by number. */
-  get system(): System {
-    return this.#walked.system;
-  }
-
-  /** Like `follow`, with a function that chooses the initial state and each step. */
-  walk(pick: Chooser): FoundInRun | undefined {
-    const { names } = this.#walked;
-    const isLookedFor = ({ check }: WalkFinding) => endsSearch(this.model, names[check]!);
-    const walk = this.#walked.walk({
-      plan: { seed: 0, walks: 1, depth: Infinity, guided: 'none' },
-      pick: (actions, count) => {
-        const item = pick(actions, count);
-        // The run ends here, and forgets its path.
-        if (item < 0) this.#visited?.addPath(this.#walked.system, walk.walked);
-        return item;
-      },
-      stopAfter: isLookedFor,
-    });
-    while (this.#walked.advance(walk, stepsPerSlice));
-    const finding = walk.findings.find(isLookedFor);
-    if (finding !== undefined) this.#visited?.addPath(this.#walked.system, finding);
-    this.#runs += 1;
-    this.steps += walk.progress().steps;
-    for (const [check, name] of names.entries())
-      if (walk.judgedFor(check) > 0) this.judged.add(name);
-    const foundIn = (one: WalkFinding | undefined) =>
-      one && { property: names[one.check]!, finding: one, run: this.#runs };
-    this.sideEffect ??= foundIn(
-      walk.findings.find(({ check }) => this.#isUnexpected(names[check]!)),
-    );
-    return foundIn(finding);
-  }
-
-  /** The trace of a violation, without unnecessary steps, replayed through XState. */
-  traceTo({ property, finding }: FoundInRun): Trace {
-    return shortenTrace(this.#walked.traceTo(finding), property);
-  }
-
-  #isUnexpected(name: string): boolean {
-    const { model } = this;
-    return !showsWitness(model.properties[name]?.kind) && declaredOf(model)[name] === undefined;
-  }
-
-  #picking(choices: readonly RunChoice[]): Chooser {
-    const orders = ordersOf(choices);
-    let steps = 0;
-    return (actions, count) => {
-      if (actions[0] === -1 && count === 1) return 0;
-      const { value: order, done } = orders.next();
-      if (done === true || steps === this.#stepsMax) return -1;
-      steps += 1;
-      return this.#first(order, actions, count);
-    };
-  }
-
-  /** The position of the first action in the order. -1 if none is allowed. */
-  #first(order: number, actions: Int32Array, count: number): number {
-    const isOdd = order % 2 === 1;
-    let [first, least, leastOfKind] = [-1, Infinity, Infinity];
-    for (let item = 0; item < count; item += 1) {
-      const action = actions[item]!;
-      const { label, kind, weight } =
-        action === -1 ? { label: item, kind: 0, weight: 1 } : this.#about(action);
-      if (weight === 0) continue;
-      const ofKind = isOdd ? drawWait(order, kind, weight) : 0;
-      if (ofKind > leastOfKind) continue;
-      const wait = drawWait(order, label, weight);
-      if (ofKind === leastOfKind && wait >= least) continue;
-      [first, least, leastOfKind] = [item, wait, ofKind];
-    }
-    return first;
-  }
-
-  #about(id: number): About {
-    const known = this.#known[id];
-    if (known !== undefined) return known;
-    const action = this.#walked.system.action(id);
-    const about = {
-      label: hashText(fullLabelOf(action)),
-      kind: hashText(this.#kindOf(action)),
-      weight: isFault(action) ? this.#faultWeight : 1,
-    };
-    this.#known[id] = about;
-    return about;
-  }
-
-  #kindOf(action: Action): string {
-    const role =
-      'process' in action && this.model.processes.find(({ id }) => id === action.process)?.role;
-    const what =
-      action.kind === 'timeout'
-        ? action.timer
-        : action.kind === 'stimulus'
-          ? action.event.type
-          : 'message' in action && action.message.type;
-    return JSON.stringify([action.kind, role, what]);
-  }
-}
-
-/** An action as numbers. */
-interface About {
-  /** Its label. */
-  readonly label: number;
-  /** The kind that it shares with other actions. */
-  readonly kind: number;
-  /** Its weight. */
-  readonly weight: number;
-}
-
-function* ordersOf(choices: readonly RunChoice[]): Generator<number, undefined> {
-  for (const { order, times } of choices) {
-    for (let time = 0; time < times; time += 1) yield order;
-  }
-  return undefined;
-}
-
-/**
- * Loads an optional package.
- *
- * @param packed - The package for npm to install, such as `fast-check@4`.
- * @throws Error with the installation command if it is missing.
- */
-export async function needed<Module>(packed: string, load: () => Promise<Module>): Promise<Module> {
-  try {
-    return await load();
-  } catch (error) {
-    if ((error as { code?: unknown }).code !== 'ERR_MODULE_NOT_FOUND') throw error;
-    const [name] = packed.split(/(?<!^)@/);
-    throw new Error(`"${name}" is not installed.\n  Fix: npm install --save-dev ${packed}`, {
-      cause: error,
-    });
-  }
 }

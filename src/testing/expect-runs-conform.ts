@@ -1,17 +1,22 @@
 import type { AsyncCommand } from 'fast-check';
-import { checkProperty } from './check-property.ts';
+import { checkProperty, needed } from './check-property.ts';
 import { FaultlineError, requireKeys, type Keys } from '../errors.ts';
-import { choiceKeys, modelOf, type Model } from '../protocol/model.ts';
+import { modelOf, type Model } from '../protocol/model.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import { VisitedParts } from '../coverage/coverage-record.ts';
 import { requireLimits } from '../check/walk/walk.ts';
 import { counted } from '../report/text-layout.ts';
 import { testCoverage } from './coverage-file.ts';
-import { needed, reportViolation, type RunsOptions } from './expect-no-violation.ts';
+import { reportViolation, type RunsOptions, runsOptionKeys } from './expect-no-violation.ts';
 import { requireRole, type Implement } from './implementation.ts';
 import type { Chart as AnyChart } from './local-steps.ts';
 import { withinTimeout } from './test-timeout.ts';
-import { idleStepsMax, RunsTest, type OpenRun, type RunsConformance } from './compared-runs.ts';
+import {
+  idleStepsMax,
+  ConformanceRunner,
+  type OpenRun,
+  type RunsConformance,
+} from './compared-runs.ts';
 
 /** The implementation to test, and the options for random runs. */
 export interface RunsConformanceOptions<Chart extends AnyChart = never> extends RunsOptions {
@@ -46,7 +51,7 @@ export async function expectRunsConform<Chart extends AnyChart = never>(
   requireRole(model, role);
   const coverage = testCoverage(model);
   const visited = coverage?.visited ?? new VisitedParts(model);
-  const test = new RunsTest(model, { role, implementation, visited, faultWeight });
+  const test = new ConformanceRunner(model, { role, implementation, visited, faultWeight });
   let found = '';
   const progress = () => {
     test.isCanceled = true;
@@ -80,16 +85,9 @@ export async function expectRunsConform<Chart extends AnyChart = never>(
 }
 
 const optionKeys: Keys<RunsConformanceOptions> = {
-  ...choiceKeys,
+  ...runsOptionKeys,
   implementation: true,
   role: true,
-  runs: true,
-  stepsMax: true,
-  faultWeight: true,
-  seed: true,
-  path: true,
-  save: true,
-  spec: true,
 };
 
 function describeUnsteady(run: number, seed: number): string {
@@ -98,7 +96,7 @@ function describeUnsteady(run: number, seed: number): string {
 
 /** Lets fast-check generate runs as lists of commands, until one fails. */
 async function checkRuns(
-  test: RunsTest,
+  test: ConformanceRunner,
   {
     runs,
     stepsMax,
@@ -116,7 +114,7 @@ async function checkRuns(
   }
   const number = fc.noBias(fc.integer({ min: 0, max: 2 ** 31 - 1 }));
   // Which steps are possible is known only during the run, so a command is a random order of them.
-  const command = number.map((order): AsyncCommand<OpenRun, RunsTest> => ({
+  const command = number.map((order): AsyncCommand<OpenRun, ConformanceRunner> => ({
     check: ({ idleCount }) => idleCount < idleStepsMax,
     run: (run, real) => real.advance(run, order),
     toString: () => String(order),

@@ -23,6 +23,7 @@ import { searchedRun } from '../traces/simulation/state-graph.ts';
 import type { VisitedParts } from '../coverage/coverage-record.ts';
 import { jsonKey } from '../engine/system/steps.ts';
 import { storedSlots } from '../engine/verdict/trace.ts';
+import { listIgnored } from '../check/walk/step-enumerator.ts';
 
 /** An XState chart. */
 export type Chart = ProcessDeclaration['chart'];
@@ -176,39 +177,6 @@ function* processSteps(
       yield { slot, id, before, after: before };
     }
   }
-}
-
-/** An event that a chart ignores. */
-export interface IgnoredEvent {
-  readonly local: ProcessState;
-  readonly trigger: Trigger;
-  readonly step: LocalStep;
-}
-
-/**
- * Lists the events that can arrive at a process although the model has no action for them: stimuli that the chart
- * ignores, and in a network that keeps messages, ignored messages.
- *
- * @param value - The value of its slot: a local state with an inbox.
- */
-export function listIgnored(
-  { stateSlots }: System,
-  slot: number,
-  value: number,
-): readonly IgnoredEvent[] {
-  const { messageTable, inboxes, model } = stateSlots;
-  const process = stateSlots.processes[slot]!;
-  const { local: number, inbox } = stateSlots.pair(slot, value);
-  const local = process.local(number);
-  if (!local.alive || local.paused) return [];
-  const triggers = process.offersIn(number).filter(({ kind }) => kind === 'event');
-  for (const item of model.network.delivery === 'keeps' ? inboxes.items(inbox) : []) {
-    const { from, trigger } = messageTable.message(messageTable.messageOf(item));
-    if (!local.blockedSenders.includes(from)) triggers.push(trigger);
-  }
-  return triggers
-    .map((trigger) => ({ local, trigger, step: process.take(number, trigger).step }))
-    .filter(({ step }) => !step.taken);
 }
 
 /** Finds the slot of the process that acts. Undefined if there is none. */

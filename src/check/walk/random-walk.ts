@@ -11,6 +11,7 @@ import {
 } from '../../engine/explore/transition-system.ts';
 import { WalkGraph, type BehaviorCheck } from './walk-graph.ts';
 import { Random } from '../../random.ts';
+import { type Chooser } from './choosers.ts';
 
 type WalkedSystem = TransitionSystem & Required<Pick<TransitionSystem, 'stutterNumbers'>>;
 
@@ -37,15 +38,6 @@ export interface WalkPlan {
   readonly guided: 'all' | 'half' | 'none';
 }
 
-/**
- * Chooses the next action or the initial state of a walk.
- *
- * @param actions - The numbers of the available actions, -1 for an initial state.
- * @param count - The number of available actions.
- * @returns The index of the chosen action, or -1 to end the walk.
- */
-export type Chooser = (actions: Int32Array, count: number) => number;
-
 /** What random walks are given. */
 export interface RandomWalkOptions {
   readonly system: WalkedSystem;
@@ -57,8 +49,8 @@ export interface RandomWalkOptions {
   readonly constraint?: StateTest | undefined;
   /** The relative probability of an action, 1 by default. Actions with 0 are never taken. */
   readonly weightOf?: (action: number) => number;
-  /** Replaces the random choice. */
-  readonly pick?: Chooser;
+  /** Replaces the random choice. It gets the numbers of the actions, and -1 for each initial state. */
+  readonly pick?: Chooser<number>;
   /** Whether to stop at this finding. */
   readonly stopAfter?: (finding: WalkFinding) => boolean;
 }
@@ -95,7 +87,7 @@ export class RandomWalk {
   readonly #stopAfter: (finding: WalkFinding) => boolean;
   readonly #random: Random;
   readonly #deadlocks: Deadlocks;
-  readonly #pick: Chooser | undefined;
+  readonly #pick: Chooser<number> | undefined;
   readonly #sink = new Successors();
   readonly #behaviors: readonly {
     readonly index: number;
@@ -183,8 +175,7 @@ export class RandomWalk {
       throw new FaultlineError('FL401', 'There is no initial state.', 'give each role an input.');
     }
     while (this.#sink.count > 0) {
-      const { actions, count } = this.#sink;
-      const item = this.#pick?.(actions, count) ?? Math.floor(this.#random.fraction() * count);
+      const item = this.#askChooser() ?? Math.floor(this.#random.fraction() * this.#sink.count);
       if (item < 0 || this.#arrive(item)) return;
     }
     throw nothingInside();
@@ -257,10 +248,17 @@ export class RandomWalk {
     this.#words = expandSlots(this.#system, this.#last, this.#sink);
   }
 
+  /** The item that `pick` chooses, or -1 to end the walk. Undefined without `pick`. */
+  #askChooser(): number | undefined {
+    if (this.#pick === undefined) return undefined;
+    return this.#pick([...this.#sink.actions.subarray(0, this.#sink.count)]) ?? -1;
+  }
+
   /** Chooses a successor, or returns -1 if there is none. */
   #choose(): number {
+    const picked = this.#askChooser();
+    if (picked !== undefined) return picked;
     const { actions, count } = this.#sink;
-    if (this.#pick !== undefined) return this.#pick(actions, count);
     if (count > this.#weights.length) this.#weights = new Float64Array(2 * count);
     const weights = this.#weights;
     const { guided } = this.#plan;

@@ -19,7 +19,7 @@ import { System } from '../../engine/system/system.ts';
 import { judges } from '../../engine/refinement.ts';
 import { ActionClasses } from '../../engine/verdict/fairness.ts';
 import { checkOf, compileLiveness, violatingCycle } from '../../engine/verdict/property-kinds.ts';
-import { shortenTrace } from '../../traces/simulation/shorten.ts';
+import { shortenTrace } from './shorten.ts';
 import { runInSlices, type SliceOptions } from '../../engine/verdict/slices.ts';
 import { lassoInTime } from '../../engine/verdict/time.ts';
 import { SpecError, traceAlong, verifyTrace, type Trace } from '../../engine/verdict/trace.ts';

@@ -8,13 +8,12 @@ import { notices } from '../state/page.ts';
 import { show } from './open.ts';
 import {
   branchOf,
-  choiceOfWalk,
   enabledHere,
   selectedNode,
   selectStep,
   take,
-  type WalkStrategy,
 } from '../../traces/simulation/run.ts';
+import { sessionChooser, type WalkStrategy } from '../../check/walk/choosers.ts';
 import type { Step } from '../../traces/simulation/step.ts';
 
 /** What is playing: the current branch, a random walk, or time that passes. */
@@ -197,10 +196,10 @@ function step(random: Random): string {
   const shown = open.value;
   if (shown === undefined) return 'nothing is open';
   const { session } = shown;
-  const choice = choiceOfWalk(session, enabledHere(shown), {
+  const choice = sessionChooser(session, {
     strategy: walkStrategy.value,
     fraction: () => random.fraction(),
-  });
+  })(enabledHere(shown));
   const taken = choice === undefined ? undefined : enabledHere(shown)[choice];
   if (choice === undefined || taken === undefined) return 'no action is possible';
   const next = take(session, choice, taken);

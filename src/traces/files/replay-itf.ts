@@ -151,7 +151,7 @@ interface Wanted {
 }
 
 /** A path through matching states. */
-interface Way {
+interface Path {
   readonly path: readonly Int32Array[];
   readonly actions: readonly Action[];
   /** The index in `path` at which the cycle starts. */
@@ -190,7 +190,7 @@ const stopsMax = 300_000;
  *
  * Cost: for each state of the trace, the states within `hiddenSteps` + 1 steps of the previous matches.
  */
-function matchStates(system: System, wanted: Wanted): Way {
+function matchStates(system: System, wanted: Wanted): Path {
   return new Matcher(system, wanted).way();
 }
 
@@ -207,7 +207,7 @@ class Matcher {
     this.#wanted = wanted;
   }
 
-  way(): Way {
+  way(): Path {
     const { agreements, loop } = this.#wanted;
     let matches = this.#agreeing(this.#starts, 0);
     for (let index = 1; index < agreements.length; index += 1) {
@@ -269,7 +269,7 @@ class Matcher {
   }
 
   /** The path to the last match, and from there back to the match at `loop`. */
-  #closed(last: Stop, loop: number): Way | undefined {
+  #closed(last: Stop, loop: number): Path | undefined {
     const { agreements } = this.#wanted;
     let first = last;
     for (let index = agreements.length - 1; index > loop; index -= 1) first = first.before as Stop;
@@ -306,7 +306,7 @@ function compareStops(one: Stop, other: Stop): number {
   return one.steps - other.steps || one.hidden - other.hidden;
 }
 
-function wayTo(end: Stop, cycleStart: number | undefined): Way {
+function wayTo(end: Stop, cycleStart: number | undefined): Path {
   const stops: Stop[] = [];
   for (let at: Stop | undefined = end; at !== undefined; at = at.by?.from) stops.push(at);
   stops.reverse();

@@ -10,7 +10,6 @@ import type { Enabled, ModelStepper } from './stepper.ts';
 import {
   begin,
   branchOf,
-  choiceOfWalk,
   comparisonOf,
   deletedTips,
   stepsTo,
@@ -27,6 +26,7 @@ import {
   withoutBranch,
   type Run,
 } from './run.ts';
+import { sessionChooser } from '../../check/walk/choosers.ts';
 import { follow } from './script.ts';
 
 /** Counts to two, and tells the other one of each step. */
@@ -325,18 +325,18 @@ describe('a walk', () => {
 
   it('takes any step that changes the state, at random', () => {
     const choices = [0, 0.34, 0.67, 0.99].map((number) =>
-      choiceOfWalk(session, enabled, { strategy: 'random', fraction: () => number }),
+      sessionChooser(session, { strategy: 'random', fraction: () => number })(enabled),
     );
     expect(choices).toEqual([0, 1, 2, 2]);
     const nothing = enabled.slice(3);
     expect(
-      choiceOfWalk(session, nothing, { strategy: 'random', fraction: () => 0 }),
+      sessionChooser(session, { strategy: 'random', fraction: () => 0 })(nothing),
     ).toBeUndefined();
   });
 
   it('prefers failures and rarely visited states', () => {
     const choiceAt = (number: number) =>
-      choiceOfWalk(session, enabled, { strategy: 'adversarial', fraction: () => number });
+      sessionChooser(session, { strategy: 'adversarial', fraction: () => number })(enabled);
     expect(choiceAt(0.1)).toBe(2);
     // Of the others, the state after "a" is known.
     expect(choiceAt(0.6)).toBe(1);

@@ -1,5 +1,5 @@
 import { sameSlots } from '../../engine/explore/transition-system.ts';
-import { fullLabelOf, isFault } from '../../engine/system/action.ts';
+import { fullLabelOf } from '../../engine/system/action.ts';
 import { memoizeLast } from './memoize-last.ts';
 import type { Enabled, ModelStepper } from './stepper.ts';
 import type { Trace, TraceCycle } from '../../engine/verdict/trace.ts';
@@ -255,48 +255,4 @@ function compared(steps: readonly Step[], others: readonly Step[]): readonly Com
     const [same] = at < 0 ? [] : left.splice(at, 1);
     return { node, alsoAt: same?.depth };
   });
-}
-
-/** How a walk chooses steps: uniformly, or like an adversary. */
-export type WalkStrategy = 'random' | 'adversarial';
-
-/** How a walk chooses steps, and its source of randomness. */
-export interface WalkRules {
-  readonly strategy: WalkStrategy;
-  /** Returns a number from 0 (included) to 1 (excluded). */
-  readonly fraction: () => number;
-}
-
-/**
- * Chooses the next action of a walk; undefined if no action changes the state.
- *
- * The adversary takes a failure half of the time, and prefers states that the session has visited least.
- */
-export function choiceOfWalk(
-  session: Run,
-  enabled: readonly Enabled[],
-  { strategy, fraction }: WalkRules,
-): number | undefined {
-  const moving = [...enabled.keys()].filter((place) => !stepAt(place).isIdle);
-  const wanted = strategy === 'random' ? moving : leastVisited(mostAdversarial(moving));
-  return wanted[Math.floor(fraction() * wanted.length)];
-
-  function stepAt(place: number): Enabled {
-    return enabled[place] as Enabled;
-  }
-
-  function mostAdversarial(places: readonly number[]): readonly number[] {
-    const faults = places.filter((place) => isFault(stepAt(place).action));
-    const others = places.filter((place) => !faults.includes(place));
-    if (faults.length === 0 || others.length === 0) return places;
-    return fraction() < 0.5 ? faults : others;
-  }
-
-  function leastVisited(places: readonly number[]): readonly number[] {
-    const visits = places.map(
-      (place) => session.nodes.filter((node) => isSameState(node, stepAt(place))).length,
-    );
-    const fewest = Math.min(...visits);
-    return places.filter((_, index) => visits[index] === fewest);
-  }
 }

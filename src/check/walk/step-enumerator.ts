@@ -1,28 +1,24 @@
-import { getOrMake } from '../maps.ts';
-import { modelOf, type Model } from '../protocol/model.ts';
-import type { Protocol } from '../protocol/protocol.ts';
-import type { ProcessId } from '../protocol/role.ts';
-import type { StateTest } from '../engine/explore/checks.ts';
-import { sameSlots, Successors } from '../engine/explore/transition-system.ts';
-import type { LocalStep } from '../engine/statechart/local-step.ts';
-import { fullLabelOf, type Action } from '../engine/system/action.ts';
-import { compileStatePredicate } from '../engine/system/predicate.ts';
-import type { ProcessState, ProcessTable } from '../engine/system/process-table.ts';
-import { System } from '../engine/system/system.ts';
+import { getOrMake } from '../../maps.ts';
+import { modelOf, type Model } from '../../protocol/model.ts';
+import type { Protocol } from '../../protocol/protocol.ts';
+import type { ProcessId } from '../../protocol/role.ts';
+import type { StateTest } from '../../engine/explore/checks.ts';
+import { sameSlots, Successors } from '../../engine/explore/transition-system.ts';
+import type { LocalStep } from '../../engine/statechart/local-step.ts';
+import { fullLabelOf, type Action, roleOf } from '../../engine/system/action.ts';
+import { compileStatePredicate } from '../../engine/system/predicate.ts';
+import type { ProcessState, ProcessTable } from '../../engine/system/process-table.ts';
+import { System } from '../../engine/system/system.ts';
 import {
   initialStates,
   packedState,
   slotKey,
   stepsFrom,
   successorsOf,
-} from '../engine/system/steps.ts';
-import {
-  describeCrash,
-  describeStep,
-  findCause,
-  listIgnored,
-  type ExpectedStep,
-} from './local-steps.ts';
+} from '../../engine/system/steps.ts';
+import { hashText } from '../../random.ts';
+import { handledEvent } from '../../engine/verdict/trace.ts';
+import type { Trigger } from '../../engine/statechart/trigger.ts';
 
 /** A step that a run can take. */
 export interface RunStep {
@@ -46,27 +42,20 @@ export interface ProtocolRun {
   readonly steps: readonly RunStep[];
 }
 
-/** What one process is expected to do. */
-export interface Expectation {
-  readonly process: ProcessTable;
-  readonly expected: ExpectedStep;
-  /** Undefined for a crash. */
-  readonly step: LocalStep | undefined;
-}
-
 /**
  * Lists the steps that runs can take, one state at a time. They include the events that a chart ignores, because an
  * implementation must ignore them, too.
  *
  * Cost: one expansion per state.
  */
-export class RunSteps {
+export class StepEnumerator {
   readonly system: System;
   /** The initial states. */
   readonly starts: readonly Int32Array[];
   /** The implemented processes for which an answer was left out. */
   readonly answered = new Set<ProcessId>();
-  readonly #isTested: (process: ProcessTable) => boolean;
+  /** Whether a process is implemented. */
+  readonly isTested: (process: ProcessTable) => boolean;
   readonly #constraint: StateTest | undefined;
   readonly #slots: ReadonlyMap<string, number>;
   readonly #sink = new Successors();
@@ -79,7 +68,7 @@ export class RunSteps {
     const { constraint } = model.protocol;
     this.system = system;
     this.starts = initialStates(system);
-    this.#isTested = ({ declaration }) => declaration.role === (role ?? declaration.role);
+    this.isTested = ({ declaration }) => declaration.role === (role ?? declaration.role);
     this.#constraint = constraint && compileStatePredicate(system, 'constraint', constraint);
     this.#slots = new Map(model.processes.map(({ id }, slot) => [id, slot]));
     this.#ignored = model.processes.map(() => new Map());
@@ -101,11 +90,11 @@ export class RunSteps {
     for (const { action, id, slots } of stepsFrom(system, before, this.#sink)) {
       const slot = 'process' in action ? this.#slots.get(action.process)! : -1;
       const process = system.stateSlots.processes[slot];
-      if (action.kind === 'answer' && this.#isTested(process!)) {
+      if (action.kind === 'answer' && this.isTested(process!)) {
         this.answered.add(action.process);
         continue;
       }
-      const local = process?.local(this.#localIn(before, slot));
+      const local = process?.local(this.localIn(before, slot));
       const step = system.stepIn(id, before) ?? this.#takeDuplicate(action, before, slot);
       found.push({
         action,
@@ -117,42 +106,13 @@ export class RunSteps {
       });
     }
     for (const [slot, process] of system.stateSlots.processes.entries()) {
-      if (!this.#isTested(process)) continue;
+      if (!this.isTested(process)) continue;
       for (const { local, trigger, step } of listIgnored(system, slot, before[slot]!)) {
         const action = getOrMake(this.#ignored[slot]!, trigger, () => process.actionOn(trigger));
         found.push({ action, id: undefined, slots: before, process, local, step });
       }
     }
     return found;
-  }
-
-  /** How the implemented processes get into an initial state. */
-  expectStart(slots: Int32Array): readonly Expectation[] {
-    return this.system.stateSlots.processes.flatMap((process, slot) => {
-      if (!this.#isTested(process)) return [];
-      const { id, inputs } = process.declaration;
-      const number = this.#localIn(slots, slot);
-      const { alive, input } = process.local(number);
-      const choice = alive ? process.starts().findIndex(({ next }) => next === number) : input;
-      const { step } = process.start(choice);
-      const cause = { kind: 'start', input: inputs[choice] } as const;
-      const start = { process, step, expected: describeStep(process, `start ${id}`, cause, step) };
-      // A crash can interrupt the first step.
-      if (alive) return [start];
-      return [start, { process, step: undefined, expected: describeCrash(`crash ${id}`) }];
-    });
-  }
-
-  /** What a step is to an implemented process. Undefined if none notices it. */
-  expectStep({ action, process, local, step }: RunStep): Expectation | undefined {
-    if (process === undefined || local === undefined || !this.#isTested(process)) return undefined;
-    if (action.kind === 'crash' && local.alive) {
-      return { process, step, expected: describeCrash(fullLabelOf(action)) };
-    }
-    if (step === undefined) return undefined;
-    const handled = action.kind === 'duplicate' ? { ...action, kind: 'deliver' as const } : action;
-    const cause = findCause(process, local, handled)!;
-    return { process, step, expected: describeStep(process, fullLabelOf(action), cause, step) };
   }
 
   /** A set holds each message once, so it delivers a duplicate immediately. */
@@ -162,12 +122,46 @@ export class RunSteps {
     const process = processes[slot]!;
     const event = { ...action.message, from: action.from };
     const trigger = process.triggerLike({ kind: 'event', event });
-    return process.take(this.#localIn(before, slot), trigger).step;
+    return process.take(this.localIn(before, slot), trigger).step;
   }
 
-  #localIn(slots: Int32Array, slot: number): number {
+  /** The number of the local state of the process in a slot. */
+  localIn(slots: Int32Array, slot: number): number {
     return this.system.stateSlots.pair(slot, slots[slot]!).local;
   }
+}
+
+/** An event that a chart ignores. */
+interface IgnoredEvent {
+  readonly local: ProcessState;
+  readonly trigger: Trigger;
+  readonly step: LocalStep;
+}
+
+/**
+ * Lists the events that can arrive at a process although the model has no action for them: stimuli that the chart
+ * ignores, and in a network that keeps messages, ignored messages.
+ *
+ * @param value - The value of its slot: a local state with an inbox.
+ */
+export function listIgnored(
+  { stateSlots }: System,
+  slot: number,
+  value: number,
+): readonly IgnoredEvent[] {
+  const { messageTable, inboxes, model } = stateSlots;
+  const process = stateSlots.processes[slot]!;
+  const { local: number, inbox } = stateSlots.pair(slot, value);
+  const local = process.local(number);
+  if (!local.alive || local.paused) return [];
+  const triggers = process.offersIn(number).filter(({ kind }) => kind === 'event');
+  for (const item of model.network.delivery === 'keeps' ? inboxes.items(inbox) : []) {
+    const { from, trigger } = messageTable.message(messageTable.messageOf(item));
+    if (!local.blockedSenders.includes(from)) triggers.push(trigger);
+  }
+  return triggers
+    .map((trigger) => ({ local, trigger, step: process.take(number, trigger).step }))
+    .filter(({ step }) => !step.taken);
 }
 
 /** The work that the abstract protocol of a refinement may take: a few tenths of a second. */
@@ -195,4 +189,30 @@ function isSmall(system: System): boolean {
       return false;
   }
   return true;
+}
+
+/** Numbers that stand for an action in random draws. They are the same in every test. */
+interface ActionHashes {
+  readonly label: number;
+  /** What it shares with the same action at other processes and with other payloads. */
+  readonly type: number;
+  /** What it shares with the same action at its process with other payloads. */
+  readonly source: number;
+}
+
+const actionHashes = new WeakMap<Action, ActionHashes>();
+
+/** Hashes the action of a step. */
+export function hashAction({ action, process }: RunStep): ActionHashes {
+  const known = actionHashes.get(action);
+  if (known !== undefined) return known;
+  const type = `${action.kind} ${roleOf(action)} ${process?.declaration.role} ${handledEvent(action)?.type}`;
+  const timer = action.kind === 'timeout' ? action.timer : '';
+  const hashes = {
+    label: hashText(fullLabelOf(action)),
+    type: hashText(type),
+    source: hashText(`${type} ${process?.declaration.id} ${timer}`),
+  };
+  actionHashes.set(action, hashes);
+  return hashes;
 }

@@ -1,10 +1,11 @@
-import { getOrMake } from '../maps.ts';
-import { stateText } from '../engine/statechart/chart.ts';
-import { roleOf, type Action } from '../engine/system/action.ts';
-import { hashAction } from './draws.ts';
-import { drawFraction, drawWait, hashText, mixBits } from '../random.ts';
+import { getOrMake } from '../../maps.ts';
+import { stateText } from '../../engine/statechart/chart.ts';
+import { roleOf, type Action } from '../../engine/system/action.ts';
+import { hashAction } from './step-enumerator.ts';
+import { drawFraction, drawWait, hashText, mixBits } from '../../random.ts';
 import { isOfTime, Phases, SplitRounds, type Pace } from './pace.ts';
-import type { RunStep } from './protocol-run.ts';
+import type { RunStep } from './step-enumerator.ts';
+import { type Chooser } from './choosers.ts';
 
 /** The share of runs that have rounds. */
 const roundsShare = 0.4;
@@ -44,12 +45,19 @@ export class Swarm {
   }
 
   /**
-   * Chooses a step. Undefined if there is none.
+   * The chooser for the next step.
    *
    * @param order - A random number.
    * @param isAllowed - Asked for the best step, then for the next best, and so on.
    */
-  choose(
+  chooser(order: number, isAllowed: (step: RunStep) => boolean): Chooser<RunStep> {
+    return (steps) => {
+      const chosen = this.#choose(steps, order, isAllowed);
+      return chosen && steps.indexOf(chosen);
+    };
+  }
+
+  #choose(
     steps: readonly RunStep[],
     order: number,
     isAllowed: (step: RunStep) => boolean,

@@ -1,7 +1,7 @@
-import { isFault, type Action } from '../engine/system/action.ts';
-import { hashAction } from './draws.ts';
-import { drawFraction, hashText, mixBits } from '../random.ts';
-import type { RunStep } from './protocol-run.ts';
+import { isFault, type Action } from '../../engine/system/action.ts';
+import { hashAction } from './step-enumerator.ts';
+import { drawFraction, hashText, mixBits } from '../../random.ts';
+import type { RunStep } from './step-enumerator.ts';
 
 /** Changes the weights of steps in the course of a run. It is only asked about steps that change the state. */
 export interface Pace {
@@ -93,7 +93,13 @@ const roundStepsMax = 120;
  * - Few rounds have faults.
  * - A run opens calmly: stimuli also arrive before the first timeout, which comes last. So a protocol can succeed at once.
  *
- * A round ends when all remaining steps have to wait.
+ * Invariants:
+ *
+ * - Rounds alternate between a whole and a split network, and the first one is whole.
+ * - A split only changes weights. No message is lost and no step is disabled, so every run is a behavior of the model.
+ * - Every round ends: when the best remaining step has to wait, or after `roundStepsMax` steps that change the state.
+ * - The counts of a round start at zero, and its seed depends only on the seed of the round before.
+ * - The outsider is chosen once, and stays the same for the rest of the run.
  */
 export class SplitRounds implements Pace {
   readonly idleShare = 0.1;

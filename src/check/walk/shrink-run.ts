@@ -1,6 +1,6 @@
-import { fullLabelOf, type Action } from '../engine/system/action.ts';
-import { handledEvent } from '../engine/verdict/trace.ts';
-import type { ProtocolRun, RunStep, RunSteps } from './protocol-run.ts';
+import { fullLabelOf, type Action } from '../../engine/system/action.ts';
+import { handledEvent } from '../../engine/verdict/trace.ts';
+import type { ProtocolRun, RunStep, StepEnumerator } from './step-enumerator.ts';
 
 /** The maximum number of steps in all attempts to shrink a run. */
 const shrinkingStepsMax = 40_000;
@@ -16,7 +16,7 @@ const shrinkingStepsMax = 40_000;
  * @param attempt - Tests a run. Returns it up to the step that fails, or undefined if it passes.
  */
 export async function shrinkRun(
-  runSteps: RunSteps,
+  enumerator: StepEnumerator,
   failing: ProtocolRun,
   attempt: (run: ProtocolRun) => Promise<ProtocolRun | undefined>,
 ): Promise<void> {
@@ -27,14 +27,14 @@ export async function shrinkRun(
     if (steps.length === best.steps.length || stepsLeft <= 0) return false;
     stepsLeft -= steps.length;
     const unchanged = best.steps.findIndex(isRemoved);
-    const shorter = await attempt(retake(runSteps, { initial: best.initial, steps }, unchanged));
+    const shorter = await attempt(retake(enumerator, { initial: best.initial, steps }, unchanged));
     best = shorter ?? best;
     return shorter !== undefined;
   };
   for (let length = Infinity; best.steps.length < length;) {
     length = best.steps.length;
     await remove(({ id }, at) => id === undefined && at < length - 1);
-    for (const process of runSteps.system.stateSlots.processes) {
+    for (const process of enumerator.system.stateSlots.processes) {
       await remove((step) => step.process === process);
     }
     for (let size = best.steps.length >> 1; size >= 1; size = size > 4 ? size >> 1 : size - 1) {
@@ -54,15 +54,15 @@ export async function shrinkRun(
  * @param unchanged - The number of first steps that are known to be possible.
  */
 function retake(
-  runSteps: RunSteps,
+  enumerator: StepEnumerator,
   { initial, steps }: ProtocolRun,
   unchanged: number,
 ): ProtocolRun {
   const taken = steps.slice(0, unchanged);
-  let enabled = runSteps.listFrom(taken.at(-1)?.slots ?? runSteps.starts[initial]!);
+  let enabled = enumerator.listFrom(taken.at(-1)?.slots ?? enumerator.starts[initial]!);
   for (const { action, id } of steps.slice(unchanged)) {
     const similar = enabled.filter(
-      (step) => isSimilar(step.action, action) && runSteps.isInside(step.slots),
+      (step) => isSimilar(step.action, action) && enumerator.isInside(step.slots),
     );
     const label = fullLabelOf(action);
     // The order of the enabled steps depends on earlier runs.
@@ -74,7 +74,7 @@ function retake(
       labeled.find(({ step }) => (step.id === undefined) === (id === undefined));
     if (found === undefined) continue;
     taken.push(found.step);
-    if (found.step.id !== undefined) enabled = runSteps.listFrom(found.step.slots);
+    if (found.step.id !== undefined) enabled = enumerator.listFrom(found.step.slots);
   }
   return { initial, steps: taken };
 }

@@ -6,7 +6,7 @@ import type { Action } from '../../engine/system/action.ts';
 import { System } from '../../engine/system/system.ts';
 import { judges } from '../../engine/refinement.ts';
 import { fairnessReasons } from '../../engine/verdict/liveness.ts';
-import { memoizeLast } from './memoize-last.ts';
+import { memoizeLast } from '../../traces/simulation/memoize-last.ts';
 import {
   compileLiveness,
   testPathEnd,
@@ -34,14 +34,14 @@ interface Wanted {
 }
 
 /** The result of an attempt: the actions taken, and the states from the initial one on. */
-interface Way {
+interface Path {
   readonly actions: readonly Wanted[];
   readonly path: readonly Int32Array[];
   readonly cycle?: TraceCycle;
 }
 
 /** Takes the actions that are enabled. Undefined if the result doesn't show the property. */
-type Attempt = (actions: readonly Wanted[]) => Way | undefined;
+type Attempt = (actions: readonly Wanted[]) => Path | undefined;
 
 /**
  * Removes the steps of a trace that aren't needed to show a property. The trace can come from a random walk,
@@ -99,7 +99,7 @@ interface Work {
 }
 
 /** Removes paths from a state back to itself, the longest first, if they aren't needed. */
-function withoutLoops(whole: Way, attempt: Attempt, work: Work): Way {
+function withoutLoops(whole: Path, attempt: Attempt, work: Work): Path {
   let best = whole;
   let places = placesOf(best.path);
   for (let start = 0; start < best.actions.length; start += 1) {
@@ -136,7 +136,7 @@ function placesOf(path: readonly Int32Array[]): ReadonlyMap<string, readonly num
 }
 
 /** Removes smaller and smaller parts, and finally single actions until each one is needed. */
-function withoutUnneeded(whole: Way, attempt: Attempt, work: Work): Way {
+function withoutUnneeded(whole: Path, attempt: Attempt, work: Work): Path {
   let best = whole;
   let size = Math.ceil(best.actions.length / 2);
   while (size >= 1 && work.stepsLeft > 0) {
@@ -150,7 +150,7 @@ function withoutUnneeded(whole: Way, attempt: Attempt, work: Work): Way {
 }
 
 /** Works from the end to the start, because later steps depend on earlier ones. */
-function withoutParts(whole: Way, size: number, attempt: Attempt, work: Work): Way {
+function withoutParts(whole: Path, size: number, attempt: Attempt, work: Work): Path {
   let best = whole;
   for (let end = best.actions.length; end > 0; end = Math.min(end - size, best.actions.length)) {
     if (work.stepsLeft <= 0) return best;
@@ -223,7 +223,7 @@ function lassoAttempts(
  * Takes the enabled actions, to the end or until `isEnough`. Undefined if the path would continue from a
  * state outside the constraint, where a check stops as well.
  */
-type Go = (wanted: readonly Wanted[], isEnough?: PathEndTest) => Way | undefined;
+type Go = (wanted: readonly Wanted[], isEnough?: PathEndTest) => Path | undefined;
 
 function goingFrom(system: System, start: Int32Array, work: Work): Go {
   const { constraint } = system.stateSlots.model.protocol;
