@@ -19,6 +19,7 @@ import {
   type Trace,
   type TraceCycle,
 } from '../../engine/verdict/trace.ts';
+import { getOrMake } from '../../maps.ts';
 
 /** A trace, or the part of it that is needed to repeat it. */
 export interface ActionsTaken extends Pick<Trace, 'model' | 'initial'> {
@@ -126,12 +127,8 @@ function withoutLoops(whole: Path, attempt: Attempt, work: Work): Path {
 /** The indices of each state on a path, in order. */
 function placesOf(path: readonly Int32Array[]): ReadonlyMap<string, readonly number[]> {
   const places = new Map<string, number[]>();
-  for (const [place, slots] of path.entries()) {
-    const key = slotKey(slots);
-    const same = places.get(key);
-    if (same === undefined) places.set(key, [place]);
-    else same.push(place);
-  }
+  for (const [place, slots] of path.entries())
+    getOrMake(places, slotKey(slots), () => []).push(place);
   return places;
 }
 
@@ -140,25 +137,34 @@ function withoutUnneeded(whole: Path, attempt: Attempt, work: Work): Path {
   let best = whole;
   let size = Math.ceil(best.actions.length / 2);
   while (size >= 1 && work.stepsLeft > 0) {
-    const shorter = withoutParts(best, size, attempt, work);
-    const isDone = size === 1 && shorter === best;
-    best = shorter;
-    if (isDone) return best;
+    const before = best;
+    for (const { start, end } of partsToRemove(() => best.actions.length, size)) {
+      if (work.stepsLeft <= 0) return best;
+      best = attempt(best.actions.toSpliced(start, end - start)) ?? best;
+    }
+    if (size === 1 && best === before) return best;
     size = Math.ceil(Math.min(size, best.actions.length) / 2);
   }
   return best;
 }
 
-/** Works from the end to the start, because later steps depend on earlier ones. */
-function withoutParts(whole: Path, size: number, attempt: Attempt, work: Work): Path {
-  let best = whole;
-  for (let end = best.actions.length; end > 0; end = Math.min(end - size, best.actions.length)) {
-    if (work.stepsLeft <= 0) return best;
-    const { actions } = best;
-    const rest = [...actions.slice(0, Math.max(0, end - size)), ...actions.slice(end)];
-    best = attempt(rest) ?? best;
+/**
+ * One pass of delta debugging: the parts of a run that the caller tries to remove. It works from the end to the start,
+ * because later steps depend on earlier ones.
+ *
+ * @param countSteps - The number of steps that are left. It falls when the caller has removed a part.
+ * @param stride - How far to move on from a part that is needed. Parts overlap if it is below `size`.
+ */
+export function* partsToRemove(
+  countSteps: () => number,
+  size: number,
+  stride = size,
+): Generator<{ readonly start: number; readonly end: number }> {
+  for (let end = countSteps(); end > 0; end = Math.min(end, countSteps())) {
+    const count = countSteps();
+    yield { start: Math.max(0, end - size), end };
+    end -= countSteps() < count ? size : stride;
   }
-  return best;
 }
 
 /** A property with its name. */

@@ -1,6 +1,7 @@
 import { fullLabelOf, type Action } from '../../engine/system/action.ts';
 import { handledEvent } from '../../engine/verdict/trace.ts';
 import type { ProtocolRun, RunStep, StepEnumerator } from './step-enumerator.ts';
+import { partsToRemove } from './shorten.ts';
 
 /** The maximum number of steps in all attempts to shrink a run. */
 const shrinkingStepsMax = 40_000;
@@ -22,14 +23,13 @@ export async function shrinkRun(
 ): Promise<void> {
   let best = failing;
   let stepsLeft = shrinkingStepsMax;
-  const remove = async (isRemoved: (step: RunStep, at: number) => boolean): Promise<boolean> => {
+  const remove = async (isRemoved: (step: RunStep, at: number) => boolean): Promise<void> => {
     const steps = best.steps.filter((step, at) => !isRemoved(step, at));
-    if (steps.length === best.steps.length || stepsLeft <= 0) return false;
+    if (steps.length === best.steps.length || stepsLeft <= 0) return;
     stepsLeft -= steps.length;
     const unchanged = best.steps.findIndex(isRemoved);
     const shorter = await attempt(retake(enumerator, { initial: best.initial, steps }, unchanged));
     best = shorter ?? best;
-    return shorter !== undefined;
   };
   for (let length = Infinity; best.steps.length < length;) {
     length = best.steps.length;
@@ -38,10 +38,13 @@ export async function shrinkRun(
       await remove((step) => step.process === process);
     }
     for (let size = best.steps.length >> 1; size >= 1; size = size > 4 ? size >> 1 : size - 1) {
-      // From the end, because the states before the removed steps are known.
-      for (let end = best.steps.length - 1; end > 0; end = Math.min(end, best.steps.length - 1)) {
-        const isShorter = await remove((_, at) => at >= end - size && at < end);
-        end -= isShorter || size > 4 ? size : 1;
+      // The last step is the one that fails, so it stays.
+      for (const { start, end } of partsToRemove(
+        () => best.steps.length - 1,
+        size,
+        size > 4 ? size : 1,
+      )) {
+        await remove((_, at) => at >= start && at < end);
       }
     }
   }
