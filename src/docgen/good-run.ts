@@ -2,9 +2,8 @@ import { FaultlineError } from '../errors.ts';
 import { stateText } from '../engine/statechart/chart.ts';
 import { chartOutline } from '../engine/statechart/chart-outline.ts';
 import { sameSlots } from '../engine/explore/transition-system.ts';
-import type { Action } from '../engine/system/action.ts';
+import { type Action, isFault } from '../engine/system/action.ts';
 import type { Trace } from '../engine/verdict/trace.ts';
-import { faultKinds } from '../protocol/faults.ts';
 import type { Model } from '../protocol/model.ts';
 import { hasTrait, showsWitness } from '../protocol/property-scopes.ts';
 import { propertiesFor } from '../protocol/property.ts';
@@ -14,6 +13,8 @@ import type { TraceFile, TraceProperty } from '../traces/files/trace-file.ts';
 import { stepsOf, type TakenStep } from '../traces/simulation/step.ts';
 import { ModelStepper, violatedNames, type Judgement } from '../traces/simulation/stepper.ts';
 import type { Study } from './study.ts';
+import { pathTo, searchGraph, type SearchedGraph } from '../engine/explore/graph-search.ts';
+import { finish } from '../engine/explore/pausable.ts';
 
 /** A run without faults, with which a page begins. */
 export interface GoodRun {
@@ -81,14 +82,6 @@ function toGoal(trace: Trace, property: TraceProperty): GoodRun {
   return { trace, property, caption: `A run without faults. At its end, ${property.says}` };
 }
 
-const faultActions: readonly string[] = Object.values(faultKinds).flatMap((fault) =>
-  'cause' in fault ? fault.action : [],
-);
-
-function isFault(action: Action): boolean {
-  return action.kind === 'tick' ? action.drift !== undefined : faultActions.includes(action.kind);
-}
-
 function isHarmful(violated: readonly string[], { tradeOffs = [] }: Protocol): boolean {
   return violated.some((name) => !tradeOffs.includes(name));
 }
@@ -100,7 +93,7 @@ function searchGoodRun(model: Model, statesMax: number): GoodRun | undefined {
     Object.entries(model.properties).find(([, { kind }]) => showsWitness(kind)) ?? [];
   const isProperEnd = testProperEnd(model);
   for (const hasTimeouts of [false, true]) {
-    const { visited, isComplete } = visitStates(stepper, { statesMax, hasTimeouts });
+    const { nodes: visited, isCutOff } = visitStates(stepper, { statesMax, hasTimeouts });
     const traceTo = (state: Visited) => {
       const path = pathTo(state);
       const actions = path.flatMap(({ action }) => action ?? []);
@@ -111,7 +104,7 @@ function searchGoodRun(model: Model, statesMax: number): GoodRun | undefined {
     };
     if (name !== undefined && goal !== undefined) {
       const reached = visited.find(({ judged }) =>
-        judged.some((each) => each.name === name && each.is === true),
+        judged!.some((each) => each.name === name && each.is === true),
       );
       if (reached?.before !== undefined) {
         return toGoal(traceTo(reached), { name, kind: goal.kind, says: goal.says });
@@ -120,7 +113,7 @@ function searchGoodRun(model: Model, statesMax: number): GoodRun | undefined {
     const ends = visited.filter(
       ({ isLast, before, slots }) => isLast && before && isProperEnd(stepper.view(slots)),
     );
-    const chosen = chooseEnd(stepper, ends, isComplete);
+    const chosen = chooseEnd(stepper, ends, !isCutOff);
     if (chosen !== undefined) return { trace: traceTo(chosen.end), caption: chosen.caption };
   }
   return undefined;
@@ -159,45 +152,42 @@ function chooseEnd(stepper: ModelStepper, ends: readonly Visited[], isComplete: 
 /** A state, with a shortest path to it. */
 interface Visited {
   readonly slots: Int32Array;
-  readonly judged: readonly Judgement[];
+  /** Set once the state turns out to be new. */
+  judged?: readonly Judgement[];
   readonly before?: Visited;
   readonly action?: Action;
   /** Whether only a fault can change it. */
   isLast?: boolean;
 }
 
-function pathTo(state: Visited): readonly Visited[] {
-  const path = [state];
-  for (let at = state.before; at !== undefined; at = at.before) path.push(at);
-  return path.reverse();
-}
-
 /** Searches breadth first, without faults, errors of actors and violations. */
 function visitStates(
   stepper: ModelStepper,
   { statesMax, hasTimeouts }: { readonly statesMax: number; readonly hasTimeouts: boolean },
-): { readonly visited: readonly Visited[]; readonly isComplete: boolean } {
-  const { protocol } = stepper.model;
-  const isHarmless = ({ judged }: Visited) => !isHarmful(violatedNames(judged), protocol);
-  const visited = stepper.starts
-    .map((slots): Visited => ({ slots, judged: stepper.judge([slots]) }))
-    .filter(isHarmless);
-  const seen = new Set(visited.map(({ slots }) => slots.join()));
-  for (const before of visited) {
-    if (visited.length > statesMax) return { visited, isComplete: false };
+): SearchedGraph<Visited> {
+  const successors = (before: Visited): readonly Visited[] => {
     const steps = stepper
       .successors(before.slots)
       .filter(({ action, slots }) => !isFault(action) && !sameSlots(before.slots, slots));
     before.isLast = steps.length === 0;
-    for (const { action, slots } of steps) {
-      if (action.kind === 'answer' && action.outcome === 'error') continue;
-      if ((action.kind === 'timeout' && !hasTimeouts) || seen.has(slots.join())) continue;
-      if (!stepper.isWithinBounds(slots)) continue;
-      const next = { slots, judged: stepper.judge([before.slots, slots]), before, action };
-      if (!isHarmless(next)) continue;
-      seen.add(slots.join());
-      visited.push(next);
-    }
-  }
-  return { visited, isComplete: true };
+    return steps
+      .filter(({ action }) => action.kind !== 'answer' || action.outcome !== 'error')
+      .filter(({ action }) => action.kind !== 'timeout' || hasTimeouts)
+      .map(({ action, slots }) => ({ slots, before, action }));
+  };
+  const isKept = (state: Visited): boolean => {
+    const { before, slots } = state;
+    if (before !== undefined && !stepper.isWithinBounds(slots)) return false;
+    state.judged = stepper.judge(before === undefined ? [slots] : [before.slots, slots]);
+    return !isHarmful(violatedNames(state.judged), stepper.model.protocol);
+  };
+  return finish(
+    searchGraph({
+      starts: stepper.starts.map((slots): Visited => ({ slots })),
+      successors,
+      key: ({ slots }) => slots.join(),
+      isKept,
+      isOverLimit: (count) => count > statesMax,
+    }),
+  );
 }

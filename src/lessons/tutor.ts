@@ -6,6 +6,8 @@ import type { Step } from '../traces/simulation/step.ts';
 import { violatedNames, type ModelStepper } from '../traces/simulation/stepper.ts';
 import { stageStart } from './follow-lesson.ts';
 import type { DoStage, Goal, Lesson, Moment } from './lesson.ts';
+import { pathTo } from '../engine/explore/graph-search.ts';
+import { slotKey } from '../engine/system/steps.ts';
 
 /** What the checker knows about a task after some moves. */
 export interface Advice {
@@ -241,11 +243,14 @@ class TaskSearch {
   #keyOf(node: Node): string {
     const read = this.#read;
     return [
-      stateKey(node),
+      slotKey(node.slots),
       node.passed,
       read.has('steps') && labelsTo(node),
       read.has('wereViolated') && this.#wereViolated(node).sort(),
-      read.has('isAgain') && [isAgain(node), ...[...new Set(pathTo(node).map(stateKey))].sort()],
+      read.has('isAgain') && [
+        isAgain(node),
+        ...[...new Set(pathTo(node).map(({ slots }) => slotKey(slots)))].sort(),
+      ],
     ].join('|');
   }
 
@@ -317,21 +322,10 @@ function nodeOf({ path }: Step): Node | undefined {
   );
 }
 
-function pathTo(end: Node): readonly Node[] {
-  const path: Node[] = [];
-  for (let node: Node | undefined = end; node !== undefined; node = node.before) path.push(node);
-  return path.reverse();
-}
-
 function labelsTo(end: Node): readonly string[] {
   return pathTo(end).flatMap(({ action }) => (action === undefined ? [] : labelOf(action)));
 }
 
 function isAgain(end: Node): boolean {
   return pathTo(end).some((node) => node !== end && sameSlots(node.slots, end.slots));
-}
-
-/** States get more slots while the search finds new messages. A missing slot stands for 0. */
-function stateKey({ slots }: Node): string {
-  return slots.subarray(0, slots.findLastIndex((slot) => slot !== 0) + 1).join();
 }

@@ -18,6 +18,7 @@ import { traceAlong, verifyTrace, type Trace } from '../engine/verdict/trace.ts'
 import type { Model } from '../protocol/model.ts';
 import { canonical } from '../protocol/plain-data.ts';
 import { chartStateAt } from './budget.ts';
+import { pathTo, searchGraph } from '../engine/explore/graph-search.ts';
 
 /**
  * A shortest run in which a mutant differs from the original. Both take the same steps, and only the last one has another
@@ -46,8 +47,6 @@ interface SideStep {
   readonly slots: Int32Array;
 }
 
-const pairsPerSlice = 200;
-
 /**
  * Runs a mutant in lockstep with the original, breadth first, until their states differ: in a chart's state or context,
  * in the messages in flight, or in a monitor. A timer that only one of them runs counts once it fires and changes something.
@@ -64,57 +63,41 @@ export function* firstDifference(
 ): Pausable<Difference | 'same' | 'cut off'> {
   const texts = new Map<string, number>();
   const [original, mutant] = [new Side(originalSystem, texts), new Side(mutantSystem, texts)];
-  const seen = new Set<string>();
-  const queue: StatePair[] = [];
-  const differs = (pair: StatePair): boolean => {
-    const key = `${slotKey(pair.original)} ${slotKey(pair.mutant)}`;
-    if (seen.has(key)) return false;
-    seen.add(key);
-    if (original.lookOf(pair.original) !== mutant.lookOf(pair.mutant)) return true;
-    if (original.isInside(pair.original) && mutant.isInside(pair.mutant)) queue.push(pair);
-    return false;
-  };
   const [starts, mutantStarts] = [initialStates(originalSystem), initialStates(mutantSystem)];
-  // Crashes during first steps add initial states, so the numbers can differ.
-  for (let initial = 0; initial < Math.max(starts.length, mutantStarts.length); initial += 1) {
-    const pair = {
+  const { goal, isCutOff } = yield* searchGraph<StatePair>({
+    // Crashes during first steps add initial states, so the numbers can differ.
+    starts: Array.from({ length: Math.max(starts.length, mutantStarts.length) }, (_, initial) => ({
       original: starts[initial] ?? starts[0]!,
       mutant: mutantStarts[initial] ?? mutantStarts[0]!,
       initial,
-    };
-    if (differs(pair)) return differenceAt(pair, original.model, mutant.model);
-  }
-  for (const [index, before] of queue.entries()) {
-    for (const step of jointSteps(original, mutant, before)) {
-      const pair = {
+    })),
+    successors: (before) =>
+      jointSteps(original, mutant, before).map((step) => ({
         original: step.original?.slots ?? before.original,
         mutant: step.mutant?.slots ?? before.mutant,
         initial: before.initial,
         before,
         step,
-      };
-      if (!differs(pair)) continue;
-      // A timer without an effect still decides when a clock can drift, which puts the two out of step.
-      if (hasDriftedAlone(pair)) {
-        const own = yield* reachableLooks(original, starts, pairsMax);
-        const other = yield* reachableLooks(mutant, mutantStarts, pairsMax);
-        if (own === undefined || other === undefined) return 'cut off';
-        if (own.size === other.size && [...own].every((look) => other.has(look))) return 'same';
-      }
-      return differenceAt(pair, original.model, mutant.model);
-    }
-    if (queue.length > pairsMax) return 'cut off';
-    if (index % pairsPerSlice === 0) yield;
+      })),
+    key: (pair) => `${slotKey(pair.original)} ${slotKey(pair.mutant)}`,
+    isGoal: (pair, isNew) => isNew && original.lookOf(pair.original) !== mutant.lookOf(pair.mutant),
+    isKept: (pair) => original.isInside(pair.original) && mutant.isInside(pair.mutant),
+    isOverLimit: (count) => count > pairsMax,
+  });
+  if (goal === undefined) return isCutOff ? 'cut off' : 'same';
+  // A timer without an effect still decides when a clock can drift, which puts the two out of step.
+  if (pathTo(goal).some(hasDriftedAlone)) {
+    const own = yield* reachableLooks(original, starts, pairsMax);
+    const other = yield* reachableLooks(mutant, mutantStarts, pairsMax);
+    if (own === undefined || other === undefined) return 'cut off';
+    if (own.size === other.size && [...own].every((look) => other.has(look))) return 'same';
   }
-  return 'same';
+  return differenceAt(goal, original.model, mutant.model);
 }
 
-function hasDriftedAlone(last: StatePair): boolean {
-  for (let pair = last; pair.before !== undefined; pair = pair.before) {
-    const action = actionAlone(pair.step!);
-    if (action?.kind === 'tick' && action.drift !== undefined) return true;
-  }
-  return false;
+function hasDriftedAlone({ step }: StatePair): boolean {
+  const action = step && actionAlone(step);
+  return action?.kind === 'tick' && action.drift !== undefined;
 }
 
 /** The action of a step that only one system takes. */
@@ -128,18 +111,19 @@ function* reachableLooks(
   starts: readonly Int32Array[],
   statesMax: number,
 ): Pausable<ReadonlySet<string> | undefined> {
-  const states = new Map(starts.map((slots) => [slotKey(slots), slots]));
   const looks = new Set<string>();
-  let count = 0;
-  for (const slots of states.values()) {
-    looks.add(side.lookOf(slots));
-    const steps = side.isInside(slots) ? [...side.stepsFrom(slots).values()] : [];
-    for (const step of steps) states.set(slotKey(step.slots), step.slots);
-    if (states.size > statesMax) return undefined;
-    count += 1;
-    if (count % pairsPerSlice === 0) yield;
-  }
-  return looks;
+  const { isCutOff } = yield* searchGraph({
+    starts,
+    successors: (slots) => {
+      looks.add(side.lookOf(slots));
+      return side.isInside(slots)
+        ? [...side.stepsFrom(slots).values()].map((step) => step.slots)
+        : [];
+    },
+    key: slotKey,
+    isOverLimit: (count) => count > statesMax,
+  });
+  return isCutOff ? undefined : looks;
 }
 
 /** Pairs each step of one system with the same step of the other, if it has one. */
@@ -269,9 +253,7 @@ export class Side {
 }
 
 function differenceAt(last: StatePair, original: Model, mutant: Model): Difference {
-  const steps: JointStep[] = [];
-  for (let pair = last; pair.before !== undefined; pair = pair.before) steps.push(pair.step!);
-  steps.reverse();
+  const steps = pathTo(last).flatMap(({ step }) => step ?? []);
   const actionsOf = (side: keyof JointStep) =>
     steps.map((step) => (step[side] ?? step.original ?? step.mutant)!.action);
   return {

@@ -3,6 +3,7 @@ import type { System } from '../engine/system/system.ts';
 import { initialStates, slotKey } from '../engine/system/steps.ts';
 import { isRecord } from '../protocol/records.ts';
 import { Side } from './difference.ts';
+import { searchGraph } from '../engine/explore/graph-search.ts';
 
 /** Something that is true of a process in a reachable state. */
 export type Milestone = { readonly process: string } & (
@@ -36,8 +37,6 @@ interface ProgressOptions {
   readonly within?: ChartProgress;
 }
 
-const statesPerSlice = 200;
-
 /**
  * Finds all steps and milestones of a system within its constraint.
  *
@@ -50,22 +49,10 @@ export function* progressOf(
   { texts, statesMax, within }: ProgressOptions,
 ): Pausable<ChartProgress | undefined> {
   const side = new Side(system, texts);
-  const [steps, seen, measured] = [new Set<string>(), new Set<string>(), new Set<string>()];
+  const [steps, measured] = [new Set<string>(), new Set<string>()];
   const milestones = new Map<string, Milestone>();
-  const queue: { readonly slots: Int32Array; readonly charts: string }[] = [];
-  const isAllowed = (before: string, slots: Int32Array): boolean => {
-    const charts = side.chartsOf(slots);
-    const step = `${before} ${charts}`;
-    if (charts !== before && within?.steps.has(step) === false) return false;
-    steps.add(step);
-    if (seen.size < seen.add(slotKey(slots)).size && side.isInside(slots)) {
-      queue.push({ slots, charts });
-    }
-    return true;
-  };
-  if (!initialStates(system).every((slots) => isAllowed('', slots))) return undefined;
   const { stateSlots } = system;
-  for (const [index, { slots, charts }] of queue.entries()) {
+  const measure = (slots: Int32Array) => {
     for (const [slot, process] of stateSlots.processes.entries()) {
       const { local } = stateSlots.pair(slot, slots[slot]!);
       const { alive, state } = process.local(local);
@@ -74,13 +61,28 @@ export function* progressOf(
         milestones.set(JSON.stringify(milestone), milestone);
       }
     }
-    for (const step of side.stepsFrom(slots).values()) {
-      if (!isAllowed(charts, step.slots)) return undefined;
-    }
-    if (queue.length > statesMax) return undefined;
-    if (index % statesPerSlice === 0) yield;
-  }
-  return { steps, milestones };
+  };
+  const arrive = (from: string, slots: Int32Array) => ({
+    slots,
+    from,
+    charts: side.chartsOf(slots),
+  });
+  const { goal, isCutOff } = yield* searchGraph({
+    starts: initialStates(system).map((slots) => arrive('', slots)),
+    successors: ({ slots, charts }) => {
+      measure(slots);
+      return [...side.stepsFrom(slots).values()].map((step) => arrive(charts, step.slots));
+    },
+    key: ({ slots }) => slotKey(slots),
+    isGoal: ({ from, charts }) => {
+      const step = `${from} ${charts}`;
+      steps.add(step);
+      return charts !== from && within?.steps.has(step) === false;
+    },
+    isKept: ({ slots }) => side.isInside(slots),
+    isOverLimit: (count) => count > statesMax,
+  });
+  return goal !== undefined || isCutOff ? undefined : { steps, milestones };
 }
 
 /** The milestones of the original that a mutant lacks, the best goal first: states before data, and late before early. */

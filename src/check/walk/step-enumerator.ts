@@ -19,6 +19,8 @@ import {
 import { hashText } from '../../random.ts';
 import { handledEvent } from '../../engine/verdict/trace.ts';
 import type { Trigger } from '../../engine/statechart/trigger.ts';
+import { searchGraph } from '../../engine/explore/graph-search.ts';
+import { finish } from '../../engine/explore/pausable.ts';
 
 /** A step that a run can take. */
 export interface RunStep {
@@ -182,13 +184,14 @@ export function dropLargeRefinements(model: Model): Model {
 
 function isSmall(system: System): boolean {
   const sink = new Successors();
-  const states = new Map(initialStates(system).map((slots) => [slotKey(slots), slots]));
-  for (const before of states.values()) {
-    for (const { slots } of successorsOf(system, before, sink)) states.set(slotKey(slots), slots);
-    if (states.size > abstractLimits.states || system.localSteps > abstractLimits.localSteps)
-      return false;
-  }
-  return true;
+  const search = searchGraph({
+    starts: initialStates(system),
+    successors: (before) => successorsOf(system, before, sink).map(({ slots }) => slots),
+    key: slotKey,
+    isOverLimit: (count) =>
+      count > abstractLimits.states || system.localSteps > abstractLimits.localSteps,
+  });
+  return !finish(search).isCutOff;
 }
 
 /** Numbers that stand for an action in random draws. They are the same in every test. */

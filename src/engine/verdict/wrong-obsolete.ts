@@ -8,6 +8,8 @@ import type { NumberedStep } from '../system/process-table.ts';
 import { System } from '../system/system.ts';
 import { initialStates, slotKey, stepsFrom, stepWith } from '../system/steps.ts';
 import { SpecError, traceAlong } from './trace.ts';
+import { pathTo, searchGraph } from '../explore/graph-search.ts';
+import { finish } from '../explore/pausable.ts';
 
 /** The number of states in which to look for a trace to the step. */
 const statesMax = 30_000;
@@ -99,9 +101,7 @@ function errorWithTrace(reduced: System, wrong: MessageAt): SpecError | undefine
     ...event,
     to: processes[process]!.declaration.id,
   });
-  const seen = new Set<string>();
-  const open: Reached[] = [];
-  const visit = (slots: Int32Array, before?: Reached, action?: number) => {
+  const reach = (slots: Int32Array, before?: Reached, action?: number): Reached => {
     const here = { process, local: stateSlots.pair(process, slots[process]!).local, message };
     const earlier = before?.dropped;
     const isInFlight = stateSlots.itemsAt(process, slots[process]!).includes(message);
@@ -109,29 +109,25 @@ function errorWithTrace(reduced: System, wrong: MessageAt): SpecError | undefine
     if (isInFlight && earlier !== undefined) {
       dropped = earlier.local === here.local ? earlier : { ...here, after: { earlier, action } };
     } else if (isInFlight && obsolete.drops(here)) dropped = here;
-    const text = `${dropped === undefined} ${slotKey(slots)}`;
-    if (!seen.has(text) && seen.size < statesMax) open.push({ slots, dropped, before });
-    seen.add(text);
+    return { slots, dropped, before };
   };
   const sink = new Successors();
-  for (const slots of initialStates(system)) visit(slots);
-  // The list grows during the loop.
-  for (const reached of open) {
-    const { dropped } = reached;
-    const steps = stepsFrom(system, reached.slots, sink);
-    if (dropped !== undefined && obsolete.hasEffect(dropped)) {
-      const delivery = system.action(system.moves.steps.actions.message('deliver', message));
-      const path = pathTo(reached);
-      const last = stepWith(steps, delivery)!;
-      const actions = [...traceAlong(model, system, path).steps, last].map(({ action }) => action);
-      const trace = traceAlong(model, system, [...path, last.slots], actions);
-      return new SpecError(errorAbout(system, obsolete, dropped), trace);
-    }
-    for (const { slots, id } of steps) visit(slots, reached, id);
-  }
-  return undefined;
-}
-
-function pathTo({ slots, before }: Reached): Int32Array[] {
-  return [...(before === undefined ? [] : pathTo(before)), slots];
+  const { nodes, goal } = finish(
+    searchGraph({
+      starts: initialStates(system).map((slots) => reach(slots)),
+      successors: (before) =>
+        stepsFrom(system, before.slots, sink).map(({ slots, id }) => reach(slots, before, id)),
+      key: ({ dropped, slots }) => `${dropped === undefined} ${slotKey(slots)}`,
+      isGoal: ({ dropped }, isNew) => isNew && dropped !== undefined && obsolete.hasEffect(dropped),
+      isOverLimit: (count) => count >= statesMax,
+    }),
+  );
+  if (goal === undefined || nodes.length >= statesMax) return undefined;
+  const steps = stepsFrom(system, goal.slots, sink);
+  const delivery = system.action(system.moves.steps.actions.message('deliver', message));
+  const path = pathTo(goal).map(({ slots }) => slots);
+  const last = stepWith(steps, delivery)!;
+  const actions = [...traceAlong(model, system, path).steps, last].map(({ action }) => action);
+  const trace = traceAlong(model, system, [...path, last.slots], actions);
+  return new SpecError(errorAbout(system, obsolete, goal.dropped!), trace);
 }

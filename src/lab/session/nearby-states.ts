@@ -11,6 +11,10 @@ import type { GraphEdge, GraphState, StateGraph } from '../../traces/simulation/
 import { changesBetween } from '../../engine/verdict/trace.ts';
 import { begin, branchOf, select, selectedNode, type Run } from '../../traces/simulation/run.ts';
 import { follow } from '../../traces/simulation/script.ts';
+import { pathTo, searchGraph } from '../../engine/explore/graph-search.ts';
+import { finish } from '../../engine/explore/pausable.ts';
+import { slotKey } from '../../engine/system/steps.ts';
+import { getOrMake } from '../../maps.ts';
 
 /** The number of earlier states to show. */
 const stemMax = 2;
@@ -29,12 +33,6 @@ export interface NearbyStates {
   readonly depthMin: number;
 }
 
-/** A state that was found. */
-interface Met {
-  readonly id: number;
-  readonly slots: Int32Array;
-}
-
 /**
  * Explores a few steps from the selected state, and adds the last steps before it.
  *
@@ -43,41 +41,41 @@ interface Met {
  * @param steps - The distance to explore, at least 1.
  */
 export function nearbyStates(session: Run, steps: number): NearbyStates {
-  const known = new Map<string, Met>();
-  const meet = (slots: Int32Array): Met => {
-    const key = keyOf(slots);
-    const met = known.get(key) ?? { id: known.size, slots };
-    known.set(key, met);
-    return met;
-  };
   const node = selectedNode(session);
   const { stepper } = node;
   const stem = node.path.slice(-1 - stemMax);
-  const past = stem.map(({ slots }) => meet(slots));
-  const here = past.at(-1) as Met;
-  const expanded = new Set<Met>(past);
-  let layer: readonly Met[] = [here];
-  for (let step = 1; step <= steps; step += 1) {
-    const count = known.size;
-    for (const met of layer) {
-      expanded.add(met);
-      for (const { slots } of expand(stepper, met.slots)) {
-        if (known.size < statesMax) meet(slots);
-      }
-    }
-    layer = [...known.values()].slice(count);
-  }
-  const edges = [...expanded].flatMap(({ id, slots }) =>
-    expand(stepper, slots).flatMap(({ action, slots: next }): readonly GraphEdge[] => {
-      const to = known.get(keyOf(next))?.id;
-      return to === undefined ? [] : [{ from: id, to, label: fullLabelOf(action) }];
+  const hereKey = slotKey(node.slots);
+  const past = new Set(stem.map(({ slots }) => slotKey(slots)));
+  const { nodes } = finish(
+    searchGraph({
+      starts: stem.map(({ slots }) => ({
+        slots,
+        stepsLeft: slotKey(slots) === hereKey ? steps : 0,
+      })),
+      successors: ({ slots, stepsLeft }) =>
+        (stepsLeft > 0 ? expand(stepper, slots) : []).map((next) => ({
+          slots: next.slots,
+          stepsLeft: stepsLeft - 1,
+        })),
+      key: ({ slots }) => slotKey(slots),
+      isKept: (_, count) => count < statesMax,
     }),
   );
-  const states = [...known.values()].map((met) => stateOf(stepper, met, expanded.has(met)));
+  const ids = new Map(nodes.map(({ slots }, id) => [slotKey(slots), id]));
+  const isExpanded = (id: number) => id < past.size || nodes[id]!.stepsLeft > 0;
+  const edges = nodes.flatMap(({ slots }, id) =>
+    (isExpanded(id) ? expand(stepper, slots) : []).flatMap(
+      ({ action, slots: next }): readonly GraphEdge[] => {
+        const to = ids.get(slotKey(next));
+        return to === undefined ? [] : [{ from: id, to, label: fullLabelOf(action) }];
+      },
+    ),
+  );
+  const states = nodes.map(({ slots }, id) => stateOf(stepper, id, slots, isExpanded(id)));
   return {
     graph: { model: stepper.model, states, edges, complete: false },
-    way: wayOf(session, stem.length, (slots) => known.get(keyOf(slots))?.id),
-    here: here.id,
+    way: wayOf(session, stem.length, (slots) => ids.get(slotKey(slots))),
+    here: ids.get(hereKey)!,
     root: (stem[0] as { id: number }).id,
     depthMin: node.depth - (stem.length - 1),
   };
@@ -112,14 +110,19 @@ function chartLines({ processes }: StateRecord): readonly string[] {
   return processes.map(({ id, state }) => `${id}: ${stateText(state)}`);
 }
 
-function stateOf(stepper: ModelStepper, { id, slots }: Met, isExpanded: boolean): GraphState {
+function stateOf(
+  stepper: ModelStepper,
+  id: number,
+  slots: Int32Array,
+  isExpanded: boolean,
+): GraphState {
   const { faults } = stepper.view(slots);
   const violates = stepper
     .judge([slots])
     .filter(({ property, is }) => is === false && hasTrait(property, 'isViolatedByState'))
     .map(({ name }) => name);
   const record = stepper.record(slots);
-  const isInitial = stepper.starts.some((start) => keyOf(start) === keyOf(slots));
+  const isInitial = stepper.starts.some((start) => slotKey(start) === slotKey(slots));
   return {
     id,
     record,
@@ -156,12 +159,8 @@ function wayAlong(ids: readonly (number | undefined)[], cycleStart: number | und
 const memory = new WeakMap<ModelStepper, Map<string, readonly Enabled[]>>();
 
 function expand(stepper: ModelStepper, slots: Int32Array): readonly Enabled[] {
-  const own = memory.get(stepper) ?? new Map<string, readonly Enabled[]>();
-  memory.set(stepper, own);
-  const key = keyOf(slots);
-  const found = own.get(key) ?? enabledOrNone(stepper, slots);
-  own.set(key, found);
-  return found;
+  const own = getOrMake(memory, stepper, () => new Map<string, readonly Enabled[]>());
+  return getOrMake(own, slotKey(slots), () => enabledOrNone(stepper, slots));
 }
 
 function enabledOrNone(stepper: ModelStepper, slots: Int32Array): readonly Enabled[] {
@@ -173,19 +172,19 @@ function enabledOrNone(stepper: ModelStepper, slots: Int32Array): readonly Enabl
   }
 }
 
-/** The same key for equal states: trailing zeros are slots that were not used yet. */
-function keyOf(slots: Int32Array): string {
-  let count = slots.length;
-  while (count > 0 && slots[count - 1] === 0) count -= 1;
-  return slots.subarray(0, count).join();
-}
-
 /** Where a graph starts in a session. */
 export interface PathPrefix {
   /** The node of the session; undefined if the graph starts in the initial states. */
   readonly root: number | undefined;
   /** The number of the state from which steps are counted. */
   readonly from: number | undefined;
+}
+
+/** The end of a path in a graph. */
+interface Arrival {
+  readonly id: number;
+  readonly edge?: GraphEdge;
+  readonly before?: Arrival;
 }
 
 /**
@@ -203,20 +202,16 @@ export function arrivalTo(
   for (const edge of edges) edgesFrom.set(edge.from, [...(edgesFrom.get(edge.from) ?? []), edge]);
   const starts =
     from === undefined ? states.filter(({ initial }) => initial).map(({ id }) => id) : [from];
-  const arrivals = new Map<number, GraphEdge | undefined>(starts.map((id) => [id, undefined]));
-  // A map iterates in insertion order, so this is breadth-first.
-  for (const id of arrivals.keys()) {
-    if (id === to) break;
-    for (const edge of edgesFrom.get(id) ?? []) {
-      if (!arrivals.has(edge.to)) arrivals.set(edge.to, edge);
-    }
-  }
-  if (!arrivals.has(to)) return undefined;
-  const way: GraphEdge[] = [];
-  for (let edge = arrivals.get(to); edge !== undefined; edge = arrivals.get(edge.from)) {
-    way.push(edge);
-  }
-  return way.reverse();
+  const { goal } = finish(
+    searchGraph<Arrival>({
+      starts: starts.map((id) => ({ id })),
+      successors: (before) =>
+        (edgesFrom.get(before.id) ?? []).map((edge) => ({ id: edge.to, edge, before })),
+      key: ({ id }) => id,
+      isGoal: ({ id }) => id === to,
+    }),
+  );
+  return goal && pathTo(goal).flatMap(({ edge }) => edge ?? []);
 }
 
 /**
