@@ -5,7 +5,6 @@ import {
   type NumberSystemOptions,
 } from '../../engine/explore/number-system.fixture.ts';
 import { RandomWalk, type WalkCheck, type WalkPlan } from './random-walk.ts';
-import { Random } from '../../random.ts';
 
 /** Stutter steps are explicit, so there are no others. */
 class Numbers extends NumberSystem {
