@@ -11,7 +11,7 @@ import {
 } from '../../engine/explore/transition-system.ts';
 import { WalkGraph, type BehaviorCheck } from './walk-graph.ts';
 import { Random } from '../../random.ts';
-import { type Chooser } from './choosers.ts';
+import type { Chooser } from './choosers.ts';
 
 type WalkedSystem = TransitionSystem & Required<Pick<TransitionSystem, 'stutterNumbers'>>;
 

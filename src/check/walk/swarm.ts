@@ -5,7 +5,7 @@ import { hashAction } from './step-enumerator.ts';
 import { drawFraction, drawWait, hashText, mixBits } from '../../random.ts';
 import { isOfTime, Phases, SplitRounds, type Pace } from './pace.ts';
 import type { RunStep } from './step-enumerator.ts';
-import { type Chooser } from './choosers.ts';
+import type { Chooser } from './choosers.ts';
 
 /** The share of runs that have rounds. */
 const roundsShare = 0.4;
