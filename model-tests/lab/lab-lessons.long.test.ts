@@ -4,9 +4,16 @@ import type { Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
 import { slow } from '../support/slow.ts';
 import { courses } from '../../src/lessons/courses.ts';
-import { hasBrowser } from '../support/browser.ts';
+import { hasBrowser, playUntil } from '../support/browser.ts';
 import { everyLesson, titleOnCard } from '../support/every-lesson.ts';
-import { catalog, fromMenu, linkOf, opened, useLessons } from '../support/lab-browser.ts';
+import {
+  catalog,
+  fromMenu,
+  linkOf,
+  opened,
+  openedPaused,
+  useLessons,
+} from '../support/lab-browser.ts';
 import {
   bundledLesson,
   clickMove,
@@ -126,22 +133,30 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
     'play in a frame only while it is in view, and never scroll the page around it',
     slow,
     async () => {
-      const page = await opened(catalog);
+      const page = await openedPaused(catalog);
       await page.setContent(
         `<iframe src="${new URL('#raft?n=two-leaders&v=stage', page.url()).href}" width="800" height="600"></iframe>
        <div style="height: 5000px"></div>`,
       );
       const frame = page.frameLocator('iframe');
+      const scrollAway = async () => {
+        await page.evaluate('scrollTo(0, 3000)');
+        // Observers are notified in the order of their creation, so the lab's observer comes first.
+        await page.frames()[1]!.evaluate(`new Promise((resolve) => {
+          new IntersectionObserver((entries) => entries.at(-1).isIntersecting || resolve())
+            .observe(document.documentElement);
+        })`);
+      };
       await frame.locator('#run').click();
-      await page.evaluate('scrollTo(0, 3000)');
-      await page.waitForTimeout(500);
+      await scrollAway();
       const place = await frame.locator('.place').textContent();
       // The first sentence is read within this time.
-      await page.waitForTimeout(5000);
+      await page.clock.runFor(10_000);
       expect(await frame.locator('.place').textContent()).toBe(place);
       await page.evaluate('scrollTo(0, 0)');
-      await frame.locator('.place', { hasNotText: place ?? '' }).waitFor();
-      await page.evaluate('scrollTo(0, 3000)');
+      await playUntil(frame.locator('.place', { hasNotText: place ?? '' }));
+      await scrollAway();
+      await page.clock.resume();
       const tellOn = async () => {
         await frame.getByRole('button', { name: 'Next' }).dispatchEvent('click');
         return frame.locator('.reached').count();

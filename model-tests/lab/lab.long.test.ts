@@ -12,6 +12,7 @@ import {
   opened,
   placeIn,
   shot,
+  stopNextCheck,
   useLab,
 } from '../support/lab-browser.ts';
 import { hasBrowser } from '../support/browser.ts';
@@ -165,8 +166,8 @@ describe.skipIf(!hasBrowser)('the lab in a browser', () => {
 
   it('stops a check immediately, and continues it', async () => {
     const page = await opened('#two-phase-commit/small');
+    await stopNextCheck(page);
     await page.getByRole('button', { name: 'Check every state' }).click();
-    await page.getByRole('button', { name: 'Stop' }).first().click();
     await page.locator('#check', { hasText: 'Stopped before there was a verdict.' }).waitFor();
     await page.locator('#check').getByRole('button', { name: 'Continue' }).click();
     expect(await page.locator('[data-verdict=holds] .counters').textContent()).toMatch(

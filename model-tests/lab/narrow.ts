@@ -8,6 +8,7 @@ import {
   openedAnew,
   placeIn,
   shot,
+  stopNextCheck,
 } from '../support/lab-browser.ts';
 
 const telephone = { width: 390, height: 844 };
@@ -145,13 +146,7 @@ export function testTabs(): void {
     }
     await page.keyboard.press('1');
     expect(await placeIn(page)).toBe('step 3 of 3');
-    // The page stops the check itself, which could end before a click.
-    await page.evaluate(`new MutationObserver((changes, observer) => {
-      const stop = [...document.querySelectorAll('#check button')].find((button) => button.textContent.includes('Stop'));
-      if (stop === undefined) return;
-      observer.disconnect();
-      stop.click();
-    }).observe(document.body, { subtree: true, childList: true })`);
+    await stopNextCheck(page);
     await page.keyboard.press('c');
     await page.locator('#check').getByRole('button', { name: 'Continue' }).waitFor();
     expect(await now()).toBe('Checker');

@@ -48,6 +48,11 @@ function change(part: string, by: string): void {
 /** Opens the page with three steps, once it shows the file as it is. */
 async function withSteps(): Promise<Page> {
   const page = await opened('#ping-pong/tiny');
+  // The editor gives up its check after 5 seconds, which a busy machine may need to start the worker.
+  await page.evaluate(`{
+    const start = setTimeout;
+    globalThis.setTimeout = (run, ms, ...rest) => start(run, ms === 5000 ? ${built.timeout} : ms, ...rest);
+  }`);
   await page.getByRole('heading', { name: `Ping-pong ${round}` }).waitFor(built);
   await doIt(page, 'stimulus serve at server');
   await doIt(page, 'deliver ping server → returner');

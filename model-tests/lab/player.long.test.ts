@@ -8,7 +8,7 @@ import { storyOf, storyPage, type Story } from '../../src/cli/lab/stories.ts';
 import { courses, placeInCourse } from '../../src/lessons/courses.ts';
 import { faultsIn } from '../support/axe.ts';
 import { faultline } from '../cli/support/faultline.ts';
-import { hasBrowser, launched, openContext } from '../support/browser.ts';
+import { hasBrowser, launched, openContext, pauseClock, playUntil } from '../support/browser.ts';
 
 describe.skipIf(!hasBrowser)('a run as a page', () => {
   const folder = mkdtempSync(join(tmpdir(), 'faultline-player-'));
@@ -70,8 +70,9 @@ describe.skipIf(!hasBrowser)('a run as a page', () => {
     const { page, errors } = await opened(html);
     await page.getByRole('button', { name: 'Play' }).waitFor();
     await page.emulateMedia({ reducedMotion: 'no-preference' });
+    await pauseClock(page.context());
     await page.reload();
-    await page.locator('.process.solid').first().waitFor();
+    await playUntil(page.locator('.process.solid'));
     await page.getByRole('button', { name: 'Pause' }).click();
     expect(await page.locator('.crumb').textContent()).toMatch(/^Who leads\? .*1 of \d$/);
     expect(errors).toEqual([]);

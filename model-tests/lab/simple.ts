@@ -1,5 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import { clean, doIt, linkOf, opened, openedAnew, placeIn, shot } from '../support/lab-browser.ts';
+import { playUntil } from '../support/browser.ts';
+import {
+  clean,
+  doIt,
+  linkOf,
+  opened,
+  openedAnew,
+  openedPaused,
+  placeIn,
+  shot,
+} from '../support/lab-browser.ts';
 
 /** Tests of the view that the lab opens with. All of them share one browser. */
 export function testSimple(): void {
@@ -32,10 +42,11 @@ export function testSimple(): void {
     });
 
     it('starts Raft at once, splits it by a button on a phone, and keeps its No for more servers', async () => {
-      const page = await opened('#raft', { viewport: { width: 390, height: 844 } }, 'tabs');
+      const page = await openedPaused('#raft', { viewport: { width: 390, height: 844 } }, 'tabs');
       const moves = page.locator('.moves');
-      await page.locator('#network .process.solid').waitFor();
+      await playUntil(page.locator('#network .process.solid'));
       await page.getByRole('button', { name: 'Stop' }).click();
+      await page.clock.resume();
       const leader = /(server\d) elected/.exec((await page.locator('.marks').textContent()) ?? '');
       await moves.getByRole('button', { name: 'Split' }).click();
       await page.locator('.sentence', { hasText: leader?.[1] ?? 'no leader' }).waitFor();
@@ -51,34 +62,36 @@ export function testSimple(): void {
     });
 
     it('lets time pass while the reader delays a message, crashes the leader and builds a wall', async () => {
-      const page = await openedAnew('#raft');
+      const page = await openedPaused('#raft', { reducedMotion: 'reduce' }, 'tabs');
       const network = page.locator('#network');
       const checked = page.locator('.checked');
       await page.keyboard.press('a');
       await page.locator('#actions').waitFor();
       await page.locator('#run').click();
       await page.locator('#actions').waitFor({ state: 'detached' });
+      await playUntil(network.locator('[data-messages]'));
       await network.locator('[data-messages]').first().hover();
       await page.locator('.envelope-actions').getByRole('button', { name: 'Delay' }).click();
       await page.mouse.move(0, 0);
       const leader = network.locator('.process.solid').first();
-      await leader.waitFor();
+      await playUntil(leader);
       expect(await network.locator('.waits').count()).toBe(1);
       await leader.click();
       await page.locator('.process-card').getByRole('button', { name: 'Crash' }).click();
-      await network.locator('.process.down').waitFor();
+      await playUntil(network.locator('.process.down'));
       await checked.filter({ hasText: '1 crash' }).waitFor();
       // Time passes on, and another server takes over.
-      await leader.waitFor();
+      await playUntil(leader);
       const { x, y, width, height } = (await leader.boundingBox())!;
       await page.mouse.move(x + width / 2, y + height / 2);
       await page.mouse.down();
       await page.mouse.move(x + width / 2, y + height + 30, { steps: 3 });
       await page.mouse.up();
-      await network.locator('.wall').first().waitFor();
+      await playUntil(network.locator('.wall'));
       await checked.filter({ hasText: '1 partition' }).waitFor();
       await page.locator('#run').click();
       expect(await page.locator('#run').getAttribute('aria-label')).toBe('Play');
+      await page.clock.resume();
       // The link has the failures that the clicks have allowed.
       const other = await opened(await linkOf(page));
       expect(await placeIn(other)).toBe(await placeIn(page));
@@ -86,14 +99,15 @@ export function testSimple(): void {
     });
 
     it('runs five servers, with their timers, their logs and the reply to a client', async () => {
-      const page = await openedAnew('#raft');
+      const page = await openedPaused('#raft', { reducedMotion: 'reduce' }, 'tabs');
       await page.getByLabel('Number of servers').selectOption('5');
       await page.locator('#speed').selectOption('8');
       await page.locator('#run').click();
-      await page.locator('#network .ring').nth(3).waitFor();
-      await page.locator('.client', { hasText: /entry [a-z] is committed/ }).waitFor();
-      await page.locator('#scene .entry.committed').nth(4).waitFor();
+      await playUntil(page.locator('#network .ring').nth(3));
+      await playUntil(page.locator('.client', { hasText: /entry [a-z] is committed/ }));
+      await playUntil(page.locator('#scene .entry.committed').nth(4));
       await page.locator('#run').click();
+      await page.clock.resume();
       // A leader that is heard stays the leader.
       await expect
         .poll(() => page.locator('#network .badge text').allTextContents())

@@ -1,18 +1,27 @@
 import type { Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
-import { clean, opened, placeIn, shot } from '../support/lab-browser.ts';
+import { playUntil } from '../support/browser.ts';
+import { clean, opened, openedPaused, placeIn, shot } from '../support/lab-browser.ts';
 
 /** A server votes, restarts without its vote, and votes again: two leaders in one term. */
 const twoLeaders = '#raft/-?m=vote-not-persisted&t=0.0.4.6.0.2.0.0.3';
 /** A paused client still believes that it holds the lock when another one gets it. */
 const twoHolders = '#redlock/-?q=pauses:1&t=0.0.0.0.0.0.0.0.1.2.2.2.0.0.2.0.2.0.2.0.2';
 
-/** Records the beats that the picture plays from now on, and whether something moves in each. */
+/**
+ * Records the beats that the picture plays from now on, and whether something moves in each. Animations follow frames,
+ * which a busy machine delays, so each beat advances them by exactly its 700 ms.
+ */
 const record = `(() => {
   const stage = document.querySelector('.stage-picture');
   globalThis.played = [];
   new MutationObserver(() => {
-    played.push([stage.dataset.beat ?? 'over', stage.getAnimations({ subtree: true }).length > 0]);
+    const animations = stage.getAnimations({ subtree: true });
+    played.push([stage.dataset.beat ?? 'over', animations.length > 0]);
+    for (const animation of animations) {
+      animation.pause();
+      animation.currentTime += 700;
+    }
   }).observe(stage, { attributeFilter: ['data-beat'] });
 })()`;
 
@@ -105,14 +114,17 @@ export function testStage(): void {
         ['no-preference', /^step [1-8] of 8$/],
         ['reduce', /^step 0 of 8$/],
       ] as const) {
-        const page = await opened('', { viewport: { width: 390, height: 800 }, reducedMotion });
+        const page = await openedPaused('', {
+          viewport: { width: 390, height: 800 },
+          reducedMotion,
+        });
         await page.evaluate(`(async () => {
           document.body.innerHTML =
             '<protocol-lab view="stage" link="${twoLeaders}&s=0">A picture</protocol-lab>';
           await import('/protocol-lab.js');
         })()`);
         const figure = page.frameLocator('protocol-lab iframe');
-        await figure.locator('.place', { hasText: place }).waitFor();
+        await playUntil(figure.locator('.place', { hasText: place }));
         const word = reducedMotion === 'reduce' ? 'Play' : 'Stop';
         await figure.getByRole('button', { name: word }).click();
         // A figure has no room for the whole lab.

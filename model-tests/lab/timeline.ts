@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { clean, opened, placeIn, shot, slowDownAt } from '../support/lab-browser.ts';
+import { pauseClock, playUntil } from '../support/browser.ts';
+import { clean, opened, openedPaused, placeIn, shot } from '../support/lab-browser.ts';
 
 /** Tests of the timeline and of walks. All of them share one browser. */
 export function testTimeline(): void {
@@ -8,7 +9,8 @@ export function testTimeline(): void {
     it('shows properties and values along the steps', hasTracks);
 
     it('shows an awaited state that never occurs, and plays at the chosen speed', async () => {
-      const page = await opened('#two-phase-commit/tiny');
+      const page = await openedPaused('#two-phase-commit/tiny');
+      await page.clock.resume();
       await page.keyboard.press('c');
       await page.locator('[data-found=neverBlocks]').getByRole('button').click();
       await page.keyboard.press('End');
@@ -21,9 +23,9 @@ export function testTimeline(): void {
       );
       await page.keyboard.press('Home');
       await page.locator('#speed').selectOption('4');
-      await slowDownAt(page, 2);
+      await pauseClock(page.context());
       await page.getByRole('button', { name: 'Play' }).click();
-      await page.locator('.place', { hasText: /^step [2-8] of 8$/ }).waitFor();
+      await playUntil(page.locator('.place', { hasText: 'step 2 of 8' }));
       await page.getByRole('button', { name: 'Stop' }).first().click();
     });
 
@@ -59,18 +61,18 @@ async function hasTracks(): Promise<void> {
 
 /** The sentences of the first steps of an adversarial random walk, on its own page. */
 async function stepsOfWalk(): Promise<string> {
-  const page = await opened('#two-phase-commit/tiny');
+  const page = await openedPaused('#two-phase-commit/tiny');
   await page.locator('#speed').selectOption('4');
   await page.locator('#walk-title').click();
   await page.locator('#walk-strategy').selectOption('adversarial');
   await page.locator('#seed').fill('7');
-  await slowDownAt(page, 6);
   await page.getByRole('button', { name: 'Walk', exact: true }).press('Enter');
-  await page.locator('button.step').nth(6).waitFor();
+  await playUntil(page.locator('button.step').nth(6));
   // Another press stops the walk. The notice contains its seed, and the next walk gets another one.
   await page.getByRole('button', { name: 'Stop the walk' }).press('Enter');
   expect(await page.locator('.notices').textContent()).toContain('A walk with seed 7: ');
   expect(await page.locator('#seed').inputValue()).toBe('8');
+  await page.clock.resume();
   await shot(page, 'walk');
   await clean(page, '.timeline, #steps');
   return (await page.locator('button.step').allTextContents()).slice(0, 7).join('');

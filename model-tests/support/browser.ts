@@ -4,6 +4,7 @@ import {
   type Browser,
   type BrowserContext,
   type BrowserContextOptions,
+  type Locator,
 } from 'playwright-core';
 
 // The headless shell is the same browser without windows, and needs half the time for a page.
@@ -36,4 +37,23 @@ export async function openContext(
   const context = await browser.newContext(options);
   context.setDefaultTimeout(busyTimeout);
   return context;
+}
+
+/**
+ * Pauses the timers of all pages of a context. Call it before a page loads, or while nothing plays: the clock first
+ * jumps ahead, so pending timers fire once.
+ */
+export async function pauseClock(context: BrowserContext): Promise<void> {
+  const nowMs = (await context.pages()[0]?.evaluate<number>('Date.now()')) ?? Date.now();
+  // Playwright refuses a time that has passed when the call arrives. No test lasts an hour.
+  await context.clock.pauseAt(nowMs + 3_600_000);
+}
+
+/** Advances a paused clock until an element exists. The page then stays as it is, however long the next action takes. */
+export async function playUntil(awaited: Locator): Promise<void> {
+  const deadline = Date.now() + busyTimeout;
+  while ((await awaited.count()) === 0) {
+    if (Date.now() > deadline) throw new Error(`The page never shows ${String(awaited)}.`);
+    await awaited.page().clock.runFor(200);
+  }
 }

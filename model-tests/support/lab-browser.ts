@@ -5,7 +5,7 @@ import { gzipSync } from 'node:zlib';
 import type { Browser, BrowserContext, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, expect } from 'vitest';
 import { faultsIn } from './axe.ts';
-import { launched, openContext } from './browser.ts';
+import { launched, openContext, pauseClock } from './browser.ts';
 import { labFolder, startLab, type LabServer } from './lab-server.ts';
 
 /** The folder for screenshots to review. Without it, none are taken. */
@@ -79,6 +79,15 @@ export async function opened(hash: string, options?: Options, panes?: string): P
   return page;
 }
 
+/**
+ * Opens the lab in a new browser context whose clock is paused, so nothing plays until the test advances the clock.
+ * {@link clean} and {@link linkOf} need timers: call `page.clock.resume()` before them.
+ */
+export async function openedPaused(hash: string, options?: Options, panes?: string): Promise<Page> {
+  await pauseClock(await freshContext(options, panes));
+  return opened(hash);
+}
+
 /** Opens the lab as a new reader sees it, with tabs, and without motion. */
 export function openedAnew(hash: string, viewport = { width: 1440, height: 1000 }): Promise<Page> {
   return opened(hash, { reducedMotion: 'reduce', viewport }, 'tabs');
@@ -134,18 +143,14 @@ export async function linkOf(page: Page): Promise<string> {
   return page.evaluate<string>('new Promise((done) => setTimeout(() => done(location.hash), 200))');
 }
 
-/**
- * Lets the page choose its lowest speed as soon as it shows this step. Otherwise, fast playback may end before the next
- * action of a test on a busy machine.
- */
-export async function slowDownAt(page: Page, step: number): Promise<void> {
+/** Lets the page itself stop the next check as soon as it begins. The check could end before a click of the test. */
+export async function stopNextCheck(page: Page): Promise<void> {
   await page.evaluate(`new MutationObserver((changes, observer) => {
-    if (!document.querySelector('.place').textContent.startsWith('step ${step} of')) return;
+    const stop = [...document.querySelectorAll('#check button')].find((button) => button.textContent.includes('Stop'));
+    if (stop === undefined) return;
     observer.disconnect();
-    const speed = document.querySelector('#speed');
-    speed.selectedIndex = 0;
-    speed.dispatchEvent(new Event('change', { bubbles: true }));
-  }).observe(document.body, { subtree: true, childList: true, characterData: true })`);
+    stop.click();
+  }).observe(document.body, { subtree: true, childList: true })`);
 }
 
 /** The id of the focused element. */
