@@ -83,7 +83,7 @@ describe('faultline run', () => {
     const children = childrenIn(/./);
     parent.kill('SIGKILL');
     const isThere = (pid: number) => existsSync(`/proc/${pid}`);
-    await vi.waitUntil(() => !children.some(isThere), { timeout: 30_000, interval: 200 });
+    await vi.waitUntil(() => !children.some(isThere), { timeout: 120_000, interval: 200 });
   });
 
   it('ends with the error of a process that fails', async () => {

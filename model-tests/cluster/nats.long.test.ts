@@ -1,11 +1,12 @@
 import { execFile, execFileSync, type ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
-import { connect } from 'node:net';
+import { connect, createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { connect as connectToNats } from '@nats-io/transport-node';
 import { natsTransport } from 'faultline/runtime';
-import { afterAll, describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { slow } from '../support/slow.ts';
 import { faultline, type Outcome } from '../cli/support/faultline.ts';
 import {
@@ -37,6 +38,24 @@ async function natsServer(name: string, lines: readonly string[] = []) {
   return { server, host: `127.0.0.1:${port}`, store };
 }
 
+/** Forwards connections to a server. Calls `onLimit` instead once the clients have sent more than `bytesMax`. */
+async function limitedProxy(host: string, bytesMax: number, onLimit: () => void) {
+  let bytes = 0;
+  const proxy = createServer((client) => {
+    const server = connect(Number(host.split(':')[1]), '127.0.0.1');
+    server.on('error', () => client.destroy()).pipe(client);
+    client.on('error', () => undefined).on('close', () => server.destroy());
+    client.on('data', (chunk: Buffer) => {
+      bytes += chunk.length;
+      if (bytes > bytesMax) onLimit();
+      else server.write(chunk);
+    });
+  });
+  await once(proxy.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => void proxy.close());
+  return `127.0.0.1:${(proxy.address() as AddressInfo).port}`;
+}
+
 interface Counts {
   readonly distinctStates: number;
   readonly generatedStates: number;
@@ -53,26 +72,31 @@ const spec = ['check', 'two-phase-commit', '--size', 'small', '--json'];
 describe.runIf(isInstalled('nats-server'))('Processes that share a check over NATS', () => {
   it('find the same as one, although a process and the server are killed', slow, async () => {
     const { server, host } = await natsServer('killed');
-    const words = [...spec, '--cluster', `nats://${host}`, '--job', 'killed', '--shards', '4'];
+    const words = [...spec, '--job', 'killed', '--shards', '4'];
     const alone = countsIn(await faultline(spec));
     /** Starts a process, and waits until it has joined. */
     const joined = async (
       workers: number,
+      address = host,
       begin: (child: ChildProcess) => void = () => undefined,
     ) => {
+      const share = ['--cluster', `nats://${address}`, '--workers', String(workers)];
       let outcome: Promise<Outcome> | undefined;
       await new Promise<void>((resolve, reject) => {
         const onStderr = (_: string, child: ChildProcess) => {
           begin(child);
           resolve();
         };
-        outcome = faultline([...words, '--workers', String(workers)], { onStderr });
+        outcome = faultline([...words, ...share], { onStderr });
         outcome.then(() => reject(new Error('It ended too early.')), reject);
       });
       return { outcome: outcome! };
     };
     const others = [await joined(1), await joined(1)];
-    const killed = await joined(2, (child) => setTimeout(() => child.kill('SIGKILL'), 1000));
+    // The search can't end before the kill, because the proxy holds back the rest of this process's states.
+    let victim: ChildProcess | undefined;
+    const proxy = await limitedProxy(host, 100_000, () => victim?.kill('SIGKILL'));
+    const killed = await joined(2, proxy, (child) => (victim = child));
     expect((await killed.outcome).signal).toBe('SIGKILL');
     const work = [...others, await joined(2)].map(({ outcome }) => outcome);
     await server.kill();

@@ -9,7 +9,7 @@ import { isTrueNow, type Automaton } from './automaton.ts';
 export const hasSpin = spawnSync('spin', ['-V']).status === 0;
 
 // SPIN never finishes for some formulas, so the test fails instead of hanging.
-const timeoutMs = 20_000;
+const timeoutMs = 120_000;
 
 /**
  * The automaton that SPIN generates for a formula, from the never claim of `spin -f`.

@@ -50,7 +50,7 @@ function withFewTimers(sketch: ProtocolSketch): ProtocolSketch {
 }
 
 describe('An unrelated process with a periodic timer', () => {
-  it('changes no verdict in random protocols', { timeout: 240_000 }, () => {
+  it('changes no verdict in random protocols', () => {
     const seen = new Set<string>();
     fc.assert(
       fc.property(timed, fairness, fc.constantFrom(1, 2), (sketch, fair, ticks) => {

@@ -3,18 +3,14 @@ import { describe, expect, it } from 'vitest';
 import { chartOf, chartSketch, seenByChecker, seenLive } from './live-charts.ts';
 
 describe('The search', () => {
-  it(
-    'finds the observations of running actors, in charts that distinguish equal data',
-    { timeout: 240_000 },
-    () => {
-      fc.assert(
-        fc.property(chartSketch, (sketch) => {
-          const chart = chartOf(sketch);
-          const [found, live] = [seenByChecker(chart, 4), seenLive(chart, 4)];
-          expect([...found].sort()).toEqual([...live].sort());
-        }),
-        { numRuns: Number(process.env.RUNS ?? 50) },
-      );
-    },
-  );
+  it('finds the observations of running actors, in charts that distinguish equal data', () => {
+    fc.assert(
+      fc.property(chartSketch, (sketch) => {
+        const chart = chartOf(sketch);
+        const [found, live] = [seenByChecker(chart, 4), seenLive(chart, 4)];
+        expect([...found].sort()).toEqual([...live].sort());
+      }),
+      { numRuns: Number(process.env.RUNS ?? 50) },
+    );
+  });
 });

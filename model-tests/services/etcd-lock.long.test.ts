@@ -65,9 +65,7 @@ class LockClients {
   }
 
   async #expire(client: string): Promise<void> {
-    await expect
-      .poll(() => this.#stateOf(client), { timeout: 30_000, interval: 100 })
-      .toHaveProperty('TTL', '-1');
+    await expect.poll(() => this.#stateOf(client), { interval: 100 }).toHaveProperty('TTL', '-1');
   }
 
   #stateOf(client: string) {

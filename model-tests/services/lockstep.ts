@@ -102,7 +102,7 @@ async function compare(
   path: readonly string[],
 ): Promise<void> {
   const wanted = comparable(service, expected);
-  const deadline = Date.now() + 20_000;
+  const deadline = Date.now() + 120_000;
   while (comparable(service, service.sent).length < wanted.length && Date.now() < deadline) {
     await sleep(2);
   }

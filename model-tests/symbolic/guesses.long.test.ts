@@ -24,7 +24,7 @@ function dials(count: number, holds: (view: Seen) => boolean, more: object = {})
   });
 }
 
-describe('A symbolic search', { timeout: 120_000 }, () => {
+describe('A symbolic search', () => {
   it.each<[string, (view: Seen) => boolean]>([
     [
       'assigns a variable',

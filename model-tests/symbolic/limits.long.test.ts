@@ -41,7 +41,7 @@ function ring(count: number): Protocol {
   });
 }
 
-describe('The levels of the diagrams', { timeout: 120_000 }, () => {
+describe('The levels of the diagrams', () => {
   it('are only those of pairs that talk', async () => {
     let levelCount = 0;
     const reorder = <Item>(variables: readonly Item[]) => {
@@ -64,7 +64,7 @@ describe('The levels of the diagrams', { timeout: 120_000 }, () => {
   });
 });
 
-describe('A property in a symbolic search', { timeout: 120_000 }, () => {
+describe('A property in a symbolic search', () => {
   /** The follower has 0, or the value that the leader has announced. So it is never ahead. */
   const leader = createMachine({
     context: { value: 0 },
@@ -145,7 +145,7 @@ describe('A property in a symbolic search', { timeout: 120_000 }, () => {
   });
 });
 
-describe('The limit on memory of a symbolic search', { timeout: 120_000 }, () => {
+describe('The limit on memory of a symbolic search', () => {
   const endless = (grow: (text: string) => string) => {
     const actions = assign({ text: ({ context }) => grow((context as { text: string }).text) });
     const chart = createMachine({ context: { text: '0' }, on: { more: { actions } } } as never);

@@ -60,7 +60,7 @@ function workers(count: number, more: object = {}): Protocol {
 
 const verdictsIn = ({ properties }: CheckResult) => properties.map(({ verdict }) => verdict);
 
-describe('Liveness in a symbolic search', { timeout: 240_000 }, () => {
+describe('Liveness in a symbolic search', () => {
   it(
     'agrees with the explicit search on random protocols',
     { timeout: 3000 * samples },

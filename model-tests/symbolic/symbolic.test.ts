@@ -63,7 +63,7 @@ function failAt(value: number): number {
   return value + 1;
 }
 
-describe('The symbolic search', { timeout: 120_000 }, () => {
+describe('The symbolic search', () => {
   it('counts 3^40 states exactly, and finds the 80 steps to the last one', async () => {
     const result = await withDiagrams(counters(40, (view) => view.count('counter', isFull) < 40));
     expect(result.symbolic).toMatchObject({ states: String(3n ** 40n), costly: [] });
@@ -218,7 +218,7 @@ describe('An error in a symbolic check', () => {
   });
 });
 
-describe('A symbolic check', { timeout: 120_000 }, () => {
+describe('A symbolic check', () => {
   const safe = withoutLiveness(twoPhaseCommit);
   const parameters = { participants: 7, crashes: 2 };
 

@@ -1,5 +1,5 @@
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { tcpTransport, type Frame, type TcpOptions, type Transport } from './index.ts';
 
 const started: Transport[] = [];
@@ -37,15 +37,14 @@ async function until(isTrue: () => boolean): Promise<void> {
   while (!isTrue()) await new Promise((resolve) => setTimeout(resolve, 2));
 }
 
+// This clock stands still while the machine stalls, so no connection seems silent for too long.
+beforeEach(() => void vi.useFakeTimers({ shouldAdvanceTime: true }));
 afterEach(async () => {
   await Promise.all(started.splice(0).map((transport) => transport.stop()));
+  vi.useRealTimers();
 });
 
-const frame = (text: string): Frame => ({
-  from: 'a',
-  to: 'b',
-  message: { type: 'say', text },
-});
+const frame = (text: string): Frame => ({ from: 'a', to: 'b', message: { type: 'say', text } });
 
 describe('tcpTransport', () => {
   it.each([
@@ -180,6 +179,7 @@ describe('tcpTransport', () => {
       sender.send(large);
       if (count % 100 === 0) await new Promise((resolve) => setTimeout(resolve, 5));
     }
+    await until(() => sockets.length > 0);
     let bytes = 0;
     sockets[0]?.on('data', (chunk) => (bytes += chunk.length)).resume();
     await until(() => bytes > 4_000_000);
