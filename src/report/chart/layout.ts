@@ -414,8 +414,6 @@ export const chartName = memoize((outline: ChartOutline): string => {
   return `${id}-${checkDigits(text.slice(0, half))}-${checkDigits(text.slice(half))}`;
 });
 
-// A page asks for the names of its charts with every step.
-
 /**
  * The largest chart that is laid out. At the limit on rows, a layout takes 20 s and 1 GB; the largest of the bundled charts
  * has 39. ELK's time also grows steeply with the levels, and its stack with the states.
