@@ -12,7 +12,7 @@ import {
   statSync,
 } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { cannotWrite, FaultlineError } from '../errors.ts';
+import { FaultlineError } from '../errors.ts';
 import { readTextFile } from './read-text-file.ts';
 import type { Theme } from '../report/svg.ts';
 import { grouped, jsonText, shellWord, type Text } from '../report/text-layout.ts';
@@ -32,7 +32,7 @@ import type { CheckResult } from '../check/check.ts';
 import { worstViolation, type PropertyResult } from '../engine/verdict/verdict.ts';
 import { labHint } from './lab/link.ts';
 import { flagFor, type CommandInput } from './options/options.ts';
-import { unguarded } from './load/guard.ts';
+import { writing } from './load/guard.ts';
 import { isSpecName } from './load/specs.ts';
 import { writeOut } from './terminal.ts';
 
@@ -153,15 +153,6 @@ export async function saveAndPrint(
   } finally {
     const hint = () => replayHint(result, { argv, folder, spec: given.argument }) ?? [];
     await printText(json ? jsonText(json()) : `${[text()].concat(hint()).join('\n\n')}\n`);
-  }
-}
-
-/** Writes a file, and converts a failure to a single error. */
-export function writing(path: string, write: () => void): void {
-  try {
-    unguarded(write);
-  } catch (error) {
-    throw cannotWrite(path, error);
   }
 }
 

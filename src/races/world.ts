@@ -43,25 +43,16 @@ export class ScheduledWorld implements World {
 
   readonly store: World['store'] = <Value>(name = 'store'): Store<Value> => {
     const entries = new Map<string, Value>();
-    const access = (key: string, isRead = false) => ({ target: `${name} ${key}`, isRead });
-    const store: Store<Value> = {
-      entries,
-      get: (key) =>
-        this.#step({
-          label: `${name}.get ${key}`,
-          operation: () => entries.get(key),
-          access: access(key, true),
-        }),
-      set: (key, value) => {
-        const operation = () => void entries.set(key, value);
-        return this.#step({ label: `${name}.set ${key}`, operation, access: access(key) });
-      },
-      delete: (key) => {
-        const operation = () => entries.delete(key);
-        return this.#step({ label: `${name}.delete ${key}`, operation, access: access(key) });
-      },
+    const step = <Result>(verb: string, key: string, operation: () => Result) => {
+      const access = { target: `${name} ${key}`, isRead: verb === 'get' };
+      return this.#step({ label: `${name}.${verb} ${key}`, operation, access });
     };
-    return store;
+    return {
+      entries,
+      get: (key) => step('get', key, () => entries.get(key)),
+      set: (key, value) => step('set', key, () => void entries.set(key, value)),
+      delete: (key) => step('delete', key, () => entries.delete(key)),
+    };
   };
 
   readonly queue: World['queue'] = <Message>(name = 'queue'): Queue<Message> => {

@@ -179,3 +179,8 @@ const boldWidths: Widths = [
   667, 611, 333, 278, 333, 584, 556, 333, 556, 611, 556, 611, 556, 333, 611, 611, 278, 278, 556,
   278, 889, 611, 611, 611, 611, 389, 556, 333, 611, 556, 778, 556, 556, 500, 389, 280, 389, 584,
 ];
+
+/** The distance between two points. */
+export function apart(from: Point, to: Point): number {
+  return Math.hypot(to.x - from.x, to.y - from.y);
+}

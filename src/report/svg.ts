@@ -1,6 +1,6 @@
 import { inReadingOrder } from './text-layout.ts';
 import { palette } from './theme.ts';
-import { fontFamily, textWidth, type Face, type Point } from './geometry.ts';
+import { fontFamily, textWidth, apart, type Face, type Point } from './geometry.ts';
 
 /** An SVG element as data. */
 export interface SvgElement {
@@ -285,7 +285,7 @@ export function roundedPath(points: readonly Point[], radius: number): string {
       parts.push(`L${at(point)}`);
       continue;
     }
-    const room = Math.min(distance(before, point), distance(point, after)) / 2;
+    const room = Math.min(apart(before, point), apart(point, after)) / 2;
     const bend = Math.min(radius, room);
     parts.push(`L${at(towards(point, before, bend))}`);
     parts.push(`Q${at(point)} ${at(towards(point, after, bend))}`);
@@ -297,12 +297,8 @@ function at({ x, y }: Point): string {
   return `${numberText(x)} ${numberText(y)}`;
 }
 
-function distance(left: Point, right: Point): number {
-  return Math.hypot(right.x - left.x, right.y - left.y);
-}
-
 function towards(from: Point, to: Point, far: number): Point {
-  const whole = distance(from, to);
+  const whole = apart(from, to);
   if (whole === 0) return from;
   const part = far / whole;
   return { x: from.x + (to.x - from.x) * part, y: from.y + (to.y - from.y) * part };

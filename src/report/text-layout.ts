@@ -267,7 +267,8 @@ function escapedText(text: string): string {
   return text.replace(/^./su, (first) => onOneLine(first));
 }
 
-function escapeOf(character: string): string {
+/** A character as an escape of JavaScript, such as `\u001b`. */
+export function escapeOf(character: string): string {
   return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
 }
 

@@ -1,6 +1,7 @@
 // `faultline/testing` for `import`. It loads without XState, too.
 import { createRequire } from 'node:module';
 import type * as Testing from './index.ts';
+import type * as Entry from './module-entry.ts';
 
 const testing = await import('./index.ts').catch((error: Error) => {
   if (!/Cannot find (?:package|module) 'xstate'/.test(error.message)) throw error;
@@ -8,7 +9,7 @@ const testing = await import('./index.ts').catch((error: Error) => {
   return createRequire(import.meta.url)('./testing.cjs') as typeof Testing;
 });
 
-const {
+export const {
   ConformanceError,
   expectCaught,
   expectConforms,
@@ -21,22 +22,7 @@ const {
   liveActor,
   processPaths,
   ViolationError,
-  ...unlisted
 } = testing;
-// A new export of index.ts doesn't compile until it is listed here.
-void (unlisted satisfies Record<string, never>);
 
-export {
-  ConformanceError,
-  expectCaught,
-  expectConforms,
-  expectEveryInterleaving,
-  expectHolds,
-  expectNever,
-  expectNoViolation,
-  expectRunsConform,
-  InterleavingError,
-  liveActor,
-  processPaths,
-  ViolationError,
-};
+// A new export of index.ts doesn't compile until it is listed above.
+void ({} satisfies Record<Exclude<keyof typeof Testing, keyof typeof Entry>, never>);

@@ -3,6 +3,7 @@ import * as fs from 'node:fs';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build, type BuildOptions, type Plugin } from '#esbuild';
+import type { ListedSpec } from '../../lab/session/served-specs.ts';
 import { kernelCode } from '../../engine/explore/kernel/code.ts';
 import { modelOf, type ModelChoices } from '../../protocol/model.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
@@ -26,34 +27,10 @@ import { chartTexts, fileText, type ChartText } from './chart-source.ts';
 import { compileKeepingNames } from './keep-names.ts';
 import { storyOf, storyPage, type Story } from './stories.ts';
 
-type Counted = Readonly<Record<string, { readonly distinct: number; readonly depth: number }>>;
-
 /** The part of a protocol's `results.json` that the lab shows. */
 interface Results {
-  readonly sizes: Counted;
+  readonly sizes: NonNullable<ListedSpec['counted']>;
   readonly opening?: object;
-}
-
-/** An entry of `specs.json`. See `SpecEntry` in `src/lab`. */
-export interface ListedSpec {
-  readonly name: string;
-  readonly title: string;
-  readonly source?: string;
-  /** The state counts of each size, from its `results.json`. */
-  readonly counted?: Counted;
-  /** The recorded answer to "Can it go wrong?", from there, too. */
-  readonly opening?: object;
-  readonly module: string;
-  readonly protocol: string;
-  /** What commands call a spec that isn't bundled: its path. */
-  readonly path?: string;
-  /** Whether the server reports new versions of the file, and can save it. */
-  readonly isWatched?: boolean;
-  readonly lessons: readonly (Pick<Lesson, 'id' | 'number' | 'title' | 'about'> & {
-    readonly stages: number;
-    /** Whether it begins with a story. */
-    readonly tells: boolean;
-  })[];
 }
 
 /** The esbuild options for all browser code. */

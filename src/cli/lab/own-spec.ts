@@ -7,7 +7,8 @@ import { browserPlugins, entry } from '../load/bundle-file.ts';
 import { loadError } from '../failure.ts';
 import { hiddenMachines } from '../load/spec-exports.ts';
 import type { FoundSpec } from '../load/specs.ts';
-import { browserOptions, chartFiles, listedLessons, textFile, type ListedSpec } from './build.ts';
+import type { ListedSpec } from '../../lab/session/served-specs.ts';
+import { browserOptions, chartFiles, listedLessons, textFile } from './build.ts';
 import type { OwnFiles } from './serve.ts';
 
 /** The path of the user's own spec in the lab. */

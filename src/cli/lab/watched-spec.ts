@@ -5,6 +5,7 @@ import type { ServerResponse } from 'node:http';
 import { SourceMap, type SourceMapPayload } from 'node:module';
 import { basename, dirname, resolve } from 'node:path';
 import { build, type BuildFailure } from '#esbuild';
+import type { DraftProblem } from '../../lab/session/served-specs.ts';
 import { modulePath } from '../../package-files.ts';
 import { FaultlineError } from '../../errors.ts';
 import { replaceFile } from '../../report/write-files.ts';
@@ -145,17 +146,6 @@ function startRebuild(task: RebuildTask, tell: (result: RebuildResult) => void):
     tell(result ?? { kind: 'failed', problem: printed.trim() });
   });
   return child;
-}
-
-/** A mistake in the text of the editor. See `DraftProblem` in `src/lab`. */
-interface DraftProblem {
-  readonly says: string;
-  /** Relative to the folder of the spec. */
-  readonly file: string;
-  /** From 1. */
-  readonly line: number;
-  /** From 1. */
-  readonly column: number;
 }
 
 /** What the editor of the page may ask: only about the file with which the command was started. */

@@ -1,6 +1,7 @@
 // Decides when the user's code is kept from changing anything, and collects what it tried. The functions of Node that ask
 // here are in guarded-files.ts and guarded-system.ts.
 import { AsyncLocalStorage } from 'node:async_hooks';
+import { cannotWrite } from '../../errors.ts';
 
 /** Something that guarded code tried to do. */
 export interface BlockedAttempt {
@@ -80,4 +81,13 @@ export function reportAttempts(report: (attempt: BlockedAttempt) => void): void 
 export function attemptText({ place, loaded, action }: BlockedAttempt): string {
   const through = loaded === undefined ? '' : `, used by ${loaded},`;
   return `Blocked: ${place}${through} tried to ${action}.\n`;
+}
+
+/** Writes a file, and converts a failure to a single error. */
+export function writing<Result>(path: string, write: () => Result): Result {
+  try {
+    return unguarded(write);
+  } catch (error) {
+    throw cannotWrite(path, error);
+  }
 }

@@ -5,12 +5,11 @@ import { dirname, join } from 'node:path';
 import { Writable } from 'node:stream';
 import { pathToFileURL, URL } from 'node:url';
 import { moduleUrl, ownFolder } from '../../package-files.ts';
-import { cannotWrite } from '../../errors.ts';
 import { addWrittenCode } from '../../engine/functions/code-text.ts';
 import { sourceText } from '../../engine/functions/function-source.ts';
 import { bundleFile, bundlePartly, viteVariables, type Bundle } from './bundle-file.ts';
 import { lineOfFunction } from './function-internals.ts';
-import { unguarded } from './guard.ts';
+import { unguarded, writing } from './guard.ts';
 import { installGuard } from './guarded-system.ts';
 import { copyFolder, unlessBlocked } from './interference.ts';
 import { unloadedExport } from './spec-exports.ts';
@@ -154,15 +153,6 @@ export async function importCopy(path: string): Promise<Exports> {
     return await importText({ text, map: '' }, copyFolder);
   } finally {
     globalThis.console = console;
-  }
-}
-
-/** Writes a temporary file. A full disk is no error of the spec. */
-function writing<Result>(path: string, write: () => Result): Result {
-  try {
-    return unguarded(write);
-  } catch (error) {
-    throw cannotWrite(path, error);
   }
 }
 

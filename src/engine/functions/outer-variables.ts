@@ -1,3 +1,4 @@
+import { memoize } from '../../maps.ts';
 import { isPlain } from '../../protocol/plain-data.ts';
 import { isObject } from '../../protocol/records.ts';
 import { expressionsOf } from '../../protocol/send.ts';
@@ -64,22 +65,18 @@ interface OuterUses {
   readonly read: string[];
 }
 
-const knownUses = new WeakMap<ParsedFunction, OuterUses>();
-
 /** Finds the variables from outside in the code of a function. Those of a function that can't be parsed are unknown. */
-export function outerUses(code: object): OuterUses {
+export const outerUses = memoize((code: object): OuterUses => {
   const parsed = parseFunction(code);
   const uses: OuterUses = { written: [], read: [] };
   if (parsed === undefined) return uses;
-  if (knownUses.has(parsed)) return knownUses.get(parsed)!;
   for (const variable of parsed.variables.filter((one) => parsed.isFree(one))) {
     const write = writeTo(parsed, variable);
     if (write !== undefined) uses.written.push(variable.name);
     if (write === undefined || !isDiscarded(parsed, write)) uses.read.push(variable.name);
   }
-  knownUses.set(parsed, uses);
   return uses;
-}
+});
 
 const listWriters = ['push', 'pop', 'shift', 'unshift', 'splice'];
 /** Pure functions have these names too, but their result is used. */

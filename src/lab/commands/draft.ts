@@ -3,7 +3,8 @@ import { actionSentence } from '../../report/step-words.ts';
 import { settingsFor } from '../../traces/files/link.ts';
 import { lineOfProperty } from '../session/spec-text.ts';
 import type { LineMessage } from '../state/code-editor.ts';
-import { askServer, type DraftProblem } from '../state/own-file.ts';
+import type { DraftProblem } from '../session/served-specs.ts';
+import { askServer } from '../state/own-file.ts';
 import { problemOf } from '../state/page.ts';
 import type { SpecEntry } from '../state/spec-files.ts';
 import {

@@ -1,3 +1,4 @@
+import { centerOf } from '../../report/network/pieces.ts';
 import {
   allFaultKinds,
   budgetOf,
@@ -14,7 +15,7 @@ import type { FaultCounts } from '../../protocol/view.ts';
 import type { Box, Point } from '../../report/geometry.ts';
 import { chartOutline, type OutlineArrow } from '../../engine/statechart/chart-outline.ts';
 import { partitionText, type Action, type ActionKind } from '../../engine/system/action.ts';
-import { budgetsOf, linkedBudgets, type BudgetName } from '../../traces/files/link.ts';
+import { budgetsOf, linkedBudgets, choicesText, type BudgetName } from '../../traces/files/link.ts';
 import type { Enabled } from '../../traces/simulation/stepper.ts';
 
 /** A kind of failure or repair, as the Failures pane lists it. */
@@ -173,7 +174,7 @@ function codeChanges(chart: Chart, broken: Chart): readonly string[] {
 export function sizeText(own: Model): string {
   const { protocol, parameters } = own;
   const sizes = Object.keys(protocol.sizes);
-  const equal = sizes.find((size) => textOf(modelOf(protocol, { size })) === textOf(own));
+  const equal = sizes.find((size) => choicesText(modelOf(protocol, { size })) === choicesText(own));
   if (equal !== undefined) return equal;
   const usual = modelOf(protocol, { size: sizes[0] }).parameters;
   const changed = Object.entries(parameters).filter(([name, value]) => value !== usual[name]);
@@ -183,11 +184,7 @@ export function sizeText(own: Model): string {
 
 /** Whether two models of a protocol have the same runs. */
 export function isSameModel(one: Model, other: Model): boolean {
-  return one.mutation === other.mutation && textOf(one) === textOf(other);
-}
-
-function textOf({ parameters, network, faults, time }: Model): string {
-  return JSON.stringify([parameters, network, faults, time]);
+  return one.mutation === other.mutation && choicesText(one) === choicesText(other);
 }
 
 /** A picture has room for this many processes of one role. */
@@ -303,7 +300,7 @@ function sidesOf(processes: readonly ProcessBox[], stroke: PartitionDrag): Sides
   const isFirst =
     stroke.kind === 'pull'
       ? ({ id }: ProcessBox) => stroke.ids.includes(id)
-      : (one: ProcessBox) => leftOf(stroke, middleOf(one)) > 0;
+      : (one: ProcessBox) => leftOf(stroke, centerOf(one)) > 0;
   const idsOf = (those: readonly ProcessBox[]) => those.map(({ id }) => id);
   return [idsOf(processes.filter(isFirst)), idsOf(processes.filter((one) => !isFirst(one)))];
 }
@@ -311,10 +308,6 @@ function sidesOf(processes: readonly ProcessBox[], stroke: PartitionDrag): Sides
 /** Positive on one side of the line, negative on the other. */
 function leftOf({ from, to }: PartitionDrag, { x, y }: Point): number {
   return (to.x - from.x) * (y - from.y) - (to.y - from.y) * (x - from.x);
-}
-
-function middleOf({ x, y, width, height }: Box): Point {
-  return { x: x + width / 2, y: y + height / 2 };
 }
 
 /** Whether an action cuts a process off from all the others, in both directions. */

@@ -1,4 +1,5 @@
 import { signal } from '@preact/signals';
+import type { DraftProblem } from '../session/served-specs.ts';
 import type { ModulePlace } from './worker-messages.ts';
 
 /** What the server reports about the file with which the lab was started. */
@@ -11,17 +12,6 @@ export interface FileNews {
 
 /** The last report; undefined if the server watches no file. */
 export const fileNews = signal<FileNews | undefined>(undefined);
-
-/** A mistake in the text of the editor. */
-export interface DraftProblem {
-  readonly says: string;
-  /** Relative to the folder of the spec. */
-  readonly file: string;
-  /** From 1. */
-  readonly line: number;
-  /** From 1. */
-  readonly column: number;
-}
 
 /** The requests about the file, with their answers. */
 interface FileRequests {

@@ -1,46 +1,13 @@
+import type { ListedSpec } from '../session/served-specs.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
 import { compareLessons, isLesson, type Lesson } from '../../lessons/lesson.ts';
 import type { EditorModule } from './code-editor.ts';
 import type { Headline, AnswerLimits } from './worker-messages.ts';
 
-/** An entry for a lesson in `specs.json`. */
-export interface LessonEntry {
-  readonly id: string;
-  /** Undefined for a story. */
-  readonly number?: number | undefined;
-  readonly title: string;
-  readonly about: string;
-  /** The number of stages. */
-  readonly stages: number;
-  /** Whether it begins with a story. */
-  readonly tells: boolean;
-}
-
-/** An entry for a spec in `specs.json`. */
-export interface SpecEntry {
-  /** The name in links and on the command line. */
-  readonly name: string;
-  readonly title: string;
-  readonly source?: string;
-  /** The results of Faultline's own tests, by size; undefined for your own protocol. */
-  readonly counted?: Readonly<
-    Record<string, { readonly distinct: number; readonly depth: number }>
-  >;
-  /** The recorded answer to "Can it go wrong?"; undefined for your own protocol. */
-  readonly opening?: Pick<AnswerLimits, 'unmodeled'> & {
-    readonly size?: string;
-    readonly headline: Headline;
-  };
-  /** The path of the compiled spec, relative to the page. */
-  readonly module: string;
-  /** The id of the protocol, since a module may export several. */
-  readonly protocol: string;
-  /** What commands call your own protocol: its path. */
-  readonly path?: string;
-  /** Whether the server reports new versions of the file, and can save it. */
-  readonly isWatched?: boolean;
-  readonly lessons: readonly LessonEntry[];
-}
+/** An entry of `specs.json`, with the type of its recorded answer. */
+export type SpecEntry = ListedSpec<
+  Pick<AnswerLimits, 'unmodeled'> & { readonly size?: string; readonly headline: Headline }
+>;
 
 /** Loads the list of specs. */
 export async function loadSpecs(): Promise<readonly SpecEntry[]> {

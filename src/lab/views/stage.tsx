@@ -1,6 +1,6 @@
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { looksInLesson } from '../../lessons/lesson-looks.ts';
-import { withMargin } from '../../report/geometry.ts';
+import { withMargin, apart } from '../../report/geometry.ts';
 import type { DrawingArea } from '../../report/network/network-layout.ts';
 import { crackElement, cracksOf } from '../../report/network/crack.ts';
 import { drawInFlight } from '../../report/network/network-drawing.ts';
@@ -10,7 +10,6 @@ import {
   type InFlightPicture,
 } from '../../report/network/network-picture.ts';
 import { channelText } from '../../report/network/network-step.ts';
-import { apart } from '../../report/network/pieces.ts';
 import { pictureElement, type Theme } from '../../report/svg.ts';
 import { partitionText } from '../../engine/system/action.ts';
 import { hasLetterShortcuts } from '../commands/keyboard.ts';

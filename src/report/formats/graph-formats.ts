@@ -4,7 +4,7 @@ import type { ProcessRecord } from '../../engine/system/view.ts';
 import type { GraphEdge, StateGraph } from '../../traces/simulation/state-graph.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
 import { modelJson, type ModelJson } from './check-json.ts';
-import { counted, jsonLines, mermaidStateText, onOneLine, wrap } from '../text-layout.ts';
+import { counted, jsonLines, mermaidStateText, onOneLine, wrap, escapeOf } from '../text-layout.ts';
 
 const stateColumns = 44;
 const actionColumns = 30;
@@ -107,12 +107,12 @@ export function* graphAutLines({ states, edges }: StateGraph): Iterable<string> 
 
 /** A label without what one of the readers of the format may not understand. */
 function asciiLabel(label: string): string {
-  const text = onOneLine(label.replaceAll('\\', code))
-    .replace(/"[^"]*"/g, (string) => string.replace(/[()]/g, code))
-    .replace(/["|]/g, code)
+  const text = onOneLine(label.replaceAll('\\', escapeOf))
+    .replace(/"[^"]*"/g, (string) => string.replace(/[()]/g, escapeOf))
+    .replace(/["|]/g, escapeOf)
     .replaceAll('→', '->')
-    .replace(/[^\x20-\x7e]/g, code);
-  return isBalanced(text) ? text : text.replace(/[()]/g, code);
+    .replace(/[^\x20-\x7e]/g, escapeOf);
+  return isBalanced(text) ? text : text.replace(/[()]/g, escapeOf);
 }
 
 function isBalanced(text: string): boolean {
@@ -123,10 +123,6 @@ function isBalanced(text: string): boolean {
     if (depth < 0) return false;
   }
   return depth === 0;
-}
-
-function code(character: string): string {
-  return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
 }
 
 /** A state in the JSON form of a graph. */

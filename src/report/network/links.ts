@@ -1,10 +1,9 @@
 import { separates } from '../../protocol/faults.ts';
-import { around, overlaps, withMargin, type Box, type Point } from '../geometry.ts';
+import { around, overlaps, withMargin, apart, type Box, type Point } from '../geometry.ts';
 import { arrowHead, element, pointsText, roundedPath, type SvgElement } from '../svg.ts';
 import type { ProcessLayout } from './network-layout.ts';
 import type { InFlightPicture, PlacedProcess } from './network-picture.ts';
 import {
-  apart,
   badgePiece,
   between,
   boxAround,

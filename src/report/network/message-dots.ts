@@ -1,12 +1,11 @@
 import { separates, type Partition } from '../../protocol/faults.ts';
 import type { Envelope } from '../../protocol/role.ts';
-import { overlaps, type Box, type Point } from '../geometry.ts';
+import { overlaps, apart, type Box, type Point } from '../geometry.ts';
 import { element, numberText, type SvgElement } from '../svg.ts';
 import { crackBetween, type Crack } from './crack.ts';
 import { edgeOf } from './links.ts';
 import type { PlacedProcess } from './network-picture.ts';
 import {
-  apart,
   between,
   boxAround,
   centerOf,

@@ -1,3 +1,4 @@
+import { memoize } from '../../maps.ts';
 import type { ProcessLook } from '../../protocol/looks.ts';
 import type { Model } from '../../protocol/model.ts';
 import { begin, selectedNode } from '../../traces/simulation/run.ts';
@@ -150,16 +151,13 @@ function framed(members: Parameters<typeof processLayout>[0], room: DrawingArea,
   return { layout, gridBox: rows === 0 ? undefined : gridBox };
 }
 
-const samples = new WeakMap<Model, readonly Step[]>();
 const sampleLength = 30;
 
 /**
  * A run without faults, which shows how large the things of a model get. It has a stepper of its own, so that it leaves no
  * trace in the reader's.
  */
-function sampleRun(model: Model): readonly Step[] {
-  const known = samples.get(model);
-  if (known !== undefined) return known;
+const sampleRun = memoize((model: Model): readonly Step[] => {
   let step = selectedNode(begin(new ModelStepper(model)));
   for (let count = 0; count < sampleLength; count += 1) {
     const choices = step.enabled.filter(({ isIdle }) => !isIdle);
@@ -170,9 +168,8 @@ function sampleRun(model: Model): readonly Step[] {
     if (taken === undefined) break;
     step = step.after(step.enabled.indexOf(taken), taken);
   }
-  samples.set(model, step.path);
   return step.path;
-}
+});
 
 /** Things as the plate shows them: without logs that are elsewhere, and with their timers unless their looks say what matters. */
 export function shownThings(

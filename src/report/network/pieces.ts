@@ -1,4 +1,4 @@
-import { around, fitted, isInside, overlaps, textWidth, wrapped } from '../geometry.ts';
+import { around, fitted, isInside, overlaps, textWidth, wrapped, apart } from '../geometry.ts';
 import type { Box, Face, Point } from '../geometry.ts';
 import { element, numberText, type SvgElement } from '../svg.ts';
 import { iconPaths, type IconName } from '../theme.ts';
@@ -148,11 +148,6 @@ export function boxAround({ x, y }: Point, { width, height }: Dimensions): Box {
 /** The point at a part of the way from one point to another. */
 export function between(from: Point, to: Point, part: number): Point {
   return { x: from.x + (to.x - from.x) * part, y: from.y + (to.y - from.y) * part };
-}
-
-/** The distance between two points. */
-export function apart(from: Point, to: Point): number {
-  return Math.hypot(to.x - from.x, to.y - from.y);
 }
 
 /** The point that lies `ahead` of a point in the direction of another, and `aside` to the right of that way. */

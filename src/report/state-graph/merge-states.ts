@@ -1,3 +1,4 @@
+import { memoize } from '../../maps.ts';
 import { stateText } from '../../engine/statechart/chart.ts';
 import { canonical } from '../../protocol/plain-data.ts';
 import type { ProcessRecord, StateRecord } from '../../engine/system/view.ts';
@@ -278,12 +279,7 @@ interface Index {
   readonly edgesFrom: ReadonlyMap<number, readonly GraphEdge[]>;
 }
 
-/** Graphs are immutable, so their indices are cached. */
-const indices = new WeakMap<StateGraph, Index>();
-
-function indexOf(graph: StateGraph): Index {
-  const known = indices.get(graph);
-  if (known !== undefined) return known;
+const indexOf = memoize((graph: StateGraph): Index => {
   const starts = new Map<string, number[]>();
   for (const { id, initial, record } of graph.states) {
     // A graph of the states near a selected one starts at state 0.
@@ -291,10 +287,8 @@ function indexOf(graph: StateGraph): Index {
   }
   const edgesFrom = new Map<number, GraphEdge[]>();
   for (const edge of graph.edges) push(edgesFrom, edge.from, edge);
-  const index = { starts, edgesFrom };
-  indices.set(graph, index);
-  return index;
-}
+  return { starts, edgesFrom };
+});
 
 function push<Key, Value>(lists: Map<Key, Value[]>, key: Key, value: Value): void {
   const list = lists.get(key);

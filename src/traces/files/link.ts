@@ -302,7 +302,8 @@ function makes(settings: Settings, model: Model): boolean {
   }
 }
 
-function choicesText({ parameters, network, faults, time }: Model): string {
+/** A text that is the same for models with the same choices. */
+export function choicesText({ parameters, network, faults, time }: Model): string {
   return JSON.stringify([parameters, network, faults, time]);
 }
 
