@@ -29,3 +29,13 @@ export function memoize<Key extends object, Value>(
     return result;
   };
 }
+
+/** The items by key, in order. */
+export function groupedBy<Key, Item>(
+  items: readonly Item[],
+  keyOf: (item: Item) => Key,
+): Map<Key, Item[]> {
+  const groups = new Map<Key, Item[]>();
+  for (const item of items) getOrMake(groups, keyOf(item), () => []).push(item);
+  return groups;
+}

@@ -13,7 +13,7 @@ import {
 import { partsOf } from '../engine/statechart/parts.ts';
 import { actionTypes, isMachine } from '../engine/xstate.ts';
 import { listInlineFunctions } from './inline-code.ts';
-import { groupedBy } from './transitions.ts';
+import { groupedBy } from '../maps.ts';
 
 /** An actor that a machine invokes, spawns, or only names. */
 export interface DescribedActor {

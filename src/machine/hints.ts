@@ -4,9 +4,9 @@ import { parseFunction } from '../engine/functions/function-source.ts';
 import type { LocalState } from '../engine/statechart/local-state.ts';
 import { isOwnType } from '../engine/xstate.ts';
 import { isActive, stateName } from './structure.ts';
+import { groupedBy } from '../maps.ts';
 import {
   effectsIn,
-  groupedBy,
   isOpaque,
   listed,
   transitionPlace,

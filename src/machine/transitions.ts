@@ -156,13 +156,3 @@ export function listed(names: readonly string[]): string {
 export function transitionPlace({ event, source }: Transition): string {
   return source.path.length === 0 ? event : `${event} in ${stateName(source)}`;
 }
-
-/** The items by key, in order. */
-export function groupedBy<Key, Item>(
-  items: readonly Item[],
-  keyOf: (item: Item) => Key,
-): Map<Key, Item[]> {
-  const groups = new Map<Key, Item[]>();
-  for (const item of items) getOrMake(groups, keyOf(item), () => []).push(item);
-  return groups;
-}

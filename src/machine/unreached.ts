@@ -5,8 +5,8 @@ import type { MachineNotes } from '../protocol/machine.ts';
 import { actorEvents, isOwnType } from '../engine/xstate.ts';
 import type { ProcessTable } from '../engine/system/process-table.ts';
 import type { MachineFinding } from './finding.ts';
+import { groupedBy } from '../maps.ts';
 import {
-  groupedBy,
   guardFunctions,
   isOpaque,
   transitionsOf,

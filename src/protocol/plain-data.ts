@@ -615,3 +615,8 @@ export function objectsIn(value: unknown, found = new Set<object>()): ReadonlySe
   }
   return found;
 }
+
+/** Orders texts by their UTF-16 code units, whatever the locale. */
+export function compareTexts(one: string, other: string): number {
+  return one < other ? -1 : Number(one > other);
+}

@@ -280,7 +280,7 @@ export class HeldConnection {
   }
 
   /** Breaks the connection, as a network does. The driver reacts as the task. */
-  break(task: Task, error: Error): void {
+  break(task: Task): void {
     const { socket } = this;
     const emit = socket.emit.bind(socket) as (...args: unknown[]) => boolean;
     socket.emit = (...args: unknown[]) => {
@@ -292,7 +292,7 @@ export class HeldConnection {
       }
     };
     this.queue.length = 0;
-    runIn({ task }, () => socket.destroy(error));
+    runIn({ task }, () => socket.destroy(connectionReset()));
   }
 
   /** Leaves the socket to its driver. */
@@ -413,7 +413,7 @@ export class HeldConnection {
     if (count > refusalsMax) {
       task.host.fail(new Error(`${task.name} was killed, but repeats its request without end.`));
     } else if (refusal === undefined) {
-      this.break(task, connectionReset());
+      this.break(task);
     } else {
       request.state = 'answered';
       request.reply = request.wire.isLast === undefined ? [] : [refusal];

@@ -393,7 +393,7 @@ export class Schedule implements TaskHost {
       this.#doomed.delete(request);
       this.events.push({ kind: variant === 'kill' ? 'killed' : 'replyLost', task });
       if (variant === 'kill') await this.#kill(task);
-      else connection.break(task, connectionReset());
+      else connection.break(task);
       return true;
     }
     return false;

@@ -2,13 +2,7 @@ import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import { realTime, type Activity } from './activity.ts';
-import {
-  connectionReset,
-  HeldConnection,
-  type PendingRequest,
-  type Server,
-  type WireState,
-} from './connection.ts';
+import { HeldConnection, type PendingRequest, type Server, type WireState } from './connection.ts';
 import {
   hookSockets,
   isShakingHands,
@@ -239,8 +233,7 @@ export class Sockets {
     for (const connection of abandoned) {
       const { user } = connection;
       connection.user = undefined;
-      if (connection.session.isStreaming === true)
-        connection.break(user as Task, connectionReset());
+      if (connection.session.isStreaming === true) connection.break(user as Task);
       connection.withdrawReply();
       void connection.borrow(async () => {
         await connection.session.reset?.();

@@ -19,7 +19,7 @@ import {
   type Trace,
   type TraceCycle,
 } from '../../engine/verdict/trace.ts';
-import { getOrMake } from '../../maps.ts';
+import { groupedBy } from '../../maps.ts';
 
 /** A trace, or the part of it that is needed to repeat it. */
 export interface ActionsTaken extends Pick<Trace, 'model' | 'initial'> {
@@ -126,10 +126,7 @@ function withoutLoops(whole: Path, attempt: Attempt, work: Work): Path {
 
 /** The indices of each state on a path, in order. */
 function placesOf(path: readonly Int32Array[]): ReadonlyMap<string, readonly number[]> {
-  const places = new Map<string, number[]>();
-  for (const [place, slots] of path.entries())
-    getOrMake(places, slotKey(slots), () => []).push(place);
-  return places;
+  return groupedBy([...path.keys()], (place) => slotKey(path[place]!));
 }
 
 /** Removes smaller and smaller parts, and finally single actions until each one is needed. */

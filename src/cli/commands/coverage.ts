@@ -1,3 +1,4 @@
+import { groupedBy } from '../../maps.ts';
 import { modelOf } from '../../protocol/model.ts';
 import { coverageText } from '../../report/text/coverage-text.ts';
 import { jsonText } from '../../report/text-layout.ts';
@@ -49,13 +50,10 @@ function grouped(
   records: readonly CoverageRecord[],
   isOneModel: boolean,
 ): readonly (readonly CoverageRecord[])[] {
-  const groups = new Map<string, CoverageRecord[]>();
-  for (const record of records) {
-    const { protocol, parameters, mutation } = record;
+  const groups = groupedBy(records, ({ protocol, parameters, mutation }) => {
     const values = Object.entries(parameters).sort(([one], [other]) => (one < other ? -1 : 1));
-    const key = isOneModel ? protocol : JSON.stringify([protocol, values, mutation]);
-    groups.set(key, [...(groups.get(key) ?? []), record]);
-  }
+    return isOneModel ? protocol : JSON.stringify([protocol, values, mutation]);
+  });
   return [...groups.values()];
 }
 

@@ -5,7 +5,7 @@ import type {
   DeclaredField,
   DeclaredTypes,
 } from '../../machine/declared-types.ts';
-import { groupedBy } from '../../machine/transitions.ts';
+import { groupedBy } from '../../maps.ts';
 import type { MachineTypes, ValueType } from '../../protocol/machine.ts';
 import { docCommentBefore } from './doc-comment.ts';
 import type { TypesQuery } from './read-types.ts';

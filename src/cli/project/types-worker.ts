@@ -6,7 +6,7 @@ import { json } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import type TypeScript from 'typescript';
 import type { DeclaredTypes } from '../../machine/declared-types.ts';
-import { groupedBy } from '../../machine/transitions.ts';
+import { groupedBy } from '../../maps.ts';
 import { endAtOnce } from '../options/options.ts';
 import type { TypesQuery } from './read-types.ts';
 import { TypeReader, type Compiler } from './type-reader.ts';

@@ -1,3 +1,4 @@
+import { memoize } from '../../maps.ts';
 import {
   dottedName,
   isCallOf,
@@ -59,18 +60,15 @@ function isHiding(node: SyntaxNode): boolean {
  */
 export function isProvedPure(code: unknown): boolean {
   const parsed = parseFunction(code);
-  if (parsed === undefined) return false;
-  if (!proved.has(parsed)) {
-    const isPure =
-      !writesOutside(parsed) &&
-      !parsed.nodes.some(mayCallHelper) &&
-      parsed.variables.every((name) => !parsed.isFree(name) || isOnlyRead(parsed, name));
-    proved.set(parsed, isPure);
-  }
-  return proved.get(parsed)!;
+  return parsed !== undefined && isPure(parsed);
 }
 
-const proved = new WeakMap<ParsedFunction, boolean>();
+const isPure = memoize(
+  (parsed: ParsedFunction) =>
+    !writesOutside(parsed) &&
+    !parsed.nodes.some(mayCallHelper) &&
+    parsed.variables.every((name) => !parsed.isFree(name) || isOnlyRead(parsed, name)),
+);
 
 /** The methods that change nothing, and neither call nor return what they are given. */
 const readers = new Set(

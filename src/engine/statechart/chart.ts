@@ -189,17 +189,14 @@ export function checkRestrictions(chart: AnyStateMachine): void {
 
 /** All state nodes of a chart in document order, the root first. */
 export function nodesOf(chart: AnyStateMachine): readonly AnyStateNode[] {
-  const root = chart.root as AnyStateNode;
-  const known = nodesBelow.get(root);
-  if (known !== undefined) return known;
-  const visit = (node: AnyStateNode): AnyStateNode[] => [node, ...childrenOf(node).flatMap(visit)];
-  const nodes = visit(root);
-  nodesBelow.set(root, nodes);
-  return nodes;
+  return nodesBelow(chart.root as AnyStateNode);
 }
 
 /** The state nodes of each chart, by its root. Each step of a process with actors needs them. */
-const nodesBelow = new WeakMap<AnyStateNode, readonly AnyStateNode[]>();
+const nodesBelow = memoize((node: AnyStateNode): readonly AnyStateNode[] => [
+  node,
+  ...childrenOf(node).flatMap((child) => nodesBelow(child)),
+]);
 
 /** The child states of a state, in document order. */
 function childrenOf(node: AnyStateNode): readonly AnyStateNode[] {

@@ -1,4 +1,5 @@
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
+import { getOrMake } from '../../maps.ts';
 
 /**
  * Whether a chart reacts in the same way, whatever the order in which states of parallel regions were entered.
@@ -16,11 +17,7 @@ import type { AnyStateMachine, AnyStateNode } from 'xstate';
  * Source: XState 5.33, `macrostep`, `transitionParallelNode`, `computeExitSet` and `enterStates`.
  */
 export function ignoresEntryOrder({ config, root }: AnyStateMachine): boolean {
-  const known = ignoring.get(config);
-  if (known !== undefined) return known;
-  const isIgnored = isOrderless(root);
-  ignoring.set(config, isIgnored);
-  return isIgnored;
+  return getOrMake(ignoring, config, () => isOrderless(root));
 }
 
 /** The results for each chart, shared by all its copies. */

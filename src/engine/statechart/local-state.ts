@@ -5,7 +5,7 @@ import type {
   AnyStateNode,
   EventObject,
 } from 'xstate';
-import { memoize } from '../../maps.ts';
+import { memoize, getOrMake } from '../../maps.ts';
 import type { Answer } from './answer.ts';
 import { ExactTexts, type Named } from '../../protocol/exact-texts.ts';
 import { ignoresEntryOrder } from './entry-order.ts';
@@ -150,12 +150,8 @@ const textsOfCharts = new WeakMap<object, ExactTexts>();
 
 /** The texts of a chart's data, shared by all its copies. */
 export function textsFor(chart: AnyStateMachine): ExactTexts {
-  const known = textsOfCharts.get(chart.config);
-  if (known !== undefined) return known;
   // Only a single machine, whose clocks stand still, may keep objects of classes in its context.
-  const made = new ExactTexts(clocksRead(chart));
-  textsOfCharts.set(chart.config, made);
-  return made;
+  return getOrMake(textsOfCharts, chart.config, () => new ExactTexts(clocksRead(chart)));
 }
 
 /** Active states as text, in XState's order and in document order. */

@@ -1,4 +1,4 @@
-import { getOrMake } from '../../maps.ts';
+import { groupedBy } from '../../maps.ts';
 import type { FaultlineError } from '../../errors.ts';
 import type { Pausable } from '../explore/pausable.ts';
 import type { Action } from '../system/action.ts';
@@ -251,8 +251,7 @@ export class StateSpace {
   /** The states of a set in which none of these moves is enabled. A tick that changes nothing doesn't count. */
   *#disabling(set: number, moves: readonly SymbolicMove[]): Pausable<number> {
     const { diagrams, relations } = this.universe;
-    const byOwner = new Map<Variable, SymbolicMove[]>();
-    for (const move of moves) getOrMake(byOwner, move.owner, () => []).push(move);
+    const byOwner = groupedBy(moves, ({ owner }) => owner);
     let left = set;
     // From the top, each pass leaves fewer nodes for the next. Ticks touch every level, so they come last.
     const rank = ({ kind, level }: Variable) => (kind === 'environment' ? Infinity : level);

@@ -4,7 +4,7 @@ import { allFaultKinds, faultKinds, isCounted } from '../../protocol/faults.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { Envelope } from '../../protocol/role.ts';
 import type { FaultCounts, MonitorView, ProcessView, View } from '../../protocol/view.ts';
-import { jsonData } from '../../protocol/plain-data.ts';
+import { jsonData, compareTexts } from '../../protocol/plain-data.ts';
 import { isProvedPure } from '../functions/side-effects.ts';
 import { partitionText } from './action.ts';
 import { aheadOf } from './clock.ts';
@@ -402,7 +402,9 @@ export function messageSlots(stateSlots: StateSlots): readonly MessageSlot[] {
   const inOrder = (one: number, other: number): number => {
     const [left, right] = [messageAt(one), messageAt(other)];
     return (
-      left.from - right.from || compared(left.key, right.key) || compared(left.form, right.form)
+      left.from - right.from ||
+      compareTexts(left.key, right.key) ||
+      compareTexts(left.form, right.form)
     );
   };
   return stateSlots.processes.map((_, slot) => ({
@@ -410,10 +412,6 @@ export function messageSlots(stateSlots: StateSlots): readonly MessageSlot[] {
     itemsAt: (value: number) => inboxes.items(stateSlots.pair(slot, value).inbox).toSorted(inOrder),
     parts: stateSlots.partsOf(slot).inboxes,
   }));
-}
-
-function compared(one: string, other: string): number {
-  return one < other ? -1 : Number(one > other);
 }
 
 /** The counts, with an error in place of those that no state contains. */

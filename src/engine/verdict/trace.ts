@@ -10,7 +10,7 @@ import type { BreadthFirst } from '../explore/breadth-first.ts';
 import { sameSlots, slotsAt, Successors } from '../explore/transition-system.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { Envelope } from '../../protocol/role.ts';
-import { canonical, isSameData } from '../../protocol/plain-data.ts';
+import { canonical, isSameData, compareTexts } from '../../protocol/plain-data.ts';
 import { isTimerCalled, labelOf, type Action, type EventData } from '../system/action.ts';
 import { Reference } from '../reference/reference.ts';
 import type { System } from '../system/system.ts';
@@ -308,16 +308,12 @@ function recordKey(record: StateRecord, isFifo: boolean): string {
     text: canonical([message, due[at] ?? null], 'a message'),
   }));
   const keyOf = ({ channel, text }: (typeof texts)[number]) => (isFifo ? channel : text);
-  const sorted = texts.sort((left, right) => compare(keyOf(left), keyOf(right)));
+  const sorted = texts.sort((left, right) => compareTexts(keyOf(left), keyOf(right)));
   return canonical(
     [processes, sorted.map(({ text }) => text), monitors, partition],
     'a state',
     'any',
   );
-}
-
-function compare(left: string, right: string): number {
-  return left < right ? -1 : Number(left > right);
 }
 
 function otherState(what: string): FaultlineError {

@@ -14,7 +14,7 @@ import { follow } from '../../traces/simulation/script.ts';
 import { pathTo, searchGraph } from '../../engine/explore/graph-search.ts';
 import { finish } from '../../engine/explore/pausable.ts';
 import { slotKey } from '../../engine/system/steps.ts';
-import { getOrMake } from '../../maps.ts';
+import { getOrMake, groupedBy } from '../../maps.ts';
 
 /** The number of earlier states to show. */
 const stemMax = 2;
@@ -198,8 +198,7 @@ export function arrivalTo(
   to: number,
   from: number | undefined,
 ): readonly GraphEdge[] | undefined {
-  const edgesFrom = new Map<number, GraphEdge[]>();
-  for (const edge of edges) edgesFrom.set(edge.from, [...(edgesFrom.get(edge.from) ?? []), edge]);
+  const edgesFrom = groupedBy(edges, (edge) => edge.from);
   const starts =
     from === undefined ? states.filter(({ initial }) => initial).map(({ id }) => id) : [from];
   const { goal } = finish(

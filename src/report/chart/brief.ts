@@ -1,3 +1,4 @@
+import { groupedBy } from '../../maps.ts';
 import type { ChartOutline, OutlineArrow } from '../../engine/statechart/chart-outline.ts';
 
 /** The name of the layout of a brief chart, by that of the whole one. */
@@ -24,13 +25,8 @@ export function namesOfArrow(name: string): readonly string[] {
  */
 export function briefOutline(outline: ChartOutline): ChartOutline {
   const { states, arrows } = withoutTransientStart(outline);
-  const groups = new Map<string, OutlineArrow[]>();
-  for (const arrow of arrows) {
-    const { source, targets } = arrow;
-    if (targets.every((target) => target === source)) continue;
-    const key = JSON.stringify([source, targets]);
-    groups.set(key, [...(groups.get(key) ?? []), arrow]);
-  }
+  const leaving = arrows.filter(({ source, targets }) => targets.some((one) => one !== source));
+  const groups = groupedBy(leaving, ({ source, targets }) => JSON.stringify([source, targets]));
   const merged = [...groups.values()].map((group): OutlineArrow => {
     const [first, ...others] = group as [OutlineArrow, ...OutlineArrow[]];
     const causes = new Set(group.map(({ kind, trigger }) => `${kind} ${trigger}`));

@@ -1,4 +1,4 @@
-import { memoize } from '../../maps.ts';
+import { memoize, getOrMake } from '../../maps.ts';
 import type {
   ChartOutline,
   OutlineArrow,
@@ -63,7 +63,7 @@ class FlowFinder {
     );
     const rankOf = ranksIn(outline);
     this.#parents = new Map(states.map(({ path, parent }) => [path, parent]));
-    for (const state of states) append(this.#children, state.parent, state);
+    for (const state of states) getOrMake(this.#children, state.parent, () => []).push(state);
     const starts = states.flatMap(({ path, kind, initial }) =>
       kind.endsWith('history') && initial !== null ? [defaultArrow(path, initial)] : [],
     );
@@ -74,8 +74,8 @@ class FlowFinder {
         const [from, to] = [sources[depth], targets[depth]];
         if (from === undefined || to === undefined) continue;
         const link = { arrow, target, from, to, rank: rankOf(arrow) };
-        append(this.#links, from, link);
-        append(this.#entries, to, link);
+        getOrMake(this.#links, from, () => []).push(link);
+        getOrMake(this.#entries, to, () => []).push(link);
       }
     }
     for (const root of this.#children.get(null) ?? []) this.#visit(root, { isMain: true });
@@ -287,9 +287,4 @@ const failureName =
 function defaultArrow(source: string, target: string): OutlineArrow {
   const plain = { trigger: '', guard: null, effects: [], reenters: false, description: null };
   return { ...plain, name: `${source}.target`, kind: 'always', source, targets: [target] };
-}
-
-function append<Key, Item>(groups: Map<Key, Item[]>, key: Key, item: Item): void {
-  if (!groups.has(key)) groups.set(key, []);
-  groups.get(key)!.push(item);
 }

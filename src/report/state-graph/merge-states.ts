@@ -1,4 +1,4 @@
-import { memoize } from '../../maps.ts';
+import { memoize, groupedBy, getOrMake } from '../../maps.ts';
 import { stateText } from '../../engine/statechart/chart.ts';
 import { canonical } from '../../protocol/plain-data.ts';
 import type { ProcessRecord, StateRecord } from '../../engine/system/view.ts';
@@ -122,11 +122,8 @@ function linesIn(state: GraphState, view: GraphView): readonly string[] {
 }
 
 function countLines(processes: readonly ProcessRecord[]): readonly string[] {
-  const roles = new Map<string, string[]>();
-  for (const { role, state } of processes) {
-    roles.set(role, [...(roles.get(role) ?? []), stateText(state)]);
-  }
-  return [...roles].map(([role, states]) => {
+  return [...groupedBy(processes, ({ role }) => role)].map(([role, members]) => {
+    const states = members.map(({ state }) => stateText(state));
     const counts = [...new Set(states)].sort().map((state) => {
       const count = states.filter((other) => other === state).length;
       return states.length === 1 ? state : `${count} ${state}`;
@@ -283,18 +280,10 @@ const indexOf = memoize((graph: StateGraph): Index => {
   const starts = new Map<string, number[]>();
   for (const { id, initial, record } of graph.states) {
     // A graph of the states near a selected one starts at state 0.
-    if (initial || id === 0) push(starts, stateKey(record), id);
+    if (initial || id === 0) getOrMake(starts, stateKey(record), () => []).push(id);
   }
-  const edgesFrom = new Map<number, GraphEdge[]>();
-  for (const edge of graph.edges) push(edgesFrom, edge.from, edge);
-  return { starts, edgesFrom };
+  return { starts, edgesFrom: groupedBy(graph.edges, ({ from }) => from) };
 });
-
-function push<Key, Value>(lists: Map<Key, Value[]>, key: Key, value: Value): void {
-  const list = lists.get(key);
-  if (list === undefined) lists.set(key, [value]);
-  else list.push(value);
-}
 
 function stateKey(record: StateRecord): string {
   return canonical(record, 'a state');
