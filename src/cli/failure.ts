@@ -4,10 +4,9 @@ import { ownFolder } from '../package-files.ts';
 import { FaultlineError } from '../errors.ts';
 import { SpecError } from '../engine/verdict/trace.ts';
 import { writtenForXState4, type OldSyntax } from '../engine/statechart/xstate4.ts';
-import type { TextOptions } from '../report/text-layout.ts';
+import { fill, type TextOptions } from '../report/text-layout.ts';
 import { traceText } from '../report/text/trace-text.ts';
 import { exitCodes, type ExitCode } from './options/options.ts';
-import { fill } from '../report/text-layout.ts';
 import { stackFrames } from '../portable.ts';
 import { textOptions, writeOut } from './terminal.ts';
 

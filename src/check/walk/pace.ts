@@ -1,7 +1,6 @@
 import { isFault, type Action } from '../../engine/system/action.ts';
-import { hashAction } from './step-enumerator.ts';
+import { hashAction, type RunStep } from './step-enumerator.ts';
 import { drawFraction, hashText, mixBits } from '../../random.ts';
-import type { RunStep } from './step-enumerator.ts';
 
 /** Changes the weights of steps in the course of a run. It is only asked about steps that change the state. */
 export interface Pace {

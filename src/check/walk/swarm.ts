@@ -1,10 +1,9 @@
 import { getOrMake } from '../../maps.ts';
 import { stateText } from '../../engine/statechart/chart.ts';
 import { roleOf, type Action } from '../../engine/system/action.ts';
-import { hashAction } from './step-enumerator.ts';
+import { hashAction, type RunStep } from './step-enumerator.ts';
 import { drawFraction, drawWait, hashText, mixBits } from '../../random.ts';
 import { isOfTime, Phases, SplitRounds, type Pace } from './pace.ts';
-import type { RunStep } from './step-enumerator.ts';
 import type { Chooser } from './choosers.ts';
 
 /** The share of runs that have rounds. */

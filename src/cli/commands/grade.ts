@@ -9,8 +9,7 @@ import {
   widthOf,
   type TextOptions,
 } from '../../report/text-layout.ts';
-import type { LessonWork } from '../../lessons/read-homework.ts';
-import { homeworkFromJson } from '../../lessons/read-homework.ts';
+import { homeworkFromJson, type LessonWork } from '../../lessons/read-homework.ts';
 import {
   isExercise,
   isRightAnswer,

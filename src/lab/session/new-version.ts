@@ -2,8 +2,7 @@ import type { Protocol } from '../../protocol/protocol.ts';
 import { actionSentence } from '../../report/step-words.ts';
 import { fullLabelOf, type Action } from '../../engine/system/action.ts';
 import type { Settings } from '../../traces/files/link.ts';
-import type { Step } from '../../traces/simulation/step.ts';
-import type { Effects } from '../../traces/simulation/step.ts';
+import type { Step, Effects } from '../../traces/simulation/step.ts';
 import { closedArrows, guardSurroundings } from './charts.ts';
 import { linkToRun, openLink } from '../../traces/files/trace-link.ts';
 import {

@@ -7,8 +7,7 @@ import { role } from '../../protocol/role.ts';
 import { checkSync } from '../../check/check.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
 import { replayTrace, traceFromJson } from './replay.ts';
-import { traceToJson, type TraceFile } from './trace-file.ts';
-import { withLostValues, withoutLostValues } from './trace-file.ts';
+import { traceToJson, withLostValues, withoutLostValues, type TraceFile } from './trace-file.ts';
 
 const { data } = fc.letrec((tie) => ({
   data: fc.oneof(
