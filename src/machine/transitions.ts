@@ -1,5 +1,4 @@
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
-import { getOrMake } from '../maps.ts';
 import { codeText } from '../engine/functions/code-text.ts';
 import {
   refersTo,

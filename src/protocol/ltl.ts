@@ -95,16 +95,6 @@ function canFollow(first: BinarySyntax, second: BinarySyntax): boolean {
   return first.precedence !== second.precedence || first.chains || second.chains;
 }
 
-/** Looks up an operator with one operand by its spelling. */
-function unaryOperator(text: string): UnaryOperator | undefined {
-  return unaryBySpelling.get(text);
-}
-
-/** Looks up an operator with two operands by its spelling. */
-function binaryOperator(text: string): BinaryOperator | undefined {
-  return binaryBySpelling.get(text);
-}
-
 const unaryBySpelling = new Map(
   entriesOf(unaryOperators).flatMap(([kind, spellings]) =>
     spellings.map((spelling) => [spelling, kind] as const),
@@ -206,7 +196,7 @@ function parseAbove(input: Input, precedence: number): LtlFormula {
   let left = parseOperand(input);
   let last: BinarySyntax | undefined;
   for (;;) {
-    const kind = binaryOperator(textAt(input));
+    const kind = binaryBySpelling.get(textAt(input));
     if (kind === undefined) return left;
     const syntax = binaryOperators[kind];
     if (syntax.precedence <= precedence) return left;
@@ -219,7 +209,7 @@ function parseAbove(input: Input, precedence: number): LtlFormula {
 
 function parseOperand(input: Input): LtlFormula {
   const text = textAt(input);
-  const operator = unaryOperator(text);
+  const operator = unaryBySpelling.get(text);
   const isOperand = text === '(' || operator !== undefined || isName(text);
   if (!isOperand) throw unexpected(input, 'a predicate, "(" or one of ! X [] <>');
   input.next += 1;
@@ -236,7 +226,7 @@ function parseOperand(input: Input): LtlFormula {
 const namesToo: ReadonlySet<string> = new Set(['stronguntil', 'weakuntil', 'equivalent']);
 
 function isName(text: string): boolean {
-  return name.test(text) && (binaryOperator(text) === undefined || namesToo.has(text));
+  return name.test(text) && (binaryBySpelling.get(text) === undefined || namesToo.has(text));
 }
 
 function textAt({ tokens, next }: Input): string {

@@ -328,11 +328,8 @@ class InterleavingSearch {
         const { error } = failure;
         const race = { error, events, failures: this.#failures, notes: runner.notes };
         hideOwnFrames(error);
-        throw new InterleavingError(
-          raceText({ ...race, schedule: 'free run' }, shareText),
-          [],
-          error,
-        );
+        const text = raceText({ ...race, schedule: 'free run' }, shareText);
+        throw new InterleavingError(text, [], error);
       }
       this.#freeCount += 1;
       if (runner.usesSockets) continue;

@@ -207,15 +207,13 @@ const actionHashes = new WeakMap<Action, ActionHashes>();
 
 /** Hashes the action of a step. */
 export function hashAction({ action, process }: RunStep): ActionHashes {
-  const known = actionHashes.get(action);
-  if (known !== undefined) return known;
-  const type = `${action.kind} ${roleOf(action)} ${process?.declaration.role} ${handledEvent(action)?.type}`;
-  const timer = action.kind === 'timeout' ? action.timer : '';
-  const hashes = {
-    label: hashText(fullLabelOf(action)),
-    type: hashText(type),
-    source: hashText(`${type} ${process?.declaration.id} ${timer}`),
-  };
-  actionHashes.set(action, hashes);
-  return hashes;
+  return getOrMake(actionHashes, action, () => {
+    const type = `${action.kind} ${roleOf(action)} ${process?.declaration.role} ${handledEvent(action)?.type}`;
+    const timer = action.kind === 'timeout' ? action.timer : '';
+    return {
+      label: hashText(fullLabelOf(action)),
+      type: hashText(type),
+      source: hashText(`${type} ${process?.declaration.id} ${timer}`),
+    };
+  });
 }

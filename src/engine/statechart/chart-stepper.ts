@@ -1,5 +1,6 @@
 import * as xstate from 'xstate';
 import type { AnyStateMachine } from 'xstate';
+import { getOrMake } from '../../maps.ts';
 import { FaultlineError } from '../../errors.ts';
 import { checkRestrictions, nodesOf, noticesAllWrites, readyToExplore } from './chart.ts';
 import { neverFailing, requireActors, type DeclaredEnvironment } from './environment.ts';
@@ -216,9 +217,7 @@ const writers = new WeakMap<object, Set<string>>();
 
 /** The events on which a single machine has changed its data in place. XState's observers don't notice that. */
 export function writersIn({ config }: AnyStateMachine): ReadonlySet<string> {
-  const known = writers.get(config) ?? new Set<string>();
-  writers.set(config, known);
-  return known;
+  return getOrMake(writers, config, () => new Set<string>());
 }
 
 /**

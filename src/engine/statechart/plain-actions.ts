@@ -109,13 +109,11 @@ function actionText(type: string): string {
 }
 
 /** For each inline function, the state whose action it is. */
-const placesOf = new WeakMap<AnyStateMachine, ReadonlyMap<unknown, string>>();
+const placesOf = memoize((chart: AnyStateMachine) => placesIn(chart));
 
 function nameIn(chart: AnyStateMachine, type: string, exec: PlainAction): string {
   if (!unnamed.has(type)) return type;
-  const places = placesOf.get(chart) ?? placesIn(chart);
-  placesOf.set(chart, places);
-  return `a function in ${places.get(exec) ?? chart.id}`;
+  return `a function in ${placesOf(chart).get(exec) ?? chart.id}`;
 }
 
 function placesIn(chart: AnyStateMachine): ReadonlyMap<unknown, string> {

@@ -1,4 +1,5 @@
 import { signal } from '@preact/signals';
+import type { Progress } from '../../engine/explore/breadth-first.ts';
 import { faultKinds } from '../../protocol/faults.ts';
 import type { PropertyKind } from '../../protocol/property.ts';
 import { shellWord } from '../../report/text-layout.ts';
@@ -68,13 +69,7 @@ export interface Headline {
 export type ContinueOrder = 'continue';
 
 /** The progress of a check. */
-export interface SearchCounters {
-  readonly distinct: number;
-  readonly generated: number;
-  readonly frontier: number;
-  readonly depth: number;
-  /** The memory used by the stored states. */
-  readonly bytes: number;
+export interface SearchCounters extends Omit<Progress, 'remaining'> {
   /** The liveness property being checked, after the exploration. */
   readonly liveness?: string | undefined;
   /** Present for a symbolic search, which knows only the number of states. */

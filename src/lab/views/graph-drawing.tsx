@@ -10,7 +10,7 @@ import { svgText } from '../../report/svg.ts';
 import { selectGraphState, type ShownGraph } from '../commands/state-graph.ts';
 import type { OpenProtocol } from '../state/lab.ts';
 import { isGraphFitted } from '../state/layout.ts';
-import { scrollTo } from './picture.tsx';
+import { scrollTo, numberAt } from './picture.tsx';
 
 interface DrawingProps {
   readonly shown: OpenProtocol;
@@ -55,11 +55,11 @@ export function GraphDrawing({ shown, looked, picture }: DrawingProps) {
         aria-label="Picture of the graph; the arrow keys move between its states"
         {...pointing}
         onClick={({ target }) => {
-          const clicked = nodeAt(target);
+          const clicked = numberAt(target, 'node');
           if (clicked !== undefined) go(clicked);
         }}
         onKeyDown={(event) => {
-          const from = nodeAt(event.target);
+          const from = numberAt(event.target, 'node');
           if (from === undefined || holder.current === null) return;
           const next = nodeFor(event, nodes, from);
           if (next === undefined) return;
@@ -85,11 +85,11 @@ function usePointing() {
       setUnderMouse(undefined);
       setAtKeys(undefined);
     },
-    onPointerMove: ({ target }: Event) => setUnderMouse(nodeAt(target)),
+    onPointerMove: ({ target }: Event) => setUnderMouse(numberAt(target, 'node')),
     onPointerLeave: () => setUnderMouse(undefined),
     onFocusIn: ({ target }: Event) => {
       setUnderMouse(undefined);
-      setAtKeys(nodeAt(target));
+      setAtKeys(numberAt(target, 'node'));
     },
     onFocusOut: () => setAtKeys(undefined),
   };
@@ -123,11 +123,6 @@ function captionOf({ nodes, edges, bars }: GraphPicture, index: number): string 
 function shortened(node: GraphPictureNode): GraphPictureNode {
   const says = node.says.length > 300 ? `${node.says.slice(0, 300)} …` : node.says;
   return { ...node, says };
-}
-
-function nodeAt(target: EventTarget | null): number | undefined {
-  const drawn = target instanceof Element ? target.closest<SVGElement>('[data-node]') : null;
-  return drawn === null ? undefined : Number(drawn.dataset.node);
 }
 
 /** Turns the nodes into buttons. Tab reaches one of them, the arrow keys the others. */

@@ -11,7 +11,7 @@ import type { OpenProtocol } from '../state/lab.ts';
 import { arrangement, isCollapsed, isPrinted, maximizedPane } from '../state/layout.ts';
 import { DeferredRender } from './deferred-render.tsx';
 import { Pane } from './pane.tsx';
-import { FittedPicture, PictureView } from './picture.tsx';
+import { FittedPicture, PictureView, numberAt } from './picture.tsx';
 import { LaneHeads } from './spacetime-lanes.tsx';
 import { looksAt } from './words.tsx';
 
@@ -78,9 +78,9 @@ function Diagram({ shown, width }: { readonly shown: OpenProtocol; readonly widt
         role="group"
         aria-label="Space-time diagram of the branch; the tab Steps lists the same steps"
         onScroll={look}
-        onPointerMove={({ target }) => point(stepAt(target))}
+        onPointerMove={({ target }) => point(numberAt(target, 'step'))}
         onPointerLeave={() => point(undefined)}
-        onClick={({ target }) => goTo({ step: stepAt(target) ?? node.depth })}
+        onClick={({ target }) => goTo({ step: numberAt(target, 'step') ?? node.depth })}
       >
         <PictureView picture={picture} />
       </div>
@@ -119,12 +119,6 @@ function keepInSight(holder: HTMLElement | null, y: number): void {
   if (holder === null) return;
   const least = y + 40 - holder.clientHeight;
   holder.scrollTop = Math.min(Math.max(holder.scrollTop, least), y - 40);
-}
-
-/** The step under the pointer; undefined if there is none. */
-function stepAt(target: EventTarget | null): number | undefined {
-  const drawn = target instanceof Element ? target.closest<SVGElement>('[data-step]') : null;
-  return drawn === null ? undefined : Number(drawn.dataset.step);
 }
 
 /** The causal past and future of a step, in words. */

@@ -1,3 +1,4 @@
+import type { FollowOptions } from './follow-log.ts';
 import { FaultlineError } from '../../errors.ts';
 import type { Model } from '../../protocol/model.ts';
 import { hasTrait } from '../../protocol/property-scopes.ts';
@@ -70,14 +71,6 @@ export interface Path {
   before: Path | undefined;
 }
 
-/** What a log leaves out, and what of an explanation is kept. */
-export interface ExplainerOptions {
-  readonly unlogged: Iterable<OptionalKind>;
-  readonly silent: Iterable<ProcessId>;
-  /** Whether explanations have a path. */
-  readonly keepsPath: boolean;
-}
-
 /**
  * Finds the steps of a model that explain an event of a log, after an explanation of those before it.
  *
@@ -97,7 +90,10 @@ export class EventExplainer {
   /** The messages in flight that were received before. */
   readonly #repeatable = new WeakSet<ReferenceMessage>();
 
-  constructor(model: Model, { unlogged, silent, keepsPath }: ExplainerOptions) {
+  constructor(
+    model: Model,
+    { unlogged, silent, keepsPath }: Required<Omit<FollowOptions, 'onStep'>>,
+  ) {
     this.model = model;
     this.#names = new TimerNames(model);
     this.#reference = new Reference(model);
