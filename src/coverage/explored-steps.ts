@@ -1,3 +1,4 @@
+import type { PartTaken } from '../traces/simulation/stepper.ts';
 import { getOrMake } from '../maps.ts';
 import { expandedAgain } from '../engine/explore/explored.ts';
 import { modelOf, type Model, type ModelChoices } from '../protocol/model.ts';
@@ -335,15 +336,9 @@ function mergedContents(all: readonly ExploredSteps[]): ExploredSteps['contents'
 }
 
 /** A part of a chart that a process uses in a trace. */
-export interface PartAlong {
-  readonly process: string;
-  /**
-   * The number of the step, from 1. 0 for the first step of each process, before the trace starts.
-   */
+export interface PartAlong extends PartTaken {
+  /** The number of the step, from 1. 0 for the first step of each process, before the trace starts. */
   readonly step: number;
-  readonly kind: 'state' | 'transition';
-  /** The path of a state, or the position of a transition such as `prepared.on.commit[1]`. */
-  readonly name: string;
 }
 
 /**

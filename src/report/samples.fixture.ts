@@ -322,3 +322,27 @@ export const plainEngine: LayoutEngine = (graph) => {
   }));
   return Promise.resolve({ ...placed, width: 1000.5, height: 600, edges });
 };
+
+const tag = (name: string) => (text: string) => `<${name}>${text}</${name}>`;
+
+/** A palette that shows each color as a tag. */
+export const tagged = {
+  good: tag('good'),
+  bad: tag('bad'),
+  warn: tag('warn'),
+  dim: tag('dim'),
+  strong: tag('strong'),
+};
+
+/** The first fields of every result for the sample model in JSON. */
+export const sampleJsonHead = {
+  schemaVersion: 1,
+  protocol: 'sample',
+  spec: 'sample',
+  size: null,
+  parameters: {},
+  notAsked: [],
+  mutation: null,
+  network: { order: 'unordered' },
+  faults: {},
+};

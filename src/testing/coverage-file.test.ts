@@ -2,21 +2,10 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { setup } from 'xstate';
+import { door } from './door.fixture.ts';
 import { defineProtocol, role } from '../index.ts';
 import { coverageRecordsIn } from '../coverage/coverage-record.ts';
 import { expectConforms, expectNoViolation } from './index.ts';
-
-const door = setup({
-  types: { events: {} as { type: 'open' } | { type: 'close' } | { type: 'lock' } },
-}).createMachine({
-  initial: 'closed',
-  states: {
-    closed: { on: { open: 'open', lock: 'locked' } },
-    open: { on: { close: 'closed' } },
-    locked: {},
-  },
-});
 
 const protocol = defineProtocol({
   id: 'door',

@@ -1,20 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { setup } from 'xstate';
+import { door } from './door.fixture.ts';
 import { alterChart, defineProtocol, role } from '../index.ts';
 import { expectCaught, expectHolds } from './index.ts';
-
-const door = setup({
-  types: { events: {} as { type: 'open' } | { type: 'close' } | { type: 'lock' } },
-}).createMachine({
-  id: 'door',
-  initial: 'closed',
-  states: {
-    closed: { on: { open: 'open', lock: 'locked' } },
-    open: { on: { close: 'closed' } },
-    locked: {},
-  },
-});
 
 /** A door with three states, and ways to break it. */
 const protocol = defineProtocol({

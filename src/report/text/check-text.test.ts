@@ -22,8 +22,10 @@ import {
   sampleProtocol,
   sampleResult,
   sampleTrace,
+  tagged,
+  sampleJsonHead,
 } from '../samples.fixture.ts';
-import { plainPalette, widthOf, type Palette } from '../text-layout.ts';
+import { plainPalette, widthOf } from '../text-layout.ts';
 
 const options: CheckTextOptions = {
   columns: 80,
@@ -172,14 +174,6 @@ describe('checkText', () => {
   });
 
   it('takes every colour from the palette', () => {
-    const tag = (name: string) => (text: string) => `<${name}>${text}</${name}>`;
-    const tagged: Palette = {
-      good: tag('good'),
-      bad: tag('bad'),
-      warn: tag('warn'),
-      dim: tag('dim'),
-      strong: tag('strong'),
-    };
     const result = sampleResult({
       verdict: 'violated',
       properties: [
@@ -532,15 +526,7 @@ describe('levelsJson', () => {
   it('says the same, with null for what there is not', () => {
     const about = { spec: 'sample', seconds: 2 };
     expect(levelsJson(sampleLevels({ faultsPossible: Infinity }), about)).toEqual({
-      schemaVersion: 1,
-      protocol: 'sample',
-      spec: 'sample',
-      size: null,
-      parameters: {},
-      notAsked: [],
-      mutation: null,
-      network: { order: 'unordered' },
-      faults: {},
+      ...sampleJsonHead,
       verdict: 'holds',
       faultsThatBreak: null,
       faultsPossible: null,

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { messageAction, paymentTrace, sampleTrace, stimulus } from '../samples.fixture.ts';
+import { messageAction, paymentTrace, sampleTrace, stimulus, tagged } from '../samples.fixture.ts';
 import { sequenceChart } from './sequence-chart.ts';
 import { stepList } from '../step-text.ts';
-import { plainPalette, widthOf, type Palette, type TextOptions } from '../text-layout.ts';
+import { plainPalette, widthOf, type TextOptions } from '../text-layout.ts';
 
 const options: TextOptions = { columns: 80, unicode: true, palette: plainPalette };
 
@@ -229,15 +229,6 @@ describe('a chart with few columns', () => {
 });
 
 describe('the colors of a chart', () => {
-  const tag = (name: string) => (text: string) => `<${name}>${text}</${name}>`;
-  const tagged: Palette = {
-    good: tag('good'),
-    bad: tag('bad'),
-    warn: tag('warn'),
-    dim: tag('dim'),
-    strong: tag('strong'),
-  };
-
   it('come from the palette, and do not change the text', () => {
     const trace = paymentTrace({ order: 'fifo' });
     const colored = sequenceChart(trace, { ...options, palette: tagged })?.lines.join('\n') ?? '';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { WalkedProperty, WalkResult } from '../../check/walk/walk.ts';
 import { walkJson } from '../formats/check-json.ts';
-import { paymentTrace, sampleModel, sampleProperty } from '../samples.fixture.ts';
+import { paymentTrace, sampleModel, sampleProperty, sampleJsonHead } from '../samples.fixture.ts';
 import { plainPalette } from '../text-layout.ts';
 import { walkText } from './walk-text.ts';
 
@@ -107,15 +107,7 @@ describe('walkJson', () => {
       spec: 'sample',
     });
     expect(json).toEqual({
-      schemaVersion: 1,
-      protocol: 'sample',
-      spec: 'sample',
-      size: null,
-      parameters: {},
-      notAsked: [],
-      mutation: null,
-      network: { order: 'unordered' },
-      faults: {},
+      ...sampleJsonHead,
       verdict: 'no violation found',
       ending: 'complete',
       seconds: 0.25,

@@ -7,16 +7,7 @@ import { FairnessJudge, type FairClasses } from './fairness.ts';
 import { listedGraph } from './stored-graph.ts';
 
 /** An infinite behavior: a path, then a cycle that repeats forever. */
-export interface Lasso {
-  /** The states of the graph. The last one equals the first state of the cycle. */
-  readonly states: readonly number[];
-  /** The action number of each step. */
-  readonly actions: readonly number[];
-  /**
-   * The index in `states` at which the cycle starts. If it is the last one, the behavior stays there.
-   */
-  readonly cycleStart: number;
-}
+export type Lasso = Rolled<number, number>;
 
 /**
  * Finds a fair behavior that the automaton accepts, with a short path to its cycle.
@@ -355,7 +346,7 @@ export interface Rolled<State, Action> {
   /** The last state equals the first state of the cycle. */
   readonly states: readonly State[];
   readonly actions: readonly Action[];
-  /** The index in `states` at which the cycle starts. */
+  /** The index in `states` at which the cycle starts. If it is the last one, the behavior stays there. */
   readonly cycleStart: number;
 }
 
