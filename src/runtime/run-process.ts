@@ -324,7 +324,7 @@ class Running implements RunningProcess {
 
   /** Ends the process with an error. */
   #fail(error: unknown): void {
-    // `runProcess` reports an error before that.
+    // Until the process is ready, no caller holds its promise, so `runProcess` throws the error instead.
     if (this.#isReady) this.#end?.reject(error);
     else this.#startError ??= error;
     this.stop().catch(() => undefined);
