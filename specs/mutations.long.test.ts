@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { hasChanged } from '../model-tests/support/changed-specs.ts';
 import { slowIf } from '../model-tests/support/slow.ts';
 import { caughtBy, labelsOf, replayedLabels } from '../model-tests/support/caught.ts';
 import { everySpec } from '../model-tests/support/every-spec.ts';
@@ -11,11 +12,16 @@ const examinedElsewhere = [
   'figure-8',
 ];
 
+/** Deeper searches are slow tests, unless their spec has changed. */
+const quickStepsMax = 6;
+
 for (const protocol of everySpec) {
+  const isChanged = hasChanged(protocol.id);
   for (const [name, { steps }] of Object.entries(protocol.mutations)) {
     if (protocol.id === 'raft' && examinedElsewhere.includes(name)) continue;
-    // This search takes longer than all others together.
-    const options = slowIf(name === 'reads-without-log');
+    const isDeep = (steps ?? Infinity) > quickStepsMax;
+    // The search for `reads-without-log` takes longer than all others together.
+    const options = slowIf(name === 'reads-without-log' || (isDeep && !isChanged));
     it(`is caught: ${protocol.id}, ${name}, in ${steps} steps`, options, async () => {
       const property = caughtBy(protocol, name);
       expect([property?.verdict, property?.trace?.steps.length]).toEqual(['violated', steps]);

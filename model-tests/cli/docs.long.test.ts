@@ -340,7 +340,7 @@ it('documents Raft, and finds the pages up to date the second time', slow, async
   console.log(`faultline docs raft --size tiny: ${seconds.join(' s, then ')} s`);
 });
 
-describe('faultline docs for a single machine', () => {
+describe('faultline docs for a single machine', slow, () => {
   const documented = async (name: string, config: string, ...more: readonly string[]) => {
     const file = join(folder, `${name}.ts`);
     writeFileSync(

@@ -3,6 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it, vi } from 'vitest';
+import { slow } from '../support/slow.ts';
 import { top } from './support/built.ts';
 import { faultline, program } from './support/faultline.ts';
 
@@ -12,7 +13,7 @@ afterAll(() => {
 });
 
 describe('faultline run', () => {
-  it('runs a protocol with crashes, and writes a log that validate explains', async () => {
+  it('runs a protocol with crashes, and writes a log that validate explains', slow, async () => {
     const log = join(folder, 'events.ndjson');
     const model = ['--size', 'tiny'];
     const plan = ['--seconds', '6', '--speed', '10', '--seed', '1', '--log', log];

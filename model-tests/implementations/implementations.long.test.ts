@@ -1,3 +1,4 @@
+// @module-tag slow
 import { ConformanceError, expectRunsConform } from 'faultline/testing';
 import { describe, expect, it } from 'vitest';
 import { planted } from './planted.ts';

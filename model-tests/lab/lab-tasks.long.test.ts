@@ -44,6 +44,7 @@ describe.skipIf(!hasBrowser)('tasks and questions in a browser', () => {
 
   it.each([1280, 390])(
     'compare harm with its repair after a question, %i pixels wide',
+    slow,
     async (width) => {
       const page = await opened('#redis-lock?n=a-lock-that-breaks.3');
       await page.setViewportSize({ width, height: 844 });
@@ -79,6 +80,7 @@ describe.skipIf(!hasBrowser)('tasks and questions in a browser', () => {
 
   it.each([1280, 390])(
     'say which move made a task hopeless, and solve it by hints alone, %i pixels wide',
+    slow,
     async (width) => {
       const page = await opened('#two-phase-commit?n=two-phase-commit-blocks.0');
       await page.setViewportSize({ width, height: 800 });

@@ -48,7 +48,6 @@ import { testTwins } from './twins.ts';
 
 describe.skipIf(!hasBrowser)('the lab in a browser', () => {
   useLab();
-  testCheck();
   testFromDisk();
 
   it('runs two-phase commit by clicks, with branches, and reopens the run from its link', async () => {
@@ -127,7 +126,7 @@ describe.skipIf(!hasBrowser)('the lab in a browser', () => {
     await clean(page);
   });
 
-  it('shows an infinite run, also from a link', async () => {
+  it('shows an infinite run, also from a link', slow, async () => {
     const page = await opened('#two-phase-commit/tiny');
     await page.getByRole('button', { name: 'Check every state' }).click();
     await page.locator('[data-verdict=holds]').waitFor();
@@ -175,7 +174,7 @@ describe.skipIf(!hasBrowser)('the lab in a browser', () => {
     );
   });
 
-  it('loads a trace file that is dropped on it, and rejects other files', async () => {
+  it('loads a trace file that is dropped on it, and rejects other files', slow, async () => {
     const page = await opened('#two-phase-commit/tiny');
     await doIt(page, 'stimulus begin at coordinator');
     await page.locator('#export-title').click();
@@ -201,7 +200,7 @@ describe.skipIf(!hasBrowser)('the lab in a browser', () => {
     }
   });
 
-  it('has no accessibility violation in axe', async () => {
+  it('has no accessibility violation in axe', slow, async () => {
     const front = await opened('');
     await clean(front);
     await shot(front, 'front');
@@ -252,6 +251,7 @@ describe.skipIf(!hasBrowser)('each part of the lab', slow, () => {
   testTimeline();
   testHints();
   testGuards();
+  testCheck();
   testLargeModel();
   testFound();
   testBreaking();
@@ -276,7 +276,7 @@ describe.skipIf(!hasBrowser)('the lab with a custom protocol', () => {
   testOwnProtocol();
 });
 
-describe.skipIf(!hasBrowser)('the lab beside an editor', () => {
+describe.skipIf(!hasBrowser)('the lab beside an editor', slow, () => {
   useLab(ownFile);
   testOwnFile();
 });

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { checkSync, defineProtocol, modelOf, role, type ViewOf } from '#faultline';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';

@@ -31,7 +31,7 @@ describe('the repository', () => {
  */
 function insideOfXState(files: readonly SourceText[]): readonly string[] {
   return files
-    .filter(({ path }) => path.startsWith('src/') && !/\.test(-d)?\.tsx?$/.test(path))
+    .filter(({ path }) => path.startsWith('src/') && !/\.(test|test-d|fixture)\.tsx?$/.test(path))
     .filter(({ path }) => path !== 'src/engine/xstate.ts')
     .filter(({ text }) => /['"`]xstate\.|xstate\\\.|^import \{[^}]*\} from 'xstate'/m.test(text))
     .map(({ path }) => path);

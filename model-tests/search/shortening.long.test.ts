@@ -1,3 +1,4 @@
+// @module-tag slow
 import { checkSync, FaultlineError, modelOf, Reference, shortenTrace } from '#faultline';
 import type { ActionsTaken, Trace } from '#faultline';
 import fc from 'fast-check';

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { checkSync, type CheckResult, type Protocol } from '#faultline';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';

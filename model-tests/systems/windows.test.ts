@@ -123,7 +123,8 @@ describe('renaming', () => {
     ['win32', 'EPERM', Infinity, 'EPERM', 10],
     ['win32', 'ENOENT', 1, 'ENOENT', 1],
     ['linux', 'EPERM', 1, 'EPERM', 1],
-  ] as const)('on %s, after %s %d times: %s', async (system, code, failures, end, attempts) => {
+  ] as const)('on %s, after %s %d times: %s', async (...row) => {
+    const [system, code, failures, end, attempts] = row;
     expect(await outcome(system, code, failures)).toEqual([end, attempts]);
   });
 });

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { checkSync, modelOf, Simulation } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { paxos } from './spec.ts';

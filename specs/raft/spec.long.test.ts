@@ -1,6 +1,6 @@
+// @module-tag slow
 import { checkSync } from '#faultline';
 import { describe, expect, it } from 'vitest';
-import { slow } from '../../model-tests/support/slow.ts';
 import { raft } from './spec.ts';
 import { countsOf, verdictsOf } from '../../model-tests/published/counts.ts';
 import { naiveSearch } from '../../model-tests/published/naive-search.ts';
@@ -241,7 +241,7 @@ describe('Raft', () => {
 
 // In a model where a request, its handling and the answer are one step, this takes 16.
 describe('The original algorithm for single-server membership changes', () => {
-  it('loses committed entries with four or more servers', slow, async () => {
+  it('loses committed entries with four or more servers', async () => {
     const labels = await stepsOf('single-server-2015');
     expect(labels.filter((label) => label.startsWith('stimulus'))).toEqual([
       'stimulus changeMember(server=server2, command=v1) at server1',
@@ -266,7 +266,7 @@ it('returns stale reads if a confirmation is used for a later read', async () =>
 });
 
 describe('Figure 8 of the paper', () => {
-  it('is reached if a leader counts replicas of entries from older terms', slow, async () => {
+  it('is reached if a leader counts replicas of entries from older terms', async () => {
     const labels = await stepsOf('figure-8');
     const isElection = (label: string) => label.startsWith('timeout electionTimeout');
     expect(labels.filter(isElection)).toEqual([

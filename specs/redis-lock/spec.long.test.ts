@@ -1,3 +1,4 @@
+// @module-tag slow
 import { alterChart, checkSync, propertiesFor, weak, type Protocol, type ViewOf } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { assign, type AnyStateMachine } from 'xstate';

@@ -1,7 +1,7 @@
+// @module-tag slow
 import { readFileSync } from 'node:fs';
 import { checkSync, replayTrace, traceFromJson, type TraceFile } from '#faultline';
 import { describe, expect, it } from 'vitest';
-import { slow } from '../../model-tests/support/slow.ts';
 import { redlock } from './spec.ts';
 import { countsOf, verdictsOf } from '../../model-tests/published/counts.ts';
 import { naiveSearch } from '../../model-tests/published/naive-search.ts';
@@ -157,17 +157,13 @@ describe('A client that stops at a majority', () => {
 });
 
 describe('Redlock', () => {
-  it(
-    'accepts a late write if three clients use the counters of servers as fencing tokens',
-    slow,
-    async () => {
-      const parameters = { clients: 3, fenced: true, writes: true };
-      const { properties } = checkSync(redlock, { parameters, depthMax: 29 });
-      const safety = properties.find(({ name }) => name === 'fencingSafety');
-      expect([safety?.verdict, safety?.trace?.steps.length]).toEqual(['violated', 28]);
-      expect(await replayedLabels(redlock, safety)).toEqual(labelsOf(safety));
-    },
-  );
+  it('accepts a late write if three clients use the counters of servers as fencing tokens', async () => {
+    const parameters = { clients: 3, fenced: true, writes: true };
+    const { properties } = checkSync(redlock, { parameters, depthMax: 29 });
+    const safety = properties.find(({ name }) => name === 'fencingSafety');
+    expect([safety?.verdict, safety?.trace?.steps.length]).toEqual(['violated', 28]);
+    expect(await replayedLabels(redlock, safety)).toEqual(labelsOf(safety));
+  });
 
   it('loses time, but violates no safety, if slow servers are not told to delete their keys', () => {
     const parameters = { delay: 0, pauses: 1 };

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { checkSync } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { threePhaseCommit } from './spec.ts';

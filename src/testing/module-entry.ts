@@ -9,6 +9,7 @@ const testing = await import('./index.ts').catch((error: Error) => {
   return createRequire(import.meta.url)('./testing.cjs') as typeof Testing;
 });
 
+/** The exports of `index.ts`. */
 export const {
   ConformanceError,
   expectCaught,

@@ -4,7 +4,7 @@ import type { Check, Finding, StateTest } from './checks.ts';
 import { batchSuccessorsMin, Expander, type ExpanderOptions } from './expander.ts';
 import type { Explored } from './explored.ts';
 import { Levels } from './levels.ts';
-import { pathTo, type SearchedLevels } from './paths.ts';
+import { storedPathTo, type SearchedLevels } from './paths.ts';
 import { finish, type Pausable } from './pausable.ts';
 import type { RemainingStates } from './remaining-states.ts';
 import type { SavedSearch, SearchSnapshot } from './saved-search.ts';
@@ -468,7 +468,7 @@ export class BreadthFirst {
   pathTo(state: number): readonly number[] {
     // The caller may have computed more steps since the search.
     if (!this.store.hasParents && this.#expander.isOutgrown) this.#expander.relayout();
-    return pathTo(this.#searchedLevels(), state);
+    return storedPathTo(this.#searchedLevels(), state);
   }
 
   #searchedLevels(): SearchedLevels {

@@ -13,7 +13,7 @@ export interface SearchedLevels extends Explored {
  *
  * Cost: nothing if the store has parents. Otherwise up to one more expansion of each state in the previous levels.
  */
-export function pathTo(search: SearchedLevels, end: number): readonly number[] {
+export function storedPathTo(search: SearchedLevels, end: number): readonly number[] {
   const { store } = search;
   const path: number[] = [];
   for (let state = end; state >= 0;) {
@@ -74,7 +74,7 @@ export function withFewestFaults(
 /** Whether the path to a state has a step that only a fault can take. */
 function hasFault(search: SearchedLevels, found: number): boolean {
   const { system, store } = search;
-  const path = pathTo(search, found);
+  const path = storedPathTo(search, found);
   let at = 0;
   for (const { steps } of expandedAgain(search, path.slice(0, -1))) {
     at += 1;

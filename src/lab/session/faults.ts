@@ -15,7 +15,7 @@ import type { FaultCounts } from '../../protocol/view.ts';
 import type { Box, Point } from '../../report/geometry.ts';
 import { chartOutline, type OutlineArrow } from '../../engine/statechart/chart-outline.ts';
 import { partitionText, type Action, type ActionKind } from '../../engine/system/action.ts';
-import { budgetsOf, linkedBudgets, choicesText, type BudgetName } from '../../traces/files/link.ts';
+import { budgetsOf, linkedBudgets, choicesKey, type BudgetName } from '../../traces/files/link.ts';
 import type { Enabled } from '../../traces/simulation/stepper.ts';
 
 /** A kind of failure or repair, as the Failures pane lists it. */
@@ -174,7 +174,7 @@ function codeChanges(chart: Chart, broken: Chart): readonly string[] {
 export function sizeText(own: Model): string {
   const { protocol, parameters } = own;
   const sizes = Object.keys(protocol.sizes);
-  const equal = sizes.find((size) => choicesText(modelOf(protocol, { size })) === choicesText(own));
+  const equal = sizes.find((size) => choicesKey(modelOf(protocol, { size })) === choicesKey(own));
   if (equal !== undefined) return equal;
   const usual = modelOf(protocol, { size: sizes[0] }).parameters;
   const changed = Object.entries(parameters).filter(([name, value]) => value !== usual[name]);
@@ -184,7 +184,7 @@ export function sizeText(own: Model): string {
 
 /** Whether two models of a protocol have the same runs. */
 export function isSameModel(one: Model, other: Model): boolean {
-  return one.mutation === other.mutation && choicesText(one) === choicesText(other);
+  return one.mutation === other.mutation && choicesKey(one) === choicesKey(other);
 }
 
 /** A picture has room for this many processes of one role. */

@@ -10,7 +10,7 @@ import { svgText } from '../../report/svg.ts';
 import { selectGraphState, type ShownGraph } from '../commands/state-graph.ts';
 import type { OpenProtocol } from '../state/lab.ts';
 import { isGraphFitted } from '../state/layout.ts';
-import { scrollTo, numberAt } from './picture.tsx';
+import { scrollTo, drawnNumberAt } from './picture.tsx';
 
 interface DrawingProps {
   readonly shown: OpenProtocol;
@@ -55,11 +55,11 @@ export function GraphDrawing({ shown, looked, picture }: DrawingProps) {
         aria-label="Picture of the graph; the arrow keys move between its states"
         {...pointing}
         onClick={({ target }) => {
-          const clicked = numberAt(target, 'node');
+          const clicked = drawnNumberAt(target, 'node');
           if (clicked !== undefined) go(clicked);
         }}
         onKeyDown={(event) => {
-          const from = numberAt(event.target, 'node');
+          const from = drawnNumberAt(event.target, 'node');
           if (from === undefined || holder.current === null) return;
           const next = nodeFor(event, nodes, from);
           if (next === undefined) return;
@@ -85,11 +85,11 @@ function usePointing() {
       setUnderMouse(undefined);
       setAtKeys(undefined);
     },
-    onPointerMove: ({ target }: Event) => setUnderMouse(numberAt(target, 'node')),
+    onPointerMove: ({ target }: Event) => setUnderMouse(drawnNumberAt(target, 'node')),
     onPointerLeave: () => setUnderMouse(undefined),
     onFocusIn: ({ target }: Event) => {
       setUnderMouse(undefined);
-      setAtKeys(numberAt(target, 'node'));
+      setAtKeys(drawnNumberAt(target, 'node'));
     },
     onFocusOut: () => setAtKeys(undefined),
   };

@@ -121,7 +121,7 @@ export function scrollTo(holder: Element, part: Element, margin = 0): void {
 }
 
 /** The number of the node, event or step of a picture that an element belongs to. Undefined if there is none. */
-export function numberAt(target: EventTarget | null, kind: 'node' | 'event' | 'step') {
+export function drawnNumberAt(target: EventTarget | null, kind: 'node' | 'event' | 'step') {
   const drawn = target instanceof Element ? target.closest<SVGElement>(`[data-${kind}]`) : null;
   return drawn === null ? undefined : Number(drawn.dataset[kind]);
 }

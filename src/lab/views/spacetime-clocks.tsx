@@ -15,7 +15,7 @@ import { pictureElement, type SvgChild } from '../../report/svg.ts';
 import { selectedNode } from '../../traces/simulation/run.ts';
 import { refutation, stageNow, storyNow } from '../commands/lesson.ts';
 import { lessonPlace, type OpenProtocol } from '../state/lab.ts';
-import { FittedPicture, numberAt } from './picture.tsx';
+import { FittedPicture, drawnNumberAt } from './picture.tsx';
 
 /** The main picture of a lesson about clocks. The learner picks an event, and sees its past and its future. */
 export function ClockDiagram({ shown }: { readonly shown: OpenProtocol }) {
@@ -31,7 +31,7 @@ export function ClockDiagram({ shown }: { readonly shown: OpenProtocol }) {
   if (place === undefined) return null;
   const run = clockRun(selectedNode(shown.session), place.lesson, picked, stage);
   const onKeyDown = (event: KeyboardEvent) => {
-    const from = run.events.findIndex(({ step }) => step === numberAt(event.target, 'event'));
+    const from = run.events.findIndex(({ step }) => step === drawnNumberAt(event.target, 'event'));
     const by = moves[event.key];
     if (from < 0 || by === undefined) return;
     event.preventDefault();
@@ -43,8 +43,8 @@ export function ClockDiagram({ shown }: { readonly shown: OpenProtocol }) {
     <div class="clocks" style={run.isShaded ? undefined : '--cards: 0px'}>
       <div
         class="plate clocks-plate"
-        onClick={({ target }) => pick(numberAt(target, 'event'))}
-        onPointerOver={({ target }) => point(numberAt(target, 'event'))}
+        onClick={({ target }) => pick(drawnNumberAt(target, 'event'))}
+        onPointerOver={({ target }) => point(drawnNumberAt(target, 'event'))}
         onKeyDown={onKeyDown}
       >
         <FittedPicture>

@@ -11,7 +11,7 @@ import type { OpenProtocol } from '../state/lab.ts';
 import { arrangement, isCollapsed, isPrinted, maximizedPane } from '../state/layout.ts';
 import { DeferredRender } from './deferred-render.tsx';
 import { Pane } from './pane.tsx';
-import { FittedPicture, PictureView, numberAt } from './picture.tsx';
+import { FittedPicture, PictureView, drawnNumberAt } from './picture.tsx';
 import { LaneHeads } from './spacetime-lanes.tsx';
 import { looksAt } from './words.tsx';
 
@@ -78,9 +78,9 @@ function Diagram({ shown, width }: { readonly shown: OpenProtocol; readonly widt
         role="group"
         aria-label="Space-time diagram of the branch; the tab Steps lists the same steps"
         onScroll={look}
-        onPointerMove={({ target }) => point(numberAt(target, 'step'))}
+        onPointerMove={({ target }) => point(drawnNumberAt(target, 'step'))}
         onPointerLeave={() => point(undefined)}
-        onClick={({ target }) => goTo({ step: numberAt(target, 'step') ?? node.depth })}
+        onClick={({ target }) => goTo({ step: drawnNumberAt(target, 'step') ?? node.depth })}
       >
         <PictureView picture={picture} />
       </div>

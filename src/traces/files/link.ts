@@ -295,7 +295,7 @@ function settingsAbout({ protocol, parameters }: Model, settings: Settings): Set
 
 function makes(settings: Settings, model: Model): boolean {
   try {
-    return choicesText(modelFor(model.protocol, settings)) === choicesText(model);
+    return choicesKey(modelFor(model.protocol, settings)) === choicesKey(model);
   } catch (error) {
     if (error instanceof FaultlineError) return false;
     throw error;
@@ -303,7 +303,7 @@ function makes(settings: Settings, model: Model): boolean {
 }
 
 /** A text that is the same for models with the same choices. */
-export function choicesText({ parameters, network, faults, time }: Model): string {
+export function choicesKey({ parameters, network, faults, time }: Model): string {
   return JSON.stringify([parameters, network, faults, time]);
 }
 
