@@ -9,7 +9,7 @@ import { useCompiledCore } from './compiled-core.ts';
 // With `module`, Vitest would load another copy of XState than the compiled core does.
 const conditions = ['source', 'node', 'development|production'];
 const ignored = ['**/node_modules/**', '**/dist/**'];
-/** The parts, and each protocol in its smallest size. */
+/** The parts, and the main protocols in their smallest size. */
 const quickTests = [
   'src/**/*.test.ts',
   'specs/results.test.ts',

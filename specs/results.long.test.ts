@@ -2,7 +2,7 @@ import { it } from 'vitest';
 import { hasChanged } from '../model-tests/support/changed-specs.ts';
 import { everySpec } from '../model-tests/support/every-spec.ts';
 import { resultIn } from '../model-tests/support/results.ts';
-import { expectSize } from '../model-tests/support/size.ts';
+import { expectSize, mainSpecs } from '../model-tests/support/size.ts';
 import { slowIf } from '../model-tests/support/slow.ts';
 
 /** A size with at most so many steps takes about a second. */
@@ -14,8 +14,10 @@ const largest = ['raft five', 'replicated-store large'];
 for (const protocol of everySpec) {
   const { id, sizes } = protocol;
   const isChanged = hasChanged(id);
-  for (const size of Object.keys(sizes).filter((name) => name !== 'tiny')) {
-    const isSmall = resultIn(id, size).generated <= generatedMax;
+  for (const size of Object.keys(sizes).filter(
+    (name) => name !== 'tiny' || !mainSpecs.includes(id),
+  )) {
+    const isSmall = size === 'tiny' || resultIn(id, size).generated <= generatedMax;
     const isSlow = largest.includes(`${id} ${size}`) || !(isSmall || isChanged);
     it(`has the results in results.json: ${id}, size ${size}`, slowIf(isSlow), () => {
       expectSize(protocol, size);

@@ -3,10 +3,12 @@ import { expect, it } from 'vitest';
 import { everySpec } from '../model-tests/support/every-spec.ts';
 import { recordedMutants } from '../model-tests/support/mutants.ts';
 import { resultsOf } from '../model-tests/support/results.ts';
-import { expectSize } from '../model-tests/support/size.ts';
+import { expectSize, mainSpecs } from '../model-tests/support/size.ts';
 
-// The long tests check the other sizes and the mutations.
-it.each(everySpec.map((protocol) => [protocol.id, protocol] as const))(
+const quickSpecs = everySpec.filter(({ id }) => mainSpecs.includes(id));
+
+// The long tests check the other protocols and sizes, and the mutations.
+it.each(quickSpecs.map((protocol) => [protocol.id, protocol] as const))(
   'has the results in results.json, in size tiny: %s',
   (_, protocol) => {
     expectSize(protocol, 'tiny');

@@ -3,6 +3,9 @@ import { expect } from 'vitest';
 import { countsOf } from '../published/counts.ts';
 import { findingsOf, resultIn } from './results.ts';
 
+/** The protocols that `npm test` checks in size `tiny`. */
+export const mainSpecs = ['two-phase-commit', 'paxos', 'raft', 'redlock', 'lamport-clocks'];
+
 /** Expects the recorded results for a protocol in a size, and no violation that the protocol doesn't declare. */
 export function expectSize(protocol: Protocol, size: string): void {
   const result = checkSync(protocol, { size });
