@@ -8,7 +8,9 @@ import { useCompiledCore } from './compiled-core.ts';
 // `source` makes `#faultline` and `faultline` mean src/, so the tests need no build.
 // With `module`, Vitest would load another copy of XState than the compiled core does.
 const conditions = ['source', 'node', 'development|production'];
-const ignored = ['**/node_modules/**', '**/dist/**'];
+/** Vitest doesn't pass `--exclude=GLOB` on to projects, and the jobs of `.ci/run` are divided by it. */
+const excluded = process.argv.flatMap((argument) => /^--exclude=(.+)/.exec(argument)?.[1] ?? []);
+const ignored = ['**/node_modules/**', '**/dist/**', ...excluded];
 /** The parts, and the main protocols in their smallest size. */
 const quickTests = [
   'src/**/*.test.ts',
