@@ -8,10 +8,10 @@ async function printed(...words: readonly string[]): Promise<readonly string[]> 
   return stdout.trimEnd().split('\n');
 }
 
-it.each(everySpec.map(({ id }) => id))('%s is as expected, in 12 lines at most', async (id) => {
+it.each(everySpec.map(({ id }) => id))('%s is as expected, in 20 lines at most', async (id) => {
   const lines = await printed(id, '--size', 'tiny');
   expect(lines.join('\n')).toMatch(/^Holds/m);
-  expect(lines.length).toBeLessThanOrEqual(12);
+  expect(lines.length).toBeLessThanOrEqual(20);
 });
 
 it.each(

@@ -121,6 +121,16 @@ describe.runIf(isInstalled('nats-server'))('Processes that share a check over NA
     await server.kill();
   });
 
+  it.each(['agreement', 'stability, canCommit'])('check only %s in every thread', async (only) => {
+    const job = only.replace(/\W+/, '-');
+    const { server, host } = await natsServer(job);
+    const check = ['check', 'two-phase-commit', '--size', 'tiny', '--only', only, '--json'];
+    const share = ['--cluster', `nats://${host}`, '--job', job, '--workers', '2'];
+    const outcome = await faultline([...check, ...share]);
+    await server.kill();
+    expect([outcome.code, countsIn(outcome)]).toEqual([0, countsIn(await faultline(check))]);
+  });
+
   it('say which shards have no process, and go on once they have one', slow, async () => {
     const { server, host } = await natsServer('waiting');
     const words = ['check', 'ping-pong', '--json', '--cluster', `nats://${host}`, '--job', 'late'];

@@ -43,7 +43,7 @@ describe('The page about the fields of a protocol', () => {
     writeFileSync(join(folder, 'cafe.ts'), text);
     const check = (...options: string[]) =>
       faultline(['check', 'cafe.ts', ...options], { cwd: folder });
-    expect((await check('--size', 'lossy')).stdout).toContain('1 known weakness');
+    expect((await check('--size', 'lossy')).stdout).toContain('Known weakness: ');
     const broken = await check('--mutation', 'forgetful');
     expect(broken.code).toBe(1);
     expect(broken.stdout).toContain('nobody waits forever (allServed)');

@@ -207,7 +207,7 @@ describe('an expected violation', () => {
 
   it('is named in the verdict on the other rules', async () => {
     for (const text of await textsOf({ dark, up })) {
-      expect(text).toMatch(/^(Holds|No unexpected).*, but dark is violated, as expected/m);
+      expect(text).toMatch(/^(Holds|No violation found).*, apart from the known weakness dark/m);
     }
   });
 });

@@ -96,7 +96,7 @@ function testAwaiting(): void {
 
 function testVacuity(): void {
   it('is distinguished from a property that holds vacuously', async () => {
-    const warning = 'Its premise is never true in this model, so it holds vacuously.';
+    const warning = 'The premise of deadIsDropped is never true, so it holds vacuously.';
     for (const [hash, isVacuous] of [
       // Without a crash, there is no message to drop.
       ['#zookeeper-discovery/tiny?f=c0', true],
@@ -108,8 +108,7 @@ function testVacuity(): void {
       await property.waitFor();
       const text = (await property.textContent()) ?? '';
       expect(text).toContain('deadIsDropped: holds');
-      expect(text.includes(warning)).toBe(isVacuous);
-      expect(await page.locator('[data-found]', { hasText: warning }).count()).toBe(
+      expect(await page.locator('[data-doubt]', { hasText: warning }).count()).toBe(
         isVacuous ? 1 : 0,
       );
     }

@@ -32,6 +32,11 @@ export const layers: readonly Layer[] = [
   { name: 'package-files.ts', job: 'where the package has its files', packages: 'any but tests' },
   { name: 'portable.ts', job: 'what differs between operating systems', packages: 'any but tests' },
   {
+    name: 'closures/',
+    job: "reads the variables around users' functions",
+    packages: 'any but tests',
+  },
+  {
     name: 'races/',
     job: 'runs your async code in many orders',
     packages: 'any but tests',

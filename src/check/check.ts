@@ -1,9 +1,11 @@
 import { FaultlineError } from '../errors.ts';
+import { writesText } from '../engine/functions/outer-variables.ts';
 import type { SliceOptions } from '../engine/verdict/slices.ts';
 import type { CheckProgress, SearchOptions, SearchResult } from '../engine/verdict/verdict.ts';
 import type { SpecCoverage } from '../coverage/coverage.ts';
 import type { Growth } from '../coverage/growth.ts';
 import type { StateProfile } from '../coverage/profile.ts';
+import type { UnofferedStimuli } from '../coverage/unoffered-stimuli.ts';
 import type { ValueCount } from '../coverage/value-counts.ts';
 import type { FindingOptions, MachineFindings } from '../machine/finding.ts';
 import type { ModelChoices } from '../protocol/model.ts';
@@ -17,7 +19,7 @@ import {
   modelToCheck,
   withIgnored,
 } from './check-run.ts';
-import type { SearchReport } from './decisions.ts';
+import { amended, type SearchReport } from './decisions.ts';
 import { ignoredModes, modesIn, searchModes, takesTurns } from './search-modes.ts';
 import { checkSymbolically } from './symbolic-check.ts';
 
@@ -86,6 +88,13 @@ export async function checkWithDiagrams(
   return result === undefined ? explicit.result() : withIgnored(result, options);
 }
 
+/** A result that also assumes that the writes to these variables do nothing to the protocol. @internal */
+export function withOuterWrites(result: CheckResult, variables: readonly string[]): CheckResult {
+  if (variables.length === 0) return result;
+  const assumed = new Set([...result.assumed, ...variables.map(writesText)]);
+  return amended(result, { assumed: [...assumed].sort() });
+}
+
 /** The result of a check. */
 export interface CheckResult extends SearchResult {
   /**
@@ -102,6 +111,8 @@ export interface CheckResult extends SearchResult {
   readonly searches?: readonly SearchReport[];
   /** The options that had no effect because of another, such as `workers`. Present only if there are some. */
   readonly unusedOptions?: readonly string[];
+  /** After a complete search, the same as `coverage.unoffered`, which takes longer to compute. @internal */
+  readonly unoffered?: readonly UnofferedStimuli[];
   /** Where the states come from, if the option `profile` asks for it. */
   readonly profile?: StateProfile;
   /**

@@ -209,7 +209,8 @@ function replayCommands(trace: string): readonly string[] {
   ];
 }
 
-function inShell(argv: readonly string[]): string {
+/** A command of Faultline, to be pasted into a shell. */
+export function inShell(argv: readonly string[]): string {
   return ['npx', 'faultline', ...argv].map(shellWord).join(' ');
 }
 

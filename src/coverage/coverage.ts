@@ -146,7 +146,7 @@ export function coverageOfSearch(system: System, covered: Covered): SpecCoverage
   covered.markMoves(log);
   markObservations(system, log);
   markPremises(system, covered, log);
-  const unoffered = findUnofferedStimuli(system);
+  const unoffered = findUnofferedStimuli(system.stateSlots);
   return {
     complete: covered.complete,
     items: sorted(log.items()),

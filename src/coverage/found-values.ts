@@ -45,6 +45,11 @@ export function partsIn(
   return found;
 }
 
+/** The types of the messages that a search has found. */
+export function sentTypes({ messageTable }: StateSlots): readonly string[] {
+  return [...new Set(messageTable.data.map((one) => (one as { readonly type: string }).type))];
+}
+
 /** The code that reads a key of an object: `context.term`. */
 export function fieldCode(object: string, key: string): string {
   return /^[a-z_$][\w$]*$/i.test(key) ? `${object}.${key}` : `${object}[${quotedCode(key)}]`;

@@ -1,7 +1,7 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { assign, createMachine } from 'xstate';
-import { checkSync, defineProtocol, role } from '../index.ts';
-import { neverText, unofferedTexts } from '../report/text/unexercised-text.ts';
+import { boolean, checkSync, defineProtocol, role } from '../index.ts';
+import { doubtsAbout } from '../report/text/doubts.ts';
 import { expectHolds } from '../testing/expect-holds.ts';
 
 const shop = createMachine({
@@ -24,6 +24,9 @@ function shopWith(stimuli: (given: Untyped) => readonly string[]) {
   });
 }
 
+const said = (protocol: ReturnType<typeof shopWith>) =>
+  doubtsAbout(checkSync(protocol), ['vacuous']).map(({ text }) => text);
+
 const subject = 'The function "stimuli" of role "shop"';
 const misspelled = shopWith(({ context }) => (context.stok! > 0 ? ['buy'] : []));
 const cause = `${subject} never offered an event. It reads the key "stok", which the context never has (did you mean "stock"?).`;
@@ -32,14 +35,14 @@ describe('A function stimuli', () => {
   it('is named with the misspelled key, and the verdict stays', () => {
     const result = checkSync(misspelled);
     expect([result.verdict, result.distinctStates]).toEqual(['holds', 1]);
-    expect(neverText(result)).toContain(cause);
+    expect(said(misspelled)).toContain(cause);
   });
 
   it('makes expectHolds warn', () => {
     const warn = vi.spyOn(console, 'warn').mockImplementation(() => undefined);
     onTestFinished(() => warn.mockRestore());
     expectHolds(misspelled);
-    expect(warn.mock.calls.join()).toContain(cause);
+    expect(warn.mock.calls.join().replaceAll('\n', ' ')).toContain(cause);
   });
 
   it.each<[string, Parameters<typeof shopWith>[0], string]>([
@@ -59,12 +62,17 @@ describe('A function stimuli', () => {
       'reads the key "left", which the context never has, so it may offer too few events.',
     ],
   ])('is named if it %s', (_, stimuli, text) => {
-    expect(unofferedTexts(checkSync(shopWith(stimuli)))).toEqual([`${subject} ${text}`]);
+    expect(said(shopWith(stimuli))).toContain(`${subject} ${text}`);
   });
 
-  it('is not named if it is switched off, or if its key appears later', () => {
+  it('is not named if a parameter switches it off, or if its key appears later', () => {
     const later = shopWith(({ context }) => (context.isClosed ? [] : ['close']));
-    for (const fine of [shopWith(() => []), later]) {
+    const optional = defineProtocol({
+      id: 'shop',
+      parameters: { isOpen: boolean() },
+      roles: ({ isOpen }) => ({ shop: role(shop, { stimuli: () => (isOpen ? ['close'] : []) }) }),
+    });
+    for (const fine of [optional, later]) {
       expect(checkSync(fine).coverage).not.toHaveProperty('unoffered');
     }
   });

@@ -1,9 +1,9 @@
-import type { ProcessDeclaration } from '../protocol/model.ts';
+import { modelOf, neighborsOf, type Model, type ProcessDeclaration } from '../protocol/model.ts';
 import { nearest } from '../protocol/nearest.ts';
-import { isObject } from '../protocol/records.ts';
 import { callStimuli } from '../engine/statechart/stimuli.ts';
 import type { ProcessTable } from '../engine/system/process-table.ts';
-import type { System } from '../engine/system/system.ts';
+import type { StateSlots } from '../engine/system/state-slots.ts';
+import { confirmAbsent, spreadSample, WatchedCopies } from './absent-keys.ts';
 
 /** A role whose function `stimuli` may offer less than its author thinks. */
 export interface UnofferedStimuli {
@@ -17,6 +17,7 @@ export interface UnofferedStimuli {
 /** A key that the context, or the argument of the function, never has. */
 interface MissingKey {
   readonly of: 'context' | 'argument';
+  /** With its path: `disk.term`. */
   readonly name: string;
   /** A similar key that exists. */
   readonly nearest: string | null;
@@ -26,56 +27,73 @@ interface MissingKey {
 const watchedStatesMax = 200;
 
 /**
- * Finds the functions `stimuli` that read the local state and never offered an event, and those that read a key that never
- * exists. Without types, a misspelled key is just undefined, and a search skips the choices that depend on it.
+ * Finds the functions `stimuli` that never offered an event, and those that read a key that never exists. Without types, a
+ * misspelled key is just undefined, and a search skips the choices that depend on it.
  */
-export function findUnofferedStimuli({ stateSlots }: System): readonly UnofferedStimuli[] {
-  const { protocol, parameters } = stateSlots.model;
-  return Object.entries(protocol.rolesFor(parameters)).flatMap(([role, { chooseStimuli }]) => {
-    if (chooseStimuli === undefined) return [];
+export function findUnofferedStimuli(stateSlots: StateSlots): readonly UnofferedStimuli[] {
+  const { model } = stateSlots;
+  const roles = Object.entries(model.protocol.rolesFor(model.parameters));
+  return roles.flatMap(([role, { chooseStimuli }]) => {
     const processes = stateSlots.processes.filter(({ declaration }) => declaration.role === role);
+    if (chooseStimuli === undefined || processes.length === 0) return [];
     const hasOffered = processes.some(({ stimuli }) => stimuli.length > 0);
-    const missing = findMissingKeys(processes, chooseStimuli);
-    // A function that doesn't read the state may be switched off by a parameter.
+    const missing = findMissingKeys(processes, chooseStimuli, model);
     const readsState = processes.some(({ declaration }) => declaration.chooseStimuli !== undefined);
-    return missing.length > 0 || (readsState && !hasOffered) ? { role, hasOffered, missing } : [];
+    const isFine =
+      missing.length === 0 && (hasOffered || (!readsState && isTurnedOff(model, role)));
+    return isFine ? [] : { role, hasOffered, missing };
+  });
+}
+
+/** Whether a role can get stimuli with another value of a parameter. */
+function isTurnedOff(model: Model, role: string): boolean {
+  return neighborsOf(model).some((parameters) => {
+    try {
+      return modelOf(model.protocol, { parameters }).processes.some(
+        (one) => one.role === role && (one.stimuli.length > 0 || one.chooseStimuli !== undefined),
+      );
+    } catch {
+      // The protocol rejects these parameters.
+      return false;
+    }
   });
 }
 
 function findMissingKeys(
   processes: readonly ProcessTable[],
   choose: NonNullable<ProcessDeclaration['chooseStimuli']>,
+  model: Model,
 ): readonly MissingKey[] {
-  const found = new Map<string, MissingKey>();
-  const watch = <Data extends object>(data: Data, of: MissingKey['of']) =>
-    new Proxy(data, {
-      get: (target, name) => {
-        if (typeof name === 'string' && !(name in target) && name !== 'toJSON') {
-          found.set(`${of} ${name}`, {
-            of,
-            name,
-            nearest: nearest(name, Object.keys(data)) ?? null,
-          });
-        }
-        return Reflect.get(target, name);
-      },
-    });
-  const chooseStimuli: typeof choose = (given) => {
-    const context = isObject(given.context) ? watch(given.context, 'context') : given.context;
-    return choose(watch({ ...given, context }, 'argument'));
+  const copies = new WatchedCopies();
+  const chooseStimuli: typeof choose = ({ context, ...others }) => {
+    const { argument } = copies.read({ argument: others });
+    return choose(Object.assign(argument, copies.read({ context })));
   };
+  const snapshotsOf = (process: ProcessTable) =>
+    Array.from({ length: process.localCount }, (_, local) => process.local(local).state.snapshot);
   for (const process of processes) {
     const watched = { ...process.declaration, chooseStimuli };
-    const count = process.declaration.chooseStimuli === undefined ? 1 : watchedStatesMax;
-    for (let local = 0; local < Math.min(process.localCount, count); local += 1) {
+    const all = snapshotsOf(process);
+    const readsState = process.declaration.chooseStimuli !== undefined;
+    for (const snapshot of readsState ? spreadSample(all, watchedStatesMax) : all.slice(0, 1)) {
       try {
-        callStimuli(watched, process.local(local).state.snapshot);
+        callStimuli(watched, snapshot);
       } catch {
-        // The error is due to the proxies, or to a state that the search has not expanded.
+        // The error is due to the copies, or to a state that the search has not expanded.
       }
     }
   }
-  return [...found.values()].filter(
-    ({ of, name }) => of === 'argument' || !processes.some((process) => process.hasEverKey(name)),
-  );
+  return copies.missed.flatMap((missed): readonly MissingKey[] => {
+    const { root, name } = missed;
+    if (root === 'argument')
+      return [{ of: root, name, nearest: nearest(name, argumentKeys) ?? null }];
+    // A record can have an entry for some of the processes.
+    if (model.processes.some(({ id }) => id === name)) return [];
+    const contexts = processes.flatMap(snapshotsOf).map(({ context }): unknown => context);
+    const absent = confirmAbsent(missed, contexts);
+    if (absent === undefined) return [];
+    return [{ of: 'context', name: absent.name, nearest: absent.similar ?? null }];
+  });
 }
+
+const argumentKeys = ['id', 'index', 'context', 'matches', 'hasTag'];

@@ -6,8 +6,7 @@ import { defineProtocol } from '../protocol/protocol.ts';
 import { role } from '../protocol/role.ts';
 import type { View } from '../protocol/view.ts';
 import { checkJson } from '../report/formats/check-json.ts';
-import { plainPalette } from '../report/text-layout.ts';
-import { caveatLines } from '../report/text/caveat-text.ts';
+import { doubtsAbout } from '../report/text/doubts.ts';
 
 const voter = createMachine({
   context: { epoch: 0, decided: null, log: [] },
@@ -43,7 +42,7 @@ function checked(asked: Property, options?: CheckOptions) {
 }
 
 function said(asked: Property, options?: CheckOptions) {
-  return caveatLines(checked(asked, options).properties, { columns: 200, palette: plainPalette });
+  return doubtsAbout(checked(asked, options), ['vacuous']).map(({ text }) => text);
 }
 
 const always = (holds: (view: View) => boolean) => invariant('it holds', holds);

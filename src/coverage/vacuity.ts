@@ -1,3 +1,4 @@
+import { getOrMake } from '../maps.ts';
 import { nodesOf } from '../engine/statechart/chart.ts';
 import type { QuestionSubject, SlotQuestion } from '../engine/system/decision-tree.ts';
 import type { StateSlots } from '../engine/system/state-slots.ts';
@@ -10,17 +11,29 @@ import type {
 import { closestName } from '../protocol/nearest.ts';
 import { jsonData } from '../protocol/plain-data.ts';
 import { hasTrait } from '../protocol/property-scopes.ts';
-import { contextsIn } from './found-values.ts';
+import { contextsIn, sentTypes } from './found-values.ts';
+import { absentForMonitor } from './monitor-vacuity.ts';
+import { findUnofferedStimuli, type UnofferedStimuli } from './unoffered-stimuli.ts';
 
 /**
- * Adds to the properties of a complete search why they could not have failed: they ask for names that never occur, or
- * all that they read is constant. It relies on the questions that the properties asked during the search.
+ * Adds to the properties of a complete search why they could not have failed: they or their monitors ask for names that never
+ * occur, or all that they read is constant. It relies on the questions that the properties asked during the search.
  *
  * Cost: for most properties, a look at the first few values of the slots that they read. At most one look at each value.
  * Source: Beer, Ben-David, Eisner & Rodeh, "Efficient detection of vacuity in temporal model checking", 2001.
  */
-export function withVacuity(result: SearchResult, stateSlots: StateSlots): SearchResult {
+export function withVacuity(
+  result: SearchResult,
+  stateSlots: StateSlots,
+): SearchResult & { readonly unoffered?: readonly UnofferedStimuli[] } {
   if (!result.isExplored || result.model.protocol.machine !== undefined) return result;
+  const ofMonitors = new Map<number, readonly AbsentName[]>();
+  const absentInMonitors = (questions: readonly SlotQuestion[]) =>
+    stateSlots.monitors.flatMap((_, index) =>
+      questions.some(({ slot }) => slot === stateSlots.monitorSlot(index))
+        ? getOrMake(ofMonitors, index, () => absentForMonitor(stateSlots, index))
+        : [],
+    );
   const properties = result.properties.map((property): PropertyResult => {
     if (property.trace !== undefined) return property;
     const questions = stateSlots.queries
@@ -31,12 +44,14 @@ export function withVacuity(result: SearchResult, stateSlots: StateSlots): Searc
     const missing = [
       ...missingKeys(stateSlots, questions),
       ...missingTypes(stateSlots, questions, isConstant),
+      ...absentInMonitors(questions),
     ];
     if (missing.length > 0) return { ...property, missing };
     const constants = isConstant ? constantsOf(stateSlots, questions) : [];
     return constants.length > 0 ? { ...property, constants } : property;
   });
-  return { ...result, properties };
+  const unoffered = findUnofferedStimuli(stateSlots);
+  return { ...result, properties, ...(unoffered.length > 0 && { unoffered }) };
 }
 
 /** For each name of one kind that the questions ask for, the slots. */
@@ -88,7 +103,7 @@ function missingTypes(
 ): AbsentName[] {
   const names = [...slotsByName(questions, 'messages').keys()].filter((one) => one !== undefined);
   if (names.length === 0) return [];
-  const sent = [...new Set(stateSlots.messageTable.data.map((one) => (one as Typed).type))];
+  const sent = sentTypes(stateSlots);
   const handled = stateSlots.model.processes
     .flatMap(({ chart }) => nodesOf(chart))
     .flatMap(({ transitions }) => [...transitions.keys()]);
@@ -98,10 +113,6 @@ function missingTypes(
       const nearest = handled.includes(name) ? undefined : closestName(name, sent);
       return { kind: 'message', name, of: [], nearest: nearest ?? null };
     });
-}
-
-interface Typed {
-  readonly type: string;
 }
 
 /**

@@ -5,10 +5,10 @@ import type { CheckProgress } from '../engine/verdict/verdict.ts';
 import { FaultlineError } from '../errors.ts';
 import type { RepairKind } from '../protocol/faults.ts';
 import type { Model } from '../protocol/model.ts';
-import { showsWitness } from '../protocol/property-scopes.ts';
 import { isLiveness, weak, type Property } from '../protocol/property.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import { decidedTexts, turnWarnings } from '../report/text/turns-text.ts';
+import { doubtsAbout } from '../report/text/doubts.ts';
 import { neverText } from '../report/text/unexercised-text.ts';
 import { choicesOf, linkText, modelFor, type Settings } from '../traces/files/link.ts';
 import { traceToJson } from '../traces/files/trace-file.ts';
@@ -226,11 +226,6 @@ function checkedOf(result: CheckResult, spec: string): Omit<CheckedModel, 'optio
     const fairBecause = trace?.cycle?.fairBecause ?? [];
     return { name, kind, says, verdict: own, expected, trace: file, fairBecause };
   });
-  const vacuous = properties.flatMap(({ name, kind }) =>
-    !showsWitness(kind) && unexercised.some((one) => one.kind === 'premise' && one.name === name)
-      ? name
-      : [],
-  );
   return {
     verdict,
     ending,
@@ -242,7 +237,7 @@ function checkedOf(result: CheckResult, spec: string): Omit<CheckedModel, 'optio
     generated: result.generatedStates,
     symbolic,
     untaken: Object.fromEntries(untaken),
-    vacuous,
+    doubts: doubtsAbout(result).map(({ text }) => text),
     properties,
   };
 }

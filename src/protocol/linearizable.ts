@@ -9,6 +9,7 @@ import {
   type History,
   type SequentialObject,
 } from './history.ts';
+import { wrappedCode } from './observer.ts';
 import { monitor, type Monitor, type MonitorNotes } from './protocol.ts';
 import type { MonitorView } from './view.ts';
 import { ExactTexts } from './exact-texts.ts';
@@ -118,6 +119,7 @@ export function linearizable<State, Call, Answer>(
         refuted: { tags: 'violation' },
       },
     });
+  wrappedCode.set(chart.config, [heard, object]);
   return monitor(says, chart, notes);
 }
 

@@ -230,6 +230,20 @@ function valuesOf(parameter: Protocol['parameters'][string]): readonly Parameter
   return [...Array.from({ length: Math.min(max - min, valuesMax) }, (_, at) => min + at), max];
 }
 
+/** The model's parameters with one of them changed: a switch or choice to another value, then a count of 0 or 1 to the next. */
+export function neighborsOf({ protocol, parameters }: Model): readonly ParameterValues[] {
+  return Object.entries(protocol.parameters)
+    .sort(([, one], [, other]) => Number(one.kind === 'integer') - Number(other.kind === 'integer'))
+    .flatMap(([name, parameter]) => {
+      const own = parameters[name]!;
+      const isNeighbor = (value: unknown) =>
+        typeof own === 'number' ? own <= 1 && value === own + 1 : value !== own;
+      return valuesOf(parameter)
+        .filter(isNeighbor)
+        .map((value) => ({ ...parameters, [name]: value }));
+    });
+}
+
 /** The names of the properties that don't apply to the model's parameters and faults. */
 export function notAskedIn({ protocol, properties }: Model): readonly string[] {
   return Object.keys(protocol.properties).filter((name) => !Object.hasOwn(properties, name));

@@ -36,7 +36,7 @@ export function observer<Memory extends object>(
 ): AnyStateMachine {
   const judge = (known: Memory, event: EventObject, key: string) =>
     checkedChange(event, rules[key]!(known, event as never));
-  return xstate
+  const chart = xstate
     .setup({
       types: { context: {} as Memory, events: {} as EventObject, tags: {} as 'violation' },
       guards: {
@@ -72,7 +72,12 @@ export function observer<Memory extends object>(
         [broken]: { tags: 'violation' },
       },
     });
+  wrappedCode.set(chart.config, rules);
+  return chart;
 }
+
+/** The author's functions that a chart made by Faultline calls, by the configuration of that chart. @internal */
+export const wrappedCode = new WeakMap<object, unknown>();
 
 /** @throws FaultlineError `FL107` for a result that may stand for `false`, as in `count && { … }`. */
 function checkedChange<Change>({ type }: EventObject, change: Change): Change {

@@ -520,6 +520,17 @@ export function monitor(says: string, chart: AnyStateMachine, notes: MonitorNote
   };
 }
 
+/** The same protocol with only these properties. @internal */
+export function withProperties(protocol: Protocol, names: readonly string[]): Protocol {
+  const asked = <Value>(all: Readonly<Record<string, Value>>) =>
+    Object.fromEntries(Object.entries(all).filter(([name]) => names.includes(name)));
+  return {
+    ...protocol,
+    properties: asked(protocol.properties),
+    expectationsFor: (parameters) => asked(protocol.expectationsFor(parameters)),
+  };
+}
+
 /**
  * The properties that monitors define. A chart with the tag `violation` defines one with the monitor's name,
  * and a chart with the tag `hot` defines one whose name ends in `-hot`.

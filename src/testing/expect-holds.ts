@@ -1,19 +1,20 @@
 import type { Protocol } from '../protocol/protocol.ts';
 import { worstViolation } from '../engine/verdict/verdict.ts';
-import { caveatLines, shortestTrap, trapLines } from '../report/text/caveat-text.ts';
-import { checkText, conditionText, emptyTexts, failuresText } from '../report/text/check-text.ts';
+import { doubtLines, doubtsAbout, shortestTrap, trapLines } from '../report/text/doubts.ts';
+import { checkText } from '../report/text/check-text.ts';
 import { counted, plainPalette, sectionsText } from '../report/text-layout.ts';
 import { checkSync, type CheckOptions, type CheckResult } from '../check/check.ts';
 import { shareTraceText } from './shared-page.ts';
-import { unofferedTexts } from '../report/text/unexercised-text.ts';
+import { modelToCheck } from '../check/check-run.ts';
+import { watchOuterState, type WatchedCheck } from './watch-outer-state.ts';
 
 /**
  * Fails the test if a protocol doesn't hold. The message is the report of the check, with a diagram of each
  * counterexample, and names a page that plays the most important one.
  *
  * Works with any test runner, because it throws an error. Violations declared in `expectations` are accepted. Reaching
- * a limit before every verdict is known is a failure. It warns on the console if a property that holds could not have failed,
- * or if the bounds cut off behaviors that a liveness property was waiting for.
+ * a limit before every verdict is known is a failure. It warns on the console of every doubt that `faultline check` tells, such as
+ * a property that could not have failed, or a write to a variable outside the charts.
  *
  * @param protocol - Made by `defineProtocol`.
  * @param options - Size, parameters, mutation, faults, limits. For a large model, add `search: 'auto'`.
@@ -30,7 +31,7 @@ export function expectHolds(protocol: Protocol, options: CheckOptions = {}): Che
   const checked = checkTimed(protocol, options);
   const { verdict } = checked.result;
   if (verdict === 'holds' || verdict === 'holds in bounds') {
-    warnOfCaveats(checked.result);
+    warnOfDoubts(checked);
     return checked.result;
   }
   const { id } = protocol;
@@ -79,47 +80,36 @@ export function expectCaught(
 
 const textOptions = { columns: 80, unicode: true, palette: plainPalette };
 
-function warnOfCaveats(result: CheckResult): void {
-  const { model, properties } = result;
-  const caveats = [...gapsOf(result), ...caveatLines(properties, textOptions)];
-  if (caveats.length === 0) return;
+function warnOfDoubts({ result, unseen }: Checked): void {
+  const { model, properties, ending, distinctStates } = result;
+  // The limit of a machine is the only one that doesn't make the verdict `unknown`.
+  const isCut = ending === 'statesMax';
+  const lines = [
+    ...(isCut ? [`Only the first ${counted(distinctStates, 'state')} were visited.`] : []),
+    ...doubtLines(doubtsAbout(result), textOptions),
+    ...(unseen.length === 0
+      ? []
+      : [`Only \`faultline check\` can see whether the steps change ${unseen.join(', ')}.`]),
+  ];
+  if (lines.length === 0) return;
   const trapped = shortestTrap(properties);
   const path = trapped === undefined ? [] : trapLines(trapped, { ...textOptions, isBrief: true });
-  const where = result.ending === 'statesMax' ? ' as far as it was searched' : '';
-  console.warn(sectionsText([[`"${model.protocol.id}" holds${where}, but:`], path, caveats]));
-}
-
-/** What the result lacks as a whole. The limit of a machine is the only one that doesn't make the verdict `unknown`. */
-function gapsOf(result: CheckResult): readonly string[] {
-  const cut = `Only the first ${counted(result.distinctStates, 'state')} were visited.`;
-  const condition = conditionText(result);
-  const failures = failuresText(result);
-  const { protocol, parameters, processes } = result.model;
-  const roles = protocol.rolesFor(parameters);
-  const mayOfferNone = processes.some(
-    ({ role, stimuli }) => stimuli.length === 0 && roles[role]?.chooseStimuli !== undefined,
-  );
-  return [
-    ...emptyTexts(result),
-    // This computes the coverage, which takes time.
-    ...(mayOfferNone ? unofferedTexts(result) : []),
-    ...(result.ending === 'statesMax' ? [cut] : []),
-    ...(condition === '' ? [] : [`It holds${condition}.`]),
-    ...(failures === undefined ? [] : [failures]),
-  ];
+  const where = isCut ? ' as far as it was searched' : '';
+  console.warn(sectionsText([[`"${model.protocol.id}" holds${where}, but:`], path, lines]));
 }
 
 /** The result of a check, and its duration. */
-interface Checked {
-  readonly result: CheckResult;
+interface Checked extends WatchedCheck {
   readonly seconds: number;
 }
 
 /** Checks a protocol and measures the time. */
 function checkTimed(protocol: Protocol, options: CheckOptions): Checked {
   const started = performance.now();
-  const result = checkSync(protocol, options);
-  return { result, seconds: (performance.now() - started) / 1000 };
+  const watched = watchOuterState(modelToCheck(protocol, options), () =>
+    checkSync(protocol, options),
+  );
+  return { ...watched, seconds: (performance.now() - started) / 1000 };
 }
 
 /**

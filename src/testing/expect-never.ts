@@ -10,7 +10,7 @@ import { checkSync, type CheckOptions, type CheckResult } from '../check/check.t
 import { machineEventText } from '../machine/finding-context.ts';
 import type { MachineFinding } from '../machine/finding.ts';
 import { isUntried } from '../machine/findings.ts';
-import { conditionText } from '../report/text/check-text.ts';
+import { conditionText } from '../report/text/doubts.ts';
 import { counted } from '../report/text-layout.ts';
 import { shareText } from './share-text.ts';
 

@@ -74,7 +74,7 @@ export async function checkInCluster(
 ): Promise<{ readonly result: CheckResult; readonly isPrinted: boolean }> {
   const link = await connectCluster(cluster);
   if (link === undefined) throw noShard(cluster);
-  const task = taskOf(spec, options, cluster);
+  const task = { ...taskOf(spec, options, cluster), properties: Object.keys(protocol.properties) };
   const threads = new ShardThreads(task, cluster.workers - 1);
   const line = progressLine(process.stderr, progressText);
   const say = (text: string) => {
@@ -187,6 +187,8 @@ function shardsText(shards: readonly number[]): string {
 /** What a thread needs to search a shard. */
 export interface ShardTask {
   readonly spec: string;
+  /** The names of the properties to check: `--only` may leave out some. */
+  readonly properties: readonly string[];
   readonly options: CheckOptions;
   readonly cluster: Cluster;
 }
@@ -201,7 +203,7 @@ function taskOf(
   spec: string,
   options: CheckOptions,
   { workers, ...cluster }: ClusterShare,
-): ShardTask {
+): Omit<ShardTask, 'properties'> {
   const { checkpoint: _, workers: __, bytesMax = Infinity, ...others } = options;
   return { spec, cluster, options: { ...others, bytesMax: bytesMax / workers } };
 }

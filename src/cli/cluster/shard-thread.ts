@@ -2,15 +2,16 @@ import { setImmediate } from 'node:timers/promises';
 import { parentPort, workerData } from 'node:worker_threads';
 import { FaultlineError } from '../../errors.ts';
 import { SpecError } from '../../engine/verdict/trace.ts';
+import { withProperties } from '../../protocol/protocol.ts';
 import { searchShard, type FromShardThread, type ShardTask } from './cluster.ts';
 import { connectCluster } from './nats-link.ts';
 import { findSpec } from '../load/specs.ts';
 
 // The thread stays connected until the one that has started it ends it.
-const { spec, options, cluster } = workerData as ShardTask;
+const { spec, properties, options, cluster } = workerData as ShardTask;
 const tell = (message: FromShardThread) => parentPort?.postMessage(message);
 try {
-  const { protocol } = await findSpec(spec);
+  const protocol = withProperties((await findSpec(spec)).protocol, properties);
   // The first shard is for a main thread, which prints the result.
   const link = await connectCluster(cluster, 1);
   tell({ shard: link?.shard });

@@ -17,7 +17,7 @@ import { flagFor, withoutPassword } from '../options/options.ts';
 import { modeFlag, type SearchChoice } from '../options/search-flags.ts';
 import type { FoundSpec } from '../load/specs.ts';
 import { textOptions, writeOut } from '../terminal.ts';
-import { printText, replayHint, saveTraces, tooLong } from '../trace-files.ts';
+import { inShell, printText, replayHint, saveTraces, tooLong } from '../trace-files.ts';
 import type { CheckInput } from './check-options.ts';
 
 /** What a command line asks to check, and in which form it wants the result. */
@@ -92,6 +92,7 @@ async function printResult(
     worst,
     machineImport,
     linesAfter,
+    commandFor: (property: string) => weaknessCommand(result, given, property),
     isBrief: given.options.verbose !== true,
   };
   const text = isBrief(result, given) ? checkSummary(result, options) : checkText(result, options);
@@ -140,15 +141,8 @@ function nextStepText(result: CheckResult, given: CheckInput, output: Output): s
   const worst = worstViolation(result);
   const shown = isShort && worst !== undefined ? { ...result, properties: [worst] } : result;
   const { format, folder } = output;
-  const flags = (['format', 'theme'] as const).map((name) =>
-    flagFor(name, result.model.protocol.parameters),
-  );
   // The suggested commands write something else.
-  const argv = given.argv
-    .filter(
-      (word, at, all) => !flags.some((flag) => [word.split('=')[0], all[at - 1]].includes(flag)),
-    )
-    .map(withoutPassword);
+  const argv = argvWithout(given, result.model.protocol, ['format', 'theme']);
   const hint = replayHint(shown, {
     argv,
     folder,
@@ -163,9 +157,45 @@ function howToBreak({ verdict, model }: CheckResult, given: CheckInput): string 
   const [mutation] = Object.keys(model.protocol.mutations);
   const isWhole = verdict === 'holds' && model.mutation === undefined;
   if (!isWhole || mutation === undefined) return undefined;
-  const isStart = process.env.npm_lifecycle_event === 'start' && given.argv.length <= 2;
-  const command = isStart ? 'npm start --' : `npx faultline check ${given.argument}`;
+  const command = isNpmStart(given) ? 'npm start --' : `npx faultline check ${given.argument}`;
   return `${command} --mutation ${mutation}`;
+}
+
+function isNpmStart({ argv }: CheckInput): boolean {
+  return process.env.npm_lifecycle_event === 'start' && argv.length <= 2;
+}
+
+/** The same check of a single property. */
+function weaknessCommand({ model }: CheckResult, given: CheckInput, property: string): string {
+  const only = flagFor('only', model.protocol.parameters);
+  if (isNpmStart(given)) return `npm start -- ${only} ${property}`;
+  // These belong to a check of all properties.
+  const left = [
+    'only',
+    'checkpoint',
+    'resume',
+    'cluster',
+    'job',
+    'shards',
+    'clusterShards',
+  ] as const;
+  const names = left.filter((name) => given.written[name] !== undefined);
+  return inShell([...argvWithout(given, model.protocol, names), only, property]);
+}
+
+/** The words of the command line without some options and their values. */
+function argvWithout(
+  { argv }: CheckInput,
+  { parameters }: Protocol,
+  names: readonly string[],
+): readonly string[] {
+  const flags = names.map((name) => flagFor(name, parameters));
+  const withValue = flags.filter((_, at) => names[at] !== 'resume');
+  return argv
+    .filter(
+      (word, at) => !flags.includes(word.split('=')[0]!) && !withValue.includes(argv[at - 1]!),
+    )
+    .map(withoutPassword);
 }
 
 /** Tells how a check that has ended early goes on. */

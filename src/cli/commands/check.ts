@@ -1,7 +1,7 @@
 import { Worker } from 'node:worker_threads';
 import { FaultlineError } from '../../errors.ts';
 import type { ModelChoices } from '../../protocol/model.ts';
-import type { Protocol } from '../../protocol/protocol.ts';
+import { withProperties, type Protocol } from '../../protocol/protocol.ts';
 import { levelsJson } from '../../report/formats/check-json.ts';
 import { levelsText } from '../../report/text/check-text.ts';
 import { growingLines } from '../../report/text/growth-text.ts';
@@ -107,17 +107,18 @@ async function runSearch(
 ): Promise<FinishedCheck> {
   const started = performance.now();
   const options = { ...choices, ...limits, checkpoint, profile: given.options.profile };
-  const { result: checked, isPrinted } =
+  const afterSearch = found.moduleState?.beforeSearch(choices);
+  const { result: searched, isPrinted } =
     cluster === undefined
       ? { result: await checkVisibly(protocol, options), isPrinted: true }
       : await (
           await import('../cluster/cluster.ts')
         ).checkInCluster({ ...found, protocol }, options, cluster);
+  const checked = (await afterSearch?.(searched)) ?? searched;
   const result =
     protocol.machine === undefined
       ? checked
       : await withMissingAnswers(checked, found.notes, (again) => checkVisibly(again, options));
-  await found.moduleState?.requireNoneAfter(choices, checked);
   const seconds = Math.round(performance.now() - started) / 1000;
   return { result, isPrinted, seconds, chosen, saves: savedBy(checkpoint, cluster) };
 }
@@ -148,13 +149,7 @@ function withAskedOnly(protocol: Protocol, given: CheckInput): Protocol {
   if (unknown !== undefined) {
     refuse('only', unknown, didYouMean(unknown, known, `the properties are ${known.join(', ')}.`));
   }
-  const asked = <Value>(all: Readonly<Record<string, Value>>) =>
-    Object.fromEntries(Object.entries(all).filter(([name]) => names.includes(name)));
-  return {
-    ...protocol,
-    properties: asked(protocol.properties),
-    expectationsFor: (parameters) => asked(protocol.expectationsFor(parameters)),
-  };
+  return withProperties(protocol, names);
 }
 
 /** The code that a checkpoint depends on. */
@@ -234,11 +229,12 @@ async function checkLevels(
   }
   const { checkFaultLevels } = await import('../../check/fault-levels.ts');
   const started = performance.now();
-  const levels = await withProgress(progressLine(process.stderr, progressText), (visible) =>
+  const afterSearch = moduleState?.beforeSearch(options);
+  const found = await withProgress(progressLine(process.stderr, progressText), (visible) =>
     checkFaultLevels(protocol, { ...options, ...visible, isShortOfMemory: heapTest() }),
   );
-  const last = levels.levels.at(-1);
-  if (last !== undefined) await moduleState?.requireNoneAfter(options, last);
+  const last = (await afterSearch?.(found.last!)) ?? found.last!;
+  const levels = { ...found, last };
   const seconds = Math.round(performance.now() - started) / 1000;
   const layout = { ...textOptions(given), seconds };
   await saveAndPrint(levels, given, {
@@ -249,5 +245,5 @@ async function checkLevels(
         : undefined,
     text: () => [levelsText(levels, layout), ...skippedLines(skipped, layout)].join('\n'),
   });
-  return exitCodeOf({ verdict: levels.verdict, ending: last?.ending ?? 'complete' });
+  return exitCodeOf({ verdict: levels.verdict, ending: last.ending });
 }

@@ -61,7 +61,7 @@ describe('what only a helper does, late in a search', () => {
         },
       });
 
-  async function checkAsCommand(makeHelper: Parameters<typeof counterWith>[0]): Promise<void> {
+  async function checkAsCommand(makeHelper: Parameters<typeof counterWith>[0]) {
     onTestFinished(() => noticeAllWrites(false));
     const copy = counterWith(makeHelper);
     const [protocol, code] = [
@@ -71,7 +71,8 @@ describe('what only a helper does, late in a search', () => {
     const freshCopy = () => Promise.resolve(copy());
     const state = new ModuleState({ path: 'counter.ts', protocol, freshCopy, code });
     await state.requireNone();
-    await state.requireNoneAfter({}, checkSync(protocol));
+    const finish = state.beforeSearch({});
+    return (await finish(checkSync(protocol))).assumed;
   }
 
   it('is refused if it changes a variable of its closure', async () => {
@@ -83,12 +84,14 @@ describe('what only a helper does, late in a search', () => {
     await expect(checkAsCommand(makeHelper)).rejects.toThrow(/FL214.*"highest"/);
   });
 
-  it('is accepted if the variable is a cache', async () => {
+  it('is a condition of the verdict if the variable is a cache', async () => {
     const makeHelper = () => {
       const known: boolean[] = [];
       return ({ count }: { count: number }) => (known[count] ??= count < 300);
     };
-    await expect(checkAsCommand(makeHelper)).resolves.toBeUndefined();
+    await expect(checkAsCommand(makeHelper)).resolves.toEqual([
+      'the writes to the outer variable known',
+    ]);
   });
 
   it('is refused if it swallows the error of a write to the context', async () => {

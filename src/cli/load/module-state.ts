@@ -23,15 +23,16 @@ import type { EventData } from '../../engine/system/action.ts';
 import type { MonitorTable } from '../../engine/system/monitor-table.ts';
 import type { ProcessState, ProcessTable } from '../../engine/system/process-table.ts';
 import { knownMoves, type KnownMove } from '../../engine/system/system.ts';
-import { CheckRun, type CheckResult } from '../../check/check.ts';
+import { CheckRun, withOuterWrites, type CheckResult } from '../../check/check.ts';
 import {
   changedSince,
   globalValues,
   moduleVariables,
   restoreGlobals,
-  writtenClosureVariables,
   type ModuleVariables,
-} from './module-variables.ts';
+} from '../../closures/module-variables.ts';
+import { readOuterState, writtenBetween, type OuterState } from '../../closures/outer-state.ts';
+import { sourceText } from '../../engine/functions/function-source.ts';
 import { machineStatesMax } from '../../machine/findings.ts';
 
 /** The maximum number of states to explore after a check, to find the step that depends on a variable. */
@@ -72,14 +73,17 @@ export class ModuleState {
   readonly #spec: WatchedFile;
   readonly #globals = globalValues();
   readonly #variables: ModuleVariables;
-  /** The variables of closures that a search may have changed. */
-  #ofClosures: readonly string[] = [];
+  /** The variables that the functions of a search have changed or can change. */
+  #written: readonly string[] = [];
+  /** What these variables were before any step, for the default choices. */
+  readonly #loaded: OuterState | undefined;
   /** The first steps of each process. */
   #first: readonly (readonly Followed[])[] = [];
 
   constructor(spec: WatchedFile) {
     this.#spec = spec;
     this.#variables = moduleVariables(spec.scope);
+    this.#loaded = this.#outerState({});
     // A chart's own code doesn't show that a helper swallows the error of a write. A single machine may write.
     if (spec.protocol.machine === undefined && moduleHidesWrites(spec.code ?? ''))
       noticeAllWrites();
@@ -94,6 +98,24 @@ export class ModuleState {
    */
   async requireNone(): Promise<void> {
     this.#first = await this.#compare({}, statesToCompare(this.#spec.protocol));
+  }
+
+  /**
+   * Notes the variables before a search.
+   *
+   * @returns The function to call with its result. It does {@link requireNoneAfter}, and adds the known writes to what the
+   * result assumes, because repeating some steps doesn't prove that they have no effect.
+   */
+  beforeSearch(choices: ModelChoices): (result: CheckResult) => Promise<CheckResult> {
+    const before = this.#outerState(choices);
+    // The first steps may have filled a cache.
+    const first = before && this.#loaded && writtenBetween(this.#loaded, this.#outerState({})!);
+    return async (result) => {
+      const late = before && writtenBetween(before, readOuterState(result.model, this.#isUsers));
+      this.#written = [...(first ?? []), ...(late ?? [])];
+      await this.requireNoneAfter(choices, result);
+      return withOuterWrites(result, this.#written);
+    };
   }
 
   /**
@@ -112,7 +134,6 @@ export class ModuleState {
   ): Promise<void> {
     // A search that has filled the memory leaves none for a comparison.
     if (ending === 'interrupted' || ending === 'bytesMax') return;
-    this.#ofClosures = this.#writtenInClosures(choices);
     if (this.#changed().length > 0) {
       await this.#compare(choices, Math.min(statesMax, distinctStates));
     } else if (this.#spec.protocol.machine === undefined) {
@@ -124,18 +145,22 @@ export class ModuleState {
 
   #changed(): readonly string[] {
     const ofModules = changedSince(this.#variables, moduleVariables(this.#spec.scope));
-    return [...ofModules, ...this.#ofClosures];
+    return [...new Set([...ofModules, ...this.#written])];
   }
 
-  #writtenInClosures(choices: ModelChoices): readonly string[] {
+  readonly #isUsers = (code: object) => this.#spec.code!.includes(sourceText(code));
+
+  /** Undefined for a single machine, which may write, and for choices that the check will reject. */
+  #outerState(choices: ModelChoices): OuterState | undefined {
     const { protocol, code } = this.#spec;
-    if (code === undefined || protocol.machine !== undefined) return [];
-    const { processes, monitors } = modelOf(protocol, choices);
-    const charts = [...processes, ...monitors].map(({ chart }) => chart);
-    return writtenClosureVariables(
-      [charts, processes.map(({ chooseStimuli }) => chooseStimuli)],
-      code,
-    );
+    if (code === undefined || protocol.machine !== undefined) return undefined;
+    let model: Model;
+    try {
+      model = modelOf(protocol, choices);
+    } catch {
+      return undefined;
+    }
+    return readOuterState(model, this.#isUsers);
   }
 
   async #compare(choices: ModelChoices, states: number): Promise<readonly (readonly Followed[])[]> {

@@ -134,7 +134,10 @@ function lineText({ spec, code, check, problem = '' }: Line, given: CheckInput):
   const [sign, paint] =
     code === exitCodes.violated || code === exitCodes.refused
       ? [glyphs.bad, palette.bad]
-      : code !== exitCodes.holds || problems.length > 0 || tookNoTransition(check)
+      : code !== exitCodes.holds ||
+          problems.length > 0 ||
+          tookNoTransition(check) ||
+          isDoubted(check)
         ? ['!', palette.warn]
         : [glyphs.good, palette.good];
   const says = check === undefined ? problem.split(/\n\s*Fix:/)[0]! : resultText(check);
@@ -152,6 +155,10 @@ function tookNoTransition(check: CheckJson | undefined): boolean {
   return check?.machine?.reached.transitions.count === 0;
 }
 
+function isDoubted(check: CheckJson | undefined): boolean {
+  return check?.machine === undefined && check?.doubts !== undefined && check.properties.length > 0;
+}
+
 function resultText(check: CheckJson): string {
   const { machine, verdict, distinctStates, ending, constrainedStates, properties } = check;
   if (machine !== undefined) {
@@ -167,7 +174,8 @@ function resultText(check: CheckJson): string {
     (one) => one.verdict === 'violated' && one.expected !== 'violated',
   );
   const names = broken.length === 0 ? '' : ` (${broken.map(({ name }) => name).join(', ')})`;
-  return `${verdict}${names}, ${counted(distinctStates, 'state')}`;
+  const doubts = isDoubted(check) && broken.length === 0 ? `. ${check.doubts![0]!.text}` : '';
+  return `${verdict}${names}, ${counted(distinctStates, 'state')}${doubts}`;
 }
 
 function lastLines(lines: readonly Line[]): string {

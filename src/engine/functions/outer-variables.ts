@@ -1,4 +1,6 @@
 import { memoize } from '../../maps.ts';
+import type { Model } from '../../protocol/model.ts';
+import { wrappedCode } from '../../protocol/observer.ts';
 import { isPlain } from '../../protocol/plain-data.ts';
 import { isObject } from '../../protocol/records.ts';
 import { expressionsOf } from '../../protocol/send.ts';
@@ -12,6 +14,21 @@ import {
   type SyntaxNode,
 } from './function-source.ts';
 import { isMachine, ownCodeFields } from '../xstate.ts';
+
+/** The parts of a model that contain the author's functions. */
+export function declaredCode({ processes, monitors, properties, protocol }: Model): unknown[] {
+  return [
+    ...processes.map(({ chart, chooseStimuli, awaits }) => [chart, chooseStimuli, awaits]),
+    ...monitors.map(({ chart }) => chart),
+    properties,
+    protocol.constraint,
+  ];
+}
+
+/** How a result lists a variable outside the state among its assumptions. */
+export function writesText(variable: string): string {
+  return `the writes to the outer variable ${variable}`;
+}
 
 /**
  * The names of the variables outside some charts and properties that their functions both change and read.
@@ -45,7 +62,11 @@ function* functionsIn(value: unknown, isAction: boolean, seen: Set<unknown>): Ge
   if (isFunction && isAction && !('resolve' in value)) return;
   seen.add(value);
   if (isMachine(value)) {
-    yield* functionsIn([value.config, value.implementations], false, seen);
+    yield* functionsIn(
+      [value.config, value.implementations, wrappedCode.get(value.config)],
+      false,
+      seen,
+    );
     return;
   }
   if (isFunction) {

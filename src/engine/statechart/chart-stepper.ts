@@ -39,6 +39,8 @@ export interface Stepper {
   readonly step: TakeStep;
   /** The same steps without rechecks. Use it when the caller compares the steps with others anyway. */
   readonly once: TakeStep;
+  /** A step in which the chart reads copies of its data. Undefined if it throws an error, which may be due to the copies. */
+  onCopies(from: LocalState, trigger: Trigger, copies: WritableCopies): LocalStep | undefined;
   /**
    * The plain functions that steps so far would have run as actions, such as `track`. They are not
    * called: the checker assumes that they do nothing to the protocol. Each process that runs the
@@ -122,14 +124,17 @@ export function stepperOf(
       const isIgnored = selected?.transitions.length === 0;
       return isIgnored ? stillStep(given.from!) : computedOnce(given, selected);
     };
+    const onCopies = (given: StepInput, copies: WritableCopies): LocalStep | undefined => {
+      try {
+        return computed(withCopies(given, copies));
+      } catch {
+        return undefined;
+      }
+    };
     /** @throws FaultlineError `FL207` when the chart writes to what it reads, even if nothing says so. */
     const requireNoWrites = (given: StepInput): void => {
       const copies = new WritableCopies();
-      try {
-        computed(withCopies(given, copies));
-      } catch {
-        // The error may be due to the copies: without them, the step has succeeded.
-      }
+      onCopies(given, copies);
       try {
         copies.requireUnchanged();
       } catch (error) {
@@ -169,6 +174,7 @@ export function stepperOf(
     return {
       step: (from, trigger) => checked(stepInput(from, trigger)),
       once: (from, trigger) => once(stepInput(from, trigger)),
+      onCopies: (from, trigger, copies) => onCopies(stepInput(from, trigger), copies),
       as: stepperAs,
       assumed,
       unfailing,

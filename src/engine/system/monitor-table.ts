@@ -28,6 +28,13 @@ export interface HeardStep {
   readonly next: number;
 }
 
+/** What a monitor does on an observation. */
+export interface MonitorStep {
+  readonly state: LocalState;
+  readonly trigger: { readonly kind: 'event'; readonly event: EventData };
+  readonly step: LocalStep;
+}
+
 /** Numbers the states of one monitor and its observations. The initial state is 0. */
 export class MonitorTable {
   readonly declaration: MonitorDeclaration;
@@ -91,9 +98,25 @@ export class MonitorTable {
     return this.vocabulary.tags.has(tag) && this.state(value).snapshot.hasTag(tag);
   }
 
-  /** The types of the observations so far. */
+  /** The observations so far. */
+  get observations(): readonly EventData[] {
+    return [...this.#known.values()].map(({ event }) => event);
+  }
+
+  /** Their types. */
   get observedTypes(): readonly string[] {
-    return [...new Set([...this.#known.values()].map(({ event }) => event.type))];
+    return [...new Set(this.observations.map(({ type }) => type))];
+  }
+
+  /** The steps so far. */
+  get steps(): readonly MonitorStep[] {
+    return [...this.#steps.all].flatMap((known) =>
+      [...known.otherTriggers].map((trigger) => ({
+        state: known.state,
+        trigger: trigger as MonitorStep['trigger'],
+        step: known.get(trigger)!,
+      })),
+    );
   }
 
   /** The number of an observation, which is added if it is new. */

@@ -7,7 +7,7 @@ import {
   OWNER_COUNT,
   OWNERS,
 } from '../explore/kernel/fields.ts';
-import { changingVariables } from '../functions/outer-variables.ts';
+import { changingVariables, declaredCode, writesText } from '../functions/outer-variables.ts';
 import type { KernelMemory } from '../explore/kernel/memory.ts';
 import { NotComputed, sameSlots, Successors, type Missing } from '../explore/transition-system.ts';
 import type { Recurrence } from '../explore/liveness/stored-graph.ts';
@@ -104,12 +104,7 @@ export class System {
   get assumed(): readonly string[] {
     const { processes, monitors, model } = this.stateSlots;
     const tables = [...processes, ...monitors];
-    const charts = [
-      ...tables.map(({ declaration }) => declaration.chart),
-      ...model.processes.map(({ chooseStimuli }) => chooseStimuli),
-    ];
-    const variables = changingVariables([charts, model.properties, model.protocol.constraint]);
-    const writes = variables.map((name) => `the writes to the outer variable ${name}`);
+    const writes = changingVariables(declaredCode(model)).map(writesText);
     return [...new Set([...tables.flatMap(({ assumed }) => [...assumed]), ...writes])].sort();
   }
 

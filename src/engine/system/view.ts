@@ -222,7 +222,7 @@ function monitorView(seen: Seen, monitor: MonitorTable, slot: number): MonitorVi
     },
     hasTag: (tag) => {
       if (!vocabulary.tags.has(tag)) unknownName('tag', tag, [...vocabulary.tags]);
-      return answer(`tag ${tag}`, (of) => of.hasTag(tag));
+      return answer(`tag ${tag}`, (of) => of.hasTag(tag), { kind: 'tag', name: tag });
     },
     get phase() {
       const resultFor = (value: number) => monitor.phaseOf(value);

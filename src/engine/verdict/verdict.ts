@@ -47,20 +47,28 @@ export interface PropertyResult {
   readonly why?: string;
   /** Present if the bounds of the search cut off behaviors that were waiting for the goal of a liveness property. */
   readonly cutOff?: CutOff;
-  /** The names that the property asks for and that occur in no state. Present only if there are some, after a complete check. */
+  /** The names that the property or its monitor asks for and that occur in no state. Present only if there are some, after a complete check. */
   readonly missing?: readonly AbsentName[];
   /** The data that an invariant reads. Present only if nothing that it reads ever changes, after a complete check. */
   readonly constants?: readonly ConstantValue[];
 }
 
-/** A key that no context has, or a type of message that no process sends. */
+/** A name that a property or its monitor depends on, and that never occurs. */
 export interface AbsentName {
-  readonly kind: 'key' | 'message';
+  /**
+   * For a property: a `key` that no context has, or a type of `message` that no process sends. For a monitor: an `observation`
+   * that no process makes, a `field` that it reads in vain, or a `tag` that no property reads.
+   */
+  readonly kind: 'key' | 'message' | 'observation' | 'field' | 'tag';
   readonly name: string;
-  /** The roles and monitors that were asked for a key. Empty for a message. */
+  /** The roles and monitors that were asked for a key, or the monitor that has the name. Empty for a message. */
   readonly of: readonly string[];
-  /** The most similar name that does occur. Null if there is none, or if a chart has a transition for the message. */
+  /** The most similar name that does occur. Null if there is none, or if a chart has the name and never uses it. */
   readonly nearest: string | null;
+  /** The type of the observations that lack a field. Missing for a field of the monitor's context. */
+  readonly observation?: string;
+  /** Present if the observation is the type of a message, which monitors don't hear. */
+  readonly isMessage?: true;
 }
 
 /** A value of a context that is the same in every state. */

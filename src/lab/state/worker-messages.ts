@@ -98,8 +98,8 @@ export interface CheckedModel extends Omit<SearchCounters, 'liveness'> {
   readonly never: string | undefined;
   /** The transitions that are never taken, by role; empty if the exploration was incomplete. */
   readonly untaken: Readonly<Record<string, readonly string[]>>;
-  /** The properties that hold vacuously. */
-  readonly vacuous: readonly string[];
+  /** What qualifies the verdict, in sentences. */
+  readonly doubts: readonly string[];
   readonly verdict: Verdict;
   readonly ending: CheckResult['ending'];
   readonly properties: readonly CheckedProperty[];

@@ -95,7 +95,7 @@ interface ResultProps {
 }
 
 function Result({ checked, seconds, shown }: ResultProps) {
-  const { verdict, distinct, generated, depth, ending, properties, never, vacuous } = checked;
+  const { verdict, distinct, generated, depth, ending, properties, never, doubts } = checked;
   const { bytes, options, symbolic } = checked;
   return (
     <div data-verdict={verdict}>
@@ -104,6 +104,11 @@ function Result({ checked, seconds, shown }: ResultProps) {
           {marksOf(verdict).sign} {verdictText(checked)}
         </strong>
       </p>
+      {doubts.map((doubt) => (
+        <p key={doubt} class="warn" data-doubt>
+          {doubt}
+        </p>
+      ))}
       <p class="counters">
         {symbolic === undefined
           ? `${count(distinct)} states · ${count(generated)} steps · depth ${depth}`
@@ -130,11 +135,7 @@ function Result({ checked, seconds, shown }: ResultProps) {
       )}
       <ul class="properties">
         {properties.map((property) => (
-          <Found
-            key={property.name}
-            property={property}
-            isVacuous={vacuous.includes(property.name)}
-          />
+          <Found key={property.name} property={property} />
         ))}
       </ul>
       <p class="quiet">
@@ -159,21 +160,13 @@ function foundBefore({ entry, settings }: OpenModel): string {
   return ` Faultline's own tests explore all ${count(known.distinct)} states of this size, up to depth ${known.depth}, and every verdict is as the spec expects.`;
 }
 
-interface FoundProps {
-  readonly property: CheckedProperty;
-  readonly isVacuous: boolean;
-}
-
-function Found({ property, isVacuous }: FoundProps) {
+function Found({ property }: { readonly property: CheckedProperty }) {
   const { name, kind, says, verdict, expected, trace } = property;
   return (
     <li data-found={name}>
       <PropertyText {...{ name, says }} {...marksOf(verdict)}>
         {verdict}
         {verdict === 'violated' && expected === 'violated' && ', as expected'}
-        {isVacuous && (
-          <em class="warn"> Its premise is never true in this model, so it holds vacuously.</em>
-        )}
       </PropertyText>
       {trace !== undefined && (
         <button type="button" class="small" onClick={() => loadFound(property)}>

@@ -17,6 +17,7 @@ describe('checkJson', () => {
       time: { timeouts: 'nondeterministic' },
       verdict: 'holds',
       distinctStates: 288,
+      doubts: [{ kind: 'empty', text: 'Nothing was checked: there are no properties.' }],
       generatedStates: 1146,
       depth: 11,
       seconds: 0.25,

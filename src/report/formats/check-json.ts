@@ -6,6 +6,7 @@ import { traceToJson, type TraceFile } from '../../traces/files/trace-file.ts';
 import type { CheckResult } from '../../check/check.ts';
 import type { PropertyResult } from '../../engine/verdict/verdict.ts';
 import { isCoverageCostly, type SpecCoverage } from '../../coverage/coverage.ts';
+import { doubtsAbout, type Doubt } from '../text/doubts.ts';
 import type { WalkResult } from '../../check/walk/walk.ts';
 
 /** One property in the JSON form of a check. */
@@ -98,6 +99,8 @@ export interface CheckJson
   readonly properties: readonly CheckJsonProperty[];
   /** What of the spec was exercised, and what never; null when memory ran out, and of a search that kept not all states. */
   readonly coverage: SpecCoverage | null;
+  /** What qualifies the verdict. Present only if something does. */
+  readonly doubts?: readonly Doubt[];
 }
 
 /** What the JSON form of a check needs besides the result. */
@@ -120,10 +123,16 @@ export function checkJson(result: CheckResult, about: AboutCheck): CheckJson {
     ...(result.searches !== undefined && { searches: result.searches }),
     properties: result.properties.map((property) => propertyJson(property, about.spec)),
     coverage: !isCoverageCostly(result) ? result.coverage : null,
+    ...doubtsJson(result),
     ...(result.largest && { largest: result.largest }),
     ...(result.profile && { profile: result.profile }),
     ...(result.machine !== undefined && { machine: result.machine }),
   };
+}
+
+function doubtsJson(result: CheckResult | undefined): Pick<CheckJson, 'doubts'> {
+  const doubts = result === undefined ? [] : doubtsAbout(result);
+  return doubts.length === 0 ? {} : { doubts };
 }
 
 function picked<Whole, Key extends keyof Whole>(
@@ -157,7 +166,7 @@ function propertyJson(property: PropertyResult, spec: string): CheckJsonProperty
 }
 
 /** What checks with more and more faults established, as one JSON object. */
-export interface LevelsJson extends Checked {
+export interface LevelsJson extends Checked, Pick<CheckJson, 'doubts'> {
   readonly properties: readonly CheckJsonProperty[];
   /** Of the last level; `holds in bounds` when more faults could happen than were let happen. */
   readonly verdict: FaultLevels['verdict'];
@@ -178,6 +187,7 @@ export function levelsJson(levels: FaultLevels, about: AboutCheck): LevelsJson {
     faultsThatBreak: broken.length > 0 ? faults : null,
     faultsPossible: faultsPossible === Infinity ? null : faultsPossible,
     levels: levels.levels,
+    ...doubtsJson(levels.last),
     properties: levels.properties.map((property) => propertyJson(property, about.spec)),
   };
 }

@@ -23,7 +23,7 @@ const trace = sampleTrace({
 });
 
 describe('checkSummary', () => {
-  it('counts what is as expected, names the rest, and ends with the verdict', () => {
+  it('names the rules, the known weaknesses and the surprises, and ends with the verdict', () => {
     const properties = [
       sampleProperty({ name: 'mutex' }),
       sampleProperty({ name: 'order', kind: 'stepInvariant' }),
@@ -34,10 +34,11 @@ describe('checkSummary', () => {
     const text = checkSummary(sampleResult({ model, properties, distinctStates: 1200 }), options);
     expect(text.split('\n')).toEqual([
       'A sample: up to 2 crashes',
-      '  ✓ 2 rules hold, 1 known weakness (--verbose)',
+      '  ✓ 2 rules hold: mutex, order',
+      "  ! Known weakness: it isn't always true that nothing bad happens (slow).",
       '  ✓ late  holds, although a violation was expected',
       '      always: nothing bad happens',
-      'Holds, but slow is violated, as expected. Every reachable state was visited. A',
+      'Holds, apart from the known weakness slow. Every reachable state was visited. A',
       'violation was expected and did not happen: late. It took 1.5 s.',
     ]);
   });

@@ -1,21 +1,20 @@
 import { allFaultKinds, budgetOf, faultKinds, limitOf } from '../../protocol/faults.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { CheckResult } from '../../check/check.ts';
+import { withoutTurnedOff } from '../../check/turned-off.ts';
 import type { PropertyResult } from '../../engine/verdict/verdict.ts';
 import { showsWitness } from '../../protocol/property-scopes.ts';
 import {
   completenessText,
-  failuresText,
   holdsText,
-  missedBy,
   obsoleteText,
   propertyLines,
   traceLines,
   verdictWords,
   type CheckTextOptions,
 } from './check-text.ts';
-import { neverText } from './unexercised-text.ts';
-import { caveatLines, shortestTrap, trapLines } from './caveat-text.ts';
+import { neverText, unexercisedParts } from './unexercised-text.ts';
+import { doubtLines, doubtsAbout, missedBy, shortestTrap, trapLines } from './doubts.ts';
 import { growthLines } from './growth-text.ts';
 import { largestLines } from './profile-text.ts';
 import { costlyText, exactStates } from './symbolic-text.ts';
@@ -28,14 +27,16 @@ export interface SummaryOptions extends CheckTextOptions {
   readonly worst: PropertyResult | undefined;
   /** The number of lines that the caller prints below it. */
   readonly linesAfter?: number;
+  /** The command that shows the counterexample to a known weakness. */
+  readonly commandFor?: (property: string) => string;
 }
 
 /** A counterexample of up to `fittedStepsMax` steps is shortened until everything fits into `screenLines`. */
 const [screenLines, fittedStepsMax] = [40, 10];
 
 /**
- * What a check established, on one screen: the model, what is as expected in numbers, each property that isn't, the
- * counterexample to one of them, and the verdict. `checkText` has everything.
+ * What a check established, on one screen: the model, the rules that hold, the known weaknesses, each property that isn't as
+ * expected, the counterexample to one of them, and the verdict. `checkText` has everything.
  */
 export function checkSummary(result: CheckResult, options: SummaryOptions): string {
   const { columns, palette, worst, linesAfter = 0 } = options;
@@ -52,12 +53,17 @@ export function checkSummary(result: CheckResult, options: SummaryOptions): stri
     const odd = result.properties.filter(isSurprising);
     const surprises =
       odd.length === 0 ? [] : propertyLines({ model, properties: odd }, options, verdictWords);
-    const above = [...head, ...expectedLines(result, options), ...surprises];
+    // If a known weakness is all that was asked for, its counterexample is the result.
+    const shown = result.properties.length === 1 && worst?.trace !== undefined ? worst : undefined;
+    const weaknesses = weaknessLines(result, options, shown === undefined);
+    const above = [...head, ...expectedLines(result, options), ...weaknesses, ...surprises];
     const below = endLines(result, options);
     const trapped = shortestTrap(result.properties);
-    if (trapped === undefined) return [...above, ...below].join('\n');
-    const path = (stepRowsMax?: number) =>
-      trapLines(trapped, { ...options, isBrief: true, stepRowsMax });
+    if (trapped === undefined && shown === undefined) return [...above, ...below].join('\n');
+    const path = (stepRowsMax?: number) => {
+      const brief = { ...options, isBrief: true, stepRowsMax };
+      return shown === undefined ? trapLines(trapped!, brief) : traceLines(shown, brief).flat();
+    };
     return fitted((rows) => [...above, '', ...path(rows), '', ...below], linesAfter);
   }
   const others = result.properties.filter(
@@ -130,35 +136,58 @@ function isSurprising({ verdict, expected }: PropertyResult): boolean {
   return (verdict === 'violated') !== (expected === 'violated');
 }
 
-/** How many properties are as expected. */
+/** How many rules are named. */
+const rulesMax = 16;
+
+/** The rules that hold, and how many goals are reached. */
 function expectedLines(
   { properties }: CheckResult,
   { columns, palette, unicode }: SummaryOptions,
 ): readonly string[] {
-  const fine = properties.filter((property) => !isSurprising(property));
-  const isKept = ({ verdict }: PropertyResult) => verdict !== 'violated';
-  const [wanted, others] = [
-    fine.filter(({ kind }) => showsWitness(kind)),
-    fine.filter(({ kind }) => !showsWitness(kind)),
+  const kept = properties.filter((one) => !isSurprising(one) && one.verdict !== 'violated');
+  const rules = kept.filter(({ kind }) => !showsWitness(kind));
+  const goals = kept.length - rules.length;
+  const isBounded = rules.some(({ verdict }) => verdict === 'holds in bounds');
+  const names = rules.slice(0, rulesMax).map(({ name }) => name);
+  const rest = rules.length > rulesMax ? `, and ${rules.length - rulesMax} more` : '';
+  const hold = `${rules.length === 1 ? 'holds' : 'hold'}${isBounded ? ' in bounds' : ''}`;
+  const line = (sign: 'good' | 'bounded', text: string) =>
+    hang(`  ${glyphsFor(unicode)[sign]} `, onOneLine(text), columns).map(palette.good);
+  return [
+    ...(rules.length === 0
+      ? []
+      : line(
+          isBounded ? 'bounded' : 'good',
+          `${counted(rules.length, 'rule')} ${hold}: ${names.join(', ')}${rest}`,
+        )),
+    ...(goals === 0
+      ? []
+      : line(
+          'good',
+          `${counted(goals, 'goal')} ${goals === 1 ? 'is' : 'are'} reached (--verbose)`,
+        )),
   ];
-  const goals = wanted.filter(isKept).length;
-  const rules = others.filter(isKept).length;
-  const weak = others.length - rules;
-  const isBounded = fine.some(({ verdict }) => verdict === 'holds in bounds');
-  const parts = [
-    ...(rules > 0
-      ? [
-          `${counted(rules, 'rule')} ${rules === 1 ? 'holds' : 'hold'}${isBounded ? ' in bounds' : ''}`,
-        ]
-      : []),
-    ...(goals > 0 ? [`${counted(goals, 'goal')} ${goals === 1 ? 'is' : 'are'} reached`] : []),
-    ...(weak > 0 ? [counted(weak, 'known weakness')] : []),
-  ];
-  if (parts.length === 0) return [];
-  const text = `${parts.join(', ')} (--verbose)`;
-  return hang(`  ${glyphsFor(unicode)[isBounded ? 'bounded' : 'good']} `, text, columns).map(
-    palette.good,
+}
+
+/** What each known weakness means, and how to see the first one. */
+function weaknessLines(
+  { properties, model }: CheckResult,
+  { columns, palette, commandFor }: SummaryOptions,
+  offersCommand: boolean,
+): readonly string[] {
+  const weak = properties.filter(
+    (one) => one.verdict === 'violated' && !isSurprising(one) && !showsWitness(one.kind),
   );
+  const sentences = weak.flatMap(({ name, says }) => {
+    const harm = model.properties[name]?.harm;
+    const what =
+      harm === undefined ? `it isn't always true that ${says}` : `it can happen that ${harm}`;
+    return hang('  ! ', onOneLine(`Known weakness: ${what} (${name}).`), columns).map(palette.warn);
+  });
+  const [first] = weak;
+  if (first === undefined || commandFor === undefined || !offersCommand) return sentences;
+  // The command stays on one line, to be pasted.
+  return [...sentences, `    See how: ${commandFor(first.name)}`];
 }
 
 /** The verdict of a complete search without surprises or conditions. */
@@ -176,8 +205,7 @@ function endLines(
   const { text, tint, isPlain } = completenessText(result);
   const time = durationText(seconds);
   const verdict = isPlain ? `${plainText(result)} (${time}).` : `${text} It took ${time}.`;
-  const never = neverText(result, { namedMax: 2, whereRest: ' (--verbose)' });
-  const warnings = [never, failuresText(result), costlyText(result.symbolic)].filter(
+  const warnings = [unusedText(result), costlyText(result.symbolic)].filter(
     (one) => one !== undefined,
   );
   const obsolete = obsoleteText(result);
@@ -185,9 +213,23 @@ function endLines(
     ...largestLines(result, columns).map(palette.warn),
     ...growthLines(result, columns).map(palette.warn),
     ...warnings.flatMap((warning) => wrap(warning, columns).map(palette.warn)),
-    ...caveatLines(result.properties, { columns, palette }),
+    ...doubtLines(doubtsAbout(result, ['unexplored']), { columns, palette }),
     ...(obsolete === undefined ? [] : wrap(obsolete, columns).map(palette.dim)),
     ...turnLines(result, { columns, palette }),
     ...wrap(verdict, columns).map((line) => palette[tint](line)),
   ];
+}
+
+/** The unexercised parts that neither the parameters nor the verdict's line explain. */
+function unusedText(result: CheckResult): string | undefined {
+  const options = { namedMax: 2, whereRest: ' (--verbose)' };
+  if (!result.isExplored) return neverText(result, options);
+  const ofCharts = unexercisedParts(result).filter(
+    ({ kind }) => kind !== 'observation' && kind !== 'premise',
+  );
+  const { parts, isCertain } = withoutTurnedOff(result.model, ofCharts);
+  // A durable key that is never set is probably misspelled.
+  const sure = isCertain ? parts : parts.filter(({ kind }) => kind === 'durable');
+  if (sure.length > 0 || parts.length === 0) return neverText(result, { ...options, parts: sure });
+  return 'Some parts of the charts are unused with these parameters (--verbose).';
 }

@@ -1,14 +1,14 @@
 import { unreachable } from '../../errors.ts';
 import { notAskedIn, type Model } from '../../protocol/model.ts';
-import { hasTrait, showsWitness } from '../../protocol/property-scopes.ts';
+import { showsWitness } from '../../protocol/property-scopes.ts';
 import { isLiveness } from '../../protocol/property.ts';
 import type { FaultLevel, FaultLevels } from '../../check/fault-levels.ts';
 import type { CheckResult } from '../../check/check.ts';
 import type { PropertyResult } from '../../engine/verdict/verdict.ts';
-import { caveatLines, trapLines } from './caveat-text.ts';
+import { conditionText, doubtLines, doubtsAbout, trapLines, withVacuityText } from './doubts.ts';
 import { growthLines } from './growth-text.ts';
 import { largestLines } from './profile-text.ts';
-import { machineText, mergingText } from './machine-text.ts';
+import { machineText } from './machine-text.ts';
 import { failureTexts, networkText, parametersText } from './model-text.ts';
 import {
   counted,
@@ -205,18 +205,16 @@ function figuresOf(result: CheckResult, seconds: number): readonly string[] {
 function countLines(result: CheckResult, { columns, palette, seconds }: CheckTextOptions) {
   const { text, tint } = completenessText(result);
   const never = neverText(result);
-  const failures = failuresText(result);
   const ignored = ignoredText(result);
   const order = searchText(result);
   const obsolete = obsoleteText(result);
   return [
     ...hangItems('', figuresOf(result, seconds), columns),
     ...wrap(text, columns).map((line) => palette[tint](line)),
-    ...caveatLines(result.properties, { columns, palette }),
+    ...doubtLines(doubtsAbout(result, ['unexplored']), { columns, palette }),
     ...largestLines(result, columns).map(palette.warn),
     ...growthLines(result, columns).map(palette.warn),
     ...(never === undefined ? [] : wrap(never, columns).map(palette.warn)),
-    ...(failures === undefined ? [] : wrap(failures, columns).map(palette.dim)),
     ...(ignored === undefined ? [] : wrap(ignored, columns).map(palette.dim)),
     ...(order === undefined ? [] : wrap(order, columns).map(palette.dim)),
     ...(obsolete === undefined ? [] : wrap(obsolete, columns).map(palette.dim)),
@@ -249,46 +247,15 @@ export interface CoverageText {
 export function completenessText(result: CheckResult): CoverageText {
   const { verdict, ending } = result;
   const condition = conditionText(result);
-  const empty = emptyTexts(result);
+  const empty = doubtsAbout(result, ['empty']).map(({ text }) => text);
+  const isVacuous = doubtsAbout(result, ['vacuous']).length > 0;
+  const hasDoubts = condition !== '' || empty.length > 0 || isVacuous;
+  const sentence = withVacuityText(verdictText(result, condition), result);
   return {
-    text: [verdictText(result, condition), endingText(result), ...empty].join(' '),
-    tint: tints[verdict],
-    isPlain: verdict === 'holds' && ending === 'complete' && condition === '' && empty.length === 0,
+    text: [sentence, endingText(result), ...empty].join(' '),
+    tint: isVacuous && verdict !== 'violated' ? 'warn' : tints[verdict],
+    isPlain: verdict === 'holds' && ending === 'complete' && !hasDoubts,
   };
-}
-
-/** What a verdict doesn't rest on, although its reader may think so. @internal */
-export function emptyTexts(result: CheckResult): readonly string[] {
-  const { model, properties, endStates, isExplored, distinctStates, generatedStates } = result;
-  if (model.protocol.machine !== undefined) return [];
-  if (properties.length === 0) {
-    const which = notAskedIn(model).length === 0 ? '' : ' for these parameters';
-    return [`Nothing was checked: there are no properties${which}.`];
-  }
-  const isStill = isExplored && generatedStates === distinctStates && result.depth === 1;
-  const named = (which: (property: PropertyResult) => boolean) =>
-    onOneLine(
-      properties
-        .filter(which)
-        .map(({ name }) => name)
-        .join(', '),
-    );
-  const isHeld = ({ verdict }: PropertyResult) => verdict.startsWith('holds');
-  const kept =
-    model.mutation === undefined
-      ? named((property) => property.expected === 'violated' && isHeld(property))
-      : '';
-  const endless =
-    isExplored && endStates === 0
-      ? named((property) => hasTrait(property, 'readsDeadlocks') && isHeld(property))
-      : '';
-  return [
-    ...(isStill && result.frontier === 0 ? ['No step is possible: nothing ever happens.'] : []),
-    ...(kept === '' ? [] : [`A violation was expected and did not happen: ${kept}.`]),
-    ...(endless === ''
-      ? []
-      : [`The protocol never stops, so there was no final state to check: ${endless}.`]),
-  ];
 }
 
 /**
@@ -323,18 +290,6 @@ export function obsoleteText({ obsolete, isExplored }: CheckResult): string | un
   return `The search dropped obsolete messages (${grouped(obsolete.messages)} different), and verified that they have no effect.`;
 }
 
-/**
- * Which failures of invoked actors were not explored, because nothing handles them.
- *
- * @returns undefined when all were.
- */
-export function failuresText({ unfailing }: CheckResult): string | undefined {
-  if (unfailing.length === 0) return undefined;
-  return onOneLine(
-    `Not explored: failures of ${unfailing.join(', ')}, because there is no onError. Declare an error in the role's actors to see what they do.`,
-  );
-}
-
 const tints: Readonly<Record<CheckResult['verdict'], Tint>> = {
   holds: 'good',
   'holds in bounds': 'good',
@@ -343,28 +298,8 @@ const tints: Readonly<Record<CheckResult['verdict'], Tint>> = {
   unknown: 'warn',
 };
 
-/** The property that has to catch the mutation of a check, and doesn't. */
-export function missedBy({ properties, model }: CheckResult): PropertyResult | undefined {
-  const { mutation, protocol } = model;
-  const target = mutation === undefined ? undefined : protocol.mutations[mutation]?.violates;
-  return properties.find(({ name, verdict }) => name === target && verdict !== 'violated');
-}
-
-/** What qualifies a verdict: a mutation that is not caught, and what was assumed. Empty if nothing does. @internal */
-export function conditionText(result: CheckResult, verdict = result.verdict): string {
-  const { assumed } = result;
-  const missed = missedBy(result) === undefined ? '' : ': the mutation is not caught';
-  const merging = mergingText(result);
-  const conditions = [
-    ...(assumed.length === 0 ? [] : [`these do nothing to the protocol: ${assumed.join(', ')}`]),
-    ...(merging === undefined ? [] : [merging]),
-  ];
-  const isUsed = verdict.startsWith('holds') && conditions.length > 0;
-  return isUsed ? `${missed}${onOneLine(`, if ${conditions.join('; and if ')}`)}` : missed;
-}
-
 /**
- * A verdict without an unexpected violation. It names the expected ones, and is only about them if no other rule is left.
+ * A verdict without an unexpected violation. It names the known weaknesses, and is only about them if no other rule is left.
  *
  * @param verdict - The words for the other rules, such as `Holds`.
  * @param where - What was covered, such as ` with up to 1 fault`.
@@ -377,24 +312,26 @@ export function holdsText(
 ): string {
   const violated = properties.filter((property) => property.verdict === 'violated');
   if (violated.length === 0) return `${verdict}${where}`;
-  const names = onOneLine(violated.map(({ name }) => name).join(', '));
+  const namesOf = (some: typeof violated) => onOneLine(some.map(({ name }) => name).join(', '));
   const hasOthers = properties.some((one) => !showsWitness(one.kind) && !violated.includes(one));
-  if (!hasOthers) return `Violated, as expected: ${names}`;
-  return `${verdict}${where}, but ${names} ${violated.length === 1 ? 'is' : 'are'} violated, as expected`;
+  if (!hasOthers) return `Violated, as expected: ${namesOf(violated)}`;
+  const weak = violated.filter(({ kind }) => !showsWitness(kind));
+  if (weak.length === 0) return `${verdict}${where}`;
+  return `${verdict}${where}, apart from the known weakness${weak.length === 1 ? '' : 'es'} ${namesOf(weak)}`;
 }
 
 function verdictText({ verdict, properties }: CheckResult, condition: string): string {
   switch (verdict) {
     case 'holds':
-      return `${holdsText('Holds', properties)}${condition}.`;
+      return `${holdsText('Holds', properties)}${condition}`;
     case 'holds in bounds':
-      return `${holdsText('Holds in bounds', properties)}${condition}.`;
+      return `${holdsText('Holds in bounds', properties)}${condition}`;
     case 'no violation found':
-      return 'No violation found.';
+      return 'No violation found';
     case 'violated':
-      return `Violated${condition}.`;
+      return `Violated${condition}`;
     case 'unknown':
-      return 'Unknown.';
+      return 'Unknown';
   }
 }
 
@@ -462,7 +399,7 @@ export function levelsText(levels: FaultLevels, options: LevelsTextOptions): str
     ...levels.properties.map((property) => trapLines(property, options)),
     [
       ...levels.levels.flatMap((level) => levelLines(level, options)),
-      ...caveatLines(levels.properties, options),
+      ...doubtLines(levels.last ? doubtsAbout(levels.last, ['unexplored']) : [], options),
       ...closing(levels, options),
     ],
     ...levels.properties.flatMap((property) => traceLines(property, options)),
@@ -522,7 +459,10 @@ function closingText({ levels, verdict, faultsPossible, properties, last }: Faul
   const rest = isAll ? all : `; ${allowed} can occur`;
   const condition = last === undefined ? '' : conditionText(last, verdict);
   const holds = (words: string) =>
-    `${holdsText(words, properties, ` ${withFaults(faults)}${rest}`)}${condition}.`;
+    withVacuityText(
+      holdsText(words, properties, ` ${withFaults(faults)}${rest}`) + condition,
+      last,
+    );
   switch (verdict) {
     case 'violated':
       return faults === 0

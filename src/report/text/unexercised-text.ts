@@ -8,60 +8,47 @@ interface NeverOptions {
   readonly namedMax?: number;
   /** Where the rest is listed. */
   readonly whereRest?: string;
+  /** By default, {@link unexercisedParts}. */
+  readonly parts?: readonly CoverageItem[];
 }
 
 /**
  * What a check never exercised, in one sentence: `Unexercised: participant: state prepared, …`. What
  * follows is left out: a transition from a state that is never entered, or for a message that never comes.
  *
- * A search that stopped at a violation has not come by much, and that is no news; one that ran out of memory
- * has none left to find out.
- *
  * @returns undefined when there is nothing to say.
  */
 export function neverText(
   result: CheckResult,
-  { namedMax = 8, whereRest = ' (--json lists them)' }: NeverOptions = {},
+  {
+    namedMax = 8,
+    whereRest = ' (--json lists them)',
+    parts = unexercisedParts(result),
+  }: NeverOptions = {},
 ): string | undefined {
-  if (result.ending === 'stopped' || isCoverageCostly(result)) return undefined;
-  const { items, complete } = result.coverage;
-  const never = items.filter((item) => !item.exercised);
-  // That a reachable is not reached is its verdict.
-  const told = result.properties.filter(({ kind }) => showsWitness(kind));
-  const news = never
-    .filter((item) => !follows(item, never))
-    .filter(({ kind, name }) => kind !== 'premise' || !told.some((known) => known.name === name))
-    // A misspelled name makes a property pointless, so it comes first.
-    .sort((one, other) => Number(mayBeMisspelled(other)) - Number(mayBeMisspelled(one)));
-  const causes = unofferedTexts(result);
-  if (news.length === 0) return causes.join(' ') || undefined;
+  if (parts.length === 0) return undefined;
+  // A misspelled name makes a property pointless, so it comes first.
+  const news = parts.toSorted(
+    (one, other) => Number(mayBeMisspelled(other)) - Number(mayBeMisspelled(one)),
+  );
   const rest = news.length - namedMax;
   const more = rest > 0 ? `; and ${rest} more${whereRest}` : '';
-  const where = complete ? '' : ' so far';
-  const listed = `Unexercised${where}: ${groups(news.slice(0, namedMax)).join('; ')}${more}.`;
-  return [...causes, onOneLine(listed)].join(' ');
+  const where = result.coverage.complete ? '' : ' so far';
+  return onOneLine(`Unexercised${where}: ${groups(news.slice(0, namedMax)).join('; ')}${more}.`);
 }
 
-/** The roles whose function `stimuli` never offered an event or reads a key that never exists, with the likely cause. */
-export function unofferedTexts(result: CheckResult): readonly string[] {
+/**
+ * The unexercised parts that are worth telling. A search that stopped at a violation has not come by much, and one that ran
+ * out of memory has none left to find out.
+ */
+export function unexercisedParts(result: CheckResult): readonly CoverageItem[] {
   if (result.ending === 'stopped' || isCoverageCostly(result)) return [];
-  const { unoffered = [], complete } = result.coverage;
-  return unoffered.map(({ role, hasOffered, missing }) => {
-    const subject = `The function "stimuli" of role "${role}"`;
-    const keys = missing.map(({ of, name, nearest }) => {
-      const hint = nearest === null ? '' : ` (did you mean "${nearest}"?)`;
-      return of === 'context'
-        ? `the key "${name}", which ${complete ? 'the context never has' : 'no context has had so far'}${hint}`
-        : `"${name}" from its argument, which has only id, index, context, matches and hasTag`;
-    });
-    const reads = `reads ${keys.join(', and ')}`;
-    if (hasOffered) return onOneLine(`${subject} ${reads}, so it may offer too few events.`);
-    const cause =
-      keys.length > 0
-        ? `It ${reads}`
-        : 'Look for a misspelled key or a condition that is never true';
-    return onOneLine(`${subject} never offered an event${complete ? '' : ' so far'}. ${cause}.`);
-  });
+  const never = result.coverage.items.filter((item) => !item.exercised);
+  // That a reachable is not reached is its verdict.
+  const told = result.properties.filter(({ kind }) => showsWitness(kind));
+  return never
+    .filter((item) => !follows(item, never))
+    .filter(({ kind, name }) => kind !== 'premise' || !told.some((known) => known.name === name));
 }
 
 function mayBeMisspelled({ kind }: CoverageItem): boolean {

@@ -79,8 +79,7 @@ function verdictText(result: WalkResult): string {
     const why = result.steps === 0 ? 'took no step' : 'could judge no property';
     return `Unknown. Nothing was checked: the walks ${why}.`;
   }
-  const isBroken = properties.some((property) => property.verdict === 'violated');
-  const found = holdsText(`No ${isBroken ? 'unexpected ' : ''}violation found`, properties);
+  const found = holdsText('No violation found', properties);
   return `${found}. ${endingText(result)}; states that they did not visit are unchecked.`;
 }
 

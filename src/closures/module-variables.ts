@@ -1,6 +1,4 @@
-import { sourceText } from '../../engine/functions/function-source.ts';
-import { outerUses, runFunctionsIn } from '../../engine/functions/outer-variables.ts';
-import { moduleScope, variablesAround } from './function-internals.ts';
+import { moduleScope } from './function-internals.ts';
 
 /** The values that functions of a module share, as text, by the name of their variable. */
 export type ModuleVariables = ReadonlyMap<string, string>;
@@ -18,30 +16,6 @@ export function moduleVariables(scope: (() => unknown) | undefined): ModuleVaria
   for (const [name, value] of scope === undefined ? [] : moduleScope(scope))
     values.set(name, value);
   return new Map([...values].map(([name, value]) => [name, textOf(value)]));
-}
-
-/**
- * The variables of closures that the functions of some declarations write to, or the helpers that these can reach.
- *
- * @param code - The code of the user's files. Other functions aren't followed.
- *
- * Cost: a session of the inspector for each function that uses a variable from outside.
- */
-export function writtenClosureVariables(declarations: unknown, code: string): readonly string[] {
-  const functions = new Set(runFunctionsIn(declarations));
-  const names = new Set<string>();
-  // The set grows during the loop.
-  for (const found of functions) {
-    if (!code.includes(sourceText(found))) continue;
-    const { read, written } = outerUses(found);
-    const used = [...new Set([...read, ...written])];
-    if (used.length === 0) continue;
-    for (const { name, value, isOfModule } of variablesAround(found, used)) {
-      if (!isOfModule && written.includes(name)) names.add(name);
-      for (const helper of runFunctionsIn(value)) functions.add(helper);
-    }
-  }
-  return [...names];
 }
 
 /** The names of the variables that differ. */

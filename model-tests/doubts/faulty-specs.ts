@@ -1,0 +1,218 @@
+/** A spec as the text of its files. The first one exports it as `protocol`. */
+export interface WrittenSpec {
+  readonly files: Readonly<Record<string, string>>;
+  /** What both the command and `expectHolds` must say. Undefined if neither may have a doubt. */
+  readonly says?: string;
+  /** What `expectHolds` says instead. */
+  readonly librarySays?: string;
+}
+
+const imports = `import { defineProtocol, linearizable, monitor, observer, reply, role, send } from 'faultline';
+import { assign, createMachine, emit, raise } from 'xstate';
+`;
+
+/** A lock that is granted to every client, with a monitor that ought to notice. */
+function lock(rule: string, says?: string): WrittenSpec {
+  const text = `${imports}
+const server = createMachine({ on: { ask: { actions: reply({ type: 'grant' }) } } });
+const client = createMachine({ initial: 'idle', states: {
+  idle: { on: { start: { target: 'waiting', actions: send('server', { type: 'ask' }) } } },
+  waiting: { on: { grant: { target: 'inside', actions: emit({ type: 'entered', lease: { term: 1 } }) } } },
+  inside: { after: { 5: { target: 'done', actions: emit({ type: 'left' }) } } },
+  done: {},
+  lost: { entry: emit({ type: 'panicked' }) } } });
+const roles = () => ({ server: role(server), client: role(client, { count: 2, stimuli: ['start'] }) });
+const register = { initial: 0, invoke: (state) => ({ state, answer: 0 }) };
+export const protocol = defineProtocol({ id: 'lock', roles, monitors: { mutex: ${rule} } });
+`;
+  return { files: { 'spec.mjs': text }, ...(says !== undefined && { says }) };
+}
+
+const observing = (rules: string) =>
+  `monitor('one holder', observer({ holder: null }, { ${rules} }))`;
+const chart = (states: string) =>
+  `monitor('one holder', createMachine({ initial: 'free', states: { ${states} } }))`;
+
+/** Monitors that can't fail, and some that only look like it. */
+export const monitorSpecs: Readonly<Record<string, WrittenSpec>> = {
+  'waits for a message': lock(
+    observing('grant: () => false'),
+    'waits for "grant", which is a message',
+  ),
+  'misspells an observation': lock(
+    chart("free: { on: { enterd: 'bad' } }, bad: { tags: 'violation' }"),
+    'waits for "enterd", which no process ever emits. The nearest name is "entered".',
+  ),
+  'waits for an observation of an unreachable state': lock(
+    observing(
+      'panicked: ({ holder }) => holder === null && {}, left: ({ holder }, { from }) => holder !== from && {}',
+    ),
+  ),
+  'compares with an observation that is never made': lock(
+    observing("panicked: (_, { from }) => from !== 'client1' && {}"),
+    'waits for "panicked", which no process ever emits.',
+  ),
+  'reads a missing field': lock(
+    observing('entered: ({ holder }, { form }) => (holder ?? form) === form && { holder: form }'),
+    'reads the field "form", which no observation "entered" has. The nearest name is "from".',
+  ),
+  'reads a field of another observation': lock(
+    observing('entered: () => ({}), left: (_, { lease }) => lease === undefined && {}'),
+    'reads the field "lease", which no observation "left" has',
+  ),
+  'reads a missing field inside another': lock(
+    observing('entered: (_, { lease }) => !(lease.trem > 0) && {}'),
+    'reads the field "lease.trem", which no observation "entered" has. The nearest name is "lease.term".',
+  ),
+  'misspells its own memory': lock(
+    observing(
+      'entered: ({ holdr }, { from }) => !holdr && { holder: from }, left: () => ({ holder: null })',
+    ),
+    'reads the field "holdr", which its context never has. The nearest name is "holder".',
+  ),
+  'misspells the tag': lock(
+    chart(
+      "free: { on: { entered: 'taken' } }, taken: { tags: 'hot', on: { entered: 'twice', left: 'free' } }, twice: { tags: 'error' }",
+    ),
+    'has the tag "error", which no property reads. The nearest name is "violation".',
+  ),
+  'misspells one of two tags': lock(
+    chart(
+      "free: { on: { entered: 'taken' } }, taken: { on: { entered: 'twice' } }, twice: { tags: 'Violation' }, never: { tags: 'violation' }",
+    ),
+    'has the tag "Violation"',
+  ),
+  'records calls, but no answers': lock(
+    "linearizable('atomic', register, { entered: ({ from }) => ({ client: from, call: 'get' }), lefft: ({ from }) => ({ client: from, answer: 1 }) })",
+    'waits for "lefft"',
+  ),
+  'records answers only if a missing field is set': lock(
+    "linearizable('atomic', register, { entered: ({ from }) => ({ client: from, call: 'get' }), left: ({ from, ok }) => (ok ? { client: from, answer: 1 } : undefined) })",
+    'reads the field "ok"',
+  ),
+  'forbids an observation that a chart can make': lock(observing('panicked: () => false')),
+  'looks processes up in its memory': lock(
+    observing('entered: (memory, { from }) => memory[from] === undefined && {}'),
+  ),
+  'reads a field that some events of its wildcard have': lock(
+    observing("'*': (_, { lease }) => lease?.term !== 2 && {}"),
+  ),
+  'raises its own event': lock(
+    chart(
+      "free: { on: { entered: { actions: raise({ type: 'noted' }) }, noted: 'taken' } }, taken: {}, bad: { tags: 'violation' }",
+    ),
+  ),
+};
+
+/** A job that is abandoned if `isSpent` says so, and calls `spend` on each failure. */
+function job(helpers: string, says?: string, more: Partial<WrittenSpec> = {}): WrittenSpec {
+  const text = `${imports}${helpers}
+const job = createMachine({ context: { failures: 0, notes: [] }, initial: 'trying', states: {
+  trying: { on: { fail: [
+    { guard: ({ context }) => isSpent(context), target: 'abandoned' },
+    { guard: ({ context }) => context.failures < 40, actions: assign(({ context }) => (spend(context), { failures: context.failures + 1 })) } ] } },
+  abandoned: {} } });
+export const protocol = defineProtocol({ id: 'job', roles: () => ({ job: role(job, { stimuli: ['fail'] }) }),
+  properties: ({ invariant }) => ({ kept: invariant('kept', (view) => !view.process('job').matches('abandoned')) }) });
+`;
+  return {
+    ...more,
+    files: { 'spec.mjs': text, ...more.files },
+    ...(says !== undefined && { says }),
+  };
+}
+
+const ofBudget = 'const spend = () => budget.spend(), isSpent = () => budget.isSpent();';
+const counter =
+  'let used = 0; export const spend = () => { used += 1; }, isSpent = () => used > 1e6;';
+const lateNote = 'if (context.failures === 20) context.notes.push(1);';
+const hasNotes = 'isSpent = (context) => context.notes.length > 0';
+
+/** Charts that use something outside their context. Repeating some steps shows no effect of most writes. */
+export const outerSpecs: Readonly<Record<string, WrittenSpec>> = {
+  'counts in its module': job(counter, 'outer variable used'),
+  'counts in an imported module': job(
+    "import { spend, isSpent } from './budget.mjs';",
+    'outer variable used',
+    { files: { 'budget.mjs': counter } },
+  ),
+  'counts in a closure': job(
+    `const budget = ((used) => ({ spend: () => { used++; }, isSpent: () => used > 1e6 }))(0); ${ofBudget}`,
+    'outer variable used',
+  ),
+  'counts in a private field': job(
+    `class Budget { #used = 0; spend() { this.#used++; } isSpent() { return this.#used > 1e6; } }
+const budget = new Budget(); ${ofBudget}`,
+    'outer variable budget',
+  ),
+  'counts through an argument': job(
+    `const tally = { used: 0 }; const bump = (one) => { one.used++; };
+const spend = () => bump(tally), isSpent = () => tally.used > 1e6;`,
+    'outer variable tally',
+  ),
+  'counts in a bound function': job(
+    `function add() { return ++this.used; } const next = add.bind({ used: 0 });
+const spend = () => {}, isSpent = () => next() > 1e6;`,
+    'outer variable next',
+  ),
+  'counts in globalThis': job(
+    'globalThis.used = 0; const spend = () => { globalThis.used++; }, isSpent = () => globalThis.used > 1e6;',
+    'outer variable globalThis.used',
+  ),
+  'swallows the error of a write': job(
+    `const spend = (context) => { try { ${lateNote} } catch {} }, ${hasNotes};`,
+    '[FL207]',
+  ),
+  'writes outside strict mode': job("import { spend, isSpent } from './budget.cjs';", '[FL207]', {
+    files: {
+      'budget.cjs': `exports.spend = (context) => { if (context.failures === 20) context.notes[0] = 1; };
+exports.${hasNotes};`,
+    },
+  }),
+  'counts in a generator': job(
+    `const ids = (function* () { for (let id = 0; ; id++) yield id; })(); const take = ids.next.bind(ids);
+const spend = () => {}, isSpent = () => take().value > 1e6;`,
+    undefined,
+    { librarySays: 'Only `faultline check` can see whether the steps change take.' },
+  ),
+  'has taken the clock': job(
+    'const { now } = Date; const spend = () => {}, isSpent = () => now() < 0;',
+    '[FL206]',
+    { librarySays: 'Only `faultline check` can see whether the steps change now.' },
+  ),
+  'has imported a source of random values': job(
+    "import { randomInt } from 'node:crypto'; const spend = () => {}, isSpent = () => randomInt(1e9) === 0;",
+    '[FL206]',
+    { librarySays: 'Only `faultline check` can see whether the steps change randomInt.' },
+  ),
+  'reads constants, beside a counter that it never uses': job(
+    `let made = 0; const limits = new Map([['failures', 50]]);
+class Policy { #max = 50; allows(count) { return count < this.#max; } } const policy = new Policy();
+const tools = { max: (name) => Math.max(limits.get(name), 1), make: () => made++ };
+const spend = () => {}, isSpent = ({ failures }) => failures > tools.max('failures') || !policy.allows(failures);`,
+  ),
+};
+
+/** An election whose candidates win by a stimulus. */
+function election(stimuli: string, says: string): WrittenSpec {
+  const text = `${imports}
+const node = createMachine({ context: { disk: { term: 0 } }, initial: 'follower', states: {
+  follower: { after: { 10: { target: 'candidate', actions: assign({ disk: { term: 1 } }) } } },
+  candidate: { on: { win: 'leader' } }, leader: {} } });
+export const protocol = defineProtocol({ id: 'election', roles: () => ({ node: role(node, { count: 2, stimuli: ${stimuli} }) }),
+  properties: ({ invariant }) => ({ one: invariant('one leader', (view) => view.count('node', (one) => one.matches('leader')) <= 1) }) });
+`;
+  return { files: { 'spec.mjs': text }, says };
+}
+
+/** Functions `stimuli` that never offer an event. */
+export const stimuliSpecs: Readonly<Record<string, WrittenSpec>> = {
+  'misspells a key inside another': election(
+    "({ context }) => (context.disk.trem > 0 ? ['win'] : [])",
+    'never offered an event. It reads the key "disk.trem", which the context never has (did you mean "disk.term"?).',
+  ),
+  'misspells a process': election(
+    "({ id }) => (id.startsWith('nodes') ? ['win'] : [])",
+    'never offered an event',
+  ),
+};

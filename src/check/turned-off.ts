@@ -1,0 +1,51 @@
+import { partKey, type CoverageItem } from '../coverage/coverage.ts';
+import { modelOf, neighborsOf, type Model } from '../protocol/model.ts';
+import type { ParameterValues } from '../protocol/parameters.ts';
+import { CheckRun } from './check-run.ts';
+
+/** Unexercised parts that the chosen parameters don't explain. */
+export interface UnexplainedParts {
+  readonly parts: readonly CoverageItem[];
+  /** False if the searches with other parameters were cut short. Some of the parts may then be turned off, too. */
+  readonly isCertain: boolean;
+}
+
+/** The limits of each search with other parameters, and of all together. They keep the delay below about half a second. */
+const [statesMax, localStepsMax, totalStepsMax] = [20_000, 1500, 6000];
+
+/**
+ * Leaves out the unexercised parts that a short search exercises with another value of one parameter.
+ *
+ * @param parts - Those that a complete search of the model has not exercised.
+ */
+export function withoutTurnedOff(model: Model, parts: readonly CoverageItem[]): UnexplainedParts {
+  let left = parts;
+  let isCertain = true;
+  let steps = 0;
+  for (const parameters of neighborsOf(model)) {
+    if (left.length === 0) break;
+    if (steps >= totalStepsMax) return { parts: left, isCertain: false };
+    const found = search(model, parameters);
+    if (found === undefined) continue;
+    const exercised = new Set(found.items.filter((item) => item.exercised).map(partKey));
+    left = left.filter((part) => !exercised.has(partKey(part)));
+    isCertain &&= found.isExplored;
+    steps += found.localSteps;
+  }
+  return { parts: left, isCertain };
+}
+
+/** Undefined if the protocol rejects the parameters. */
+function search({ protocol, mutation }: Model, parameters: ParameterValues) {
+  try {
+    const model = modelOf(protocol, { parameters, mutation });
+    const run = new CheckRun({ ...model, properties: {} }, { statesMax });
+    while (run.search.ending === undefined && run.system.localSteps < localStepsMax)
+      run.advance(50);
+    run.stop('statesMax');
+    const { coverage, isExplored, localSteps } = run.result();
+    return { items: coverage.items, isExplored, localSteps };
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,180 @@
+import { types } from 'node:util';
+import { getOrMake } from '../maps.ts';
+import { isNative, keyOf, parseFunction } from '../engine/functions/function-source.ts';
+import { declaredCode, outerUses, runFunctionsIn } from '../engine/functions/outer-variables.ts';
+import { isMachine } from '../engine/xstate.ts';
+import type { Model } from '../protocol/model.ts';
+import { isPlain } from '../protocol/plain-data.ts';
+import { boundParts, privateFields, variablesAround } from './function-internals.ts';
+
+/** The variables outside a model's states that its functions can reach, at one moment. */
+export interface OuterState {
+  /** Their values as text, by name. */
+  readonly values: ReadonlyMap<string, readonly string[]>;
+  /** The variables that the code of a function assigns to or changes. */
+  readonly written: ReadonlySet<string>;
+  /** The variables with an object that hides its data, such as a generator or an instance from a package. */
+  readonly opaque: ReadonlySet<string>;
+  /** The functions of the model and the helpers that they can reach, each with the variable that holds it, if any. */
+  readonly functions: ReadonlyMap<object, string | undefined>;
+}
+
+/** Whether a function or class is the user's. Those of packages aren't followed. */
+export type IsUsers = (code: object) => boolean;
+
+/**
+ * Follows the functions that a check runs to their helpers and variables, in any module or closure.
+ *
+ * Cost: a session of the inspector for each function that uses a variable from outside.
+ */
+export function readOuterState(model: Model, isUsers: IsUsers): OuterState {
+  const reader = new OuterReader(isUsers);
+  for (const code of runFunctionsIn(declaredCode(model))) reader.functions.set(code, undefined);
+  // The map grows during the loop.
+  for (const code of reader.functions.keys()) if (isUsers(code)) reader.follow(code);
+  return reader;
+}
+
+/** The variables that a search has changed, or that its functions are known to write to. */
+export function writtenBetween(before: OuterState, after: OuterState): readonly string[] {
+  const changed = [...after.values].flatMap(([name, texts]) =>
+    before.values.get(name)?.join() === texts.join() ? [] : name,
+  );
+  return [...new Set([...after.written, ...changed])];
+}
+
+/** Objects beyond this number hide their data. */
+const objectsMax = 100_000;
+
+class OuterReader implements OuterState {
+  readonly values = new Map<string, string[]>();
+  readonly written = new Set<string>();
+  readonly opaque = new Set<string>();
+  readonly functions = new Map<object, string | undefined>();
+  readonly #isUsers: IsUsers;
+  /** Each object is read once, under the name by which it is first reached. */
+  readonly #seen = new Set<object>();
+
+  constructor(isUsers: IsUsers) {
+    this.#isUsers = isUsers;
+  }
+
+  follow(code: object): void {
+    const { read, written } = outerUses(code);
+    const used = [...new Set([...read, ...written])];
+    const found = used.length === 0 ? [] : variablesAround(code, used);
+    for (const name of used) {
+      const variable = found.find((one) => one.name === name);
+      const isWritten = written.includes(name);
+      const value: unknown = variable === undefined ? globalValue(name) : variable.value;
+      // Globals such as `console` and `Math` belong to the runtime.
+      const isBuiltIn = variable === undefined && value !== globalThis && !isData(value);
+      if (!isBuiltIn) this.#readVariable(code, { name, value, isWritten });
+    }
+  }
+
+  #readVariable(code: object, variable: { name: string; value: unknown; isWritten: boolean }) {
+    const { name, value, isWritten } = variable;
+    const members = membersUsed(code, name, value);
+    const isModule = value === globalThis || isNamespace(value);
+    if (isWritten && !isModule) this.written.add(name);
+    if (members === undefined && value === globalThis) this.opaque.add(name);
+    else if (members === undefined) this.#note(name, value);
+    for (const key of members ?? []) {
+      const ofModule = value === globalThis ? `globalThis.${key}` : key;
+      this.#note(isModule ? ofModule : name, Reflect.get(value as object, key));
+    }
+  }
+
+  #note(name: string, value: unknown): void {
+    getOrMake(this.values, name, () => []).push(this.#textOf(value, name));
+  }
+
+  #textOf(value: unknown, name: string): string {
+    if (Object(value) !== value) return `${typeof value} ${String(value)}`;
+    const object = value as object;
+    if (this.#seen.has(object)) return '#';
+    this.#seen.add(object);
+    const parts = this.#seen.size > objectsMax ? undefined : this.#partsOf(object, name);
+    if (parts === undefined) this.opaque.add(name);
+    return `[${(parts ?? []).map((part) => this.#textOf(part, name)).join()}]`;
+  }
+
+  /** The data and the functions in an object. Undefined if they are hidden. */
+  #partsOf(value: object, name: string): readonly unknown[] | undefined {
+    if (types.isProxy(value)) return undefined;
+    if (typeof value === 'function' || isMachine(value)) {
+      for (const code of runFunctionsIn(value)) {
+        if (!this.functions.has(code)) this.functions.set(code, name);
+      }
+      if (typeof value !== 'function') return [];
+      if (isNative(value)) return boundParts(value);
+      return this.#isUsers(value) ? fieldsOf(value) : [];
+    }
+    if (types.isMap(value) || types.isSet(value)) return [...value].flat();
+    if (types.isDate(value)) return [value.getTime()];
+    if (types.isRegExp(value) || types.isNativeError(value)) return [];
+    if (isData(value) || isNamespace(value) || types.isTypedArray(value)) return fieldsOf(value);
+    const classes = this.#classesOf(value);
+    return classes && [...classes, ...fieldsOf(value), ...privateFields(value)];
+  }
+
+  /** The classes of an instance, whose code includes its methods. Undefined unless all are the user's. */
+  #classesOf(instance: object): readonly object[] | undefined {
+    const prototype = Object.getPrototypeOf(instance) as object | null;
+    if (prototype === null || prototype === Object.prototype) return [];
+    const { constructor } = prototype;
+    const others = this.#isUsers(constructor) ? this.#classesOf(prototype) : undefined;
+    return others && [constructor, ...others];
+  }
+}
+
+function isData(value: unknown): boolean {
+  if (typeof value !== 'object' || value === null) return typeof value !== 'function';
+  return types.isMap(value) || types.isSet(value) || (isPlain(value) && !isTagged(value));
+}
+
+function isTagged(value: object): boolean {
+  return Symbol.toStringTag in value;
+}
+
+/** Test runners and compilers turn an import into a member of such an object. */
+function isNamespace(value: unknown): boolean {
+  if (typeof value !== 'object' || value === null || types.isProxy(value)) return false;
+  return Reflect.get(value, Symbol.toStringTag) === 'Module' || '__esModule' in value;
+}
+
+function globalValue(name: string): unknown {
+  const { get, value } = Object.getOwnPropertyDescriptor(globalThis, name) ?? {};
+  return get ?? (value as unknown);
+}
+
+/** The keys and values of an object. Of a getter, its function: calling it could change something. */
+function fieldsOf(value: object): readonly unknown[] {
+  return Object.keys(value).flatMap((key) => {
+    const field = Object.getOwnPropertyDescriptor(value, key) as { get?: object; value?: unknown };
+    return [key, field.get ?? field.value];
+  });
+}
+
+/** The members of a module or record that a function names. Undefined if it may use others, too. */
+function membersUsed(code: object, name: string, value: unknown): readonly string[] | undefined {
+  const isModule = value === globalThis || isNamespace(value);
+  if (!isModule && (Object(value) !== value || types.isProxy(value) || !isData(value)))
+    return undefined;
+  const parsed = parseFunction(code)!;
+  const keys = parsed.variables
+    .filter((variable) => variable.name === name && parsed.isFree(variable))
+    .map((variable) => {
+      const use = parsed.parentOf(variable)!;
+      return use.type === 'MemberExpression' && use.object === variable ? keyOf(use) : undefined;
+    });
+  const isAlone = (key: string | undefined): key is string => {
+    if (key === undefined || isModule) return key !== undefined;
+    const field = Object.getOwnPropertyDescriptor(value, key);
+    if (field === undefined || !('value' in field)) return false;
+    // A method can reach the whole record.
+    return parseFunction(field.value)?.nodes.every(({ type }) => type !== 'ThisExpression') ?? true;
+  };
+  return keys.every(isAlone) ? [...new Set(keys)] : undefined;
+}
