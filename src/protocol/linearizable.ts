@@ -118,8 +118,18 @@ export function linearizable<State, Call, Answer>(
         refuted: { tags: 'violation' },
       },
     });
+  historyRules.set(chart.config, { heard, object: specified } as HistoryRules);
   return monitor(says, chart, notes);
 }
+
+/** How a monitor made by {@link linearizable} reads observations and judges them. */
+export interface HistoryRules {
+  readonly heard: Heard<unknown, unknown>;
+  readonly object: SequentialObject<string, unknown, unknown>;
+}
+
+/** The rules of each such monitor, by the config of its chart. */
+export const historyRules = new WeakMap<object, HistoryRules>();
 
 /** @throws FaultlineError `FL107` for a report that would record nothing, or record it for no client. */
 function checkedReport<Report>(says: string, { type }: EventObject, report: Report): Report {
@@ -219,7 +229,8 @@ export function historyIn({ context }: MonitorView): History {
   return context.history as History;
 }
 
-function withReport<Call, Answer>(
+/** The history after a reported call, answer, or both. */
+export function withReport<Call, Answer>(
   history: History<Call, Answer>,
   report: Told<Call, Answer>,
 ): History<Call, Answer> {

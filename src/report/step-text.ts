@@ -1,9 +1,11 @@
 import { isMessageFault } from '../protocol/faults.ts';
+import { jsonData } from '../protocol/plain-data.ts';
 import type { Envelope } from '../protocol/role.ts';
 import { stateText } from '../engine/statechart/chart.ts';
 import { eventText } from '../engine/system/action.ts';
 import type { StateRecord } from '../engine/system/view.ts';
 import type { Choice } from '../traces/simulation/stepper.ts';
+import { distinctParts, startInputs } from '../traces/simulation/start-inputs.ts';
 import { stepsOf, type TakenStep } from '../traces/simulation/step.ts';
 import type { Change, Trace, TraceCycle } from '../engine/verdict/trace.ts';
 import { briefActionSentence, stepName } from './step-words.ts';
@@ -94,6 +96,23 @@ export function startTexts({ processes }: StateRecord): readonly string[] {
   }
   return [...inState].map(([state, ids]) =>
     onOneLine(`${ids.join(', ')} ${ids.length === 1 ? 'is' : 'are'} ${state}`),
+  );
+}
+
+/** Says from which input each process starts, by what tells it from the role's other inputs: `valve starts with spring=worn`. */
+export function inputTexts(trace: Trace): readonly string[] {
+  const withText = new Map<string, string[]>();
+  for (const { process, index, input } of startInputs(trace)) {
+    const { inputs } = trace.model.processes.find(({ id }) => id === process)!;
+    const parts = distinctParts(input, inputs.map(jsonData)).map(({ path, value }) => {
+      const name = path.join('.') || 'input';
+      return value === undefined ? `no ${name}` : `${name}=${valueText(value)}`;
+    });
+    const text = parts.join(', ') || `inputs[${index}]`;
+    withText.set(text, [...(withText.get(text) ?? []), process]);
+  }
+  return [...withText].map(([text, ids]) =>
+    onOneLine(`${ids.join(', ')} ${ids.length === 1 ? 'starts' : 'start'} with ${text}`),
   );
 }
 

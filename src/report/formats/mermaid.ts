@@ -3,7 +3,13 @@ import { eventText } from '../../engine/system/action.ts';
 import type { TraceProperty } from '../../traces/files/trace-file.ts';
 import { stepsOf, type TakenStep } from '../../traces/simulation/step.ts';
 import type { Trace, TraceCycle } from '../../engine/verdict/trace.ts';
-import { processChangeTexts, cycleText, fairnessTexts, startTexts } from '../step-text.ts';
+import {
+  processChangeTexts,
+  cycleText,
+  fairnessTexts,
+  inputTexts,
+  startTexts,
+} from '../step-text.ts';
 import { actionText, strokeOf } from '../step-words.ts';
 import { mermaidText, onOneLine, wrap } from '../text-layout.ts';
 import { outcomeText } from '../text/trace-text.ts';
@@ -34,7 +40,7 @@ export function mermaidSequence(trace: Trace, property?: TraceProperty): string 
   const allParticipants = [...new Set([participants[0]?.name, participants.at(-1)?.name])].join(
     ',',
   );
-  const initially = startTexts(start);
+  const initially = [...startTexts(start), ...inputTexts(trace)];
   const lines = [
     ...participants.map(participantLine),
     ...(initially.length === 0 ? [] : [noteLine(allParticipants, ['Initially', ...initially])]),

@@ -11,6 +11,8 @@ import type { Action } from '../../engine/system/action.ts';
 import { machineEventText } from '../../machine/finding-context.ts';
 import type { StateRecord } from '../../engine/system/view.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
+import { callHistory } from '../../traces/simulation/call-history.ts';
+import { historyHtml } from './history-html.ts';
 import { drawInFlight } from './network-drawing.ts';
 import { inFlightPicture, type InFlightDetails } from './network-picture.ts';
 import { channelText, stagedStepTo, unusedMessages, type UserWords } from './network-step.ts';
@@ -18,7 +20,7 @@ import { drawingOf, huesOfNames } from './process-look.ts';
 import type { DrawingArea } from './network-layout.ts';
 import { playerHtml, type PlayedStep, type PlayerPage } from './player-page.ts';
 import { compactDiagram, compactPicture } from '../spacetime/compact.ts';
-import { cycleText, effectTexts, startTexts } from '../step-text.ts';
+import { cycleText, effectTexts, inputTexts, startTexts } from '../step-text.ts';
 import { briefSentence } from '../step-caption.ts';
 import { actionSentence, withCapital } from '../step-words.ts';
 import { marksWithRoom, timelineMarks } from '../marks.ts';
@@ -46,6 +48,7 @@ export function traceHtml(trace: Trace, { spec, property }: AboutTrace): string 
   const choices = [
     ...(size === undefined ? [] : [`Size ${size}.`]),
     ...(mutation === undefined ? [] : [`With a bug, ${mutation}: ${changed ?? ''}.`]),
+    ...inputTexts(trace).map((text) => `${inShort(text)}.`),
   ];
   const link = linkTextTo(trace, protocol.id);
   const where = spec === protocol.id ? '' : ` --spec ${shellWord(spec)}`;
@@ -62,6 +65,7 @@ export function traceHtml(trace: Trace, { spec, property }: AboutTrace): string 
     outcome: inShort(outcome.charAt(0).toUpperCase() + outcome.slice(1)),
     isBad: property?.verdict === 'violated',
     about: choices.join(' '),
+    calls: historyHtml(callHistory(trace, property?.name)),
     start: sentence(`Initially ${startTexts(stateInPicture(run[0]) ?? start).join('; ')}`),
     films: run.length === 0 ? [] : rooms.trace.map((room) => picturesOf(run, room, drawn)),
     diagram: run.length > steps.length ? diagramOf(trace) : undefined,

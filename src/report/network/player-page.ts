@@ -37,6 +37,8 @@ export interface PlayerPage {
   readonly isBad: boolean;
   /** Below the outcome: the model, or the message of a failed test. */
   readonly about: string;
+  /** The calls of clients as intervals, in HTML. */
+  readonly calls?: string;
   /** What is said about the initial state. */
   readonly start: string;
   /** For a wide screen, and for a phone. None for a run without pictures, whose list has all details. */
@@ -103,12 +105,12 @@ ${course === undefined ? traceBody(page) : storyBody(page, course)}`;
 }
 
 function traceBody(page: PlayerPage): string {
-  const { title, about, repeat } = page;
+  const { title, about, calls = '', repeat } = page;
   return `<header class="top">${headerHtml()}</header>
 <main>
 <h1 class="crumb"><b>${escaped(title)}</b></h1>
 <p class="headline">${outcomeHtml(page)}</p>
-${about === '' ? '' : `<pre tabindex="0">${escaped(about)}</pre>\n`}<div class="columns">
+${about === '' ? '' : `<pre tabindex="0">${escaped(about)}</pre>\n`}${calls}<div class="columns">
 <section>
 ${figureHtml(page)}${transportHtml(page)}<div role="status"><p id="caption"></p>
 <p id="end" hidden>${outcomeHtml(page)}</p></div>

@@ -8,12 +8,15 @@ import type { Trace, TraceCycle } from '../../engine/verdict/trace.ts';
 import { endOf, type TakenStep } from '../../traces/simulation/step.ts';
 import { dataReadAtEnd, type DataRead } from '../../traces/simulation/property-reads.ts';
 import { trafficKey } from '../../traces/simulation/traffic.ts';
+import { callHistory } from '../../traces/simulation/call-history.ts';
+import { historyLines } from '../history-text.ts';
 import { sequenceChart } from './sequence-chart.ts';
 import {
   changeTexts,
   cycleText,
   effectTexts,
   fairnessTexts,
+  inputTexts,
   startTexts,
   stepLines,
   stepList,
@@ -41,18 +44,20 @@ export interface TraceTextOptions extends StepTextOptions {
 }
 
 /**
- * Prints a trace as a message sequence chart or, if that does not fit the columns, as a list of steps. Then come the
- * messages still in flight, the values that the property read, and the property. A counterexample to a refinement is a list of steps beside those of the
+ * Prints a trace as a message sequence chart or, if that does not fit the columns, as a list of steps. The inputs
+ * of the processes come first. Below are the messages still in flight, the values that the property read, the calls that
+ * a `linearizable` monitor heard, and the property. A counterexample to a refinement is a list of steps beside those of the
  * abstract protocol. The text does not end with a line break.
  */
 export function traceText(trace: Trace, options: TraceTextOptions): string {
   const { property } = options;
+  const inputs = hangItems('', inputTexts(trace), options.columns).filter((line) => line !== '');
   const abstract = hasTrait(property, 'hasAbstractTrace')
     ? abstractTrace(trace, property.name)
     : undefined;
   if (abstract !== undefined) {
     const lines = refinementLines(trace, abstract, options);
-    return [...lines, '', ...propertyLines(trace, options)].join('\n');
+    return [...inputs, ...lines, '', ...propertyLines(trace, options)].join('\n');
   }
   const chart = sequenceChart(trace, options);
   const closing = [
@@ -60,10 +65,11 @@ export function traceText(trace: Trace, options: TraceTextOptions): string {
     ...inFlightLines(trace, options),
     ...cycleLines(trace, options),
     ...readLines(trace, options),
+    ...historyLines(callHistory(trace, property?.name), options),
     ...propertyLines(trace, options),
   ];
   const lines = chart?.lines ?? stepList(trace, options);
-  return [...lines, ...(closing.length > 0 ? [''] : []), ...closing].join('\n');
+  return [...inputs, ...lines, ...(closing.length > 0 ? [''] : []), ...closing].join('\n');
 }
 
 function leftOutLines(leftOut: readonly string[], { columns, palette }: TextOptions) {

@@ -6,6 +6,8 @@ import type { StateRecord } from '../../engine/system/view.ts';
 import { abstractTrace, type AbstractTrace } from '../../engine/refinement.ts';
 import type { Change, Trace, TraceStep } from '../../engine/verdict/trace.ts';
 import type { Verdict } from '../../engine/verdict/verdict.ts';
+import { callHistory, type CallInterval } from '../simulation/call-history.ts';
+import { startInputs, type StartInput } from '../simulation/start-inputs.ts';
 import { jsonData } from '../../protocol/plain-data.ts';
 import { isRecord } from '../../protocol/records.ts';
 
@@ -28,12 +30,16 @@ export type TraceFile = Readonly<{
   verdict: Verdict | null;
   /** Which initial state the trace begins in, from 0. */
   initial: number;
+  /** The inputs from which the processes start. Only for processes that have several. */
+  inputs?: readonly StartInput[] | undefined;
   start: StateRecord;
   steps: readonly TraceFileStep[];
   /** The number of steps before the cycle, which repeats forever. */
   cycleStart?: number | undefined;
   /** Of a counterexample to a refinement: the steps as the abstract protocol sees them. */
   abstract?: AbstractTrace | undefined;
+  /** Of a counterexample to `linearizable`: the calls and their answers. */
+  history?: readonly CallInterval[] | undefined;
 }>;
 
 /** The property that a trace is about. */
@@ -82,6 +88,8 @@ export function traceToJson(trace: Trace, about: AboutTrace): TraceFile {
     steps: steps.map(({ label, action, changes }) => ({ label, action, changes })),
     ...(abstract !== undefined && { abstract }),
   };
+  const inputs = startInputs(trace);
+  const history = callHistory(trace, property?.name);
   const exact = withoutLostValues(data);
   const isOld = exact === data && !steps.some(({ action }) => isAnswer(action));
   return {
@@ -97,10 +105,12 @@ export function traceToJson(trace: Trace, about: AboutTrace): TraceFile {
     property: property ? { name: property.name, kind: property.kind, says: property.says } : null,
     verdict: property?.verdict ?? null,
     initial,
+    ...(inputs.length > 0 && { inputs }),
     start: exact.start,
     steps: exact.steps,
     ...(cycle !== undefined && { cycleStart: cycle.start }),
     ...(exact.abstract !== undefined && { abstract: exact.abstract }),
+    ...(history.length > 0 && { history }),
   };
 }
 
@@ -343,7 +353,7 @@ function all<Item>(items: readonly Item[], change: (item: Item) => unknown): rea
 export function isEarlierTrace(text: string, next: TraceFile): boolean {
   try {
     const present = JSON.parse(text) as Partial<TraceFile>;
-    const optional = ['time', 'cycleStart', 'abstract'];
+    const optional = ['time', 'inputs', 'cycleStart', 'abstract', 'history'];
     return (
       present.format === next.format &&
       present.protocol === next.protocol &&

@@ -256,6 +256,19 @@ const property = z.object({
   says: described(z.string(), 'The property as a sentence.'),
 });
 
+const startInput = z.object({ process: z.string(), index: count, input: z.optional(z.unknown()) });
+
+const callMoment = z.object({ step: count, index: count });
+
+const callInterval = z.object({
+  client: z.string(),
+  call: z.optional(z.unknown()),
+  called: callMoment,
+  status: z.enum(['answered', 'unexplained', 'secondAnswer', 'pending', 'abandoned']),
+  answer: z.optional(z.unknown()),
+  answered: z.optional(callMoment),
+});
+
 /** The structure of a trace file. */
 export const traceFileSchema = z
   .object({
@@ -279,6 +292,10 @@ export const traceFileSchema = z
       z.enum(['holds', 'holds in bounds', 'violated', 'unknown', 'no violation found']),
     ),
     initial: described(count, 'Which initial state the trace begins in, from 0.'),
+    inputs: described(
+      z.optional(z.array(startInput)),
+      'The input of each process that has several.',
+    ),
     start: described(stateRecordSchema, 'The initial state itself.'),
     steps: z.pipe(
       z.array(step),
@@ -291,6 +308,10 @@ export const traceFileSchema = z
     abstract: described(
       z.optional(abstractTrace),
       'Of a counterexample to a refinement: the steps as the abstract protocol sees them.',
+    ),
+    history: described(
+      z.optional(z.array(callInterval)),
+      'Of a counterexample to linearizable: the calls and their answers.',
     ),
   })
   .check(

@@ -1,0 +1,116 @@
+import * as xstate from 'xstate';
+import type { EventObject } from 'xstate';
+import { isSecondAnswer, linearization, type History } from '../../protocol/history.ts';
+import { historyRules, withReport, type HistoryRules } from '../../protocol/linearizable.ts';
+import { isSameData, jsonData } from '../../protocol/plain-data.ts';
+import { Reference } from '../../engine/reference/reference.ts';
+import type { ReferenceState } from '../../engine/reference/reference-steps.ts';
+import type { Trace } from '../../engine/verdict/trace.ts';
+
+/** When a call or an answer happened. */
+export interface CallMoment {
+  /** The number of the step. It is 0 for the initial state. */
+  readonly step: number;
+  /** The position among all calls and answers, from 0. One step can have several. */
+  readonly index: number;
+}
+
+/** A call of a client, from its start to its answer. */
+export interface CallInterval {
+  readonly client: string;
+  readonly call?: unknown;
+  readonly called: CallMoment;
+  /**
+   * `unexplained` is the first answer that no order explains, and `secondAnswer` is another answer to the client's last
+   * call. A call without an answer is `pending`, or `abandoned` if the client has called again.
+   */
+  readonly status: 'answered' | 'unexplained' | 'secondAnswer' | 'pending' | 'abandoned';
+  readonly answer?: unknown;
+  readonly answered?: CallMoment | undefined;
+}
+
+/**
+ * The calls that a `linearizable` monitor hears along a trace, in the order of their starts, up to the violation.
+ *
+ * @param name - The name of a property.
+ * @returns Nothing for any other property.
+ *
+ * Cost: one replay of the trace, and one search for an order after each answer.
+ */
+export function callHistory(trace: Trace, name: string | undefined): readonly CallInterval[] {
+  const chart = trace.model.monitors.find(({ id }) => id === name)?.chart;
+  const rules = chart && historyRules.get(chart.config);
+  if (rules === undefined) return [];
+  const calls: CallInterval[] = [];
+  let history: History = {};
+  let index = 0;
+  for (const { step, key, event } of observationsAlong(trace, rules)) {
+    const report = rules.heard[key]!(event as never, history);
+    if (report === undefined) continue;
+    const client = String(report.client);
+    const lastCall = () => calls.findLastIndex((one) => one.client === client);
+    if ('call' in report) {
+      const open = calls[lastCall()];
+      if (open?.status === 'pending') calls[lastCall()] = { ...open, status: 'abandoned' };
+      const called = { step, index: index++ };
+      calls.push({ client, call: jsonData(report.call), called, status: 'pending' });
+    }
+    const last = calls[lastCall()]!;
+    const answer = jsonData(report.answer);
+    if (!('call' in report) && isSecondAnswer(history, client, report.answer)) {
+      return [...calls, { ...last, status: 'secondAnswer', answer, answered: { step, index } }];
+    }
+    history = withReport(history, report);
+    if (!('answer' in report) || last.status !== 'pending') continue;
+    const status = linearization(history, rules.object) ? 'answered' : 'unexplained';
+    calls[lastCall()] = { ...last, status, answer, answered: { step, index: index++ } };
+    if (status === 'unexplained') break;
+  }
+  return calls;
+}
+
+/** Whether two calls were open at the same time. A call without an answer stays open. */
+export function areOverlapping(one: CallInterval, other: CallInterval): boolean {
+  const isBefore = ({ answered }: CallInterval, { called }: CallInterval) =>
+    answered !== undefined && answered.index < called.index;
+  return !isBefore(one, other) && !isBefore(other, one);
+}
+
+/** An observation, with the key of `heard` that handles it. */
+interface KeyedObservation {
+  readonly key: string;
+  readonly event: EventObject;
+}
+
+/** A trace has no observations, so it is replayed with one more monitor, which lists them. */
+function* observationsAlong({ model, initial, start, steps }: Trace, { heard }: HistoryRules) {
+  const recorder = { id: ' recorder', chart: recorderChart(Object.keys(heard)), input: undefined };
+  const reference = new Reference({ ...model, monitors: [...model.monitors, recorder] });
+  // The recorder tells more orders of first steps apart, so later initial states can have other numbers.
+  const isStart = (candidate: ReferenceState) => {
+    const { processes, monitors = [] } = reference.record(candidate);
+    return isSameData([processes, monitors.slice(0, -1)], [start.processes, start.monitors]);
+  };
+  let state =
+    initial < model.starts.length ? reference.start(initial) : reference.starts().find(isStart);
+  let count = 0;
+  for (let step = 0; state !== undefined; step += 1) {
+    const { list } = state.monitors.at(-1)!.snapshot.context as { list: KeyedObservation[] };
+    for (const observation of list.slice(count)) yield { step, ...observation };
+    count = list.length;
+    const action = steps[step]?.action;
+    state = action && reference.apply(state, action);
+  }
+}
+
+function recorderChart(keys: readonly string[]) {
+  const noting = (key: string) => ({
+    actions: xstate.assign(({ context, event }) => ({
+      list: [...(context.list as KeyedObservation[]), { key, event }],
+    })),
+  });
+  return xstate.createMachine({
+    context: { list: [] },
+    on: Object.fromEntries(keys.map((key) => [key, noting(key)])),
+  });
+}

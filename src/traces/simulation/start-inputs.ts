@@ -1,0 +1,49 @@
+import { isSameData, jsonData } from '../../protocol/plain-data.ts';
+import { isRecord } from '../../protocol/records.ts';
+import { Reference } from '../../engine/reference/reference.ts';
+import type { Trace } from '../../engine/verdict/trace.ts';
+
+/** The one of its role's `inputs` from which a process starts. It gets the same one when it restarts. */
+export interface StartInput {
+  readonly process: string;
+  /** The position in `inputs`, from 0. */
+  readonly index: number;
+  /** The input, as JSON keeps it. Missing if it is undefined. */
+  readonly input?: unknown;
+}
+
+/** The inputs from which the processes of a trace start. Processes with a single input are left out. */
+export function startInputs({ model, initial }: Trace): readonly StartInput[] {
+  if (model.processes.every(({ inputs }) => inputs.length === 1)) return [];
+  // Later initial states differ from the first ones in crashes or in the order of the first steps.
+  const chosen =
+    model.starts[initial] ??
+    new Reference(model).start(initial).processes.map(({ input }) => input);
+  return model.processes.flatMap(({ id, inputs }, at) => {
+    const index = chosen[at]!;
+    return inputs.length === 1 ? [] : [{ process: id, index, input: jsonData(inputs[index]) }];
+  });
+}
+
+/** A part of an input. The path is empty for the whole input. */
+export interface InputPart {
+  readonly path: readonly string[];
+  readonly value: unknown;
+}
+
+/** The parts of an input in which the role's other inputs differ from it. Both are given as JSON keeps them. */
+export function distinctParts(
+  value: unknown,
+  all: readonly unknown[],
+  path: readonly string[] = [],
+): readonly InputPart[] {
+  if (all.every((other) => isSameData(other, value))) return [];
+  if (!isRecord(value) || !all.every(isRecord)) return [{ path, value }];
+  return [...new Set(all.flatMap(Object.keys))].flatMap((key) =>
+    distinctParts(
+      value[key],
+      all.map((other) => other[key]),
+      [...path, key],
+    ),
+  );
+}
