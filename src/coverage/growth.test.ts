@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { assign, createMachine, emit } from 'xstate';
 import { checkSync } from '../check/check.ts';
 import { defineProtocol, type Protocol } from '../protocol/protocol.ts';
+import { valueSet } from '../protocol/plain-data.ts';
 import { role } from '../protocol/role.ts';
 import { growingLines, growthLines } from '../report/text/growth-text.ts';
 
@@ -66,6 +67,25 @@ describe('The advice of a stopped search', () => {
   it("doesn't replace a constraint", () => {
     const [advice] = adviceFor({ ...changing(0, (term) => term + 1), constraint: () => true });
     expect(advice).toMatch(/combine this with the protocol's constraint:$/);
+  });
+
+  type Add = (items: ReadonlySet<unknown>, item: unknown) => Set<unknown>;
+
+  it.each<[string, (add: Add) => Protocol]>([
+    ['records', (add) => changing(new Set(), (all) => add(all, { round: 1 }))],
+    [
+      'arrays of Sets, in a record',
+      (add) => changing({ seen: new Set() }, ({ seen }) => ({ seen: add(seen, [new Set([1])]) })),
+    ],
+  ])('names a Set of equal %s, and its advice ends the search', (_name, adding) => {
+    const protocol = adding((items, item) => new Set([...items, item]));
+    const lines = adviceFor(protocol);
+    expect(lines[0]).toMatch(/^A Set in data of node holds equal items more than once\./);
+    const { growth } = checkSync(protocol, { statesMax: 50 });
+    expect(growingLines(growth, protocol, 300)).toEqual(lines);
+    const advised = new Function('valueSet', `return (items, item) => ${lines.at(-1)}`);
+    const mended = checkSync(adding((advised as (make: unknown) => Add)(valueSet)));
+    expect([mended.ending, mended.distinctStates]).toEqual(['complete', 2]);
   });
 
   const sender = role(createMachine({ on: { want: ask } }), { stimuli: ['want'] });

@@ -1,5 +1,6 @@
 import type { Ending } from '../engine/explore/breadth-first.ts';
 import { itemsIn } from '../protocol/machine.ts';
+import { isCollection, isPlain, membersOf, valueSet } from '../protocol/plain-data.ts';
 import type { Model } from '../protocol/model.ts';
 import type { StateSlots } from '../engine/system/state-slots.ts';
 import { contextsIn, fieldCode, partsIn, type FoundContext } from './found-values.ts';
@@ -14,6 +15,8 @@ export interface Growth {
   readonly bound: string;
   /** A stimulus without a limit that sends these messages: `want of client`. */
   readonly stimulus?: string;
+  /** Present if the value is or contains a Set with equal items. `most` is then the size of that Set. */
+  readonly hasEqualItems?: true;
 }
 
 /** A value that has reached a new maximum this many times probably grows forever. */
@@ -25,7 +28,7 @@ const recordsMin = 6;
  *
  * Cost: one look at each distinct local state, inbox and channel content.
  *
- * @returns The largest first, with one entry for all processes of a role. Empty when the search was
+ * @returns Sets with equal items first, then the largest, with one entry for all processes of a role. Empty when the search was
  * complete, or stopped because it had found enough.
  */
 export function growthUntil(
@@ -45,7 +48,9 @@ export function growthUntil(
     known.lastRecord = known.seen;
     known.most = size;
   }
-  return [...sizes]
+  const sets = setsWithEqualItems(stateSlots);
+  const others = [...sizes]
+    .filter(([what]) => !sets.some((set) => set.what === what))
     .filter(
       ([, { seen, records, lastRecord, most }]) =>
         records >= recordsMin && lastRecord > seen / 4 && most > usual,
@@ -57,6 +62,50 @@ export function growthUntil(
       ...causeOf(what, stateSlots),
     }))
     .sort((one, other) => other.most - one.most);
+  return [...sets, ...others];
+}
+
+/** Equal items pile up as a search goes deeper, so the last contexts of each process are enough. */
+const lastContextsMax = 500;
+
+/** The keys of contexts with a Set that holds equal items. Messages can't contain Sets. */
+function setsWithEqualItems(stateSlots: StateSlots): readonly Growth[] {
+  const owners = [
+    ...stateSlots.processes.map(({ declaration: { role } }, slot) => {
+      const test = (code: string) => `view.all('${role}').every(({ context }) => ${code})`;
+      return { name: role, slot, context: 'context', test };
+    }),
+    ...stateSlots.monitors.map(({ declaration: { id } }, index) => {
+      const slot = stateSlots.monitorSlot(index);
+      return { name: id, slot, context: `view.monitor('${id}').context`, test: String };
+    }),
+  ];
+  const found = new Map<string, Growth>();
+  for (const { name, slot, context, test } of owners) {
+    const contexts = [...contextsIn(stateSlots, slot)].slice(-lastContextsMax);
+    for (const [key, value] of contexts.flatMap((one) => Object.entries(one))) {
+      const [what, most] = [`${key} of ${name}`, sizeWithEqualItems(value)];
+      if (most <= (found.get(what)?.most ?? 0)) continue;
+      const isSet = value instanceof Set && value.size === most;
+      const code = isSet
+        ? `(${fieldCode(context, key)}?.size ?? 0) <= ${most}`
+        : boundCode(context, key, contexts);
+      const bound = `constraint: (view) => ${test(code)}`;
+      found.set(what, { what, most, bound, hasEqualItems: true });
+    }
+  }
+  return [...found.values()];
+}
+
+/** The size of the largest Set in a value that holds equal items, or 0. */
+function sizeWithEqualItems(value: unknown): number {
+  if (typeof value !== 'object' || value === null) return 0;
+  if (!isPlain(value) && !isCollection(value)) return 0;
+  const own = value instanceof Set && valueSet(value).size < value.size ? value.size : 0;
+  return membersOf(value).reduce(
+    (most: number, part) => Math.max(most, sizeWithEqualItems(part)),
+    own,
+  );
 }
 
 function causeOf(what: string, { model, processes }: StateSlots): Pick<Growth, 'stimulus'> {

@@ -167,6 +167,7 @@ export {
 export { mutateJson, type MutateJson } from '../report/formats/mutate-json.ts';
 export { mutateText, type MutateTextOptions } from '../report/text/mutate-text.ts';
 export { walkText, type WalkTextOptions } from '../report/text/walk-text.ts';
+export { valueSet } from '../protocol/plain-data.ts';
 export { traceText, type TraceTextOptions } from '../report/text/trace-text.ts';
 export { plainPalette, type Palette, type TextOptions } from '../report/text-layout.ts';
 

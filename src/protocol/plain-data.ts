@@ -29,6 +29,18 @@ export function isSameData(one: unknown, other: unknown): boolean {
 }
 
 /**
+ * Makes a Set that holds equal records, arrays or Sets only once, as a set in TLA+ does. `new Set` compares them by
+ * identity, so adding an equal record again makes a new state. Freezes the items.
+ *
+ * @example
+ * console.log(valueSet([{ round: 1 }, { round: 1 }]).size); // 1
+ */
+export function valueSet<Item>(items: Iterable<Item>): Set<Item> {
+  const entries = [...items].map((item) => [canonical(item, 'a Set', 'any'), item] as const);
+  return new Set(new Map(entries).values());
+}
+
+/**
  * Checks that JSON returns a value unchanged, as messages and durable data require: networks and disks keep text. Freezes
  * the value.
  *

@@ -15,6 +15,7 @@ const [plainlyGrowingMin, smallSearchStatesMax] = [50, 10_000];
 /** What grew until a check was cut short, which may be why it had to be. No lines when nothing did. */
 export function growthLines(result: CheckResult, columns: number): readonly string[] {
   const { growth, model, ending, distinctStates, searches } = result;
+  if (growth[0]?.hasEqualItems === true) return equalItemsLines(growth, columns);
   const named = growth.slice(0, growthMax).map(({ what, most }) => `${what} (${grouped(most)})`);
   const text = `Grew during the search: ${named.join(', ')}.`;
   const areOthersUntried =
@@ -29,11 +30,23 @@ export function growingLines(
   protocol: Protocol,
   columns: number,
 ): readonly string[] {
+  if (growth[0]?.hasEqualItems === true) return equalItemsLines(growth, columns);
   const { what, most = 0 } = mainGrowth(growth) ?? {};
   const text = `Growing: ${what}, now ${grouped(most)}.`;
   if (!isPremature(growth)) return withBound(text, growth, protocol, columns);
   const later = 'If it grows forever, the check never ends: Ctrl-C then shows how to limit it.';
   return wrap(onOneLine(`${text} ${later}`), columns);
+}
+
+/** Names the Sets that hold equal items. The code has lines of its own, to be copied. */
+function equalItemsLines(growth: readonly Growth[], columns: number): readonly string[] {
+  const sets = growth.filter(({ hasEqualItems }) => hasEqualItems).map(({ what }) => what);
+  const text = `A Set in ${sets.join(', and in ')} holds equal items more than once. JavaScript compares records and arrays by identity, so adding one again makes a new state, and the search may never end. Instead of new Set([...items, item]) or add(item), write:`;
+  return [
+    ...wrap(onOneLine(text), columns),
+    "  import { valueSet } from 'faultline';",
+    '  valueSet([...items, item])',
+  ];
 }
 
 /** Whether the advice would be a constraint on a value that may well have a limit of its own. */
