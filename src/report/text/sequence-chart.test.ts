@@ -200,7 +200,7 @@ describe('a chart with few columns', () => {
     ]);
   });
 
-  it('draws many consecutive ticks as one step, but not the last step', () => {
+  it('draws consecutive ticks as one step', () => {
     const tick = { action: { kind: 'tick' } } as const;
     const wait = (count: number) => Array.from({ length: count }, () => tick);
     const press = { action: stimulus('press', 'lampOnTheLeft') };
@@ -211,7 +211,7 @@ describe('a chart with few columns', () => {
       });
       return sequenceChart(trace, options)?.lines.join('\n') ?? '';
     };
-    expect(chartOf(8).match(/═ tick ═/g)).toHaveLength(9);
+    expect(chartOf(2).match(/═ (2 ticks|tick) ═/g)).toEqual(['═ 2 ticks ═', '═ tick ═']);
     const long = chartOf(3000);
     expect(long).toMatch(/^ +1 +═+ 3 000 ticks ═+$/m);
     expect(long).toMatch(/^ *3001 .* press/m);

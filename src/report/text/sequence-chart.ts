@@ -12,6 +12,7 @@ import {
   omissionsOf,
   type StepTextOptions,
 } from '../step-text.ts';
+import { fittedMessageText, fittedStateText } from './fitted-text.ts';
 import { actionStyles, actionText, strokeOf } from '../step-words.ts';
 import {
   glyphsFor,
@@ -39,9 +40,6 @@ const screenRows = 40;
 /** In a brief chart, the rows that the text of a message may have above its arrow. */
 const briefRowsMax = 2;
 
-/** More consecutive ticks are drawn as one step. */
-const ticksDrawnMax = 8;
-
 /**
  * Draws a trace as a message sequence chart, with a lane for each process and time running down.
  *
@@ -64,8 +62,11 @@ export function sequenceChart(trace: Trace, options: StepTextOptions): SequenceC
     const step = steps[first] as TakenStep;
     if (cycle?.start === first) rows.push(cycleRow());
     if (kind === 'omitted') rows.push(...omittedRows(count, options));
-    else if (kind === 'ticks') rows.push(...passingRows(chart, step, count));
-    else rows.push(...stepRows(chart, step, { number: step.depth, isLast: step === steps.at(-1) }));
+    else if (kind === 'ticks') {
+      rows.push(...passingRows(chart, step, count));
+      if (first + count === steps.length) rows.push(lastStatesRow(chart, steps.at(-1)!));
+    } else
+      rows.push(...stepRows(chart, step, { number: step.depth, isLast: step === steps.at(-1) }));
   }
   if (rows.length > screenRows) rows.push(nameRow(chart));
   const shown = new Set(chart.lanes.map(({ id }) => id));
@@ -135,9 +136,7 @@ function partsOf(steps: readonly TakenStep[], beforeCycle: number | undefined): 
   for (let first = 0; first < steps.length;) {
     const ticks = ticksFrom(steps, first, beforeCycle);
     const part: Part =
-      ticks > ticksDrawnMax
-        ? { kind: 'ticks', first, count: ticks }
-        : { kind: 'step', first, count: 1 };
+      ticks > 1 ? { kind: 'ticks', first, count: ticks } : { kind: 'step', first, count: 1 };
     parts.push(part);
     first += part.count;
   }
@@ -171,14 +170,15 @@ function omittedRows(count: number, options: TextOptions): readonly Row[] {
   });
 }
 
-/** Counts the consecutive ticks from a step on. Stops before the last step and at the start of a cycle. */
+/** Counts the consecutive ticks from a step on. Stops at a tick in which a clock drifts, and at the start of a cycle. */
 function ticksFrom(
   steps: readonly TakenStep[],
   first: number,
   beforeCycle: number | undefined,
 ): number {
   let next = first;
-  while (next < steps.length - 1 && steps[next]?.taken.action.kind === 'tick') {
+  const isPlainTick = (action?: Action) => action?.kind === 'tick' && action.drift === undefined;
+  while (isPlainTick(steps[next]?.taken.action)) {
     next += 1;
     if (next === beforeCycle) break;
   }
@@ -232,7 +232,7 @@ function stepRows(chart: Chart, step: TakenStep, { number, isLast }: StepPlace):
     // The end of the row may be cut off.
     rows.push(...joinedRows(chart, state, at, [...own, ...alarms, ...sent, ...data]));
   }
-  return isLast ? [...rows, statesRow(chart, state, 'strong')] : rows;
+  return isLast ? [...rows, lastStatesRow(chart, step)] : rows;
 }
 
 /** The types of the messages that a step sends. Their arrows come when they arrive, which may be much later or never. */
@@ -286,7 +286,11 @@ function actionRows(chart: Chart, step: TakenStep): readonly Row[] {
       tint,
     });
   }
-  return arrowRows(chart, state, arrowFor(chart, step, action), { text, tint });
+  return arrowRows(chart, state, arrowFor(chart, step, action), {
+    text,
+    tint,
+    fitted: (width) => fittedMessageText(step, width, chart.glyphs.cut),
+  });
 }
 
 type MessageActionBetween = Extract<Action, { readonly from: string }>;
@@ -420,6 +424,8 @@ interface ChartText {
   readonly tint: Tint | undefined;
   /** The columns that it may take, even where lanes are closer together. */
   readonly widthMin?: number;
+  /** Shortens the text to a width. By default, its end is cut off. */
+  readonly fitted?: (width: number) => string;
 }
 
 /** An arrow between two columns. If `reaches` is false, it ends before the second. */
@@ -438,12 +444,27 @@ function nameRow({ lanes }: Chart): Row {
   return row;
 }
 
+function lastStatesRow(chart: Chart, { state, path }: TakenStep): Row {
+  return statesRow(
+    chart,
+    state,
+    'strong',
+    path.map((step) => step.state),
+  );
+}
+
 /** The states of all processes in brackets. Charts without states are omitted. */
-function statesRow({ lanes, gap, glyphs }: Chart, { processes }: StateRecord, tint: Tint): Row {
+function statesRow(
+  { lanes, gap, glyphs }: Chart,
+  { processes }: StateRecord,
+  tint: Tint,
+  earlier: readonly StateRecord[] = [],
+): Row {
   const row = new Row();
   for (const { id, at } of lanes) {
     const process = processes.find((candidate) => candidate.id === id) as ProcessRecord;
-    const words = shortened(onOneLine(stateText(process.state)), gap - 3, glyphs.cut);
+    const before = earlier.map((record) => record.processes[processes.indexOf(process)]?.state);
+    const words = fittedStateText(process.state, before, gap - 3, glyphs.cut);
     if (words === '') continue;
     const text = `[${words}]`;
     row.put(centered(at, text), text, process.alive ? tint : 'bad');
@@ -456,7 +477,7 @@ function arrowRows(
   chart: Chart,
   state: StateRecord,
   arrow: Arrow,
-  { text, tint }: ChartText,
+  { text, tint, fitted }: ChartText,
 ): readonly Row[] {
   const { glyphs, lanes } = chart;
   const way = Math.sign(arrow.to - arrow.from);
@@ -471,7 +492,7 @@ function arrowRows(
   const room = right - left - 5;
   const above = widthOf(text) <= room ? [] : rowsAbove(chart, state, middle, { text, tint });
   if (above.length > 0) return [...above, row];
-  const label = ` ${shortened(text, room, glyphs.cut)} `;
+  const label = ` ${fitted?.(room) ?? shortened(text, room, glyphs.cut)} `;
   row.put(centered(middle, label), label, tint);
   return [row];
 }
