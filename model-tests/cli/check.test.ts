@@ -15,8 +15,13 @@ describe.concurrent('faultline check', () => {
     expect(code).toBe(0);
     expect(stdout.replace(/\s\(\d[\d.\smin]*s\)/, ' (1 s)'))
       .toBe(`Two-phase commit, small: 2 participants, up to 2 crashes
-  ✓ 10 rules hold, 7 goals are reached, 1 known weakness (--verbose)
-Holds in all 168 944 states, but neverBlocks is violated, as expected (1 s).
+  ✓ 10 rules hold: agreement, commitValidity, stability, abortValidity, commits,
+    refinesAtomicCommit, termination, decides, forgetsLast, settles
+  ✓ 7 goals are reached (--verbose)
+  ! Known weakness: it can happen that a process blocks forever (neverBlocks).
+    See how:
+  npx faultline check two-phase-commit --size small --only neverBlocks
+Holds in all 168 944 states, apart from the known weakness neverBlocks (1 s).
 Now break it:
   npx faultline check two-phase-commit --mutation unilateral-abort-after-yes
 `);

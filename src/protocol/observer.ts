@@ -89,3 +89,22 @@ function checkedChange<Change>({ type }: EventObject, change: Change): Change {
     'return what changes in the memory, {} if nothing does, or false for a violation.',
   );
 }
+
+/** An observation, with the type or wildcard that it matches. @internal */
+export interface KeyedObservation {
+  readonly key: string;
+  readonly event: EventObject;
+}
+
+/** A chart for a monitor that lists the observations that match these keys, in `context.list`. @internal */
+export function recorderChart(keys: readonly string[]): AnyStateMachine {
+  const noting = (key: string) => ({
+    actions: xstate.assign(({ context, event }) => ({
+      list: [...(context.list as KeyedObservation[]), { key, event }],
+    })),
+  });
+  return xstate.createMachine({
+    context: { list: [] },
+    on: Object.fromEntries(keys.map((key) => [key, noting(key)])),
+  });
+}

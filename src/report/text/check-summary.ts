@@ -187,7 +187,9 @@ function weaknessLines(
   const [first] = weak;
   if (first === undefined || commandFor === undefined || !offersCommand) return sentences;
   // The command stays on one line, to be pasted.
-  return [...sentences, `    See how: ${commandFor(first.name)}`];
+  const command = commandFor(first.name);
+  const line = `    See how: ${command}`;
+  return [...sentences, ...(line.length <= columns ? [line] : ['    See how:', `  ${command}`])];
 }
 
 /** The verdict of a complete search without surprises or conditions. */
