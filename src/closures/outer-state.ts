@@ -66,7 +66,7 @@ class OuterReader implements OuterState {
     for (const name of used) {
       const variable = found.find((one) => one.name === name);
       const isWritten = written.includes(name);
-      const value: unknown = variable === undefined ? globalValue(name) : variable.value;
+      const value: unknown = variable === undefined ? fieldOf(globalThis, name) : variable.value;
       // Globals such as `console` and `Math` belong to the runtime.
       const isBuiltIn = variable === undefined && value !== globalThis && !isData(value);
       if (!isBuiltIn) this.#readVariable(code, { name, value, isWritten });
@@ -144,17 +144,16 @@ function isNamespace(value: unknown): boolean {
   return Reflect.get(value, Symbol.toStringTag) === 'Module' || '__esModule' in value;
 }
 
-function globalValue(name: string): unknown {
-  const { get, value } = Object.getOwnPropertyDescriptor(globalThis, name) ?? {};
-  return get ?? (value as unknown);
+/** The keys and values of an object. */
+function fieldsOf(value: object): readonly unknown[] {
+  return Object.keys(value).flatMap((key) => [key, fieldOf(value, key)]);
 }
 
-/** The keys and values of an object. Of a getter, its function: calling it could change something. */
-function fieldsOf(value: object): readonly unknown[] {
-  return Object.keys(value).flatMap((key) => {
-    const field = Object.getOwnPropertyDescriptor(value, key) as { get?: object; value?: unknown };
-    return [key, field.get ?? field.value];
-  });
+/** The value of a field. Of a getter, its function: calling it could change something. */
+function fieldOf(object: object, key: string): unknown {
+  const field: { readonly get?: object; readonly value?: unknown } =
+    Object.getOwnPropertyDescriptor(object, key) ?? {};
+  return field.get ?? field.value;
 }
 
 /** The members of a module or record that a function names. Undefined if it may use others, too. */
