@@ -47,6 +47,7 @@ export const monitorSpecs: Readonly<Record<string, WrittenSpec>> = {
     observing(
       'panicked: ({ holder }) => holder === null && {}, left: ({ holder }, { from }) => holder !== from && {}',
     ),
+    'waits for "panicked", which no process ever emits.',
   ),
   'compares with an observation that is never made': lock(
     observing("panicked: (_, { from }) => from !== 'client1' && {}"),

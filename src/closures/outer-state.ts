@@ -123,8 +123,9 @@ class OuterReader implements OuterState {
   #classesOf(instance: object): readonly object[] | undefined {
     const prototype = Object.getPrototypeOf(instance) as object | null;
     if (prototype === null || prototype === Object.prototype) return [];
-    const { constructor } = prototype;
-    const others = this.#isUsers(constructor) ? this.#classesOf(prototype) : undefined;
+    const constructor = fieldOf(prototype, 'constructor');
+    if (typeof constructor !== 'function' || !this.#isUsers(constructor)) return undefined;
+    const others = this.#classesOf(prototype);
     return others && [constructor, ...others];
   }
 }
