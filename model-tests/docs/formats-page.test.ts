@@ -2,8 +2,9 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { traceToJson, type Trace } from '#faultline';
+import { checkSync, defineProtocol, linearizable, role, traceToJson, type Trace } from '#faultline';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { createMachine, emit } from 'xstate';
 import { shell } from '../cli/support/faultline.ts';
 import { warmFaultline } from '../cli/support/warm.ts';
 import { codeBlocksIn } from './code-blocks.ts';
@@ -41,6 +42,24 @@ function statesOf(shown: readonly Trace[]) {
 /** The abstract levels of the traces that have one. */
 function abstracts(): readonly { readonly steps: readonly Json[] }[] {
   return traces.flatMap(({ abstract }) => (abstract === undefined ? [] : [abstract as never]));
+}
+
+/** A counterexample to `linearizable` whose process has two inputs. */
+function traceWithHistory(): object {
+  const reader = createMachine({ on: { read: { actions: emit({ type: 'got' }) } } });
+  const zero = { initial: 0, invoke: (state: number) => ({ state, answer: state }) };
+  const { properties } = checkSync(
+    defineProtocol({
+      id: 'reader',
+      roles: () => ({ reader: role(reader, { inputs: [1, 2], stimuli: [{ type: 'read' }] }) }),
+      monitors: {
+        atomic: linearizable('it reads zero', zero, {
+          got: () => ({ client: 'reader', call: 'get', answer: 1 }),
+        }),
+      },
+    }),
+  );
+  return traceToJson(properties[0]!.trace!, { spec: 'reader', property: properties[0]! });
 }
 
 async function jsonOf(...words: readonly string[]): Promise<unknown> {
@@ -118,7 +137,7 @@ describe('the reference of the JSON output', () => {
       '### The kinds of items',
       () => kindsOf([...check.coverage.items, { kind: 'durable' }, { kind: 'observation' }]),
     ],
-    ['## The trace file', () => traces],
+    ['## The trace file', () => [...traces, traceWithHistory()]],
     ['### The abstract level', abstracts],
     ['### An abstract step', () => abstracts().flatMap(({ steps }) => steps)],
     ['### A state', () => statesOf(failures)],

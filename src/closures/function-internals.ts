@@ -70,7 +70,7 @@ const locationOf = memoize((code: object) =>
 );
 
 /** A module as the runtime has loaded it. */
-export interface Script {
+export interface LoadedScript {
   /** Its file, or another name such as `node:crypto`. */
   readonly path: string;
   readonly isStrict: () => boolean;
@@ -81,7 +81,7 @@ export interface Script {
  *
  * @returns Undefined if the runtime has no inspector.
  */
-export function scriptsOfFunctions(): ((code: object) => Script | undefined) | undefined {
+export function scriptsOfFunctions(): ((code: object) => LoadedScript | undefined) | undefined {
   try {
     locationOf(scriptsOfFunctions);
   } catch {
@@ -94,7 +94,7 @@ export function scriptsOfFunctions(): ((code: object) => Script | undefined) | u
   };
 }
 
-const scripts = new Map<string, Script | undefined>();
+const scripts = new Map<string, LoadedScript | undefined>();
 
 function listScripts(): void {
   withSession((call, session) => {

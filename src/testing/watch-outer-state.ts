@@ -1,5 +1,5 @@
 import { join, sep } from 'node:path';
-import { scriptsOfFunctions, type Script } from '../closures/function-internals.ts';
+import { scriptsOfFunctions, type LoadedScript } from '../closures/function-internals.ts';
 import { readOuterState, writtenBetween, type OuterState } from '../closures/outer-state.ts';
 import { isNative } from '../engine/functions/function-source.ts';
 import { hidesWrites } from '../engine/functions/side-effects.ts';
@@ -49,13 +49,13 @@ export function watchOuterState(model: Model, check: () => CheckResult): Watched
   }
 }
 
-function isUsersScript(script: Script | undefined): boolean {
+function isUsersScript(script: LoadedScript | undefined): boolean {
   if (script === undefined || isOwnScript(script)) return false;
   return !/^node:|[\\/]node_modules[\\/]/.test(script.path);
 }
 
 /** A linked package isn't in `node_modules`. */
-function isOwnScript(script: Script | undefined): boolean {
+function isOwnScript(script: LoadedScript | undefined): boolean {
   const folders = ['dist', 'src', 'specs'].map((name) => join(packageFolder, name) + sep);
   return folders.some((folder) => script?.path.startsWith(folder));
 }
@@ -63,7 +63,7 @@ function isOwnScript(script: Script | undefined): boolean {
 /** The variables with a clock or a source of random values. Only the command line can replace these before they are imported. */
 function clocksIn(
   { functions }: OuterState,
-  scriptOf: (code: object) => Script | undefined,
+  scriptOf: (code: object) => LoadedScript | undefined,
 ): readonly string[] {
   return [...functions].flatMap(([code, name]) => {
     const isOfNode = isNative(code) || scriptOf(code)?.path.startsWith('node:') === true;

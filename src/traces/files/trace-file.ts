@@ -7,7 +7,7 @@ import { abstractTrace, type AbstractTrace } from '../../engine/refinement.ts';
 import type { Change, Trace, TraceStep } from '../../engine/verdict/trace.ts';
 import type { Verdict } from '../../engine/verdict/verdict.ts';
 import { callHistory, type CallInterval } from '../simulation/call-history.ts';
-import { startInputs, type StartInput } from '../simulation/start-inputs.ts';
+import { startInputs, type ChosenInput } from '../simulation/start-inputs.ts';
 import { jsonData } from '../../protocol/plain-data.ts';
 import { isRecord } from '../../protocol/records.ts';
 
@@ -31,7 +31,7 @@ export type TraceFile = Readonly<{
   /** Which initial state the trace begins in, from 0. */
   initial: number;
   /** The inputs from which the processes start. Only for processes that have several. */
-  inputs?: readonly StartInput[] | undefined;
+  inputs?: readonly ChosenInput[] | undefined;
   start: StateRecord;
   steps: readonly TraceFileStep[];
   /** The number of steps before the cycle, which repeats forever. */

@@ -4,7 +4,7 @@ import { Reference } from '../../engine/reference/reference.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
 
 /** The one of its role's `inputs` from which a process starts. It gets the same one when it restarts. */
-export interface StartInput {
+export interface ChosenInput {
   readonly process: string;
   /** The position in `inputs`, from 0. */
   readonly index: number;
@@ -13,7 +13,7 @@ export interface StartInput {
 }
 
 /** The inputs from which the processes of a trace start. Processes with a single input are left out. */
-export function startInputs({ model, initial }: Trace): readonly StartInput[] {
+export function startInputs({ model, initial }: Trace): readonly ChosenInput[] {
   if (model.processes.every(({ inputs }) => inputs.length === 1)) return [];
   // Later initial states differ from the first ones in crashes or in the order of the first steps.
   const chosen =
