@@ -4,7 +4,7 @@ import { cannotWrite } from '../errors.ts';
 import type { Model } from '../protocol/model.ts';
 import type { ReferenceState } from '../engine/reference/reference-steps.ts';
 import { Reference } from '../engine/reference/reference.ts';
-import type { StateRecord } from '../engine/system/view.ts';
+import type { StateRecord } from '../engine/system/state-record.ts';
 import { VisitedParts } from '../coverage/coverage-record.ts';
 import { isExplained, LogFollower, type Unexplained } from '../traces/logs/follow-log.ts';
 import type { LoggedEvent } from '../traces/logs/logged-event.ts';

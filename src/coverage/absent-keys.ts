@@ -19,9 +19,11 @@ export interface MissedKey {
 interface Place extends Omit<MissedKey, 'name'> {
   readonly children: Map<string | null, Place>;
   /** Consecutive states share most of their data, so recent copies are used again. */
-  readonly copies: Map<object, unknown>;
+  copies: Map<object, unknown>;
   readonly missed: Set<string>;
   readonly traps: ProxyHandler<object>;
+  /** Lists have a length, and Sets and Maps have a size. These note a read of the other. */
+  readonly getters: Readonly<Record<'length' | 'size', PropertyDescriptor>>;
 }
 
 /** Gives a function copies of its data that note the keys that it reads in vain. Without types, such a key is just undefined. */
@@ -58,6 +60,10 @@ export class WatchedCopies extends WritableCopies {
       copies: new Map(),
       missed: new Set(),
       traps,
+      getters: {
+        length: { get: () => this.#note(place, 'length') },
+        size: { get: () => this.#note(place, 'size') },
+      },
     };
     return place;
   }
@@ -70,36 +76,43 @@ export class WatchedCopies extends WritableCopies {
 
   #copy(data: unknown, place: Place): unknown {
     if (!isObject(data)) return data;
+    if (place.copies.size > copiesMax) place.copies = new Map();
     const { copies } = place;
-    if (copies.size > copiesMax) copies.clear();
-    return getOrMake(copies, data, () => this.#newCopy(data, place));
+    let copy = copies.get(data);
+    if (copy === undefined) copies.set(data, (copy = this.#newCopy(data, place)));
+    return copy;
+  }
+
+  #inside(place: Place, key: string | null, part: unknown): unknown {
+    if (!isObject(part)) return part;
+    let child = place.children.get(key);
+    if (child === undefined)
+      place.children.set(key, (child = this.#place(place.root, [...place.path, key])));
+    return this.#copy(part, child);
   }
 
   #newCopy(data: object, place: Place): unknown {
-    const inside = (part: unknown, key: string | null = null) => {
-      if (!isObject(part)) return part;
-      const make = () => this.#place(place.root, [...place.path, key]);
-      return this.#copy(part, getOrMake(place.children, key, make));
-    };
-    // Lists have a length, and Sets and Maps have a size.
-    const without = (name: string, copy: object) =>
-      Object.defineProperty(copy, name, { get: () => this.#note(place, name) });
+    const { length, size } = place.getters;
+    const item = (part: unknown) => this.#inside(place, null, part);
     if (Array.isArray(data))
-      return without(
-        'size',
-        data.map((item) => inside(item)),
+      return Object.defineProperty([...(data as unknown[])].map(item), 'size', size);
+    if (data instanceof Set)
+      return Object.defineProperty(new Set([...data].map(item)), 'length', length);
+    if (data instanceof Map) {
+      return Object.defineProperty(
+        new Map([...data].map(([key, value]) => [key, item(value)])),
+        'length',
+        length,
       );
-    if (data instanceof Set) return without('length', new Set([...data].map((one) => inside(one))));
-    if (data instanceof Map)
-      return without('length', new Map([...data].map(([key, value]) => [key, inside(value)])));
+    }
     if (!isPlain(data)) return data;
     const copy = {};
-    for (const [key, part] of Object.entries(data)) setKey(copy, key, inside(part, key));
+    for (const key of Object.keys(data)) setKey(copy, key, this.#inside(place, key, data[key]));
     return new Proxy(copy, place.traps);
   }
 }
 
-const copiesMax = 1000;
+const copiesMax = 200;
 
 /** False for computed keys such as `2` and `ada:1`, and for those that JavaScript and XState ask any object for. */
 function isFieldName(name: string): boolean {

@@ -76,8 +76,7 @@ function markEarlier(arrivals: readonly OpenArrival[]): void {
 function representatives(stateSlots: StateSlots, slot: number): ReadonlyMap<number, number> {
   const process = stateSlots.processes[slot]!;
   const locals = partsIn(stateSlots, slot, 'locals');
-  const keyOf = (local: number) =>
-    `${process.local(local).alive} ${process.local(local).state.key}`;
+  const keyOf = (local: number) => `${process.local(local).alive} ${process.locals.keyOf(local)}`;
   const chosen = new Map<string, number>();
   for (const local of locals) {
     const { paused, blockedSenders } = process.local(local);

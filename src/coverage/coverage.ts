@@ -28,7 +28,7 @@ import type { LocalState } from '../engine/statechart/local-state.ts';
 import type { LocalStep } from '../engine/statechart/local-step.ts';
 import { timerNamesIn } from '../engine/statechart/names.ts';
 import { partsOf } from '../engine/statechart/parts.ts';
-import { areSameItems } from '../engine/statechart/known-states.ts';
+import { areSameItems } from '../protocol/plain-data.ts';
 import { absent, PairMap } from '../engine/explore/pair-map.ts';
 import { isOwnType, placesIn } from '../engine/xstate.ts';
 import { isTimerCalled, type Action } from '../engine/system/action.ts';

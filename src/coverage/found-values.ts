@@ -1,3 +1,4 @@
+import type { ProcessTable } from '../engine/system/process-table.ts';
 import type { StateSlots } from '../engine/system/state-slots.ts';
 
 /** The data of a chart. */
@@ -13,9 +14,8 @@ export type FoundContext = Readonly<Record<string, unknown>>;
 export function* contextsIn(stateSlots: StateSlots, slot: number): Generator<FoundContext, void> {
   const process = stateSlots.processes[slot];
   if (process !== undefined) {
-    for (const local of partsIn(stateSlots, slot, 'locals')) {
-      yield process.local(local).state.snapshot.context as FoundContext;
-    }
+    for (const local of partsIn(stateSlots, slot, 'locals'))
+      yield contextOfLocal(stateSlots, process, local);
     return;
   }
   const monitor = stateSlots.monitors[slot - stateSlots.monitorSlot(0)];
@@ -23,6 +23,18 @@ export function* contextsIn(stateSlots: StateSlots, slot: number): Generator<Fou
   for (let value = 0; value < count; value += 1) {
     yield monitor!.state(value).snapshot.context as FoundContext;
   }
+}
+
+/** The context of a local state, for reading only. Equal parts of consecutive contexts are the same objects. */
+export function contextOfLocal(
+  stateSlots: StateSlots,
+  process: ProcessTable,
+  local: number,
+): FoundContext {
+  const number = stateSlots.contextOf(process, process.locals.chartStateOf(local));
+  if (number === undefined) return process.local(local).state.snapshot.context as FoundContext;
+  stateSlots.propertyValues.trim();
+  return stateSlots.propertyValues.show(number, '') as FoundContext;
 }
 
 /** The numbers of the local states or inboxes that a search has found for a process, in that order. */

@@ -109,7 +109,12 @@ function absentFields(watched: Watched): readonly Absent[] {
   const observations = groupedBy(monitor.observations, ruleFor);
   const { chart, input } = monitor.declaration;
   const ids = stateSlots.model.processes.map(({ id }) => id);
-  const kinds = keyKindsIn(chart, () => [ids, input, monitor.observations, monitor.data]);
+  const kinds = keyKindsIn(chart, () => [
+    ids,
+    input,
+    monitor.observations,
+    [...contextsIn(stateSlots, slot)],
+  ]);
   const reports: Report[] = [];
   const ofRules = [...groupedBy(steps, ({ trigger }) => ruleFor(trigger.event))].flatMap(
     ([rule, some]) => {

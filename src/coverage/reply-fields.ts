@@ -3,6 +3,8 @@ import { runFunctionsIn } from '../engine/functions/outer-variables.ts';
 import { stepperOf } from '../engine/statechart/chart-stepper.ts';
 import { hearsIn, matchesType, nodesOf } from '../engine/statechart/chart.ts';
 import type { EventData } from '../engine/system/action.ts';
+import { contextsIn } from './found-values.ts';
+import type { Trigger } from '../engine/statechart/trigger.ts';
 import type { ProcessTable } from '../engine/system/process-table.ts';
 import type { StateSlots } from '../engine/system/state-slots.ts';
 import type { ProcessDeclaration } from '../protocol/model.ts';
@@ -52,7 +54,7 @@ export function findAbsentReplyFields(
     const { chart } = receivers[0]!.declaration;
     const data = () => [
       processes.map(({ declaration }) => declaration.id),
-      receivers.map((process) => process.data),
+      receivers.map((process) => [...contextsIn(stateSlots, processes.indexOf(process))]),
       [...replies.keys()],
     ];
     const kinds = keyKindsIn(chart, data);
@@ -120,18 +122,22 @@ function repeatSteps(
   replies: ReadonlyMap<object, Replies>,
 ): ReadonlyMap<Replies, WatchedCopies> {
   const watched = new Map<Replies, WatchedCopies>();
-  for (const { declaration, knownSteps } of receivers) {
+  for (const receiver of receivers) {
+    const { declaration } = receiver;
     const { chart, id, role, server } = declaration;
     if (server !== undefined) continue;
     // The stepper of the search must not get to know states with watched data.
     const stepper = stepperOf(chart, { name: role }).as(id, declaration);
-    for (const { state, otherTriggers } of knownSteps) {
-      for (const trigger of otherTriggers) {
-        const alike = trigger.kind === 'event' ? replies.get(trigger.event) : undefined;
-        if (alike === undefined || !hearsIn(state.snapshot, alike.type)) continue;
-        const copies = getOrMake(watched, alike, () => new WatchedEvents());
-        stepper.onCopies(state, trigger, copies);
-      }
+    const repliesOn = (trigger: Trigger) =>
+      trigger.kind === 'event' ? replies.get(trigger.event) : undefined;
+    for (const [state, trigger] of receiver.stepsOn((one) => repliesOn(one) !== undefined)) {
+      const alike = repliesOn(trigger)!;
+      if (!hearsIn(state.snapshot, alike.type)) continue;
+      stepper.onCopies(
+        state,
+        trigger,
+        getOrMake(watched, alike, () => new WatchedEvents()),
+      );
     }
   }
   return watched;

@@ -1,9 +1,13 @@
 import { neighborsOf, type Model, type ProcessDeclaration } from '../protocol/model.ts';
 import { nearest } from '../protocol/nearest.ts';
+import { withClocksReplaced } from '../protocol/without-clock.ts';
+import { withContext } from '../engine/xstate.ts';
+import type { LocalState } from '../engine/statechart/local-state.ts';
 import { callStimuli } from '../engine/statechart/stimuli.ts';
 import type { ProcessTable } from '../engine/system/process-table.ts';
 import type { StateSlots } from '../engine/system/state-slots.ts';
 import { confirmAbsent, keyKindsIn, WatchedCopies } from './absent-keys.ts';
+import { contextOfLocal } from './found-values.ts';
 
 /** A role whose function `stimuli` may offer less than its author thinks. */
 export interface UnofferedStimuli {
@@ -30,13 +34,25 @@ interface MissingKey {
  * Cost: one more call of the function in each local state.
  */
 export function findUnofferedStimuli(stateSlots: StateSlots): readonly UnofferedStimuli[] {
+  // Both the result and its coverage ask.
+  const counts = stateSlots.processes
+    .map(({ localCount, stimuli }) => `${localCount} ${stimuli.length}`)
+    .join();
+  if (lastFound.get(stateSlots)?.counts !== counts)
+    lastFound.set(stateSlots, { counts, found: findNow(stateSlots) });
+  return lastFound.get(stateSlots)!.found;
+}
+
+const lastFound = new WeakMap<StateSlots, { counts: string; found: readonly UnofferedStimuli[] }>();
+
+function findNow(stateSlots: StateSlots): readonly UnofferedStimuli[] {
   const { model } = stateSlots;
   const roles = Object.entries(model.protocol.rolesFor(model.parameters));
   return roles.flatMap(([role, { chooseStimuli }]) => {
     const processes = stateSlots.processes.filter(({ declaration }) => declaration.role === role);
     if (chooseStimuli === undefined || processes.length === 0) return [];
     const hasOffered = processes.some(({ stimuli }) => stimuli.length > 0);
-    const missing = findMissingKeys(processes, chooseStimuli, model);
+    const missing = findMissingKeys(stateSlots, processes, chooseStimuli);
     const readsState = processes.some(({ declaration }) => declaration.chooseStimuli !== undefined);
     const isFine =
       missing.length === 0 && (hasOffered || (!readsState && isTurnedOff(model, role)));
@@ -54,31 +70,45 @@ function isTurnedOff(model: Model, role: string): boolean {
 }
 
 function findMissingKeys(
+  stateSlots: StateSlots,
   processes: readonly ProcessTable[],
   choose: NonNullable<ProcessDeclaration['chooseStimuli']>,
-  model: Model,
 ): readonly MissingKey[] {
   const copies = new WatchedCopies();
-  const chooseStimuli: typeof choose = ({ context, ...others }) => {
-    const { argument } = copies.read({ argument: others });
-    return choose(Object.assign(argument, copies.read({ context })));
+  const chooseStimuli: typeof choose = ({ id, index, context, matches, hasTag }) => {
+    const read = copies.read({
+      argument: { id, index, matches, hasTag, context: undefined },
+      context,
+    });
+    read.argument.context = read.context;
+    return choose(read.argument as never);
   };
-  const snapshotsOf = (process: ProcessTable) =>
-    Array.from({ length: process.localCount }, (_, local) => process.local(local).state.snapshot);
-  for (const process of processes) {
+  const callInAll = (process: ProcessTable) => {
     const watched = { ...process.declaration, chooseStimuli };
-    const all = snapshotsOf(process);
     const readsState = process.declaration.chooseStimuli !== undefined;
-    for (const snapshot of readsState ? all : all.slice(0, 1)) {
+    for (let local = 0; local < (readsState ? process.localCount : 1); local += 1) {
+      const context = contextOfLocal(stateSlots, process, local);
       try {
-        callStimuli(watched, snapshot);
+        callStimuli(
+          watched,
+          withContext(process.locals.placesOf(local) as LocalState['snapshot'], context),
+        );
       } catch {
         // The error is due to the copies, or to a state that the search has not expanded.
       }
     }
+  };
+  withClocksReplaced(() => processes.forEach(callInAll));
+  function* contexts() {
+    for (const process of processes) {
+      for (let local = 0; local < process.localCount; local += 1)
+        yield contextOfLocal(stateSlots, process, local);
+    }
   }
-  const contexts = () => processes.flatMap(snapshotsOf).map(({ context }): unknown => context);
-  const kinds = keyKindsIn(choose, () => [model.processes.map(({ id }) => id), contexts()]);
+  const kinds = keyKindsIn(choose, () => [
+    stateSlots.model.processes.map(({ id }) => id),
+    [...contexts()],
+  ]);
   return copies.missed.flatMap((missed): readonly MissingKey[] => {
     const { root, name } = missed;
     if (root === 'argument')

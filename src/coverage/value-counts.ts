@@ -102,7 +102,7 @@ function distinctTexts(
 function chartTexts({ propertyValues }: StateSlots, { snapshot }: LocalState): Texts {
   const texts = new Map([['state ', stateText(snapshot.value)]]);
   for (const [key, value] of Object.entries(snapshot.context as object)) {
-    texts.set(`key ${key}`, propertyValues.textOf(value));
+    texts.set(`key ${key}`, String(propertyValues.answerOf(propertyValues.numberOf(value))));
   }
   return texts;
 }

@@ -17,7 +17,7 @@ import type { ProcessTable } from './system/process-table.ts';
 import { MergedForms } from './system/merged-forms.ts';
 import { Merging } from './system/merging.ts';
 import { System } from './system/system.ts';
-import { stateRecord, type StateRecord } from './system/view.ts';
+import { stateRecord, type StateRecord } from './system/state-record.ts';
 import type { Judges } from './verdict/property-kinds.ts';
 import { initialStates, packedState } from './system/steps.ts';
 import {

@@ -268,6 +268,37 @@ export function splitTransition(machine: AnyStateMachine): SplitTransition {
   };
 }
 
+/** A snapshot with another context. Spreading the result of a spread would take ten times as long. */
+export function withContext(snapshot: AnyMachineSnapshot, context: unknown): AnyMachineSnapshot {
+  const { status, output, error, machine, _nodes, value, tags, children, historyValue } =
+    snapshot as Record<keyof AnyMachineSnapshot, unknown>;
+  const { matches, hasTag, can, getMeta, toJSON } = snapshot as Record<
+    keyof AnyMachineSnapshot,
+    unknown
+  >;
+  const copy = {
+    status,
+    output,
+    error,
+    machine,
+    context,
+    _nodes,
+    value,
+    tags,
+    children,
+    historyValue,
+    matches,
+    hasTag,
+    can,
+    getMeta,
+    toJSON,
+  };
+  hasKnownFields ??= Object.keys(snapshot).every((key) => key in copy);
+  return (hasKnownFields ? copy : { ...snapshot, context }) as AnyMachineSnapshot;
+}
+
+let hasKnownFields: boolean | undefined;
+
 /** The properties of `self` that XState reads when a machine takes a step without an actor. */
 export function selfProperties(of: {
   readonly parent: PropertyDescriptor;
@@ -307,6 +338,17 @@ export const noSubscription = { _subscription: { unsubscribe: (): void => undefi
 
 /** The fields in which XState stores its own code on an action. */
 export const ownCodeFields: readonly string[] = ['execute', 'resolve', 'retryResolve'];
+
+/** What the author has given to `assign`. */
+export type Assignment =
+  ((seen: object, params: unknown) => unknown) | Readonly<Record<string, unknown>>;
+
+/** What an action assigns. Undefined unless `assign` has made it. */
+export function assignmentOf(action: unknown): Assignment | undefined {
+  if (typeof action !== 'function' || !('resolve' in action)) return undefined;
+  const { type, assignment } = action as { type?: string; assignment?: Assignment };
+  return type === actionTypes.assign ? assignment : undefined;
+}
 
 /** Whether a type of events or actions belongs to XState itself. */
 export function isOwnType(type: string): boolean {

@@ -33,7 +33,7 @@ export interface ExploredStates {
   /** The states without states inside that were left at least once. */
   readonly left: ReadonlySet<string>;
   /** The first stored state with a local state, by the key of the local state. */
-  readonly firstOf: ReadonlyMap<string, number>;
+  readonly firstOf: ReadonlyMap<number, number>;
   /** The steps on events that have changed the active states without states inside. */
   readonly moves: readonly Moved[];
   /** Whether another machine has run as an actor of this one. */
@@ -68,7 +68,7 @@ export function exploredStates(
   const { store } = search;
   const configurations = new Map<string, Configuration>();
   const left = new Set<string>();
-  const firstOf = new Map<string, number>();
+  const firstOf = new Map<number, number>();
   const moves = new Map<string, Moved>();
   const states: LocalState[] = [];
   const questions = new FirstValueQuestions();

@@ -12,7 +12,7 @@ import {
 import { monitorRules } from './observer.ts';
 import { monitor, type Monitor, type MonitorNotes } from './protocol.ts';
 import type { MonitorView } from './view.ts';
-import { ExactTexts } from './exact-texts.ts';
+import { ValueTable } from './values/value-table.ts';
 import { canonical } from './plain-data.ts';
 
 /**
@@ -170,8 +170,13 @@ function checkedObject<State, Call, Answer>(
   /** The results so far, by state and call, and how often each was used. */
   const results = new Map<string, { result: Result; text: string; uses: number }>();
   const callTexts = new WeakMap<object, string>();
-  const texts = new ExactTexts();
-  const exact = (value: unknown) => texts.ofAll([[value, where]]).exact;
+  const values = new ValueTable();
+  const source = { where: () => where };
+  const exact = (value: unknown) => {
+    // This freezes it.
+    values.numberOf(value, source);
+    return String(values.formOf([value], source));
+  };
   const textOf = (state: State): string => {
     const text = exact(state);
     if (!states.has(text)) states.set(text, state);

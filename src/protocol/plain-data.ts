@@ -1,4 +1,5 @@
 import { FaultlineError } from '../errors.ts';
+import { memoize } from '../maps.ts';
 import { isObject, isPlainObject } from './records.ts';
 
 /**
@@ -9,14 +10,17 @@ import { isObject, isPlainObject } from './records.ts';
  * data. Anything else would be merged or lost when a state is stored.
  *
  * @param where - A description of the value for the error: `the context of chart "server"`.
- * @param texts - `any` accepts functions and objects of classes, too: see {@link instanceText}.
+ * @param accepts - `any` accepts functions and objects of classes, too: see {@link instanceText}. So do {@link Classes}.
  * @throws FaultlineError `FL202` with the path to the first value that is not plain data.
  */
-export function canonical(value: unknown, where: string, texts: 'plain' | 'any' = 'plain'): string {
-  const cursor = cursorAt(where, texts === 'any' ? anyTexts : plainTexts, []);
-  exactText(value, cursor);
-  return cursor.canonical;
+export function canonical(value: unknown, where: string, accepts?: 'any' | Classes): string {
+  const texts =
+    accepts === undefined ? plainTexts : accepts === 'any' ? anyTexts : { classes: accepts };
+  return textOf(value, { where, path: [], inside: [], texts });
 }
+
+/** Collects the classes of objects that count as equal to all others of their class, because they show no data. */
+export type Classes = Pick<Set<string>, 'add'>;
 
 /**
  * Whether two values are equal as data, regardless of the order of keys. Undefined equals only
@@ -49,9 +53,7 @@ export function valueSet<Item>(items: Iterable<Item>): Set<Item> {
  * @throws FaultlineError `FL202` with the path to the first value that JSON drops, changes or can't write.
  */
 export function requireJson(value: unknown, where: string): string {
-  const cursor = cursorAt(where, jsonTexts, []);
-  exactText(value, cursor);
-  return cursor.canonical;
+  return textOf(value, { where, path: [], inside: [], texts: jsonTexts });
 }
 
 /** The maximum number of keys whose texts are cached. */
@@ -59,58 +61,21 @@ const cachedKeysMax = 1000;
 /** The minimum length of a cached text, in characters. Shorter texts are written again. */
 const longTextMin = 64;
 
-/** How long texts are abbreviated and cached. */
-export interface Texts {
-  /** The cached texts, by array or record. These are deeply frozen, so their texts stay valid. */
-  readonly known: WeakMap<object, KnownText>;
-  /** Whether the exact text leaves out the order of keys in records. */
-  readonly sortsKeys?: boolean;
+/** What a text accepts. */
+interface Texts {
+  /** The long texts so far, by array or record. These are deeply frozen, so their texts stay valid. */
+  readonly known?: WeakMap<object, string>;
+  /** Whether the text shows the order of keys and entries. */
+  readonly isOrdered?: boolean;
   /** Whether only values are allowed that JSON returns unchanged. */
   readonly isJson?: boolean;
-  /** Whether all values are known to be frozen arrays, records and simple values. Checking that takes half of the time. */
-  readonly areChecked?: boolean;
-  /** Collects the classes of objects that are no data. Undefined if these are refused. */
-  readonly classes?: Pick<Set<string>, 'add'> | undefined;
-  /**
-   * The abbreviation of a long text, used for the value itself and inside the texts of its
-   * containers.
-   */
-  short(text: string): string;
+  /** Undefined if objects of classes are refused. */
+  readonly classes?: Classes | undefined;
 }
 
-interface KnownText extends BothTexts {
-  /**
-   * The arrays and records in the value, in the order of the exact text. The first is the value
-   * itself.
-   */
-  readonly objects: readonly object[];
-}
-
-const plainTexts: Texts = { known: new WeakMap(), short: (text) => text };
-const anyTexts: Texts = { ...plainTexts, known: new WeakMap(), classes: new Set() };
-/** The texts of values that {@link requireJson} has accepted. */
-const jsonTexts: Texts = { known: new WeakMap(), short: (text) => text, isJson: true };
-
-/** The exact and the canonical text of some values. */
-export interface BothTexts {
-  readonly exact: string;
-  readonly canonical: string;
-}
-
-/**
- * Freezes a value and writes both of its texts.
- *
- * @param objects - Collects the arrays and records in the value, in the order of the exact text.
- */
-export function bothTexts(
-  value: unknown,
-  where: string,
-  texts: Texts,
-  objects: object[],
-): BothTexts {
-  const cursor = cursorAt(where, texts, objects);
-  return { exact: exactText(value, cursor), canonical: cursor.canonical };
-}
+const plainTexts: Texts = { known: new WeakMap() };
+const anyTexts: Texts = { known: new WeakMap(), classes: new Set() };
+const jsonTexts: Texts = { known: new WeakMap(), isJson: true };
 
 /**
  * Copies a value: new arrays and records at every level, frozen, with their keys in the same order. An object that
@@ -205,79 +170,38 @@ interface Cursor {
   readonly where: string;
   readonly path: (string | number)[];
   readonly inside: object[];
-  /** The arrays and records visited so far, in the order of the exact text. */
-  readonly objects: object[];
   readonly texts: Texts;
-  /** The canonical text of the value whose exact text was written last. */
-  canonical: string;
 }
 
-function cursorAt(where: string, texts: Texts, objects: object[]): Cursor {
-  return { where, path: [], inside: [], objects, texts, canonical: '' };
-}
-
-/**
- * Freezes a value and returns its exact text. Its canonical text is left in `cursor.canonical`.
- *
- * This function is long on purpose. V8 inlines small functions that call one another into each of
- * them, and compiles them repeatedly: that took a tenth of the CPU time of small checks.
- */
-// eslint-disable-next-line complexity -- Smaller functions took more time.
-function exactText(value: unknown, cursor: Cursor): string {
-  if (typeof value !== 'object' || value === null) {
-    return (cursor.canonical = simpleText(value, cursor));
-  }
-  const { path, inside, objects, texts } = cursor;
-  const isChecked = texts.areChecked === true;
-  if (!isChecked && isCollection(value)) return collectionText(value, cursor);
-  const isWhole = inside.length === 0;
-  const known = isWhole ? undefined : texts.known.get(value);
-  if (known !== undefined) {
-    for (const object of known.objects) objects.push(object);
-    cursor.canonical = known.canonical;
-    return known.exact;
-  }
-  if (!isChecked && texts.classes !== undefined && isInstance(value))
-    return instanceText(value, cursor);
-  const list = value as readonly unknown[];
-  const keys = Array.isArray(value)
-    ? undefined
-    : isChecked
-      ? Object.keys(value)
-      : keysOf(value, cursor);
-  const count = keys?.length ?? (isChecked ? list.length : lengthOf(list, cursor));
-  if (!isChecked) {
-    requireOutside(value, cursor);
-    Object.freeze(value);
-  }
+/** Freezes a value and returns its text. */
+function textOf(value: unknown, cursor: Cursor): string {
+  if (typeof value !== 'object' || value === null) return simpleText(value, cursor);
+  if (isCollection(value)) return collectionText(value, cursor);
+  const { path, inside, texts } = cursor;
+  const known = texts.known?.get(value);
+  if (known !== undefined) return known;
+  if (texts.classes !== undefined && isInstance(value)) return instanceText(value, cursor);
+  const keys = Array.isArray(value) ? undefined : keysOf(value, cursor);
+  const count = keys?.length ?? lengthOf(value as readonly unknown[], cursor);
+  requireOutside(value, cursor);
+  Object.freeze(value);
   inside.push(value);
-  const first = objects.push(value) - 1;
   const parts: string[] = [];
-  let text = '';
   for (let index = 0; index < count; index += 1) {
-    const key = keys === undefined ? index : (keys[index] as string);
+    const key = keys === undefined ? index : keys[index]!;
     path.push(key);
-    const part = exactText((value as Readonly<Record<string, unknown>>)[key], cursor);
+    const part = textOf((value as Readonly<Record<string, unknown>>)[key], cursor);
     path.pop();
-    const name = typeof key === 'number' ? '' : keyText(key);
-    text += index === 0 ? name + part : `,${name}${part}`;
-    parts.push(name + cursor.canonical);
+    parts.push(typeof key === 'number' ? part : keyText(key) + part);
   }
   inside.pop();
-  const data = (keys === undefined ? parts : sortedBy(keys, parts)).join();
-  cursor.canonical = keys === undefined ? `[${data}]` : `{${data}}`;
-  text = keys === undefined ? `[${text}]` : `${prototypeText(value)}{${text}}`;
-  // Every step makes a new context, so its whole text is rarely needed again. The list of its objects is long.
-  const longest = Math.max(cursor.canonical.length, text.length);
-  if (isWhole || longest < longTextMin) return text;
-  // Abbreviate each text by its own length: equal data must have the same canonical text, even if
-  // the exact texts differ.
-  const exact = text.length < longTextMin ? text : texts.short(text);
-  const canonical =
-    cursor.canonical.length < longTextMin ? cursor.canonical : texts.short(cursor.canonical);
-  texts.known.set(value, { exact, canonical, objects: objects.slice(first) });
-  cursor.canonical = canonical;
-  return exact;
+  const data = (
+    keys === undefined || texts.isOrdered === true ? parts : sortedBy(keys, parts)
+  ).join();
+  const text = keys === undefined ? `[${data}]` : `{${data}}`;
+  // The whole value is rarely written again.
+  if (inside.length > 0 && text.length >= longTextMin) texts.known?.set(value, text);
+  return text;
 }
 
 function requireOutside(value: object, cursor: Cursor): void {
@@ -285,37 +209,24 @@ function requireOutside(value: object, cursor: Cursor): void {
   throw notPlain('an object that contains itself', cursor, 'store its name or id there instead.');
 }
 
-/** Like {@link exactText}. The canonical text lists the entries in the order of their texts. */
+/** Like {@link textOf}. It lists the entries in the order of their texts. */
 function collectionText(value: Collection, cursor: Cursor): string {
-  if (cursor.texts.isJson === true) throw notPlain(nameOf(value), cursor, replacementFor(value));
-  const { path, inside, objects } = cursor;
+  const { path, inside, texts } = cursor;
+  if (texts.isJson === true) throw notPlain(nameOf(value), cursor, replacementFor(value));
   requireOutside(value, cursor);
   freezeCollection(value);
-  objects.push(value);
   const name = value.constructor.name;
-  if (isDate(value)) return (cursor.canonical = `${name}(${value.getTime()})`);
+  if (isDate(value)) return `${name}(${value.getTime()})`;
   inside.push(value);
-  const exact: string[] = [];
-  const canonical: string[] = [];
-  for (const [at, entry] of [...value].entries()) {
+  const entries = [...value].map((entry, at) => {
     const parts = value instanceof Map ? (entry as readonly unknown[]) : [entry];
     path.push(value instanceof Map ? String(parts[0]) : at);
-    const texts = parts.map((part) => {
-      const text = exactText(part, cursor);
-      return [text, cursor.canonical] as const;
-    });
+    const text = parts.map((part) => textOf(part, cursor)).join('>');
     path.pop();
-    exact.push(texts.map(([text]) => text).join('>'));
-    canonical.push(texts.map(([, text]) => text).join('>'));
-  }
+    return text;
+  });
   inside.pop();
-  cursor.canonical = `${name}(${canonical.sort().join()})`;
-  return `${name}(${exact.join()})`;
-}
-
-/** Marks a record without a prototype. */
-function prototypeText(record: object): string {
-  return Object.getPrototypeOf(record) === null ? '~' : '';
+  return `${name}(${(texts.isOrdered === true ? entries : entries.sort()).join()})`;
 }
 
 /** The text of a value that is neither an array nor a record. */
@@ -367,14 +278,14 @@ function instanceText(value: object, cursor: Cursor): string {
   const hasText = typeof toString === 'function' && toString !== Object.prototype.toString;
   const text = hasText ? JSON.stringify(toString.call(value)) : '';
   if (fields.length === 0 && text === '') texts.classes?.add(`new ${name}()`);
-  const within = { ...cursor, objects: [] };
+  const within = { ...cursor, texts: { classes: texts.classes, isOrdered: true } };
   inside.push(value);
   const parts = fields.flatMap(([key, field]) => {
     if (inside.includes(field as object) || inside.length > instancesMax) return [];
-    return `${keyText(key)}${exactText(field, within)}`;
+    return `${keyText(key)}${textOf(field, within)}`;
   });
   inside.pop();
-  return (cursor.canonical = `${name}(${text}${parts.join()})`);
+  return `${name}(${text}${parts.join()})`;
 }
 
 /** How deep the fields of objects count. Some objects refer to half of their program. */
@@ -437,7 +348,7 @@ function keysOf(record: object, cursor: Cursor): readonly string[] {
       'store its value, or compute it where you need it, in a function that takes the context.',
     );
   }
-  return cursor.texts.sortsKeys === true ? keys.sort() : keys;
+  return keys;
 }
 
 /**
@@ -501,7 +412,11 @@ export function isDate(value: object): value is Date {
 
 /** The parts of an object, in order: what an array, a record or a Set contains, and the keys and values of a Map. */
 export function membersOf(object: object): readonly unknown[] {
-  if (object instanceof Map) return [...object].flat();
+  if (object instanceof Map) {
+    const members: unknown[] = [];
+    for (const [key, value] of object) members.push(key, value);
+    return members;
+  }
   return object instanceof Set ? [...object] : Object.values(object);
 }
 
@@ -524,19 +439,33 @@ export function collectionWith(
 }
 
 /** `Object.freeze` doesn't keep a Map, a Set or a Date from being changed by its methods. */
-function freezeCollection<Value extends Collection>(value: Value): Value {
+export function freezeCollection<Value extends Collection>(value: Value): Value {
   if (Object.isFrozen(value)) return value;
-  const names = Object.getOwnPropertyNames(Object.getPrototypeOf(value));
-  for (const name of names.filter((one) => /^(set|add$|delete$|clear$)/.test(one))) {
-    const refuse = (): never => {
-      throw new TypeError(
-        `Cannot assign to read only property: ${name}() changes a ${value.constructor.name}`,
-      );
-    };
-    Object.defineProperty(value, name, { value: refuse });
+  for (const [name, refusal] of refusalsFor(Object.getPrototypeOf(value) as object)) {
+    Object.defineProperty(value, name, refusal);
   }
   return Object.freeze(value);
 }
+
+/** Whether {@link freezeCollection} has replaced the methods of a collection. It can't if the author has frozen it. */
+export function isProtected(value: Collection): boolean {
+  return Object.hasOwn(value, isDate(value) ? 'setTime' : 'clear');
+}
+
+/** What replaces each method that changes a collection with this prototype. */
+const refusalsFor = memoize((prototype: object) => {
+  const names = Object.getOwnPropertyNames(prototype);
+  return names
+    .filter((name) => /^(set|add$|delete$|clear$)/.test(name))
+    .map((name) => {
+      const refuse = (): never => {
+        throw new TypeError(
+          `Cannot assign to read only property: ${name}() changes a ${prototype.constructor.name}`,
+        );
+      };
+      return [name, { value: refuse }] as const;
+    });
+});
 
 /**
  * The same data as JSON can keep it, for traces and reports. Returns the value itself if JSON keeps it.
@@ -631,4 +560,12 @@ export function objectsIn(value: unknown, found = new Set<object>()): ReadonlySe
 /** Orders texts by their UTF-16 code units, whatever the locale. */
 export function compareTexts(one: string, other: string): number {
   return one < other ? -1 : Number(one > other);
+}
+
+/** Whether two lists have the identical items in the same order. */
+export function areSameItems(one: readonly unknown[], other: readonly unknown[]): boolean {
+  if (one === other) return true;
+  if (one.length !== other.length) return false;
+  for (let at = 0; at < one.length; at += 1) if (one[at] !== other[at]) return false;
+  return true;
 }

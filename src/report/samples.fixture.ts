@@ -8,7 +8,7 @@ import type {
   OutlineState,
 } from '../engine/statechart/chart-outline.ts';
 import { labelOf, type Action, type EventData } from '../engine/system/action.ts';
-import type { ProcessRecord, StateRecord } from '../engine/system/view.ts';
+import type { ProcessRecord, StateRecord } from '../engine/system/state-record.ts';
 import type { StateGraph } from '../traces/simulation/state-graph.ts';
 import { changesBetween, type Trace, type TraceStep } from '../engine/verdict/trace.ts';
 import type { CheckResult } from '../check/check.ts';

@@ -5,7 +5,7 @@ import { isRecord } from '../protocol/records.ts';
 import type { Envelope } from '../protocol/role.ts';
 import { stateText } from '../engine/statechart/chart.ts';
 import { eventText, type Action } from '../engine/system/action.ts';
-import type { StateRecord } from '../engine/system/view.ts';
+import type { StateRecord } from '../engine/system/state-record.ts';
 import type { Choice } from '../traces/simulation/stepper.ts';
 import { distinctParts, startInputs } from '../traces/simulation/start-inputs.ts';
 import { stepsOf, type TakenStep } from '../traces/simulation/step.ts';

@@ -16,7 +16,8 @@ import type { Timer } from '../engine/statechart/local-state.ts';
 import type { LocalStep } from '../engine/statechart/local-step.ts';
 import type { Trigger } from '../engine/statechart/trigger.ts';
 import { fullLabelOf, type Action, type EventData } from '../engine/system/action.ts';
-import type { ProcessState, ProcessTable } from '../engine/system/process-table.ts';
+import type { ProcessState } from '../engine/system/process-states.ts';
+import type { ProcessTable } from '../engine/system/process-table.ts';
 import type { System } from '../engine/system/system.ts';
 import type { SearchRun } from '../engine/verdict/search-run.ts';
 import { searchedRun } from '../traces/simulation/state-graph.ts';
@@ -119,10 +120,14 @@ export function localSteps(
     collectors[slot]!.add(localIn(before), run.system.action(id), step, localIn(after));
   }
   for (const [slot, values] of pairs.entries()) {
-    const seen = new Map<ProcessState, Set<Trigger>>();
+    const seen = new Map<number, Set<Trigger>>();
     for (const value of values) {
       for (const { local, trigger, step } of listIgnored(run.system, slot, value)) {
-        const triggers = getOrMake(seen, local, () => new Set<Trigger>());
+        const triggers = getOrMake(
+          seen,
+          stateSlots.pair(slot, value).local,
+          () => new Set<Trigger>(),
+        );
         if (triggers.size < triggers.add(trigger).size)
           collectors[slot]!.ignore(local, trigger, step);
       }
@@ -278,7 +283,7 @@ class Collector {
   #take(from: string, occasion: Occasion, step: LocalStep): void {
     this.#taken.add(step);
     if (this.#arrows.has(arrowKey(from, occasion))) return;
-    this.#add(from, step.next.key, describeStep(this.#process, occasion, step));
+    this.#add(from, String(step.next.key), describeStep(this.#process, occasion, step));
   }
 
   #add(from: string, to: string, step: ExpectedStep): void {
@@ -396,7 +401,7 @@ function arrowKey(from: string, { label, cause, now }: Occasion): string {
 
 /** Identifies the state of a chart, and the ways in which a process can be down. */
 function keyOf(local: ProcessState): string {
-  return local.alive ? local.state.key : `down ${durableText(local)}`;
+  return local.alive ? String(local.state.key) : `down ${durableText(local)}`;
 }
 
 function durableText({ wake }: ProcessState): string {

@@ -218,7 +218,8 @@ export class ShardSearch {
     if (this.#hasToldFull) return;
     const { limits, isShortOfMemory } = this.#options;
     this.#hasToldFull =
-      this.#store.bytesAfter(statesPerSlice) > limits.bytesMax || isShortOfMemory?.() === true;
+      this.#store.bytesAfter(statesPerSlice) + (this.#system.bytes ?? 0) > limits.bytesMax ||
+      isShortOfMemory?.() === true;
     if (this.#hasToldFull) this.#log.tell({ kind: 'full' });
   }
 
@@ -340,7 +341,7 @@ export class ShardSearch {
       kind: 'stored',
       level,
       tally: { distinct, ...this.#tally },
-      bytes: this.#store.bytes,
+      bytes: this.#store.bytes + (this.#system.bytes ?? 0),
       found: this.#checks.takeFound(),
       position: this.#tables.position,
       digest: this.#tables.digestAt(this.#tables.position),

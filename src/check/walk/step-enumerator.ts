@@ -8,7 +8,8 @@ import { sameSlots, Successors } from '../../engine/explore/transition-system.ts
 import type { LocalStep } from '../../engine/statechart/local-step.ts';
 import { fullLabelOf, type Action, roleOf } from '../../engine/system/action.ts';
 import { compileStatePredicate } from '../../engine/system/predicate.ts';
-import type { ProcessState, ProcessTable } from '../../engine/system/process-table.ts';
+import type { ProcessState } from '../../engine/system/process-states.ts';
+import type { ProcessTable } from '../../engine/system/process-table.ts';
 import { System } from '../../engine/system/system.ts';
 import {
   initialStates,

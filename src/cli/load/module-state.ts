@@ -21,7 +21,9 @@ import type { Trigger } from '../../engine/statechart/trigger.ts';
 import { canonical } from '../../protocol/plain-data.ts';
 import type { EventData } from '../../engine/system/action.ts';
 import type { MonitorTable } from '../../engine/system/monitor-table.ts';
-import type { ProcessState, ProcessTable } from '../../engine/system/process-table.ts';
+import type { ProcessState } from '../../engine/system/process-states.ts';
+import type { ProcessTable } from '../../engine/system/process-table.ts';
+import { ValueTable } from '../../protocol/values/value-table.ts';
 import { knownMoves, type KnownMove } from '../../engine/system/system.ts';
 import { CheckRun, withAssumed, type CheckResult } from '../../check/check.ts';
 import {
@@ -281,7 +283,9 @@ interface StepsOfProcess {
   readonly starts: readonly TakenStep[];
   /** Those to try in each state, besides. */
   readonly stimuli: readonly TakenStep[];
-  readonly from: ReadonlyMap<string, ReadonlyMap<number, TakenStep>>;
+  readonly from: ReadonlyMap<number, ReadonlyMap<number, TakenStep>>;
+  /** The table in which the keys are numbers. */
+  readonly values: ValueTable;
 }
 
 /** The first states of a model, and the steps between them. Undefined if the check itself will find an error. */
@@ -317,7 +321,8 @@ function stepsOf({ system }: CheckRun, model: Model): readonly StepsOfProcess[] 
     // A guard may have kept a stimulus from being a step. A single machine has too many of them.
     stimuli: isSingle === true ? [] : stimuli.map((event) => receiving(id, undefined, event)),
     starts: inputs.map((input) => startWith(id, input)),
-    from: new Map<string, Map<number, TakenStep>>(),
+    from: new Map<number, Map<number, TakenStep>>(),
+    values: stateSlots.processes[index]!.states.values,
   }));
   for (const [slot, table] of stateSlots.processes.entries()) {
     const { runs, slotBase } = stateSlots.tables;
@@ -360,13 +365,14 @@ function choicesIn(table: ProcessTable, local: number): Map<number, TakenStep> {
 
 /** Collects the steps that a monitor takes from now on. Monitors are numbered after the processes. */
 function stepsOfMonitor(table: MonitorTable, index: number): StepsOfProcess {
-  const from = new Map<string, Map<number, TakenStep>>();
+  const from = new Map<number, Map<number, TakenStep>>();
   table.onStep = ({ state: value, event }) => {
     const state = table.state(value);
     const steps = getOrMake(from, state.key, () => new Map<number, TakenStep>());
     steps.set(steps.size, receiving(table.owner, state, event));
   };
-  return { index, starts: [startWith(table.owner, table.declaration.input)], stimuli: [], from };
+  const starts = [startWith(table.owner, table.declaration.input)];
+  return { index, starts, stimuli: [], from, values: table.states.values };
 }
 
 function startWith(process: string, input: unknown): TakenStep {
@@ -436,10 +442,10 @@ function isDifferentNow({ repeat, result }: Followed): boolean {
 /** Takes all steps of a process, each once. */
 function follow(
   model: Model,
-  { index, starts, stimuli, from }: StepsOfProcess,
+  { index, starts, stimuli, from, values }: StepsOfProcess,
 ): readonly Followed[] {
-  const steps = stepsIn(model, index);
-  const reached = new Set<string>();
+  const steps = stepsIn(model, index, values);
+  const reached = new Set<number>();
   const first: Followed[] = [];
   const waiting = starts.map((step) => ({
     step,
@@ -487,12 +493,14 @@ interface Repeater {
   readonly declaration?: ProcessDeclaration;
 }
 
-function stepsIn(model: Model, index: number): Repeater {
+function stepsIn(model: Model, index: number, values = new ValueTable()): Repeater {
   const declaration = model.processes[index];
   if (declaration === undefined) {
-    return { take: stepperOf(model.monitors[index - model.processes.length]!.chart).once };
+    return {
+      take: stepperOf(model.monitors[index - model.processes.length]!.chart, { values }).once,
+    };
   }
-  const { once, step } = stepperOf(declaration.chart).as(declaration.id, declaration);
+  const { once, step } = stepperOf(declaration.chart, { values }).as(declaration.id, declaration);
   if (model.time.timeouts === 'timed' && declaration.isSingle !== true) {
     // One time stands for all.
     return { take: (from, trigger) => once(from, { ...trigger, now: startTime }), declaration };

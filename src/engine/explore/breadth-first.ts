@@ -21,7 +21,7 @@ export interface Limits {
   readonly statesMax: number;
   /** The maximum number of states on a path, including the initial state. */
   readonly depthMax: number;
-  /** The memory for states, parents and hash table. */
+  /** The memory for states, parents and hash table, and for the tables of the system. */
   readonly bytesMax: number;
   /** The number of successors after which the search can stop. 2048 by default, which is fast. */
   readonly batchMin?: number | undefined;
@@ -75,6 +75,8 @@ export class BreadthFirst {
   readonly #limits: Limits;
   readonly #stopAfter: (finding: Finding) => boolean;
   readonly #checks: StoredChecks;
+  /** The memory of the system's tables after the last batch. */
+  #systemBytes = 0;
   readonly #expander: Expander;
   readonly #deadlocks: DeadlockChecks;
   /** Uses other threads, if there are any. */
@@ -250,6 +252,7 @@ export class BreadthFirst {
     }
     sink.clear();
     yield* this.#checkNew();
+    this.#checks.closeUselessTables(store.count);
     this.#batchStart = this.#next;
   }
 
@@ -421,9 +424,10 @@ export class BreadthFirst {
 
   /** Starts the next level if the current one is finished and the limits allow it. */
   #endLevel(): void {
+    this.#systemBytes = this.#expander.system.bytes ?? 0;
     if (this.ending !== undefined) return;
     // The next batch may double the table, which can be a third of the memory.
-    if (this.store.bytesAfter(2 * batchSuccessorsMin) > this.#limits.bytesMax) {
+    if (this.store.bytesAfter(2 * batchSuccessorsMin) + this.#systemBytes > this.#limits.bytesMax) {
       this.ending = 'bytesMax';
     }
     if (this.#next < this.#levels.end) return;
@@ -453,7 +457,7 @@ export class BreadthFirst {
       generated: this.#expander.sink.generated,
       frontier: count - this.#next,
       depth: Math.max(this.#levels.depth, this.#depthFound),
-      bytes,
+      bytes: bytes + this.#systemBytes,
       remaining: this.ending === undefined ? this.#levels.remaining(count) : undefined,
     };
   }

@@ -3,7 +3,7 @@ import type { KernelMemory } from './kernel/memory.ts';
 /** The result of {@link PairMap.get} for a missing pair. */
 export const absent = -0x8000_0000;
 
-const firstBits = 10;
+const firstBits = 5;
 
 /**
  * Maps pairs of integers to integers, for millions of pairs.

@@ -91,7 +91,7 @@ export class SearchRounds {
     // Near a limit, the search has to end at the same state as with one thread.
     const statesMore = newStatesMax(shape);
     if (store.count + statesMore > this.#limits.statesMax) return undefined;
-    if (store.bytesWith(statesMore) > this.#limits.bytesMax) return undefined;
+    if (store.bytesWith(statesMore) + (system.bytes ?? 0) > this.#limits.bytesMax) return undefined;
     this.#rounds ??= this.#workers.open(system, store, this.#workers);
     return this.#rounds.isClosed ? undefined : this.#rounds;
   }

@@ -55,6 +55,12 @@ export class StoredChecks extends Checker {
     return new TestTable(this.#system, kind, questions, this.#testsMin);
   }
 
+  /** Stops storing results that don't come back, given the number of states so far. */
+  closeUselessTables(stateCount: number): void {
+    this.#states?.closeIfUseless(stateCount);
+    this.#steps?.closeIfUseless(2 * stateCount);
+  }
+
   /** Where the results are. Read this before each use. */
   get results(): SharedTests {
     return {

@@ -1,6 +1,7 @@
 import {
   CLASS_SHIFT,
   CLASSES,
+  INSIDE,
   MASK,
   READING_BYTES,
   READINGS,
@@ -57,6 +58,8 @@ type TestedSystem = Pick<TransitionSystem, 'memory' | 'layout' | 'valueCount'>;
 const defaultTestsMin = 2000;
 /** Beyond this many results, tests read nearly everything, and a table doesn't help. */
 const resultsMax = 2 ** 18;
+/** After this many tests, a table has to show that it saves some. */
+const trialCount = 2 ** 15;
 /** The maximum number of bits in a code. */
 const codeBitsMax = 30;
 
@@ -80,6 +83,7 @@ export class TestTable {
   #layout: StateLayout | undefined;
   #questionCount = 0;
   #buildCount = 0;
+  #keptCount = 0;
   readonly #testsMin: number;
   /** The number of tests to wait for. */
   #wait: number;
@@ -113,6 +117,7 @@ export class TestTable {
    */
   keep(result: number, ...states: TestedWords): void {
     this.#wait -= 1;
+    if (result !== INSIDE) this.#keptCount += 1;
     if (this.#wait >= 0) return;
     const questionCount = this.#tests.reduce((sum, test) => sum + test.questionCount, 0);
     if (this.#columns.length === 0) this.#build(questionCount);
@@ -131,6 +136,12 @@ export class TestTable {
     this.#results.set(one, other, result);
     if (this.#results.size > resultsMax) this.close();
     else this.#pointToResults();
+  }
+
+  /** Closes the table if most of this many states or steps have needed the tests all the same. */
+  closeIfUseless(stateCount: number): void {
+    if (this.#keptCount > trialCount && 2 * this.#keptCount > stateCount && this.#wait !== Infinity)
+      this.close();
   }
 
   /** Frees the memory. Nothing is stored any more. */

@@ -169,6 +169,8 @@ export interface TransitionSystem {
   readonly isTable?: boolean;
   /** Whether the kernel can write the successors for now, if `represent` is called for them afterwards. */
   readonly isTableNow?: boolean;
+  /** An estimate of the memory for what it has computed, such as local states and their steps. */
+  readonly bytes?: number;
   /** The number of values that a slot has had so far. Values count from 0. Only tables have it. */
   readonly valueCount?: (slot: number) => number;
   /** Replaced by a new object whenever the packing of states changes. */

@@ -1,7 +1,9 @@
 import * as xstate from 'xstate';
 import type { AnyActorScope, AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
+import { memoize } from '../../maps.ts';
+import { ValueTable } from '../../protocol/values/value-table.ts';
 import { readyToExplore } from '../statechart/chart.ts';
-import type { LocalState } from '../statechart/local-state.ts';
+import { frozenState, type LocalState } from '../statechart/local-state.ts';
 import { allowingWrites } from '../statechart/chart-stepper.ts';
 import {
   aloneOrWithActors,
@@ -35,17 +37,25 @@ export function publicStart(
   const { isSingle } = runner;
   const place = { chart: machine, from: undefined, event: { type: startType }, isSingle };
   const given = stepInput(undefined, { kind: 'start', input });
-  return aloneOrWithActors(machine, runner, given, () => {
+  const values = tableOfChart(chart.config);
+  return aloneOrWithActors(machine, { ...runner, values }, given, () => {
     const [snapshot, executed] = attempt(place, () =>
       xstate.initialTransition(initialMachine, input as never),
     );
-    return stepOf(place, {
-      snapshot: snapshot as AnyMachineSnapshot,
-      executed: copy.effectsIn(executed),
-      parts: copy.parts,
-    });
+    return frozenStep(
+      place,
+      {
+        snapshot: snapshot as AnyMachineSnapshot,
+        executed: copy.effectsIn(executed),
+        parts: copy.parts,
+      },
+      values,
+    );
   });
 }
+
+/** All copies of a chart share a table, so the keys of all their states are comparable. */
+const tableOfChart = memoize((_config: object) => new ValueTable());
 
 /** Takes a step, at this time if it turns out to read the clock. Without a time, that is an error. */
 export function stepReading(
@@ -91,9 +101,11 @@ export function publicStep(
     const parts = { all: copy.parts.all, hasActed };
     // XState returns the identical snapshot when the chart has no transition.
     const isUnchanged = isFromOutside && snapshot === kept && executed.length === 0;
-    return isUnchanged ? stillStep(from, parts) : stepOf(place, { snapshot, executed, parts });
+    return isUnchanged
+      ? stillStep(from, parts)
+      : frozenStep(place, { snapshot, executed, parts }, state.values);
   };
-  return aloneOrWithActors(machine, runner, given, () =>
+  return aloneOrWithActors(machine, { ...runner, values: state.values }, given, () =>
     allowingWrites({ chart: machine, isSingle: runner.isSingle }, given, stepAlone),
   );
 }
@@ -157,4 +169,10 @@ function copyOf(chart: AnyStateMachine, process: string): Copy {
   };
   ofChart.set(process, copy);
   return copy;
+}
+
+function frozenStep(...given: Parameters<typeof stepOf>): LocalStep {
+  const step = stepOf(...given);
+  frozenState(step.next);
+  return step;
 }

@@ -28,7 +28,7 @@ import type { Trigger } from '../statechart/trigger.ts';
 import { atTime } from '../../protocol/without-clock.ts';
 import { failingTimers, mayFail } from './reference-failures.ts';
 import { requireSilent } from '../system/monitor-table.ts';
-import type { StateRecord } from '../system/view.ts';
+import type { StateRecord } from '../system/state-record.ts';
 
 /** The context of a chart. */
 export type Context = Readonly<Record<string, unknown>>;
@@ -149,7 +149,7 @@ export function chartStep(
  */
 export class StateKeys {
   readonly #model: Model;
-  readonly #numbers = new Map<string, number>();
+  readonly #numbers = new Map<string | number, number>();
 
   constructor(model: Model) {
     this.#model = model;
@@ -184,7 +184,7 @@ export class StateKeys {
     return [locals, sorted.map(({ number }) => number), world, watching].join('|');
   }
 
-  #numberOf(text: string): number {
+  #numberOf(text: string | number): number {
     const known = this.#numbers.get(text);
     if (known !== undefined) return known;
     this.#numbers.set(text, this.#numbers.size);

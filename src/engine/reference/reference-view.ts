@@ -3,7 +3,7 @@ import { faultCounts } from '../../protocol/faults.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { ProcessView, View } from '../../protocol/view.ts';
 import { timerTest } from '../system/declared-names.ts';
-import { lacksTime } from '../system/view.ts';
+import { lacksTime } from '../system/chart-views.ts';
 import {
   isCut,
   nowOf,

@@ -56,7 +56,7 @@ import {
   type ReferenceState,
   type StartedStep,
 } from './reference-steps.ts';
-import type { StateRecord } from '../system/view.ts';
+import type { StateRecord } from '../system/state-record.ts';
 
 /**
  * A second, simple implementation of a model's semantics, used to verify results of the fast search

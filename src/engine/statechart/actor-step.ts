@@ -14,14 +14,14 @@ import {
   undeclaredValues,
   type DeclaredEnvironment,
 } from './environment.ts';
-import type { Named } from '../../protocol/exact-texts.ts';
+import { Kind } from '../../protocol/values/tuples.ts';
+import type { ValueTable } from '../../protocol/values/value-table.ts';
 import { frozenCopy, isSameData } from '../../protocol/plain-data.ts';
 import { noteUse } from '../../protocol/without-clock.ts';
 import {
   localState,
   positionsOf,
   sortedPositionsOf,
-  textsFor,
   type ActorTree,
   type LocalState,
   type RestingActor,
@@ -31,7 +31,7 @@ import type { Trigger } from './trigger.ts';
 import { outsideActor, outsideMark } from './outside-actor.ts';
 import { PassedParts } from './parts.ts';
 import { withContextIn, type Executable, type WritableCopies } from './repeated-step.ts';
-import { explain, placeText, type Place } from './sandbox.ts';
+import { clocksRead, explain, placeText, type Place } from './sandbox.ts';
 import { StandIn, UndeclaredError, type Undeclared } from './undeclared.ts';
 import { actorEvents, isOwnType, placesIn, resultEvents } from '../xstate.ts';
 
@@ -41,6 +41,8 @@ export interface ActorRunner {
   readonly machine: AnyStateMachine;
   readonly process: string;
   readonly surroundings: DeclaredEnvironment;
+  /** Numbers the next state. */
+  readonly values: ValueTable;
 }
 
 /** The result of a step of a process with actors. */
@@ -76,7 +78,7 @@ export function reactWithActors(
   const { machine, surroundings } = runner;
   const { actors, tree, executed, parts } = run(runner, place, trigger, copies);
   const { tree: rest, isNew } = actors.rest();
-  const next = stateOf(machine, rest, surroundings);
+  const next = stateOf(runner.values, machine, rest, surroundings);
   const namesBefore = tree === undefined ? [] : timerNames(tree);
   const names = timerNames(rest);
   const before = new Map(
@@ -365,6 +367,7 @@ function treeOf({ actors, snapshot, timers }: LocalState): ActorTree {
 
 /** The local state in which the actors rest. */
 function stateOf(
+  values: ValueTable,
   chart: AnyStateMachine,
   tree: ActorTree,
   surroundings: DeclaredEnvironment,
@@ -377,14 +380,17 @@ function stateOf(
     (id) => id,
   )(data) as typeof data;
   const snapshot = { ...machineSnapshot, ...shown, children: {} } as AnyMachineSnapshot;
-  if (snapshot.status !== 'active') return localState(chart, snapshot, []);
+  if (snapshot.status !== 'active') return localState(values, chart, snapshot, []);
   const names = timerNames(tree);
   const timers = tree.timers.map(({ event, delay }, index): Timer => {
     return { id: names[index]!, event: event as EventObject, delay };
   });
-  if (actors.length === 1 && shown === data) return localState(chart, snapshot, timers);
+  if (actors.length === 1 && shown === data) return localState(values, chart, snapshot, timers);
   return {
-    ...textsOf(chart, tree, names),
+    values,
+    ...numbersOf(values, chart, tree, names),
+    isRebuildable: false,
+    isPlain: false,
     snapshot,
     timers: timers.sort((left, right) => (left.id < right.id ? -1 : 1)),
     answers: answersIn(chart, tree, surroundings),
@@ -404,13 +410,13 @@ export function withData(
   change: (data: unknown) => unknown,
   surroundings: DeclaredEnvironment = {},
 ): LocalState {
-  const { actors: tree, snapshot, timers } = state;
+  const { values, actors: tree, snapshot, timers } = state;
   if (tree === undefined) {
     const running = timers.map((timer) => ({
       ...timer,
       event: change(timer.event) as EventObject,
     }));
-    return localState(chart, { ...snapshot, context: change(snapshot.context) }, running);
+    return localState(values, chart, { ...snapshot, context: change(snapshot.context) }, running);
   }
   // A copy of a mark must be the same object again wherever it refers to the same actor.
   const marks = unpacker(
@@ -425,11 +431,12 @@ export function withData(
     data: changed(actor.data) as RestingActor['data'],
   }));
   const running = tree.timers.map((timer) => ({ ...timer, event: changed(timer.event) }));
-  return stateOf(chart, { actors, timers: running }, surroundings);
+  return stateOf(values, chart, { actors, timers: running }, surroundings);
 }
 
 /** The key and the form of a tree: see `LocalState`. */
-function textsOf(
+function numbersOf(
+  values: ValueTable,
   chart: AnyStateMachine,
   tree: ActorTree,
   names: readonly string[],
@@ -437,19 +444,27 @@ function textsOf(
   const sorted = sortedByName(tree);
   // A chart that reads its own snapshot can see the order in which actors were started.
   const shown = ignoresEntryOrder(chart) ? sorted : tree;
-  const { exact, canonical } = textsFor(chart).ofAll(dataIn(chart, shown, names));
-  const dataText =
-    shown === sorted ? canonical : textsFor(chart).ofAll(dataIn(chart, sorted, names)).canonical;
+  const formOf = (of: ActorTree, positions: typeof positionsOf) => {
+    const data = dataIn(chart, of, names);
+    const where = (index: number) => data[index - 1]![1];
+    const all = [treeText(of, names, positions), ...data.map(([value]) => value)];
+    const source = { where, classes: clocksRead(chart) };
+    const form = values.formOf(all, source);
+    for (const value of all) values.numberOf(value, source);
+    return form;
+  };
   const visible = (nodes: readonly AnyStateNode[]) => {
     const [first] = nodes;
     const isIgnored = first !== undefined && ignoresEntryOrder(first.machine);
     return isIgnored ? sortedPositionsOf(nodes) : positionsOf(nodes);
   };
-  return {
-    key: treeText(sorted, names, sortedPositionsOf, dataText),
-    form: `=${treeText(shown, names, visible, exact)}`,
-  };
+  const { tuples } = values;
+  const key = tuples.canonicalOf(formOf(sorted, sortedPositionsOf));
+  return { key, form: tuples.of(Kind.variant, [key, formOf(shown, visible)]) };
 }
+
+/** A value, and its description for errors. */
+type Named = readonly [value: unknown, where: string];
 
 /** All data in a tree, with what errors call it. */
 function dataIn(
@@ -514,7 +529,6 @@ function treeText(
   { actors, timers }: ActorTree,
   names: readonly string[],
   positions: (nodes: readonly AnyStateNode[]) => readonly number[],
-  text: string,
 ): string {
   const each = actors.map(({ machineSnapshot, src, logic, data: values, ...actor }) => [
     ...[
@@ -534,7 +548,7 @@ function treeText(
     const { source, target, delay } = timers[index]!;
     return [names[index], source, target, delay];
   });
-  return JSON.stringify({ each, running, text });
+  return JSON.stringify({ each, running });
 }
 
 function placesText(

@@ -4,10 +4,11 @@ import { getOrMake } from '../../maps.ts';
 import { FaultlineError } from '../../errors.ts';
 import { checkRestrictions, nodesOf, noticesAllWrites, readyToExplore } from './chart.ts';
 import { neverFailing, requireActors, type DeclaredEnvironment } from './environment.ts';
-import { noteConstants } from '../../protocol/exact-texts.ts';
+import { noteConstants } from '../../protocol/values/notes.ts';
+import { ValueTable } from '../../protocol/values/value-table.ts';
 import { atTime } from '../../protocol/without-clock.ts';
-import { KnownStates } from './known-states.ts';
-import type { LocalState } from './local-state.ts';
+import { AssignSteps } from './assign-steps.ts';
+import { frozenState, objectsOfState, type LocalState } from './local-state.ts';
 import type { Trigger } from './trigger.ts';
 import { reportParts } from './parts.ts';
 import { assumedIn } from './plain-actions.ts';
@@ -37,9 +38,17 @@ export type TakeStep = (from: LocalState | undefined, trigger: Trigger) => Local
 
 /** A chart prepared for computing local steps. */
 export interface Stepper {
+  /** The table of the states that follow from its starts. */
+  readonly values: ValueTable;
   readonly step: TakeStep;
   /** The same steps without rechecks. Use it when the caller compares the steps with others anyway. */
   readonly once: TakeStep;
+  /**
+   * Makes the result of a step rebuildable, if it can. Only a second computation shows which of its objects are constants.
+   *
+   * @returns The same step. It is computed anew if the form of its result has lacked a constant.
+   */
+  settle(from: LocalState, trigger: Trigger, step: LocalStep): LocalStep;
   /** A step in which the chart reads copies of its data. Undefined if it throws an error, which may be due to the copies. */
   onCopies(from: LocalState, trigger: Trigger, copies: WritableCopies): LocalStep | undefined;
   /**
@@ -62,6 +71,10 @@ export interface Stepper {
 export interface StepperOptions extends RecheckOptions {
   /** The name that errors use for a chart without an id: its role. */
   readonly name?: string;
+  /** Numbers the states. Default: a new table. */
+  readonly values?: ValueTable;
+  /** Whether the caller freezes the states that it keeps, with `frozenState`. */
+  readonly freezesLater?: boolean;
 }
 
 /** Selects the local steps that are computed twice and compared. */
@@ -83,11 +96,17 @@ export interface RecheckOptions {
  * @throws FaultlineError `FL204`, `FL210` or `FL211` when the chart contains something that cannot
  * be explored. The steps can throw any `FL2xx`.
  *
- * Cost: 5-15 µs per step. Steps are not cached here; the caller caches them.
+ * Cost: 5-15 µs per step, and less if it only assigns: see {@link AssignSteps}. Steps are not cached here; the caller caches them.
  */
 export function stepperOf(
   chart: AnyStateMachine,
-  { recheckFirst = 1000, recheckEvery = 16, name }: StepperOptions = {},
+  {
+    recheckFirst = 1000,
+    recheckEvery = 16,
+    name,
+    values = new ValueTable(),
+    freezesLater,
+  }: StepperOptions = {},
 ): Stepper {
   requireXStateInside(xstate);
   const machine = readyToExplore(chart, name);
@@ -97,7 +116,7 @@ export function stepperOf(
   const assumed = assumedIn(machine);
   const unfailing = neverFailing(machine);
   const isHiding = hidesWrites([chart.config, chart.implementations]);
-  const known = new KnownStates(machine);
+  const assignSteps = new AssignSteps(machine);
   const transition = splitTransition(machine);
   let steps = 0;
   const stepsOnType = new Map<string, { steps: number }>();
@@ -114,17 +133,24 @@ export function stepperOf(
     requireActors(machine, surroundings.actors);
     const self = selfOf(machine, process);
     const { isSingle } = surroundings;
-    const runner: Runner = { machine, self, hasAlways, isSingle, known, transition };
-    const inProcess = { ...surroundings, id: process };
+    const runner: Runner = { machine, self, hasAlways, isSingle, values, transition };
+    const inProcess = { ...surroundings, id: process, values };
     const asWriter = { chart: machine, isSingle };
     const computedOnce = (given: StepInput, selected?: SelectedTransitions): LocalStep =>
       aloneOrWithActors(machine, inProcess, given, () => stepAlone(runner, given, selected));
-    const computed = (given: StepInput): LocalStep => {
-      if (isSingle === true) return allowingWrites(asWriter, given, computedOnce);
+    const computedAlone = (given: StepInput, mayAssign: boolean): LocalStep => {
       const selected = selectedBy(runner, given);
-      const isIgnored = selected?.transitions.length === 0;
-      return isIgnored ? stillStep(given.from!) : computedOnce(given, selected);
+      if (selected?.transitions.length === 0) return stillStep(given.from!);
+      const assigned = mayAssign
+        ? selected && assignSteps.step(self, given.from!, selected)
+        : undefined;
+      return assigned ?? computedOnce(given, selected);
     };
+    /** @param mayAssign - If false, XState takes the whole step. */
+    const computed = (given: StepInput, mayAssign = true): LocalStep =>
+      isSingle === true
+        ? allowingWrites(asWriter, given, (own) => computedAlone(own, mayAssign))
+        : computedAlone(given, mayAssign);
     const onCopies = (given: StepInput, copies: WritableCopies): LocalStep | undefined => {
       try {
         return computed(withCopies(given, copies));
@@ -148,9 +174,12 @@ export function stepperOf(
       const idle = idleStep(runner, given);
       if (idle !== undefined) return idle;
       const step = computed(given);
-      const recheck = isUnsteady ? 'on originals' : recheckFor(given.event.type);
+      const sampled = isUnsteady ? undefined : recheckFor(given.event.type);
+      const recheck =
+        isUnsteady || given.from === undefined ? (sampled ?? 'on originals') : sampled;
       if (recheck === undefined) return step;
-      const second = computed(given);
+      frozenState(step.next);
+      const second = computed(given, recheck === 'on originals' && steps > recheckFirst);
       if (recheck === 'on copies') {
         try {
           requireNoWrites(given);
@@ -167,14 +196,38 @@ export function stepperOf(
         return steady;
       }
       requireSame({ chart: machine, from: given.from, event: given.event }, step, second);
+      return settled(given, step, objectsOfState(second.next));
+    };
+    /** @param again - The objects of the next state when the step is computed again. */
+    const settled = (given: StepInput, step: LocalStep, again: readonly unknown[]): LocalStep => {
+      const { from, event, input } = given;
+      if (step.next === from) return step;
+      const before = [...(from === undefined ? [] : objectsOfState(from)), event, input];
+      const hasNew = noteConstants(before, objectsOfState(step.next), again);
       // The form of a state includes constants only once they are known, so compute the step again.
-      return notesConstants(given, step.next, second.next) ? computed(given) : step;
+      const result = hasNew ? computed(given) : step;
+      result.next.isRebuildable = (from?.isRebuildable ?? true) && result.next.isPlain;
+      return result;
+    };
+    const settle = (given: StepInput, step: LocalStep): LocalStep => {
+      const { isRebuildable, isPlain } = step.next;
+      if (isRebuildable || isUnsteady || !given.from!.isRebuildable || !isPlain) return step;
+      const selected = selectedBy(runner, given);
+      const context = selected && assignSteps.contextAfter(self, given.from!, selected);
+      return settled(given, step, context ? [context] : objectsOfState(computed(given).next));
+    };
+    const finished = (step: LocalStep, from: LocalState | undefined): LocalStep => {
+      if (freezesLater !== true || from === undefined) frozenState(step.next);
+      return step;
     };
     const once = (given: StepInput): LocalStep =>
       isUnsteady ? checked(given) : (idleStep(runner, given) ?? computed(given));
     return {
-      step: atTimeOfTrigger(checked),
-      once: atTimeOfTrigger(once),
+      values,
+      step: atTimeOfTrigger((given) => finished(checked(given), given.from)),
+      once: atTimeOfTrigger((given) => finished(once(given), given.from)),
+      settle: (from, trigger, step) =>
+        atTime(trigger.now, () => finished(settle(stepInput(from, trigger), step), from)),
       onCopies: (from, trigger, copies) =>
         atTime(trigger.now, () => onCopies(stepInput(from, trigger), copies)),
       as: stepperAs,
@@ -197,12 +250,6 @@ function atTimeOfTrigger(compute: (given: StepInput) => LocalStep): TakeStep {
  * {@link WritableCopies}), but take a third computation.
  */
 type Recheck = 'on copies' | 'on originals';
-
-function notesConstants({ from, event, input }: StepInput, one: LocalState, other: LocalState) {
-  const dataOf = ({ snapshot, timers }: LocalState): unknown[] => [snapshot.context, timers];
-  const before = [...(from === undefined ? [undefined, undefined] : dataOf(from)), event, input];
-  return one !== other && noteConstants(before, dataOf(one), dataOf(other));
-}
 
 function requireSame(place: Place, first: LocalStep, second: LocalStep): void {
   if (first === second) return;

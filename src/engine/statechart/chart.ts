@@ -1,7 +1,7 @@
 import type { AnyMachineSnapshot, AnyStateMachine, AnyStateNode } from 'xstate';
 import { memoize } from '../../maps.ts';
 import { FaultlineError } from '../../errors.ts';
-import { noteConstant } from '../../protocol/exact-texts.ts';
+import { noteConstant } from '../../protocol/values/notes.ts';
 import { deepFreeze } from '../../protocol/plain-data.ts';
 import type { Timer } from './local-state.ts';
 import { implementing, wrapGuards, type GuardResult } from './sandbox.ts';
@@ -372,6 +372,17 @@ export function hearsIn(snapshot: AnyMachineSnapshot, type: string): boolean {
     lastHeard = { active, type, isHeard: active.some((node) => hearsAt(node, type)) };
   }
   return lastHeard.isHeard;
+}
+
+/** Whether XState may evaluate a guard when it selects the transitions for an event of this type. */
+export function hasGuardFor(snapshot: AnyMachineSnapshot, type: string): boolean {
+  const isGuarded = (node: AnyStateNode | undefined): boolean =>
+    node !== undefined &&
+    ([...node.transitions].some(
+      ([name, all]) => matchesType(name, type) && all.some(({ guard }) => guard !== undefined),
+    ) ||
+      isGuarded(node.parent));
+  return placesIn(snapshot).active.some(isGuarded);
 }
 
 /** Whether a state or one of its ancestors has a transition for events of this type, regardless of guards. */

@@ -7,10 +7,11 @@ import type {
   EventObject,
 } from 'xstate';
 import { FaultlineError } from '../../errors.ts';
-import { hearsIn, inMachine } from './chart.ts';
+import { memoize } from '../../maps.ts';
+import { hasGuardFor, hearsIn, inMachine } from './chart.ts';
 import type { DeclaredEnvironment } from './environment.ts';
 import { deepFreeze, frozenCopy } from '../../protocol/plain-data.ts';
-import type { KnownStates } from './known-states.ts';
+import type { ValueTable } from '../../protocol/values/value-table.ts';
 import type { LocalState } from './local-state.ts';
 import { answerText } from './answer.ts';
 import type { Trigger } from './trigger.ts';
@@ -19,7 +20,7 @@ import { hasOutsideMark } from './outside-actor.ts';
 import { PassedParts } from './parts.ts';
 import { withContextIn, type WritableCopies, type Executable } from './repeated-step.ts';
 import { attempt, needsActors, type ProcessSelf } from './sandbox.ts';
-import { isOwnType, startType, transitionsIn, type SplitTransition } from '../xstate.ts';
+import { isOwnType, placesIn, startType, transitionsIn, type SplitTransition } from '../xstate.ts';
 import { applyEffects, restingStep, stepOf, stillStep, type LocalStep } from './local-step.ts';
 
 /** What a step is computed from. */
@@ -57,12 +58,12 @@ export function stepInput(from: LocalState | undefined, trigger: Trigger): StepI
       given.isFromOutside = true;
       return given;
     case 'timer': {
-      const { key, form, snapshot, timers, answers, actors } = from!;
+      const { timers, actors } = from!;
       given.event = timers.find(({ id }) => id === trigger.id)!.event;
       if (actors !== undefined) return given;
       // The chart alone receives its event.
       const others = timers.filter(({ id }) => id !== trigger.id);
-      given.from = { key, form, snapshot, timers: others, answers };
+      given.from = { ...from!, timers: others };
       given.trigger = { kind: 'event', event: given.event };
       return given;
     }
@@ -80,10 +81,14 @@ export interface StepRunner extends DeclaredEnvironment {
   readonly id?: string;
 }
 
-/** Computes a step with the chart alone, unless it needs the other actors of the process. */
+/**
+ * Computes a step with the chart alone, unless it needs the other actors of the process.
+ *
+ * @param runner - `values` numbers a first state. Any other state is numbered in the table of the one before.
+ */
 export function aloneOrWithActors(
   machine: AnyStateMachine,
-  runner: StepRunner,
+  runner: StepRunner & Pick<ActorRunner, 'values'>,
   given: StepInput,
   alone: () => LocalStep,
 ): LocalStep {
@@ -95,7 +100,9 @@ export function aloneOrWithActors(
       if (error !== needsActors && !(runner.isSingle === true && holdsActor(error))) throw error;
     }
   }
-  return stepWithActors({ machine, process: runner.id ?? machine.id, surroundings: runner }, given);
+  const values = given.from?.values ?? runner.values;
+  const process = runner.id ?? machine.id;
+  return stepWithActors({ machine, process, surroundings: runner, values }, given);
 }
 
 /** Whether data was refused because it contains an actor, which a step with actors can store. */
@@ -108,7 +115,8 @@ export interface Runner extends Pick<DeclaredEnvironment, 'isSingle'> {
   readonly machine: AnyStateMachine;
   readonly self: ProcessSelf;
   readonly hasAlways: boolean;
-  readonly known: KnownStates;
+  /** Numbers the first states. */
+  readonly values: ValueTable;
   readonly transition: SplitTransition;
 }
 
@@ -134,6 +142,11 @@ export interface SelectedTransitions {
 /** For each event, a copy that only guards have seen. No chart holds it, so it is as good as a new one. */
 const unusedCopies = new WeakMap<EventObject, { event: EventObject | undefined }>();
 
+/** For some active states, the transitions that XState selects for each type of event. Null if guards decide. */
+const fixedSelections = memoize(
+  (_: object) => new Map<string, SelectedTransitions['transitions'] | null>(),
+);
+
 /** Evaluates the guards for an event from outside, which most often reject it. Undefined if the whole step has to tell. */
 export function selectedBy(
   { machine, hasAlways, transition }: Runner,
@@ -148,7 +161,13 @@ export function selectedBy(
   const before = inMachine(from!.snapshot, machine);
   try {
     const place = { chart: machine, from, event };
-    const transitions = attempt(place, () => transition.select(before, copy));
+    const fixed = fixedSelections(placesIn(before).active);
+    let transitions = fixed.get(event.type);
+    if (!transitions) {
+      const isNew = transitions === undefined;
+      transitions = attempt(place, () => transition.select(before, copy));
+      if (isNew) fixed.set(event.type, hasGuardFor(before, event.type) ? null : transitions);
+    }
     if (transitions.length > 0) unused.event = undefined;
     return { event: copy, transitions };
   } catch (error) {
@@ -208,7 +227,7 @@ export function stepAlone(
   if (from !== undefined && isFromOutside && snapshot === from.snapshot && executed.length === 0) {
     return stillStep(from, parts);
   }
-  return stepOf(place, { snapshot, executed, parts }, runner.known);
+  return stepOf(place, { snapshot, executed, parts }, from?.values ?? runner.values);
 }
 
 /** The scope in which XState computes a step: it passes every effect to `execute` and runs none. */

@@ -61,10 +61,10 @@ function chartWith(transitions: readonly RandomTransition[], hasAlways: boolean)
 }
 
 /** For each state without the order of entry, the results of all events from each order. */
-function resultsOf(chart: AnyStateMachine): ReadonlyMap<string, ReadonlySet<string>> {
+function resultsOf(chart: AnyStateMachine): ReadonlyMap<number, ReadonlySet<string>> {
   const stepper = stepperOf(chart);
-  const found = new Map<string, Set<string>>();
-  const met = new Map<string, LocalState>();
+  const found = new Map<number, Set<string>>();
+  const met = new Map<number, LocalState>();
   const waiting = [stepper.step(undefined, { kind: 'start' }).next];
   for (let state = waiting.pop(); state !== undefined; state = waiting.pop()) {
     if (met.has(state.form)) continue;

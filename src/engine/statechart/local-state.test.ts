@@ -1,9 +1,9 @@
 import { fc, test } from '@fast-check/vitest';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine, type AnyStateMachine, type EventObject } from 'xstate';
-import { ExactTexts } from '../../protocol/exact-texts.ts';
+import { ValueTable } from '../../protocol/values/value-table.ts';
 import { canonical, deepFreeze, requireJson } from '../../protocol/plain-data.ts';
-import type { LocalState } from './local-state.ts';
+import { localState, type LocalState } from './local-state.ts';
 import { stepperOf } from './chart-stepper.ts';
 import type { LocalStep } from './local-step.ts';
 
@@ -175,7 +175,14 @@ describe('a local state', () => {
       states: { open: { on: { close: 'closed' } }, closed: { type: 'final' } },
     });
     expect(after(chart, 'close').snapshot.status).toBe('done');
-    expect(after(chart, 'close').key).toContain('done');
+    expect(after(chart, 'close').key).not.toBe(
+      localState(
+        values,
+        chart,
+        { ...after(chart, 'close').snapshot, status: 'active' } as never,
+        [],
+      ).key,
+    );
   });
 
   it('handles commas and newlines in names', () => {
@@ -191,7 +198,7 @@ describe('a local state', () => {
     expect(after(chart, 'one').key).not.toBe(after(chart, 'two').key);
   });
 
-  it('has a short, reproducible key, however large the context', () => {
+  it('has the same key for the same large context', () => {
     const log = Array.from({ length: 500 }, (_, index) => index);
     const more = assign<{ log: number[] }, EventObject, undefined, EventObject, never>({
       log: ({ context }) => [...context.log, context.log.length],
@@ -203,7 +210,6 @@ describe('a local state', () => {
     });
     // Each call uses a new stepper.
     const [one, two] = [after(chart, 'more'), after(chart, 'more', 'more')];
-    expect(one.key.length).toBeLessThan(50);
     expect(two.key).not.toBe(one.key);
     expect(after(chart, 'more').key).toBe(one.key);
   });
@@ -247,9 +253,11 @@ function racer(name: string) {
   };
 }
 
+const values = new ValueTable();
+
 /** The local state after these events. */
 function after(chart: AnyStateMachine, ...events: readonly string[]): LocalState {
-  const stepper = stepperOf(chart);
+  const stepper = stepperOf(chart, { values });
   return events.reduce<LocalStep>(
     ({ next }, type) => stepper.step(next, { kind: 'event', event: { type } }),
     stepper.step(undefined, { kind: 'start' }),
@@ -379,9 +387,6 @@ describe('canonical', () => {
     };
     expect(canonical(value(true), 'it')).toBe(canonical(value(false), 'it'));
     expect(canonical(value(true), 'it')).toBe('Map("a">Set(1n,2),"b">[NaN,Infinity,Date(5)])');
-    const forms = new ExactTexts();
-    const [one, other] = [true, false].map((each) => forms.ofAll([[value(each), 'it']]).exact);
-    expect(one).not.toBe(other);
   });
 
   it('refuses what a Map contains, and changes of it', () => {
@@ -418,29 +423,6 @@ describe('requireJson', () => {
       `[FL202] The value at ${path} in the durable context of p1 is ${named}, which JSON does not keep.`,
     );
     expect(refusal).toThrow(fix);
-  });
-});
-
-describe('ExactTexts', () => {
-  const dataText = (texts: ExactTexts, value: unknown) => texts.ofAll([[value, 'it']]).canonical;
-
-  test.prop([fc.array(data, { minLength: 2, maxLength: 6 })], { numRuns: 1000 })(
-    'gives two values the same text exactly if they are equal',
-    (values) => {
-      const texts = new ExactTexts();
-      const [first, ...others] = values.map((value) => dataText(texts, value));
-      const areSame = values.slice(1).map((value) => areEqual(values[0], value));
-      expect(others.map((text) => text === first)).toEqual(areSame);
-    },
-  );
-
-  it('returns the same short text for the same long value', () => {
-    const texts = new ExactTexts();
-    const value = () => ({ one: [long], other: [long, { inside: [long] }] });
-    const text = dataText(texts, value());
-    expect(text.length).toBeLessThan(30);
-    expect(dataText(texts, value())).toBe(text);
-    expect(dataText(texts, { ...value(), other: [] })).not.toBe(text);
   });
 });
 

@@ -5,12 +5,13 @@ import type {
   AnyStateNode,
   EventObject,
 } from 'xstate';
-import { memoize, getOrMake } from '../../maps.ts';
+import { memoize } from '../../maps.ts';
 import type { Answer } from './answer.ts';
-import { ExactTexts, type Named } from '../../protocol/exact-texts.ts';
+import { Kind } from '../../protocol/values/tuples.ts';
+import type { Source, ValueTable } from '../../protocol/values/value-table.ts';
 import { ignoresEntryOrder } from './entry-order.ts';
 import { clocksRead } from './sandbox.ts';
-import { placesIn } from '../xstate.ts';
+import { placesIn, withContext, type Places } from '../xstate.ts';
 
 /** A running timer: XState's `after`, or a `raise` with a delay. */
 export interface Timer {
@@ -28,17 +29,26 @@ export interface SentMessage extends EventObject {
 
 /** The state of one process. */
 export interface LocalState {
+  /** The table in which `key` and `form` are numbers. They are comparable only with those of the same table and chart. */
+  readonly values: ValueTable;
   /**
    * The state as data: active states, history, status, context and running timers. A chart may
    * still distinguish two states with the same key, for example by the order of keys in the
    * context.
    */
-  readonly key: string;
+  readonly key: number;
   /**
    * Everything that a chart can observe of the state. No chart can distinguish two states with the
    * same form.
    */
-  readonly form: string;
+  readonly form: number;
+  /**
+   * Whether the form says everything about the state, so that {@link rebuiltState} can replace it. A stepper sets this once
+   * it knows which objects in the state are constants: see `Stepper.settle`.
+   */
+  isRebuildable: boolean;
+  /** Whether the state consists of nothing but its places and plain data. */
+  readonly isPlain: boolean;
   readonly snapshot: AnyMachineSnapshot;
   /** The running timers, sorted by id. Those of other actors than the root name their actor. */
   readonly timers: readonly Timer[];
@@ -98,39 +108,108 @@ export interface ActorTree {
  * in which parallel regions are searched for transitions. It lists all of them, not only the leaves:
  * entering a history state can leave a parent out.
  *
- * @param options - `isChecked` says that the data is known to be frozen arrays, records and simple values.
  * @throws FaultlineError `FL202` when the context or the event of a timer is not plain data.
  */
 export function localState(
+  values: ValueTable,
   chart: AnyStateMachine,
   snapshot: AnyMachineSnapshot,
   timers: readonly Timer[],
-  { texts = textsFor(chart), isChecked = false } = {},
 ): LocalState {
-  const { active, history } = placesIn(snapshot);
+  return frozenState(passingState(values, chart, snapshot, timers));
+}
+
+/** Freezes the data of a state. No step may start from a state before that. */
+export function frozenState(state: LocalState): LocalState {
+  if (state.actors !== undefined) return state;
+  for (const object of objectsOfState(state)) state.values.numberOf(object, checked);
+  return state;
+}
+
+const checked: Source = { where: () => 'a state', classes: new Set() };
+
+/** Like {@link localState}, but doesn't freeze. Of most results, a search keeps only the form. */
+export function passingState(
+  values: ValueTable,
+  chart: AnyStateMachine,
+  snapshot: AnyMachineSnapshot,
+  timers: readonly Timer[],
+): LocalState {
+  const { tuples } = values;
   const running = sortedById(timers);
-  const data: readonly Named[] = [
-    [snapshot.context, `the context of chart "${chart.id}"`],
-    ...running.map(({ id, event }): Named => [
-      event,
-      `the event of timer "${id}" of chart "${chart.id}"`,
-    ]),
-  ];
-  const { exact, canonical } = texts.ofAll(data, isChecked);
-  const { entered, sorted } = placesOf(active);
-  let [form, key] = [`=${ignoresEntryOrder(chart) ? sorted : entered}`, sorted];
-  for (const id of Object.keys(history).sort()) {
-    const left = placesOf(history[id] ?? []);
-    form += `${JSON.stringify(id)}${left.entered}`;
-    key += `${JSON.stringify(id)}${left.sorted}`;
+  const { entered, visible, sorted } = placeTexts(placesIn(snapshot), snapshot.status);
+  const data: unknown[] = [sorted, snapshot.context];
+  for (const { id, delay, event } of running) data.push(id, delay, event);
+  const where = (index: number) =>
+    index === contextAt
+      ? `the context of chart "${chart.id}"`
+      : `the event of timer "${String(data[index - 2])}" of chart "${chart.id}"`;
+  // Only a single machine, whose clocks stand still, may keep objects of classes in its context.
+  let form = values.formOf(data, { where, classes: clocksRead(chart) });
+  const isPlain = values.wasRebuildable && snapshot.output === undefined;
+  const shown = entered === sorted || ignoresEntryOrder(chart) ? visible : entered;
+  if (shown !== sorted) form = tuples.of(Kind.variant, [form, tuples.simple(shown)]);
+  const key = tuples.canonicalOf(form);
+  return {
+    values,
+    key,
+    form,
+    isRebuildable: false,
+    isPlain,
+    snapshot,
+    timers: running,
+    answers: noAnswers,
+  };
+}
+
+/** The list of a form has the places, the context, and the id, delay and event of each timer. */
+const contextAt = 1;
+
+/** The number of the context in the form of a state without actors. */
+export function contextInForm(values: ValueTable, form: number): number {
+  return values.tuples.partOf(values.listOf(form), contextAt);
+}
+
+/** A number for the active states, the history and the status in the form of a state without actors. */
+export function placesInForm({ tuples }: ValueTable, form: number): number {
+  if (tuples.kindOf(form) === Kind.variant) return tuples.partOf(form, 1);
+  return tuples.partOf(tuples.kindOf(form) === Kind.sharing ? tuples.partOf(form, 0) : form, 0);
+}
+
+/**
+ * Makes a state from its form again, with its order of keys, its shared objects and its constants.
+ *
+ * @param example - The snapshot of any state with the same {@link placesInForm}.
+ */
+export function rebuiltState(
+  values: ValueTable,
+  form: number,
+  example: AnyMachineSnapshot,
+): LocalState {
+  const data = values.rebuild(form);
+  const timers: Timer[] = [];
+  for (let at = contextAt + 1; at < data.length; at += 3) {
+    timers.push({ id: data[at], event: data[at + 2], delay: data[at + 1] } as Timer);
   }
-  const delays =
-    running.length === 0 ? '[]' : JSON.stringify(running.map(({ id, delay }) => [id, delay]));
-  const rest = `${snapshot.status}${delays}`;
-  // The `=` keeps forms distinct from keys, in which the same numbers stand for other texts.
-  form += rest + exact;
-  key += rest + canonical;
-  return { key, form, snapshot, timers: running, answers: noAnswers };
+  const snapshot = withContext(example, data[contextAt]);
+  const key = values.tuples.canonicalOf(form);
+  return {
+    values,
+    key,
+    form,
+    isRebuildable: true,
+    isPlain: true,
+    snapshot,
+    timers,
+    answers: noAnswers,
+  };
+}
+
+/** The objects of a state without actors: its context, and the events of its timers. */
+export function objectsOfState({ snapshot, timers }: LocalState): readonly unknown[] {
+  const objects: unknown[] = [snapshot.context];
+  for (const { event } of timers) objects.push(event);
+  return objects;
 }
 
 const noAnswers: readonly Answer[] = [];
@@ -142,26 +221,42 @@ export function sortedById(timers: readonly Timer[]): readonly Timer[] {
     : timers.toSorted((left, right) => (left.id < right.id ? -1 : 1));
 }
 
-/**
- * The texts of each chart's data, by its configuration. All copies of a chart share it, so their
- * keys are comparable.
- */
-const textsOfCharts = new WeakMap<object, ExactTexts>();
-
-/** The texts of a chart's data, shared by all its copies. */
-export function textsFor(chart: AnyStateMachine): ExactTexts {
-  // Only a single machine, whose clocks stand still, may keep objects of classes in its context.
-  return getOrMake(textsOfCharts, chart.config, () => new ExactTexts(clocksRead(chart)));
-}
-
-/** Active states as text, in XState's order and in document order. */
-interface PlacesText {
+/** The places of a state as texts. */
+interface PlaceTexts {
+  /** In XState's order. */
   readonly entered: string;
+  /** The same, but with the active states in document order. */
+  readonly visible: string;
+  /** All in document order. */
   readonly sorted: string;
 }
 
+/** Most steps keep the places of the step before. */
+let lastPlaces: (Places & { readonly status: string; readonly texts: PlaceTexts }) | undefined;
+
+function placeTexts({ active, history }: Places, status: string): PlaceTexts {
+  const last = lastPlaces;
+  if (last?.active === active && last.history === history && last.status === status) {
+    return last.texts;
+  }
+  const own = nodeTexts(active);
+  let [entered, sorted] = [status, status];
+  for (const id of Object.keys(history).sort()) {
+    const left = nodeTexts(history[id] ?? []);
+    entered += JSON.stringify(id) + left.entered;
+    sorted += JSON.stringify(id) + left.sorted;
+  }
+  const texts = {
+    entered: own.entered + entered,
+    visible: own.sorted + entered,
+    sorted: own.sorted + sorted,
+  };
+  lastPlaces = { active, history, status, texts };
+  return texts;
+}
+
 /** XState keeps the list of active states when a step doesn't change it. */
-const placesOf = memoize((nodes: readonly AnyStateNode[]): PlacesText => ({
+const nodeTexts = memoize((nodes: readonly AnyStateNode[]) => ({
   entered: `[${positionsOf(nodes).join()}]`,
   sorted: `[${sortedPositionsOf(nodes).join()}]`,
 }));

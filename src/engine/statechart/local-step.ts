@@ -4,8 +4,8 @@ import { isActorEffect } from './chart.ts';
 import type { DeclaredEnvironment } from './environment.ts';
 import { requireJson } from '../../protocol/plain-data.ts';
 import { requireNoReplacedField } from '../../protocol/send.ts';
-import type { KnownStates } from './known-states.ts';
-import { localState, sortedById, type LocalState, type Timer } from './local-state.ts';
+import type { ValueTable } from '../../protocol/values/value-table.ts';
+import { passingState, sortedById, type LocalState, type Timer } from './local-state.ts';
 import { madeUpIdsOf } from './actor-tree.ts';
 import type { ChartPart } from './parts.ts';
 import { assumeInert, type PlainAction } from './plain-actions.ts';
@@ -43,25 +43,22 @@ export interface Emission {
 }
 
 /**
- * Converts XState's result to a local step.
+ * Converts XState's result to a local step. Its next state isn't frozen yet: see `frozenState`.
  *
- * @param known - The states that the step may lead to again.
+ * @param values - Numbers the next state.
  * @throws FaultlineError for an effect that cannot be explored.
  */
 export function stepOf(
   place: StepPlace,
   { snapshot, executed, parts }: Reaction,
-  known?: KnownStates,
+  values: ValueTable,
 ): LocalStep {
   const { chart, from } = place;
   // XState stores an error of the first step in the snapshot instead of throwing it.
   if (snapshot.status === 'error') throw explain(place, snapshot.error);
   const { timers, emissions } = applyEffects(place, executed);
   const running = snapshot.status === 'active' ? sortedById(timers) : nothing;
-  const next =
-    known === undefined || from === undefined
-      ? localState(chart, snapshot, running)
-      : known.stateOf(snapshot, running, from);
+  const next = passingState(values, chart, snapshot, running);
   const isOld = (timer: Timer) => from?.timers.includes(timer) === true;
   const timersBefore =
     running.length === 0 ? nothing : running.map((timer) => (isOld(timer) ? timer.id : undefined));
@@ -93,35 +90,34 @@ export function restingStep(state: LocalState): LocalStep | undefined {
   return state.snapshot.status === 'active' ? undefined : stillStep(state);
 }
 
-/**
- * The step of a process that ignores an event.
- *
- * Each state has one such object: most events are ignored in most states, and every step is cached.
- */
+/** The step of a process that ignores an event. */
 export function stillStep(state: LocalState, parts?: Reaction['parts']): LocalStep {
   // A transition that only forbids an event is passed, although nothing happens.
   const visited = parts?.all ?? nothing;
   if (visited.length > 0) return { ...stillStep(state), visited, taken: parts!.hasActed };
-  if (lastStillStep?.next === state) return lastStillStep;
-  const cached = stillSteps.get(state);
-  if (cached !== undefined) return (lastStillStep = cached);
-  const step = {
-    next: state,
+  if (lastStillStep?.next !== state) lastStillStep = silentStep(state, nothing, false);
+  return lastStillStep;
+}
+
+/** A step that emits nothing, and neither starts nor stops anything. */
+export function silentStep(
+  next: LocalState,
+  visited: LocalStep['visited'],
+  taken: boolean,
+): LocalStep {
+  return {
+    next,
     emissions: nothing,
-    timersBefore: state.timers.length === 0 ? nothing : state.timers.map(({ id }) => id),
+    timersBefore: next.timers.length === 0 ? nothing : next.timers.map(({ id }) => id),
     timersStarted: nothing,
     actorsStarted: nothing,
     visited,
-    taken: false,
+    taken,
   };
-  stillSteps.set(state, step);
-  return step;
 }
 
-/** The empty list of all steps. A search keeps millions of steps. */
 const nothing: readonly never[] = [];
 
-const stillSteps = new WeakMap<LocalState, LocalStep>();
 /** A search tries all events in one state before it goes on. */
 let lastStillStep: LocalStep | undefined;
 

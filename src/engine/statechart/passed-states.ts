@@ -27,7 +27,7 @@ export function passedStates(
     if (parts[at + 1]?.kind !== 'transition') continue;
     const value = valueIn(machine.root as AnyStateNode, active);
     const snapshot = machine.resolveState({ value, context: next.snapshot.context as unknown });
-    passed.push(localState(machine, snapshot as AnyMachineSnapshot, []));
+    passed.push(localState(next.values, machine, snapshot as AnyMachineSnapshot, []));
   }
   return [...passed, next];
 }

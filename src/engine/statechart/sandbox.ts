@@ -428,7 +428,8 @@ export function outOfReach(method: string): () => never {
   return refusal(`${method}()`, 'listener');
 }
 
-function throwNeedsActors(): never {
+/** Ends a step with {@link needsActors}, even if the chart catches the error. */
+export function throwNeedsActors(): never {
   noteUse({ kind: 'actor', name: 'an actor' });
   throw needsActors;
 }

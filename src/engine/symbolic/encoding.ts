@@ -120,26 +120,14 @@ export class Encoding {
     return this.isSplit ? value : this.slots.pair(slot, value).local;
   }
 
-  /** The size of the data that a value stands for: the length of a state as text, or the number of messages. */
-  textLength(variable: Variable, value: number): number {
-    const { processes, monitors, inboxes } = this.slots;
-    const { kind, slot } = variable;
-    switch (kind) {
-      case 'process':
-        return processes[slot]!.local(this.localOf(variable, value)).state.form.length;
-      case 'monitor':
-        return monitors[slot - this.slots.monitorSlot(0)]!.state(value).form.length;
-      case 'bag':
-        return inboxes.items(value).length;
-      case 'queue':
-        return this.slots.itemsAt(slot, value).length;
-      case 'environment':
-        return 0;
-    }
+  /** The number of messages that a value stands for. */
+  messageCount({ kind, slot }: Variable, value: number): number {
+    if (kind === 'bag') return this.slots.inboxes.items(value).length;
+    return kind === 'queue' ? this.slots.itemsAt(slot, value).length : 0;
   }
 
   /** The variables that decide the answer to a property's question, each with its part of the answer. */
-  partsOf(question: SlotQuestion): readonly (readonly [Variable, (value: number) => string])[] {
+  partsOf(question: SlotQuestion): readonly (readonly [Variable, SlotQuestion['answerFor']])[] {
     const { slot, parts, answerFor } = question;
     const { slots } = this;
     const variable = this.variableOf(slot);

@@ -16,8 +16,8 @@ export class Learner {
   readonly moves: SymbolicMove[] = [];
   /** The number of values and deliveries whose moves are known. */
   learnedCount = 0;
-  /** The total length of the local states that were learned, as text. */
-  textLength = 0;
+  /** The total number of messages in the values that were learned. */
+  messageCount = 0;
   readonly #diagrams: Diagrams;
   readonly #encoding: Encoding;
   /** By level and value. */
@@ -59,7 +59,7 @@ export class Learner {
     const variable = this.#encoding.variables[level]!;
     if (this.#hasOwnMoves[level]![value] !== true) {
       this.#hasOwnMoves[level]![value] = true;
-      this.textLength += this.#encoding.textLength(variable, value);
+      this.messageCount += this.#encoding.messageCount(variable, value);
       this.#add(this.#encoding.ownMoves(variable, value));
     }
     if (variable.to >= 0) this.#learnAtChannel(variable, value, child);

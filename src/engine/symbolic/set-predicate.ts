@@ -217,7 +217,7 @@ export class SetPredicate {
       this.#isTooCoarse = true;
       return this.#universe.encoding
         .partsOf(question)
-        .map(([{ level }, textFor]) => ({ level, answerFor: numbered(textFor) }));
+        .map(([{ level }, answerFor]) => ({ level, answerFor: numbered(answerFor) }));
     });
   }
 
@@ -337,8 +337,8 @@ function nothingKnown(): Record<Outcome, number> {
 }
 
 /** Numbers the texts that a function gives, and calls it once for each value. */
-function numbered(textFor: (value: number) => string): (value: number) => number {
-  const numbers = new Map<string, number>();
+function numbered(answerFor: SlotQuestion['answerFor']): (value: number) => number {
+  const numbers = new Map<string | number, number>();
   const answers: number[] = [];
-  return (value) => (answers[value] ??= getOrMake(numbers, textFor(value), () => numbers.size));
+  return (value) => (answers[value] ??= getOrMake(numbers, answerFor(value), () => numbers.size));
 }

@@ -17,7 +17,7 @@ import type { Variable } from './variables.ts';
 import { constraintOf } from '../system/horizon.ts';
 
 /** Measured in the heap of Node 20, for models with small and with large contexts. */
-const bytesPer = { localStep: 800, move: 350, relation: 500, character: 6 };
+const bytesPer = { move: 350, relation: 500, message: 6 };
 
 /** The reachable states of a model, as sets. */
 export class StateSpace {
@@ -106,12 +106,12 @@ export class StateSpace {
   /** An estimate of the memory for local steps, moves and relations, which JavaScript can't measure. */
   get objectBytes(): number {
     const { encoding, relations } = this.universe;
-    const { moves, learnedCount, textLength } = this.#learner;
+    const { moves, learnedCount, messageCount } = this.#learner;
     return (
-      bytesPer.localStep * encoding.system.localSteps +
+      encoding.slots.bytes +
       bytesPer.move * (learnedCount + moves.length) +
       bytesPer.relation * relations.count +
-      bytesPer.character * textLength
+      bytesPer.message * messageCount
     );
   }
 

@@ -243,12 +243,11 @@ export class ImageSearch {
     return number;
   }
 
-  /** Whether a question or its answer may contain names. Messages and long data are given as numbers. */
-  #hasNames(key: string, answer: string): boolean {
-    if (key.includes(' messages ')) return answer !== '';
-    return (
-      answer.includes('#') || this.#names.some((id) => answer.includes(id) || key.includes(id))
-    );
+  /** Whether a question or its answer may contain names. Messages are given as a text of their numbers. */
+  #hasNames(key: string, answer: string | number): boolean {
+    if (typeof answer === 'string') return answer !== '';
+    const hasName = (text: string) => this.#names.some((id) => text.includes(id));
+    return hasName(key) || this.#system.stateSlots.propertyValues.hasText(answer, hasName);
   }
 
   #noteNames(): void {

@@ -130,7 +130,10 @@ export class Exchange {
     owner: Pick<ProcessDeclaration, 'chart'> & DeclaredEnvironment,
     state: LocalState,
   ): LocalState {
-    return withData(owner.chart, state, (data) => this.#renamed(data), owner);
+    const image = withData(owner.chart, state, (data) => this.#renamed(data), owner);
+    // Its objects are those of the state, or new ones.
+    image.isRebuildable = state.isRebuildable;
+    return image;
   }
 
   /** The image of a message. */

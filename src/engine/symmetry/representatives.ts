@@ -159,6 +159,10 @@ class Representatives implements CanonicalForm {
     return true;
   }
 
+  get bytes(): number {
+    return this.#system.bytes;
+  }
+
   /** Whether the stored states are packed as the tables of the system need it. */
   get isTableNow(): boolean {
     return this.layout === this.#system.layout;

@@ -82,9 +82,13 @@ export class ActionTable {
 
   /** The number of the action in which a process takes a step on a trigger, such as a timeout. */
   step(process: number, trigger: Trigger): number {
-    return getOrMake((this.#steps[process] ??= new Map()), trigger, () =>
-      this.#add(this.#processes[process]!.actionOn(trigger), { process, trigger }),
-    );
+    const numbers = (this.#steps[process] ??= new Map());
+    let number = numbers.get(trigger);
+    if (number === undefined) {
+      number = this.#add(this.#processes[process]!.actionOn(trigger), { process, trigger });
+      numbers.set(trigger, number);
+    }
+    return number;
   }
 
   /**

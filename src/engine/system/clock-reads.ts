@@ -41,7 +41,7 @@ export class ClockReads {
   readonly #timed = new Map<Trigger, Map<number, Trigger>>();
   readonly #untimed = new Map<Trigger, Trigger>();
   /** The earliest time at which each step was noted. Later, it looks less far ahead. */
-  readonly #notedAt = new Map<LocalStep, number>();
+  readonly #notedAt = new WeakMap<LocalStep, number>();
 
   constructor(declaration: ProcessDeclaration, model: TimedModel) {
     this.#declaration = declaration;

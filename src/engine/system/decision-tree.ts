@@ -18,11 +18,16 @@ const firstNumber = -3;
 const answersMax = 1_000;
 const nodesMax = 4_000;
 
+/** A tree learns this many paths. Then it learns one in `learnEvery`, unless it finds `hitsMin` results for each new path. */
+const learnFirst = 2 ** 12;
+const learnEvery = 64;
+const hitsMin = 8;
+
 /** A question about the value of one slot. */
 export interface SlotQuestion {
   readonly slot: number;
-  /** The answer for a value of the slot. Equal texts mean equal answers. */
-  readonly answerFor: (value: number) => string;
+  /** The answer for a value of the slot. It is a number in `PropertyValues`, or a text for messages. */
+  readonly answerFor: (value: number) => string | number;
   /** The parts of the values that decide the answer. Default: the whole values. */
   readonly parts?: ValueParts | undefined;
   /** The data that it asks for. Undefined for other questions, such as those about the states of a chart. */
@@ -91,25 +96,31 @@ export interface Counting {
  * A pure test of one process, as in `view.count` or `every`, has a tree of its own for each process. The path around it
  * goes on by the number of processes that pass, so their answers aren't combined.
  *
+ * Learning a path takes many times as long as the predicate. So if most states have new answers, the predicate just runs,
+ * and the tree learns from a sample. That still finds the paths that come back.
+ *
  * Cost: two table reads per question; one run of the predicate for each new combination of answers.
  */
 export class DecisionTree implements Questions {
   readonly #examine: Examine;
+  readonly #run: Examine;
+  #hitCount = 0;
+  #missCount = 0;
   readonly #layout: () => Layout;
   readonly #questions = new Map<string, number>();
   readonly #slotOf: number[] = [];
-  readonly #answerFor: ((value: number) => string)[] = [];
+  readonly #answerFor: SlotQuestion['answerFor'][] = [];
   readonly #parts: (ValueParts | undefined)[] = [];
   /**
    * For each question, the number of the answer for each slot value, or for each part; -1 when not
    * computed yet.
    */
   readonly #answers: Int32Array[] = [];
-  readonly #numbers: Map<string, number>[] = [];
+  readonly #numbers: Map<string | number, number>[] = [];
   /** The number of slots of a state when the paths were learned. */
   #slotCount = 0;
   #root = isUnknown;
-  /** The questions of all nodes: twice the number, and 1 more for the state after a step. */
+  /** The questions of all runs: twice the number, and 1 more for the state after a step. */
   readonly #asked = new Set<number>();
   /** For each node, its question. For one that counts processes, the complement of its index in `#sums`. */
   readonly #nodeQuestion: number[] = [];
@@ -125,7 +136,9 @@ export class DecisionTree implements Questions {
    */
   readonly #edges = new PairMap();
 
-  constructor(layout: () => Layout, examine: Examine) {
+  /** @param run - Like `examine`, but needs to report each question only the first time that any run asks it. */
+  constructor(layout: () => Layout, examine: Examine, run = examine) {
+    this.#run = run;
     this.#layout = layout;
     this.#examine = examine;
   }
@@ -145,8 +158,23 @@ export class DecisionTree implements Questions {
     const layout = this.#layout();
     if (layout.slotCount !== this.#slotCount) this.#forget(layout.slotCount);
     const result = this.#descend(this.#root, layout, before, beforeOffset, after, afterOffset);
-    return result === isUnknown ? this.#learn(before, beforeOffset, after, afterOffset) : result;
+    if (result !== isUnknown) {
+      this.#hitCount += 1;
+      return result;
+    }
+    const first = unpacked(layout, before, beforeOffset);
+    const isStep = before !== after || beforeOffset !== afterOffset;
+    const states = [first, isStep ? unpacked(layout, after, afterOffset) : first];
+    const misses = (this.#missCount += 1);
+    const learns =
+      misses <= learnFirst || misses % learnEvery === 0 || this.#hitCount > hitsMin * misses;
+    return learns ? this.#learn(states) : endFor(this.#run(states, this.#noteAsked));
   }
+
+  /** Stored results stand for states with the same answers to all questions so far, with or without a node. */
+  readonly #noteAsked = ({ key, side, question }: Asked): void => {
+    this.#asked.add(2 * this.#numberOf(key, question) + side);
+  };
 
   /** The result below a node, or `isUnknown`. */
   // eslint-disable-next-line max-params -- This runs for each state, and must not allocate.
@@ -176,19 +204,20 @@ export class DecisionTree implements Questions {
             ? before[beforeOffset + wordOf[slot]!]!
             : after[afterOffset + wordOf[slot]!]!;
         answer = this.#knownAnswer(question, (word >>> shiftOf[slot]!) & maskOf[slot]!);
+        if (answer < 0) return isUnknown;
       }
       node = this.#target(node, answer);
     }
     return node;
   }
 
-  /** Like {@link #answer}, and small enough to be inlined. */
+  /** Like {@link #answer}, but -1 for a new answer. It is small enough to be inlined. */
   #knownAnswer(question: number, value: number): number {
     const answers = this.#answers[question]!;
     const parts = this.#parts[question];
     const part = parts === undefined ? value : parts.table[value]!;
     const known = part < answers.length ? answers[part]! : -1;
-    return known >= 0 ? known : this.#answer(question, value);
+    return known >= 0 ? known : this.#answer(question, value, false);
   }
 
   /** What comes after a node for an answer. */
@@ -223,7 +252,7 @@ export class DecisionTree implements Questions {
     return this.#asked.size;
   }
 
-  /** The questions of all nodes, by slot. */
+  /** The questions of all runs, by slot. */
   get readings(): readonly SlotReading[] {
     const groups = new Map<string, { side: 0 | 1; questions: number[] }>();
     const numberOfParts = new Map<ValueParts | undefined, number>([[undefined, 0]]);
@@ -244,22 +273,18 @@ export class DecisionTree implements Questions {
     }));
   }
 
-  #learn(before: Int32Array, beforeOffset: number, after: Int32Array, afterOffset: number): number {
-    const layout = this.#layout();
-    const states = [new Int32Array(layout.slotCount), new Int32Array(layout.slotCount)] as const;
-    layout.unpack(before, beforeOffset, states[0]);
-    layout.unpack(after, afterOffset, states[1]);
+  #learn(states: readonly Int32Array[]): number {
     const run = new RecordedRun();
     const ask = ({ key, side, question }: Asked) => {
       run.path.push({ side, question: this.#numberOf(key, question) });
     };
     const result = this.#examine(states, ask, undefined, this.#separatesTests ? run : undefined);
-    const end = typeof result === 'number' ? firstNumber - result : result ? isTrue : isFalse;
+    const end = endFor(result);
     const keep = (path: Path) => this.#keep(this.#root, { path, end }, states, new Set());
     let root = run.hasGivenUp ? undefined : keep(run.path);
     if (root === undefined) {
       this.#separatesTests = false;
-      this.#forget(layout.slotCount);
+      this.#forget(this.#slotCount);
       root = keep(questionsOn(run.path))!;
     }
     this.#root = root;
@@ -279,8 +304,12 @@ export class DecisionTree implements Questions {
     return question;
   }
 
-  /** The number of the answer to a question for a value of its slot. */
-  #answer(question: number, value: number): number {
+  /**
+   * The number of the answer to a question for a value of its slot.
+   *
+   * @param mayAdd - If false, a new answer gives -1.
+   */
+  #answer(question: number, value: number, mayAdd = true): number {
     let answers = this.#answers[question] as Int32Array<ArrayBuffer>;
     const part = this.#parts[question]?.table[value] ?? value;
     if (part >= answers.length) {
@@ -290,10 +319,10 @@ export class DecisionTree implements Questions {
     }
     const known = answers[part] as number;
     if (known >= 0) return known;
-    const numbers = this.#numbers[question] as Map<string, number>;
-    const text = this.#answerFor[question]!(value);
-    const number = numbers.get(text) ?? numbers.size;
-    numbers.set(text, number);
+    const numbers = this.#numbers[question]!;
+    const answer = this.#answerFor[question]!(value);
+    const number = numbers.get(answer) ?? (mayAdd ? numbers.size : -1);
+    if (number === numbers.size) numbers.set(answer, number);
     answers[part] = number;
     return number;
   }
@@ -368,6 +397,17 @@ export class DecisionTree implements Questions {
     const sum = question < 0 ? this.#sums[~question] : undefined;
     return sum?.code === step.code && sum.roots.length === step.tests.length;
   }
+}
+
+function unpacked(layout: Layout, words: Int32Array, offset: number): Int32Array {
+  const slots = new Int32Array(layout.slotCount);
+  layout.unpack(words, offset, slots);
+  return slots;
+}
+
+/** The end of a path for a result. */
+function endFor(result: boolean | number): number {
+  return typeof result === 'number' ? firstNumber - result : result ? isTrue : isFalse;
 }
 
 /** A node that counts the processes that pass a test. */

@@ -1,4 +1,5 @@
 import { getOrMake } from '../../maps.ts';
+import { ValueTable } from '../../protocol/values/value-table.ts';
 
 /**
  * What the searches of a check have learned about the messages to one process. A message is live in a state of its receiver
@@ -10,28 +11,28 @@ import { getOrMake } from '../../maps.ts';
  * Cost: one bit for each state of the chart and message.
  */
 export class LiveMessages {
-  readonly #states = new Map<string, ChartState>();
+  readonly #states = new Map<number, ChartState>();
   readonly #bits = new Map<string, bigint>();
 
   /** Whether a message is known to be live in a state. */
-  has(state: string, message: string): boolean {
+  has(state: number, message: string): boolean {
     return (this.#state(state).live & this.#bit(message)) !== 0n;
   }
 
   /** Notes that a message is live in a state, and so in all earlier ones. */
-  add(state: string, message: string): void {
+  add(state: number, message: string): void {
     spread(this.#state(state), this.#bit(message));
   }
 
   /** Notes that one state can follow another. */
-  addStep(from: string, to: string): void {
+  addStep(from: number, to: number): void {
     const [before, after] = [this.#state(from), this.#state(to)];
     if (before === after || after.earlier.has(before)) return;
     after.earlier.add(before);
     spread(before, after.live);
   }
 
-  #state(key: string): ChartState {
+  #state(key: number): ChartState {
     return getOrMake(this.#states, key, () => ({ live: 0n, earlier: new Set() }));
   }
 
@@ -63,6 +64,8 @@ export interface Inference {
   readonly live: readonly LiveMessages[];
   /** The types of messages that a property or the constraint reads. They are never dropped. */
   readonly keptTypes: Set<string>;
+  /** The table of all searches, so that the key of a state stays the same. */
+  readonly values: ValueTable;
 }
 
 /** Begins an inference for this many processes. */
@@ -70,5 +73,6 @@ export function newInference(processCount: number): Inference {
   return {
     live: Array.from({ length: processCount }, () => new LiveMessages()),
     keptTypes: new Set(),
+    values: new ValueTable(),
   };
 }

@@ -1,6 +1,7 @@
 import { finish, type Pausable } from '../explore/pausable.ts';
 import type { SentMessage } from '../statechart/local-state.ts';
 import type { LocalStep } from '../statechart/local-step.ts';
+import { IntList } from '../explore/int-list.ts';
 import { FoundOrders } from './found-orders.ts';
 import type { Comparison, Trial } from './merging.ts';
 import type { MonitorTable } from './monitor-table.ts';
@@ -65,19 +66,45 @@ export class MergedForms {
     isPauseDue?: () => boolean,
   ): Pausable<void> {
     this.#isPauseDue = isPauseDue;
-    const { queries, merging, propertyValues, messageTable } = this.#stateSlots;
+    const { queries, merging } = this.#stateSlots;
     for (const query of queries) query.askAgain();
+    // Whether a property lists keys decides whether all forms are needed.
+    yield* this.#watchRuns(this.#foundOrders());
     if (!this.isCurrent || (comparesAll && !this.#isWhole)) yield* this.#compareSteps(comparesAll);
     // The comparison of steps finds further forms.
-    const found = new FoundOrders(propertyValues, () =>
-      [...this.#tables, messageTable].flatMap(({ data }) => data),
-    );
+    const found = this.#foundOrders();
+    if (!this.isRefuted) yield* this.#watchRuns(found);
     for (const query of this.isRefuted ? [] : queries)
       yield* query.compareOrders(found, comparesAll);
     for (const owner of queries.flatMap((query) => query.ownersReadInOrder())) {
       this.isRefuted ||= merging.merges(owner);
       merging.separate(owner);
     }
+  }
+
+  /** What a property lists matters only if some data has several orders. */
+  *#watchRuns(found: FoundOrders): Pausable<void> {
+    const queries = this.#stateSlots.queries.filter(({ hasUnwatchedRuns }) => hasUnwatchedRuns);
+    if (queries.length === 0 || !found.hasVariants) return;
+    for (const query of queries) yield* query.watchRuns();
+  }
+
+  #foundOrders(): FoundOrders {
+    const stateSlots = this.#stateSlots;
+    const { propertyValues, processes, messageTable, values } = stateSlots;
+    return new FoundOrders(values.tuples, () => {
+      const numbers = new IntList();
+      const add = (data: unknown) => numbers.push(propertyValues.numberOf(data));
+      for (const table of this.#tables) {
+        for (let index = 0; index < table.states.count; index += 1) {
+          const context = stateSlots.contextOf(table, index);
+          if (context === undefined) add(table.states.stateAt(index).snapshot.context);
+          else numbers.push(context);
+        }
+      }
+      [...processes.flatMap(({ recovered }) => recovered), ...messageTable.data].forEach(add);
+      return numbers.all;
+    });
   }
 
   *#compareSteps(comparesAll: boolean): Pausable<void> {

@@ -1,4 +1,4 @@
-/** A state, a message or an observation, identified in two ways. */
+/** A message, an observation or a durable context, identified in two ways. */
 export interface Form {
   /** The value as data. Values with the same key are equal, but a chart may still distinguish them. */
   readonly key: string;
@@ -53,7 +53,7 @@ export class Merging {
   }
 }
 
-/** The forms in which a search has found the states of a role or a monitor, or the messages to it. */
+/** The forms in which a search has found the messages to a role or a monitor, or its durable contexts. For states, see `ChartStates`. */
 export class Forms<Value extends Form> {
   readonly owner: string;
   readonly #merging: Merging;

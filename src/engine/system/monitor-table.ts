@@ -3,8 +3,11 @@ import { FaultlineError } from '../../errors.ts';
 import type { MonitorDeclaration } from '../../protocol/model.ts';
 import { ignoresKeyOrder } from '../functions/key-order.ts';
 import { hasActors, vocabularyOf, type Vocabulary } from '../statechart/chart.ts';
-import { noteConstant } from '../../protocol/exact-texts.ts';
 import { canonical } from '../../protocol/plain-data.ts';
+import { noteConstant } from '../../protocol/values/notes.ts';
+import { ValueTable } from '../../protocol/values/value-table.ts';
+import { IntList } from '../explore/int-list.ts';
+import type { ChartStates } from './chart-states.ts';
 import type { LocalState } from '../statechart/local-state.ts';
 import { stepperOf, type Stepper } from '../statechart/chart-stepper.ts';
 import type { LocalStep } from '../statechart/local-step.ts';
@@ -40,9 +43,12 @@ export class MonitorTable {
   readonly declaration: MonitorDeclaration;
   readonly vocabulary: Vocabulary;
   readonly #stepper: Stepper;
-  readonly #states = new Interner<string, LocalState>();
-  /** For each state number, its phase: see {@link phaseOf}. */
-  readonly #phases: (0 | 1)[] = [];
+  /** For each number of a state, twice that of the chart's state, plus its phase: see {@link phaseOf}. */
+  readonly #states = new IntList();
+  /** The reverse, plus one. */
+  readonly #numbers = new IntList();
+  /** The actors that wait for an answer in any state. */
+  readonly #waiting = new Set<string>();
   readonly #observations = new Interner<string, Observation>();
   readonly #steps: StepTable;
   readonly #observationForms: Forms<Observation>;
@@ -57,15 +63,19 @@ export class MonitorTable {
   readonly owner: string;
 
   /** @param merging - Decides whether states and observations are merged. */
-  constructor(declaration: MonitorDeclaration, merging = Merging.none) {
+  constructor(declaration: MonitorDeclaration, merging = Merging.none, values = new ValueTable()) {
     const { id, chart, input } = declaration;
     this.owner = `monitor ${id}`;
-    this.#steps = new StepTable(this.owner, chart, merging);
     this.#observationForms = new Forms(this.owner, merging);
     noteConstant(input);
     this.declaration = declaration;
     this.vocabulary = vocabularyOf(chart);
-    this.#stepper = stepperOf(chart);
+    this.#stepper = stepperOf(chart, { values });
+    this.#steps = new StepTable({
+      chart,
+      stepper: this.#stepper,
+      isMerged: merging.merges(this.owner),
+    });
     this.numberOf(monitorStart(id, this.#stepper.step(undefined, { kind: 'start', input })));
   }
 
@@ -76,13 +86,30 @@ export class MonitorTable {
 
   /** The code that the monitor would have run: its plain functions, and its promises and other actors that never answer. */
   get assumed(): readonly string[] {
-    const actors = this.#states.values.flatMap(({ answers }) => answers.map(({ actor }) => actor));
-    return [...this.#stepper.assumed, ...actors.map((actor) => `${actor} in ${this.owner}`)];
+    return [
+      ...this.#stepper.assumed,
+      ...[...this.#waiting].map((actor) => `${actor} in ${this.owner}`),
+    ];
+  }
+
+  /** See `ProcessTable`. */
+  get states(): ChartStates {
+    return this.#steps.states;
+  }
+
+  /** See `ProcessTable`. */
+  get bytes(): number {
+    return this.#steps.bytes + this.#states.bytes + this.#numbers.bytes;
   }
 
   /** The state with this number. */
   state(value: number): LocalState {
-    return this.#states.valueOf(value);
+    return this.states.stateAt(this.chartStateOf(value));
+  }
+
+  /** The number that the state has in {@link states}. */
+  chartStateOf(value: number): number {
+    return this.#states.at(value) >> 1;
   }
 
   /**
@@ -90,12 +117,14 @@ export class MonitorTable {
    * before and after the step don't show that.
    */
   phaseOf(value: number): 0 | 1 {
-    return this.#phases[value] as 0 | 1;
+    return (this.#states.at(value) & 1) as 0 | 1;
   }
 
   /** Whether a state has a tag. */
   hasTag(value: number, tag: string): boolean {
-    return this.vocabulary.tags.has(tag) && this.state(value).snapshot.hasTag(tag);
+    return (
+      this.vocabulary.tags.has(tag) && this.states.placesAt(this.chartStateOf(value)).hasTag(tag)
+    );
   }
 
   /** The observations so far. */
@@ -110,11 +139,11 @@ export class MonitorTable {
 
   /** The steps so far. */
   get steps(): readonly MonitorStep[] {
-    return [...this.#steps.all].flatMap((known) =>
-      [...known.otherTriggers].map((trigger) => ({
-        state: known.state,
+    return Array.from({ length: this.states.count }).flatMap((_, state) =>
+      this.#steps.otherTriggers(state).map((trigger) => ({
+        state: this.states.stateAt(state),
         trigger: trigger as MonitorStep['trigger'],
-        step: known.get(trigger)!,
+        step: this.#steps.get(state, trigger)!,
       })),
     );
   }
@@ -150,13 +179,14 @@ export class MonitorTable {
 
   #step(value: number, observation: number): LocalStep {
     const { event, trigger } = this.#observations.valueOf(observation);
-    const steps = this.#steps.from(this.state(value));
-    const known = steps.get(trigger);
+    const state = this.chartStateOf(value);
+    const known = this.#steps.get(state, trigger);
     if (known !== undefined) return known;
-    const step = this.#stepper.step(steps.state, trigger);
-    const next = this.numberOf(requireSilent(this.declaration.id, step), this.phaseOf(value));
-    this.#steps.count += 1;
-    steps.set(trigger, step);
+    const from = this.states.stateAt(state);
+    const computed = this.#stepper.step(from, trigger);
+    requireSilent(this.declaration.id, computed);
+    const step = this.#steps.add(state, trigger, from, computed);
+    const next = this.numberOf(step.next, this.phaseOf(value));
     this.onStep?.({ state: value, event, next });
     return step;
   }
@@ -174,7 +204,9 @@ export class MonitorTable {
       textOf: (step) => {
         // A state that the monitor only passes through can be a violation, too.
         const entered = step.visited.flatMap(({ kind, name }) => (kind === 'state' ? name : []));
-        return `${entered.join()} ${this.#steps.forms.textNow(requireSilent(this.declaration.id, step))}`;
+        // Steps are compared only while states are merged, so the number stands for the data. Asking for it notes the form.
+        const number = this.#steps.numberOf(requireSilent(this.declaration.id, step));
+        return `${entered.join()} ${number}`;
       },
     });
   }
@@ -188,17 +220,12 @@ export class MonitorTable {
   get isMergeProved(): boolean {
     const { chart, input } = this.declaration;
     const declared = [chart.config, chart.implementations, input];
-    return !hasActors(chart) && ignoresKeyOrder(declared) && this.#steps.differInKeyOrder;
+    return !hasActors(chart) && ignoresKeyOrder(declared) && this.states.differInKeyOrder(chart);
   }
 
   /** See `ProcessTable`. */
   get areSingle(): boolean {
-    return this.#steps.forms.areSingle && this.#observationForms.areSingle;
-  }
-
-  /** The contexts in each form in which they were found. */
-  get data(): readonly unknown[] {
-    return [...this.#steps.forms.all].flat().map(({ snapshot }): unknown => snapshot.context);
+    return this.states.areSingle && this.#observationForms.areSingle;
   }
 
   #observed(event: EventData): Observation {
@@ -213,11 +240,13 @@ export class MonitorTable {
 
   /** The number of a state, which is added if it is new. For phases, see {@link phaseOf}. */
   numberOf(state: LocalState, phase: 0 | 1 = 0): number {
-    const form = this.#steps.forms.meet(state);
     const now = phase === 1 && state.snapshot.hasTag('hot') ? 1 : 0;
-    const number = this.#states.intern(now === 1 ? `${form} again` : form, () => state);
-    this.#phases[number] = now;
-    return number;
+    const code = 2 * this.#steps.numberOf(state) + now;
+    if (this.#numbers.at(code) === 0) {
+      this.#numbers.set(code, this.#states.push(code) + 1);
+      for (const { actor } of state.answers) this.#waiting.add(actor);
+    }
+    return this.#numbers.at(code) - 1;
   }
 }
 

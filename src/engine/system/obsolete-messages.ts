@@ -130,8 +130,8 @@ export class ObsoleteMessages {
   }
 
   /** The key of the chart's state. It leaves out faults and clocks, so what is learned applies with all of them. */
-  #keyOf(process: number, local: number): string {
-    return this.#table(process).local(local).state.key;
+  #keyOf(process: number, local: number): number {
+    return this.#table(process).locals.keyOf(local);
   }
 
   /**

@@ -4,13 +4,16 @@ import type { View } from '../../protocol/view.ts';
 import { readsDate, withoutClock } from '../../protocol/without-clock.ts';
 import type { Pausable } from '../explore/pausable.ts';
 import { DecisionTree, type Examine, type SlotQuestion } from './decision-tree.ts';
-import { OrderTrials, type FoundOrders } from './found-orders.ts';
+import type { FoundOrders } from './found-orders.ts';
+import { KeptViews } from './kept-views.ts';
+import { OrderTrials, Runs } from './order-trials.ts';
 import type { Comparison } from './merging.ts';
 import type { KeyOrder } from './property-values.ts';
 import { Reordering } from './reordering.ts';
 import type { Query, StateSlots } from './state-slots.ts';
 import type { System } from './system.ts';
-import { viewOf, type Seen } from './view.ts';
+import { viewOf } from './view.ts';
+import type { Seen } from './questions.ts';
 import { HorizonNeeded, missingClocks } from './horizon.ts';
 
 /** What a compiled function has learned. */
@@ -90,12 +93,16 @@ function compile(
   type: 'boolean' | 'number' = 'boolean',
 ): DecisionTree {
   const asked = new AskedProperty(name, system.stateSlots, ask, type);
-  return new DecisionTree(() => system.layout, asked.examine);
+  return new DecisionTree(() => system.layout, asked.examine, asked.run);
 }
 
 /** Every property is asked again about this many states, and then about one in `againEvery`. */
 const againFirst = 1_000;
 const againEvery = 16;
+/** `watchRuns` pauses after this many. */
+const runsPerSlice = 1_000;
+
+type Hooks = Partial<Pick<Seen, 'ask' | 'count' | 'tally' | 'processView'>>;
 
 /** A result of a property, and the states that it was asked about. */
 interface Answered {
@@ -134,6 +141,10 @@ class AskedProperty implements Query {
   readonly #readInOrder = new Set<number>();
   /** The slots from which it has read a Set or a Map with several entries, since it was last examined. */
   readonly #withEntries = new Set<number>();
+  /** The direct runs that have read data with an order, and how many of them were watched since. */
+  readonly #unwatched = new Runs();
+  #watchedCount = 0;
+  #keptViews: KeptViews | undefined;
   #count = 0;
   /** The count when the property was last asked about all earlier states again. */
   #countAsked = 0;
@@ -148,28 +159,74 @@ class AskedProperty implements Query {
 
   /** @throws FaultlineError `FL302` if the result depends on anything else than the data of the states. */
   readonly examine: Examine = (states, ask, count, tally) => {
-    const { propertyValues } = this.#stateSlots;
-    const report: Seen['ask'] = (asked) => {
-      this.asked.set(asked.key, asked.question);
-      ask(asked);
-    };
-    propertyValues.hasOrder = false;
-    if (this.#withEntries.size > 0) this.#withEntries.clear();
-    const result = this.#result(states, 'written', { ask: report, count, tally });
-    const answered = { states, result };
-    this.#count += 1;
-    const isOften = this.#count <= againFirst || this.#count % againEvery === 0;
-    const { hasOrder } = propertyValues;
-    const seesOrder = hasOrder && this.#noteListed(answered, isOften);
-    if (!hasOrder && isOften) this.#requireSame(answered, ['written']);
+    const report = this.#reporting(ask);
+    const answered = this.#first(states, { ask: report, count, tally });
+    const { hasOrder } = this.#stateSlots.propertyValues;
+    const seesOrder = hasOrder && this.#noteListed(answered, this.#isOften);
+    if (!hasOrder && this.#isOften) this.#requireSame(answered, ['written']);
     // Another order may change the result of a test here, and that of the property only in another state.
     if (seesOrder || this.#withEntries.size > 0) tally?.giveUp();
-    const final = this.#withEntries.size > 0 ? this.#withEntryOrder(answered, report) : result;
-    if (!isOften) return final;
+    return this.#final(answered, report);
+  };
+
+  /**
+   * Like {@link examine}, for a caller that needn't know which questions this run asks: it reports only the new ones. Whose
+   * order the property sees is found out later, if any data turns out to have several orders: see {@link watchRuns}.
+   *
+   * @param ask - Must be the same function each time.
+   */
+  readonly run: Examine = (states, ask) => {
+    const kept = (this.#keptViews ??= new KeptViews(this.#reporting(ask)));
+    const answered = this.#first(states, kept);
+    if (this.#stateSlots.propertyValues.hasOrder) this.#unwatched.add(states);
+    if (this.#isOften) this.#requireSame(answered, ['written']);
+    return this.#final(answered, kept.ask);
+  };
+
+  #reporting(ask: Seen['ask']): Seen['ask'] {
+    return (asked) => {
+      if (!this.asked.has(asked.key)) this.asked.set(asked.key, asked.question);
+      ask(asked);
+    };
+  }
+
+  /** Whether the property is asked again about the present states. */
+  get #isOften(): boolean {
+    return this.#count <= againFirst || this.#count % againEvery === 0;
+  }
+
+  /** Asks the property about new states for the first time. */
+  #first(states: Answered['states'], hooks: Hooks): Answered {
+    this.#stateSlots.propertyValues.hasOrder = false;
+    if (this.#withEntries.size > 0) this.#withEntries.clear();
+    const result = this.#result(states, 'written', hooks);
+    this.#count += 1;
+    return { states, result };
+  }
+
+  /** The result that counts. */
+  #final(answered: Answered, report: Seen['ask']): boolean | number {
+    const final =
+      this.#withEntries.size > 0 ? this.#withEntryOrder(answered, report) : answered.result;
+    if (!this.#isOften) return final;
     this.#requireSame(this.#answered[this.#count % this.#answered.length], ['written']);
     if (this.#answered.length < againFirst) this.#answered.push(answered);
     return final;
-  };
+  }
+
+  get hasUnwatchedRuns(): boolean {
+    return this.#watchedCount < this.#unwatched.count;
+  }
+
+  *watchRuns(): Pausable<void> {
+    let count = 0;
+    for (const states of this.#unwatched) {
+      if ((count += 1) <= this.#watchedCount) continue;
+      this.#noteListed({ states, result: this.#result(states, 'written') }, false);
+      this.#watchedCount = count;
+      if (count % runsPerSlice === 0) yield;
+    }
+  }
 
   /** Finds out whose order the property sees. If it sees any, returns true, and keeps its states for {@link compareOrders}. */
   #noteListed(answered: Answered, isOften: boolean): boolean {
@@ -260,9 +317,10 @@ class AskedProperty implements Query {
   #result(
     states: readonly Int32Array[],
     order: KeyOrder,
-    { ask, count, tally }: Partial<Pick<Seen, 'ask' | 'count' | 'tally'>> = {},
+    { ask, count, tally, processView }: Hooks = {},
   ): boolean | number {
     const stateSlots = this.#stateSlots;
+    stateSlots.propertyValues.trim();
     // A memoized selector may keep a view, and read it while the property is asked about another state.
     let isCurrent = true;
     const view = (side: 0 | 1): View => {
@@ -283,6 +341,7 @@ class AskedProperty implements Query {
         readsOnce: true,
         count: count && ((counting) => (isCurrent ? count(counting) : undefined)),
         tally,
+        processView,
       });
     };
     const call = () => this.#call(view);

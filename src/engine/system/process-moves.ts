@@ -44,12 +44,13 @@ export class ProcessMoves {
       for (const move of found) moves.push(move);
     };
     for (const timer of state.timers) add(this.#timeouts(index, pair, timer));
-    const offers = table.offersIn(pair.local);
     const addOffers = () => {
-      for (const trigger of offers) add(this.#offers(index, pair, trigger));
+      for (const trigger of table.offersIn(pair.local)) add(this.#offers(index, pair, trigger));
     };
-    if (table.declaration.isSingle === true) addOffers();
-    else if (offers.length > 0) withClocksReplaced(addOffers);
+    const { isSingle, stimuli, chooseStimuli } = table.declaration;
+    const hasStimuli = stimuli.length > 0 || chooseStimuli !== undefined;
+    if (hasStimuli && isSingle !== true) withClocksReplaced(addOffers);
+    else addOffers();
     for (const kind of processFaults) add(this.#faults[kind](index, pair));
     return moves;
   }

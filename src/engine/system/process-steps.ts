@@ -10,7 +10,8 @@ import type { Trigger } from '../statechart/trigger.ts';
 import { suspicionsAtSend } from './accurate-timeouts.ts';
 import type { ActionTable } from './action-table.ts';
 import { cutText } from './action.ts';
-import type { NumberedStep, ProcessState, ProcessTable } from './process-table.ts';
+import type { ProcessState } from './process-states.ts';
+import type { NumberedStep, ProcessTable } from './process-table.ts';
 import type { Effect, Move } from './slot-tables.ts';
 import type { StateSlots } from './state-slots.ts';
 
@@ -113,9 +114,9 @@ export class ProcessSteps {
 
   /** The timeouts and answers of what runs before and after a step, but is started anew by it. */
   #restartedBy({ index, local, outcome, action }: ProcessStep): readonly number[] {
-    const { timersBefore, actorsStarted, next } = outcome.step;
+    const { timersBefore, actorsStarted } = outcome.step;
     if (timersBefore.length === 0 && actorsStarted.length === 0) return noActions;
-    const started = next.timers.filter(({ id }, at) => timersBefore[at] !== id);
+    const started = outcome.step.next.timers.filter(({ id }, at) => timersBefore[at] !== id);
     if (started.length === 0 && actorsStarted.length === 0) return noActions;
     const table = this.table(index);
     const { alive, state } = table.local(local);

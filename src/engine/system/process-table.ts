@@ -5,9 +5,23 @@ import type { ProcessDeclaration } from '../../protocol/model.ts';
 import { durablePart, emptyDisk, restartInput, type ProcessId } from '../../protocol/role.ts';
 import { ignoresKeyOrder } from '../functions/key-order.ts';
 import { hasActors, vocabularyOf, type Vocabulary } from '../statechart/chart.ts';
-import { noteConstant } from '../../protocol/exact-texts.ts';
-import { canonical, requireJson, transportedCopy } from '../../protocol/plain-data.ts';
-import { areSameItems } from '../statechart/known-states.ts';
+import {
+  areSameItems,
+  canonical,
+  requireJson,
+  transportedCopy,
+} from '../../protocol/plain-data.ts';
+import { noteConstant } from '../../protocol/values/notes.ts';
+import { absent, PairMap } from '../explore/pair-map.ts';
+import type { ChartStates } from './chart-states.ts';
+import {
+  healthy,
+  noSuspects,
+  ProcessStates,
+  type Condition,
+  type ProcessState,
+  type Start,
+} from './process-states.ts';
 import { requireLifetimes } from '../../protocol/server.ts';
 import type { LocalState, Timer } from '../statechart/local-state.ts';
 import type { Stepper, TakeStep } from '../statechart/chart-stepper.ts';
@@ -17,7 +31,6 @@ import type { Trigger } from '../statechart/trigger.ts';
 import { labelOf, type Action, type EventData } from './action.ts';
 import {
   clockAfterStep,
-  clockText,
   freeClock,
   hasDueTimer,
   isNext,
@@ -36,56 +49,17 @@ import {
   areSilent,
   failureTicks,
   isFailureTimer,
-  noSilence,
   silenceAfter,
   silenceAfterStep,
-  silenceText,
   withoutFailures,
-  type Silence,
   type SilenceChange,
 } from './failures.ts';
 import { Forms, Merging, type Form, type Trial } from './merging.ts';
 import type { MessageTable } from './network.ts';
-import { Interner } from './slot-tables.ts';
-import { StepTable, type KnownSteps } from './step-table.ts';
+import { isIgnored, StepTable } from './step-table.ts';
 import { StimulusTable, type Stimulus } from './stimulus-table.ts';
 
-/** The part of a global state that belongs to one process. */
-export interface ProcessState {
-  readonly alive: boolean;
-  readonly paused: boolean;
-  /**
-   * The chart's state. For a crashed process: the state after a restart, with the durable context
-   * as the crash left it.
-   */
-  readonly state: LocalState;
-  /** The durable context and the step that a restart takes. Undefined while the process is up. */
-  readonly wake: Wake | undefined;
-  readonly clock: Clock;
-  /** The index of the input with which it restarts. 0 if it can't crash. */
-  readonly input: number;
-  /** The indices of the processes whose messages a partition blocks, ascending. */
-  readonly blockedSenders: readonly number[];
-  /**
-   * For each running timer, the processes that have crashed, or missed or lost a message, since it was started:
-   * see `accurateTimeout`. Empty if there are none.
-   */
-  readonly suspects: readonly (readonly number[])[];
-  /** Whose heartbeats it misses, if its role has `failures` that await processes. */
-  readonly silence: Silence;
-}
-
 type Context = Readonly<Record<string, unknown>>;
-
-/** The step of a start or a restart. */
-interface Start {
-  readonly step: LocalStep;
-  readonly readsClock: boolean;
-}
-
-interface Wake extends Start {
-  readonly recovered: Context;
-}
 
 /** The durable part of a context, as a crash leaves it. */
 interface Recovered extends Form {
@@ -121,23 +95,6 @@ export interface TabledStep {
   readonly outcome: NumberedStep;
 }
 
-/** The state of a process apart from its chart: pause, clock and blocked senders. */
-type Condition = Pick<
-  ProcessState,
-  'input' | 'paused' | 'clock' | 'blockedSenders' | 'suspects' | 'silence'
->;
-
-const noSuspects: ProcessState['suspects'] = [];
-
-const healthy: Condition = {
-  input: 0,
-  paused: false,
-  clock: freeClock,
-  blockedSenders: [],
-  suspects: noSuspects,
-  silence: noSilence,
-};
-
 /**
  * Numbers the local states of one process and caches the steps between them.
  *
@@ -149,10 +106,7 @@ export class ProcessTable {
   readonly clockReads: ClockReads;
   readonly #stepper: Stepper;
   readonly #model: TimedModel;
-  /** A healthy process has the number of its chart's state as its key, any other a text. */
-  readonly #locals = new Interner<string | number, ProcessState>();
-  /** By the number of a chart's state, that of the healthy process, or -1. A Map would wait for memory several times. */
-  readonly #healthy: number[] = [];
+  readonly locals: ProcessStates;
   readonly #steps: StepTable;
   /** Whether the process can crash. */
   readonly #crashes: boolean;
@@ -161,10 +115,13 @@ export class ProcessTable {
   readonly #durables = new Map<string, Recovered>();
   /** How many merged forms of a durable context were compared at each time: see `Trial`. */
   readonly #restartsCompared = new Map<Recovered, Map<number, number[]>>();
-  /** For each local state, the steps of its chart. */
-  readonly #stepsFrom: (KnownSteps | undefined)[] = [];
-  /** For each local state, its steps, unless they follow from those of its chart at once: see {@link #isPlain}. */
-  readonly #outcomes = new Map<number, Map<Trigger, NumberedStep>>();
+  /**
+   * For each state of the chart, the triggers whose step reads the clock, each with the fewest ticks that the clock has shown
+   * to it. Their steps are known by triggers with a time.
+   */
+  readonly #readsClock = new Map<number, Map<Trigger, number>>();
+  /** The next local state for a local state and a trigger, unless it follows from the chart's step: see {@link #isPlain}. */
+  readonly #outcomes = new PairMap();
   /** For each local state, which timers are failures. */
   readonly #failures = new Map<number, readonly boolean[]>();
   /** For each input, the step of its start, unless that reads the clock. */
@@ -185,14 +142,24 @@ export class ProcessTable {
     declaration: ProcessDeclaration,
     stepper: Stepper,
     model: TimedModel,
-    { merging = Merging.none, stimuli = new StimulusTable(declaration) } = {},
+    { merging = Merging.none, stimuli = new StimulusTable(declaration, stepper.values) } = {},
   ) {
     this.#recovered = new Forms(declaration.role, merging);
     // The inputs are created once, so a chart gets the same objects each time it starts.
     noteConstant(declaration.inputs);
     this.declaration = declaration;
     this.#stimuli = stimuli;
-    this.#steps = new StepTable(declaration.role, declaration.chart, merging, this.#stimuli);
+    const { chart, role, durable } = declaration;
+    const isCut = model.faults.crash?.cutsBroadcast === true;
+    const durableOf = isCut ? (context: Context) => durablePart(context, durable) : undefined;
+    this.#steps = new StepTable({
+      chart,
+      stepper,
+      isMerged: merging.merges(role),
+      stimuli,
+      durableOf,
+    });
+    this.locals = new ProcessStates(this.#steps.states);
     this.vocabulary = vocabularyOf(declaration.chart, declaration.role);
     this.#stepper = stepper;
     this.#model = model;
@@ -206,9 +173,24 @@ export class ProcessTable {
     return this.#steps.count;
   }
 
-  /** The steps computed so far, by the state of the chart. */
-  get knownSteps(): Iterable<KnownSteps> {
-    return this.#steps.all;
+  /** The states of its chart, in each form in which they were found. */
+  get states(): ChartStates {
+    return this.#steps.states;
+  }
+
+  /** An estimate of the memory for its states and steps, without the table of values. */
+  get bytes(): number {
+    return this.#steps.bytes + this.locals.bytes + this.#outcomes.entries.byteLength;
+  }
+
+  /** The steps so far on some messages or timers, each with the state of the chart before it. */
+  *stepsOn(isWanted: (trigger: Trigger) => boolean): Generator<readonly [LocalState, Trigger]> {
+    const { states } = this;
+    for (let state = 0; state < states.count; state += 1) {
+      for (const trigger of this.#steps.otherTriggers(state)) {
+        if (isWanted(trigger)) yield [states.stateAt(state), trigger];
+      }
+    }
   }
 
   /** The plain functions that the chart's steps would have called: see `Stepper.assumed`. */
@@ -221,14 +203,14 @@ export class ProcessTable {
     return this.#stepper.unfailing;
   }
 
-  /** The local state with this number. */
+  /** The local state with this number. It may be a new object each time. */
   local(id: number): ProcessState {
-    return this.#locals.valueOf(id);
+    return this.locals.at(id);
   }
 
   /** The number of local states so far. */
   get localCount(): number {
-    return this.#locals.values.length;
+    return this.locals.count;
   }
 
   /** The stimuli that the role lists, or that its function has returned so far. */
@@ -238,7 +220,7 @@ export class ProcessTable {
 
   /** The stimuli that can arrive in a local state, if it is awake. The chart may ignore them. */
   stimuliIn(local: number): readonly Stimulus[] {
-    return this.#knownFrom(local).stimuli;
+    return this.#steps.stimuliIn(this.#chartStateOf(local));
   }
 
   /** The stimuli and the answers of actors that can arrive in a local state, if it is awake. The chart may ignore them. */
@@ -253,23 +235,28 @@ export class ProcessTable {
 
   /** Whether any state found so far runs a timer that is due when it starts. */
   get hasInstantTimer(): boolean {
-    return this.#locals.values.some(({ state }) => state.timers.some(({ delay }) => delay <= 0));
+    return this.states.hasInstantTimer;
   }
 
   /** Whether any state found so far has this key in its context. */
   hasEverKey(key: string): boolean {
-    return this.#locals.values.some(({ state }) =>
-      Object.hasOwn(state.snapshot.context as object, key),
-    );
+    const { tuples } = this.states.values;
+    const hasKey = (local: number) => {
+      const state = this.locals.chartStateOf(local);
+      const context = state < 0 ? undefined : this.states.contextAt(state);
+      if (context !== undefined) return tuples.fieldOf(context, tuples.simple(key)) !== undefined;
+      return Object.hasOwn(this.local(local).state.snapshot.context as object, key);
+    };
+    return Array.from({ length: this.localCount }).some((_, local) => hasKey(local));
   }
 
   /** The type of a stimulus that can send a message to one of these processes again and again, as far as steps are known. */
   endlessStimulus(receivers: readonly string[]): string | undefined {
     const sends = ({ event }: Emission) => 'to' in event && receivers.includes(event.to as string);
     const isEndless = (trigger: Trigger) =>
-      [...this.#steps.all].some((steps) => {
-        const step = steps.get(trigger);
-        return step?.next.key === steps.state.key && step.emissions.some(sends);
+      Array.from({ length: this.states.count }).some((_, state) => {
+        const step = this.#steps.get(state, trigger);
+        return step?.emissions.some(sends) === true && step.next.key === this.states.keyAt(state);
       });
     return this.stimuli.find(isEndless)?.event.type;
   }
@@ -292,7 +279,7 @@ export class ProcessTable {
     try {
       const start = this.#startWith(this.declaration.inputs[choice], clock);
       if (!start.readsClock) this.#startSteps[choice] = start;
-      this.#computed(start.step);
+      this.#steps.count += 1;
       return start;
     } catch (error) {
       const isOfMachine = this.declaration.isSingle === true;
@@ -345,26 +332,35 @@ export class ProcessTable {
    * @throws FaultlineError `FL901` for a restart of a process that is not down.
    */
   take(local: number, trigger: Trigger): NumberedStep {
-    const from = this.local(local);
     const isStart = trigger.kind === 'start';
-    if (!isStart && this.#isPlain(from)) {
+    if (!isStart && this.#isPlain(local)) {
       const step = this.#stepOn(local, trigger);
-      const stays = step.next === from.state;
-      return { next: stays ? local : this.#up(step.next, from), step };
+      const stays = !step.taken && isIgnored(step, this.local(local).state);
+      return {
+        next: stays
+          ? local
+          : this.#up(this.#steps.numberAfter(step), this.locals.conditionOf(local)),
+        step,
+      };
     }
-    const outcomes = getOrMake(this.#outcomes, local, () => new Map<Trigger, NumberedStep>());
-    const known = outcomes.get(trigger);
-    if (known !== undefined) return known;
-    const outcome = isStart ? this.#restarted(local, trigger) : this.#taken(local, trigger);
-    outcomes.set(trigger, outcome);
+    const start = isStart ? this.#restartFrom(local, trigger) : undefined;
+    const step = start?.step ?? this.#stepOn(local, trigger);
+    const number = this.#steps.triggerNumber(trigger);
+    const known = this.#outcomes.get(local, number);
+    if (known !== absent) return { next: known, step };
+    const outcome =
+      start === undefined
+        ? this.#taken(local, trigger, step)
+        : this.#outcome(step, this.#watching(this.locals.conditionOf(local), start.readsClock), []);
+    this.#outcomes.set(local, number, outcome.next);
     this.onStep?.({ local, trigger, outcome });
     return outcome;
   }
 
   /** Whether a step changes nothing but the chart's state, and needs no note of when it is first taken. */
-  #isPlain(from: ProcessState): boolean {
+  #isPlain(local: number): boolean {
     const isTimed = this.#model.time.timeouts === 'timed';
-    return this.onStep === undefined && !isTimed && from.alive && isHealthy(from);
+    return this.onStep === undefined && !isTimed && this.locals.isHealthy(local);
   }
 
   /** The trigger of this process with the same data, which is always the same object. */
@@ -483,15 +479,20 @@ export class ProcessTable {
   /** The number of a local state, which is added if it is new. */
   numberOf(state: ProcessState): number {
     const { wake } = state;
-    return wake === undefined ? this.#up(state.state, state) : this.#down(wake.recovered, state);
+    const { input, paused, clock, blockedSenders, suspects, silence } = state;
+    const condition = { input, paused, clock, blockedSenders, suspects, silence };
+    if (wake !== undefined) return this.#down(wake.recovered, condition);
+    return this.#up(this.#steps.numberOf(state.state), condition);
   }
 
   /** The local state with another condition, such as after a pause. */
   with(local: number, change: Partial<Condition>): number {
-    const next = { ...this.local(local), ...change };
-    if (next.wake === undefined) return this.#up(next.state, next);
-    if (next.wake.readsClock) return this.#down(next.wake.recovered, next);
-    return this.#locals.intern(this.#downKey(next.wake.recovered, next), () => next);
+    const before = this.local(local);
+    const { wake } = before;
+    const condition = { ...this.locals.conditionOf(local), ...change };
+    if (wake === undefined) return this.#up(this.locals.chartStateOf(local), condition);
+    if (wake.readsClock) return this.#down(wake.recovered, condition);
+    return this.locals.down(this.#diskText(wake.recovered), condition, () => before);
   }
 
   /** The name by which the role declares the processes that a timer awaits, if any. */
@@ -563,21 +564,18 @@ export class ProcessTable {
       isSingle !== true &&
       !hasActors(chart) &&
       ignoresKeyOrder(declared) &&
-      this.#steps.differInKeyOrder
+      this.states.differInKeyOrder(chart)
     );
   }
 
   /** Whether the search found every state in a single form, so that nothing was merged. */
   get areSingle(): boolean {
-    return this.#steps.forms.areSingle && this.#recovered.areSingle;
+    return this.states.areSingle && this.#recovered.areSingle;
   }
 
-  /** The contexts in each form in which they were found, and the durable parts that crashes have left. */
-  get data(): readonly unknown[] {
-    const contexts = [...this.#steps.forms.all]
-      .flat()
-      .map(({ snapshot }): unknown => snapshot.context);
-    return [...contexts, ...[...this.#recovered.all].flat().map(({ recovered }) => recovered)];
+  /** The durable parts that crashes have left, in each form in which they were found. */
+  get recovered(): readonly Context[] {
+    return [...this.#recovered.all].flat().map(({ recovered }) => recovered);
   }
 
   /** The steps to compare between merged forms. */
@@ -627,15 +625,16 @@ export class ProcessTable {
   /** A clock for each time at which the process can restart, by the ticks that it shows. */
   #restartClocks(): ReadonlyMap<number, Clock> {
     if (this.#model.time.horizon === undefined) return new Map([[0, freeClock]]);
-    const down = this.#locals.values.filter(({ alive }) => !alive);
-    return new Map(down.map(({ clock }) => [ticksShown(clock.reading!), clock]));
+    return new Map(
+      [...this.locals.allDown].map(({ clock }) => [ticksShown(clock.reading!), clock]),
+    );
   }
 
   /** The results of a step as text. Results that a new search would merge have the same text. */
   #textNow(step: LocalStep, { emitted }: TrialTables): string {
-    const { next, taken, timersBefore, timersStarted, emissions } = step;
+    const { taken, timersBefore, timersStarted, emissions } = step;
     // Steps are compared only while states are merged, so the number stands for the data. Asking for it notes the form.
-    const number = this.#steps.forms.numberOf(next);
+    const number = this.#steps.numberAfter(step);
     if (!taken) return 'ignored';
     const isCut = this.#model.faults.crash?.cutsBroadcast === true;
     const written = isCut ? emissions.map(({ context }) => this.#durableNow(context)) : [];
@@ -651,27 +650,28 @@ export class ProcessTable {
     return this.#recovered.textNow(this.#durable(durablePart(context, this.declaration.durable)));
   }
 
-  #restarted(local: number, trigger: Trigger): NumberedStep {
-    const from = this.local(local);
-    const start = trigger === amnesia ? this.#started(from.input, from.clock) : from.wake;
+  #restartFrom(local: number, trigger: Trigger): Start {
+    const { input, clock, wake } = this.local(local);
+    const start = trigger === amnesia ? this.#started(input, clock) : wake;
     if (start === undefined) throw notDown(this.declaration.id);
-    return this.#outcome(start.step, this.#watching(from, start.readsClock), []);
+    return start;
   }
 
-  #taken(local: number, trigger: Trigger): NumberedStep {
-    const from = this.local(local);
-    const step = this.#stepOn(local, trigger);
+  #taken(local: number, trigger: Trigger, step: LocalStep): NumberedStep {
+    const from = this.locals.conditionOf(local);
+    const { state } = this.local(local);
     const before = this.#watching(from, this.#dependsOnTime(local, trigger, step));
-    const stays = !step.taken && !from.paused && step === stillStep(step.next) && before === from;
-    return stays ? { next: local, step } : this.#outcome(step, before, from.state.timers);
+    const stays = before === from && !from.paused && isIgnored(step, state);
+    return stays ? { next: local, step } : this.#outcome(step, before, state.timers);
   }
 
   /** Whether a step at the horizon reads the clock, unless the chart ignores its event for good. */
   #dependsOnTime(local: number, trigger: Trigger, { taken }: LocalStep): boolean {
-    const steps = this.#knownFrom(local);
-    if (steps.readsClock?.has(trigger) !== true || !this.isAtHorizon(local)) return false;
+    const state = this.#chartStateOf(local);
+    if (this.#readsClock.get(state)?.has(trigger) !== true || !this.isAtHorizon(local))
+      return false;
     const shown = ticksShown(this.local(local).clock.reading!);
-    return taken || isTakenLater(this.#stepsOverTime(steps.state, trigger), shown);
+    return taken || isTakenLater(this.#stepsOverTime(this.states.stateAt(state), trigger), shown);
   }
 
   /** The condition after a step that may have depended on the clock: see `ClockReading.isWatched`. */
@@ -710,23 +710,29 @@ export class ProcessTable {
 
   /** The step of the chart, which is computed if it is new: once, or once for each time if it reads the clock. */
   #stepOn(local: number, trigger: Trigger): LocalStep {
-    const steps = this.#knownFrom(local);
-    if (steps.readsClock?.has(trigger) !== true) {
+    const state = this.#chartStateOf(local);
+    let reading = this.#readsClock.size === 0 ? undefined : this.#readsClock.get(state);
+    if (reading?.has(trigger) !== true) {
       try {
-        return this.#tabled(steps, trigger);
+        return this.#tabled(state, trigger);
       } catch (error) {
         if (!(error instanceof ClockRead)) throw error;
         this.clockReads.requireReading(this.local(local).clock, error);
-        (steps.readsClock ??= new Map()).set(trigger, Infinity);
+        reading = getOrMake(this.#readsClock, state, () => new Map<Trigger, number>());
+        reading.set(trigger, Infinity);
       }
     }
     const shown = ticksShown(this.local(local).clock.reading!);
-    if (shown < steps.readsClock.get(trigger)!) {
+    if (shown < reading.get(trigger)!) {
       const label = labelOf(this.actionOn(trigger));
-      this.clockReads.noteGuard(this.#stepsOverTime(steps.state, trigger), shown, label);
-      steps.readsClock.set(trigger, shown);
+      this.clockReads.noteGuard(
+        this.#stepsOverTime(this.states.stateAt(state), trigger),
+        shown,
+        label,
+      );
+      reading.set(trigger, shown);
     }
-    return this.#tabled(steps, this.clockReads.at(trigger, shown));
+    return this.#tabled(state, this.clockReads.at(trigger, shown));
   }
 
   /** A step at any time. The results aren't kept, as the search may never get to that time. */
@@ -735,18 +741,17 @@ export class ProcessTable {
     return (ticks) => this.#stepper.once(state, { ...trigger, now: timeAfter(ticks, time) });
   }
 
-  #tabled(steps: KnownSteps, trigger: Trigger): LocalStep {
-    const known = steps.get(trigger);
+  #tabled(state: number, trigger: Trigger): LocalStep {
+    const known = this.#steps.get(state, trigger);
     if (known !== undefined) return known;
-    const computed = this.#computed(this.#attempt(steps.state, trigger));
-    const step = computed.taken ? this.#steps.shared(computed) : computed;
-    steps.set(trigger, step);
-    return step;
+    const from = this.states.stateAt(state);
+    return this.#steps.add(state, trigger, from, this.#attempt(from, trigger));
   }
 
-  #knownFrom(local: number): KnownSteps {
-    while (this.#stepsFrom.length <= local) this.#stepsFrom.push(undefined);
-    return (this.#stepsFrom[local] ??= this.#steps.from(this.local(local).state));
+  /** The number of the chart's state. For a crashed process, that of the state after its restart. */
+  #chartStateOf(local: number): number {
+    const state = this.locals.chartStateOf(local);
+    return state >= 0 ? state : this.#steps.numberAfter(this.local(local).wake!.step);
   }
 
   /** Computes a step. If the process records errors, one that throws is not enabled. */
@@ -759,11 +764,6 @@ export class ProcessTable {
       this.errors.push({ state, trigger, error });
       return stillStep(state);
     }
-  }
-
-  #computed(step: LocalStep): LocalStep {
-    this.#steps.count += 1;
-    return step;
   }
 
   /** @param from - The condition before the step, when these timers ran. */
@@ -785,14 +785,13 @@ export class ProcessTable {
     const suspects = kept.some((each) => each.length > 0) ? kept : noSuspects;
     const silence = silenceAfterStep(from.silence, step);
     const condition = { input, paused: false, clock, blockedSenders, suspects, silence };
-    return { next: this.#up(step.next, condition), step };
+    return { next: this.#up(this.#steps.numberAfter(step), condition), step };
   }
 
   #down(recovered: Context, condition: Condition): number {
-    return this.#locals.intern(this.#downKey(recovered, condition), () => {
+    return this.locals.down(this.#diskText(recovered), condition, () => {
       const { step, readsClock } = this.#restartStep(recovered, condition);
-      const wake = { recovered, step, readsClock };
-      return { ...condition, alive: false, state: stateWhileDown(step, recovered), wake };
+      return { state: stateWhileDown(step, recovered), wake: { recovered, step, readsClock } };
     });
   }
 
@@ -810,48 +809,30 @@ export class ProcessTable {
     return this.#startWith(restarted, clock, take);
   }
 
-  #downKey(recovered: Context, condition: Condition): string {
-    const text = recovered === emptyDisk ? 'empty' : this.#recovered.meet(this.#durable(recovered));
-    return `down ${text}${conditionText(condition)}`;
+  #diskText(recovered: Context): string {
+    return recovered === emptyDisk ? 'empty' : this.#recovered.meet(this.#durable(recovered));
   }
 
   #durable(recovered: Context): Recovered {
-    const key = requireJson(recovered, `the durable context of ${this.declaration.id}`);
+    const key = this.#requireJson(recovered);
     const form = `=${JSON.stringify(recovered)}`;
     return getOrMake(this.#durables, form, () => ({ recovered, key, form }));
   }
 
-  #up(state: LocalState, condition: Condition): number {
-    const number = this.#steps.forms.numberOf(state);
-    if (!isHealthy(condition)) {
-      return this.#internUp(`up ${number}${conditionText(condition)}`, state, condition);
-    }
-    while (this.#healthy.length <= number) this.#healthy.push(-1);
-    if (this.#healthy[number]! < 0)
-      this.#healthy[number] = this.#internUp(number, state, condition);
-    return this.#healthy[number]!;
+  #requireJson(durable: Context): string {
+    return requireJson(durable, `the durable context of ${this.declaration.id}`);
   }
 
-  #internUp(key: string | number, state: LocalState, condition: Condition): number {
-    return this.#locals.intern(key, () => {
-      // A real process would write it now, whether it crashes or not.
-      const { durable } = this.declaration;
-      if (durable.length > 0) {
-        this.#durable(durablePart(state.snapshot.context as Context, durable));
-      }
-      const { paused, clock, blockedSenders, input, suspects, silence } = condition;
-      return {
-        alive: true,
-        state,
-        wake: undefined,
-        paused,
-        clock,
-        blockedSenders,
-        input,
-        suspects,
-        silence,
-      };
-    });
+  #up(state: number, condition: Condition): number {
+    const known = this.locals.findUp(state, condition);
+    if (known >= 0) return known;
+    // A real process would write it now, whether it crashes or not.
+    const { durable } = this.declaration;
+    if (durable.length > 0)
+      this.#requireJson(
+        durablePart(this.states.stateAt(state).snapshot.context as Context, durable),
+      );
+    return this.locals.addUp(state, condition);
   }
 }
 
@@ -861,7 +842,8 @@ export class ProcessTable {
  */
 function stateWhileDown({ next }: LocalStep, recovered: Context): LocalState {
   const context = { ...(next.snapshot.context as Context), ...recovered };
-  return { ...next, snapshot: { ...next.snapshot, context } as LocalState['snapshot'] };
+  const snapshot = { ...next.snapshot, context } as LocalState['snapshot'];
+  return { ...next, snapshot, isRebuildable: false };
 }
 
 /** The ticks until a timer fires: 0 when it may fire now, undefined when it is not running. */
@@ -871,26 +853,6 @@ export function ticksUntil(
 ): number | undefined {
   const at = state.timers.findIndex((timer) => timer.id === id);
   return at < 0 ? undefined : Math.max(0, clock.remaining[at] ?? 0);
-}
-
-/** Whether no fault is active, no clock runs, and the process restarts with its first input. */
-function isHealthy(condition: Condition): boolean {
-  const { paused, clock, blockedSenders, input, suspects, silence } = condition;
-  if (silence !== noSilence && silenceText(silence) !== '') return false;
-  const isFree = clock === freeClock || clockText(clock) === '';
-  return !paused && isFree && blockedSenders.length === 0 && input === 0 && suspects.length === 0;
-}
-
-/**
- * The part of a local state's key that describes its condition. Empty when no fault is active and
- * no clock runs.
- */
-function conditionText(condition: Condition): string {
-  const { paused, clock, blockedSenders, input, suspects, silence } = condition;
-  const time = clockText(clock);
-  const about = `${suspects.length === 0 ? '' : ` ${JSON.stringify(suspects)}`}${silenceText(silence)}`;
-  if (!paused && time === '' && blockedSenders.length === 0 && input === 0) return about;
-  return ` ${paused ? 'paused' : ''} ${time} ${blockedSenders.join()} ${input}${about}`;
 }
 
 /** The trigger of a restart. The input depends on what is durable. */

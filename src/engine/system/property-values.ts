@@ -1,6 +1,10 @@
-import { ExactTexts } from '../../protocol/exact-texts.ts';
-import { collectionWith, isCollection, isInstance, membersOf } from '../../protocol/plain-data.ts';
-import { isArrayIndex, type Reordering } from './reordering.ts';
+import { getOrMake } from '../../maps.ts';
+import { canonical, compareTexts } from '../../protocol/plain-data.ts';
+import { SharedValues } from '../../protocol/values/shared-values.ts';
+import { entriesIn, isArrayIndex, Kind, Trait, type Tuples } from '../../protocol/values/tuples.ts';
+import type { Source, ValueTable } from '../../protocol/values/value-table.ts';
+import { absent, PairMap } from '../explore/pair-map.ts';
+import type { Reordering } from './reordering.ts';
 
 /**
  * The order of keys in the records, and of entries in the Sets and Maps, that a property sees.
@@ -10,34 +14,27 @@ import { isArrayIndex, type Reordering } from './reordering.ts';
 export type KeyOrder = SharedOrder | Reordering;
 type SharedOrder = 'written' | `${'keys' | 'entries'} ${'ascending' | 'descending'}`;
 
-/** The order of both keys and entries in one copy. */
+/** The order of both keys and entries in one copy: 1 is ascending, -1 descending, and 0 as written. */
 interface Arrangement {
-  readonly keys: Direction;
-  readonly entries: Direction;
+  readonly index: number;
+  readonly keys: number;
+  readonly entries: number;
 }
-type Direction = 'written' | 'ascending' | 'descending';
 
 const arrangements: Readonly<Record<SharedOrder, Arrangement>> = {
-  written: { keys: 'written', entries: 'written' },
-  'keys ascending': { keys: 'ascending', entries: 'written' },
-  'keys descending': { keys: 'descending', entries: 'written' },
-  'entries ascending': { keys: 'written', entries: 'ascending' },
-  'entries descending': { keys: 'written', entries: 'descending' },
+  written: { index: 0, keys: 0, entries: 0 },
+  'keys ascending': { index: 1, keys: 1, entries: 0 },
+  'keys descending': { index: 2, keys: -1, entries: 0 },
+  'entries ascending': { index: 3, keys: 0, entries: 1 },
+  'entries descending': { index: 4, keys: 0, entries: -1 },
 };
 
-/** A value, and whether the order of keys or entries makes a difference somewhere inside it. */
-interface Shown {
-  readonly value: object;
-  readonly hasOrder: boolean;
-}
-
-/** The texts of a value. */
-interface Texts {
-  /** The same for equal values. */
-  readonly data: string;
-  /** The same if their Sets and Maps also have the same order. It is `data` if there is only one order. */
-  readonly ordered: string;
-}
+/** What a state may contain has been decided before. */
+const anything: Source = {
+  where: () => 'a state that a property reads',
+  classes: new Set(),
+  keepsFunctions: true,
+};
 
 /**
  * The data of states as properties see it: frozen, and equal values are one object, wherever they come from.
@@ -46,34 +43,52 @@ interface Texts {
  * The other orders are for asking a property again.
  */
 export class PropertyValues {
-  // What a state may contain has been decided before.
-  readonly #texts = new ExactTexts(new Set());
-  readonly #known = new WeakMap<object, Texts>();
-  readonly #shown: Readonly<Record<SharedOrder, Map<string, Shown>>> = {
-    written: new Map(),
-    'keys ascending': new Map(),
-    'keys descending': new Map(),
-    'entries ascending': new Map(),
-    'entries descending': new Map(),
-  };
+  readonly table: ValueTable;
   /** Whether any value since this was last set to false contains keys or entries that can have another order. */
   hasOrder = false;
+  /** Counts the times that {@link trim} has replaced all objects. */
+  generation = 0;
+  readonly #tuples: Tuples;
+  readonly #shared: SharedValues;
+  readonly #objectsMax: number;
+  /** The result of {@link #arranged} for a number and the index of an arrangement. */
+  readonly #arrangedAs = new PairMap();
+  /** The texts by which the entries of Sets and Maps are sorted. Numbers would depend on the order of the search. */
+  readonly #texts = new Map<number, string>();
 
-  /** The text that identifies a value. Equal values have the same text, if their Sets and Maps have the same order. */
-  textOf(value: unknown): string {
-    return this.#textsOf(value).ordered;
+  /** @param comeBack - Whether many states have the same values. If not, keeping their objects only burdens the heap. */
+  constructor(table: ValueTable, comeBack: boolean) {
+    this.#objectsMax = comeBack ? 2 ** 13 : 2 ** 8;
+    this.table = table;
+    this.#tuples = table.tuples;
+    this.#shared = new SharedValues(table);
   }
 
-  /** The text that is the same for equal values, in any order. */
-  dataOf(value: unknown): string {
-    return this.#textsOf(value).data;
+  /** The number of any value. */
+  numberOf(value: unknown): number {
+    return this.table.numberOf(value, anything);
+  }
+
+  /** What identifies the value with a number. It is the same for equal values, if their Sets and Maps have the same order. */
+  answerOf(number: number): number {
+    return this.#arranged(number, arrangements.written);
   }
 
   /** Whether a value contains a Set or a Map with several entries. */
-  hasEntryOrder(value: unknown): boolean {
-    if (typeof value !== 'object' || value === null) return false;
-    const { data, ordered } = this.#textsOf(value);
-    return data !== ordered;
+  hasEntryOrder(number: number): boolean {
+    return this.#tuples.has(number, Trait.entryOrder);
+  }
+
+  /** Whether a value contains a text, as a key or anywhere else, that passes a test. */
+  hasText(number: number, test: (text: string) => boolean): boolean {
+    if (number > 0) return this.#tuples.partsOf(number).some((part) => this.hasText(part, test));
+    const value = this.#tuples.simpleValue(number);
+    return typeof value === 'string' && test(value);
+  }
+
+  /** Records in {@link hasOrder} that a property reads a value. */
+  note(number: number): void {
+    this.hasOrder ||= this.#tuples.has(number, Trait.keyOrder | Trait.entryOrder);
   }
 
   /**
@@ -81,95 +96,69 @@ export class PropertyValues {
    *
    * @param source - Names the place in the state from which it comes.
    */
-  show<Value>(value: Value, source: string | number, order: KeyOrder = 'written'): Value {
-    if (typeof value !== 'object' || value === null) return value;
-    const shown = this.#show(value, typeof order === 'string' ? order : (order.base ?? 'written'));
-    this.hasOrder ||= shown.hasOrder;
-    if (typeof order === 'string') return shown.value as Value;
-    return order.show(shown.value, source) as Value;
+  show(number: number, source: string | number, order: KeyOrder = 'written'): unknown {
+    if (number < 0) return this.#tuples.simpleValue(number);
+    this.note(number);
+    const name = typeof order === 'string' ? order : (order.base ?? 'written');
+    const value = this.#shared.valueOf(this.#arranged(number, arrangements[name]));
+    return typeof order === 'string' ? value : order.show(value as object, source);
   }
 
-  #show(value: object, order: SharedOrder): Shown {
-    const arrangement = arrangements[order];
-    const { data, ordered } = this.#textsOf(value);
-    const text = arrangement.entries === 'written' ? ordered : data;
-    const known = this.#shown[order].get(text);
-    if (known !== undefined) return known;
-    const shown = this.#copy(value, arrangement, (part) => this.#show(part, order));
-    this.#shown[order].set(text, shown);
-    return shown;
+  /** Frees the objects if they have become many. Call this only between two runs of a property. */
+  trim(): void {
+    if (!this.#shared.trim(this.#objectsMax)) return;
+    this.generation += 1;
+    if (this.#texts.size > 2 ** 13) this.#texts.clear();
   }
 
-  #copy(value: object, order: Arrangement, copyOf: (part: object) => Shown): Shown {
-    let hasOrder = false;
-    const partOf = (part: unknown): unknown => {
-      if (typeof part !== 'object' || part === null) return part;
-      const shown = copyOf(part);
-      hasOrder ||= shown.hasOrder;
-      return shown.value;
-    };
-    const arranged = <Item>(items: readonly Item[], to: Direction, by: (item: Item) => string) => {
-      hasOrder ||= items.length > 1;
-      if (to === 'written') return items;
-      const sorted = items.toSorted((one, other) => (by(one) < by(other) ? -1 : 1));
-      return to === 'ascending' ? sorted : sorted.reverse();
-    };
-    if (Array.isArray(value)) return { value: Object.freeze(value.map(partOf)), hasOrder };
-    if (isCollection(value)) {
-      const taken = new Set<unknown>();
-      // A Set or a Map compares objects by identity, so equal keys must stay different objects.
-      const keyOf = (key: unknown): unknown => {
-        const shown = partOf(key);
-        if (taken.has(shown)) return this.#copy(key as object, order, copyOf).value;
-        taken.add(shown);
-        return shown;
-      };
-      const entryOf = (entry: unknown): unknown => {
-        if (value instanceof Set) return keyOf(entry);
-        const [key, item] = entry as readonly [unknown, unknown];
-        return [keyOf(key), partOf(item)];
-      };
-      const shownEntries = (all: readonly unknown[]) =>
-        arranged(all, order.entries, (entry) => this.#textsOf(entry).data).map(entryOf);
-      return { value: collectionWith(value, (part) => part, shownEntries), hasOrder };
+  /** The number of the same data in another order. */
+  #arranged(number: number, order: Arrangement): number {
+    const tuples = this.#tuples;
+    const keys = order.keys === 0 ? 0 : Trait.keyOrder;
+    const entries = order.entries === 0 ? 0 : Trait.entryOrder;
+    if (!tuples.has(number, Trait.reordered | keys | entries)) return number;
+    let arranged = this.#arrangedAs.get(number, order.index);
+    if (arranged === absent) {
+      arranged = this.#arrange(number, order);
+      this.#arrangedAs.set(number, order.index, arranged);
     }
-    if (isInstance(value)) return { value, hasOrder };
-    const isNumber = ([key]: readonly [string, unknown]) => isArrayIndex(key);
-    const entries = Object.entries(value);
-    const others = entries.filter((entry) => !isNumber(entry));
-    const all = [...entries.filter(isNumber), ...arranged(others, order.keys, ([key]) => key)];
-    const copy = Object.fromEntries(all.map(([key, part]) => [key, partOf(part)]));
-    return { value: Object.freeze(copy), hasOrder };
+    return arranged;
   }
 
-  #textsOf(value: unknown): Texts {
-    const isObject = typeof value === 'object' && value !== null;
-    const known = isObject ? this.#known.get(value) : undefined;
-    if (known !== undefined) return known;
-    const data = this.#texts.ofAll([[value, 'a state that a property reads']]).canonical;
-    const order = this.#entryOrderIn(value);
-    const texts = { data, ordered: order === '' ? data : `${data} ${order}` };
-    if (isObject) this.#known.set(value, texts);
-    return texts;
+  #arrange(number: number, order: Arrangement): number {
+    const tuples = this.#tuples;
+    const kind = tuples.kindOf(number);
+    if (kind === Kind.keys) return number;
+    const parts = tuples.partsOf(number).map((part) => this.#arranged(part, order));
+    if (tuples.isRecord(number)) {
+      const first = tuples.partOf(tuples.canonicalOf(number), 0);
+      const keys = order.keys === 0 ? first : this.#sortedKeys(first, order.keys);
+      return tuples.of(Kind.record, tuples.withKeys(parts, parts[0]!, keys));
+    }
+    if (kind === Kind.list || order.entries === 0) return tuples.of(kind, parts);
+    const entries = kind === Kind.map ? entriesIn(parts) : parts.map((part) => [part]);
+    const written = entries.map((entry) => ({ entry, text: entry.map(this.#textOf).join() }));
+    written.sort((one, other) => order.entries * compareTexts(one.text, other.text));
+    return tuples.of(
+      kind,
+      written.flatMap(({ entry }) => entry),
+    );
   }
 
-  /** The order of all Sets and Maps in a value, as text. Empty if none has several entries. */
-  #entryOrderIn(value: unknown): string {
-    if (typeof value !== 'object' || value === null) return '';
-    // A step keeps most parts of a context.
-    const known = this.#known.get(value);
-    if (known !== undefined && known.data === known.ordered) return '';
-    if (value instanceof Map || value instanceof Set) {
-      const members = membersOf(value);
-      if (value.size <= 1 && !members.some((member) => this.hasEntryOrder(member))) return '';
-      return `(${members.map((member) => this.textOf(member)).join()})`;
-    }
-    if (isInstance(value)) return '';
-    let orders: string[] | undefined;
-    for (const key of Object.keys(value)) {
-      const order = this.#entryOrderIn((value as Readonly<Record<string, unknown>>)[key]);
-      if (order !== '') (orders ??= []).push(`${JSON.stringify(key)}:${order}`);
-    }
-    return orders === undefined ? '' : `{${orders.sort().join()}}`;
+  /** JavaScript lists indices first, whatever the order of writing. */
+  #sortedKeys(keys: number, direction: number): number {
+    const tuples = this.#tuples;
+    const texts = tuples.partsOf(keys).map((key) => tuples.simpleValue(key) as string);
+    const others = texts.filter((key) => !isArrayIndex(key));
+    others.sort((one, other) => direction * compareTexts(one, other));
+    return tuples.of(
+      Kind.keys,
+      [...texts.filter(isArrayIndex), ...others].map((key) => tuples.simple(key)),
+    );
   }
+
+  readonly #textOf = (number: number): string =>
+    getOrMake(this.#texts, number, () =>
+      canonical(this.#shared.valueOf(number), anything.where(0), 'any'),
+    );
 }

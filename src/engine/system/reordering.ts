@@ -1,4 +1,5 @@
 import { collectionWith, isCollection, isInstance } from '../../protocol/plain-data.ts';
+import { isArrayIndex } from '../../protocol/values/tuples.ts';
 
 /** How a {@link Reordering} shows values. */
 export interface ReorderingOptions {
@@ -98,9 +99,4 @@ export class Reordering {
     this.listed.add(value);
     return this.#options.orderOf?.(value)?.map((index) => items[index]!) ?? items;
   }
-}
-
-/** Whether JavaScript lists a key before all others, in ascending order. Larger numbers keep the order of writing. */
-export function isArrayIndex(key: string): boolean {
-  return /^(?:0|[1-9]\d*)$/.test(key) && Number(key) < 2 ** 32 - 1;
 }

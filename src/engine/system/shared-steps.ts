@@ -1,12 +1,15 @@
 import { getOrMake } from '../../maps.ts';
-import { ExactTexts } from '../../protocol/exact-texts.ts';
+import type { ValueTable } from '../../protocol/values/value-table.ts';
 import type { ProcessDeclaration } from '../../protocol/model.ts';
 import { ignoresEntryOrder } from '../statechart/entry-order.ts';
 import type { LocalState } from '../statechart/local-state.ts';
 import { stepperOf, type Stepper, type TakeStep } from '../statechart/chart-stepper.ts';
-import { stillStep, type LocalStep } from '../statechart/local-step.ts';
+import type { LocalStep } from '../statechart/local-step.ts';
 import type { ChartPart } from '../statechart/parts.ts';
 import type { Trigger } from '../statechart/trigger.ts';
+
+/** The states of kept steps stay objects, so a process with more of them would take much memory. */
+const statesMax = 2 ** 15;
 
 const steppers = new WeakMap<ProcessDeclaration, Stepper>();
 
@@ -61,8 +64,7 @@ export class SharedSteps {
 
   #caching(process: ProcessDeclaration, stepper: Stepper): Stepper {
     const passed = getOrMake(this.#passed, process.role, () => new Set<readonly ChartPart[]>());
-    const known = new Map<string, Map<unknown, KnownStep>>();
-    const texts = new ExactTexts();
+    const known = new Map<number, Map<unknown, KnownStep>>();
     let count = 0;
     let ignoresOrder = ignoresEntryOrder(process.chart);
     const cached =
@@ -73,7 +75,7 @@ export class SharedSteps {
           ignoresOrder = !ignoresOrder;
           known.clear();
         }
-        const key = this.#stepsMax === 0 ? undefined : keyOf(process, trigger, texts);
+        const key = this.#stepsMax === 0 ? undefined : keyOf(process, trigger, stepper.values);
         const found = from && key !== undefined ? known.get(from.form)?.get(key) : undefined;
         if (found !== undefined) {
           this.reused += 1;
@@ -83,7 +85,12 @@ export class SharedSteps {
         this.computed += 1;
         if (!step.taken) this.ignored += 1;
         passed.add(step.visited);
-        if (from !== undefined && key !== undefined && count < this.#stepsMax) {
+        if (
+          from !== undefined &&
+          key !== undefined &&
+          count < this.#stepsMax &&
+          known.size < statesMax
+        ) {
           getOrMake(known, from.form, () => new Map<unknown, KnownStep>()).set(key, { from, step });
           count += 1;
         }
@@ -100,8 +107,7 @@ interface KnownStep {
 
 /** The same step from another state of the same form. Tables recognize a step that changes nothing by its objects. */
 function stepFrom(state: LocalState, { from, step }: KnownStep): LocalStep {
-  if (step.next !== from) return step;
-  return step === stillStep(from) ? stillStep(state) : { ...step, next: state };
+  return step.next === from && from !== state ? { ...step, next: state } : step;
 }
 
 const eventTexts = new WeakMap<Trigger, string>();
@@ -110,20 +116,14 @@ const eventTexts = new WeakMap<Trigger, string>();
 function keyOf(
   { stimuli, chooseStimuli }: ProcessDeclaration,
   trigger: Trigger,
-  texts: ExactTexts,
+  values: ValueTable,
 ): unknown {
   if (trigger.now !== undefined) return undefined;
   if (trigger.kind === 'timer') return `timer ${trigger.id}`;
   if (trigger.kind !== 'event') return undefined;
   if (stimuli.includes(trigger.event)) return trigger.event;
-  let text = eventTexts.get(trigger);
-  if (text === undefined) {
-    // Unlike a message, a stimulus may contain what JSON leaves out.
-    text =
-      chooseStimuli === undefined
-        ? JSON.stringify(trigger.event)
-        : texts.ofAll([[trigger.event, 'an event']]).exact;
-    eventTexts.set(trigger, text);
-  }
-  return text;
+  // Unlike a message, a stimulus may contain what JSON leaves out.
+  if (chooseStimuli !== undefined)
+    return values.numberOf(trigger.event, { where: () => 'an event' });
+  return getOrMake(eventTexts, trigger, () => JSON.stringify(trigger.event));
 }

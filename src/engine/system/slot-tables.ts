@@ -85,6 +85,10 @@ export class SlotTables {
     this.#newLayout();
   }
 
+  get bytes(): number {
+    return 3 * this.runs.byteLength + this.directory.byteLength + this.cells.byteLength;
+  }
+
   get slotCount(): number {
     return this.#counts.length;
   }
@@ -462,7 +466,8 @@ export interface Move {
 /**
  * Stores all moves in one array of integers.
  *
- * A run holds the moves of one slot value. `kernel/fields.ts` has the layout of a run, a move and an effect.
+ * A run holds the moves of one slot value. `kernel/fields.ts` has the layout of a run, a move and an effect. The actions
+ * of its stuttering steps follow its end.
  */
 export class Arena {
   /** Replaced when it grows. */
@@ -470,7 +475,6 @@ export class Arena {
   #used = 0;
   readonly #memory: KernelMemory;
   readonly #isProgress: (action: number) => boolean;
-  readonly #stutters = new Map<number, readonly number[]>();
 
   /** @param isProgress - Whether an action makes progress. By default, all do. */
   constructor(memory = new KernelMemory(), isProgress: (action: number) => boolean = () => true) {
@@ -496,7 +500,7 @@ export class Arena {
     const start = this.#used;
     let end = start + runLength;
     for (const { effects } of moves) end += moveLength + 2 * effects.length;
-    this.#reserve(end);
+    this.#reserve(end + stutters.length);
     const { cells } = this;
     cells[start] = end;
     cells[start + 1] = moves.length;
@@ -521,8 +525,8 @@ export class Arena {
       }
     }
     cells[start + 3] = touches;
-    if (stutters.length > 0) this.#stutters.set(start, stutters);
-    this.#used = end;
+    for (const action of stutters) cells[at++] = action;
+    this.#used = at;
     return start;
   }
 
@@ -543,7 +547,12 @@ export class Arena {
 
   /** The actions of the stuttering steps of a run. */
   stutters(run: number): readonly number[] {
-    return this.cells[run + 2] === 0 ? noActions : (this.#stutters.get(run) ?? noActions);
+    const { cells } = this;
+    const count = cells[run + 2]!;
+    if (count === 0) return noActions;
+    const actions: number[] = [];
+    for (let at = 0; at < count; at += 1) actions.push(cells[cells[run]! + at]!);
+    return actions;
   }
 
   #reserve(end: number): void {

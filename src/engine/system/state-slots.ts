@@ -12,6 +12,7 @@ import {
 } from '../../protocol/faults.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { FaultCounts } from '../../protocol/view.ts';
+import { ValueTable } from '../../protocol/values/value-table.ts';
 import { withSender } from '../../protocol/send.ts';
 import { queueCount, queueIndex, requireRequest } from '../../protocol/server.ts';
 import type { Pausable } from '../explore/pausable.ts';
@@ -33,6 +34,7 @@ import type { Inference } from './live-messages.ts';
 import { ObsoleteMessages } from './obsolete-messages.ts';
 import { ProcessTable } from './process-table.ts';
 import { PropertyValues } from './property-values.ts';
+import type { Question } from './questions.ts';
 import { sharedStepper } from './shared-steps.ts';
 import {
   disabled,
@@ -59,6 +61,10 @@ class PairValues {
   readonly inboxes = { table: new Int32Array(32) };
   readonly #values = new PairMap();
   #count = 0;
+
+  get bytes(): number {
+    return this.#values.entries.byteLength + 8 * this.#count;
+  }
 
   /** The value for a local state and an inbox. A new pair gets the next value. */
   valueOf(local: number, inbox: number): number {
@@ -87,6 +93,10 @@ export interface Query {
   readonly runCount: number;
   /** Asks about earlier states again. @throws FaultlineError `FL302` for another answer. */
   askAgain(): void;
+  /** Whether it has read data in runs that haven't been watched for the orders that they see. */
+  readonly hasUnwatchedRuns: boolean;
+  /** Repeats these runs, and watches them. */
+  watchRuns(): Pausable<void>;
   /** Whether it has seen the order of keys in a record. */
   readonly listsKeys: boolean;
   /**
@@ -131,8 +141,12 @@ export class StateSlots {
   readonly partitions: readonly Partition[];
   /** The properties and constraints that are compiled for this system. */
   readonly queries: Query[] = [];
+  /** For each slot, the questions that they have asked about it, by name. */
+  readonly questions: Map<string, Question>[] = [];
   /** The data that they see. */
-  readonly propertyValues = new PropertyValues();
+  readonly propertyValues: PropertyValues;
+  /** Numbers the data of all charts, except for those whose steps are shared. */
+  readonly values: ValueTable;
   /**
    * The slot of the fault record, whose moves include ticks, or -1 when the model needs neither.
    */
@@ -147,7 +161,7 @@ export class StateSlots {
   deliveryRun: (item: number, pair: number, slot: ChannelSlot) => number = () => -1;
 
   readonly #pairs: readonly PairValues[];
-  readonly #sendsOf = new Map<LocalStep, readonly Effect[]>();
+  readonly #sendsOf = new Map<LocalStep['emissions'], readonly Effect[]>();
   /** Effects by slot and description. */
   readonly #effects = new Map<string, Effect>();
   readonly #orders: (readonly number[])[] = [];
@@ -171,21 +185,28 @@ export class StateSlots {
       const charts = [...model.processes, ...model.monitors].map(({ chart }) => chart);
       for (const { config, id } of new Set(charts)) refuseRenamedKeys(config, id);
     }
+    const inference = typeof dropsObsolete === 'object' ? dropsObsolete : undefined;
+    const values = (this.values = inference?.values ?? new ValueTable());
+    this.propertyValues = new PropertyValues(values, model.processes.length > 1);
     const steppers = new Map<unknown, Stepper>();
     this.processes = model.processes.map((declaration) => {
-      const stimuli = new StimulusTable(declaration, model);
+      const stimuli = new StimulusTable(declaration, values, model);
       const shared = sharedStepper(declaration);
       if (shared !== undefined)
         return new ProcessTable(declaration, shared, model, { merging, stimuli });
       const { chart, id, role } = declaration;
-      const stepper = steppers.get(chart) ?? stepperOf(chart, { ...recheck, name: role });
+      const stepper =
+        steppers.get(chart) ??
+        stepperOf(chart, { ...recheck, name: role, values, freezesLater: true });
       steppers.set(chart, stepper);
       return new ProcessTable(declaration, stepper.as(id, declaration), model, {
         merging,
         stimuli,
       });
     });
-    this.monitors = model.monitors.map((declaration) => new MonitorTable(declaration, merging));
+    this.monitors = model.monitors.map(
+      (declaration) => new MonitorTable(declaration, merging, values),
+    );
     this.messageTable = new MessageTable(
       model.processes.map(({ id }) => id),
       // Of a message that is kept, an accurate timer needs to know whether it was received.
@@ -199,7 +220,6 @@ export class StateSlots {
       mayPart && faults.partition ? partitionsOf(faults.partition, model.processes) : [];
     this.faults = new FaultBudgets(model);
     this.inboxes = new Inboxes(network.order === 'set', this.messageTable);
-    const inference = typeof dropsObsolete === 'object' ? dropsObsolete : undefined;
     this.obsolete = dropsObsolete === false ? undefined : new ObsoleteMessages(this, inference);
     this.#pairs = model.processes.map(() => new PairValues());
     this.tables.addSlot(false, model.processes.length);
@@ -207,6 +227,21 @@ export class StateSlots {
     this.monitors.forEach(() => this.tables.addSlot(false));
     const needsAll = mayPart || time.delayMax !== undefined || time.timeouts === 'accurate';
     if (needsAll) this.#addAllChannels();
+  }
+
+  /** An estimate of the memory for local states, their data and their steps. */
+  get bytes(): number {
+    const pairs = this.#pairs.reduce((sum, { bytes }) => sum + bytes, 0);
+    const charts = [...this.processes, ...this.monitors];
+    return charts.reduce(
+      (sum, { bytes }) => sum + bytes,
+      pairs + this.tables.bytes + this.values.tuples.bytes,
+    );
+  }
+
+  /** The number of the context of a chart's state in {@link values}, if it has one: see `ChartStates.contextAt`. */
+  contextOf({ states }: ProcessTable | MonitorTable, state: number): number | undefined {
+    return state >= 0 && states.values === this.values ? states.contextAt(state) : undefined;
   }
 
   /** The slot of a monitor. */
@@ -264,10 +299,10 @@ export class StateSlots {
   /** The effects of all emissions of a step, in order. */
   sends(from: number, step: LocalStep): readonly Effect[] {
     if (step.emissions.length === 0) return noEffects;
-    const known = this.#sendsOf.get(step);
+    const known = this.#sendsOf.get(step.emissions);
     if (known !== undefined) return known;
     const effects = this.emissions(from, step, step.emissions.length, () => true);
-    this.#sendsOf.set(step, effects);
+    this.#sendsOf.set(step.emissions, effects);
     return effects;
   }
 

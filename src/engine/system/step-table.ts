@@ -1,83 +1,17 @@
 import { getOrMake } from '../../maps.ts';
-import { ExactTexts } from '../../protocol/exact-texts.ts';
 import type { ProcessDeclaration } from '../../protocol/model.ts';
 import { withClocksReplaced } from '../../protocol/without-clock.ts';
+import { IntList } from '../explore/int-list.ts';
+import { absent, PairMap } from '../explore/pair-map.ts';
+import type { Stepper } from '../statechart/chart-stepper.ts';
 import { ignoresEntryOrder } from '../statechart/entry-order.ts';
-import { areSameItems } from '../statechart/known-states.ts';
-import { localState, type LocalState } from '../statechart/local-state.ts';
-import { stillStep, type LocalStep } from '../statechart/local-step.ts';
+import type { LocalState } from '../statechart/local-state.ts';
+import { stillStep, type Emission, type LocalStep } from '../statechart/local-step.ts';
 import type { Trigger } from '../statechart/trigger.ts';
-import { Forms, type Merging, type Trial } from './merging.ts';
+import { ChartStates } from './chart-states.ts';
+import { KeptStep, KeptSteps } from './kept-steps.ts';
+import type { Trial } from './merging.ts';
 import type { Stimulus, StimulusTable } from './stimulus-table.ts';
-
-/** The steps computed so far from one state and those that are merged with it. */
-export class KnownSteps {
-  readonly state: LocalState;
-  /** How many merged forms were compared: for a trigger, for so many stimuli together, or without an event. See `Trial`. */
-  compared: Map<Trigger | number | undefined, number[]> | undefined;
-  /**
-   * The triggers whose step reads the clock, each with the fewest ticks that the clock has shown to it. Their steps are known by
-   * triggers with a time.
-   */
-  readsClock: Map<Trigger, number> | undefined;
-  readonly #table: StimulusTable | undefined;
-  #stimuli: readonly Stimulus[] | undefined;
-  /** The number of stimuli that were tried in their order. Most are ignored in most states, and aren't stored. */
-  #tried = 0;
-  /** The others among these: a trigger, then its step. A Map would take three times the memory. */
-  #offered: (Trigger | LocalStep)[] = [];
-  /** All further steps. */
-  #steps: Map<Trigger, LocalStep> | undefined;
-
-  constructor(state: LocalState, table: StimulusTable | undefined) {
-    this.state = state;
-    this.#table = table;
-  }
-
-  /** The stimuli that can arrive in the state. A search tries them in this order. */
-  get stimuli(): readonly Stimulus[] {
-    return (this.#stimuli ??= this.#table?.offeredIn(this.state) ?? []);
-  }
-
-  /** The step on a trigger, if it is known. */
-  get(trigger: Trigger): LocalStep | undefined {
-    const step = this.#steps?.get(trigger);
-    const stimuli = this.#stimuli;
-    if (step !== undefined || this.#tried === 0 || stimuli![this.#tried] === trigger) return step;
-    const known = this.#table!.indexOf(trigger);
-    if (known === undefined) return undefined;
-    const at = this.#offered.indexOf(trigger);
-    if (at >= 0) return this.#offered[at + 1] as LocalStep;
-    const index = stimuli === this.#table!.all ? known : stimuli!.indexOf(trigger as Stimulus);
-    return index >= 0 && index < this.#tried ? stillStep(this.state) : undefined;
-  }
-
-  /** Adds the step on a trigger. */
-  set(trigger: Trigger, step: LocalStep): void {
-    if (this.#stimuli?.[this.#tried] !== trigger) {
-      (this.#steps ??= new Map()).set(trigger, step);
-      return;
-    }
-    if (step.taken || step !== stillStep(this.state)) this.#offered.push(trigger, step);
-    this.#tried += 1;
-    // A list that has grown has spare room.
-    if (this.#tried === this.#stimuli.length) this.#offered = this.#offered.slice();
-  }
-
-  /** The stimuli that were tried in their order. */
-  get triedStimuli(): readonly Trigger[] {
-    const stimuli = this.#stimuli ?? [];
-    return this.#tried === stimuli.length ? stimuli : stimuli.slice(0, this.#tried);
-  }
-
-  /** The triggers of all other known steps. */
-  get otherTriggers(): Iterable<Trigger> {
-    return this.#steps?.keys() ?? [];
-  }
-}
-
-/** The maximum number of steps to one state that others are compared with. */
-const arrivalsMax = 8;
 
 /** How merged forms are compared. */
 interface Comparing {
@@ -92,139 +26,239 @@ interface Comparing {
   readonly joinsStimuli?: boolean;
 }
 
-/** The steps of a chart: those of a process or of a monitor. Each is kept once for all states that are merged. */
+/** The chart whose steps a {@link StepTable} keeps. */
+interface TabledChart {
+  readonly chart: ProcessDeclaration['chart'];
+  readonly stepper: Stepper;
+  /** Whether states with equal data are merged. */
+  readonly isMerged: boolean;
+  readonly stimuli?: StimulusTable;
+  /** See {@link KeptSteps}. */
+  readonly durableOf?: ((context: Emission['context']) => Emission['context']) | undefined;
+}
+
+/** The integers for each state: one more than the number of its list of stimuli, how many were tried, and two last steps. */
+const [offersAt, triedAt, lastOfferedAt, lastOtherAt, stateLength] = [0, 1, 2, 3, 4];
+
+const noStimuli: readonly Stimulus[] = [];
+
+/**
+ * The steps of a chart: those of a process or of a monitor. Each is kept once for all states that are merged. States are
+ * given by their numbers in {@link states}.
+ *
+ * A search tries the stimuli of a state in their order, and most are ignored. So these are only counted, and the others form a
+ * linked list. All further steps form a second list, and are found by hashing.
+ *
+ * Cost: 16 bytes for each state and for each step, and 24 to 48 more for a step that isn't on a stimulus.
+ */
 export class StepTable {
-  readonly forms: Forms<LocalState>;
+  readonly states: ChartStates;
   /** The number of steps computed by XState. */
   count = 0;
-  readonly #chart: ProcessDeclaration['chart'];
+  readonly #tabled: TabledChart;
   /** Whether the chart was known to ignore the order of entry when the search began. */
   readonly #ignoresOrder: boolean;
-  readonly #stimuli: StimulusTable | undefined;
-  /** By the number of the state. */
-  readonly #known = new Map<number, KnownSteps>();
-  /** By the number of a state, some steps that lead to it without an emission. */
-  readonly #arrivals: (readonly LocalStep[])[] = [];
+  readonly #steps: KeptSteps;
+  /** See {@link stateLength}. A step is given as one more than its number. */
+  readonly #ofState = new IntList();
+  /** For each step, the number of its trigger, and the step before it in its list. */
+  readonly #links = new IntList();
+  /** The number of the step for a state and a trigger, unless it is a stimulus that was tried in its turn. */
+  readonly #others = new PairMap();
+  readonly #triggers: Trigger[] = [];
+  readonly #triggerNumbers = new Map<Trigger, number>();
+  /** For each state, how many merged forms were compared: for a trigger, for so many stimuli together, or without an event. */
+  readonly #compared = new Map<number, Map<Trigger | number | undefined, number[]>>();
+  #lastState = -1;
+  #lastStimuli = noStimuli;
 
-  /** @param owner - The name under which the states are merged. */
-  constructor(
-    owner: string,
-    chart: ProcessDeclaration['chart'],
-    merging: Merging,
-    stimuli?: StimulusTable,
-  ) {
-    this.#stimuli = stimuli;
-    this.forms = new Forms(owner, merging);
-    this.#chart = chart;
-    this.#ignoresOrder = ignoresEntryOrder(chart);
+  constructor(tabled: TabledChart) {
+    this.#tabled = tabled;
+    this.states = new ChartStates(tabled.stepper.values, tabled.isMerged);
+    this.#steps = new KeptSteps(this.states, tabled.durableOf);
+    this.#ignoresOrder = ignoresEntryOrder(tabled.chart);
+  }
+
+  /** An estimate of the memory, without the table of values. */
+  get bytes(): number {
+    const lists = this.#ofState.bytes + this.#links.bytes + this.#others.entries.byteLength;
+    return lists + this.states.bytes + this.#steps.bytes;
   }
 
   /** Whether the chart has turned out to read the order of entry, which the forms of its states leave out. */
   get isOutdated(): boolean {
-    return this.#ignoresOrder && !ignoresEntryOrder(this.#chart);
+    return this.#ignoresOrder && !ignoresEntryOrder(this.#tabled.chart);
   }
 
-  /** Whether the forms that are merged differ in nothing but the order of keys in records. */
-  get differInKeyOrder(): boolean {
-    const texts = new ExactTexts(undefined, true);
-    const formOf = ({ snapshot, timers }: LocalState) =>
-      localState(this.#chart, snapshot, timers, { texts }).form;
-    return [...this.forms.all].every(
-      (states) =>
-        states.length === 1 ||
-        (states.every(({ actors }) => actors === undefined) &&
-          new Set(states.map(formOf)).size === 1),
+  /** The number of a state, which is added if it is new. */
+  numberOf(state: LocalState): number {
+    return this.states.numberAt(this.states.indexOf(state));
+  }
+
+  /** The number of the state after a step. */
+  numberAfter(step: LocalStep): number {
+    return step instanceof KeptStep
+      ? this.states.numberAt(step.nextIndex)
+      : this.numberOf(step.next);
+  }
+
+  /** The number of a trigger, counted from 0. */
+  triggerNumber(trigger: Trigger): number {
+    let number = this.#triggerNumbers.get(trigger);
+    if (number === undefined)
+      this.#triggerNumbers.set(trigger, (number = this.#triggers.push(trigger) - 1));
+    return number;
+  }
+
+  /** The stimuli that can arrive in a state. A search tries them in this order. */
+  stimuliIn(state: number): readonly Stimulus[] {
+    if (state === this.#lastState) return this.#lastStimuli;
+    const { stimuli } = this.#tabled;
+    if (stimuli === undefined) return noStimuli;
+    const known = this.#ofState.at(stateLength * state + offersAt);
+    const list = known > 0 ? known - 1 : stimuli.listIn(() => this.states.stateAt(state));
+    this.#ofState.set(stateLength * state + offersAt, list + 1);
+    this.#lastState = state;
+    return (this.#lastStimuli = stimuli.list(list));
+  }
+
+  /** The step from a state on a trigger, if it is known. */
+  get(state: number, trigger: Trigger): LocalStep | undefined {
+    const at = stateLength * state;
+    const hasOthers = this.#ofState.at(at + lastOtherAt) > 0;
+    const other = hasOthers ? this.#others.get(state, this.triggerNumber(trigger)) : absent;
+    if (other !== absent) return this.#steps.step(other);
+    const tried = this.#ofState.at(at + triedAt);
+    if (tried === 0 || this.#isInTurn(state, trigger)) return undefined;
+    const table = this.#tabled.stimuli!;
+    const known = table.indexOf(trigger);
+    if (known === undefined) return undefined;
+    const number = this.triggerNumber(trigger);
+    const links = this.#links;
+    for (
+      let step = this.#ofState.at(at + lastOfferedAt) - 1;
+      step >= 0;
+      step = links.at(2 * step + 1) - 1
+    ) {
+      if (links.at(2 * step) === number) return this.#steps.step(step);
+    }
+    const stimuli = this.stimuliIn(state);
+    const index = stimuli === table.all ? known : stimuli.indexOf(trigger as Stimulus);
+    return index >= 0 && index < tried ? stillStep(this.states.stateAt(state)) : undefined;
+  }
+
+  /** Whether a trigger is the first stimulus of a state that hasn't been tried. */
+  #isInTurn(state: number, trigger: Trigger): boolean {
+    return (
+      state === this.#lastState &&
+      this.#lastStimuli[this.#ofState.at(stateLength * state + triedAt)] === trigger
     );
   }
 
-  /** The known steps from a state and those that are merged with it. */
-  from(state: LocalState): KnownSteps {
-    return getOrMake(
-      this.#known,
-      this.forms.numberOf(state),
-      () => new KnownSteps(state, this.#stimuli),
-    );
+  /**
+   * Adds the step from a state on a trigger, and returns it as it is kept.
+   *
+   * @param from - The objects from which it was computed.
+   */
+  add(state: number, trigger: Trigger, from: LocalState, step: LocalStep): LocalStep {
+    this.count += 1;
+    const at = stateLength * state;
+    const isInTurn = this.#isInTurn(state, trigger);
+    if (isInTurn) this.#ofState.set(at + triedAt, this.#ofState.at(at + triedAt) + 1);
+    if (isInTurn && isIgnored(step, from)) return step;
+    const next = step.next === from ? state : this.#indexAfter(from, trigger, step);
+    const kept = this.#steps.add(step, next);
+    const last = at + (isInTurn ? lastOfferedAt : lastOtherAt);
+    this.#links.push(this.triggerNumber(trigger));
+    this.#links.push(this.#ofState.at(last));
+    this.#ofState.set(last, kept + 1);
+    if (!isInTurn) this.#others.set(state, this.triggerNumber(trigger), kept);
+    return this.#steps.step(kept);
   }
 
-  /** The known steps from all states. */
-  get all(): Iterable<KnownSteps> {
-    return this.#known.values();
+  /** The index of the form that a step leads to, which is added if it is new. */
+  #indexAfter(from: LocalState, trigger: Trigger, step: LocalStep): number {
+    const known = this.states.find(step.next);
+    if (known >= 0) return known;
+    return this.states.indexOf(this.#tabled.stepper.settle(from, trigger, step).next);
   }
 
-  /** A step in the form in which to keep it. Many steps lead to the same state in the same way, and share their objects. */
-  shared(step: LocalStep): LocalStep {
-    const number = this.forms.numberOf(step.next);
-    while (this.#arrivals.length <= number) this.#arrivals.push(noSteps);
-    const arrivals = this.#arrivals[number]!;
-    const isSilent = step.emissions.length === 0;
-    if (isSilent) for (const other of arrivals) if (areAlike(step, other)) return other;
-    const { emissions, timersBefore, timersStarted, actorsStarted, visited, taken } = step;
-    const next = this.forms.like(step.next).find(({ form }) => form === step.next.form)!;
-    const kept = { next, emissions, timersBefore, timersStarted, actorsStarted, visited, taken };
-    if (isSilent && arrivals.length < arrivalsMax) this.#arrivals[number] = arrivals.concat(kept);
-    return kept;
+  /** The triggers of the known steps from a state, except for the stimuli that were tried in their order. */
+  otherTriggers(state: number): readonly Trigger[] {
+    const triggers: Trigger[] = [];
+    const links = this.#links;
+    const last = this.#ofState.at(stateLength * state + lastOtherAt);
+    for (let step = last - 1; step >= 0; step = links.at(2 * step + 1) - 1) {
+      triggers.push(this.#triggers[links.at(2 * step)]!);
+    }
+    return triggers.reverse();
   }
 
   /** The steps to compare between merged forms. */
   *trials(comparing: Comparing): Generator<Trial> {
+    const { states } = this;
+    for (let state = 0; state < states.count; state += 1) {
+      const hasOthers = this.#ofState.at(stateLength * state + lastOtherAt) > 0;
+      const isLeft = hasOthers || this.#ofState.at(stateLength * state + offersAt) > 0;
+      if (hasOthers || (isLeft && states.formsOf(state) !== undefined))
+        yield* this.#trialsFrom(state, comparing);
+    }
+  }
+
+  *#trialsFrom(state: number, comparing: Comparing): Generator<Trial> {
     const { formsOf, take, textOf, restingText, joinsStimuli = false } = comparing;
-    for (const steps of this.#known.values()) {
-      const first = steps.state;
-      const countsOn = (trigger: Trigger | number | undefined) =>
-        getOrMake(
-          (steps.compared ??= new Map<typeof trigger, number[]>()),
-          trigger,
-          (): number[] => [],
-        );
-      const states = this.forms.like(first);
-      const stateCount = () => states.length;
-      if (restingText !== undefined && states.length > 1) {
-        const counts = countsOn(undefined);
-        yield { stateCount, eventCount: () => 1, counts, take: (at) => restingText(states[at]!) };
-      }
+    const { states } = this;
+    const countsOn = (trigger: Trigger | number | undefined) => {
+      const compared = getOrMake(this.#compared, state, () => new Map<typeof trigger, number[]>());
+      return getOrMake(compared, trigger, (): number[] => []);
+    };
+    const stateCount = () => states.formsOf(state)?.length ?? 1;
+    const formAt = (at: number) => states.stateAt(states.formsOf(state)?.[at] ?? state);
+    const isMerged = stateCount() > 1;
+    if (restingText !== undefined && isMerged) {
+      const counts = countsOn(undefined);
+      yield { stateCount, eventCount: () => 1, counts, take: (at) => restingText(formAt(at)) };
+    }
+    const textOn = (at: number, trigger: Trigger, isFirstForm = true) => {
       // The search has already computed the steps of the first form.
-      const textOn = (at: number, trigger: Trigger, form = trigger, isFirstForm = true) => {
-        const known = states[at] === first && isFirstForm ? steps.get(trigger) : undefined;
-        return textOf(known ?? take(states[at]!, form));
+      const known = at === 0 && isFirstForm ? this.get(state, trigger) : undefined;
+      if (known !== undefined) return textOf(known);
+      const from = formAt(at);
+      const step = take(from, trigger);
+      const isNew = step.next !== from && states.find(step.next) < 0;
+      return textOf(isNew ? this.#tabled.stepper.settle(from, trigger, step) : step);
+    };
+    const tried = isMerged ? this.#ofState.at(stateLength * state + triedAt) : 0;
+    const stimuli = tried === 0 ? noStimuli : this.stimuliIn(state).slice(0, tried);
+    if (joinsStimuli && tried > 0) {
+      const table = this.#tabled.stimuli!;
+      const textAt = (at: number) => {
+        const own = at === 0 ? stimuli : table.counterparts(stimuli, formAt(at));
+        return table.joinedText(own, (trigger) => textOn(at, trigger));
       };
-      // A stimulus has a single form.
-      const stimuli = states.length === 1 ? [] : steps.triedStimuli;
-      if (joinsStimuli && stimuli.length > 0) {
-        yield {
-          stateCount,
-          eventCount: () => 1,
-          stepCount: stimuli.length,
-          counts: countsOn(stimuli.length),
-          take: (at) =>
-            withClocksReplaced(() => stimuli.map((trigger) => textOn(at, trigger)).join('\n')),
-        };
-      }
-      for (const trigger of joinsStimuli
-        ? steps.otherTriggers
-        : [...stimuli, ...steps.otherTriggers]) {
-        const events = formsOf(trigger);
-        if (states.length * events.length === 1) continue;
-        yield {
-          stateCount,
-          eventCount: () => events.length,
-          counts: countsOn(trigger),
-          take: (at, event) => textOn(at, trigger, events[event]!.trigger, event === 0),
-        };
-      }
+      yield {
+        stateCount,
+        eventCount: () => 1,
+        stepCount: tried,
+        counts: countsOn(tried),
+        take: (at) => withClocksReplaced(() => textAt(at)),
+      };
+    }
+    for (const trigger of [...(joinsStimuli ? [] : stimuli), ...this.otherTriggers(state)]) {
+      const events = formsOf(trigger);
+      if (stateCount() * events.length === 1) continue;
+      yield {
+        stateCount,
+        eventCount: () => events.length,
+        counts: countsOn(trigger),
+        take: (at, event) =>
+          textOn(at, event === 0 ? trigger : events[event]!.trigger, event === 0),
+      };
     }
   }
 }
 
-const noSteps: readonly LocalStep[] = [];
-
-/** Whether two steps without emissions are equal. */
-function areAlike(one: LocalStep, other: LocalStep): boolean {
-  return (
-    one.visited === other.visited &&
-    one.taken === other.taken &&
-    one.next.form === other.next.form &&
-    areSameItems(one.timersBefore, other.timersBefore) &&
-    areSameItems(one.timersStarted, other.timersStarted) &&
-    areSameItems(one.actorsStarted, other.actorsStarted)
-  );
+/** Whether a chart has ignored an event altogether. */
+export function isIgnored(step: LocalStep, from: Pick<LocalState, 'form'>): boolean {
+  return !step.taken && step.visited.length === 0 && step.next.form === from.form;
 }

@@ -1,10 +1,9 @@
 import { FaultlineError } from '../../errors.ts';
-import { ExactTexts } from '../../protocol/exact-texts.ts';
 import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
 import { canonical, transportedCopy } from '../../protocol/plain-data.ts';
-import { isObject } from '../../protocol/records.ts';
+import { Kind } from '../../protocol/values/tuples.ts';
+import type { Source, ValueTable } from '../../protocol/values/value-table.ts';
 import { noticesAllWrites } from '../statechart/chart.ts';
-import { areSameItems } from '../statechart/known-states.ts';
 import type { LocalState } from '../statechart/local-state.ts';
 import { WritableCopies } from '../statechart/repeated-step.ts';
 import { placeText } from '../statechart/sandbox.ts';
@@ -33,15 +32,21 @@ export class StimulusTable {
   /** Whether a write to the frozen context might go unnoticed. */
   readonly #hidesWrites: boolean;
   readonly #types = new Set<string>();
-  /** The events found so far, as a trie of their keys and values. Writing each as text would take as long as its step. */
-  readonly #root: Branch = newBranch();
-  readonly #texts = new ExactTexts();
-  /** Counts the lists, which lets a branch tell whether it is in the current one. */
+  readonly #values: ValueTable;
+  readonly #source: Source;
+  /** The indices of the events that the function has returned, by their numbers. */
+  readonly #found = new Map<number, number>();
+  /** For each of these events, the number of its data, whatever its order. */
+  readonly #data: number[] = [];
+  /** For each of them, the last list that had it. */
+  readonly #lastLists: number[] = [];
   #listCount = 0;
   #stateCount = 0;
 
   /** @param model - If given, the types of events that the function returns are checked against its charts. */
-  constructor(process: ProcessDeclaration, model?: Model) {
+  constructor(process: ProcessDeclaration, values: ValueTable, model?: Model) {
+    this.#values = values;
+    this.#source = { where: () => `a stimulus of "${process.role}"` };
     this.#process = process;
     this.#model = model;
     this.#hidesWrites = hidesWrites(process.chooseStimuli);
@@ -55,18 +60,18 @@ export class StimulusTable {
   }
 
   /**
-   * The stimuli that can arrive in a state, in the order of the declaration.
+   * The number of the list of stimuli that can arrive in a state.
    *
    * @throws FaultlineError `FL208` if the role's function gives two answers, and the errors of `callStimuli`.
    */
-  offeredIn({ snapshot }: LocalState): readonly Stimulus[] {
-    if (this.#process.chooseStimuli === undefined) return this.all;
-    const offered = this.#triggersFor(callStimuli(this.#process, snapshot));
+  listIn(state: () => LocalState): number {
+    if (this.#process.chooseStimuli === undefined) return 0;
+    const { snapshot } = state();
+    const offered = this.#listOf(callStimuli(this.#process, snapshot));
     this.#stateCount += 1;
     const isSampled = this.#stateCount <= recheckFirst || this.#stateCount % recheckEvery === 0;
     if (!isSampled && !this.#hidesWrites && !noticesAllWrites()) return offered;
-    const again = this.#triggersFor(callStimuli(this.#process, snapshot));
-    if (!areSameItems(offered, again)) {
+    if (this.#listOf(callStimuli(this.#process, snapshot)) !== offered) {
       throw new FaultlineError(
         'FL208',
         `${placeText(placeOfStimuli(this.#process, snapshot))} gave two answers when it was called twice.`,
@@ -77,11 +82,44 @@ export class StimulusTable {
     return offered;
   }
 
-  /** A text that is the same for states with the same stimuli, in any order. */
+  /** The list with this number, in the order of the declaration. */
+  list(number: number): readonly Stimulus[] {
+    if (number === 0) return this.all;
+    const { tuples } = this.#values;
+    const stimuli: Stimulus[] = [];
+    for (let at = 0; at < tuples.lengthOf(number); at += 1) {
+      stimuli.push(this.all[tuples.simpleValue(tuples.partOf(number, at)) as number]!);
+    }
+    return stimuli;
+  }
+
+  /** A text that is the same for states whose stimuli have the same data, in any order. */
   textIn(state: LocalState): string {
     if (this.#process.chooseStimuli === undefined) return '';
-    const indices = this.offeredIn(state).map((stimulus) => this.#indices.get(stimulus));
-    return indices.sort().join();
+    return this.joinedText(this.list(this.listIn(() => state)), () => '');
+  }
+
+  /**
+   * The stimuli of a state that have the data of some others. An event may carry a part of the context, and so have
+   * another order in each form of the state.
+   */
+  counterparts(others: readonly Stimulus[], state: LocalState): readonly Stimulus[] {
+    if (this.#process.chooseStimuli === undefined) return others;
+    const data = new Set(others.map((other) => this.#dataOf(other)));
+    return this.list(this.listIn(() => state)).filter((own) => data.has(this.#dataOf(own)));
+  }
+
+  /** The texts for some stimuli together. It is the same for their {@link counterparts} if these have the same texts. */
+  joinedText(stimuli: readonly Stimulus[], textOf: (stimulus: Stimulus) => string): string {
+    if (this.#process.chooseStimuli === undefined) return stimuli.map(textOf).join('\n');
+    return stimuli
+      .map((one) => `${this.#dataOf(one)} ${textOf(one)}`)
+      .sort()
+      .join('\n');
+  }
+
+  #dataOf(stimulus: Stimulus): number {
+    return this.#data[this.#indices.get(stimulus)!]!;
   }
 
   /** Outside strict mode, and inside `try`, a write to the frozen context goes unnoticed. */
@@ -94,77 +132,32 @@ export class StimulusTable {
     }
   }
 
-  #triggersFor(events: readonly StimulusEvent[]): readonly Stimulus[] {
+  #listOf(events: readonly StimulusEvent[]): number {
+    const { tuples } = this.#values;
     this.#listCount += 1;
-    const triggers: Stimulus[] = [];
+    const indices: number[] = [];
     for (const event of events) {
-      const leaf = this.#descend(this.#root, event, 0);
-      if (leaf.lastList === this.#listCount) continue;
-      leaf.lastList = this.#listCount;
-      triggers.push((leaf.stimulus ??= this.#add(event)));
+      const number = this.#values.numberOfCopy(event, this.#source);
+      const index = this.#found.get(number) ?? this.#add(event, number);
+      if (this.#lastLists[index] !== this.#listCount) indices.push(tuples.simple(index));
+      this.#lastLists[index] = this.#listCount;
     }
-    // A list that has grown has spare room.
-    return triggers.slice();
+    return tuples.of(Kind.list, indices);
   }
 
-  /** The branch that a value leads to. Values lead to the same one if they are equal, with their keys in the same order. */
-  #descend(from: Branch, value: unknown, depth: number): Branch {
-    if (!isObject(value)) return branchAt(from, Object.is(value, -0) ? marks.minusZero : value);
-    const prototype: unknown = depth < depthMax && Object.getPrototypeOf(value);
-    let branch: Branch;
-    if (prototype === Array.prototype) {
-      branch = branchAt(from, marks.list);
-      for (const item of value as unknown as readonly unknown[]) {
-        branch = this.#descend(branch, item, depth + 1);
-      }
-    } else if (prototype === Object.prototype) {
-      branch = branchAt(from, marks.record);
-      for (const key of Object.keys(value)) {
-        branch = this.#descend(branchAt(branch, key), value[key], depth + 1);
-      }
-    } else {
-      const { exact } = this.#texts.ofAll([[value, this.#description]]);
-      return branchAt(branchAt(from, marks.text), exact);
-    }
-    return branchAt(branch, marks.end);
-  }
-
-  #add(given: StimulusEvent): Stimulus {
+  /** Adds an event with its number, and returns its index. */
+  #add(given: StimulusEvent, number: number): number {
     const event = transportedCopy(given);
-    canonical(event, this.#description);
+    canonical(event, this.#source.where(0));
     if (this.#model !== undefined && !this.#types.has(event.type)) {
       requireKnownStimulus(this.#model, this.#process.role, event.type);
     }
     this.#types.add(event.type);
     const stimulus = { kind: 'event', event } as const;
-    this.#indices.set(stimulus, this.all.push(stimulus) - 1);
-    return stimulus;
+    const index = this.all.push(stimulus) - 1;
+    this.#indices.set(stimulus, index);
+    this.#found.set(number, index);
+    this.#data[index] = this.#values.tuples.canonicalOf(number);
+    return index;
   }
-
-  get #description(): string {
-    return `a stimulus of "${this.#process.role}"`;
-  }
-}
-
-/** Deeper data may contain itself. */
-const depthMax = 32;
-
-/** The edges of the trie that are neither keys nor values. */
-const marks = { list: {}, record: {}, end: {}, text: {}, minusZero: {} } as const;
-
-interface Branch {
-  readonly next: Map<unknown, Branch>;
-  /** The event that ends here. */
-  stimulus: Stimulus | undefined;
-  lastList: number;
-}
-
-function newBranch(): Branch {
-  return { next: new Map(), stimulus: undefined, lastList: 0 };
-}
-
-function branchAt({ next }: Branch, edge: unknown): Branch {
-  let branch = next.get(edge);
-  if (branch === undefined) next.set(edge, (branch = newBranch()));
-  return branch;
 }

@@ -10,7 +10,7 @@ import { send } from '../../protocol/send.ts';
 import { CheckRun } from '../../check/check.ts';
 import { labelOf } from './action.ts';
 import { System } from './system.ts';
-import { stateRecord, type StateRecord } from './view.ts';
+import { stateRecord, type StateRecord } from './state-record.ts';
 
 const counter = setup({
   types: {

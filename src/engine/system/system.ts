@@ -99,6 +99,11 @@ export class System {
     return this.stateSlots.tables.valueCount(slot);
   }
 
+  /** See `TransitionSystem`. */
+  get bytes(): number {
+    return this.stateSlots.bytes + this.moves.arena.cells.byteLength;
+  }
+
   /** The number of local steps computed by XState. */
   get localSteps(): number {
     return this.stateSlots.processes.reduce((sum, process) => sum + process.stepsComputed, 0);

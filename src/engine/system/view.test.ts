@@ -10,7 +10,8 @@ import { broadcast } from '../../protocol/send.ts';
 import { initialStates, successorsOf } from './steps.ts';
 import { labelOf } from './action.ts';
 import { System } from './system.ts';
-import { stateRecord, viewOf } from './view.ts';
+import { stateRecord } from './state-record.ts';
+import { viewOf } from './view.ts';
 
 interface Log {
   readonly written: readonly string[];

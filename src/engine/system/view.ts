@@ -4,43 +4,13 @@ import { allFaultKinds, faultKinds, isCounted } from '../../protocol/faults.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { Envelope } from '../../protocol/role.ts';
 import type { FaultCounts, MonitorView, ProcessView, View } from '../../protocol/view.ts';
-import { jsonData, compareTexts } from '../../protocol/plain-data.ts';
+import { compareTexts } from '../../protocol/plain-data.ts';
 import { isProvedPure } from '../functions/side-effects.ts';
-import { partitionText } from './action.ts';
-import { aheadOf, ticksShown, type ClockReading } from './clock.ts';
-import { HorizonNeeded, missingClocks, timeAfter } from './horizon.ts';
 import type { ValueParts } from '../explore/test-table.ts';
-import type { Asked, Counting, QuestionSubject, Tally } from './decision-tree.ts';
-import { timerTest } from './declared-names.ts';
-import type { MonitorTable } from './monitor-table.ts';
-import { ticksUntil, type ProcessState, type ProcessTable } from './process-table.ts';
-import type { KeyOrder } from './property-values.ts';
+import { finished, monitorView, processView, source, timeIn } from './chart-views.ts';
+import type { Asked } from './decision-tree.ts';
+import { answered, question, unknownName, type Seen } from './questions.ts';
 import type { StateSlots } from './state-slots.ts';
-import type { System } from './system.ts';
-import { noteFixedSource } from '../../protocol/without-clock.ts';
-
-type Ask = (asked: Asked) => void;
-type Context = Readonly<Record<string, unknown>>;
-
-/** The state that a view shows. */
-export interface Seen {
-  readonly stateSlots: StateSlots;
-  /** The position of the state in a step: 0 before, 1 after. */
-  readonly side: 0 | 1;
-  slots: Int32Array;
-  /** The order of keys and entries in the data that it shows. Default: as written. */
-  order?: KeyOrder | undefined;
-  /** Called with each question that a property asks. */
-  readonly ask: Ask;
-  /** Called with each slot from which it reads a Set or a Map with several entries. */
-  readonly onEntries?: (slot: number) => void;
-  /** Whether each key of a context is looked up and reported once only. The state and the order must then stay the same. */
-  readsOnce?: boolean;
-  /** May answer a call of `view.count`. */
-  readonly count?: ((counting: Counting) => number | undefined) | undefined;
-  /** Runs the tests that `view.count`, `every`, `some` and `filter` apply to processes. */
-  readonly tally?: Tally | undefined;
-}
 
 /**
  * The view of a state that a property receives. Each question the property asks is reported to
@@ -49,98 +19,102 @@ export interface Seen {
  * Make a new one each time that a property is asked: a memoized selector takes the same object for the same state.
  */
 export function viewOf(seen: Seen): View {
-  const { stateSlots } = seen;
-  const { model } = stateSlots;
-  // Most properties read few processes.
-  const made: ProcessView[] = [];
-  const processAt = (slot: number) =>
-    (made[slot] ??= processView(seen, stateSlots.processes[slot]!, slot));
-  const monitors: MonitorView[] = [];
-  let processes: readonly ProcessView[] | undefined;
-  return Object.freeze<View>({
-    parameters: model.parameters,
-    get processes() {
-      return (processes ??= Object.freeze(
-        tallying(
-          seen,
-          model.processes.map((_, slot) => processAt(slot)),
-        ),
-      ));
-    },
-    process: (id: string) => processAt(indexOf('process', model.processes, id)) as never,
-    all: (role: string) => tallying(seen, slotsOfRole(model, role).map(processAt)) as never,
-    count: (role: string, test) => {
-      const slots = slotsOfRole(model, role);
-      const passes = (slot: number, order = seen.order) => {
-        const { order: usual, readsOnce = false } = seen;
-        seen.order = order;
-        seen.readsOnce = false;
-        try {
-          return test(processAt(slot) as never);
-        } finally {
-          seen.order = usual;
-          seen.readsOnce = readsOnce;
-        }
-      };
-      if (seen.tally !== undefined && isProvedPure(test)) {
-        return seen.tally.count(test, slots.length, (index) => passes(slots[index]!));
-      }
-      const answer = seen.count?.({ side: seen.side, slots, test, passes });
-      return answer ?? slots.filter((slot) => passes(slot)).length;
-    },
-    get messages() {
-      return inFlight(seen, undefined) as never;
-    },
-    inFlight: (type: string) => inFlight(seen, type) as never,
-    monitor: (name: string) => {
+  return finished(new ViewOfState(seen), seen);
+}
+
+interface StateSource {
+  readonly seen: Seen;
+  readonly processAt: (slot: number) => ProcessView;
+  processes: readonly ProcessView[] | undefined;
+}
+
+class ViewOfState implements View {
+  readonly [source]: StateSource;
+  readonly parameters: View['parameters'];
+  readonly process: View['process'];
+  readonly all: View['all'];
+  readonly count: View['count'];
+  readonly inFlight: View['inFlight'];
+  readonly monitor: View['monitor'];
+  readonly reaches: View['reaches'];
+
+  constructor(seen: Seen) {
+    const { stateSlots } = seen;
+    const { model } = stateSlots;
+    // Most properties read few processes.
+    const made: ProcessView[] = [];
+    const processAt = (slot: number) =>
+      (made[slot] ??= (seen.processView ?? processView)(seen, slot));
+    const monitors: MonitorView[] = [];
+    this[source] = { seen, processAt, processes: undefined };
+    this.parameters = model.parameters;
+    // V8 puts a function into the old generation of the heap if it is assigned to a property at once.
+    const process: View['process'] = (id: string) =>
+      processAt(indexOf('process', model.processes, id)) as never;
+    const all: View['all'] = (role: string) =>
+      tallying(seen, slotsOfRole(model, role).map(processAt)) as never;
+    const count: View['count'] = (role: string, test) => countOf(this[source], role, test as never);
+    const monitor: View['monitor'] = (name: string) => {
       const index = indexOf('monitor', model.monitors, name);
       const slot = stateSlots.monitorSlot(index);
       return (monitors[index] ??= monitorView(seen, stateSlots.monitors[index]!, slot));
-    },
-    reaches: (from: string, to: string) => reaches(seen, from, to),
-    get faults() {
-      return countedFaults(seen.stateSlots.model, faultsOf(seen));
-    },
-    get now() {
-      return timeIn(seen, 0, 'true', ({ time }) => time);
-    },
-  });
-}
-
-/**
- * A time from the clock of a process.
- *
- * @throws FaultlineError `FL301` in a model without ticks, and HorizonNeeded in one without clocks.
- */
-function timeIn(
-  seen: Seen,
-  slot: number,
-  key: string,
-  ticksOf: (of: ClockReading) => number,
-): number {
-  const { stateSlots } = seen;
-  const { time } = stateSlots.model;
-  if (time.timeouts !== 'timed') throw lacksTime();
-  if (time.horizon === undefined) {
-    noteFixedSource(missingClocks);
-    throw new HorizonNeeded('A property reads the time.');
+    };
+    this.process = process;
+    this.all = all;
+    this.count = count;
+    this.inFlight = inFlight.bind(undefined, seen) as never;
+    this.monitor = monitor;
+    this.reaches = reaches.bind(undefined, seen);
   }
-  const resultFor = (value: number) => {
-    const { clock } = stateSlots.processes[slot]!.local(stateSlots.pair(slot, value).local);
-    return timeAfter(ticksOf(clock.reading!), time);
-  };
-  const parts = stateSlots.partsOf(slot).locals;
-  const subject = { kind: 'time', name: key } as const;
-  return answered(seen, { key: `${slot} ${key} time`, slot, resultFor, parts, subject });
+
+  get processes(): View['processes'] {
+    const { seen, processAt } = this[source];
+    const { processes } = seen.stateSlots;
+    return (this[source].processes ??= Object.freeze(
+      tallying(
+        seen,
+        processes.map((_, slot) => processAt(slot)),
+      ),
+    ));
+  }
+
+  get messages(): View['messages'] {
+    return inFlight(this[source].seen, undefined) as never;
+  }
+
+  get faults(): FaultCounts {
+    const { seen } = this[source];
+    return countedFaults(seen.stateSlots.model, faultsOf(seen));
+  }
+
+  get now(): number {
+    return timeIn(this[source].seen, 0, 'true', ({ time }) => time);
+  }
 }
 
-/** The error for a property that reads `now` where no time passes. */
-export function lacksTime(): FaultlineError {
-  return new FaultlineError(
-    'FL301',
-    'A property asks for "now", but no time passes in this model.',
-    "add time: { timeouts: 'timed', tick: 1000 } to the protocol.",
-  );
+/** The number of processes of a role that pass a test. */
+function countOf(
+  { seen, processAt }: StateSource,
+  role: string,
+  test: (process: ProcessView) => boolean,
+): number {
+  const slots = slotsOfRole(seen.stateSlots.model, role);
+  const passes = (slot: number, order = seen.order) => {
+    const { order: usual, readsOnce = false } = seen;
+    seen.order = order;
+    seen.readsOnce = false;
+    try {
+      return test(processAt(slot));
+    } finally {
+      seen.order = usual;
+      seen.readsOnce = readsOnce;
+    }
+  };
+  if (seen.tally !== undefined && isProvedPure(test)) {
+    return seen.tally.count(test, slots.length, (index) => passes(slots[index]!));
+  }
+  const answer = seen.count?.({ side: seen.side, slots, test, passes });
+  return answer ?? slots.filter((slot) => passes(slot)).length;
 }
 
 type ProcessTest = (process: ProcessView, index: number, all: ProcessView[]) => unknown;
@@ -193,123 +167,6 @@ function indexOf(kind: string, all: readonly { readonly id: string }[], name: st
   );
 }
 
-function processView(seen: Seen, process: ProcessTable, slot: number): ProcessView {
-  const { stateSlots } = seen;
-  const { declaration, vocabulary } = process;
-  const parts = stateSlots.partsOf(slot).locals;
-  /** Reports a question about this process and answers it for the current state. */
-  const answer = <Value>(
-    key: string,
-    of: (local: ProcessState) => Value,
-    subject?: QuestionSubject,
-  ): Value => {
-    const resultFor = (value: number) => of(process.local(stateSlots.pair(slot, value).local));
-    return answered(seen, { key: `${slot} ${key}`, slot, resultFor, parts, subject });
-  };
-  return Object.freeze<ProcessView>({
-    id: declaration.id,
-    role: declaration.role,
-    get alive() {
-      return answer('alive', ({ alive }) => alive);
-    },
-    get paused() {
-      return answer('paused', ({ paused }) => paused);
-    },
-    get now() {
-      return timeIn(seen, slot, 'own', ticksShown);
-    },
-    get done() {
-      return answer('done', ({ alive, state }) => alive && state.snapshot.status === 'done');
-    },
-    matches: (state: unknown) => {
-      vocabulary.requireState(state);
-      return answer(
-        `matches ${JSON.stringify(state)}`,
-        (of) => of.alive && of.state.snapshot.matches(state as never),
-      );
-    },
-    hasTag: (tag: string) => {
-      if (!vocabulary.tags.has(tag)) unknownName('tag', tag, [...vocabulary.tags]);
-      return answer(`tag ${tag}`, (of) => of.alive && of.state.snapshot.hasTag(tag));
-    },
-    ticksUntil: (name: string) => {
-      const isMeant = timerTest(stateSlots.model, declaration, name);
-      return answer(`ticks ${name}`, (of) => {
-        const timers = of.state.timers.filter((timer) => isMeant(vocabulary.timerName(timer)));
-        if (!of.alive || timers.length === 0) return undefined;
-        return Math.min(...timers.map((timer) => ticksUntil(of, timer)!));
-      });
-    },
-    context: contextView(seen, (key, subject) =>
-      key === undefined
-        ? answer('context', (of) => of.state.snapshot.context as unknown, subject)
-        : answer(`context ${key}`, (of) => (of.state.snapshot.context as Context)[key], subject),
-    ),
-  });
-}
-
-function monitorView(seen: Seen, monitor: MonitorTable, slot: number): MonitorView {
-  const { declaration, vocabulary } = monitor;
-  const answer = <Value>(
-    key: string,
-    of: (snapshot: Snapshot) => Value,
-    subject?: QuestionSubject,
-  ): Value => {
-    const resultFor = (value: number) => of(monitor.state(value).snapshot as Snapshot);
-    return answered(seen, { key: `${slot} ${key}`, slot, resultFor, subject });
-  };
-  return {
-    id: declaration.id,
-    matches: (state) => {
-      vocabulary.requireState(state);
-      return answer(`matches ${JSON.stringify(state)}`, (of) => of.matches(state));
-    },
-    hasTag: (tag) => {
-      if (!vocabulary.tags.has(tag)) unknownName('tag', tag, [...vocabulary.tags]);
-      return answer(`tag ${tag}`, (of) => of.hasTag(tag), { kind: 'tag', name: tag });
-    },
-    get phase() {
-      const resultFor = (value: number) => monitor.phaseOf(value);
-      return answered(seen, { key: `${slot} phase`, slot, resultFor });
-    },
-    context: contextView(seen, (key, subject) =>
-      key === undefined
-        ? answer('context', (of) => of.context, subject)
-        : answer(`context ${key}`, (of) => of.context[key], subject),
-    ) as Context,
-  };
-}
-
-/** The part of an XState snapshot that a monitor's view reads. */
-interface Snapshot {
-  matches(state: unknown): boolean;
-  hasTag(tag: string): boolean;
-  readonly context: Context;
-}
-
-/** A question about the value of a slot. */
-interface Question<Value> {
-  readonly key: string;
-  readonly slot: number;
-  readonly resultFor: (value: number) => Value;
-  readonly parts?: ValueParts;
-  readonly subject?: QuestionSubject | undefined;
-}
-
-/** Reports a question and answers it for the current state. */
-function answered<Value>(
-  { stateSlots, side, slots, order, ask, onEntries }: Seen,
-  { key, slot, resultFor, parts, subject }: Question<Value>,
-): Value {
-  const { propertyValues } = stateSlots;
-  const answerFor = (value: number) => propertyValues.textOf(resultFor(value));
-  ask({ key, side, question: { slot, answerFor, parts, subject } });
-  const result = resultFor(slots[slot]!);
-  if (typeof result !== 'object') return result;
-  if (propertyValues.hasEntryOrder(result)) onEntries?.(slot);
-  return propertyValues.show(result, key + side, order);
-}
-
 /**
  * Whether no partition blocks messages between two processes.
  *
@@ -321,42 +178,14 @@ function reaches(seen: Seen, from: string, to: string): boolean {
   const receiver = indexOf('process', stateSlots.model.processes, to);
   const slot = stateSlots.environmentSlot;
   if (slot < 0) return true;
-  const resultFor = (value: number) =>
-    !stateSlots.isCut(stateSlots.faults.partition(value), sender, receiver);
-  return answered(seen, { key: `${slot} reaches ${from} ${to}`, slot, resultFor });
-}
-
-/** A context that reports each key that is read, and refuses changes. */
-function contextView(
-  seen: Seen,
-  answer: (key: string | undefined, subject: QuestionSubject) => unknown,
-): object {
-  // A property that follows pointers reads the same key hundreds of times.
-  const known = new Map<string | undefined, unknown>();
-  const read = (name: string | undefined) => {
-    const ask = () => answer(name, { kind: 'context', name });
-    return seen.readsOnce === true ? getOrMake(known, name, ask) : ask();
-  };
-  const all = () => read(undefined) as object;
-  return new Proxy(
-    {},
-    {
-      get: (_, key) => (typeof key === 'string' ? read(key) : undefined),
-      has: (_, key) => key in all(),
-      ownKeys: () => Reflect.ownKeys(all()),
-      getOwnPropertyDescriptor: (_, key) => {
-        const value = Reflect.getOwnPropertyDescriptor(all(), key);
-        return value === undefined ? undefined : { ...value, configurable: true };
-      },
-      set: refuseChange,
-      defineProperty: refuseChange,
-      deleteProperty: refuseChange,
-    },
-  );
-}
-
-function refuseChange(_: object, key: string | symbol): never {
-  throw new TypeError(`Cannot change the read only property '${String(key)}' of a context`);
+  const numberFor = (value: number) =>
+    stateSlots.propertyValues.numberOf(
+      !stateSlots.isCut(stateSlots.faults.partition(value), sender, receiver),
+    );
+  return answered(
+    seen,
+    question(stateSlots, slot, `reaches ${from} ${to}`, () => ({ numberFor })),
+  ) as boolean;
 }
 
 /** A slot that holds messages. */
@@ -368,31 +197,23 @@ interface MessageSlot {
 }
 
 /**
- * The ticks until each message in flight is due, in the order of `messages`. Empty when delays are
- * unlimited.
- */
-function ticksLeft(stateSlots: StateSlots, slots: Int32Array): readonly number[] {
-  return messageSlots(stateSlots).flatMap(({ slot, itemsAt }) =>
-    itemsAt(slots[slot] as number).flatMap((item) => stateSlots.messageTable.ticksLeft(item) ?? []),
-  );
-}
-
-/**
  * The messages in flight, by receiver and then by sender; only those of one type when `type` is
  * given. Cheaper than creating a whole view.
  */
-function inFlight(
+export function inFlight(
   { stateSlots, slots, side, ask, order }: Seen,
   type: string | undefined,
 ): readonly Envelope[] {
   const { messageTable, propertyValues } = stateSlots;
   const envelopes: Envelope[] = [];
-  for (const { key, question, itemsAt } of messageQuestions(stateSlots, type)) {
-    ask({ key, side, question });
+  for (const { key, question: asked, itemsAt } of messageQuestions(stateSlots, type)) {
+    ask({ key, side, question: asked });
     // The view of an earlier step of a run lacks the channels that were first used after it. They were empty.
-    for (const item of itemsAt(slots[question.slot] ?? 0)) {
+    for (const item of itemsAt(slots[asked.slot] ?? 0)) {
       const envelope = messageTable.envelope(messageTable.messageOf(item));
-      envelopes.push(propertyValues.show(envelope, item, order));
+      envelopes.push(
+        propertyValues.show(propertyValues.numberOf(envelope), item, order) as Envelope,
+      );
     }
   }
   return envelopes;
@@ -420,8 +241,8 @@ function messageQuestions(stateSlots: StateSlots, type: string | undefined) {
         itemsAt(value)
           .map((item) => messageTable.messageOf(item))
           .join(',');
-      const question = { slot, answerFor, parts, subject };
-      return { key: `${slot} messages ${type ?? '*'}`, question, itemsAt };
+      const asked = { slot, answerFor, parts, subject };
+      return { key: `${slot} messages ${type ?? '*'}`, question: asked, itemsAt };
     });
   });
 }
@@ -478,125 +299,12 @@ function countedFaults(model: Model, counts: FaultCounts): FaultCounts {
 
 /** The faults so far. Cheaper than creating a whole view. */
 export function faultsOf(seen: Seen): FaultCounts {
-  const { environmentSlot: slot, faults } = seen.stateSlots;
+  const { stateSlots } = seen;
+  const { environmentSlot: slot, faults, propertyValues } = stateSlots;
   if (slot < 0) return faults.counts(0);
-  return answered(seen, {
-    key: `${slot} faults`,
-    slot,
-    resultFor: (value) => faults.counts(value),
-  });
-}
-
-function unknownName(kind: string, name: string, known: readonly string[]): never {
-  throw new FaultlineError(
-    'FL301',
-    `A property asks for the ${kind} "${name}", which does not exist.`,
-    `use ${known.join(', ') || `no ${kind}: there is none`}.`,
-  );
-}
-
-/** One process in a state record. */
-export interface ProcessRecord {
-  readonly id: string;
-  readonly role: string;
-  readonly alive: boolean;
-  /** XState's state value; null for a crashed process. */
-  readonly state: unknown;
-  /**
-   * The context as JSON. For a crashed process: the context after a restart, with the durable part as the
-   * crash left it.
-   */
-  readonly context: Readonly<Record<string, unknown>>;
-  /** The names of the running timers. */
-  readonly timers: readonly string[];
-  /** The ticks until each running timer fires, by name. Present only when timeouts are timed. */
-  readonly ticks?: Readonly<Record<string, number>>;
-  /** Present while the process is paused. */
-  readonly paused?: true;
-  /**
-   * The ticks that its clock has gained since its timers started; negative when it has lost some.
-   * With a horizon, the ticks by which it is ahead of the true time. Omitted when 0.
-   */
-  readonly ahead?: number;
-}
-
-/** The state of a monitor as plain data. */
-export interface MonitorRecord {
-  readonly id: string;
-  /** XState's state value. */
-  readonly state: unknown;
-  readonly context: unknown;
-}
-
-/** A state of the whole system as plain data. */
-export interface StateRecord {
-  /** The true time, in milliseconds since 1970. Present only if the model has a horizon. */
-  readonly now?: number;
-  readonly processes: readonly ProcessRecord[];
-  /** The messages in flight, by receiver. In a fifo network, each queue starts with its head. */
-  readonly messages: readonly Envelope[];
-  /** The ticks until each message is due. Present only when delays are limited. */
-  readonly due?: readonly number[];
-  /** Omitted when the model has no monitors. */
-  readonly monitors?: readonly MonitorRecord[];
-  /** The active partition as text: see `partitionText`. Omitted when there is none. */
-  readonly partition?: string;
-}
-
-/** Converts a state of a compiled system to plain data. Slots may have been added since it was found. */
-export function stateRecord(system: System, found: Int32Array): StateRecord {
-  const { stateSlots } = system;
-  const slots = new Int32Array(system.layout.slotCount);
-  slots.set(found);
-  const processes = stateSlots.processes.map((process, slot): ProcessRecord => {
-    const { id, role } = process.declaration;
-    const local = process.local(stateSlots.pair(slot, slots[slot] as number).local);
-    const { alive, state, paused, clock } = local;
-    const running = alive ? state.timers : [];
-    const ahead = aheadOf(clock);
-    const nameOf = (timer: (typeof running)[number]) => process.vocabulary.timerName(timer);
-    const { value, context } = state.snapshot as {
-      value: unknown;
-      context: Record<string, unknown>;
-    };
-    return {
-      id,
-      role,
-      alive,
-      state: alive ? value : null,
-      context: jsonData(context) as typeof context,
-      timers: running.map(nameOf),
-      ...(stateSlots.isTimed && {
-        ticks: Object.fromEntries(
-          running.map((timer) => [nameOf(timer), ticksUntil(local, timer) as number]),
-        ),
-      }),
-      ...(paused && { paused }),
-      ...(ahead !== 0 && { ahead }),
-    };
-  });
-  const due = ticksLeft(stateSlots, slots);
-  const monitors = monitorRecords(system, slots);
-  const partition =
-    stateSlots.environmentSlot < 0
-      ? 0
-      : stateSlots.faults.partition(slots[stateSlots.environmentSlot] as number);
-  const inForce = stateSlots.partitions[partition - 1];
-  const seen: Seen = { stateSlots, slots, side: 0, ask: () => undefined };
-  return {
-    ...(stateSlots.model.time.horizon !== undefined && { now: viewOf(seen).now }),
-    processes,
-    messages: inFlight(seen, undefined),
-    ...(stateSlots.model.time.delayMax !== undefined && { due }),
-    ...(monitors.length > 0 && { monitors }),
-    ...(inForce !== undefined && { partition: partitionText(inForce) }),
-  };
-}
-
-function monitorRecords({ stateSlots }: System, slots: Int32Array): readonly MonitorRecord[] {
-  return stateSlots.monitors.map((monitor, index) => {
-    const { value, context } = monitor.state(slots[stateSlots.monitorSlot(index)] as number)
-      .snapshot as { value: unknown; context: unknown };
-    return { id: monitor.declaration.id, state: value, context: jsonData(context) };
-  });
+  const numberFor = (value: number) => propertyValues.numberOf(faults.counts(value));
+  return answered(
+    seen,
+    question(stateSlots, slot, 'faults', () => ({ numberFor })),
+  ) as FaultCounts;
 }

@@ -3,7 +3,7 @@ import { sameSlots, Successors } from '../explore/transition-system.ts';
 import type { Property } from '../../protocol/property.ts';
 import { labelOf, type Action } from '../system/action.ts';
 import { System } from '../system/system.ts';
-import { stateRecord, type StateRecord } from '../system/view.ts';
+import { stateRecord, type StateRecord } from '../system/state-record.ts';
 import { testPathEnd, violatingCycle, type Judges } from './property-kinds.ts';
 import { initialStates, jsonKey, stepsFrom, stepWith, type SystemStep } from '../system/steps.ts';
 import { changesBetween, traceAlong, type Trace, type TraceStep } from './trace.ts';

@@ -4,7 +4,7 @@ import type { Network } from '../../protocol/faults.ts';
 import { defineProtocol, type Protocol } from '../../protocol/protocol.ts';
 import { role, type Envelope, type Received, type Sent } from '../../protocol/role.ts';
 import { broadcast, send } from '../../protocol/send.ts';
-import type { ProcessRecord, StateRecord } from '../system/view.ts';
+import type { ProcessRecord, StateRecord } from '../system/state-record.ts';
 import { checkSync } from '../../check/check.ts';
 import { changesBetween, verifyTrace, type Trace, type TraceStep } from './trace.ts';
 

@@ -20,7 +20,7 @@ import {
   type MonitorRecord,
   type ProcessRecord,
   type StateRecord,
-} from '../system/view.ts';
+} from '../system/state-record.ts';
 
 /** An action and its effects. */
 export interface TraceStep {

@@ -8,7 +8,7 @@ import {
 import { valueText } from '../../report/step-text.ts';
 import { statePaths, type ChartNow } from '../../traces/simulation/chart-now.ts';
 import type { Step } from '../../traces/simulation/step.ts';
-import type { StateRecord } from '../../engine/system/view.ts';
+import type { StateRecord } from '../../engine/system/state-record.ts';
 import type { Enabled } from '../../traces/simulation/stepper.ts';
 
 /** A transition from an active state that no enabled action takes. */

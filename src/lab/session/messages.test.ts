@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Model } from '../../protocol/model.ts';
-import type { StateRecord } from '../../engine/system/view.ts';
+import type { StateRecord } from '../../engine/system/state-record.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
 import { endOf, type Step } from '../../traces/simulation/step.ts';
 import { sentStepsAt, whyNotDeliverable } from './messages.ts';

@@ -3,7 +3,7 @@ import type { Model } from '../../protocol/model.ts';
 import type { Envelope } from '../../protocol/role.ts';
 import { shareQueue } from '../../protocol/server.ts';
 import { eventText } from '../../engine/system/action.ts';
-import type { StateRecord } from '../../engine/system/view.ts';
+import type { StateRecord } from '../../engine/system/state-record.ts';
 import type { Enabled } from '../../traces/simulation/stepper.ts';
 import type { Step } from '../../traces/simulation/step.ts';
 import { trafficKey } from '../../traces/simulation/traffic.ts';

@@ -5,7 +5,7 @@ import { glyphsFor } from '../../report/text-layout.ts';
 import { stateText } from '../../engine/statechart/chart.ts';
 import { canonical } from '../../protocol/plain-data.ts';
 import { eventText, fullLabelOf } from '../../engine/system/action.ts';
-import type { StateRecord } from '../../engine/system/view.ts';
+import type { StateRecord } from '../../engine/system/state-record.ts';
 import type { Enabled, ModelStepper } from '../../traces/simulation/stepper.ts';
 import type { GraphEdge, GraphState, StateGraph } from '../../traces/simulation/state-graph.ts';
 import { changesBetween } from '../../engine/verdict/trace.ts';

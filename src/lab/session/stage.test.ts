@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { stagedStep } from '../../report/network/network-step.ts';
-import type { StateRecord } from '../../engine/system/view.ts';
+import type { StateRecord } from '../../engine/system/state-record.ts';
 import { setup } from 'xstate';
 import { modelOf } from '../../protocol/model.ts';
 import { defineProtocol } from '../../protocol/protocol.ts';

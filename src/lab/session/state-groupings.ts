@@ -1,7 +1,7 @@
 import type { Model } from '../../protocol/model.ts';
 import type { GraphView, CustomView } from '../../report/state-graph/merge-states.ts';
 import { stateText } from '../../engine/statechart/chart.ts';
-import type { ProcessRecord } from '../../engine/system/view.ts';
+import type { ProcessRecord } from '../../engine/system/state-record.ts';
 import { budgetsOf } from '../../traces/files/link.ts';
 import type { GraphState } from '../../traces/simulation/state-graph.ts';
 import { failuresOf } from './faults.ts';

@@ -12,7 +12,7 @@ import {
 import { glyphsFor } from '../../report/text-layout.ts';
 import { stateText } from '../../engine/statechart/chart.ts';
 import { eventText, type EventData } from '../../engine/system/action.ts';
-import type { StateRecord } from '../../engine/system/view.ts';
+import type { StateRecord } from '../../engine/system/state-record.ts';
 import type { Lesson } from '../../lessons/lesson.ts';
 import type { Judgement } from '../../traces/simulation/stepper.ts';
 import { changesBetween, type Change } from '../../engine/verdict/trace.ts';

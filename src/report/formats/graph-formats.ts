@@ -1,6 +1,6 @@
 import type { Envelope } from '../../protocol/role.ts';
 import { stateText } from '../../engine/statechart/chart.ts';
-import type { ProcessRecord } from '../../engine/system/view.ts';
+import type { ProcessRecord } from '../../engine/system/state-record.ts';
 import type { GraphEdge, StateGraph } from '../../traces/simulation/state-graph.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
 import { modelJson, type ModelJson } from './check-json.ts';

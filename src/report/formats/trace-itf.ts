@@ -9,7 +9,7 @@ import type { Model } from '../../protocol/model.ts';
 import { jsonData } from '../../protocol/plain-data.ts';
 import type { FaultCounts } from '../../protocol/view.ts';
 import { faultOf } from '../../engine/system/action.ts';
-import type { StateRecord } from '../../engine/system/view.ts';
+import type { StateRecord } from '../../engine/system/state-record.ts';
 import {
   itfValue,
   networkVariables,

@@ -4,7 +4,7 @@ import type { Model } from '../../protocol/model.ts';
 import { begin, selectedNode } from '../../traces/simulation/run.ts';
 import type { StateLooks, Step } from '../../traces/simulation/step.ts';
 import { ModelStepper } from '../../traces/simulation/stepper.ts';
-import type { ProcessRecord } from '../../engine/system/view.ts';
+import type { ProcessRecord } from '../../engine/system/state-record.ts';
 import type { Box } from '../geometry.ts';
 import { onOneLine } from '../text-layout.ts';
 import { logOf, peersWithLogs } from './log-grid.ts';

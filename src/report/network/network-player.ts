@@ -9,7 +9,7 @@ import {
 } from '../../traces/simulation/step.ts';
 import type { Action } from '../../engine/system/action.ts';
 import { machineEventText } from '../../machine/finding-context.ts';
-import type { StateRecord } from '../../engine/system/view.ts';
+import type { StateRecord } from '../../engine/system/state-record.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
 import { callHistory } from '../../traces/simulation/call-history.ts';
 import { historyHtml } from './history-html.ts';

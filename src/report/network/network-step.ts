@@ -2,7 +2,7 @@ import type { Envelope } from '../../protocol/role.ts';
 import { fitsLabel } from '../../traces/simulation/script.ts';
 import type { Step } from '../../traces/simulation/step.ts';
 import { eventText, type Action, type EventData } from '../../engine/system/action.ts';
-import type { StateRecord } from '../../engine/system/view.ts';
+import type { StateRecord } from '../../engine/system/state-record.ts';
 import { changesBetween } from '../../engine/verdict/trace.ts';
 import { fillOf, isSetApart } from './process-look.ts';
 

@@ -1,6 +1,6 @@
 import { stateText } from '../../engine/statechart/chart.ts';
 import { eventText, isTimerCalled } from '../../engine/system/action.ts';
-import type { ProcessRecord } from '../../engine/system/view.ts';
+import type { ProcessRecord } from '../../engine/system/state-record.ts';
 import { saysOf } from '../../engine/verdict/trace.ts';
 import {
   lookFills,

@@ -1,6 +1,6 @@
 import type { Partition } from '../../protocol/faults.ts';
 import { partitionText } from '../../engine/system/action.ts';
-import type { ProcessRecord } from '../../engine/system/view.ts';
+import type { ProcessRecord } from '../../engine/system/state-record.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
 import { showsWitness } from '../../protocol/property-scopes.ts';
 import { textWidth, type Box, type Point } from '../geometry.ts';

@@ -1,7 +1,7 @@
 import { valueText } from '../step-text.ts';
 import { stateText } from '../../engine/statechart/chart.ts';
 import type { Action } from '../../engine/system/action.ts';
-import type { ProcessRecord } from '../../engine/system/view.ts';
+import type { ProcessRecord } from '../../engine/system/state-record.ts';
 import type { Change, Trace } from '../../engine/verdict/trace.ts';
 import { stepsOf, type TakenStep } from '../../traces/simulation/step.ts';
 import { begunIn } from '../../traces/simulation/traffic.ts';

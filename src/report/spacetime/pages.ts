@@ -1,7 +1,7 @@
 import type { TraceProperty } from '../../traces/files/trace-file.ts';
 import { endOf } from '../../traces/simulation/step.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
-import type { ProcessRecord } from '../../engine/system/view.ts';
+import type { ProcessRecord } from '../../engine/system/state-record.ts';
 import { movedBy, placeLabel, type Heading, type Spacetime, type StepRow } from './diagram.ts';
 import { diagramFoot, headBounds, pictureMargin, traceTitle } from './frame.ts';
 import { illustrateLane } from './illustration.ts';

@@ -1,7 +1,7 @@
 import { memoize, groupedBy, getOrMake } from '../../maps.ts';
 import { stateText } from '../../engine/statechart/chart.ts';
 import { canonical } from '../../protocol/plain-data.ts';
-import type { ProcessRecord, StateRecord } from '../../engine/system/view.ts';
+import type { ProcessRecord, StateRecord } from '../../engine/system/state-record.ts';
 import type { GraphEdge, GraphState, StateGraph } from '../../traces/simulation/state-graph.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
 import type { Box, Point } from '../geometry.ts';

@@ -1,7 +1,7 @@
 import { jsonData } from '../../protocol/plain-data.ts';
 import { isRecord } from '../../protocol/records.ts';
 import { stateText } from '../../engine/statechart/chart.ts';
-import type { StateRecord } from '../../engine/system/view.ts';
+import type { StateRecord } from '../../engine/system/state-record.ts';
 import type { DataRead } from '../../traces/simulation/property-reads.ts';
 import type { TakenStep } from '../../traces/simulation/step.ts';
 import { changesInside, valueText } from '../step-text.ts';

@@ -2,7 +2,7 @@ import type { Envelope } from '../../protocol/role.ts';
 import { stateText } from '../../engine/statechart/chart.ts';
 import { serverTraits } from '../../protocol/server.ts';
 import { eventText, type Action } from '../../engine/system/action.ts';
-import type { ProcessRecord, StateRecord } from '../../engine/system/view.ts';
+import type { ProcessRecord, StateRecord } from '../../engine/system/state-record.ts';
 import type { Change, Trace } from '../../engine/verdict/trace.ts';
 import { stepsOf, type TakenStep } from '../../traces/simulation/step.ts';
 import { largest } from '../geometry.ts';

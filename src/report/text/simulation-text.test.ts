@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { ProcessRecord, StateRecord } from '../../engine/system/view.ts';
+import type { ProcessRecord, StateRecord } from '../../engine/system/state-record.ts';
 import type { Judgement } from '../../traces/simulation/stepper.ts';
 import { choicesText, judgementsText, violationsText, wholeStateText } from './simulation-text.ts';
 import { plainPalette } from '../text-layout.ts';

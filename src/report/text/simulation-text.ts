@@ -1,6 +1,6 @@
 import { stateText } from '../../engine/statechart/chart.ts';
 import { eventText } from '../../engine/system/action.ts';
-import type { ProcessRecord, StateRecord } from '../../engine/system/view.ts';
+import type { ProcessRecord, StateRecord } from '../../engine/system/state-record.ts';
 import { hasTrait, showsWitness } from '../../protocol/property-scopes.ts';
 import type { Choice, Judgement } from '../../traces/simulation/stepper.ts';
 import { effectTexts } from '../step-text.ts';

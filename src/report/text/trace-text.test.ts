@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Network } from '../../protocol/faults.ts';
-import type { StateRecord } from '../../engine/system/view.ts';
+import type { StateRecord } from '../../engine/system/state-record.ts';
 import type { TraceProperty } from '../../traces/files/trace-file.ts';
 import type { AbstractTrace } from '../../engine/refinement.ts';
 import { messageAction, sampleTrace, stimulus } from '../samples.fixture.ts';

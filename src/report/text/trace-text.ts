@@ -4,7 +4,7 @@ import { hasTrait, showsWitness } from '../../protocol/property-scopes.ts';
 import type { Envelope } from '../../protocol/role.ts';
 import { commandText, isConnection, serverTraits } from '../../protocol/server.ts';
 import { eventText } from '../../engine/system/action.ts';
-import type { StateRecord } from '../../engine/system/view.ts';
+import type { StateRecord } from '../../engine/system/state-record.ts';
 import type { TraceProperty } from '../../traces/files/trace-file.ts';
 import { abstractTrace, type AbstractStep, type AbstractTrace } from '../../engine/refinement.ts';
 import type { Change, Trace, TraceCycle } from '../../engine/verdict/trace.ts';

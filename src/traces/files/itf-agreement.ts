@@ -7,11 +7,11 @@ import type { Action } from '../../engine/system/action.ts';
 import type { System } from '../../engine/system/system.ts';
 import {
   stateRecord,
-  viewOf,
   type ProcessRecord,
-  type Seen,
   type StateRecord,
-} from '../../engine/system/view.ts';
+} from '../../engine/system/state-record.ts';
+import { viewOf } from '../../engine/system/view.ts';
+import type { Seen } from '../../engine/system/questions.ts';
 import { slotKey, slotsNow, successorsOf } from '../../engine/system/steps.ts';
 import {
   isList,

@@ -3,7 +3,7 @@ import { modelOf, type ModelChoices } from '../../protocol/model.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
 import { labelOf, type Action } from '../../engine/system/action.ts';
 import { System } from '../../engine/system/system.ts';
-import { stateRecord } from '../../engine/system/view.ts';
+import { stateRecord } from '../../engine/system/state-record.ts';
 import { judges } from '../../engine/refinement.ts';
 import { violatedBy } from '../../engine/verdict/property-kinds.ts';
 import { initialStates } from '../../engine/system/steps.ts';

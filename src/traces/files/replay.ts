@@ -10,7 +10,7 @@ import { validateFailures } from '../../protocol/validation.ts';
 import { labelOf } from '../../engine/system/action.ts';
 import { Merging } from '../../engine/system/merging.ts';
 import { System } from '../../engine/system/system.ts';
-import { stateRecord, type StateRecord } from '../../engine/system/view.ts';
+import { stateRecord, type StateRecord } from '../../engine/system/state-record.ts';
 import { judges } from '../../engine/refinement.ts';
 import { testPathEnd, violatingCycle } from '../../engine/verdict/property-kinds.ts';
 import {

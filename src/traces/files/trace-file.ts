@@ -2,7 +2,7 @@ import { hasTrait } from '../../protocol/property-scopes.ts';
 import type { Faults, Network, Time } from '../../protocol/faults.ts';
 import type { Property, PropertyKind } from '../../protocol/property.ts';
 import type { Action } from '../../engine/system/action.ts';
-import type { StateRecord } from '../../engine/system/view.ts';
+import type { StateRecord } from '../../engine/system/state-record.ts';
 import { abstractTrace, type AbstractTrace } from '../../engine/refinement.ts';
 import {
   withoutWords,

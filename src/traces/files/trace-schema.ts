@@ -10,7 +10,7 @@ import {
   type RepairKind,
 } from '../../protocol/faults.ts';
 import type { PropertyKind } from '../../protocol/property.ts';
-import type { StateRecord } from '../../engine/system/view.ts';
+import type { StateRecord } from '../../engine/system/state-record.ts';
 import { propertyKinds } from '../../engine/verdict/property-kinds.ts';
 import { changesBetween, type Change } from '../../engine/verdict/trace.ts';
 import type { AbstractTrace } from '../../engine/refinement.ts';

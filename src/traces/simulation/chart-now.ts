@@ -1,7 +1,7 @@
 import { memoize } from '../../maps.ts';
 import { chartOutline, type ChartOutline } from '../../engine/statechart/chart-outline.ts';
 import type { Model } from '../../protocol/model.ts';
-import type { StateRecord } from '../../engine/system/view.ts';
+import type { StateRecord } from '../../engine/system/state-record.ts';
 import type { PartTaken } from './stepper.ts';
 
 type Chart = Model['processes'][number]['chart'];

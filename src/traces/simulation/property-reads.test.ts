@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Model } from '../../protocol/model.ts';
 import type { Property } from '../../protocol/property.ts';
 import type { View } from '../../protocol/view.ts';
-import type { StateRecord } from '../../engine/system/view.ts';
+import type { StateRecord } from '../../engine/system/state-record.ts';
 import { readCauses, readsOf } from './property-reads.ts';
 
 interface Server {

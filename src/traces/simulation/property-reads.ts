@@ -8,7 +8,7 @@ import { System } from '../../engine/system/system.ts';
 import { testPathEnd } from '../../engine/verdict/property-kinds.ts';
 import { initialStates } from '../../engine/system/steps.ts';
 import { retraceActions, type Trace } from '../../engine/verdict/trace.ts';
-import type { StateRecord } from '../../engine/system/view.ts';
+import type { StateRecord } from '../../engine/system/state-record.ts';
 
 /** The values that a property read, with the last one read at the end. */
 export interface Reads {

@@ -1,7 +1,7 @@
 import type { Trace } from '../../engine/verdict/trace.ts';
 import { FaultlineError } from '../../errors.ts';
 import type { Model } from '../../protocol/model.ts';
-import type { StateRecord } from '../../engine/system/view.ts';
+import type { StateRecord } from '../../engine/system/state-record.ts';
 import { begin, selectedNode } from './run.ts';
 import type { Step } from './step.ts';
 import { ModelStepper, type Choice, type Enabled, type Judgement } from './stepper.ts';

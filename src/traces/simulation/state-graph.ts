@@ -6,12 +6,12 @@ import type { Protocol } from '../../protocol/protocol.ts';
 import type { FaultCounts } from '../../protocol/view.ts';
 import { stateText } from '../../engine/statechart/chart.ts';
 import { eventText, fullLabelOf, labelOf, type Action } from '../../engine/system/action.ts';
+import { faultsOf } from '../../engine/system/view.ts';
 import {
-  faultsOf,
   stateRecord,
   type ProcessRecord,
   type StateRecord,
-} from '../../engine/system/view.ts';
+} from '../../engine/system/state-record.ts';
 import { judges } from '../../engine/refinement.ts';
 import { SearchRun } from '../../engine/verdict/search-run.ts';
 import { testPathEnd } from '../../engine/verdict/property-kinds.ts';

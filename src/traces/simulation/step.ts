@@ -12,7 +12,7 @@ import {
 import type { View } from '../../protocol/view.ts';
 import { deliversDuplicate } from '../../protocol/server.ts';
 import type { Action } from '../../engine/system/action.ts';
-import type { StateRecord } from '../../engine/system/view.ts';
+import type { StateRecord } from '../../engine/system/state-record.ts';
 import {
   ModelStepper,
   violatedNames,

@@ -9,7 +9,8 @@ import type { LocalStep } from '../../engine/statechart/local-step.ts';
 import type { Action } from '../../engine/system/action.ts';
 import { compileStatePredicate } from '../../engine/system/predicate.ts';
 import { System } from '../../engine/system/system.ts';
-import { stateRecord, viewOf, type StateRecord } from '../../engine/system/view.ts';
+import { stateRecord, type StateRecord } from '../../engine/system/state-record.ts';
+import { viewOf } from '../../engine/system/view.ts';
 import { judges } from '../../engine/refinement.ts';
 import {
   judgeLasso,

@@ -1,0 +1,198 @@
+import type { AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
+import { getOrMake } from '../../maps.ts';
+import { collectionWith, isCollection, isPlain, setKey } from '../../protocol/plain-data.ts';
+import { isObject } from '../../protocol/records.ts';
+import { noteOf } from '../../protocol/values/notes.ts';
+import { Trait } from '../../protocol/values/tuples.ts';
+import type { ValueTable } from '../../protocol/values/value-table.ts';
+import { IntList } from '../explore/int-list.ts';
+import { absent, PairMap } from '../explore/pair-map.ts';
+import {
+  contextInForm,
+  frozenState,
+  passingState,
+  placesInForm,
+  rebuiltState,
+  type LocalState,
+} from '../statechart/local-state.ts';
+
+/** The first states stay objects. A small process has no others, and meets each of them many times. */
+const keptMax = 2 ** 12;
+/** The number of other states that are cached. Many more would outlive the young generation of the heap. */
+const recentCount = 16;
+/** About what the objects of a state take. */
+const objectBytes = 600;
+
+/** What the second integer of a pair in the lookup table says about the first. */
+const [isForm, isKey] = [0, 1];
+
+/** A snapshot without its context. */
+export type ChartPlaces = Pick<AnyMachineSnapshot, 'value' | 'status' | 'matches' | 'hasTag'>;
+
+/**
+ * The states that a search has found for one chart. Each form has an *index*, counted from 0. The *number* of a state is the
+ * index of the first form that it is merged with.
+ *
+ * Only the form of a state is stored, and its objects are made again when a step needs them.
+ *
+ * Cost: 32 to 56 bytes for each form, besides its new values in the `ValueTable`. A state with actors keeps its objects.
+ */
+export class ChartStates {
+  readonly values: ValueTable;
+  /** Whether any state runs a timer that is due when it starts. */
+  hasInstantTimer = false;
+  readonly #isMerged: boolean;
+  readonly #forms = new IntList();
+  readonly #numbers = new IntList();
+  /** The index of each form, and the number for each key that isn't a form itself. */
+  readonly #indices = new PairMap();
+  /** By number, the indices of the states that have several forms. */
+  readonly #merged = new Map<number, number[]>();
+  readonly #kept = new Map<number, LocalState>();
+  readonly #recent = new Array<LocalState | undefined>(recentCount).fill(undefined);
+  /** A snapshot for each value of `placesInForm`. */
+  readonly #examples = new Map<number, AnyMachineSnapshot>();
+  /** A step asks for the index of its result several times. */
+  #lastForm = 0;
+  #lastIndex = 0;
+
+  /** @param isMerged - Whether states with equal data have the same number. */
+  constructor(values: ValueTable, isMerged: boolean) {
+    this.values = values;
+    this.#isMerged = isMerged;
+  }
+
+  /** The number of forms. */
+  get count(): number {
+    return this.#forms.length;
+  }
+
+  /** An estimate of the memory, without the table of values. */
+  get bytes(): number {
+    const lists = this.#forms.bytes + this.#numbers.bytes + this.#indices.entries.byteLength;
+    return lists + objectBytes * this.#kept.size;
+  }
+
+  /** Whether all data was found in a single form, so that nothing was merged. */
+  get areSingle(): boolean {
+    return this.#merged.size === 0;
+  }
+
+  /** The index of a state's form, or -1 if it is new. */
+  find({ form }: LocalState): number {
+    if (form === this.#lastForm) return this.#lastIndex;
+    const index = this.#indices.get(form, isForm);
+    if (index === absent) return -1;
+    this.#lastForm = form;
+    return (this.#lastIndex = index);
+  }
+
+  /** The index of a state's form, which is added if it is new. */
+  indexOf(state: LocalState): number {
+    const index = this.find(state);
+    return index >= 0 ? index : this.#add(state);
+  }
+
+  /** The number of the state at an index. */
+  numberAt(index: number): number {
+    return this.#numbers.at(index);
+  }
+
+  /** The indices of all forms of a state. The list grows when more are found. Undefined while it has one form. */
+  formsOf(number: number): readonly number[] | undefined {
+    return this.#merged.get(number);
+  }
+
+  /** The state at an index. Its objects may be new ones each time. */
+  stateAt(index: number): LocalState {
+    const form = this.#forms.at(index);
+    const recent = this.#recent[index % recentCount];
+    if (recent?.form === form) return recent;
+    const { values } = this;
+    return (this.#recent[index % recentCount] =
+      this.#kept.get(index) ??
+      rebuiltState(values, form, this.#examples.get(placesInForm(values, form))!));
+  }
+
+  /** See `LocalState.key`. */
+  keyAt(index: number): number {
+    return this.values.tuples.canonicalOf(this.#forms.at(index));
+  }
+
+  /** The snapshot at an index, for those who don't read its context. States with the same places often have the same object. */
+  placesAt(index: number): ChartPlaces {
+    const kept = this.#kept.get(index);
+    if (kept !== undefined && !kept.isRebuildable) return kept.snapshot;
+    return this.#examples.get(placesInForm(this.values, this.#forms.at(index)))!;
+  }
+
+  /** The number of the context at an index. Undefined unless it is a record of plain data, in a state without actors. */
+  contextAt(index: number): number | undefined {
+    if (this.#kept.get(index)?.actors !== undefined) return undefined;
+    const { tuples } = this.values;
+    const context = contextInForm(this.values, this.#forms.at(index));
+    return tuples.isRecord(context) && !tuples.has(context, Trait.opaque) ? context : undefined;
+  }
+
+  /** Whether the forms that are merged differ in nothing but the order of keys in records. */
+  differInKeyOrder(chart: AnyStateMachine): boolean {
+    const sortedFormAt = (index: number): number | undefined => {
+      const { snapshot, timers, actors } = this.stateAt(index);
+      if (actors !== undefined) return undefined;
+      const copies = new Map<object, unknown>();
+      const context = withSortedKeys(snapshot.context, copies);
+      const running = timers.map((timer) => {
+        return { ...timer, event: withSortedKeys(timer.event, copies) as EventObject };
+      });
+      return passingState(this.values, chart, { ...snapshot, context }, running).form;
+    };
+    for (const [number, indices] of this.#merged) {
+      const form = sortedFormAt(number);
+      const isAlike = (index: number) => index === number || sortedFormAt(index) === form;
+      if (form === undefined || !indices.every(isAlike)) return false;
+    }
+    return true;
+  }
+
+  #add(state: LocalState): number {
+    const { form, snapshot } = state;
+    const index = this.#forms.push(form);
+    const number = this.#isMerged ? this.#numberFor(state, index) : index;
+    this.#numbers.push(number);
+    if (number !== index) getOrMake(this.#merged, number, () => [number]).push(index);
+    this.#indices.set(form, isForm, index);
+    if (index < keptMax || !state.isRebuildable) this.#kept.set(index, frozenState(state));
+    if (state.isRebuildable) {
+      const places = placesInForm(this.values, form);
+      if (!this.#examples.has(places)) this.#examples.set(places, snapshot);
+    }
+    for (const { delay } of state.timers) this.hasInstantTimer ||= delay <= 0;
+    this.#lastForm = form;
+    return (this.#lastIndex = index);
+  }
+
+  /** The number for a new form at an index. */
+  #numberFor({ key, form }: LocalState, index: number): number {
+    const plain = key === form ? absent : this.#indices.get(key, isForm);
+    if (plain !== absent) return this.numberAt(plain);
+    const hasKeys = this.#indices.size > index;
+    const known = hasKeys ? this.#indices.get(key, isKey) : absent;
+    if (known !== absent) return known;
+    if (key !== form) this.#indices.set(key, isKey, index);
+    return index;
+  }
+}
+
+/** A copy in which all records have sorted keys. It has the same constants, and the same objects occur twice. */
+function withSortedKeys(value: unknown, copies: Map<object, unknown>): unknown {
+  if (!isObject(value) || noteOf(value)?.isConstant === true) return value;
+  return getOrMake(copies, value, (): unknown => {
+    const sorted = (part: unknown) => withSortedKeys(part, copies);
+    if (isCollection(value)) return collectionWith(value, sorted);
+    if (!isPlain(value)) return value;
+    if (Array.isArray(value)) return value.map(sorted);
+    const copy = (Object.getPrototypeOf(value) === null ? Object.create(null) : {}) as typeof value;
+    for (const key of Object.keys(value).sort()) setKey(copy, key, sorted(value[key]));
+    return copy;
+  });
+}

@@ -1,0 +1,310 @@
+import { getOrMake } from '../../maps.ts';
+import { FaultlineError } from '../../errors.ts';
+import type { MonitorView, ProcessView } from '../../protocol/view.ts';
+import { noteFixedSource } from '../../protocol/without-clock.ts';
+import type { ChartPlaces } from './chart-states.ts';
+import { ticksShown, type ClockReading } from './clock.ts';
+import { timerTest } from './declared-names.ts';
+import { HorizonNeeded, missingClocks, timeAfter } from './horizon.ts';
+import type { MonitorTable } from './monitor-table.ts';
+import type { ProcessState } from './process-states.ts';
+import { ticksUntil, type ProcessTable } from './process-table.ts';
+import {
+  answered,
+  noteRead,
+  numberAsked,
+  question,
+  unknownName,
+  type Question,
+  type Seen,
+} from './questions.ts';
+
+type Context = Readonly<Record<string, unknown>>;
+
+/** Where a view keeps what it shows. Unlike a private field, this also works behind the proxy of a memoizing library. */
+export const source = Symbol('source');
+
+/**
+ * Freezes a view. Its getters are in its class, because an object with getters of its own takes ten times as long to make.
+ * In a model with time, it gets its own all the same. Only there can it be spread, as `now` throws an error elsewhere.
+ */
+export function finished<View extends object>(view: View, { stateSlots }: Seen): View {
+  if (!stateSlots.isTimed) return Object.freeze(view);
+  const prototype = Object.getPrototypeOf(view) as object;
+  const getters = getOrMake(ownGetters, prototype, () =>
+    Object.entries(Object.getOwnPropertyDescriptors(prototype))
+      .filter(([, field]) => 'get' in field)
+      .map(([key, getter]) => [key, { ...getter, enumerable: true }] as const),
+  );
+  for (const [key, getter] of getters) Object.defineProperty(view, key, getter);
+  return Object.freeze(view);
+}
+
+const ownGetters = new Map<object, readonly (readonly [string, PropertyDescriptor])[]>();
+
+/** The view of the process in a slot. */
+export function processView(seen: Seen, slot: number): ProcessView {
+  return finished(new ViewOfProcess(seen, slot), seen);
+}
+
+interface ProcessSource {
+  readonly seen: Seen;
+  readonly slot: number;
+  readonly table: ProcessTable;
+}
+
+class ViewOfProcess implements ProcessView {
+  readonly [source]: ProcessSource;
+  readonly id: string;
+  readonly role: string;
+  readonly matches: ProcessView['matches'];
+  readonly hasTag: ProcessView['hasTag'];
+  readonly ticksUntil: ProcessView['ticksUntil'];
+  readonly context: ProcessView['context'];
+
+  constructor(seen: Seen, slot: number) {
+    const table = seen.stateSlots.processes[slot]!;
+    const of = (this[source] = { seen, slot, table });
+    this.id = table.declaration.id;
+    this.role = table.declaration.role;
+    this.matches = matches.bind(undefined, of);
+    this.hasTag = hasTag.bind(undefined, of);
+    this.ticksUntil = ticksOfTimer.bind(undefined, of);
+    this.context = contextView(seen, slot);
+  }
+
+  get alive(): boolean {
+    return aboutProcess(this[source], 'alive', ({ alive }) => alive);
+  }
+
+  get paused(): boolean {
+    return aboutProcess(this[source], 'paused', ({ paused }) => paused);
+  }
+
+  get now(): number {
+    return timeIn(this[source].seen, this[source].slot, 'own', ticksShown);
+  }
+
+  get done(): boolean {
+    return testPlaces(this[source], 'done', ({ status }) => status === 'done');
+  }
+}
+
+/** Reports a question about a process, and answers it for the current state. */
+function aboutProcess<Value>(
+  { seen, slot, table }: ProcessSource,
+  name: string,
+  of: (state: ProcessState, local: number) => Value,
+  subject?: Question['subject'],
+): Value {
+  const { stateSlots } = seen;
+  const { locals } = stateSlots.partsOf(slot);
+  const asked = question(stateSlots, slot, name, () => ({
+    numberFor: (value) => {
+      const local = locals.table[value]!;
+      return stateSlots.propertyValues.numberOf(of(table.local(local), local));
+    },
+    parts: locals,
+    subject,
+  }));
+  return answered(seen, asked) as Value;
+}
+
+/** Whether a process is up, and its active states pass a test. */
+function testPlaces(
+  of: ProcessSource,
+  name: string,
+  test: (places: ChartPlaces) => boolean,
+): boolean {
+  const { locals } = of.table;
+  return aboutProcess(of, name, ({ alive }, local) => alive && test(locals.placesOf(local)));
+}
+
+function matches(of: ProcessSource, state: unknown): boolean {
+  of.table.vocabulary.requireState(state);
+  return testPlaces(of, `matches ${JSON.stringify(state)}`, (places) => places.matches(state));
+}
+
+function hasTag(of: ProcessSource, tag: string): boolean {
+  const { tags } = of.table.vocabulary;
+  if (!tags.has(tag)) unknownName('tag', tag, [...tags]);
+  return testPlaces(of, `tag ${tag}`, (places) => places.hasTag(tag));
+}
+
+function ticksOfTimer(of: ProcessSource, name: string): number | undefined {
+  const { declaration, vocabulary } = of.table;
+  const isMeant = timerTest(of.seen.stateSlots.model, declaration, name);
+  return aboutProcess(of, `ticks ${name}`, (local) => {
+    const timers = local.state.timers.filter((timer) => isMeant(vocabulary.timerName(timer)));
+    if (!local.alive || timers.length === 0) return undefined;
+    return Math.min(...timers.map((timer) => ticksUntil(local, timer)!));
+  });
+}
+
+/**
+ * A time from the clock of a process.
+ *
+ * @throws FaultlineError `FL301` in a model without ticks, and HorizonNeeded in one without clocks.
+ */
+export function timeIn(
+  seen: Seen,
+  slot: number,
+  name: string,
+  ticksOf: (of: ClockReading) => number,
+): number {
+  const { model, processes } = seen.stateSlots;
+  const { time } = model;
+  if (time.timeouts !== 'timed') throw lacksTime();
+  if (time.horizon === undefined) {
+    noteFixedSource(missingClocks);
+    throw new HorizonNeeded('A property reads the time.');
+  }
+  const timeOf = ({ clock }: ProcessState) => timeAfter(ticksOf(clock.reading!), time);
+  return aboutProcess({ seen, slot, table: processes[slot]! }, `${name} time`, timeOf, {
+    kind: 'time',
+    name,
+  });
+}
+
+/** The error for a property that reads `now` where no time passes. */
+export function lacksTime(): FaultlineError {
+  return new FaultlineError(
+    'FL301',
+    'A property asks for "now", but no time passes in this model.',
+    "add time: { timeouts: 'timed', tick: 1000 } to the protocol.",
+  );
+}
+
+/** The view of the monitor in a slot. */
+export function monitorView(seen: Seen, monitor: MonitorTable, slot: number): MonitorView {
+  const { stateSlots } = seen;
+  const { declaration, vocabulary } = monitor;
+  const answer = <Value>(
+    name: string,
+    of: (value: number) => Value,
+    subject?: Question['subject'],
+  ) => {
+    const numberFor = (value: number) => stateSlots.propertyValues.numberOf(of(value));
+    return answered(
+      seen,
+      question(stateSlots, slot, name, () => ({ numberFor, subject })),
+    ) as Value;
+  };
+  const placesOf = (value: number) => monitor.states.placesAt(monitor.chartStateOf(value));
+  return {
+    id: declaration.id,
+    matches: (state) => {
+      vocabulary.requireState(state);
+      return answer(`matches ${JSON.stringify(state)}`, (value) =>
+        placesOf(value).matches(state as never),
+      );
+    },
+    hasTag: (tag) => {
+      if (!vocabulary.tags.has(tag)) unknownName('tag', tag, [...vocabulary.tags]);
+      return answer(`tag ${tag}`, (value) => placesOf(value).hasTag(tag), {
+        kind: 'tag',
+        name: tag,
+      });
+    },
+    get phase() {
+      return answer('phase', (value) => monitor.phaseOf(value));
+    },
+    context: contextView(seen, slot),
+  };
+}
+
+/** A context that reports each key that is read, and refuses changes. */
+function contextView(seen: Seen, slot: number): Context {
+  return new Proxy({}, new ContextReader(seen, slot));
+}
+
+class ContextReader implements ProxyHandler<object> {
+  readonly #seen: Seen;
+  readonly #slot: number;
+  /** A property that follows pointers reads the same key hundreds of times. */
+  #known: Map<string | undefined, readonly [number: number, value: unknown]> | undefined;
+
+  constructor(seen: Seen, slot: number) {
+    this.#seen = seen;
+    this.#slot = slot;
+  }
+
+  get(_: object, key: string | symbol): unknown {
+    return typeof key === 'string' ? this.#read(key) : undefined;
+  }
+
+  has(_: object, key: string | symbol): boolean {
+    return key in (this.#read(undefined) as object);
+  }
+
+  ownKeys(): (string | symbol)[] {
+    return Reflect.ownKeys(this.#read(undefined) as object);
+  }
+
+  getOwnPropertyDescriptor(_: object, key: string | symbol): PropertyDescriptor | undefined {
+    const value = Reflect.getOwnPropertyDescriptor(this.#read(undefined) as object, key);
+    return value === undefined ? undefined : { ...value, configurable: true };
+  }
+
+  readonly set = refuseChange;
+  readonly defineProperty = refuseChange;
+  readonly deleteProperty = refuseChange;
+
+  /** @param key - Undefined for the whole context. */
+  #read(key: string | undefined): unknown {
+    const seen = this.#seen;
+    const known = seen.readsOnce === true ? this.#known?.get(key) : undefined;
+    if (known !== undefined) {
+      noteRead(seen, this.#slot, known[0]);
+      return known[1];
+    }
+    const asked = contextQuestion(seen, this.#slot, key);
+    const number = numberAsked(seen, asked);
+    const value = seen.stateSlots.propertyValues.show(number, asked.sources[seen.side], seen.order);
+    if (seen.readsOnce === true) (this.#known ??= new Map()).set(key, [number, value]);
+    return value;
+  }
+}
+
+function refuseChange(_: object, key: string | symbol): never {
+  throw new TypeError(`Cannot change the read only property '${String(key)}' of a context`);
+}
+
+/** The question for a key of a context. Its answer is usually a part of the state's form, and needs no objects. */
+function contextQuestion({ stateSlots }: Seen, slot: number, key: string | undefined): Question {
+  return question(stateSlots, slot, contextName(key), () => {
+    const { propertyValues, values } = stateSlots;
+    const { tuples } = values;
+    const table = stateSlots.chartAt(slot)!;
+    const parts = 'locals' in table ? stateSlots.partsOf(slot).locals : undefined;
+    const keyNumber = tuples.simple(key);
+    const numberFor = (value: number) => {
+      const own = parts?.table[value] ?? value;
+      const state = 'locals' in table ? table.locals.chartStateOf(own) : table.chartStateOf(own);
+      const number = stateSlots.contextOf(table, state);
+      if (number !== undefined && key === undefined) return number;
+      const field = number === undefined ? undefined : tuples.fieldOf(number, keyNumber);
+      if (field !== undefined) return field;
+      if (number !== undefined && !(key! in Object.prototype)) return tuples.simple(undefined);
+      const { snapshot } = 'locals' in table ? table.local(own).state : table.state(own);
+      const context = snapshot.context as Context;
+      return propertyValues.numberOf(key === undefined ? context : context[key]);
+    };
+    return { numberFor, parts, subject: { kind: 'context', name: key } };
+  });
+}
+
+/** Joining two texts, and hashing the result, would take longer than the rest of a read. */
+function contextName(key: string | undefined): string {
+  if (key === undefined) return 'context';
+  let name = contextNames.get(key);
+  if (name === undefined) {
+    // Keys can be data, and then their number is unbounded.
+    if (contextNames.size === namesMax) contextNames.clear();
+    contextNames.set(key, (name = `context ${key}`));
+  }
+  return name;
+}
+
+const contextNames = new Map<string, string>();
+const namesMax = 1000;

@@ -1,0 +1,90 @@
+import { FaultlineError } from '../../errors.ts';
+import type { ProcessView } from '../../protocol/view.ts';
+import type { Asked, Counting, SlotQuestion, Tally } from './decision-tree.ts';
+import type { KeyOrder } from './property-values.ts';
+import type { StateSlots } from './state-slots.ts';
+
+/** The state that a view shows. */
+export interface Seen {
+  readonly stateSlots: StateSlots;
+  /** The position of the state in a step: 0 before, 1 after. */
+  readonly side: 0 | 1;
+  slots: Int32Array;
+  /** The order of keys and entries in the data that it shows. Default: as written. */
+  order?: KeyOrder | undefined;
+  /** Called with each question that a property asks. */
+  readonly ask: (asked: Asked) => void;
+  /** Called with each slot from which it reads a Set or a Map with several entries. */
+  readonly onEntries?: (slot: number) => void;
+  /** Whether each key of a context is looked up and reported once only. The state and the order must then stay the same. */
+  readsOnce?: boolean;
+  /** May answer a call of `view.count`. */
+  readonly count?: ((counting: Counting) => number | undefined) | undefined;
+  /** Runs the tests that `view.count`, `every`, `some` and `filter` apply to processes. */
+  readonly tally?: Tally | undefined;
+  /** Gives the views of processes. Default: new ones. */
+  readonly processView?: ((seen: Seen, slot: number) => ProcessView) | undefined;
+}
+
+/** A question about the value of a slot, whose answer is data. */
+export interface Question extends SlotQuestion {
+  /** The number of the data in `PropertyValues`. */
+  readonly numberFor: (value: number) => number;
+  /** The question about the state before a step, and about the one after it. */
+  readonly asked: readonly [Asked, Asked];
+  /** Their names as places in a step: see `Reordering`. */
+  readonly sources: readonly [string, string];
+}
+
+/** The question with a name, which is always the same object. */
+export function question(
+  stateSlots: StateSlots,
+  slot: number,
+  name: string,
+  make: () => Pick<Question, 'numberFor' | 'parts' | 'subject'>,
+): Question {
+  const questions = (stateSlots.questions[slot] ??= new Map());
+  const known = questions.get(name);
+  if (known !== undefined) return known;
+  const { numberFor, parts, subject } = make();
+  const answerFor = (value: number) => stateSlots.propertyValues.answerOf(numberFor(value));
+  const key = `${slot} ${name}`;
+  const about = { slot, answerFor, parts, subject };
+  const asked = [
+    { key, side: 0, question: about },
+    { key, side: 1, question: about },
+  ] as const;
+  const made: Question = { ...about, numberFor, asked, sources: [`${key}0`, `${key}1`] };
+  questions.set(name, made);
+  return made;
+}
+
+/** Reports a question and answers it for the current state. */
+export function answered(seen: Seen, asked: Question): unknown {
+  const number = numberAsked(seen, asked);
+  return seen.stateSlots.propertyValues.show(number, asked.sources[seen.side], seen.order);
+}
+
+/** Like {@link answered}, but gives the number of the data. */
+export function numberAsked(seen: Seen, { asked, slot, numberFor }: Question): number {
+  seen.ask(asked[seen.side]);
+  const number = numberFor(seen.slots[slot]!);
+  noteRead(seen, slot, number);
+  return number;
+}
+
+/** Records whether the data that a property reads from a slot can have another order. */
+export function noteRead({ stateSlots, onEntries }: Seen, slot: number, number: number): void {
+  if (number < 0) return;
+  stateSlots.propertyValues.note(number);
+  if (stateSlots.propertyValues.hasEntryOrder(number)) onEntries?.(slot);
+}
+
+/** @throws FaultlineError `FL301`. */
+export function unknownName(kind: string, name: string, known: readonly string[]): never {
+  throw new FaultlineError(
+    'FL301',
+    `A property asks for the ${kind} "${name}", which does not exist.`,
+    `use ${known.join(', ') || `no ${kind}: there is none`}.`,
+  );
+}

@@ -1,0 +1,132 @@
+import { isCollection, isPlain, membersOf, objectsIn } from '../plain-data.ts';
+import { isObject } from '../records.ts';
+
+/** What is known about an array, a record, a Set, a Map or a Date, so that it is looked at only once. */
+export class Note {
+  readonly object: object;
+  /** The id of the table in which `number` is valid. 0 if the object, or one inside it, can still change. */
+  table = 0;
+  number = 0;
+  /** The notes of the objects directly inside it, in order. */
+  parts: readonly Note[] = noNotes;
+  /**
+   * Whether the object lives outside the states of charts, such as `const none = []` in a module. A chart that keeps it in
+   * its context can recognize it later, and distinguish it from an equal object.
+   */
+  isConstant = false;
+  /** When a traversal last met it: see {@link visits}. */
+  visit = 0;
+
+  constructor(object: object) {
+    this.object = object;
+  }
+}
+
+/** The parts of an object that contains no others. */
+export const noNotes: readonly Note[] = [];
+
+/** Counts the visits of all traversals. A note has been met in the present traversal if its visit is later than the start. */
+export const visits = { count: 0 };
+
+/** Lets a subclass add a private field to an object that it didn't make. */
+class Given {
+  constructor(object: object) {
+    return object;
+  }
+}
+
+/** Keeps a note in a private field, which no other code can see or copy. Millions of entries in a WeakMap are much slower. */
+class Noted extends Given {
+  readonly #note: Note;
+
+  constructor(note: Note) {
+    super(note.object);
+    this.#note = note;
+  }
+
+  static noteOf(object: object): Note | undefined {
+    return #note in object ? object.#note : undefined;
+  }
+}
+
+/** The notes of constants, and of objects that were frozen before they got a note. */
+const detached = new WeakMap<object, Note>();
+
+/** The note of an object, if it has one. */
+export function noteOf(object: object): Note | undefined {
+  return Noted.noteOf(object) ?? detached.get(object);
+}
+
+/** Gives an object its first note. Call this before freezing it. */
+export function addNote(object: object): Note {
+  const note = new Note(object);
+  if (Object.isExtensible(object)) new Noted(note);
+  else detached.set(object, note);
+  return note;
+}
+
+/** Records that a value and all objects in it live outside the states of charts. */
+export function noteConstant(value: unknown): void {
+  for (const object of objectsIn(value)) {
+    const note = noteOf(object) ?? new Note(object);
+    note.isConstant = true;
+    detached.set(object, note);
+  }
+}
+
+/**
+ * Finds objects that live outside the states of charts, by comparing two computations of one step. Each computation
+ * creates new objects, so an object in both results either was there before the step or lives outside.
+ *
+ * @param before - The values that the step could read.
+ * @param one - The values after the step. They have the same form as `other`.
+ * @returns Whether it found any new ones.
+ */
+export function noteConstants(
+  before: readonly unknown[],
+  one: readonly unknown[],
+  other: readonly unknown[],
+): boolean {
+  const now = (visits.count += 1);
+  for (const value of before) visitValue(value, now);
+  const found: object[] = [];
+  const compare = (lefts: readonly unknown[], rights: readonly unknown[]): void => {
+    for (let at = 0; at < lefts.length; at += 1) {
+      const [left, right] = [lefts[at], rights[at]];
+      if (!isObject(left) || !isObject(right)) continue;
+      const note = noteOf(left);
+      if (
+        note?.visit === now ||
+        note?.isConstant === true ||
+        !(isPlain(left) || isCollection(left))
+      )
+        continue;
+      if (left === right) found.push(left);
+      else if (Array.isArray(left) && Array.isArray(right)) compare(left, right);
+      else compare(membersOf(left), membersOf(right));
+    }
+  };
+  compare(one, other);
+  found.forEach(noteConstant);
+  return found.length > 0;
+}
+
+/** The note of any value. Undefined for simple values, and for those that are no data. */
+export function noteOfValue(value: unknown): Note | undefined {
+  return isObject(value) ? noteOf(value) : undefined;
+}
+
+function visitValue(value: unknown, now: number): void {
+  const note = noteOfValue(value);
+  if (note !== undefined && note.number !== 0) visit(note, now);
+  else if (isObject(value)) {
+    // An input has no number of its own, but its parts may have.
+    for (const part of [...objectsIn(value)].flatMap((one) => noteOf(one) ?? [])) part.visit = now;
+  }
+}
+
+function visit(note: Note, now: number): void {
+  if (note.visit === now) return;
+  note.visit = now;
+  for (const part of note.parts) visit(part, now);
+}

@@ -1,0 +1,143 @@
+import { noteOf, visits, type Note } from './notes.ts';
+import { Kind, type Tuples } from './tuples.ts';
+
+/** Up to this many new objects, searching a list is faster than a Map. */
+const listedMax = 24;
+/** The number of objects that {@link Sharing.rebuild} keeps for the next states. */
+const recentCount = 2 ** 8;
+
+/** Makes the object with a number, given how to get the value of each part. */
+type Build = (number: number, valueOf: (part: number) => unknown) => unknown;
+
+/**
+ * Describes which objects in some values are the same, and which are constants. Numbers alone leave that out, but a chart
+ * can see it with `===`, `includes` and `indexOf`.
+ *
+ * The objects are met depth first, and each visit has a *place*, counted from 0. An object that is a constant or has been met
+ * before is described by two integers: its place, and the place of its first visit or the complement of the constant's
+ * index. What is inside it is skipped. Most forms have no such pairs.
+ */
+export class Sharing {
+  /** For each index that {@link meetNew} has given, what the caller has stored. At first, 0. */
+  readonly numbers: number[] = [];
+  readonly #tuples: Tuples;
+  readonly #build: Build;
+  readonly #constants: object[] = [];
+  readonly #constantIndices = new Map<Note, number>();
+  /** The count of all visits when the present traversal began. */
+  #start = 0;
+  #pairs: number[] = [];
+  /** The objects without notes in the present traversal, and their places. */
+  #objects: object[] = [];
+  readonly #places: number[] = [];
+  #indices: Map<object, number> | undefined;
+  /** Some objects that were rebuilt, by a hash of their numbers. No object occurs twice in any of them. */
+  readonly #recent = new Array<Note | undefined>(recentCount).fill(undefined);
+  readonly #recentNumbers = new Int32Array(recentCount);
+
+  constructor(tuples: Tuples, build: Build) {
+    this.#tuples = tuples;
+    this.#build = build;
+  }
+
+  /** Begins a traversal. */
+  begin(): void {
+    this.#start = visits.count;
+    if (this.#pairs.length > 0) this.#pairs = [];
+    this.#objects = [];
+    this.#indices = undefined;
+  }
+
+  /** Meets an object that has a note, and all objects in it. */
+  meetNoted(note: Note): void {
+    const start = this.#start;
+    const place = visits.count++ - start;
+    if (note.isConstant || note.visit > start) {
+      this.#pairs.push(place, note.isConstant ? ~this.#indexOf(note) : note.visit - start - 1);
+      return;
+    }
+    note.visit = visits.count;
+    const { parts } = note;
+    for (let at = 0; at < parts.length; at += 1) this.meetNoted(parts[at]!);
+  }
+
+  /** Meets an object without a note, and returns its index in {@link numbers}. If it is new, its parts must be met next. */
+  meetNew(object: object): number {
+    const place = visits.count++ - this.#start;
+    const objects = this.#objects;
+    if (objects.length === listedMax)
+      this.#indices ??= new Map(objects.map((one, at) => [one, at]));
+    const known =
+      this.#indices === undefined ? objects.indexOf(object) : (this.#indices.get(object) ?? -1);
+    if (known >= 0) {
+      this.#pairs.push(place, this.#places[known]!);
+      return known;
+    }
+    const index = objects.push(object) - 1;
+    this.#indices?.set(object, index);
+    this.#places[index] = place;
+    this.numbers[index] = 0;
+    return index;
+  }
+
+  /** Ends the traversal of the values in a list, and returns their form. */
+  formOf(list: number): number {
+    if (this.#pairs.length === 0) return list;
+    const tuples = this.#tuples;
+    tuples.push(list);
+    for (const integer of this.#pairs) tuples.push(tuples.simple(integer));
+    return tuples.close(Kind.sharing, 0);
+  }
+
+  /** The values of a form. States that follow each other have mostly equal parts, so they get the same objects for these. */
+  rebuild(form: number, list: number): readonly unknown[] {
+    const tuples = this.#tuples;
+    const end = form === list ? 0 : tuples.lengthOf(form);
+    const integerAt = (at: number) =>
+      at < end ? (tuples.simpleValue(tuples.partOf(form, at)) as number) : -1;
+    const now = (visits.count += 1);
+    const objects: unknown[] = [];
+    let next = 1;
+    let nextPlace = integerAt(next);
+    /** Gives the next places to an object and its parts, unless one of them is in use or has to be another. */
+    const takes = (note: Note): boolean => {
+      if (note.visit === now || note.isConstant || objects.length === nextPlace) return false;
+      note.visit = now;
+      objects.push(note.object);
+      return note.parts.every(takes);
+    };
+    const valueOf = (number: number): unknown => {
+      if (number < 0) return tuples.simpleValue(number);
+      const place = objects.length;
+      if (place === nextPlace) {
+        const same = integerAt(next + 1);
+        nextPlace = integerAt((next += 2));
+        objects.push(undefined);
+        return same < 0 ? this.#constants[~same] : objects[same];
+      }
+      const slot = (Math.imul(number, 0x9e3779b1) >>> 16) % recentCount;
+      if (this.#recentNumbers[slot] === number && takes(this.#recent[slot]!)) return objects[place];
+      while (objects.length > place) objects.pop();
+      objects.push(undefined);
+      const pairsBefore = next;
+      const note = noteOf(this.#build(number, valueOf) as object)!;
+      note.visit = now;
+      // The first object is the context, which rarely comes back.
+      if (place > 0 && next === pairsBefore) {
+        this.#recent[slot] = note;
+        this.#recentNumbers[slot] = number;
+      }
+      return (objects[place] = note.object);
+    };
+    return tuples.partsOf(list).map(valueOf);
+  }
+
+  #indexOf(constant: Note): number {
+    let index = this.#constantIndices.get(constant);
+    if (index === undefined) {
+      index = this.#constants.push(constant.object) - 1;
+      this.#constantIndices.set(constant, index);
+    }
+    return index;
+  }
+}

@@ -1,0 +1,314 @@
+/** What a tuple stands for. */
+export const Kind = {
+  list: 0,
+  /** Its first part is its {@link Kind.keys}, and the others are its fields in that order. */
+  record: 1,
+  /** A record without a prototype. */
+  bareRecord: 2,
+  keys: 3,
+  set: 4,
+  /** Its parts are keys and values in turn. */
+  map: 5,
+  /** Its part is the time. */
+  date: 6,
+  /** What is no plain data. Its part is a text that describes it. */
+  opaque: 7,
+  /** Its first part is a list. The others say which objects in that list are the same: see `ValueTable.formOf`. */
+  sharing: 8,
+  /** Its first part is a value, and its second part tells it apart from others with the same data. */
+  variant: 9,
+} as const;
+
+/** A value of {@link Kind}. */
+export type Kind = (typeof Kind)[keyof typeof Kind];
+
+/** What is true of a tuple or of any tuple inside it, as bits. */
+export const Trait = {
+  /** A record has several keys whose order JavaScript doesn't fix. */
+  keyOrder: 16,
+  /** A Set or a Map has several entries. */
+  entryOrder: 32,
+  opaque: 64,
+  /** The data was first seen in another order, or a record has no prototype. */
+  reordered: 128,
+} as const;
+
+const kindMask = 15;
+const traitMask = 240;
+const lengthShift = 8;
+/** A tuple starts with its length, traits and kind in one cell, and its canonical number in the next. */
+const headLength = 2;
+/** Integers from minus this up to this are encoded in their numbers. */
+const inlineMax = 2 ** 27;
+/** A Map takes `-0` for `0`. */
+const minusZero = Symbol('-0');
+/** About what a short text and its entry in a Map take. */
+const simpleBytes = 64;
+
+/**
+ * Numbers values that are given as the numbers of their parts. Equal values get the same number, and are stored once.
+ *
+ * A simple value, such as a text, has a negative number. Any other value is a tuple, and its number is its position in one
+ * array of integers. That number is exact: it depends on the order of keys and entries. The *canonical* number of a tuple is
+ * that of the first one with the same data in any order, so data that has one order needs no second tuple.
+ *
+ * Cost: 8 bytes for each tuple, 4 for each part, and 8 to 16 in the hash table.
+ * Source: hash consing (Goto 1974); Holzmann, "State Compression in SPIN", 1997, "Collapse".
+ */
+export class Tuples {
+  /** Where the parts of a tuple are collected: see {@link push}. */
+  #stack = new Int32Array(256);
+  /** The number of parts on the stack. */
+  height = 0;
+  #cells = new Int32Array(1024);
+  #used = 1;
+  /** An open-addressing table of the numbers of tuples. */
+  #slots = new Int32Array(256);
+  #count = 0;
+  readonly #simpleValues: unknown[] = [undefined, null, false, true];
+  readonly #simpleNumbers = new Map(this.#simpleValues.map((value, at) => [value, ~(2 * at + 1)]));
+  #textBytes = 0;
+
+  /** The memory in use. */
+  get bytes(): number {
+    const simple = simpleBytes * this.#simpleValues.length + this.#textBytes;
+    return 4 * this.#used + this.#slots.byteLength + simple;
+  }
+
+  /** All numbers of tuples are less than this. */
+  get end(): number {
+    return this.#used;
+  }
+
+  /** The number of a value that isn't an object. */
+  simple(value: unknown): number {
+    let key = value;
+    if (typeof value === 'number') {
+      if (Object.is(value, -0)) key = minusZero;
+      else if ((value << 4) >> 4 === value) return ~(2 * (value + inlineMax));
+    }
+    const known = this.#simpleNumbers.get(key);
+    if (known !== undefined) return known;
+    const number = ~(2 * this.#simpleValues.length + 1);
+    this.#simpleValues.push(value);
+    this.#simpleNumbers.set(key, number);
+    if (typeof value === 'string') this.#textBytes += value.length;
+    return number;
+  }
+
+  /** The value of a negative number. */
+  simpleValue(number: number): unknown {
+    const code = ~number;
+    return (code & 1) === 0 ? (code >> 1) - inlineMax : this.#simpleValues[code >> 1];
+  }
+
+  /** Adds a part to the tuple that is being collected. Tuples can be nested: note `height` before the first part. */
+  push(part: number): void {
+    if (this.height === this.#stack.length) this.#stack = doubled(this.#stack, 0);
+    this.#stack[this.height++] = part;
+  }
+
+  /** Takes the parts from a height on off the stack, and returns the number of their tuple. */
+  close(kind: Kind, from: number): number {
+    const [stack, cells, slots, to] = [this.#stack, this.#cells, this.#slots, this.height];
+    const head = ((to - from) << lengthShift) | kind;
+    const mask = slots.length - 1;
+    let slot = hashOf(head, stack, from, to) & mask;
+    let number = slots[slot]!;
+    for (; number !== 0; number = slots[(slot = (slot + 1) & mask)]!) {
+      if ((cells[number]! & ~traitMask) !== head) continue;
+      const offset = number + headLength - from;
+      let at = from;
+      while (at < to && cells[offset + at] === stack[at]) at += 1;
+      if (at === to) break;
+    }
+    if (number === 0) number = this.#add(head, from, slot);
+    this.height = from;
+    return number;
+  }
+
+  /** The number of the tuple with these parts. */
+  of(kind: Kind, parts: readonly number[]): number {
+    const from = this.height;
+    for (const part of parts) this.push(part);
+    return this.close(kind, from);
+  }
+
+  kindOf(tuple: number): Kind {
+    return (this.#cells[tuple]! & kindMask) as Kind;
+  }
+
+  lengthOf(tuple: number): number {
+    return this.#cells[tuple]! >>> lengthShift;
+  }
+
+  partOf(tuple: number, index: number): number {
+    return this.#cells[tuple + headLength + index]!;
+  }
+
+  partsOf(tuple: number): number[] {
+    const parts: number[] = [];
+    for (let at = 0; at < this.lengthOf(tuple); at += 1) parts.push(this.partOf(tuple, at));
+    return parts;
+  }
+
+  /** Whether a value has any of these {@link Trait}s. */
+  has(number: number, traits: number): boolean {
+    return number > 0 && (this.#cells[number]! & traits) !== 0;
+  }
+
+  /** Whether a value is a record. */
+  isRecord(number: number): boolean {
+    return number > 0 && isRecordKind(this.kindOf(number));
+  }
+
+  /** The number of a field of a record. Undefined if it has no such key. */
+  fieldOf(record: number, key: number): number | undefined {
+    const keys = this.partOf(record, 0);
+    for (let at = this.lengthOf(keys) - 1; at >= 0; at -= 1) {
+      if (this.partOf(keys, at) === key) return this.partOf(record, at + 1);
+    }
+    return undefined;
+  }
+
+  /** The number that is the same for equal data, whatever its order and whichever objects are shared. */
+  canonicalOf(number: number): number {
+    return number < 0 ? number : this.#cells[number + 1]!;
+  }
+
+  #add(head: number, from: number, slot: number): number {
+    const number = this.#used;
+    const end = number + headLength + this.height - from;
+    if (end > this.#cells.length) this.#cells = doubled(this.#cells, end);
+    const [cells, stack] = [this.#cells, this.#stack];
+    let traits = this.#ownTraits((head & kindMask) as Kind, from);
+    for (let at = from, cell = number + headLength; cell < end; at += 1, cell += 1) {
+      const part = (cells[cell] = stack[at]!);
+      if (part > 0) traits |= cells[part]! & traitMask;
+    }
+    cells[number] = head | traits;
+    cells[number + 1] = number;
+    this.#used = end;
+    this.#slots[slot] = number;
+    if (2 * (this.#count += 1) > this.#slots.length) this.#rehash();
+    this.#findCanonical(number);
+    return number;
+  }
+
+  #ownTraits(kind: Kind, from: number): number {
+    const length = this.height - from;
+    switch (kind) {
+      case Kind.keys: {
+        // Indices come first, so the order of the others is free if the last two aren't indices.
+        const key = length > 1 && this.simpleValue(this.#stack[this.height - 2]!);
+        return typeof key === 'string' && !isArrayIndex(key) ? Trait.keyOrder : 0;
+      }
+      case Kind.set:
+        return length > 1 ? Trait.entryOrder : 0;
+      case Kind.map:
+        return length > 2 ? Trait.entryOrder : 0;
+      case Kind.opaque:
+        return Trait.opaque;
+      case Kind.bareRecord:
+        return Trait.reordered;
+      default:
+        return 0;
+    }
+  }
+
+  /** All tuples with the same data have the same normal form, which knows the first of them. */
+  #findCanonical(tuple: number): void {
+    const kind = this.kindOf(tuple);
+    if (kind === Kind.sharing || kind === Kind.variant) {
+      this.#setCanonical(tuple, this.canonicalOf(this.partOf(tuple, 0)));
+      return;
+    }
+    const isSorted = kind === Kind.keys || kind === Kind.set || kind === Kind.map;
+    if (!isSorted && !this.has(tuple, Trait.reordered)) return;
+    const normal = this.of(isRecordKind(kind) ? Kind.record : kind, this.#normalParts(tuple));
+    if (normal > tuple) this.#setCanonical(normal, tuple);
+    else this.#setCanonical(tuple, this.canonicalOf(normal));
+  }
+
+  #setCanonical(tuple: number, canonical: number): void {
+    this.#cells[tuple + 1] = canonical;
+    if (canonical !== tuple) this.#cells[tuple]! |= Trait.reordered;
+  }
+
+  /** The canonical parts, with keys and entries in an order that depends on the data only. */
+  #normalParts(tuple: number): readonly number[] {
+    const parts = this.partsOf(tuple).map((part) => this.canonicalOf(part));
+    switch (this.kindOf(tuple)) {
+      case Kind.keys:
+      case Kind.set:
+        return parts.sort((one, other) => one - other);
+      case Kind.map:
+        return entriesIn(parts)
+          .sort((one, other) => one[0] - other[0] || one[1] - other[1])
+          .flat();
+      case Kind.record:
+      case Kind.bareRecord:
+        return this.withKeys(parts, this.partOf(tuple, 0), parts[0]!);
+      default:
+        return parts;
+    }
+  }
+
+  /**
+   * The parts of a record, for another order of its keys.
+   *
+   * @param keys - The order that the fields in `parts` have.
+   */
+  withKeys(parts: readonly number[], keys: number, otherKeys: number): readonly number[] {
+    if (keys === otherKeys) return parts.with(0, keys);
+    const places = new Map<number, number>();
+    for (let at = 0; at < this.lengthOf(keys); at += 1) places.set(this.partOf(keys, at), at + 1);
+    return [otherKeys, ...this.partsOf(otherKeys).map((key) => parts[places.get(key)!]!)];
+  }
+
+  #rehash(): void {
+    const cells = this.#cells;
+    const slots = (this.#slots = new Int32Array(2 * this.#slots.length));
+    const mask = slots.length - 1;
+    for (let tuple = 1, end: number; tuple < this.#used; tuple = end) {
+      end = tuple + headLength + this.lengthOf(tuple);
+      let slot = hashOf(cells[tuple]! & ~traitMask, cells, tuple + headLength, end) & mask;
+      while (slots[slot] !== 0) slot = (slot + 1) & mask;
+      slots[slot] = tuple;
+    }
+  }
+}
+
+/** The parts of a Map in pairs. */
+export function entriesIn(parts: readonly number[]): (readonly [key: number, value: number])[] {
+  const entries: (readonly [number, number])[] = [];
+  for (let at = 0; at < parts.length; at += 2) entries.push([parts[at]!, parts[at + 1]!]);
+  return entries;
+}
+
+/** Whether JavaScript lists a key before all others, in ascending order. Larger numbers keep the order of writing. */
+export function isArrayIndex(key: string): boolean {
+  return /^(?:0|[1-9]\d*)$/.test(key) && Number(key) < 2 ** 32 - 1;
+}
+
+function isRecordKind(kind: Kind): boolean {
+  return kind === Kind.record || kind === Kind.bareRecord;
+}
+
+function hashOf(head: number, parts: Int32Array, from: number, to: number): number {
+  let hash = Math.imul(head + 1, 0x85ebca6b);
+  for (let at = from; at < to; at += 1) {
+    hash = Math.imul(hash ^ parts[at]!, 0x9e3779b1);
+    hash ^= hash >>> 15;
+  }
+  return hash;
+}
+
+/** @throws RangeError if a position would no longer be a 32-bit integer. */
+function doubled(array: Int32Array, lengthMin: number): Int32Array<ArrayBuffer> {
+  const length = Math.max(2 * array.length, lengthMin);
+  if (length > 2 ** 31) throw new RangeError('Array buffer allocation failed');
+  const larger = new Int32Array(length);
+  larger.set(array);
+  return larger;
+}

@@ -1,0 +1,385 @@
+import {
+  areSameItems,
+  canonical,
+  freezeCollection,
+  hasHiddenKeys,
+  isCollection,
+  isDate,
+  isInstance,
+  isProtected,
+  membersOf,
+  setKey,
+  type Collection,
+  type Classes,
+} from '../plain-data.ts';
+import { addNote, noNotes, noteOf, noteOfValue, type Note } from './notes.ts';
+import { Sharing } from './sharing.ts';
+import { Kind, Tuples } from './tuples.ts';
+
+/** Says what to accept, and how to report the rest. */
+export interface Source {
+  /** Describes the value at an index for an error: `the context of chart "server"`. */
+  readonly where: (index: number) => string;
+  /** If given, objects of classes and functions are accepted. They count as equal if their texts are: see `canonical`. */
+  readonly classes?: Classes | undefined;
+  /** Whether a function or a symbol is only equal to itself. */
+  readonly keepsFunctions?: boolean;
+}
+
+/** Deeper data may contain itself. */
+const depthChecked = 64;
+
+const recentKeysCount = 61;
+
+let tableCount = 0;
+
+/**
+ * Numbers plain data, and makes objects from numbers again.
+ *
+ * A context shares most of its objects with the one before the step. Each frozen object keeps its number in its `Note`, so a
+ * step pays only for the objects that it has made. The given objects are never replaced, so `===` keeps its meaning.
+ *
+ * Numbers are comparable only with those of the same table.
+ */
+export class ValueTable {
+  readonly tuples = new Tuples();
+  readonly #id = (tableCount += 1);
+  /** Whether the values of the last form were plain data that {@link rebuild} can replace. */
+  wasRebuildable = false;
+  readonly #sharing = new Sharing(this.tuples, (number, valueOf) => this.build(number, valueOf));
+  /** The first object with each opaque number. */
+  readonly #opaque = new Map<number, unknown>();
+  /** The notes of the objects in the values that are being numbered or built, as a stack. */
+  readonly #notes: Note[] = [];
+  /** The same for the items of the lists that are being built. A slice has no spare room, unlike a list that has grown. */
+  readonly #items: unknown[] = [];
+  readonly #recentKeys = new Array<{ keys: readonly string[]; number: number } | undefined>(
+    recentKeysCount,
+  ).fill(undefined);
+  /** Counts the values that were met and can still change. */
+  #changeable = 0;
+  #source: Source = { where: () => 'a value' };
+  #root: unknown;
+  #rootIndex = 0;
+  #isFinite = false;
+  #hasFrozen = false;
+
+  /**
+   * Freezes a value, and gives its exact number. That depends on the order of keys and entries, but not on which objects are the same.
+   *
+   * @throws FaultlineError `FL202` with the path to the first value that is not plain data.
+   */
+  numberOf(value: unknown, source: Source): number {
+    this.#begin(source);
+    this.#setRoot(value, 0);
+    return this.#number(value, 0);
+  }
+
+  /**
+   * The number that a copy of a value would have. It is faster, as it neither freezes arrays and records nor looks for their
+   * hidden keys.
+   */
+  numberOfCopy(value: unknown, source: Source): number {
+    this.#begin(source);
+    this.#setRoot(value, 0);
+    return this.#numberOfCopy(value, 0);
+  }
+
+  /**
+   * The number of a list of values that is the same only if no program can distinguish them. It also depends on which
+   * objects in them are the same, and which are constants. New objects aren't frozen, as most are dropped
+   * at once.
+   *
+   * @throws FaultlineError as {@link numberOf}.
+   */
+  formOf(values: readonly unknown[], source: Source): number {
+    const form = this.#formOf(values, source);
+    if (!this.#hasFrozen) return form;
+    // Objects have got their notes in the middle of the traversal, so it may not have recognized them.
+    for (const value of values) this.numberOf(value, source);
+    return this.#formOf(values, source);
+  }
+
+  #formOf(values: readonly unknown[], source: Source): number {
+    const { tuples } = this;
+    this.#begin(source);
+    this.#hasFrozen = false;
+    const changeable = this.#changeable;
+    const sharing = this.#sharing;
+    sharing.begin();
+    for (let at = 0; at < values.length; at += 1) {
+      this.#setRoot(values[at], at);
+      tuples.push(this.#numberInForm(values[at], 0));
+    }
+    this.wasRebuildable = this.#changeable === changeable;
+    return sharing.formOf(tuples.close(Kind.list, 0));
+  }
+
+  /** The list of values behind a form or a variant of it. */
+  listOf(form: number): number {
+    let list = form;
+    while (this.tuples.kindOf(list) !== Kind.list) list = this.tuples.partOf(list, 0);
+    return list;
+  }
+
+  /** Frozen objects with a form, or a variant of it. No program can distinguish them from those that were numbered. */
+  rebuild(form: number): readonly unknown[] {
+    const { tuples } = this;
+    const shared = tuples.kindOf(form) === Kind.variant ? tuples.partOf(form, 0) : form;
+    return this.#sharing.rebuild(shared, this.listOf(form));
+  }
+
+  /**
+   * A new frozen object with a number. For a value that is no data, the first one that had this number.
+   *
+   * @param valueOf - Gives the object for each part that is a tuple, in order.
+   */
+  build(number: number, valueOf: (part: number) => unknown): unknown {
+    const { tuples } = this;
+    const kind = tuples.kindOf(number);
+    if (kind === Kind.opaque) return this.#opaque.get(number);
+    const notes = this.#notes;
+    const firstNote = notes.length;
+    const object = tuples.isRecord(number)
+      ? this.#recordWith(number, valueOf)
+      : this.#collectionWith(number, valueOf);
+    const note = addNote(object);
+    note.table = this.#id;
+    note.number = number;
+    note.parts = takeFrom(notes, firstNote);
+    return kind >= Kind.set ? freezeCollection(object as Collection) : Object.freeze(object);
+  }
+
+  /** The value of a part. If it has a note, that is left on the stack. */
+  #partWith(part: number, valueOf: (part: number) => unknown): unknown {
+    if (part < 0) return this.tuples.simpleValue(part);
+    const value = valueOf(part);
+    const note = noteOfValue(value);
+    if (note !== undefined) this.#notes.push(note);
+    return value;
+  }
+
+  #recordWith(number: number, valueOf: (part: number) => unknown): object {
+    const { tuples } = this;
+    const record = (tuples.kindOf(number) === Kind.record ? {} : Object.create(null)) as Record<
+      string,
+      unknown
+    >;
+    const keys = tuples.partOf(number, 0);
+    for (let at = 0; at < tuples.lengthOf(keys); at += 1) {
+      const key = tuples.simpleValue(tuples.partOf(keys, at)) as string;
+      setKey(record, key, this.#partWith(tuples.partOf(number, at + 1), valueOf));
+    }
+    return record;
+  }
+
+  #collectionWith(number: number, valueOf: (part: number) => unknown): object {
+    const { tuples } = this;
+    const kind = tuples.kindOf(number);
+    if (kind === Kind.date) return structuredClone(this.#opaque.get(number) as object);
+    const first = this.#items.length;
+    for (let at = 0; at < tuples.lengthOf(number); at += 1) {
+      this.#items.push(this.#partWith(tuples.partOf(number, at), valueOf));
+    }
+    const items = this.#items.slice(first);
+    while (this.#items.length > first) this.#items.pop();
+    if (kind !== Kind.map) return kind === Kind.set ? new Set(items) : items;
+    const map = new Map<unknown, unknown>();
+    for (let at = 0; at < items.length; at += 2) map.set(items[at], items[at + 1]);
+    return map;
+  }
+
+  /** An error may have left the stacks filled. */
+  #begin(source: Source): void {
+    this.#source = source;
+    this.tuples.height = 0;
+    while (this.#notes.length > 0) this.#notes.pop();
+  }
+
+  #setRoot(value: unknown, index: number): void {
+    this.#root = value;
+    this.#rootIndex = index;
+    this.#isFinite = false;
+  }
+
+  readonly #numberOfCopy = (value: unknown, depth: number): number => {
+    if (typeof value !== 'object' || value === null || depth === depthChecked)
+      return this.#number(value, depth);
+    const prototype: unknown = Object.getPrototypeOf(value);
+    if (prototype === Object.prototype)
+      return this.#close(value, Kind.record, depth, this.#numberOfCopy);
+    if (prototype === Array.prototype)
+      return this.#close(value, Kind.list, depth, this.#numberOfCopy);
+    return this.#number(value, depth);
+  };
+
+  #numberOfKeys(keys: readonly string[]): number {
+    const { tuples } = this;
+    // Records of a few shapes come in turn.
+    const slot = (keys.length + 7 * (keys.at(-1)?.length ?? 0)) % recentKeysCount;
+    const recent = this.#recentKeys[slot];
+    if (recent !== undefined && areSameItems(keys, recent.keys)) return recent.number;
+    const number = tuples.of(
+      Kind.keys,
+      keys.map((key) => tuples.simple(key)),
+    );
+    this.#recentKeys[slot] = { keys, number };
+    return number;
+  }
+
+  /** The number of a value. Reports its objects to {@link #sharing}. */
+  readonly #numberInForm = (value: unknown, depth: number): number => {
+    if (typeof value !== 'object' || value === null) return this.#number(value, depth);
+    const sharing = this.#sharing;
+    const note = noteOf(value);
+    if (note?.table === this.#id) {
+      sharing.meetNoted(note);
+      return note.number;
+    }
+    const kind = note === undefined ? kindOf(value) : undefined;
+    if (kind === undefined || (kind >= Kind.set && !isUsual(value as Collection))) {
+      const number = this.#number(value, depth);
+      const made = noteOf(value);
+      if (made !== undefined) sharing.meetNoted(made);
+      this.#hasFrozen ||= made !== undefined && note === undefined;
+      return number;
+    }
+    const index = sharing.meetNew(value);
+    // An object that contains itself has no number yet.
+    const known = sharing.numbers[index]!;
+    if (known > 0) return known;
+    if (known < 0) this.#requireData();
+    sharing.numbers[index] = -1;
+    return (sharing.numbers[index] = this.#close(value, kind, depth, this.#numberInForm));
+  };
+
+  /** The number of a value, which is frozen. If it has a note, that is left on the stack. */
+  readonly #number = (value: unknown, depth: number): number => {
+    if (typeof value !== 'object' || value === null) {
+      const isData = typeof value !== 'function' && typeof value !== 'symbol';
+      return isData ? this.tuples.simple(value) : this.#numberOfOther(value);
+    }
+    const note = noteOf(value);
+    if (note?.table !== this.#id) return this.#numberOfNew(value, note, depth);
+    this.#notes.push(note);
+    return note.number;
+  };
+
+  #numberOfNew(value: object, known: Note | undefined, depth: number): number {
+    if (depth >= depthChecked && !this.#isFinite) {
+      this.#requireData();
+      this.#isFinite = true;
+    }
+    const kind = kindOf(value);
+    if (kind === undefined) return this.#numberOfOther(value);
+    const notes = this.#notes;
+    const [firstNote, changeable] = [notes.length, this.#changeable];
+    const number = this.#close(value, kind, depth, this.#number);
+    const note = known ?? addNote(value);
+    if (kind < Kind.set) Object.freeze(value);
+    else this.#freezeCollection(value as Collection, number);
+    note.number = number;
+    note.table = this.#changeable === changeable ? this.#id : 0;
+    note.parts = takeFrom(notes, firstNote);
+    notes.push(note);
+    return number;
+  }
+
+  /** The number of an object of a kind, given how to number its parts. */
+  #close(
+    object: object,
+    kind: Kind,
+    depth: number,
+    numberOf: (part: unknown, depth: number) => number,
+  ): number {
+    const { tuples } = this;
+    const from = tuples.height;
+    if (kind === Kind.list) {
+      const list = object as readonly unknown[];
+      for (let at = 0; at < list.length; at += 1) tuples.push(numberOf(list[at], depth + 1));
+    } else if (kind < Kind.set) {
+      const keys = Object.keys(object);
+      tuples.push(this.#numberOfKeys(keys));
+      for (const key of keys)
+        tuples.push(numberOf((object as Readonly<Record<string, unknown>>)[key], depth + 1));
+    } else if (kind === Kind.date) tuples.push(tuples.simple((object as Date).getTime()));
+    else for (const part of membersOf(object)) tuples.push(numberOf(part, depth + 1));
+    return tuples.close(kind, from);
+  }
+
+  #freezeCollection(collection: Collection, number: number): void {
+    const isBare = Object.keys(collection).length === 0;
+    if (!isProtected(freezeCollection(collection)) || !isBare) this.#changeable += 1;
+    const isNewDate = this.tuples.kindOf(number) === Kind.date && !this.#opaque.has(number);
+    // Core modules can't name the class, so they copy an example.
+    if (isNewDate && isDate(collection)) this.#opaque.set(number, structuredClone(collection));
+  }
+
+  /** The number of a value that is no plain data, if the source accepts it. */
+  #numberOfOther(value: unknown): number {
+    const { tuples } = this;
+    const { classes, keepsFunctions, where } = this.#source;
+    const isObject = typeof value === 'object';
+    if (classes === undefined || (isObject && !isInstance(value!))) this.#requireData();
+    this.#changeable += 1;
+    if (keepsFunctions === true && !isObject) return tuples.simple(value);
+    const text = canonical(value, where(this.#rootIndex), classes);
+    const number = tuples.of(Kind.opaque, [tuples.simple(text)]);
+    if (!this.#opaque.has(number)) this.#opaque.set(number, value);
+    return number;
+  }
+
+  /** Writing a value as text is slower than numbering it, but finds the path to a mistake. */
+  #requireData(): void {
+    canonical(this.#root, this.#source.where(this.#rootIndex), this.#source.classes);
+  }
+}
+
+/** Takes the notes from an index on off a stack. */
+function takeFrom(notes: Note[], first: number): readonly Note[] {
+  const taken = notes.length === first ? noNotes : notes.slice(first);
+  while (notes.length > first) notes.pop();
+  return taken;
+}
+
+/** Unlike `Object.getOwnPropertyDescriptor`, it makes no object. */
+const { __lookupGetter__: getterOf } = Object.prototype as {
+  __lookupGetter__: (this: object, key: string) => unknown;
+};
+
+/** The kind of an object. Undefined if it is no plain data, whatever its parts are. */
+function kindOf(object: object): Kind | undefined {
+  const prototype: unknown = Object.getPrototypeOf(object);
+  if (Array.isArray(object))
+    return prototype === Array.prototype && hasOnlyItems(object) ? Kind.list : undefined;
+  if (prototype !== Object.prototype && prototype !== null) {
+    if (!isCollection(object)) return undefined;
+    return object instanceof Set ? Kind.set : object instanceof Map ? Kind.map : Kind.date;
+  }
+  const keys = Object.keys(object);
+  if (hasHiddenKeys(object, keys)) return undefined;
+  for (const key of keys) {
+    if (getterOf.call(object, key) !== undefined) return undefined;
+  }
+  return prototype === null ? Kind.bareRecord : Kind.record;
+}
+
+/** Whether an array has neither holes nor other keys. */
+function hasOnlyItems(array: readonly unknown[]): boolean {
+  const { length } = array;
+  // `Reflect.ownKeys` is faster only for short arrays.
+  const isShort = length < 5;
+  const keys = isShort ? Reflect.ownKeys(array) : Object.getOwnPropertyNames(array);
+  // JavaScript lists the indices first, then `length`.
+  if (keys.length !== length + 1 || keys[length] !== 'length') return false;
+  return isShort || Object.getOwnPropertySymbols(array).length === 0;
+}
+
+/** Whether a new Set or Map with the same entries is just like a collection. */
+function isUsual(collection: Collection): boolean {
+  return (
+    !isDate(collection) &&
+    (Object.isExtensible(collection) || isProtected(collection)) &&
+    Object.keys(collection).length === 0
+  );
+}
