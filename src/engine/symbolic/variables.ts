@@ -84,13 +84,18 @@ function likelyPairs({ model, messageTable }: StateSlots): readonly (readonly [n
 /**
  * Diagrams stay small if variables that depend on each other are close. So a channel lies next to the end that belongs
  * to the larger group, such as a participant, in both directions. The hubs that these processes talk to lie at one end.
+ * Of the others, those that talk to each other are neighbors.
  */
 function ordered(slots: StateSlots, channels: readonly Unordered[]): readonly Unordered[] {
   const { processes, monitors, protocol } = slots.model;
   const ofSlot = (kind: Variable['kind'], slot: number) => ({ kind, slot, from: -1, to: -1 });
-  const sizes = groupSizes(slots);
+  const peers = peersOf(slots);
+  const sizes = groupSizes(slots, peers);
   const homeOf = ({ from, to }: Unordered) => (sizes[to]! > sizes[from]! ? to : from);
-  const isHub = (process: number) => sizes[process]! < Math.max(...sizes);
+  // Each of many primaries with a few backups of its own is no hub.
+  const isLocal = (process: number) =>
+    sizes[process]! >= 4 && 4 * peers[process]!.size <= processes.length;
+  const isHub = (process: number) => sizes[process]! < Math.max(...sizes) && !isLocal(process);
   // Measured: Paxos makes 13 times fewer nodes with its monitors and hubs on top, and Redlock takes over 5 times longer.
   const isObserved = monitors.length > 0 && protocol.constraint === undefined;
   // A hub that collects votes has exponentially many values. At the bottom, each union would copy them.
@@ -104,7 +109,8 @@ function ordered(slots: StateSlots, channels: readonly Unordered[]): readonly Un
     return [...own.filter(isAbove), variable, ...own.filter((channel) => !isAbove(channel))];
   };
   const hubs = [...processes.keys()].filter(isHub).flatMap(withChannels);
-  const others = [...processes.keys()].filter((one) => !isHub(one)).flatMap(withChannels);
+  const spokes = [...processes.keys()].filter((one) => !isHub(one));
+  const others = withNeighbors(spokes, peers).flatMap(withChannels);
   const observers = monitors.map((_, index) => ofSlot('monitor', slots.monitorSlot(index)));
   return [
     ...(slots.environmentSlot < 0 ? [] : [ofSlot('environment', slots.environmentSlot)]),
@@ -112,16 +118,33 @@ function ordered(slots: StateSlots, channels: readonly Unordered[]): readonly Un
   ];
 }
 
-/**
- * For each process, the number of processes like it: those of its role. One that talks to far more others than its role does,
- * such as a backup coordinator, is a group of its own.
- */
-function groupSizes({ model: { processes }, messageTable }: StateSlots): readonly number[] {
+/** For each process, those that it has sent a message to or got one from. */
+type Peers = readonly ReadonlySet<number>[];
+
+function peersOf({ processes, messageTable }: StateSlots): Peers {
   const peers = processes.map(() => new Set<number>());
   for (const { from, to } of messageTable.messages) {
     peers[from]!.add(to);
     peers[to]!.add(from);
   }
+  return peers;
+}
+
+/** Some processes, depth first along their messages. Those of a chain, a ring or a complete graph keep their order. */
+function withNeighbors(processes: readonly number[], peers: Peers): readonly number[] {
+  const left = new Set(processes);
+  const from = (process: number): readonly number[] => {
+    if (!left.delete(process)) return [];
+    return [process, ...[...peers[process]!].sort((one, other) => one - other).flatMap(from)];
+  };
+  return processes.flatMap(from);
+}
+
+/**
+ * For each process, the number of processes like it: those of its role. One that talks to far more others than its role does,
+ * such as a backup coordinator, is a group of its own.
+ */
+function groupSizes({ model: { processes } }: StateSlots, peers: Peers): readonly number[] {
   return processes.map(({ role }, index) => {
     const counts = peers.flatMap(({ size }, other) =>
       processes[other]!.role === role ? size : [],
