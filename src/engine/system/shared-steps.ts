@@ -1,21 +1,27 @@
 import { getOrMake } from '../../maps.ts';
-import type { ValueTable } from '../../protocol/values/value-table.ts';
+import { ValueTable } from '../../protocol/values/value-table.ts';
 import type { ProcessDeclaration } from '../../protocol/model.ts';
 import { ignoresEntryOrder } from '../statechart/entry-order.ts';
-import type { LocalState } from '../statechart/local-state.ts';
+import { frozenState, type LocalState } from '../statechart/local-state.ts';
 import { stepperOf, type Stepper, type TakeStep } from '../statechart/chart-stepper.ts';
 import type { LocalStep } from '../statechart/local-step.ts';
 import type { ChartPart } from '../statechart/parts.ts';
 import type { Trigger } from '../statechart/trigger.ts';
 
 /** The states of kept steps stay objects, so a process with more of them would take much memory. */
-const statesMax = 2 ** 15;
+const statesMax = 2 ** 12;
 
 const steppers = new WeakMap<ProcessDeclaration, Stepper>();
 
 /** The stepper that all systems with this process use, if its steps are shared. */
 export function sharedStepper(process: ProcessDeclaration): Stepper | undefined {
   return steppers.get(process);
+}
+
+/** The table of the shared steps, if all these processes have them. A table would keep the data of the others for nothing. */
+export function sharedValues(processes: readonly ProcessDeclaration[]): ValueTable | undefined {
+  const tables = new Set(processes.map((process) => steppers.get(process)?.values));
+  return tables.size === 1 ? [...tables][0] : undefined;
 }
 
 /**
@@ -45,9 +51,12 @@ export class SharedSteps {
     this.#stepsMax = stepsMax;
     this.#processes = processes;
     const ofCharts = new Map<unknown, Stepper>();
+    const options = { values: new ValueTable(), freezesLater: true };
     for (const process of processes) {
       const { chart, id, role } = process;
-      const stepper = getOrMake(ofCharts, chart, () => stepperOf(chart, { name: role }));
+      const stepper = getOrMake(ofCharts, chart, () =>
+        stepperOf(chart, { ...options, name: role }),
+      );
       steppers.set(process, this.#caching(process, stepper.as(id, process)));
     }
   }
@@ -75,8 +84,11 @@ export class SharedSteps {
           ignoresOrder = !ignoresOrder;
           known.clear();
         }
-        const key = this.#stepsMax === 0 ? undefined : keyOf(process, trigger, stepper.values);
-        const found = from && key !== undefined ? known.get(from.form)?.get(key) : undefined;
+        const steps = from && known.get(from.form);
+        const hasRoom = count < this.#stepsMax && (steps !== undefined || known.size < statesMax);
+        const key =
+          hasRoom || steps !== undefined ? keyOf(process, trigger, stepper.values) : undefined;
+        const found = key === undefined ? undefined : steps?.get(key);
         if (found !== undefined) {
           this.reused += 1;
           return stepFrom(from!, found);
@@ -85,12 +97,8 @@ export class SharedSteps {
         this.computed += 1;
         if (!step.taken) this.ignored += 1;
         passed.add(step.visited);
-        if (
-          from !== undefined &&
-          key !== undefined &&
-          count < this.#stepsMax &&
-          known.size < statesMax
-        ) {
+        if (from !== undefined && key !== undefined && hasRoom) {
+          frozenState(step.next);
           getOrMake(known, from.form, () => new Map<unknown, KnownStep>()).set(key, { from, step });
           count += 1;
         }

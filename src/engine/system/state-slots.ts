@@ -35,7 +35,7 @@ import { ObsoleteMessages } from './obsolete-messages.ts';
 import { ProcessTable } from './process-table.ts';
 import { PropertyValues } from './property-values.ts';
 import type { Question } from './questions.ts';
-import { sharedStepper } from './shared-steps.ts';
+import { sharedStepper, sharedValues } from './shared-steps.ts';
 import {
   disabled,
   Interner,
@@ -145,7 +145,7 @@ export class StateSlots {
   readonly questions: Map<string, Question>[] = [];
   /** The data that they see. */
   readonly propertyValues: PropertyValues;
-  /** Numbers the data of all charts, except for those whose steps are shared. */
+  /** Numbers the data of all charts, unless only some of them share their steps. */
   readonly values: ValueTable;
   /**
    * The slot of the fault record, whose moves include ticks, or -1 when the model needs neither.
@@ -186,7 +186,8 @@ export class StateSlots {
       for (const { config, id } of new Set(charts)) refuseRenamedKeys(config, id);
     }
     const inference = typeof dropsObsolete === 'object' ? dropsObsolete : undefined;
-    const values = (this.values = inference?.values ?? new ValueTable());
+    const values = (this.values =
+      sharedValues(model.processes) ?? inference?.values ?? new ValueTable());
     this.propertyValues = new PropertyValues(values, model.processes.length > 1);
     const steppers = new Map<unknown, Stepper>();
     this.processes = model.processes.map((declaration) => {
