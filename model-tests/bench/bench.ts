@@ -1,14 +1,18 @@
 import { execFileSync } from 'node:child_process';
+import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { benchModels, type BenchModel } from './models.ts';
+import type { CheckerRun } from './other-checker.ts';
 import { hasSpin, spinVerifier } from './spin.ts';
 import { markdownTable, tableText, type Measured } from './table.ts';
+import { findTlcProblem, runTlc } from './tlc.ts';
 
 /*
  * Explores the models one after another, each in a fresh process. If SPIN is installed, it explores the
- * equivalent model after each run. Prints the smallest CPU time for each, because other load on the
- * machine can only increase it.
+ * equivalent model after each run. A model with one global state is also explored by a naive loop and,
+ * with `--tlc path/to/tla2tools.jar`, by TLC. Prints the smallest CPU time for each, because other load
+ * on the machine can only increase it.
  */
 const { values } = parseArgs({
   options: {
@@ -16,11 +20,20 @@ const { values } = parseArgs({
     markdown: { type: 'boolean', default: false },
     repeat: { type: 'string', default: '3' },
     only: { type: 'string', multiple: true, default: [''] },
+    tlc: { type: 'string' },
   },
 });
 const repeats = Math.max(1, Number(values.repeat));
+// npm runs scripts in the package's folder, and keeps the user's folder in INIT_CWD.
+const tlcJar =
+  values.tlc === undefined ? undefined : resolve(process.env.INIT_CWD ?? '', values.tlc);
+const tlcProblem = tlcJar === undefined ? undefined : findTlcProblem(tlcJar);
+if (tlcProblem !== undefined) {
+  process.stderr.write(`${tlcProblem}\n`);
+  process.exit(2);
+}
 const withSpin = hasSpin();
-if (!withSpin) process.stderr.write('Without spin and gcc there is nothing to compare with.\n');
+if (!withSpin) process.stderr.write('Without spin and gcc, no row is compared with SPIN.\n');
 const chosen = benchModels.filter(({ name }) => values.only.some((text) => name.includes(text)));
 if (chosen.length === 0) {
   const names = benchModels.map(({ name }) => `  ${name}\n`).join('');
@@ -36,35 +49,68 @@ process.stdout.write(
       : tableText(measured),
 );
 
-type Cost = Omit<Measured, 'model' | 'spinCpuSeconds'>;
+type OtherTime = 'spinCpuSeconds' | 'naiveCpuSeconds' | 'tlcCpuSeconds';
+type Cost = Omit<Measured, 'model' | OtherTime>;
 
-function measure(model: BenchModel): Measured {
-  const { name, promela, runsMax = Infinity } = model;
-  const runs = Math.min(repeats, runsMax);
-  const spin = withSpin && promela !== undefined ? spinVerifier(promela) : undefined;
-  const costs: Cost[] = [];
-  const spinSeconds: number[] = [];
-  for (let run = 1; run <= runs; run += 1) {
-    process.stderr.write(`${name}: run ${run} of ${runs}\n`);
-    const cost = explore(model);
-    costs.push(cost);
-    if (spin === undefined) continue;
-    const { states, cpuSeconds } = spin.run();
-    if (states !== cost.distinct) throw new Error(`SPIN has ${states} states, not the same model.`);
-    spinSeconds.push(cpuSeconds);
-  }
-  spin?.remove();
-  const best = costs.reduce((one, other) => (other.cpuSeconds < one.cpuSeconds ? other : one));
-  const spinBest = spinSeconds.length > 0 ? { spinCpuSeconds: Math.min(...spinSeconds) } : {};
-  return { model: name, ...best, ...spinBest };
+/** Another way to explore the same model. */
+interface OtherChecker {
+  readonly name: string;
+  /** The field that reports its CPU time. */
+  readonly field: OtherTime;
+  readonly run: () => CheckerRun;
+  /** Removes the files that it keeps between runs. */
+  readonly remove?: () => void;
 }
 
-/** Runs the output of `npm run build`, so that this file is not part of the measurement. */
-function explore(model: BenchModel): Cost {
-  const script = fileURLToPath(new URL('explore-one.js', import.meta.url));
+function measure(model: BenchModel): Measured {
+  const { name, runsMax = Infinity } = model;
+  const runs = Math.min(repeats, runsMax);
+  const others = prepareOtherCheckers(model);
+  const costs: Cost[] = [];
+  const otherTimes: Partial<Record<OtherTime, number>> = {};
+  for (let run = 1; run <= runs; run += 1) {
+    process.stderr.write(`${name}: run ${run} of ${runs}\n`);
+    const cost = runScript('explore-one.js', model) as Cost;
+    costs.push(cost);
+    for (const other of others) {
+      const { distinct, cpuSeconds } = other.run();
+      if (distinct !== cost.distinct) {
+        throw new Error(
+          `The models of "${name}" differ: ${other.name} has ${distinct} distinct states, and Faultline has ${cost.distinct}.`,
+        );
+      }
+      otherTimes[other.field] = Math.min(cpuSeconds, otherTimes[other.field] ?? Infinity);
+    }
+  }
+  for (const other of others) other.remove?.();
+  const best = costs.reduce((one, other) => (other.cpuSeconds < one.cpuSeconds ? other : one));
+  return { model: name, ...best, ...otherTimes };
+}
+
+function prepareOtherCheckers(model: BenchModel): readonly OtherChecker[] {
+  const { promela, globalState, bounds } = model;
+  if (withSpin && promela !== undefined) {
+    return [{ name: 'SPIN', field: 'spinCpuSeconds', ...spinVerifier(promela) }];
+  }
+  if (globalState === undefined || bounds !== undefined) return [];
+  const naiveLoop: OtherChecker = {
+    name: 'the naive loop',
+    field: 'naiveCpuSeconds',
+    run: () => runScript('naive-loop.js', model) as CheckerRun,
+  };
+  if (tlcJar === undefined) return [naiveLoop];
+  return [
+    naiveLoop,
+    { name: 'TLC', field: 'tlcCpuSeconds', run: () => runTlc(tlcJar, globalState) },
+  ];
+}
+
+/** Runs a script without a loader, so that it gets the output of `npm run build` and this file is not measured. */
+function runScript(file: string, model: BenchModel): unknown {
+  const script = fileURLToPath(new URL(file, import.meta.url));
   const output = execFileSync(process.execPath, [script, JSON.stringify(model)], {
     encoding: 'utf8',
     env: { ...process.env, NODE_OPTIONS: '' },
   });
-  return JSON.parse(output) as Cost;
+  return JSON.parse(output);
 }

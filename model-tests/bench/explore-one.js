@@ -7,6 +7,8 @@ import { check, isLiveness, searchWorkers } from 'faultline';
 const {
   spec,
   shape,
+  globalState,
+  bounds,
   size,
   parameters,
   liveness,
@@ -14,12 +16,10 @@ const {
   symbolic,
   auto,
   only,
-  stopsAtBug = false,
   workers = 1,
 } = JSON.parse(process.argv[2]);
 // As in src/cli/main.ts. XState alone runs as in any program.
-let hasHighBudget =
-  process.versions.node.startsWith('20.') && !['plain loop', 'naive Raft'].includes(shape);
+let hasHighBudget = process.versions.node.startsWith('20.') && shape !== 'plain loop';
 if (hasHighBudget) setFlagsFromString('--interrupt-budget=1000000');
 setFlagsFromString('--no-allocation-site-pretenuring');
 const result = await explore();
@@ -52,13 +52,7 @@ function livenessVerdicts() {
 
 async function explore() {
   if (shape === 'plain loop') return (await import('./shapes.js')).plainLoop();
-  if (shape === 'naive Raft') return (await import('./global-raft.js')).searchNaively();
-  const protocol =
-    spec === undefined
-      ? (await import('./shapes.js')).shapes[shape]
-      : Object.values(await import(`faultline/specs/${spec}`)).find(
-          ({ kind }) => kind === 'protocol',
-        );
+  const protocol = await loadProtocol();
   const asked = Object.entries(protocol.properties).filter(
     ([name, one]) => (liveness || !isLiveness(one)) && (only?.includes(name) ?? true),
   );
@@ -74,10 +68,19 @@ async function explore() {
     parameters,
     symmetry,
     symbolic,
-    keepGoing: !stopsAtBug,
+    keepGoing: true,
     onProgress: restoreBudget,
     ...(workers > 1 && { workers: searchWorkers(Worker, workers) }),
   });
+}
+
+async function loadProtocol() {
+  if (spec !== undefined) {
+    const exported = Object.values(await import(`faultline/specs/${spec}`));
+    return exported.find(({ kind }) => kind === 'protocol');
+  }
+  const { shapes, globalStateProtocol } = await import('./shapes.js');
+  return globalState === undefined ? shapes[shape] : globalStateProtocol(globalState, bounds);
 }
 
 function withoutObsolete(protocol) {

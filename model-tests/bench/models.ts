@@ -10,12 +10,12 @@ export interface BenchModel {
     | 'keys in any order'
     | 'fixed keys'
     | 'broadcast'
-    | 'global Raft'
-    | 'naive Raft'
     | 'each process'
     | 'no property';
-  /** Whether the first violation ends the search. */
-  readonly stopsAtBug?: boolean;
+  /** Otherwise, a model of `global-state.js`. Its TLA+ module has the same name. */
+  readonly globalState?: 'bakery' | 'paxos' | 'raft';
+  /** Other bounds for that model. The naive loop and TLC only run with the default bounds. */
+  readonly bounds?: { readonly ticketMax: number };
   readonly symmetry?: boolean;
   readonly size?: string;
   readonly parameters?: Readonly<Record<string, number>>;
@@ -108,14 +108,21 @@ export const benchModels: readonly BenchModel[] = [
   { name: 'raft, five', spec: 'raft', size: 'five', runsMax: 1 },
   { name: 'one chart with much data', shape: 'one chart' },
   { name: 'one chart with much data, XState alone', shape: 'plain loop' },
-  { name: 'global Raft, to its bug', shape: 'global Raft', stopsAtBug: true, runsMax: 1 },
-  { name: 'global Raft, naive search', shape: 'naive Raft' },
   { name: 'workers, a property about each', shape: 'each process' },
   { name: 'workers, no property', shape: 'no property' },
   { name: 'record with keys in any order', shape: 'keys in any order' },
   { name: 'record with fixed keys', shape: 'fixed keys' },
   { name: 'broadcast', shape: 'broadcast' },
   { name: 'broadcast, with symmetry', shape: 'broadcast', symmetry: true },
+  { name: 'global state: bakery', globalState: 'bakery', runsMax: 1 },
+  { name: 'global state: Paxos', globalState: 'paxos', runsMax: 1 },
+  { name: 'global state: Raft', globalState: 'raft', runsMax: 1 },
+  {
+    name: 'bakery, tickets up to 24',
+    globalState: 'bakery',
+    bounds: { ticketMax: 24 },
+    runsMax: 1,
+  },
   ...[9, 13].map((resourceManagers) =>
     symbolic('two-phase-commit-abstract', `${resourceManagers} resource managers`, {
       parameters: { resourceManagers },

@@ -1,6 +1,6 @@
 import { broadcast, defineProtocol, reply, role, send } from 'faultline';
 import { assign, createMachine, initialTransition } from 'xstate';
-import { globalRaft } from './global-raft.js';
+import { globalStateModels } from './global-state.js';
 
 // Models of the shapes that cost most for each state. They are plain JavaScript, like `explore-one.js`.
 
@@ -178,13 +178,28 @@ const workers = defineProtocol({
   }),
 });
 
+/** A model of `global-state.js` as a protocol with one process, whose stimuli depend on its state. */
+export function globalStateProtocol(name, bounds) {
+  const { initialState, enabledEvents, update, isSafe } = globalStateModels[name](bounds);
+  const world = createMachine({
+    context: initialState,
+    on: { '*': { actions: assign(({ context, event }) => update(context, event)) } },
+  });
+  return defineProtocol({
+    id: name,
+    roles: () => ({ world: role(world, { stimuli: ({ context }) => enabledEvents(context) }) }),
+    properties: ({ invariant }) => ({
+      safe: invariant('the state is safe', (view) => isSafe(view.process('world').context)),
+    }),
+  });
+}
+
 /** The protocols, by the name that `models.ts` uses. */
 export const shapes = {
   'one chart': oneChart,
   'keys in any order': registry({}),
   'fixed keys': registry(Object.fromEntries(services.map((service) => [service, 0]))),
   broadcast: replication,
-  'global Raft': globalRaft,
   'each process': workers,
   'no property': { ...workers, properties: {} },
 };

@@ -14,6 +14,10 @@ export interface Measured {
   readonly localSteps: number;
   /** SPIN's CPU time for the equivalent model. Omitted without such a model or without SPIN. */
   readonly spinCpuSeconds?: number;
+  /** The naive loop's CPU time for the same model. Only for a model with one global state. */
+  readonly naiveCpuSeconds?: number;
+  /** TLC's CPU time for the equivalent model. Omitted without such a model or without `--tlc`. */
+  readonly tlcCpuSeconds?: number;
   /** Of a symbolic search, or of several in turns: the number of states in decimal digits. */
   readonly exactStates?: string;
   /** Of a symbolic search: the verdict on each liveness property, with its name. */
@@ -42,6 +46,21 @@ function isSymbolic({ exactStates }: Measured): boolean {
 function isInTurns({ decidedBy }: Measured): boolean {
   return decidedBy !== undefined;
 }
+
+function hasGlobalState({ model }: Measured): boolean {
+  return benchModels.some(({ name, globalState }) => name === model && globalState !== undefined);
+}
+
+const globalStateColumns: Columns = {
+  distinct: ({ distinct }) => grouped(distinct),
+  generated: ({ generated }) => grouped(generated),
+  'CPU s': ({ cpuSeconds }) => cpuSeconds.toFixed(2),
+  'peak RSS': ({ peakRssBytes }) => `${grouped(peakRssBytes / 2 ** 20)} MiB`,
+  'naive loop, CPU s': ({ naiveCpuSeconds }) => naiveCpuSeconds?.toFixed(2) ?? '-',
+  'TLC, CPU s': ({ tlcCpuSeconds }) => tlcCpuSeconds?.toFixed(2) ?? '-',
+  'TLC / ours': ({ tlcCpuSeconds, cpuSeconds }) =>
+    tlcCpuSeconds === undefined ? '-' : (tlcCpuSeconds / cpuSeconds).toFixed(2),
+};
 
 /** The time and its goal are multiples of *T*, or of the time of the plain search for the same model. */
 function turnColumns(measured: readonly Measured[]): Columns {
@@ -74,7 +93,7 @@ function symbolicColumns(measured: readonly Measured[]): Columns {
 
 function rowsOf(one: Measured): readonly (readonly string[])[] {
   const { distinct, generated, cpuSeconds, wallSeconds, workers } = one;
-  const { peakRssBytes, localSteps, spinCpuSeconds } = one;
+  const { peakRssBytes, localSteps, spinCpuSeconds, naiveCpuSeconds, tlcCpuSeconds } = one;
   return [
     ['distinct states', grouped(distinct)],
     ['generated states', grouped(generated)],
@@ -88,12 +107,19 @@ function rowsOf(one: Measured): readonly (readonly string[])[] {
       'local steps computed by XState',
       `${grouped(localSteps)} (${((100 * localSteps) / generated).toFixed(4)} % of generated)`,
     ],
-    ...(spinCpuSeconds === undefined
+    ...comparisonRows('SPIN', spinCpuSeconds, cpuSeconds),
+    ...(naiveCpuSeconds === undefined
       ? []
-      : [
-          ["SPIN's CPU seconds", spinCpuSeconds.toFixed(2)],
-          ["SPIN's CPU time / ours", (spinCpuSeconds / cpuSeconds).toFixed(2)],
-        ]),
+      : [["naive loop's CPU seconds", naiveCpuSeconds.toFixed(2)]]),
+    ...comparisonRows('TLC', tlcCpuSeconds, cpuSeconds),
+  ];
+}
+
+function comparisonRows(checker: string, theirSeconds: number | undefined, ourSeconds: number) {
+  if (theirSeconds === undefined) return [];
+  return [
+    [`${checker}'s CPU seconds`, theirSeconds.toFixed(2)],
+    [`${checker}'s CPU time / ours`, (theirSeconds / ourSeconds).toFixed(2)],
   ];
 }
 
@@ -117,9 +143,10 @@ export function markdownTable(measured: readonly Measured[]): string {
     'SPIN / ours': ({ spinCpuSeconds, cpuSeconds }) =>
       spinCpuSeconds === undefined ? '-' : (spinCpuSeconds / cpuSeconds).toFixed(2),
   };
-  const explicit = measured.filter((one) => !isSymbolic(one));
+  const explicit = measured.filter((one) => !isSymbolic(one) && !hasGlobalState(one));
   const tables = [
     tableOf(explicit, columns),
+    tableOf(measured.filter(hasGlobalState), globalStateColumns),
     tableOf(
       measured.filter((one) => isSymbolic(one) && !isInTurns(one)),
       symbolicColumns(measured),
