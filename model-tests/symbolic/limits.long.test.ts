@@ -52,6 +52,42 @@ describe('The levels of the diagrams', () => {
     expect([verdict, distinctStates, levelCount]).toEqual(['holds', 60, 60]);
   });
 
+  it.each([1, 2])('keep each primary beside its %i backups', async (backups) => {
+    const primary = createMachine({
+      context: ({ input }: { input: { index: number } }) => ({ first: input.index * backups + 1 }),
+      initial: 'idle',
+      states: {
+        idle: { on: { write: 'copying' } },
+        copying: {
+          entry: Array.from({ length: backups }, (_, at) =>
+            emit(({ context }) => ({
+              type: 'copy',
+              to: `backup${(context as { first: number }).first + at}`,
+            })),
+          ),
+        },
+      },
+    } as never);
+    const backup = createMachine({
+      initial: 'empty',
+      states: { empty: { on: { copy: 'full' } }, full: {} },
+    });
+    const protocol = defineProtocol({
+      id: 'pairs',
+      roles: () => ({
+        primary: role(primary, {
+          count: 20,
+          input: ({ index }: { index: number }) => ({ index }),
+          stimuli: ['write'],
+        } as never),
+        backup: role(backup, { count: 20 * backups }),
+      }),
+      properties: ({ invariant }) => ({ any: invariant('anything', () => true) }),
+    });
+    const { symbolic } = await withDiagrams(protocol, { bytesMax: 2 ** 26 });
+    expect(symbolic?.states).toBe(String(BigInt(1 + 2 ** backups) ** 20n));
+  });
+
   it('are refused if they are too many for the stack', async () => {
     const ids = Array.from({ length: 32 }, (_, index) => `peer${index + 1}`);
     const peer = createMachine({ entry: ids.map((to) => emit({ type: 'hello', to })) });
@@ -158,7 +194,7 @@ describe('The limit on memory of a symbolic search', () => {
 
   it.each([
     ['local steps', (text: string) => String(Number(text) + 1), 4000],
-    ['the data in local states', (text: string) => text + 'x'.repeat(100), 400],
+    ['the data in local states', (text: string) => text + 'x'.repeat(100), 600],
   ])('counts %s', async (_, grow, stepsMax) => {
     const result = await withDiagrams(endless(grow), { bytesMax: 2 ** 22 });
     expect(result).toMatchObject({ ending: 'bytesMax', verdict: 'unknown' });

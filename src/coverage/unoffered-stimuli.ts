@@ -77,11 +77,10 @@ function findMissingKeys(
   const copies = new WatchedCopies();
   const chooseStimuli: typeof choose = ({ id, index, context, matches, hasTag }) => {
     const read = copies.read({
-      argument: { id, index, matches, hasTag, context: undefined },
+      argument: { id, index, matches, hasTag },
       context,
     });
-    read.argument.context = read.context;
-    return choose(read.argument as never);
+    return choose(Object.assign(read.argument, { context: read.context }));
   };
   const callInAll = (process: ProcessTable) => {
     const watched = { ...process.declaration, chooseStimuli };

@@ -220,7 +220,7 @@ function collectionText(value: Collection, cursor: Cursor): string {
   inside.push(value);
   const entries = [...value].map((entry, at) => {
     const parts = value instanceof Map ? (entry as readonly unknown[]) : [entry];
-    path.push(value instanceof Map ? String(parts[0]) : at);
+    path.push(value instanceof Map && !isObject(parts[0]) ? String(parts[0]) : at);
     const text = parts.map((part) => textOf(part, cursor)).join('>');
     path.pop();
     return text;

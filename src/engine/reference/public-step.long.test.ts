@@ -12,7 +12,8 @@ import {
   type EventObject,
 } from 'xstate';
 import { FaultlineError } from '../../errors.ts';
-import type { LocalState, Timer } from '../statechart/local-state.ts';
+import { ValueTable } from '../../protocol/values/value-table.ts';
+import { localState, type LocalState, type Timer } from '../statechart/local-state.ts';
 import { publicStart, publicStep } from './public-step.ts';
 import { stepperOf } from '../statechart/chart-stepper.ts';
 import type { LocalStep } from '../statechart/local-step.ts';
@@ -207,9 +208,12 @@ function timerOf({ timers }: LocalState, number: number): Timer | undefined {
 }
 
 function requireSame(quick: Attempted, slow: Attempted): void {
+  const values = new ValueTable();
   const comparable = (step: Attempted) => {
     if (isRefused(step)) return step;
-    const { key, timers } = step.next;
+    const { snapshot, timers } = step.next;
+    // Keys are comparable only within one table.
+    const { key } = localState(values, snapshot.machine, snapshot, timers);
     // The public functions report the transitions that only forbid an event, and then the others.
     const visited = step.visited.map(({ name }) => name).sort();
     return { ...step, visited, next: { key, timers } };

@@ -108,7 +108,7 @@ export class StateSpace {
     const { encoding, relations } = this.universe;
     const { moves, learnedCount, messageCount } = this.#learner;
     return (
-      encoding.slots.bytes +
+      encoding.system.bytes +
       bytesPer.move * (learnedCount + moves.length) +
       bytesPer.relation * relations.count +
       bytesPer.message * messageCount

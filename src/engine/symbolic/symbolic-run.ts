@@ -134,7 +134,7 @@ export class SymbolicRun {
   }
 
   #otherBytes({ space }: Attempt): number {
-    return this.#explicit.search.progress().bytes + space.objectBytes;
+    return this.#explicit.search.store.bytes + space.objectBytes;
   }
 
   /** Ends the check early, with some properties undecided. */

@@ -15,7 +15,7 @@ import {
   numberAsked,
   question,
   unknownName,
-  type Question,
+  type DataQuestion,
   type Seen,
 } from './questions.ts';
 
@@ -95,7 +95,7 @@ function aboutProcess<Value>(
   { seen, slot, table }: ProcessSource,
   name: string,
   of: (state: ProcessState, local: number) => Value,
-  subject?: Question['subject'],
+  subject?: DataQuestion['subject'],
 ): Value {
   const { stateSlots } = seen;
   const { locals } = stateSlots.partsOf(slot);
@@ -182,7 +182,7 @@ export function monitorView(seen: Seen, monitor: MonitorTable, slot: number): Mo
   const answer = <Value>(
     name: string,
     of: (value: number) => Value,
-    subject?: Question['subject'],
+    subject?: DataQuestion['subject'],
   ) => {
     const numberFor = (value: number) => stateSlots.propertyValues.numberOf(of(value));
     return answered(
@@ -271,7 +271,11 @@ function refuseChange(_: object, key: string | symbol): never {
 }
 
 /** The question for a key of a context. Its answer is usually a part of the state's form, and needs no objects. */
-function contextQuestion({ stateSlots }: Seen, slot: number, key: string | undefined): Question {
+function contextQuestion(
+  { stateSlots }: Seen,
+  slot: number,
+  key: string | undefined,
+): DataQuestion {
   return question(stateSlots, slot, contextName(key), () => {
     const { propertyValues, values } = stateSlots;
     const { tuples } = values;

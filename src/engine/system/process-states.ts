@@ -7,7 +7,7 @@ import { noSilence, silenceText, type Silence } from './failures.ts';
 import { Interner } from './slot-tables.ts';
 
 /** The state of a process apart from its chart. */
-export interface Condition {
+export interface ProcessCondition {
   readonly paused: boolean;
   readonly clock: Clock;
   /** The index of the input with which it restarts. 0 if it can't crash. */
@@ -24,7 +24,7 @@ export interface Condition {
 }
 
 /** The part of a global state that belongs to one process. */
-export interface ProcessState extends Condition {
+export interface ProcessState extends ProcessCondition {
   readonly alive: boolean;
   /**
    * The chart's state. For a crashed process: the state after a restart, with the durable context
@@ -46,10 +46,10 @@ interface Wake extends Start {
 }
 
 /** The suspects of a process that has none. */
-export const noSuspects: Condition['suspects'] = [];
+export const noSuspects: ProcessCondition['suspects'] = [];
 
 /** The condition without faults and clocks. */
-export const healthy: Condition = {
+export const healthy: ProcessCondition = {
   input: 0,
   paused: false,
   clock: freeClock,
@@ -66,7 +66,7 @@ export class ProcessStates {
   readonly #states: ChartStates;
   /** For each local state, the number of the chart's state, or -1 if the process is down. */
   readonly #chartStates = new IntList();
-  readonly #conditions: Condition[] = [];
+  readonly #conditions: ProcessCondition[] = [];
   /** By the number of a chart's state, one more than that of the healthy process. */
   readonly #healthy = new IntList();
   /** The numbers of all others, by a text. */
@@ -99,7 +99,7 @@ export class ProcessStates {
       : new Running(this.#states, state, this.#conditions[local]!);
   }
 
-  conditionOf(local: number): Condition {
+  conditionOf(local: number): ProcessCondition {
     return this.#conditions[local]!;
   }
 
@@ -127,14 +127,14 @@ export class ProcessStates {
   }
 
   /** The number of a local state in which the process is up, or -1 if it is new. */
-  findUp(state: number, condition: Condition): number {
+  findUp(state: number, condition: ProcessCondition): number {
     if (isHealthy(condition)) return this.#healthy.at(state) - 1;
     const known = this.#others.find(upText(state, condition));
     return known < 0 ? -1 : this.#others.valueOf(known);
   }
 
   /** Adds a new local state in which the process is up, and returns its number. */
-  addUp(state: number, condition: Condition): number {
+  addUp(state: number, condition: ProcessCondition): number {
     const local = this.#add(state, condition);
     if (isHealthy(condition)) this.#healthy.set(state, local + 1);
     else this.#others.intern(upText(state, condition), () => local);
@@ -148,7 +148,7 @@ export class ProcessStates {
    */
   down(
     disk: string,
-    condition: Condition,
+    condition: ProcessCondition,
     make: () => Pick<ProcessState, 'state' | 'wake'>,
   ): number {
     const known = this.#others.intern(`down ${disk}${conditionText(condition)}`, () => {
@@ -159,7 +159,7 @@ export class ProcessStates {
     return this.#others.valueOf(known);
   }
 
-  #add(state: number, condition: Condition): number {
+  #add(state: number, condition: ProcessCondition): number {
     this.#conditions.push(condition);
     return this.#chartStates.push(state);
   }
@@ -173,12 +173,12 @@ class Running implements ProcessState {
   readonly clock: Clock;
   readonly input: number;
   readonly blockedSenders: readonly number[];
-  readonly suspects: Condition['suspects'];
+  readonly suspects: ProcessCondition['suspects'];
   readonly silence: Silence;
   readonly #states: ChartStates;
   readonly #state: number;
 
-  constructor(states: ChartStates, state: number, condition: Condition) {
+  constructor(states: ChartStates, state: number, condition: ProcessCondition) {
     this.paused = condition.paused;
     this.clock = condition.clock;
     this.input = condition.input;
@@ -194,19 +194,19 @@ class Running implements ProcessState {
   }
 }
 
-function isHealthy(condition: Condition): boolean {
+function isHealthy(condition: ProcessCondition): boolean {
   const { paused, clock, blockedSenders, input, suspects, silence } = condition;
   if (silence !== noSilence && silenceText(silence) !== '') return false;
   const isFree = clock === freeClock || clockText(clock) === '';
   return !paused && isFree && blockedSenders.length === 0 && input === 0 && suspects.length === 0;
 }
 
-function upText(state: number, condition: Condition): string {
+function upText(state: number, condition: ProcessCondition): string {
   return `up ${state}${conditionText(condition)}`;
 }
 
 /** Empty when no fault is active and no clock runs. */
-function conditionText(condition: Condition): string {
+function conditionText(condition: ProcessCondition): string {
   const { paused, clock, blockedSenders, input, suspects, silence } = condition;
   const time = clockText(clock);
   const about = `${suspects.length === 0 ? '' : ` ${JSON.stringify(suspects)}`}${silenceText(silence)}`;

@@ -18,7 +18,7 @@ import {
   healthy,
   noSuspects,
   ProcessStates,
-  type Condition,
+  type ProcessCondition,
   type ProcessState,
   type Start,
 } from './process-states.ts';
@@ -486,7 +486,7 @@ export class ProcessTable {
   }
 
   /** The local state with another condition, such as after a pause. */
-  with(local: number, change: Partial<Condition>): number {
+  with(local: number, change: Partial<ProcessCondition>): number {
     const before = this.local(local);
     const { wake } = before;
     const condition = { ...this.locals.conditionOf(local), ...change };
@@ -675,7 +675,7 @@ export class ProcessTable {
   }
 
   /** The condition after a step that may have depended on the clock: see `ClockReading.isWatched`. */
-  #watching(from: Condition, hasDepended: boolean): Condition {
+  #watching(from: ProcessCondition, hasDepended: boolean): ProcessCondition {
     const { reading } = from.clock;
     if (!hasDepended || reading?.time !== this.#model.time.horizon) return from;
     return { ...from, clock: { ...from.clock, reading: { ...reading!, isWatched: true } } };
@@ -767,7 +767,7 @@ export class ProcessTable {
   }
 
   /** @param from - The condition before the step, when these timers ran. */
-  #outcome(step: LocalStep, from: Condition, timers: readonly Timer[]): NumberedStep {
+  #outcome(step: LocalStep, from: ProcessCondition, timers: readonly Timer[]): NumberedStep {
     const { input, blockedSenders } = from;
     const { id, server } = this.declaration;
     if (server !== undefined && this.#model.time.timeouts === 'timed') {
@@ -788,7 +788,7 @@ export class ProcessTable {
     return { next: this.#up(this.#steps.numberAfter(step), condition), step };
   }
 
-  #down(recovered: Context, condition: Condition): number {
+  #down(recovered: Context, condition: ProcessCondition): number {
     return this.locals.down(this.#diskText(recovered), condition, () => {
       const { step, readsClock } = this.#restartStep(recovered, condition);
       return { state: stateWhileDown(step, recovered), wake: { recovered, step, readsClock } };
@@ -801,7 +801,7 @@ export class ProcessTable {
    */
   #restartStep(
     recovered: Context,
-    { input, clock }: Pick<Condition, 'input' | 'clock'>,
+    { input, clock }: Pick<ProcessCondition, 'input' | 'clock'>,
     take?: TakeStep,
   ): Start {
     const copy = recovered === emptyDisk ? recovered : transportedCopy(recovered);
@@ -823,7 +823,7 @@ export class ProcessTable {
     return requireJson(durable, `the durable context of ${this.declaration.id}`);
   }
 
-  #up(state: number, condition: Condition): number {
+  #up(state: number, condition: ProcessCondition): number {
     const known = this.locals.findUp(state, condition);
     if (known >= 0) return known;
     // A real process would write it now, whether it crashes or not.

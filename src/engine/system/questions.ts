@@ -27,7 +27,7 @@ export interface Seen {
 }
 
 /** A question about the value of a slot, whose answer is data. */
-export interface Question extends SlotQuestion {
+export interface DataQuestion extends SlotQuestion {
   /** The number of the data in `PropertyValues`. */
   readonly numberFor: (value: number) => number;
   /** The question about the state before a step, and about the one after it. */
@@ -41,8 +41,8 @@ export function question(
   stateSlots: StateSlots,
   slot: number,
   name: string,
-  make: () => Pick<Question, 'numberFor' | 'parts' | 'subject'>,
-): Question {
+  make: () => Pick<DataQuestion, 'numberFor' | 'parts' | 'subject'>,
+): DataQuestion {
   const questions = (stateSlots.questions[slot] ??= new Map());
   const known = questions.get(name);
   if (known !== undefined) return known;
@@ -54,19 +54,19 @@ export function question(
     { key, side: 0, question: about },
     { key, side: 1, question: about },
   ] as const;
-  const made: Question = { ...about, numberFor, asked, sources: [`${key}0`, `${key}1`] };
+  const made: DataQuestion = { ...about, numberFor, asked, sources: [`${key}0`, `${key}1`] };
   questions.set(name, made);
   return made;
 }
 
 /** Reports a question and answers it for the current state. */
-export function answered(seen: Seen, asked: Question): unknown {
+export function answered(seen: Seen, asked: DataQuestion): unknown {
   const number = numberAsked(seen, asked);
   return seen.stateSlots.propertyValues.show(number, asked.sources[seen.side], seen.order);
 }
 
 /** Like {@link answered}, but gives the number of the data. */
-export function numberAsked(seen: Seen, { asked, slot, numberFor }: Question): number {
+export function numberAsked(seen: Seen, { asked, slot, numberFor }: DataQuestion): number {
   seen.ask(asked[seen.side]);
   const number = numberFor(seen.slots[slot]!);
   noteRead(seen, slot, number);
@@ -80,7 +80,7 @@ export function noteRead({ stateSlots, onEntries }: Seen, slot: number, number: 
   if (stateSlots.propertyValues.hasEntryOrder(number)) onEntries?.(slot);
 }
 
-/** @throws FaultlineError `FL301`. */
+/** Refuses a name that a property asks for, with `FL301`. */
 export function unknownName(kind: string, name: string, known: readonly string[]): never {
   throw new FaultlineError(
     'FL301',

@@ -34,7 +34,7 @@ import type { Inference } from './live-messages.ts';
 import { ObsoleteMessages } from './obsolete-messages.ts';
 import { ProcessTable } from './process-table.ts';
 import { PropertyValues } from './property-values.ts';
-import type { Question } from './questions.ts';
+import type { DataQuestion } from './questions.ts';
 import { sharedStepper, sharedValues } from './shared-steps.ts';
 import {
   disabled,
@@ -142,7 +142,7 @@ export class StateSlots {
   /** The properties and constraints that are compiled for this system. */
   readonly queries: Query[] = [];
   /** For each slot, the questions that they have asked about it, by name. */
-  readonly questions: Map<string, Question>[] = [];
+  readonly questions: Map<string, DataQuestion>[] = [];
   /** The data that they see. */
   readonly propertyValues: PropertyValues;
   /** Numbers the data of all charts, unless only some of them share their steps. */

@@ -2,13 +2,13 @@ import { isCollection, isPlain, membersOf, objectsIn } from '../plain-data.ts';
 import { isObject } from '../records.ts';
 
 /** What is known about an array, a record, a Set, a Map or a Date, so that it is looked at only once. */
-export class Note {
+export class ValueNote {
   readonly object: object;
   /** The id of the table in which `number` is valid. 0 if the object, or one inside it, can still change. */
   table = 0;
   number = 0;
   /** The notes of the objects directly inside it, in order. */
-  parts: readonly Note[] = noNotes;
+  parts: readonly ValueNote[] = noParts;
   /**
    * Whether the object lives outside the states of charts, such as `const none = []` in a module. A chart that keeps it in
    * its context can recognize it later, and distinguish it from an equal object.
@@ -23,7 +23,7 @@ export class Note {
 }
 
 /** The parts of an object that contains no others. */
-export const noNotes: readonly Note[] = [];
+export const noParts: readonly ValueNote[] = [];
 
 /** Counts the visits of all traversals. A note has been met in the present traversal if its visit is later than the start. */
 export const visits = { count: 0 };
@@ -37,29 +37,29 @@ class Given {
 
 /** Keeps a note in a private field, which no other code can see or copy. Millions of entries in a WeakMap are much slower. */
 class Noted extends Given {
-  readonly #note: Note;
+  readonly #note: ValueNote;
 
-  constructor(note: Note) {
+  constructor(note: ValueNote) {
     super(note.object);
     this.#note = note;
   }
 
-  static noteOf(object: object): Note | undefined {
+  static noteOf(object: object): ValueNote | undefined {
     return #note in object ? object.#note : undefined;
   }
 }
 
 /** The notes of constants, and of objects that were frozen before they got a note. */
-const detached = new WeakMap<object, Note>();
+const detached = new WeakMap<object, ValueNote>();
 
 /** The note of an object, if it has one. */
-export function noteOf(object: object): Note | undefined {
+export function noteOf(object: object): ValueNote | undefined {
   return Noted.noteOf(object) ?? detached.get(object);
 }
 
 /** Gives an object its first note. Call this before freezing it. */
-export function addNote(object: object): Note {
-  const note = new Note(object);
+export function addNote(object: object): ValueNote {
+  const note = new ValueNote(object);
   if (Object.isExtensible(object)) new Noted(note);
   else detached.set(object, note);
   return note;
@@ -68,7 +68,7 @@ export function addNote(object: object): Note {
 /** Records that a value and all objects in it live outside the states of charts. */
 export function noteConstant(value: unknown): void {
   for (const object of objectsIn(value)) {
-    const note = noteOf(object) ?? new Note(object);
+    const note = noteOf(object) ?? new ValueNote(object);
     note.isConstant = true;
     detached.set(object, note);
   }
@@ -112,7 +112,7 @@ export function noteConstants(
 }
 
 /** The note of any value. Undefined for simple values, and for those that are no data. */
-export function noteOfValue(value: unknown): Note | undefined {
+export function noteOfValue(value: unknown): ValueNote | undefined {
   return isObject(value) ? noteOf(value) : undefined;
 }
 
@@ -125,7 +125,7 @@ function visitValue(value: unknown, now: number): void {
   }
 }
 
-function visit(note: Note, now: number): void {
+function visit(note: ValueNote, now: number): void {
   if (note.visit === now) return;
   note.visit = now;
   for (const part of note.parts) visit(part, now);

@@ -1,4 +1,4 @@
-import { noteOf, visits, type Note } from './notes.ts';
+import { noteOf, visits, type ValueNote } from './notes.ts';
 import { Kind, type Tuples } from './tuples.ts';
 
 /** Up to this many new objects, searching a list is faster than a Map. */
@@ -23,7 +23,7 @@ export class Sharing {
   readonly #tuples: Tuples;
   readonly #build: Build;
   readonly #constants: object[] = [];
-  readonly #constantIndices = new Map<Note, number>();
+  readonly #constantIndices = new Map<ValueNote, number>();
   /** The count of all visits when the present traversal began. */
   #start = 0;
   #pairs: number[] = [];
@@ -32,7 +32,7 @@ export class Sharing {
   readonly #places: number[] = [];
   #indices: Map<object, number> | undefined;
   /** Some objects that were rebuilt, by a hash of their numbers. No object occurs twice in any of them. */
-  readonly #recent = new Array<Note | undefined>(recentCount).fill(undefined);
+  readonly #recent = new Array<ValueNote | undefined>(recentCount).fill(undefined);
   readonly #recentNumbers = new Int32Array(recentCount);
 
   constructor(tuples: Tuples, build: Build) {
@@ -49,7 +49,7 @@ export class Sharing {
   }
 
   /** Meets an object that has a note, and all objects in it. */
-  meetNoted(note: Note): void {
+  meetNoted(note: ValueNote): void {
     const start = this.#start;
     const place = visits.count++ - start;
     if (note.isConstant || note.visit > start) {
@@ -100,7 +100,7 @@ export class Sharing {
     let next = 1;
     let nextPlace = integerAt(next);
     /** Gives the next places to an object and its parts, unless one of them is in use or has to be another. */
-    const takes = (note: Note): boolean => {
+    const takes = (note: ValueNote): boolean => {
       if (note.visit === now || note.isConstant || objects.length === nextPlace) return false;
       note.visit = now;
       objects.push(note.object);
@@ -132,7 +132,7 @@ export class Sharing {
     return tuples.partsOf(list).map(valueOf);
   }
 
-  #indexOf(constant: Note): number {
+  #indexOf(constant: ValueNote): number {
     let index = this.#constantIndices.get(constant);
     if (index === undefined) {
       index = this.#constants.push(constant.object) - 1;

@@ -12,7 +12,7 @@ import {
   type Collection,
   type Classes,
 } from '../plain-data.ts';
-import { addNote, noNotes, noteOf, noteOfValue, type Note } from './notes.ts';
+import { addNote, noParts, noteOf, noteOfValue, type ValueNote } from './notes.ts';
 import { Sharing } from './sharing.ts';
 import { Kind, Tuples } from './tuples.ts';
 
@@ -36,7 +36,7 @@ let tableCount = 0;
 /**
  * Numbers plain data, and makes objects from numbers again.
  *
- * A context shares most of its objects with the one before the step. Each frozen object keeps its number in its `Note`, so a
+ * A context shares most of its objects with the one before the step. Each frozen object keeps its number in its `ValueNote`, so a
  * step pays only for the objects that it has made. The given objects are never replaced, so `===` keeps its meaning.
  *
  * Numbers are comparable only with those of the same table.
@@ -50,7 +50,7 @@ export class ValueTable {
   /** The first object with each opaque number. */
   readonly #opaque = new Map<number, unknown>();
   /** The notes of the objects in the values that are being numbered or built, as a stack. */
-  readonly #notes: Note[] = [];
+  readonly #notes: ValueNote[] = [];
   /** The same for the items of the lists that are being built. A slice has no spare room, unlike a list that has grown. */
   readonly #items: unknown[] = [];
   readonly #recentKeys = new Array<{ keys: readonly string[]; number: number } | undefined>(
@@ -265,7 +265,7 @@ export class ValueTable {
     return note.number;
   };
 
-  #numberOfNew(value: object, known: Note | undefined, depth: number): number {
+  #numberOfNew(value: object, known: ValueNote | undefined, depth: number): number {
     if (depth >= depthChecked && !this.#isFinite) {
       this.#requireData();
       this.#isFinite = true;
@@ -336,8 +336,8 @@ export class ValueTable {
 }
 
 /** Takes the notes from an index on off a stack. */
-function takeFrom(notes: Note[], first: number): readonly Note[] {
-  const taken = notes.length === first ? noNotes : notes.slice(first);
+function takeFrom(notes: ValueNote[], first: number): readonly ValueNote[] {
+  const taken = notes.length === first ? noParts : notes.slice(first);
   while (notes.length > first) notes.pop();
   return taken;
 }
