@@ -9,18 +9,24 @@ export type FoundContext = Readonly<Record<string, unknown>>;
  *
  * They come from the search's tables, which may also contain a few that only a step beyond a limit would lead to.
  *
+ * @param countMax - If there are more, the first ones are left out.
+ *
  * Cost: one look at each value of the slot.
  */
-export function* contextsIn(stateSlots: StateSlots, slot: number): Generator<FoundContext, void> {
+export function* contextsIn(
+  stateSlots: StateSlots,
+  slot: number,
+  countMax = Infinity,
+): Generator<FoundContext, void> {
   const process = stateSlots.processes[slot];
   if (process !== undefined) {
-    for (const local of partsIn(stateSlots, slot, 'locals'))
+    for (const local of partsIn(stateSlots, slot, 'locals').slice(-countMax))
       yield contextOfLocal(stateSlots, process, local);
     return;
   }
   const monitor = stateSlots.monitors[slot - stateSlots.monitorSlot(0)];
   const count = monitor === undefined ? 0 : stateSlots.tables.valueCount(slot);
-  for (let value = 0; value < count; value += 1) {
+  for (let value = Math.max(0, count - countMax); value < count; value += 1) {
     yield monitor!.state(value).snapshot.context as FoundContext;
   }
 }

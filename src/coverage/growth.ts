@@ -83,7 +83,7 @@ function setsWithEqualItems(stateSlots: StateSlots): readonly Growth[] {
   ];
   const found = new Map<string, Growth>();
   for (const { name, slot, context, test } of owners) {
-    const contexts = [...contextsIn(stateSlots, slot)].slice(-lastContextsMax);
+    const contexts = [...contextsIn(stateSlots, slot, lastContextsMax)];
     for (const [key, value] of contexts.flatMap((one) => Object.entries(one))) {
       const [what, most] = [`${key} of ${name}`, sizeWithEqualItems(value)];
       if (most <= (found.get(what)?.most ?? 0)) continue;
@@ -148,8 +148,10 @@ function* sizesIn(stateSlots: StateSlots): Generator<Sized> {
     const { role } = process.declaration;
     const boundOfKey = (key: string) => {
       const slots = model.processes.flatMap((other, at) => (other.role === role ? at : []));
-      const contexts = slots.flatMap((at) => [...contextsIn(stateSlots, at)]);
-      return `view.all('${role}').every(({ context }) => ${boundCode('context', key, contexts)})`;
+      function* contexts() {
+        for (const at of slots) yield* contextsIn(stateSlots, at);
+      }
+      return `view.all('${role}').every(({ context }) => ${boundCode('context', key, contexts())})`;
     };
     const what = `messages to ${role}`;
     // A set grows only as far as there are different messages. A constraint on it would also rule out dropping obsolete ones.
@@ -162,7 +164,7 @@ function* sizesIn(stateSlots: StateSlots): Generator<Sized> {
     const { id } = monitor.declaration;
     const slot = stateSlots.monitorSlot(index);
     const boundOfKey = (key: string) =>
-      boundCode(`view.monitor('${id}').context`, key, [...contextsIn(stateSlots, slot)]);
+      boundCode(`view.monitor('${id}').context`, key, contextsIn(stateSlots, slot));
     for (const context of contextsIn(stateSlots, slot)) yield* sizesOf(id, context, boundOfKey);
   }
   for (const { slot, to, channel } of channels) {
@@ -215,23 +217,30 @@ function* sizesOf(
 }
 
 /** The strictest limit for a key that all these contexts satisfy, as code. */
-function boundCode(context: string, key: string, contexts: readonly FoundContext[]): string {
-  const field = fieldCode(context, key);
-  const values = contexts.map((one) => one[key]).filter((one) => one !== undefined && one !== null);
-  const or = (empty: string) => (values.length < contexts.length ? `${field} ?? ${empty}` : field);
-  const grouped = (empty: string) => (or(empty) === field ? field : `(${or(empty)})`);
-  const most = (sizeOf: (value: object) => number) =>
-    values.reduce((size: number, value) => Math.max(size, sizeOf(value)), 0);
-  if (values.every((value) => typeof value === 'number')) {
-    return `${grouped('0')} <= ${most(Number)}`;
+function boundCode(context: string, key: string, contexts: Iterable<FoundContext>): string {
+  const all = { arePresent: true, areNumbers: true, areLists: true };
+  const most = { number: 0, length: 0, textLength: 0 };
+  for (const { [key]: value } of contexts) {
+    if (value === undefined || value === null) {
+      all.arePresent = false;
+      continue;
+    }
+    all.areNumbers &&= typeof value === 'number';
+    all.areLists &&= Array.isArray(value);
+    if (typeof value === 'number') most.number = Math.max(most.number, value);
+    most.length = Math.max(most.length, Object.keys(value).length);
+    // A list or record that stays short grows inside.
+    most.textLength = most.length < recordsMin ? Math.max(most.textLength, jsonLength(value)) : NaN;
   }
-  const length = most((value) => Object.keys(value).length);
-  // A list or record that stays short grows inside.
-  const textLength = length < recordsMin ? most(jsonLength) : NaN;
-  if (!Number.isNaN(textLength)) return `JSON.stringify(${or('0')}).length <= ${textLength}`;
-  return values.every((value) => Array.isArray(value))
-    ? `${grouped('[]')}.length <= ${length}`
-    : `Object.keys(${or('{}')}).length <= ${length}`;
+  const field = fieldCode(context, key);
+  const or = (empty: string) => (all.arePresent ? field : `${field} ?? ${empty}`);
+  const grouped = (empty: string) => (all.arePresent ? field : `(${or(empty)})`);
+  if (all.areNumbers) return `${grouped('0')} <= ${most.number}`;
+  if (!Number.isNaN(most.textLength))
+    return `JSON.stringify(${or('0')}).length <= ${most.textLength}`;
+  return all.areLists
+    ? `${grouped('[]')}.length <= ${most.length}`
+    : `Object.keys(${or('{}')}).length <= ${most.length}`;
 }
 
 /** NaN if JSON can't hold the value. */

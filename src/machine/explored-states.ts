@@ -8,6 +8,8 @@ import type { MachineQuestion } from './finding.ts';
 import type { ProcessTable } from '../engine/system/process-table.ts';
 import type { System } from '../engine/system/system.ts';
 import { FirstValueQuestions } from './question.ts';
+import type { ChartPlaces } from '../engine/system/chart-states.ts';
+import { memoize } from '../maps.ts';
 import { RestoredStates } from './restored-states.ts';
 import { activeLeaves, hasTransitions, stateName } from './structure.ts';
 
@@ -38,8 +40,8 @@ export interface ExploredStates {
   readonly moves: readonly Moved[];
   /** Whether another machine has run as an actor of this one. */
   readonly runsMachines: boolean;
-  /** The visited states, the start first. */
-  readonly states: readonly LocalState[];
+  /** Whether all visited states pass a test. */
+  readonly inAllStates: (test: (state: LocalState) => boolean) => boolean;
   readonly question: MachineQuestion | undefined;
   /** Undefined if the check doesn't restore states. */
   readonly restored: RestoredStates | undefined;
@@ -70,18 +72,21 @@ export function exploredStates(
   const left = new Set<string>();
   const firstOf = new Map<number, number>();
   const moves = new Map<string, Moved>();
-  const states: LocalState[] = [];
+  const visited: number[] = [];
   const questions = new FirstValueQuestions();
   const restored = restore ? new RestoredStates() : undefined;
   // An error stops the machine, so a state that leads to one is neither stuck nor never left.
   const failing = new Set(process.errors.map(({ state }) => state.key));
-  const localIn = (slots: Int32Array) => process.local(stateSlots.pair(0, slots[0]!).local).state;
+  const numberIn = (slots: Int32Array) => stateSlots.pair(0, slots[0]!).local;
+  const leavesIn = memoize((places: ChartPlaces) =>
+    activeLeaves(places as LocalState['snapshot']).map(stateName),
+  );
   let runsMachines = false;
   for (const { state, slots, steps: sink } of expandedAgain(search.explored)) {
-    const local = localIn(slots);
+    const local = process.local(numberIn(slots)).state;
     const { key, snapshot } = local;
     if (!firstOf.has(key)) firstOf.set(key, state);
-    states.push(local);
+    visited.push(numberIn(slots));
     runsMachines ||=
       local.actors?.actors.some(
         ({ logic }) => isMachine(logic) && logic.config !== snapshot.machine.config,
@@ -91,8 +96,8 @@ export function exploredStates(
     questions.add(configuration.leaves, snapshot.context as Readonly<Record<string, unknown>>);
     restored?.add(local, configuration.text, state);
     for (let item = 0; item < sink.count; item += 1) {
-      const next = localIn(slotsAt(store.layout, sink.words, item * store.layout.wordCount));
-      const after = activeLeaves(next.snapshot).map(stateName);
+      const next = numberIn(slotsAt(store.layout, sink.words, item * store.layout.wordCount));
+      const after = leavesIn(process.locals.placesOf(next));
       const action = system.action(sink.actions[item]!);
       const before = configuration.leaves.filter((leaf) => !after.includes(leaf));
       before.forEach((leaf) => left.add(leaf));
@@ -119,7 +124,7 @@ export function exploredStates(
     firstOf,
     moves: [...moves.values()],
     runsMachines,
-    states,
+    inAllStates: (test) => visited.every((local) => test(process.local(local).state)),
     question: questions.best(),
     restored,
   };

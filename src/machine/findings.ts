@@ -14,7 +14,7 @@ import {
 import { nodesOf } from '../engine/statechart/chart.ts';
 import { clocksRead } from '../engine/statechart/sandbox.ts';
 import { isOwnType } from '../engine/xstate.ts';
-import type { ProcessTable } from '../engine/system/process-table.ts';
+import { contextsIn } from '../coverage/found-values.ts';
 import { exploredStates } from './explored-states.ts';
 import { hintsAbout } from './hints.ts';
 import { ignoredConfig } from './ignored-config.ts';
@@ -299,11 +299,9 @@ function finalStates({ chart }: SingleMachine): readonly string[] {
 /** The numbers that kept growing until the search stopped, and the lists that it kept from growing. */
 function growingParts({ machine, system, growth }: FindingContext): readonly MachineFinding[] {
   const { stateSlots } = system;
-  const process = stateSlots.processes[0] as ProcessTable;
   const sizes = new Map(growth.map(({ what, most }) => [what.replace(/ of [^ ]+$/, ''), most]));
-  for (let value = 0; value < stateSlots.tables.valueCount(0); value += 1) {
-    const { snapshot } = process.local(stateSlots.pair(0, value).local).state;
-    for (const [part, content] of Object.entries(snapshot.context as object)) {
+  for (const context of contextsIn(stateSlots, 0)) {
+    for (const [part, content] of Object.entries(context)) {
       const size = itemsIn(content);
       if (size > machine.itemsMax(part)) sizes.set(part, Math.max(size, sizes.get(part) ?? 0));
     }
@@ -334,7 +332,7 @@ function hints(surroundings: FindingContext): readonly MachineFinding[] {
   const { machine, coverage, explored } = surroundings;
   if (explored.firstOf.size === 0) return [];
   const taken = new Set(coverage.items.flatMap(({ name, exercised }) => (exercised ? [name] : [])));
-  const seen = { states: explored.states, isTaken: (name: string) => taken.has(name) };
+  const seen = { ...explored, isTaken: (name: string) => taken.has(name) };
   const writers = [...writersIn(machine.chart)].filter((type) => !isOwnType(type));
   const writes = `${listed(writers)} ${writers.length === 1 ? 'changes' : 'change'} the context in place, so pages that show it may not notice`;
   return [

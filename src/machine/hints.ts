@@ -1,3 +1,4 @@
+import { isSameData } from '../protocol/plain-data.ts';
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import { ancestorsOf, nodesOf } from '../engine/statechart/chart.ts';
 import { parseFunction } from '../engine/functions/function-source.ts';
@@ -26,8 +27,9 @@ export interface Hint {
 
 /** What a check has seen of a machine. */
 export interface VisitedMachine {
-  /** The visited states, the start first. */
-  readonly states: readonly LocalState[];
+  readonly start: LocalState;
+  /** Whether all visited states pass a test. */
+  readonly inAllStates: (test: (state: LocalState) => boolean) => boolean;
   /** Whether a transition was taken, by its position. */
   readonly isTaken: (name: string) => boolean;
 }
@@ -104,7 +106,7 @@ const emptyMax = 2;
 function neverFilled(
   chart: AnyStateMachine,
   moves: readonly Transition[],
-  { states, isTaken }: VisitedMachine,
+  { start, inAllStates, isTaken }: VisitedMachine,
 ): readonly Hint[] {
   const effects = [
     ...nodesOf(chart).flatMap(({ entry, exit }) => effectsIn(chart, [...entry, ...exit])),
@@ -113,9 +115,9 @@ function neverFilled(
   const assigned = new Set(effects.flatMap(({ assigns }) => assigns));
   if (effects.some(isOpaque) || assigned.size === 0) return [];
   const isAllTaken = moves.every(({ name }) => isTaken(name));
-  const empty = Object.keys(contextOf(states[0]!)).filter(
+  const empty = Object.keys(contextOf(start)).filter(
     (part) =>
-      (isAllTaken || !assigned.has(part)) && states.every((one) => isEmpty(contextOf(one)[part])),
+      (isAllTaken || !assigned.has(part)) && inAllStates((one) => isEmpty(contextOf(one)[part])),
   );
   if (empty.length === 0 || empty.length > emptyMax) return [];
   const text = `${listed(empty)} ${empty.length === 1 ? 'stays' : 'stay'} empty in every visited state`;
@@ -184,7 +186,7 @@ function mayHappenAnyway(
   chart: AnyStateMachine,
   { source, target, effects }: Transition,
   operation: string,
-  { states }: VisitedMachine,
+  { start, inAllStates }: VisitedMachine,
 ): boolean {
   const related = (node: AnyStateNode) => [...ancestorsOf(node).slice(0, -1), ...withInside(node)];
   const around = [
@@ -197,10 +199,11 @@ function mayHappenAnyway(
   if (all.some(isOpaque) || operationsOf(all).includes(operation)) return true;
   const part = /^set (.*)/.exec(operation)?.[1];
   if (part === undefined) return false;
-  const first = contextOf(states[0]!)[part];
-  const isAsFirst = (value: unknown) => value === first || (isEmpty(value) && isEmpty(first));
+  const first = contextOf(start)[part];
+  const isAsFirst = (value: unknown) =>
+    isSameData(value, first) || (isEmpty(value) && isEmpty(first));
   const isAsFirstIn = (node: AnyStateNode) =>
-    states.every((one) => !isActive(node, one.snapshot) || isAsFirst(contextOf(one)[part]));
+    inAllStates((one) => !isActive(node, one.snapshot) || isAsFirst(contextOf(one)[part]));
   return isAsFirstIn(source) && target.every(isAsFirstIn);
 }
 
