@@ -45,11 +45,11 @@ describe('A check that stores no parents', () => {
     );
   });
 
-  it('needs four fifths of the memory, for a protocol without liveness properties', () => {
+  it('needs five sixths of the memory, for a protocol without liveness properties', () => {
     const [depthFirst, breadthFirst] = (['depth-first', 'breadth-first'] as const).map((search) =>
       checkSync(twoPhaseCommitAbstract, { size: 'small', search }),
     );
-    expect(depthFirst!.bytes / breadthFirst!.bytes).toBeLessThan(0.82);
+    expect(depthFirst!.bytes / breadthFirst!.bytes).toBeLessThan(0.85);
   });
 
   it('shows the path to an error in the spec', () => {

@@ -407,7 +407,7 @@ export function isCollection(value: object): value is Collection {
 
 /** Core modules can't name the class, because they must not read the clock. */
 export function isDate(value: object): value is Date {
-  return Object.prototype.toString.call(value) === '[object Date]';
+  return 'getTime' in value && Object.prototype.toString.call(value) === '[object Date]';
 }
 
 /** The parts of an object, in order: what an array, a record or a Set contains, and the keys and values of a Map. */

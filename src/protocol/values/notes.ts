@@ -92,7 +92,8 @@ export function noteConstants(
   const found: object[] = [];
   const compare = (lefts: readonly unknown[], rights: readonly unknown[]): void => {
     for (let at = 0; at < lefts.length; at += 1) {
-      const [left, right] = [lefts[at], rights[at]];
+      const left = lefts[at];
+      const right = rights[at];
       if (!isObject(left) || !isObject(right)) continue;
       const note = noteOf(left);
       if (
@@ -128,5 +129,5 @@ function visitValue(value: unknown, now: number): void {
 function visit(note: ValueNote, now: number): void {
   if (note.visit === now) return;
   note.visit = now;
-  for (const part of note.parts) visit(part, now);
+  for (let at = 0; at < note.parts.length; at += 1) visit(note.parts[at]!, now);
 }

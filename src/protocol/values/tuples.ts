@@ -110,7 +110,10 @@ export class Tuples {
 
   /** Takes the parts from a height on off the stack, and returns the number of their tuple. */
   close(kind: Kind, from: number): number {
-    const [stack, cells, slots, to] = [this.#stack, this.#cells, this.#slots, this.height];
+    const stack = this.#stack;
+    const cells = this.#cells;
+    const slots = this.#slots;
+    const to = this.height;
     const head = ((to - from) << lengthShift) | kind;
     const mask = slots.length - 1;
     let slot = hashOf(head, stack, from, to) & mask;
@@ -180,7 +183,8 @@ export class Tuples {
     const number = this.#used;
     const end = number + headLength + this.height - from;
     if (end > this.#cells.length) this.#cells = doubled(this.#cells, end);
-    const [cells, stack] = [this.#cells, this.#stack];
+    const cells = this.#cells;
+    const stack = this.#stack;
     let traits = this.#ownTraits((head & kindMask) as Kind, from);
     for (let at = from, cell = number + headLength; cell < end; at += 1, cell += 1) {
       const part = (cells[cell] = stack[at]!);

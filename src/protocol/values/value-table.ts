@@ -273,7 +273,8 @@ export class ValueTable {
     const kind = kindOf(value);
     if (kind === undefined) return this.#numberOfOther(value);
     const notes = this.#notes;
-    const [firstNote, changeable] = [notes.length, this.#changeable];
+    const firstNote = notes.length;
+    const changeable = this.#changeable;
     const number = this.#close(value, kind, depth, this.#number);
     const note = known ?? addNote(value);
     if (kind < Kind.set) Object.freeze(value);
