@@ -266,6 +266,63 @@ describe('A stimulus that carries a part of the context', () => {
   });
 });
 
+describe('Merged forms of a state in a model with clocks', () => {
+  it.each([
+    ['Set', (keys: string[]) => new Set(keys), (set: object) => [...(set as Set<string>)]],
+    ['record', (keys: string[]) => Object.fromEntries(keys.map((key) => [key, 1])), Object.keys],
+  ])('each get the stimuli that carry their own %s', (_, make, list) => {
+    const chart = createMachine({
+      context: { data: null as object | null, first: '' },
+      on: {
+        write: {
+          guard: ({ context }) => context.data === null,
+          actions: assign({ data: ({ event }) => make(event.keys as string[]) }),
+        },
+        pick: {
+          guard: ({ event }) => event.data !== null && Date.now() > 0,
+          actions: assign({ first: ({ event }) => list(event.data as object)[0]! }),
+        },
+      },
+    });
+    const writes = [
+      ['a', 'b'],
+      ['b', 'a'],
+    ].map((keys) => ({ type: 'write', keys }));
+    const protocol = defineProtocol({
+      id: 'picking',
+      roles: () => ({
+        one: role(chart, {
+          stimuli: ({ context }) => [...writes, { type: 'pick', data: context.data }],
+        }),
+      }),
+      time: { timeouts: 'timed', tick: 1000, horizon: 2 },
+      properties: ({ invariant }) => ({
+        first: invariant('b is never first', (view) => view.process('one').context.first !== 'b'),
+      }),
+    });
+    expect(checkSync(protocol).properties[0]!.trace!.steps).toHaveLength(2);
+  });
+});
+
+describe('A view', () => {
+  it.each<[string, (view: View) => boolean]>([
+    ['a process', (view) => !{ ...view.processes[0]! }.done],
+    [
+      'a state',
+      (view) => {
+        return { ...view }.faults === undefined;
+      },
+    ],
+  ])("of %s doesn't lose its getters in a spread", (_, holds) => {
+    const protocol = defineProtocol({
+      id: 'spreading',
+      roles: () => ({ one: role(createMachine({})) }),
+      properties: ({ invariant }) => ({ any: invariant('anything', holds) }),
+    });
+    expect(() => checkSync(protocol)).toThrow('asks for "now"');
+  });
+});
+
 describe('The memory of a check', () => {
   const counting = (limits = {}) =>
     checkSync(

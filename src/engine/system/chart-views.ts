@@ -25,11 +25,10 @@ type Context = Readonly<Record<string, unknown>>;
 export const source = Symbol('source');
 
 /**
- * Freezes a view. Its getters are in its class, because an object with getters of its own takes ten times as long to make.
- * In a model with time, it gets its own all the same. Only there can it be spread, as `now` throws an error elsewhere.
+ * Gives a view the getters of its class as its own, so that a spread reads them, and freezes it. An object literal with
+ * getters would take twice as long to make.
  */
-export function finished<View extends object>(view: View, { stateSlots }: Seen): View {
-  if (!stateSlots.isTimed) return Object.freeze(view);
+export function finished<View extends object>(view: View): View {
   const prototype = Object.getPrototypeOf(view) as object;
   const getters = getOrMake(ownGetters, prototype, () =>
     Object.entries(Object.getOwnPropertyDescriptors(prototype))
@@ -44,7 +43,7 @@ const ownGetters = new Map<object, readonly (readonly [string, PropertyDescripto
 
 /** The view of the process in a slot. */
 export function processView(seen: Seen, slot: number): ProcessView {
-  return finished(new ViewOfProcess(seen, slot), seen);
+  return finished(new ViewOfProcess(seen, slot));
 }
 
 interface ProcessSource {

@@ -1,5 +1,6 @@
 import { getOrMake } from '../../maps.ts';
 import { areSameItems } from '../../protocol/plain-data.ts';
+import { ValueTable } from '../../protocol/values/value-table.ts';
 import { IntList } from '../explore/int-list.ts';
 import type { LocalState } from '../statechart/local-state.ts';
 import type { Emission, LocalStep } from '../statechart/local-step.ts';
@@ -57,6 +58,7 @@ export class KeptSteps {
   /** The indices of the outlines, by their parts and then by the rest as text. Equal lists of parts are the same object. */
   readonly #indices = new Map<Outline['visited'], Map<string, number>>();
   #lastOutline = -1;
+  #durables: ValueTable | undefined;
 
   /** @param durableOf - Undefined if no crash can interrupt a step. */
   constructor(states: ChartStates, durableOf?: (context: Context) => Context) {
@@ -96,7 +98,9 @@ export class KeptSteps {
     // Emitted events are JSON. A durable part may not be yet.
     const written =
       this.#durableOf &&
-      emissions.map(({ context }) => this.#states.values.numberOfCopy(context, durable));
+      emissions.map(({ context }) =>
+        (this.#durables ??= new ValueTable()).numberOfCopy(context, durable),
+      );
     const text = isBare
       ? String(taken)
       : JSON.stringify([

@@ -110,6 +110,8 @@ export class ProcessTable {
   readonly #steps: StepTable;
   /** Whether the process can crash. */
   readonly #crashes: boolean;
+  /** Whether it can do so in the middle of a step. */
+  readonly #isCut: boolean;
   readonly #recovered: Forms<Recovered>;
   /** The durable contexts found so far, by form. */
   readonly #durables = new Map<string, Recovered>();
@@ -142,7 +144,7 @@ export class ProcessTable {
     declaration: ProcessDeclaration,
     stepper: Stepper,
     model: TimedModel,
-    { merging = Merging.none, stimuli = new StimulusTable(declaration, stepper.values) } = {},
+    { merging = Merging.none, stimuli = new StimulusTable(declaration) } = {},
   ) {
     this.#recovered = new Forms(declaration.role, merging);
     // The inputs are created once, so a chart gets the same objects each time it starts.
@@ -150,8 +152,10 @@ export class ProcessTable {
     this.declaration = declaration;
     this.#stimuli = stimuli;
     const { chart, role, durable } = declaration;
-    const isCut = model.faults.crash?.cutsBroadcast === true;
-    const durableOf = isCut ? (context: Context) => durablePart(context, durable) : undefined;
+    const { crash } = model.faults;
+    this.#crashes = crash !== undefined && limitOf(crash) > 0 && isInScope(crash, declaration);
+    this.#isCut = this.#crashes && crash?.cutsBroadcast === true;
+    const durableOf = this.#isCut ? (context: Context) => durablePart(context, durable) : undefined;
     this.#steps = new StepTable({
       chart,
       stepper,
@@ -164,8 +168,6 @@ export class ProcessTable {
     this.#stepper = stepper;
     this.#model = model;
     this.clockReads = new ClockReads(declaration, model);
-    const { crash } = model.faults;
-    this.#crashes = crash !== undefined && limitOf(crash) > 0 && isInScope(crash, declaration);
   }
 
   /** The number of local steps computed by XState. */
@@ -180,7 +182,12 @@ export class ProcessTable {
 
   /** An estimate of the memory for its states and steps, without the table of values. */
   get bytes(): number {
-    return this.#steps.bytes + this.locals.bytes + this.#outcomes.entries.byteLength;
+    return (
+      this.#steps.bytes +
+      this.#stimuli.bytes +
+      this.locals.bytes +
+      this.#outcomes.entries.byteLength
+    );
   }
 
   /** The steps so far on some messages or timers, each with the state of the chart before it. */
@@ -587,6 +594,14 @@ export class ProcessTable {
           const message = messageTable.messageOn(trigger);
           return message === undefined ? [{ trigger }] : messageTable.formsOf(message);
         }),
+      counterparts: (given, state) =>
+        this.clockReads
+          .formsOf(given, (trigger) => {
+            const isStimulus = this.#stimuli.indexOf(trigger) !== undefined;
+            const own = isStimulus ? this.#stimuli.counterparts([trigger as Stimulus], state) : [];
+            return own.length === 0 ? [{ trigger }] : own.map((one) => ({ trigger: one }));
+          })
+          .map(({ trigger }) => trigger),
       take: (state, trigger) => this.#attempt(state, trigger, this.#stepper.once),
       textOf: (step) => this.#textNow(step, surroundings),
       // The comparison for a single machine has to end after an exact number of steps, which can be slow.
@@ -636,8 +651,7 @@ export class ProcessTable {
     // Steps are compared only while states are merged, so the number stands for the data. Asking for it notes the form.
     const number = this.#steps.numberAfter(step);
     if (!taken) return 'ignored';
-    const isCut = this.#model.faults.crash?.cutsBroadcast === true;
-    const written = isCut ? emissions.map(({ context }) => this.#durableNow(context)) : [];
+    const written = this.#isCut ? emissions.map(({ context }) => this.#durableNow(context)) : [];
     return `${number} ${timersBefore.join()} ${timersStarted.join()} ${emitted(this, step)} ${written.join()}`;
   }
 

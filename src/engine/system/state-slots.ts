@@ -191,7 +191,7 @@ export class StateSlots {
     this.propertyValues = new PropertyValues(values, model.processes.length > 1);
     const steppers = new Map<unknown, Stepper>();
     this.processes = model.processes.map((declaration) => {
-      const stimuli = new StimulusTable(declaration, values, model);
+      const stimuli = new StimulusTable(declaration, model);
       const shared = sharedStepper(declaration);
       if (shared !== undefined)
         return new ProcessTable(declaration, shared, model, { merging, stimuli });

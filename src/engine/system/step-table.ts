@@ -17,6 +17,8 @@ import type { Stimulus, StimulusTable } from './stimulus-table.ts';
 interface Comparing {
   /** The forms that are merged with an event. The list can grow. */
   readonly formsOf: (trigger: Trigger) => readonly { readonly trigger: Trigger }[];
+  /** What another form of a state gets in place of a trigger: see `StimulusTable.counterparts`. Default: the same. */
+  readonly counterparts?: (trigger: Trigger, state: LocalState) => readonly Trigger[];
   readonly take: (state: LocalState, trigger: Trigger) => LocalStep;
   /** The result of a step as text. Results that a new search would merge have the same text. */
   readonly textOf: (step: LocalStep) => string;
@@ -206,7 +208,7 @@ export class StepTable {
   }
 
   *#trialsFrom(state: number, comparing: Comparing): Generator<Trial> {
-    const { formsOf, take, textOf, restingText, joinsStimuli = false } = comparing;
+    const { formsOf, counterparts, take, textOf, restingText, joinsStimuli = false } = comparing;
     const { states } = this;
     const countsOn = (trigger: Trigger | number | undefined) => {
       const compared = getOrMake(this.#compared, state, () => new Map<typeof trigger, number[]>());
@@ -251,8 +253,11 @@ export class StepTable {
         stateCount,
         eventCount: () => events.length,
         counts: countsOn(trigger),
-        take: (at, event) =>
-          textOn(at, event === 0 ? trigger : events[event]!.trigger, event === 0),
+        take: (at, event) => {
+          if (event > 0) return textOn(at, events[event]!.trigger, false);
+          const own = at === 0 ? undefined : counterparts?.(trigger, formAt(at));
+          return [...new Set((own ?? [trigger]).map((one) => textOn(at, one)))].join('\n');
+        },
       };
     }
   }

@@ -2,7 +2,7 @@ import { FaultlineError } from '../../errors.ts';
 import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
 import { canonical, transportedCopy } from '../../protocol/plain-data.ts';
 import { Kind } from '../../protocol/values/tuples.ts';
-import type { Source, ValueTable } from '../../protocol/values/value-table.ts';
+import { ValueTable, type Source } from '../../protocol/values/value-table.ts';
 import { noticesAllWrites } from '../statechart/chart.ts';
 import type { LocalState } from '../statechart/local-state.ts';
 import { WritableCopies } from '../statechart/repeated-step.ts';
@@ -18,6 +18,8 @@ export type Stimulus = Extract<Trigger, { readonly kind: 'event' }>;
 /** The function `stimuli` is called twice in this many states, and then in one of `recheckEvery`. */
 const recheckFirst = 1000;
 const recheckEvery = 16;
+/** About what an event takes, with its action and its entries in tables. */
+const stimulusBytes = 600;
 
 /**
  * The stimuli of one process: those that its role lists, or those that its function has returned so far. An event
@@ -32,7 +34,8 @@ export class StimulusTable {
   /** Whether a write to the frozen context might go unnoticed. */
   readonly #hidesWrites: boolean;
   readonly #types = new Set<string>();
-  readonly #values: ValueTable;
+  /** Not the table of the states, where the first order of keys is the one that properties see. */
+  readonly #values = new ValueTable();
   readonly #source: Source;
   /** The indices of the events that the function has returned, by their numbers. */
   readonly #found = new Map<number, number>();
@@ -44,14 +47,18 @@ export class StimulusTable {
   #stateCount = 0;
 
   /** @param model - If given, the types of events that the function returns are checked against its charts. */
-  constructor(process: ProcessDeclaration, values: ValueTable, model?: Model) {
-    this.#values = values;
+  constructor(process: ProcessDeclaration, model?: Model) {
     this.#source = { where: () => `a stimulus of "${process.role}"` };
     this.#process = process;
     this.#model = model;
     this.#hidesWrites = hidesWrites(process.chooseStimuli);
     this.all = process.stimuli.map((event) => ({ kind: 'event', event }));
     this.#indices = new Map(this.all.map((trigger, index) => [trigger, index]));
+  }
+
+  /** An estimate of the memory. */
+  get bytes(): number {
+    return this.#values.tuples.bytes + stimulusBytes * this.#found.size;
   }
 
   /** The position of a trigger in {@link all}. Undefined if it is no stimulus. */

@@ -19,7 +19,7 @@ import type { StateSlots } from './state-slots.ts';
  * Make a new one each time that a property is asked: a memoized selector takes the same object for the same state.
  */
 export function viewOf(seen: Seen): View {
-  return finished(new ViewOfState(seen), seen);
+  return finished(new ViewOfState(seen));
 }
 
 interface StateSource {

@@ -29,6 +29,12 @@ export interface Source {
 /** Deeper data may contain itself. */
 const depthChecked = 64;
 
+const copiedKinds = new Map<unknown, Kind>([
+  [Array.prototype, Kind.list],
+  [Set.prototype, Kind.set],
+  [Map.prototype, Kind.map],
+]);
+
 const recentKeysCount = 61;
 
 let tableCount = 0;
@@ -76,7 +82,7 @@ export class ValueTable {
   }
 
   /**
-   * The number that a copy of a value would have. It is faster, as it neither freezes arrays and records nor looks for their
+   * The number that a copy of a value would have. It is faster, as it neither freezes lists, records, Sets and Maps nor looks for their
    * hidden keys.
    */
   numberOfCopy(value: unknown, source: Source): number {
@@ -206,11 +212,10 @@ export class ValueTable {
     if (typeof value !== 'object' || value === null || depth === depthChecked)
       return this.#number(value, depth);
     const prototype: unknown = Object.getPrototypeOf(value);
-    if (prototype === Object.prototype)
-      return this.#close(value, Kind.record, depth, this.#numberOfCopy);
-    if (prototype === Array.prototype)
-      return this.#close(value, Kind.list, depth, this.#numberOfCopy);
-    return this.#number(value, depth);
+    const kind = prototype === Object.prototype ? Kind.record : copiedKinds.get(prototype);
+    return kind === undefined
+      ? this.#number(value, depth)
+      : this.#close(value, kind, depth, this.#numberOfCopy);
   };
 
   #numberOfKeys(keys: readonly string[]): number {
