@@ -14,6 +14,7 @@ import { reportParts } from './parts.ts';
 import { assumedIn } from './plain-actions.ts';
 import { WritableCopies } from './repeated-step.ts';
 import { explain, placeText, selfOf, type Place } from './sandbox.ts';
+import { changingVariables } from '../functions/outer-variables.ts';
 import { hidesWrites } from '../functions/side-effects.ts';
 import { steadied } from './steady-data.ts';
 import { requireXStateInside, splitTransition } from '../xstate.ts';
@@ -116,6 +117,8 @@ export function stepperOf(
   const assumed = assumedIn(machine);
   const unfailing = neverFailing(machine);
   const isHiding = hidesWrites([chart.config, chart.implementations]);
+  // A chart that stores its objects outside of its state would notice new ones.
+  const mayRebuild = changingVariables([chart]).length === 0;
   const assignSteps = new AssignSteps(machine);
   const transition = splitTransition(machine);
   let steps = 0;
@@ -206,7 +209,7 @@ export function stepperOf(
       const hasNew = noteConstants(before, objectsOfState(step.next), again);
       // The form of a state includes constants only once they are known, so compute the step again.
       const result = hasNew ? computed(given) : step;
-      result.next.isRebuildable = (from?.isRebuildable ?? true) && result.next.isPlain;
+      result.next.isRebuildable = (from?.isRebuildable ?? mayRebuild) && result.next.isPlain;
       return result;
     };
     const settle = (given: StepInput, step: LocalStep): LocalStep => {

@@ -1,4 +1,3 @@
-import { getOrMake } from '../../maps.ts';
 import { FaultlineError } from '../../errors.ts';
 import type { MonitorView, ProcessView } from '../../protocol/view.ts';
 import { noteFixedSource } from '../../protocol/without-clock.ts';
@@ -7,6 +6,7 @@ import { ticksShown, type ClockReading } from './clock.ts';
 import { timerTest } from './declared-names.ts';
 import { HorizonNeeded, missingClocks, timeAfter } from './horizon.ts';
 import type { MonitorTable } from './monitor-table.ts';
+import { listingGetters, withOwnGetters } from './own-getters.ts';
 import type { ProcessState } from './process-states.ts';
 import { ticksUntil, type ProcessTable } from './process-table.ts';
 import {
@@ -24,26 +24,14 @@ type Context = Readonly<Record<string, unknown>>;
 /** Where a view keeps what it shows. Unlike a private field, this also works behind the proxy of a memoizing library. */
 export const source = Symbol('source');
 
-/**
- * Gives a view the getters of its class as its own, so that a spread reads them, and freezes it. An object literal with
- * getters would take twice as long to make.
- */
-export function finished<View extends object>(view: View): View {
-  const prototype = Object.getPrototypeOf(view) as object;
-  const getters = getOrMake(ownGetters, prototype, () =>
-    Object.entries(Object.getOwnPropertyDescriptors(prototype))
-      .filter(([, field]) => 'get' in field)
-      .map(([key, getter]) => [key, { ...getter, enumerable: true }] as const),
-  );
-  for (const [key, getter] of getters) Object.defineProperty(view, key, getter);
-  return Object.freeze(view);
-}
-
-const ownGetters = new Map<object, readonly (readonly [string, PropertyDescriptor])[]>();
-
 /** The view of the process in a slot. */
 export function processView(seen: Seen, slot: number): ProcessView {
-  return finished(new ViewOfProcess(seen, slot));
+  return listingGetters(new ViewOfProcess(seen, slot, contextView(seen, slot)));
+}
+
+/** The same for many runs of a property, with a given context. */
+export function lastingProcessView(seen: Seen, slot: number, context: Context): ProcessView {
+  return withOwnGetters(new ViewOfProcess(seen, slot, context));
 }
 
 interface ProcessSource {
@@ -61,7 +49,7 @@ class ViewOfProcess implements ProcessView {
   readonly ticksUntil: ProcessView['ticksUntil'];
   readonly context: ProcessView['context'];
 
-  constructor(seen: Seen, slot: number) {
+  constructor(seen: Seen, slot: number, context: Context) {
     const table = seen.stateSlots.processes[slot]!;
     const of = (this[source] = { seen, slot, table });
     this.id = table.declaration.id;
@@ -69,7 +57,7 @@ class ViewOfProcess implements ProcessView {
     this.matches = matches.bind(undefined, of);
     this.hasTag = hasTag.bind(undefined, of);
     this.ticksUntil = ticksOfTimer.bind(undefined, of);
-    this.context = contextView(seen, slot);
+    this.context = context;
   }
 
   get alive(): boolean {
@@ -213,7 +201,7 @@ export function monitorView(seen: Seen, monitor: MonitorTable, slot: number): Mo
 }
 
 /** A context that reports each key that is read, and refuses changes. */
-function contextView(seen: Seen, slot: number): Context {
+export function contextView(seen: Seen, slot: number): Context {
   return new Proxy({}, new ContextReader(seen, slot));
 }
 
@@ -270,7 +258,7 @@ function refuseChange(_: object, key: string | symbol): never {
 }
 
 /** The question for a key of a context. Its answer is usually a part of the state's form, and needs no objects. */
-function contextQuestion(
+export function contextQuestion(
   { stateSlots }: Seen,
   slot: number,
   key: string | undefined,

@@ -20,7 +20,7 @@ const nodesMax = 4_000;
 
 /** A tree learns this many paths. Then it learns one in `learnEvery`, unless it finds `hitsMin` results for each new path. */
 const learnFirst = 2 ** 12;
-const learnEvery = 64;
+const learnEvery = 128;
 const hitsMin = 8;
 
 /** A question about the value of one slot. */

@@ -166,7 +166,7 @@ class AskedProperty implements Query {
     if (!hasOrder && this.#isOften) this.#requireSame(answered, ['written']);
     // Another order may change the result of a test here, and that of the property only in another state.
     if (seesOrder || this.#withEntries.size > 0) tally?.giveUp();
-    return this.#final(answered, report);
+    return this.#final(answered, { ask: report });
   };
 
   /**
@@ -176,11 +176,11 @@ class AskedProperty implements Query {
    * @param ask - Must be the same function each time.
    */
   readonly run: Examine = (states, ask) => {
-    const kept = (this.#keptViews ??= new KeptViews(this.#reporting(ask)));
+    const kept = (this.#keptViews ??= new KeptViews(this.#reporting(ask), this.asked));
     const answered = this.#first(states, kept);
     if (this.#stateSlots.propertyValues.hasOrder) this.#unwatched.add(states);
-    if (this.#isOften) this.#requireSame(answered, ['written']);
-    return this.#final(answered, kept.ask);
+    if (this.#isOften) this.#requireSame(answered, ['written'], kept);
+    return this.#final(answered, kept);
   };
 
   #reporting(ask: Seen['ask']): Seen['ask'] {
@@ -205,11 +205,13 @@ class AskedProperty implements Query {
   }
 
   /** The result that counts. */
-  #final(answered: Answered, report: Seen['ask']): boolean | number {
+  #final(answered: Answered, { ask, processView }: Hooks & Pick<Seen, 'ask'>): boolean | number {
     const final =
-      this.#withEntries.size > 0 ? this.#withEntryOrder(answered, report) : answered.result;
+      this.#withEntries.size > 0 ? this.#withEntryOrder(answered, ask) : answered.result;
     if (!this.#isOften) return final;
-    this.#requireSame(this.#answered[this.#count % this.#answered.length], ['written']);
+    this.#requireSame(this.#answered[this.#count % this.#answered.length], ['written'], {
+      processView,
+    });
     if (this.#answered.length < againFirst) this.#answered.push(answered);
     return final;
   }
@@ -304,11 +306,11 @@ class AskedProperty implements Query {
     return processes[slot] ?? monitors.find((_, at) => stateSlots.monitorSlot(at) === slot)!;
   }
 
-  #requireSame(answered: Answered | undefined, orders: readonly KeyOrder[]): void {
+  #requireSame(answered: Answered | undefined, orders: readonly KeyOrder[], hooks?: Hooks): void {
     if (answered === undefined) return;
     const { states, result } = answered;
     for (const order of orders) {
-      if (this.#result(states, order) === result) continue;
+      if (this.#result(states, order, hooks) === result) continue;
       const isOrder = order !== 'written' && this.#result(states, 'written') === result;
       throw isOrder ? this.#dependsOnOrder() : this.#remembers();
     }

@@ -7,8 +7,9 @@ import type { FaultCounts, MonitorView, ProcessView, View } from '../../protocol
 import { compareTexts } from '../../protocol/plain-data.ts';
 import { isProvedPure } from '../functions/side-effects.ts';
 import type { ValueParts } from '../explore/test-table.ts';
-import { finished, monitorView, processView, source, timeIn } from './chart-views.ts';
+import { monitorView, processView, source, timeIn } from './chart-views.ts';
 import type { Asked } from './decision-tree.ts';
+import { listingGetters } from './own-getters.ts';
 import { answered, question, unknownName, type Seen } from './questions.ts';
 import type { StateSlots } from './state-slots.ts';
 
@@ -19,7 +20,7 @@ import type { StateSlots } from './state-slots.ts';
  * Make a new one each time that a property is asked: a memoized selector takes the same object for the same state.
  */
 export function viewOf(seen: Seen): View {
-  return finished(new ViewOfState(seen));
+  return listingGetters(new ViewOfState(seen));
 }
 
 interface StateSource {
