@@ -32,6 +32,21 @@ describe('A check with several threads', () => {
     }
   });
 
+  it('runs the kernel in WebAssembly in each thread', () => {
+    const instances = new Int32Array(new SharedArrayBuffer(4));
+    const counting = `WebAssembly.Instance = new Proxy(WebAssembly.Instance, {
+      construct: (Instance, given) => (Atomics.add(require('node:worker_threads').workerData, 0, 1), new Instance(...given)),
+    });`;
+    class Watched extends Worker {
+      constructor(program: string, options: object) {
+        super(counting + program, { ...options, workerData: instances });
+      }
+    }
+    const workers = { ...searchWorkers(Watched, 2), shape: eagerWorkers(2).shape };
+    checkSync(twoPhaseCommitAbstract, { parameters: { resourceManagers: 4 }, workers });
+    expect(instances[0]).toBeGreaterThan(0);
+  });
+
   it('continues alone if a thread never answers', () => {
     let ended = 0;
     const workers = {

@@ -1,4 +1,5 @@
 import { roundProgram } from '../../programs.ts';
+import { kernelCode } from '../explore/kernel/code.ts';
 import { ARRIVAL_BYTES, LAST } from '../explore/kernel/fields.ts';
 import type { MemoryPart } from '../explore/kernel/memory.ts';
 import { roundWorker } from './round-worker.ts';
@@ -49,7 +50,7 @@ export function searchWorkers(Worker: NodeWorker, count: number): Workers {
     shape: defaultShape,
     open: (system, store, workers) => new ParallelRounds(system, store, workers),
     start: () => {
-      const worker = new Worker(roundProgram(), { eval: true, execArgv: [], env: {} });
+      const worker = new Worker(withKernel(roundProgram()), { eval: true, execArgv: [], env: {} });
       // A thread that is still running must not keep the process alive, and one that fails must not end it.
       worker.unref();
       worker.on('error', () => undefined);
@@ -62,6 +63,12 @@ type NodeWorker = new (
   source: string,
   options: { eval: true; execArgv: string[]; env: Record<string, string> },
 ) => WorkerThread & { unref: () => void; on: (event: 'error', listener: () => void) => unknown };
+
+/** Gives a program the compiled kernel. Without it, a thread is so slow that the others mostly wait for it. */
+function withKernel(program: string): string {
+  const integers = kernelCode === undefined ? 0 : `[${kernelCode.join()}]`;
+  return `'use strict'; const kernelIntegers = ${integers};\n${program}`;
+}
 
 /** The room for notes in a chunk, beside one for each arrival: a whole batch must fit. */
 const notesMore = 2 ** 14;

@@ -1,4 +1,4 @@
-/** The bytes of `kernel.ts` in WebAssembly, as numbers, or 0. Only the tests define it. */
+/** The bytes of `kernel.ts` in WebAssembly, as numbers, or 0. The tests and the programs of threads define it. */
 declare const kernelIntegers: readonly number[] | 0 | undefined;
 
 /**
