@@ -35,11 +35,22 @@ describe('A check with several threads', () => {
   it('runs the kernel in WebAssembly in each thread', () => {
     const instances = new Int32Array(new SharedArrayBuffer(4));
     const counting = `WebAssembly.Instance = new Proxy(WebAssembly.Instance, {
-      construct: (Instance, given) => (Atomics.add(require('node:worker_threads').workerData, 0, 1), new Instance(...given)),
+      construct(Instance, given) {
+        const { workerData } = require('node:worker_threads');
+        Atomics.add(workerData, 0, 1);
+        Atomics.notify(workerData, 0);
+        return new Instance(...given);
+      },
     });`;
     class Watched extends Worker {
       constructor(program: string, options: object) {
         super(counting + program, { ...options, workerData: instances });
+      }
+
+      // The search doesn't wait for a thread that is still starting.
+      override postMessage(message: unknown): void {
+        super.postMessage(message);
+        Atomics.wait(instances, 0, 0, 10_000);
       }
     }
     const workers = { ...searchWorkers(Watched, 2), shape: eagerWorkers(2).shape };
