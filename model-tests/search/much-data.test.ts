@@ -213,6 +213,42 @@ describe('A property that runs directly', () => {
   });
 });
 
+describe('A property that runs directly on many small processes', () => {
+  it.each<[string, (context: { readonly count: number; readonly late?: true }) => boolean]>([
+    ['reads a key that most contexts lack', (context) => context.late === true],
+    ['lists the keys', (context) => Object.keys(context).length > 1],
+  ])('finds a violation if it %s', (_, isLate) => {
+    const counter = createMachine({
+      context: { count: 0 },
+      on: {
+        add: {
+          guard: ({ context }) => context.count < 5,
+          actions: assign({ count: ({ context }) => context.count + 1 }),
+        },
+        mark: {
+          guard: ({ context }) => context.count === 5,
+          actions: assign(() => ({ count: 5, late: true })),
+        },
+      },
+    });
+    const result = checkSync(
+      defineProtocol({
+        id: 'marks',
+        roles: () => ({ replica: role(counter, { count: 5, stimuli: ['add', 'mark'] }) }),
+        properties: ({ invariant }) => ({
+          early: invariant('none is marked at the end', (view) => {
+            const contexts = view.all('replica').map(({ context }) => context);
+            return (
+              contexts.reduce((sum, { count }) => sum + count, 0) < 25 || !contexts.some(isLate)
+            );
+          }),
+        }),
+      }),
+    );
+    expect(result.properties[0]!.trace!.steps).toHaveLength(26);
+  });
+});
+
 describe('A stimulus that carries a part of the context', () => {
   const protocolOf = <Votes>(
     chart: ReturnType<typeof election<Votes>>,
