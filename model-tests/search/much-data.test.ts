@@ -372,7 +372,8 @@ describe('The memory of a check', () => {
                 step: {
                   guard: ({ context }) => context.list[0]! < last,
                   actions: assign({
-                    list: ({ context }) => context.list.with(0, context.list[0]! + 1),
+                    list: ({ context }: { context: { list: number[] } }) =>
+                      context.list.with(0, context.list[0]! + 1),
                   }),
                 },
               },
