@@ -1,5 +1,5 @@
-import type { AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
 import { getOrMake } from '../../maps.ts';
+import type { ProcessDeclaration } from '../../protocol/model.ts';
 import { collectionWith, isCollection, isPlain, setKey } from '../../protocol/plain-data.ts';
 import { isObject } from '../../protocol/records.ts';
 import { noteOf } from '../../protocol/values/notes.ts';
@@ -27,7 +27,7 @@ const objectBytes = 600;
 const [isForm, isKey] = [0, 1];
 
 /** A snapshot without its context. */
-export type ChartPlaces = Pick<AnyMachineSnapshot, 'value' | 'status' | 'matches' | 'hasTag'>;
+export type ChartPlaces = Pick<LocalState['snapshot'], 'value' | 'status' | 'matches' | 'hasTag'>;
 
 /**
  * The states that a search has found for one chart. Each form has an *index*, counted from 0. The *number* of a state is the
@@ -51,7 +51,7 @@ export class ChartStates {
   readonly #kept = new Map<number, LocalState>();
   readonly #recent = new Array<LocalState | undefined>(recentCount).fill(undefined);
   /** A snapshot for each value of `placesInForm`. */
-  readonly #examples = new Map<number, AnyMachineSnapshot>();
+  readonly #examples = new Map<number, LocalState['snapshot']>();
   /** A step asks for the index of its result several times. */
   #lastForm = 0;
   #lastIndex = 0;
@@ -135,14 +135,14 @@ export class ChartStates {
   }
 
   /** Whether the forms that are merged differ in nothing but the order of keys in records. */
-  differInKeyOrder(chart: AnyStateMachine): boolean {
+  differInKeyOrder(chart: ProcessDeclaration['chart']): boolean {
     const sortedFormAt = (index: number): number | undefined => {
       const { snapshot, timers, actors } = this.stateAt(index);
       if (actors !== undefined) return undefined;
       const copies = new Map<object, unknown>();
       const context = withSortedKeys(snapshot.context, copies);
       const running = timers.map((timer) => {
-        return { ...timer, event: withSortedKeys(timer.event, copies) as EventObject };
+        return { ...timer, event: withSortedKeys(timer.event, copies) as typeof timer.event };
       });
       return passingState(this.values, chart, { ...snapshot, context }, running).form;
     };

@@ -8,8 +8,6 @@ import { answered, question, type Seen } from './questions.ts';
 /** More views are dropped all together. */
 const viewsMax = 2 ** 13;
 
-type Context = Readonly<Record<string, unknown>>;
-
 interface KeptView {
   readonly view: ProcessView;
   /** Whether a property can see an order of keys in it without a report. */
@@ -77,7 +75,7 @@ export class KeptViews {
         hasOrder ||= tuples.has(field, Trait.keyOrder);
       } else Object.defineProperty(context, key, { get: () => reader[key], enumerable: true });
     }
-    return { view: lastingProcessView(seen, slot, Object.freeze(context) as Context), hasOrder };
+    return { view: lastingProcessView(seen, slot, Object.freeze(context)), hasOrder };
   }
 }
 
