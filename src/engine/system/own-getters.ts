@@ -17,11 +17,15 @@ const asOwn: ProxyHandler<object> = {
   ownKeys: (target) => [...Reflect.ownKeys(target), ...gettersFor(target).keys()],
   getOwnPropertyDescriptor: (target, key) =>
     gettersFor(target).get(key) ?? Reflect.getOwnPropertyDescriptor(target, key),
-  set: () => false,
-  defineProperty: () => false,
-  deleteProperty: () => false,
+  set: refuseChange,
+  defineProperty: refuseChange,
+  deleteProperty: refuseChange,
   preventExtensions: () => false,
 };
+
+function refuseChange(_: object, key: string | symbol): never {
+  throw new TypeError(`Cannot change the read only property '${String(key)}' of a view`);
+}
 
 /** A read-only proxy that lists the getters of an object's class as its own. It is quick to make. */
 export function listingGetters<Value extends object>(object: Value): Value {
