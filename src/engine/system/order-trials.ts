@@ -22,7 +22,7 @@ export interface OrderedProperty {
 /**
  * Runs a property again with the orders in which charts have written its data.
  *
- * One result stands for all states with equal data. That is right if the property gives the same result for every
+ * All states with equal data share one result. That is right if the property gives the same result for every
  * combination of the orders that were found for the records, Sets and Maps that it lists. The combinations are enumerated
  * depth first, by replaying a prefix of choices, as in stateless model checking (Godefroid, "Model Checking for Programming
  * Languages using VeriSoft", 1997).
