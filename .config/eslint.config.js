@@ -5,7 +5,7 @@ import tseslint from 'typescript-eslint';
 const code = ['{src,specs,model-tests,.config,.ci,.scripts}/**/*.{ts,tsx}'];
 const tests = ['**/*.{test,test-d,fixture}.ts', 'model-tests/**/*.ts'];
 const core = [
-  'src/!(package-files|portable|programs).ts',
+  'src/!(package-files|portable|embedded-scripts).ts',
   'src/!(cli|closures|docgen|races|runtime|testing|lab)/**/*.ts',
 ];
 const configs = ['**/*.config.{js,ts}', 'docs/.vitepress/**'];

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { basename, isAbsolute, join, relative, sep } from 'node:path';
 import type { BuildOptions, ChunkingContext, OutputOptions, Plugin } from 'rolldown';
 import { compiledKernel } from '../.scripts/compiled-kernel.js';
-import { embedPrograms } from '../src/cli/lab/embed-programs.ts';
+import { embedScripts } from '../src/cli/lab/embed-scripts.ts';
 import {
   addressedModules,
   ownFolder,
@@ -164,14 +164,14 @@ function findJoined(context: ChunkingContext): ReadonlySet<string> {
   return new Set(loaded.filter((file) => !apart.has(file)));
 }
 
-/** Puts the compiled kernel, and the programs for threads and pages, into the modules that stand for them. */
+/** Puts the compiled kernel, and the scripts for threads and pages, into the modules that stand for them. */
 function embedCode(): Plugin {
   return {
     name: 'embed code',
     load: {
-      filter: { id: /[\\/](?:programs|code)\.ts$/ },
+      filter: { id: /[\\/](?:embedded-scripts|code)\.ts$/ },
       handler: async (file) => {
-        if (file === sourceFile('programs')) return embedPrograms();
+        if (file === sourceFile('embedded-scripts')) return embedScripts();
         if (file !== sourceFile('engine/explore/kernel/code')) return undefined;
         return `export const kernelCode = Uint8Array.of(${(await compiledKernel()).join()});`;
       },

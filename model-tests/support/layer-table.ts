@@ -16,7 +16,11 @@ export const layers: readonly Layer[] = [
   { name: 'errors.ts', job: 'every error code', packages: 'none' },
   { name: 'maps.ts', job: 'fills a map on demand', packages: 'none' },
   { name: 'random.ts', job: 'seeded random numbers and integer hashes', packages: 'none' },
-  { name: 'programs.ts', job: 'the programs of threads and pages, as text', packages: 'any' },
+  {
+    name: 'embedded-scripts.ts',
+    job: 'the scripts of threads and pages, as text',
+    packages: 'any',
+  },
   { name: 'protocol/', job: 'what you declare: roles, faults, properties', packages: 'xstate' },
   { name: 'engine/', job: 'from a model to a verdict', packages: 'xstate' },
   // Trace files come from outside, so zod checks their shape.
@@ -72,7 +76,7 @@ export const engineLayers: readonly Layer[] = [
     name: 'threads/',
     job: 'one search on several cores',
     packages: 'none',
-    importsOnly: ['errors.ts', 'programs.ts', 'engine/explore/'],
+    importsOnly: ['errors.ts', 'embedded-scripts.ts', 'engine/explore/'],
   },
   { name: 'refinement.ts', job: 'compares a protocol with an abstract one', packages: 'none' },
   { name: 'symbolic/', job: 'searches sets of states as decision diagrams', packages: 'none' },

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { setImmediate } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
-import { signalProgram } from '../programs.ts';
+import { signalScript } from '../embedded-scripts.ts';
 import { grouped, memoryText, onOneLine } from '../report/text-layout.ts';
 import type { CheckProgress } from '../engine/verdict/verdict.ts';
 import { unguarded } from './load/guard.ts';
@@ -195,7 +195,7 @@ function interruption(): Interruption {
       if (worker !== undefined) return;
       for (const name of endingSignals) process.once(name, abort);
       worker = unguarded(
-        () => new Worker(signalProgram(), { eval: true, workerData: state, execArgv: [], env: {} }),
+        () => new Worker(signalScript(), { eval: true, workerData: state, execArgv: [], env: {} }),
       );
       ended = once(worker, 'exit').catch(() => undefined);
       worker.unref();

@@ -1,4 +1,4 @@
-// A thread that takes part in the rounds of a search. See `roundProgram`.
+// A thread that takes part in the rounds of a search. See `roundScript`.
 import { parentPort } from 'node:worker_threads';
 import { roundWorker } from '../engine/threads/round-worker.ts';
 

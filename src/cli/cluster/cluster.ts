@@ -4,7 +4,7 @@ import { Worker } from 'node:worker_threads';
 import { moduleUrl } from '../../package-files.ts';
 import { FaultlineError } from '../../errors.ts';
 import { hasTrait } from '../../protocol/property-scopes.ts';
-import { importProgram } from '../../programs.ts';
+import { importScript } from '../../embedded-scripts.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
 import { checkTogether } from '../../check/cluster/cluster-check.ts';
 import { SpecError } from '../../engine/verdict/trace.ts';
@@ -219,7 +219,7 @@ class ShardThreads {
     this.#workers = Array.from(
       { length: count },
       // What the spec prints, this thread prints as well.
-      () => new Worker(importProgram(), { ...options, stdout: true, stderr: true }),
+      () => new Worker(importScript(), { ...options, stdout: true, stderr: true }),
     );
     this.#shards = Promise.all(this.#workers.map((worker) => this.#shardOf(worker)));
   }

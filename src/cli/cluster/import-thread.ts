@@ -1,4 +1,4 @@
-// A thread that imports the module whose URL is its last argument. See `importProgram`.
+// A thread that imports the module whose URL is its last argument. See `importScript`.
 import { register } from 'node:module';
 
 const url = process.argv.at(-1) ?? '';

@@ -22,7 +22,7 @@ import { renameWhenFree } from '../../portable.ts';
 import { layoutEngine } from '../layout-engine.ts';
 import { lessonsOf } from '../lessons.ts';
 import { bundledSpecs, type FoundSpec } from '../load/specs.ts';
-import { embedPrograms } from './embed-programs.ts';
+import { embedScripts } from './embed-scripts.ts';
 import { chartTexts, fileText, type ChartText } from './chart-source.ts';
 import { compileKeepingNames } from './keep-names.ts';
 import { storyOf, storyPage, type Story } from './stories.ts';
@@ -163,8 +163,8 @@ function specModules(top: string, forSpecs: string): Plugin {
       bundling.onLoad({ filter: /[\\/]src[\\/]coverage[\\/]profile\.ts$/ }, () => ({
         contents: 'export {};',
       }));
-      bundling.onLoad({ filter: /[\\/]src[\\/]programs\.ts$/ }, () => ({
-        contents: embedPrograms(),
+      bundling.onLoad({ filter: /[\\/]src[\\/]embedded-scripts\.ts$/ }, () => ({
+        contents: embedScripts(),
       }));
       bundling.onResolve({ filter: /^lab-spec:/ }, ({ path }) => ({
         path: path.slice('lab-spec:'.length),

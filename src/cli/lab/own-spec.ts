@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { build, type BuildOptions, type Plugin } from '#esbuild';
-import { exportedMachineProgram } from '../../programs.ts';
+import { exportedMachineScript } from '../../embedded-scripts.ts';
 import { browserPlugins, entry } from '../load/bundle-file.ts';
 import { loadError } from '../failure.ts';
 import { hiddenMachines } from '../load/spec-exports.ts';
@@ -93,7 +93,7 @@ function machineModule({ protocol, notes }: Pick<FoundSpec, 'protocol' | 'notes'
   return `
     import * as file from '${entry}';
     import * as library from 'faultline';
-    ${exportedMachineProgram()}
+    ${exportedMachineScript()}
     export const protocol = convertExportedMachine(library, file, ${named}, '${hiddenMachines}');`;
 }
 

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, extname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { type Loader, type Plugin, transform } from '#esbuild';
-import { idleWorkerProgram } from '../../programs.ts';
+import { idleWorkerScript } from '../../embedded-scripts.ts';
 import { decodeText, parseLenientJson } from '../../report/decode-text.ts';
 import { hiddenMachines } from './spec-exports.ts';
 
@@ -59,7 +59,7 @@ export const userFiles = (main: string, draft?: string): Plugin => ({
       const [file = '', query = ''] = path.split(/\?(?=[\w&]+$)/);
       const has = (word: string) => query.split('&').includes(word);
       if (has('url')) return { contents: `/${basename(file)}`, loader: 'text' };
-      if (has('worker') || has('sharedworker')) return { contents: idleWorkerProgram() };
+      if (has('worker') || has('sharedworker')) return { contents: idleWorkerScript() };
       const isText = has('raw') && existsSync(file);
       return isText ? { contents: decodeText(readFileSync(file)), loader: 'text' } : asset;
     });

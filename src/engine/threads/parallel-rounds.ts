@@ -1,4 +1,4 @@
-import { roundProgram } from '../../programs.ts';
+import { roundScript } from '../../embedded-scripts.ts';
 import { kernelCode } from '../explore/kernel/code.ts';
 import { ARRIVAL_BYTES, LAST } from '../explore/kernel/fields.ts';
 import type { MemoryPart } from '../explore/kernel/memory.ts';
@@ -50,7 +50,7 @@ export function searchWorkers(Worker: NodeWorker, count: number): Workers {
     shape: defaultShape,
     open: (system, store, workers) => new ParallelRounds(system, store, workers),
     start: () => {
-      const worker = new Worker(withKernel(roundProgram()), { eval: true, execArgv: [], env: {} });
+      const worker = new Worker(withKernel(roundScript()), { eval: true, execArgv: [], env: {} });
       // A thread that is still running must not keep the process alive, and one that fails must not end it.
       worker.unref();
       worker.on('error', () => undefined);

@@ -1,4 +1,4 @@
-import { playerProgram } from '../../programs.ts';
+import { playerScript } from '../../embedded-scripts.ts';
 import { headerHtml, type HeaderPlace } from '../header.ts';
 import type { TimelineMark } from '../marks.ts';
 import { element, escaped, pictureElement, svgLine, svgText } from '../svg.ts';
@@ -90,7 +90,7 @@ ${playerStyle}</style>
 </head>
 <body>
 ${course === undefined ? traceBody(page) : storyBody(page, course)}`;
-  const after = `<script>\n${playerProgram()}</script>\n</body>\n</html>\n`;
+  const after = `<script>\n${playerScript()}</script>\n</body>\n</html>\n`;
   const says = captionsOf(page);
   const stops = steps.flatMap(({ isHarm }, index) => (isHarm === true ? index + 1 : []));
   const told = JSON.stringify({ says, stops }).replaceAll('<', '\\u003c');

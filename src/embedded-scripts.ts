@@ -1,5 +1,5 @@
 /*
- * Programs that run in another thread or in a page, as text. So they need no file of the package, even after a user's
+ * Scripts that run in another thread or in a page, as text. So they need no file of the package, even after a user's
  * bundler has moved it. Each is an ordinary source file. A build replaces this module by one that contains the texts.
  */
 import type * as Esbuild from '#esbuild';
@@ -13,25 +13,25 @@ declare const process: {
   };
 };
 
-/** The program of a thread that takes part in the rounds of a search. */
-export const roundProgram = bundleOnce('./cli/round-thread.ts', 'node');
+/** The script of a thread that takes part in the rounds of a search. */
+export const roundScript = bundleOnce('./cli/round-thread.ts', 'node');
 
-/** The program of the thread that waits for signals. */
-export const signalProgram = bundleOnce('./cli/signal-thread.ts', 'node');
+/** The script of the thread that waits for signals. */
+export const signalScript = bundleOnce('./cli/signal-thread.ts', 'node');
 
-/** The program of a thread that imports the module whose URL is its last argument. */
-export const importProgram = bundleOnce('./cli/cluster/import-thread.ts', 'node');
+/** The script of a thread that imports the module whose URL is its last argument. */
+export const importScript = bundleOnce('./cli/cluster/import-thread.ts', 'node');
 
 /** The script of a page that plays a run. */
-export const playerProgram = bundleOnce('./lab/player.ts', 'browser');
+export const playerScript = bundleOnce('./lab/player.ts', 'browser');
 
 /** The module that converts a user's machine to a protocol in the lab. */
-export const exportedMachineProgram = bundleOnce('./cli/lab/exported-machine.ts', 'neutral');
+export const exportedMachineScript = bundleOnce('./cli/lab/exported-machine.ts', 'neutral');
 
 /** The module that stands for a web worker in a user's code. */
-export const idleWorkerProgram = bundleOnce('./cli/load/idle-worker.ts', 'neutral');
+export const idleWorkerScript = bundleOnce('./cli/load/idle-worker.ts', 'neutral');
 
-/** The format of a program, by where it runs. */
+/** The format of a script, by where it runs. */
 const formats = { node: 'cjs', browser: 'iife', neutral: 'esm' } as const;
 
 function bundleOnce(path: string, platform: keyof typeof formats): () => string {
