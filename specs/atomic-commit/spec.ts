@@ -4,6 +4,8 @@ import { and, or, setup, stateIn } from 'xstate';
 import { looks, sentences } from './looks.ts';
 import { mutations } from './mutations.ts';
 
+export { commitMonitors } from './monitors.ts';
+
 /** The decision of a process; `null` before there is one. */
 export type Decision = 'commit' | 'abort' | null;
 

@@ -4,6 +4,8 @@ import { assign, setup } from 'xstate';
 import { looks, sentences } from './looks.ts';
 import { mutations } from './mutations.ts';
 
+export { consensusMonitors } from './monitors.ts';
+
 /** The value of each slot; `null` while it is open. */
 type Slots = readonly (string | null)[];
 

@@ -1,18 +1,46 @@
-import { monitor, observer, withEvent, type ProcessId, type Received } from '#faultline';
+import { monitor, observer, shape, withEvent, type ProcessId, type Received } from '#faultline';
 import { assign, setup } from 'xstate';
+import { fieldChecker, isSameValue } from '../consensus/observations.ts';
 import { clients } from '../multi-paxos/clients.ts';
 import { areMost } from './membership.ts';
-import { startsWith } from './state.ts';
-import type { Applied, Doubted, Elected, Entry, Log, Reading, Stood } from './state.ts';
+import type { Applied, Doubted, Elected, Reading, Stood } from './state.ts';
 
 /** The names of the states of these monitors. */
 const states = ['watching', 'broken'] as const;
 
+const entryList = shape.where('a list of entries, from the start of the log', Array.isArray);
+const checkTerm = fieldChecker({ term: shape.whole(0) });
+const checkLog = fieldChecker({ log: entryList });
+const checkEntries = fieldChecker({ entries: entryList });
+
+/** An entry as in the paper. The entries of an implementation can be any other data, too. */
+interface CommandEntry {
+  readonly term?: unknown;
+  readonly command: unknown;
+}
+
+/** A committed entry, and the term in which it was committed. */
+type Committed = (CommandEntry | { readonly entry: unknown }) & { readonly committedIn: number };
+
+function hasCommand(entry: unknown): entry is CommandEntry {
+  return (
+    typeof entry === 'object' && entry !== null && 'command' in entry && entry.command !== undefined
+  );
+}
+
+function isSameEntry(one: unknown, other: unknown): boolean {
+  if (!hasCommand(one) || !hasCommand(other)) return isSameValue(one, other);
+  return isSameValue(one.term, other.term) && isSameValue(one.command, other.command);
+}
+
 const elections = observer<{ readonly leaders: Readonly<Record<string, ProcessId>> }>(
   { leaders: {} },
   {
-    elected: ({ leaders }, { term, from }: Received<Elected>) =>
-      (leaders[term] ?? from) === from && { leaders: { ...leaders, [term]: from } },
+    elected: ({ leaders }, observation: Received<Elected<unknown>>) => {
+      checkTerm(observation);
+      const { term, from } = observation;
+      return (leaders[term] ?? from) === from && { leaders: { ...leaders, [term]: from } };
+    },
   },
   states,
 );
@@ -20,30 +48,41 @@ const elections = observer<{ readonly leaders: Readonly<Record<string, ProcessId
 const leaders = setup({
   types: {
     context: {} as {
-      /** The committed entries, and the term in which each was committed. */
-      readonly committed: readonly (Entry & { readonly committedIn: number })[];
+      readonly committed: readonly Committed[];
       /** The log with which each leader started, by term. */
-      readonly elected: Readonly<Record<string, Log>>;
+      readonly elected: Readonly<Record<string, readonly unknown[]>>;
     },
-    events: {} as Received<Applied | Elected>,
+    events: {} as Received<Applied<unknown> | Elected<unknown>>,
     tags: {} as 'violation',
   },
   guards: {
     areComplete: ({ context: { committed, elected } }) =>
-      Object.entries(elected).every(([term, log]) => {
-        const before = committed.filter(({ committedIn }) => committedIn < Number(term));
-        return startsWith(log, before);
-      }),
+      Object.entries(elected).every(([term, log]) =>
+        committed.every(
+          (known, at) =>
+            known.committedIn >= Number(term) ||
+            isSameEntry(log[at], hasCommand(known) ? known : known.entry),
+        ),
+      ),
   },
   actions: {
     recordCommitted: assign({
-      committed: ({ context: { committed } }, { term, entries }: Applied) => {
-        const fresh = entries.slice(committed.length);
+      committed: ({ context: { committed } }, observation: Received<Applied<unknown>>) => {
+        checkTerm(observation);
+        checkEntries(observation);
+        const { term, entries } = observation;
+        const fresh = entries
+          .slice(committed.length)
+          .map((entry) => (hasCommand(entry) ? entry : { entry }));
         return [...committed, ...fresh.map((entry) => ({ ...entry, committedIn: term }))];
       },
     }),
     recordElected: assign({
-      elected: ({ context }, { term, log }: Elected) => ({ ...context.elected, [term]: log }),
+      elected: ({ context }, observation: Received<Elected<unknown>>) => {
+        checkTerm(observation);
+        checkLog(observation);
+        return { ...context.elected, [observation.term]: observation.log };
+      },
     }),
   },
 }).createMachine({
@@ -62,13 +101,17 @@ const leaders = setup({
   },
 });
 
-const stateMachines = observer<{ readonly applied: Log }>(
+const stateMachines = observer<{ readonly applied: readonly unknown[] }>(
   { applied: [] },
   {
-    applied: ({ applied }, { entries }: Received<Applied>) =>
-      startsWith(entries, applied.slice(0, entries.length)) && {
-        applied: entries.length > applied.length ? entries : applied,
-      },
+    applied: ({ applied }, observation: Received<Applied<unknown>>) => {
+      checkEntries(observation);
+      const { entries } = observation;
+      const agrees = applied.every(
+        (entry, at) => at >= entries.length || isSameEntry(entry, entries[at]),
+      );
+      return agrees && { applied: entries.length > applied.length ? entries : applied };
+    },
   },
   states,
 );
@@ -119,7 +162,13 @@ const reads = observer<{
 );
 
 /**
- * Properties of the whole history, for any protocol that replicates a log with a leader.
+ * Properties of the whole history, for any protocol that replicates a log with a leader. Its servers observe:
+ *
+ * - `{ type: 'elected', term, log }`, when they win an election.
+ * - `{ type: 'applied', term, entries }`, with their current term and all applied entries, from the start of the log.
+ *
+ * Entries are compared as data: by `term` and `command` if they have a `command`, and otherwise as a whole. It is an
+ * error if a field that a monitor needs is missing or invalid.
  *
  * OO is Ongaro & Ousterhout 2014.
  */

@@ -29,6 +29,9 @@ import { noop, startOf, type Log } from './state.ts';
 import { survivors } from './survivors.ts';
 import { timeFor, withShortTimeouts, withTimeouts } from './timing.ts';
 
+export { logMonitors } from './monitors.ts';
+export type { Applied, Elected } from './state.ts';
+
 /**
  * A Raft server: figures 2 and 4 of the paper, with the names of the paper. Read `state.ts` first, then `election.ts`
  * and `replication.ts`, which have the guards and actions.

@@ -119,17 +119,17 @@ export type Message = RequestVote | Vote | AppendEntries | Appended | Option | T
 export type Request = ClientRequest | OptionRequest | LeadershipEvent;
 
 /** Observed: a server has won the election of this term, with this log. */
-export interface Elected {
+export interface Elected<LogEntry = Entry> {
   readonly type: 'elected';
   readonly term: number;
-  readonly log: Log;
+  readonly log: readonly LogEntry[];
 }
 
 /** Observed: a server has applied these entries to its state machine, in its term. */
-export interface Applied {
+export interface Applied<LogEntry = Entry> {
   readonly type: 'applied';
   readonly term: number;
-  readonly entries: Log;
+  readonly entries: readonly LogEntry[];
 }
 
 /** Observed: a server requests pre-votes, because it has not heard from a leader of this term for a while. */
