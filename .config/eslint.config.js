@@ -6,7 +6,7 @@ const code = ['{src,specs,model-tests,.config,.ci,.scripts}/**/*.{ts,tsx}'];
 const tests = ['**/*.{test,test-d,fixture}.ts', 'model-tests/**/*.ts'];
 const core = [
   'src/!(package-files|portable|embedded-scripts).ts',
-  'src/!(cli|closures|docgen|races|runtime|testing|lab)/**/*.ts',
+  'src/!(cli|closures|docgen|races|programs|runtime|testing|lab)/**/*.ts',
 ];
 const configs = ['**/*.config.{js,ts}', 'docs/.vitepress/**'];
 

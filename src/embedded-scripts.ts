@@ -22,6 +22,9 @@ export const signalScript = bundleOnce('./cli/signal-thread.ts', 'node');
 /** The script of a thread that imports the module whose URL is its last argument. */
 export const importScript = bundleOnce('./cli/cluster/import-thread.ts', 'node');
 
+/** The script of the thread that ends a program's endless step. */
+export const watchdogScript = bundleOnce('./programs/watchdog-thread.ts', 'node');
+
 /** The script of a page that plays a run. */
 export const playerScript = bundleOnce('./lab/player.ts', 'browser');
 

@@ -17,8 +17,10 @@ export const errorCodes = {
   FL108:
     'A declaration, or a request to a ready-made server, has an unknown key or a value of another kind.',
   FL109: 'A protocol has more processes, or more orders of something, than can be checked.',
+  FL110:
+    'A protocol with programs or connections is given to something other than random runs, or has an option that only charts support.',
   FL201:
-    "A chart sends a message to a process that doesn't exist, or uses `from` or `to` for other data.",
+    "A message goes to a process that doesn't exist, or a chart uses `from` or `to` for other data.",
   FL202:
     "A context contains a value that isn't plain data, or a message or durable data one that JSON doesn't keep.",
   FL203: 'A guard, action or expression of a chart threw an error.',
@@ -39,6 +41,10 @@ export const errorCodes = {
   FL215: 'A guard is asynchronous.',
   FL216: "A chart reads an answer of an actor, or a field of an event, that isn't declared.",
   FL219: 'A chart is written for XState 4, which XState 5 would misread.',
+  FL220: "A program doesn't repeat its steps, or its processes share a variable.",
+  FL221: 'A program uses a real socket, process or thread, or waits for something outside its run.',
+  FL222: 'A step of a program never ends.',
+  FL223: "The handlers of a program are invalid, or it passes on data that can't be copied.",
   FL301:
     "A property or a function of stimuli refers to a process, role or state that doesn't exist, or reads the number of faults that have no limit.",
   FL302:

@@ -46,6 +46,11 @@ export const layers: readonly Layer[] = [
     packages: 'any but tests',
     importsOnly: ['errors.ts', 'random.ts', 'report/'],
   },
+  {
+    name: 'programs/',
+    job: 'runs roles that are made of ordinary code',
+    packages: 'any but tests',
+  },
   { name: 'runtime/', job: 'runs charts as real processes', packages: 'any but tests' },
   { name: 'docgen/', job: 'generates pages from charts', packages: 'any but tests' },
   { name: 'testing/', job: 'assertions for test runners', packages: 'any but xstate' },

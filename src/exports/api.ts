@@ -26,6 +26,13 @@ export {
   type Received,
   type Sent,
 } from '../protocol/role.ts';
+export {
+  program,
+  type ProgramHandlers,
+  type ProgramHost,
+  type ProgramOptions,
+  type ProgramStorage,
+} from '../protocol/program.ts';
 export { boolean, choice, integer, type ValuesOf } from '../protocol/parameters.ts';
 export type { Faults, Network, Time } from '../protocol/faults.ts';
 export {

@@ -24,9 +24,12 @@ export interface Budget extends FaultScope {
  * - `unordered`: a multiset. Any message can be delivered next.
  * - `fifo`: one queue for each ordered pair of processes.
  * - `set`: sending a message that is already in flight has no effect.
+ * - `connections`: like `fifo`, but a crash, partition or loss breaks the connection between two processes and discards its
+ *   in-flight messages. Each end then gets `disconnected`, and later `connected`. Only `expectNoViolation` and
+ *   `faultline walk` support it.
  */
 export interface Network {
-  readonly order: 'unordered' | 'fifo' | 'set';
+  readonly order: 'unordered' | 'fifo' | 'set' | 'connections';
   /**
    * Whether delivery removes a message. `consumes` (the default) removes it. `keeps`, for `set` only, leaves it in
    * flight forever, as in Lamport's specifications. A message is then delivered only when the receiver's chart has a

@@ -137,6 +137,8 @@ export interface HistoryRules {
 interface CheckedObject<State, Call, Answer> extends SequentialObject<string, Call, Answer> {
   /** Each state in which one of these calls has been tried so far, with that call. */
   readonly invocationsOf: (calls: readonly Call[]) => readonly { state: State; call: Call }[];
+  /** Frees the states and results so far. Histories don't refer to them. */
+  readonly forget: () => void;
 }
 
 /** @throws FaultlineError `FL107` for a report that would record nothing, or record it for no client. */
@@ -169,8 +171,8 @@ function checkedObject<State, Call, Answer>(
   const states = new Map<string, State>();
   /** The results so far, by state and call, and how often each was used. */
   const results = new Map<string, { result: Result; text: string; uses: number }>();
-  const callTexts = new WeakMap<object, string>();
-  const values = new ValueTable();
+  let callTexts = new WeakMap<object, string>();
+  let values = new ValueTable();
   const source = { where: () => where };
   const exact = (value: unknown) => {
     // This freezes it.
@@ -192,8 +194,17 @@ function checkedObject<State, Call, Answer>(
     const { state, answer } = attempt(name, () => object.invoke(states.get(text)!, call));
     return { state: textOf(state), answer };
   };
+  let initial = textOf(object.initial);
   return {
-    initial: textOf(object.initial),
+    get initial() {
+      return initial;
+    },
+    forget: () => {
+      [values, callTexts] = [new ValueTable(), new WeakMap()];
+      states.clear();
+      results.clear();
+      initial = textOf(object.initial);
+    },
     invocationsOf: (calls) =>
       [...new Map(calls.map((call) => [exact(call), call]))].flatMap(([callText, call]) =>
         [...states].flatMap(([text, state]) =>

@@ -51,6 +51,52 @@ export function mapAtoms<From, To>(
   return { kind: formula.kind, left, right: mapAtoms(formula.right, toAtom) };
 }
 
+/**
+ * Whether a formula is true of a behavior that stays in the last of these states forever.
+ *
+ * @param states - The true atoms in each state. There must be at least one state.
+ *
+ * Cost: one pass over the states for each operator.
+ */
+export function isTrueOfFinite(
+  formula: LtlFormula,
+  states: readonly (readonly string[])[],
+): boolean {
+  const evaluate = (part: LtlFormula): readonly boolean[] => {
+    if (part.kind === 'constant') return states.map(() => part.value);
+    if (part.kind === 'atom') return states.map((atoms) => atoms.includes(part.atom));
+    const left = evaluate('operand' in part ? part.operand : part.left);
+    if (part.kind === 'next') return [...left.slice(1), left.at(-1)!];
+    const right = 'right' in part ? evaluate(part.right) : left;
+    const truths = [...left];
+    let later: boolean | undefined;
+    for (let at = states.length - 1; at >= 0; at -= 1) {
+      later = truths[at] = expansions[part.kind](left[at]!, right[at]!, later);
+    }
+    return truths;
+  };
+  return evaluate(formula)[0]!;
+}
+
+/** The truth of each operator in a state, from its operands there and its own truth in the next state, if there is one. */
+const expansions: Readonly<
+  Record<
+    Exclude<UnaryOperator, 'next'> | BinaryOperator,
+    (p: boolean, q: boolean, later?: boolean) => boolean
+  >
+> = {
+  not: (p) => !p,
+  always: (p, _, later = true) => p && later,
+  eventually: (p, _, later = false) => p || later,
+  and: (p, q) => p && q,
+  or: (p, q) => p || q,
+  implies: (p, q) => !p || q,
+  equivalent: (p, q) => p === q,
+  until: (p, q, later = false) => q || (p && later),
+  weakUntil: (p, q, later = true) => q || (p && later),
+  release: (p, q, later = true) => q && (p || later),
+};
+
 /** The spellings of each operator with one operand. The first one is used for output. */
 const unaryOperators: Readonly<Record<UnaryOperator, readonly string[]>> = {
   not: ['!', 'not'],

@@ -12,6 +12,7 @@ import {
 import type { RoleLogRules } from './log-rules.ts';
 import { didYouMean } from './nearest.ts';
 import { resolveParameters, type ParameterValues } from './parameters.ts';
+import type { Program } from './program.ts';
 import type { Mutation, Protocol } from './protocol.ts';
 import {
   processIds,
@@ -64,6 +65,8 @@ export interface ProcessDeclaration {
   readonly logRules?: RoleLogRules;
   /** Present if the process is a ready-made server. */
   readonly server?: ServerTraits;
+  /** Present if the process runs ordinary code. Its chart is then empty. */
+  readonly program?: Program;
   /**
    * Whether the process is a machine that is checked on its own. What it emits reaches no process, and the search
    * records the errors that it throws and goes on without these steps. Otherwise, an error ends the search.
@@ -139,9 +142,30 @@ export type FaultChoices = {
  * @throws FaultlineError `FL101` for an invalid role name or a duplicate process name, `FL102` for a
  * parameter out of range, `FL103` for an unknown size, `FL104` for an inconsistent network, faults or time,
  * `FL105` for an unknown mutation or an expectation about an unknown property, `FL106` for an invalid role,
- * `FL108` for an unknown key, `FL109` for too many processes.
+ * `FL108` for an unknown key, `FL109` for too many processes, `FL110` for programs or connections.
  */
 export function modelOf(protocol: Protocol, choices: ModelChoices = {}): Model {
+  const model = modelForRuns(protocol, choices);
+  if (!needsLiveRuns(model)) return model;
+  const coded = model.processes.find(({ program }) => program !== undefined);
+  const ways =
+    'run it at random: call expectNoViolation from "faultline/testing" in a test, or give its file to `npx faultline walk`';
+  throw new FaultlineError(
+    'FL110',
+    coded === undefined
+      ? `The network of "${protocol.id}" has the order "connections", which only random runs support.`
+      : `The role "${coded.role}" of "${protocol.id}" is a program. It has no chart, and its states can't be compared or restored.`,
+    coded === undefined ? `use the order "fifo", or ${ways}.` : `${ways}.`,
+  );
+}
+
+/** Whether a model has no transition system, so that its runs need live processes. @internal */
+export function needsLiveRuns({ processes, network }: Model): boolean {
+  return network.order === 'connections' || processes.some(({ program }) => program !== undefined);
+}
+
+/** Like {@link modelOf}, but it also accepts a model that {@link needsLiveRuns}. @internal */
+export function modelForRuns(protocol: Protocol, choices: ModelChoices = {}): Model {
   const mutation = find('FL105', 'mutation', choices.mutation, protocol.mutations);
   const parameters = resolveParameters(protocol.parameters, {
     ...mutation?.parameters,
@@ -356,6 +380,7 @@ function processesOf(name: string, role: Role, mutation: Mutation<RoleRecord> | 
       ...(role.anyOrder && { anyOrder: role.anyOrder }),
       ...(role.obsolete && { obsolete: role.obsolete }),
       ...(role.server && { server: role.server }),
+      ...(role.program && { program: role.program }),
     };
   });
 }

@@ -13,6 +13,7 @@ import type {
 } from 'xstate';
 import { requireKeys, requireKind, type Keys } from '../errors.ts';
 import type { ParameterValues } from './parameters.ts';
+import type { Program } from './program.ts';
 import { isRecord } from './records.ts';
 import type { ServerTraits } from './server.ts';
 
@@ -250,6 +251,8 @@ export interface Role<
   readonly obsolete?: IsObsolete | undefined;
   /** Present if the role is a ready-made server. */
   readonly server?: ServerTraits;
+  /** Present if the role is made of ordinary code. Its chart is then empty. */
+  readonly program?: Program;
 }
 
 /** The roles of a protocol by name. */

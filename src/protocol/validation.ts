@@ -5,6 +5,7 @@ import {
   faultKinds,
   faultKindsOn,
   isInScope,
+  limitOf,
   networkKeyOf,
   networkKeys,
   timeKeys,
@@ -66,7 +67,10 @@ function checkNetwork(declared: DeclaredFailures): void {
       .filter((kind) => faultKinds[kind].needs === need)
       .map(networkKeyOf);
   const isDeclared = (key: keyof Network) => network[key] !== undefined;
-  checkWord('network.order', order, ['unordered', 'fifo', 'set']);
+  checkWord('network.order', order, ['unordered', 'fifo', 'set', 'connections']);
+  if (order === 'connections' && limitOf(network.duplication) > 0) {
+    refuse('duplication with order "connections"', 'leave it out: a connection has no duplicates.');
+  }
   checkWord('network.delivery', delivery ?? 'consumes', ['consumes', 'keeps']);
   const keeps = delivery === 'keeps';
   if (keeps && order !== 'set') {

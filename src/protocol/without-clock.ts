@@ -226,12 +226,15 @@ export function refuseInSteps<Key extends PropertyKey>(
   const original = owner?.[key];
   if (owner === undefined || typeof original !== 'function') return;
   // A proxy keeps the function's properties, such as `process.hrtime.bigint`.
-  owner[key] = new Proxy(original, {
+  const wrapper = new Proxy(original, {
     apply: (target, self, given: unknown[]) =>
       depth > 0 && isRefused(given)
         ? (Reflect.apply(refuse, undefined, given) as unknown)
         : (Reflect.apply(target, self, given) as unknown),
   });
+  owner[key] = wrapper;
+  if (!areRareClocksWrapped)
+    unwrapRareClocks.push(() => owner[key] === wrapper && (owner[key] = original));
 }
 
 /**
@@ -284,6 +287,18 @@ const refuseValues = refusal('crypto.getRandomValues()', 'clock', (values: unkno
 
 let areRareClocksWrapped = false;
 
+/** Undoes each call of {@link refuseInSteps} by which the rare clocks were wrapped. */
+let unwrapRareClocks: (() => void)[] = [];
+
+/** Returns a function that unwraps the globals that {@link withoutClock} wraps until then. They are wrapped again on demand. */
+export function keepingGlobals(): () => void {
+  if (areRareClocksWrapped) return () => undefined;
+  return () => {
+    for (const unwrap of unwrapRareClocks.splice(0).reverse()) unwrap();
+    areRareClocksWrapped = false;
+  };
+}
+
 /** Globals that only some runtimes have. */
 interface Runtime {
   readonly process?: Partial<Record<'hrtime' | 'uptime', unknown>>;
@@ -299,7 +314,7 @@ interface Runtime {
  * more than the step.
  */
 function wrapRareClocks(): void {
-  areRareClocksWrapped = true;
+  unwrapRareClocks = [];
   const runtime = globalThis as unknown as Runtime;
   const { process, Temporal } = runtime;
   const isWithoutDate = ([date]: readonly unknown[]) => date === undefined;
@@ -329,6 +344,7 @@ function wrapRareClocks(): void {
   for (const key of now === undefined ? [] : Object.getOwnPropertyNames(now)) {
     refuseInSteps(now, key, refusal(`Temporal.Now.${key}()`));
   }
+  areRareClocksWrapped = true;
 }
 
 const formatter = 'Intl.DateTimeFormat()';
@@ -338,6 +354,7 @@ function wrapFormatGetter(formats: Intl.DateTimeFormat): void {
   const original = Object.getOwnPropertyDescriptor(formats, 'format');
   if (original?.get === undefined) return;
   const { get } = original;
+  unwrapRareClocks.push(() => Object.defineProperty(formats, 'format', original));
   const refuse = refusal(`${formatter}.format()`);
   const guarded = new WeakMap<object, unknown>();
   Object.defineProperty(formats, 'format', {

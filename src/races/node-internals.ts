@@ -2,6 +2,7 @@
 import * as asyncHooks from 'node:async_hooks';
 import { Socket } from 'node:net';
 import { clearTimeout, setTimeout } from 'node:timers';
+import { runInThisContext } from 'node:vm';
 
 type Done = (error?: Error | null) => void;
 type Chunk = { readonly chunk: Buffer | string; readonly encoding: BufferEncoding };
@@ -220,6 +221,24 @@ export function isSignalModule(file: string): boolean {
 export function changesFiles(file: string, name: string): boolean {
   const changes = /^(?:write|append|rename|unlink|rm|mkdir|link|symlink|copy|f?truncate)/;
   return /^node:(?:internal\/)?fs/.test(file) && changes.test(name);
+}
+
+/** Whether an immediate has neither run nor been cleared. */
+export function isPendingImmediate(immediate: object): boolean {
+  return Reflect.get(immediate, '_destroyed') !== true;
+}
+
+/** Keeps the callback of a new tick or immediate from running. */
+export function cancelCallback(resource: object): void {
+  Reflect.set(resource, '_onImmediate' in resource ? '_onImmediate' : 'callback', () => undefined);
+}
+
+/**
+ * Makes Node forget the callbacks that are running, as it does after an uncaught error. Otherwise, it aborts when they end
+ * without their async hooks. The caller must handle the event `uncaughtException`.
+ */
+export function unwindAsyncStack(): void {
+  runInThisContext("process._fatalException(new Error('The running code is ended.'))");
 }
 
 interface Timeout extends Omit<NodeJS.Timeout, '_onTimeout'> {

@@ -44,6 +44,7 @@ export function stepList(trace: Trace, options: StepTextOptions): readonly strin
   const glyphs = glyphsFor(options.unicode);
   const width = String(steps.length).length + 2;
   const indent = ' '.repeat(width + 2);
+  const states = startTexts(start).join('; ');
   const rowsOf = (first: string, text: string) =>
     stepRowsMax === undefined
       ? hang(first, text, columns)
@@ -62,7 +63,7 @@ export function stepList(trace: Trace, options: StepTextOptions): readonly strin
     ];
   };
   return [
-    ...hang(' '.repeat(width), `Initially ${startTexts(start).join('; ')}.`, columns).map(
+    ...(states === '' ? [] : hang(' '.repeat(width), `Initially ${states}.`, columns)).map(
       palette.dim,
     ),
     ...stepLines(trace, options, linesOf, ({ first, count }) => [
@@ -540,7 +541,8 @@ function ticksFrom(
   beforeCycle: number | undefined,
 ): number {
   let next = first;
-  const isPlainTick = (action?: Action) => action?.kind === 'tick' && action.drift === undefined;
+  const isPlainTick = (action?: Action) =>
+    action?.kind === 'tick' && action.drift === undefined && action.ms === undefined;
   while (isPlainTick(steps[next]?.taken.action)) {
     next += 1;
     if (next === beforeCycle) break;

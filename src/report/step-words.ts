@@ -4,6 +4,7 @@ import {
   eventText,
   fullLabelOf,
   stimulusText,
+  tickText,
   heardText,
   partitionText,
   type Action,
@@ -96,13 +97,19 @@ export const actionStyles: { readonly [Kind in ActionKind]: ActionStyle<Kind> } 
     glyph: 'everywhere',
     tint: 'dim',
     mark: 'everywhere',
-    sentence: ({ drift }) => {
+    sentence: (action) => {
+      const { drift, ms } = action;
+      const [passing, fast] =
+        ms === undefined
+          ? ['one tick of time passes', 'moves by two']
+          : [tickText(action), 'runs twice as fast'];
       const clocks = Object.entries(drift ?? {}).map(
-        ([process, ticks]) => `${process}'s clock ${ticks > 0 ? 'moves by two' : 'stands still'}`,
+        ([process, ticks]) => `${process}'s clock ${ticks > 0 ? fast : 'stands still'}`,
       );
-      return ['one tick of time passes', ...clocks].join(', ');
+      return [passing, ...clocks].join(', ');
     },
-    brief: ({ drift }) => (drift === undefined ? 'tick' : `tick, clock ${driftText(drift)}`),
+    brief: (action) =>
+      `${tickText(action)}${action.drift ? `, clock ${driftText(action.drift)}` : ''}`,
   },
   restart: {
     symbol: '▲',

@@ -2,7 +2,13 @@ import * as fs from 'node:fs';
 import { dirname, join } from 'node:path';
 import { checkProperty, needed } from './check-property.ts';
 import { cannotWrite, requireKeys, type Keys } from '../errors.ts';
-import { choiceKeys, modelOf, type Model, type ModelChoices } from '../protocol/model.ts';
+import {
+  choiceKeys,
+  modelForRuns,
+  needsLiveRuns,
+  type Model,
+  type ModelChoices,
+} from '../protocol/model.ts';
 import { hasTrait, showsWitness } from '../protocol/property-scopes.ts';
 import { isLiveness, type Property } from '../protocol/property.ts';
 import type { Protocol } from '../protocol/protocol.ts';
@@ -11,10 +17,14 @@ import { traceText } from '../report/text/trace-text.ts';
 import { backUpJson, firstFreeName, makeFolders, replaceFile } from '../report/write-files.ts';
 import { isEarlierTrace, traceToJson } from '../traces/files/trace-file.ts';
 import type { Trace } from '../engine/verdict/trace.ts';
-import { requireLimits } from '../check/walk/walk.ts';
+import { requireLimits, type WalkResult } from '../check/walk/walk.ts';
 import { testCoverage } from './coverage-file.ts';
 import { testFolder } from './share-text.ts';
-import { fileOf } from './shared-page.ts';
+import { runLive } from './live-runs.ts';
+import { keepingGlobals } from '../protocol/without-clock.ts';
+import { worstViolation } from '../engine/verdict/verdict.ts';
+import { livePassText } from '../report/text/walk-text.ts';
+import { fileOf, saveRecordedPage } from './shared-page.ts';
 import { ChosenRuns } from '../check/walk/chosen-runs.ts';
 import { withProbedHorizon } from '../engine/system/clock-probe.ts';
 
@@ -23,9 +33,9 @@ const timesMax = 30;
 
 /** The options for random runs, and for the trace of a violation. */
 export interface RunsOptions extends ModelChoices {
-  /** The number of runs. Default: 100. */
+  /** The number of runs. Default: 100, or with programs as many as fit into half of the test's timeout. */
   readonly runs?: number | undefined;
-  /** The maximum number of steps in a run. Default: 200. */
+  /** The maximum number of steps in a run. Default: 200, or 300 with programs. */
   readonly stepsMax?: number | undefined;
   /** The weight of a fault relative to other actions. Default: 1. Use 0 for no faults. */
   readonly faultWeight?: number | undefined;
@@ -46,7 +56,7 @@ export class ViolationError extends Error {
   readonly property: string;
   /** The counterexample, without unnecessary steps. */
   readonly trace: Trace;
-  /** The path of the trace file. */
+  /** The path of the trace file. With programs, that of a page that plays the run. */
   readonly file: string;
 
   constructor(message: string, shown: Pick<ViolationError, 'property' | 'trace' | 'file'>) {
@@ -64,6 +74,8 @@ export class ViolationError extends Error {
  * Runs without a violation prove nothing. The test also fails if fast-check takes fewer runs than asked for, or if the runs
  * check nothing. It warns on the console about properties that no run could judge. fast-check must be installed.
  *
+ * It also runs protocols whose roles are made by `program`. A pass then prints what the runs have covered.
+ *
  * @param protocol - Made by `defineProtocol`.
  * @param options - Size, parameters, mutation, faults; the number and length of the runs.
  * @throws ViolationError with the shortened trace, the command that replays it, and the seed of fast-check;
@@ -76,13 +88,17 @@ export class ViolationError extends Error {
  */
 export async function expectNoViolation(
   protocol: Protocol,
-  { runs = 100, stepsMax = 200, faultWeight = 1, ...options }: RunsOptions = {},
+  options: RunsOptions = {},
 ): Promise<void> {
+  const { runs = 100, stepsMax = 200, faultWeight = 1, seed, path, save, spec } = options;
   requireKeys('What expectNoViolation is given', options, runsOptionKeys);
   requireLimits('expectNoViolation', { runs, stepsMax, faultWeight }, 1);
+  const restoreGlobals = keepingGlobals();
+  const declared = modelForRuns(protocol, options);
+  if (needsLiveRuns(declared))
+    return reportLiveRuns(await runLive(declared, options).finally(restoreGlobals), save);
   const fc = await needed('fast-check', () => import('fast-check'));
-  const { seed, path, save, spec, ...choices } = options;
-  const model = withProbedHorizon(modelOf(protocol, choices));
+  const model = withProbedHorizon(declared);
   const coverage = testCoverage(model);
   const chosen = new ChosenRuns(model, { stepsMax, faultWeight }, coverage?.visited);
   const choice = fc.record({
@@ -116,6 +132,31 @@ export async function expectNoViolation(
     { property: found.property, trace: chosen.traceTo(found) },
     { save, spec, numRuns: counterexample === null ? found.run : numRuns, again },
   );
+}
+
+/** Fails for a violation or for runs that have checked nothing, and otherwise prints what they have covered. */
+function reportLiveRuns(result: WalkResult, save: string | undefined): void {
+  const { verdict, properties, steps, walks } = result;
+  const { id } = result.model.protocol;
+  if (verdict === 'no violation found') return console.log(livePassText(result));
+  if (verdict === 'unknown') {
+    const reasons = properties.flatMap(({ name, why }) => (why ? `${name}, because ${why}` : []));
+    const problem =
+      steps === 0
+        ? 'no run took a step.\n  Fix: let a program return "stimuli", or send a message when it starts.'
+        : `no run could judge ${reasons.join('; nor ')}.\n  Fix: let the programs provide that, or add an invariant.`;
+    throw new Error(`It is not known whether runs of "${id}" violate a property: ${problem}`);
+  }
+  const property = worstViolation(result)!;
+  const trace = property.trace!;
+  const { file, hint } = saveRecordedPage(property, save);
+  const message = [
+    `"${id}" violates ${property.name} in ${counted(trace.steps.length, 'step')}; fast-check found it in run ${walks}.`,
+    traceText(trace, { columns: 100, unicode: true, palette: plainPalette, property }),
+    `To repeat only this run, as in a debugger, add the options\n  ${trace.recording!.repeat}`,
+    `${hint}\n`,
+  ].join('\n\n');
+  throw new ViolationError(message, { property: property.name, trace, file });
 }
 
 /** The keys of {@link RunsOptions}. */

@@ -4,6 +4,10 @@
  * @module faultline/testing
  */
 
+import { wrapSources } from '../programs/globals.ts';
+
+wrapSources();
+
 // Check a protocol or a machine.
 export { expectCaught, expectHolds } from './expect-holds.ts';
 export { expectNever, type NeverOptions } from './expect-never.ts';

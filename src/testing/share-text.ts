@@ -16,13 +16,22 @@ export const testFolder = join(tmpdir(), 'faultline-traces');
  */
 export function shareText(name: string, page: () => string): string {
   try {
-    const html = page();
-    const digits = createHash('sha256').update(html).digest('hex').slice(0, 6);
-    const file = join(testFolder, `${name.replace(/[^\w.-]+/g, '-').slice(0, 60)}.${digits}.html`);
-    makeFolders(testFolder, { dirname, existsSync, mkdirSync, statSync });
-    writeFileSync(file, html);
-    return `To share it, send this page, which plays it: ${file}`;
+    return pageHint(savePage(name, page()));
   } catch {
     return '';
   }
+}
+
+/** Tells where the page of a failure is. */
+export function pageHint(file: string): string {
+  return `To share it, send this page, which plays it: ${file}`;
+}
+
+/** Saves a page under a name that depends on its content, and returns its path. */
+export function savePage(name: string, html: string, folder = testFolder): string {
+  const digits = createHash('sha256').update(html).digest('hex').slice(0, 6);
+  const file = join(folder, `${name.replace(/[^\w.-]+/g, '-').slice(0, 60)}.${digits}.html`);
+  makeFolders(folder, { dirname, existsSync, mkdirSync, statSync });
+  writeFileSync(file, html);
+  return file;
 }

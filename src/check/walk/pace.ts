@@ -35,12 +35,21 @@ export class Phases implements Pace {
   }
 
   weigh({ action }: RunStep, weight: number): number {
-    const { seed, isCalm, hasSlowLink } = this.#phase;
-    if (isFault(action)) return isCalm ? weight * calmWeight ** 2 : weight;
-    if (action.kind !== 'deliver') return isCalm && isOfTime(action) ? weight * calmWeight : weight;
+    if (isFault(action)) return weight * this.timerFactor ** 2;
+    if (action.kind === 'deliver') return weight * this.weighLink(action.from, action.process);
+    return isOfTime(action) ? weight * this.timerFactor : weight;
+  }
+
+  /** The present factor for the weights of timers. Faults have its square. */
+  get timerFactor(): number {
+    return this.#phase.isCalm ? calmWeight : 1;
+  }
+
+  /** The present factor for the weights of messages from one process to another. */
+  weighLink(from: string, to: string): number {
+    const { seed, hasSlowLink } = this.#phase;
     const isApart = (id: string) => drawFraction(seed, hashText(id)) < 0.35;
-    const isSlow = hasSlowLink && isApart(action.from) !== isApart(action.process);
-    return isSlow ? weight * slowWeight : weight;
+    return hasSlowLink && isApart(from) !== isApart(to) ? slowWeight : 1;
   }
 
   moveOnBefore(): boolean {

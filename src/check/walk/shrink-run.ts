@@ -31,21 +31,40 @@ export async function shrinkRun(
     const shorter = await attempt(retake(enumerator, { initial: best.initial, steps }, unchanged));
     best = shorter ?? best;
   };
-  for (let length = Infinity; best.steps.length < length;) {
-    length = best.steps.length;
-    await remove(({ id }, at) => id === undefined && at < length - 1);
-    for (const process of enumerator.system.stateSlots.processes) {
-      await remove((step) => step.process === process);
-    }
-    for (let size = best.steps.length >> 1; size >= 1; size = size > 4 ? size >> 1 : size - 1) {
-      // The last step is the one that fails, so it stays.
-      for (const { start, end } of partsToRemove(
-        () => best.steps.length - 1,
-        size,
-        size > 4 ? size : 1,
-      )) {
-        await remove((_, at) => at >= start && at < end);
+  // The last step is the one that fails, so it stays.
+  await removeSteps(
+    () => best.steps.length,
+    remove,
+    async () => {
+      const { length } = best.steps;
+      await remove(({ id }, at) => id === undefined && at < length - 1);
+      for (const process of enumerator.system.stateSlots.processes) {
+        await remove((step) => step.process === process);
       }
+    },
+    1,
+  );
+}
+
+/**
+ * Tries to remove halves of a run, then quarters and so on, until a whole pass has removed nothing.
+ *
+ * @param remove - Tries the run without some steps, and keeps it if it still fails.
+ * @param removeGroups - Begins each pass, with steps that belong together although they are far apart.
+ * @param keptCount - The number of last steps that stay.
+ */
+export async function removeSteps(
+  countSteps: () => number,
+  remove: (isRemoved: (step: unknown, at: number) => boolean) => Promise<void>,
+  removeGroups: () => Promise<void>,
+  keptCount = 0,
+): Promise<void> {
+  for (let length = Infinity; countSteps() < length;) {
+    length = countSteps();
+    await removeGroups();
+    for (let size = countSteps() >> 1; size >= 1; size = size > 4 ? size >> 1 : size - 1) {
+      const parts = partsToRemove(() => countSteps() - keptCount, size, size > 4 ? size : 1);
+      for (const { start, end } of parts) await remove((_, at) => at >= start && at < end);
     }
   }
 }

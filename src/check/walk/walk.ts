@@ -13,6 +13,7 @@ import type { Walked } from '../../engine/explore/transition-system.ts';
 import { choiceKeys, modelOf, type Model, type ModelChoices } from '../../protocol/model.ts';
 import { isLiveness, type LivenessProperty, type Property } from '../../protocol/property.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
+import type { FaultCounts } from '../../protocol/view.ts';
 import { isFault } from '../../engine/system/action.ts';
 import { compileStatePredicate } from '../../engine/system/predicate.ts';
 import { System } from '../../engine/system/system.ts';
@@ -60,6 +61,22 @@ export interface WalkResult {
   readonly depth: number;
   /** Why the walks ended. */
   readonly ending: 'complete' | 'stopped' | 'interrupted';
+  /** Present if the model has programs or connections. */
+  readonly live?: LiveFigures;
+}
+
+/** What has happened in all runs of a model with programs or connections. */
+export interface LiveFigures {
+  readonly faults: FaultCounts;
+  readonly stimuli: number;
+  /** The number of uncaught errors. */
+  readonly errors: number;
+  /** The virtual time that has passed. */
+  readonly virtualMs: number;
+  /** The virtual duration of the longest crash, pause or partition. */
+  readonly outageMaxMs: number;
+  /** For each `reachable` property, the number of runs that have reached it. */
+  readonly goals: Readonly<Record<string, number>>;
 }
 
 const stepsPerSlice = 1000;

@@ -1,40 +1,78 @@
 import { randomInt } from 'node:crypto';
 import type { WalkProgress } from '../../check/walk/random-walk.ts';
 import { walkJson } from '../../report/formats/check-json.ts';
-import { counted, grouped } from '../../report/text-layout.ts';
+import { counted, grouped, jsonText } from '../../report/text-layout.ts';
 import { walkText } from '../../report/text/walk-text.ts';
-import { walk, type WalkOptions } from '../../check/walk/walk.ts';
+import { walk, type AsyncWalkOptions, type WalkOptions } from '../../check/walk/walk.ts';
+import { betweenSlices } from '../../engine/verdict/slices.ts';
+import { wrapSources } from '../../programs/globals.ts';
+import { modelForRuns, needsLiveRuns, type Model } from '../../protocol/model.ts';
+import { Random } from '../../random.ts';
 import { modelChoices, openSpec } from '../options/model-options.ts';
 import { exitCodeOf, flagFor, type CommandRun } from '../options/options.ts';
 import { progressLine, withProgress } from '../progress.ts';
 import { textOptions } from '../terminal.ts';
-import { makeFolder, saveAndPrint } from '../trace-files.ts';
+import { inShell, makeFolder, printText, saveAndPrint } from '../trace-files.ts';
 import type { WalkInput } from './walk-options.ts';
 
 /** `faultline walk`. */
 export const walkCommand: CommandRun<WalkInput> = async (typed) => {
+  // The libraries of a program may keep a clock while they load.
+  wrapSources();
   const open = await openSpec(typed);
   const { found, given } = open;
   const plan = planOf(given);
   const isJson = given.options.json === true;
   const folder = given.options.save;
-  const choices = await modelChoices(open);
+  const choices = await modelChoices(open, modelForRuns);
+  const { spec, protocol } = found;
+  const model = modelForRuns(protocol, choices);
+  const seed = [flagFor('seed', protocol.parameters), String(plan.seed)];
+  const argv = given.written.seed === undefined ? [...given.argv, ...seed] : given.argv;
   makeFolder(folder);
   const started = performance.now();
   const result = await withProgress(progressLine(process.stderr, progressText), (visible) =>
-    walk(found.protocol, { ...choices, ...plan, ...visible }),
+    needsLiveRuns(model)
+      ? walkLive(model, { ...plan, ...visible }, inShell(argv))
+      : walk(protocol, { ...choices, ...plan, ...visible }),
   );
   const seconds = Math.round(performance.now() - started) / 1000;
-  const { spec, protocol } = found;
-  const seed = [flagFor('seed', protocol.parameters), String(result.seed)];
-  await saveAndPrint(result, given, {
-    spec,
-    json: isJson ? () => walkJson(result, { seconds, spec }) : undefined,
-    text: () => walkText(result, { ...textOptions(given), seconds }),
-    argv: given.written.seed === undefined ? [...given.argv, ...seed] : given.argv,
-  });
+  const json = isJson ? () => walkJson(result, { seconds, spec }) : undefined;
+  const text = () => walkText(result, { ...textOptions(given), seconds });
+  if (result.live === undefined) await saveAndPrint(result, given, { spec, json, text, argv });
+  else {
+    const { saveRecordedPage } = await import('../../testing/shared-page.ts');
+    const hints = result.properties.flatMap((one) =>
+      one.trace ? saveRecordedPage(one, folder).hint : [],
+    );
+    const repeat = hints.length === 0 ? [] : [`To repeat it:\n  ${inShell(argv)}`];
+    await printText(json ? jsonText(json()) : `${[text(), ...repeat, ...hints].join('\n\n')}\n`);
+  }
   return exitCodeOf(result);
 };
+
+/** Walks through a model with programs or connections. */
+async function walkLive(model: Model, options: AsyncWalkOptions, command: string) {
+  const { LiveWalk } = await import('../../programs/live-walk.ts');
+  const { seed = 1, walks = 1000, depth, faultWeight, shorten, keepGoing, signal } = options;
+  const random = new Random(seed);
+  const settings = {
+    stepsMax: depth && depth - 1,
+    faultWeight,
+    shorten,
+    hasTime: () => signal?.aborted !== true,
+    repeatText: () => command,
+  };
+  return LiveWalk.with(model, settings, async (runs) => {
+    for (let count = 0; count < walks; count += 1) {
+      await runs.runRandomly(random.next(), () => random.fraction());
+      const goesOn = await betweenSlices(runs.progress(), options);
+      if (runs.isViolated && keepGoing !== true) return runs.finish({ seed, ending: 'stopped' });
+      if (!goesOn) return runs.finish({ seed, ending: 'interrupted' });
+    }
+    return runs.finish({ seed, ending: 'complete' });
+  });
+}
 
 /** Short seeds are easy to type. */
 const seedEnd = 1_000_000;

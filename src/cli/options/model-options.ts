@@ -60,7 +60,10 @@ export async function openSpec<Values extends ModelValues>(
  * @throws FaultlineError `FL601` for an unknown option, `FL103` for an unknown size, `FL105` for an unknown mutation,
  * and the errors of `modelOf` for other invalid choices.
  */
-export async function modelChoices({ found, given }: OpenSpec<ModelValues>): Promise<ModelChoices> {
+export async function modelChoices(
+  { found, given }: OpenSpec<ModelValues>,
+  makeModel = modelOf,
+): Promise<ModelChoices> {
   const { protocol } = found;
   const { parameters } = protocol;
   const values = Object.entries(given.parameters);
@@ -80,7 +83,7 @@ export async function modelChoices({ found, given }: OpenSpec<ModelValues>): Pro
     ),
     ...failureChoices(given),
   };
-  requireEffect(given, await requireModel(found, choices));
+  requireEffect(given, await requireModel(found, choices, makeModel));
   return choices;
 }
 
@@ -119,9 +122,13 @@ function parameterValue(name: string, parameter: Parameter, value: WrittenValue)
 }
 
 /** Creating a model runs the author's code, so its exceptions are errors in the spec. */
-async function requireModel({ protocol, spec }: FoundSpec, choices: ModelChoices): Promise<Model> {
+async function requireModel(
+  { protocol, spec }: FoundSpec,
+  choices: ModelChoices,
+  makeModel: typeof modelOf,
+): Promise<Model> {
   try {
-    return modelOf(protocol, choices);
+    return makeModel(protocol, choices);
   } catch (error) {
     const { loadError } = await import('../failure.ts');
     throw loadError(spec, error, 'set up');

@@ -58,6 +58,8 @@ export type Action =
   | { readonly kind: 'heal' }
   | {
       readonly kind: 'tick';
+      /** In a run with programs, the time that passes. Otherwise, it is one tick. */
+      readonly ms?: number;
       /**
        * The processes whose clocks drift during this tick: they move by two ticks (1) or by none (-1). Omitted if all
        * clocks move by one.
@@ -136,8 +138,13 @@ function writeLabel(action: Action, writeStimulus: typeof eventText): string {
     case 'heal':
       return action.kind;
     case 'tick':
-      return action.drift === undefined ? 'tick' : `tick, drift ${driftText(action.drift)}`;
+      return `${tickText(action)}${action.drift ? `, drift ${driftText(action.drift)}` : ''}`;
   }
+}
+
+/** The time that a step lets pass: `tick`, or `250 ms pass`. */
+export function tickText({ ms }: Action & { readonly kind: 'tick' }): string {
+  return ms === undefined ? 'tick' : `${ms} ms ${ms === 1 ? 'passes' : 'pass'}`;
 }
 
 /** A partition as text: `a b | c`, or `a ↛ b c` when only one direction is blocked. */

@@ -348,7 +348,7 @@ class AskedProperty implements Query {
     };
     const call = () => this.#call(view);
     const isTimed = stateSlots.model.time.timeouts === 'timed';
-    const result = guarded(this.name, isTimed ? () => withoutDate(call) : call);
+    const result = askProperty(this.name, isTimed ? () => withoutDate(call) : call);
     isCurrent = false;
     if (typeof result === this.#type) return result;
     throw new FaultlineError(
@@ -402,7 +402,12 @@ function withoutDate<Result>(ask: () => Result): Result {
   return value;
 }
 
-function guarded<Result>(name: string, ask: () => Result): Result {
+/**
+ * Runs the code of a property.
+ *
+ * @throws FaultlineError with the name of the property, `FL302` for an error of its own.
+ */
+export function askProperty<Result>(name: string, ask: () => Result): Result {
   try {
     return ask();
   } catch (error) {

@@ -10,6 +10,7 @@ import type { BreadthFirst } from '../explore/breadth-first.ts';
 import { sameSlots, slotsAt, Successors } from '../explore/transition-system.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { Envelope } from '../../protocol/role.ts';
+import type { View } from '../../protocol/view.ts';
 import { canonical, isSameData, compareTexts } from '../../protocol/plain-data.ts';
 import { commandText, queueIndex, serverTraits } from '../../protocol/server.ts';
 import { isTimerCalled, labelOf, type Action, type EventData } from '../system/action.ts';
@@ -57,6 +58,24 @@ export interface Trace {
   readonly steps: readonly TraceStep[];
   /** The cycle at the end, if a liveness property is violated. */
   readonly cycle?: TraceCycle;
+  /** Present if the processes were live, so that no transition system can take the steps again. */
+  readonly recording?: TraceRecording;
+}
+
+/** What a run with live processes has noted, because it can't be computed later. */
+export interface TraceRecording {
+  /** The initial state, and the state after each step. */
+  readonly states: readonly {
+    readonly view: View;
+    /** The messages of the step that were lost as soon as they were sent. */
+    readonly cutOff: readonly Envelope[];
+    readonly observations: readonly EventData[];
+    readonly violated: readonly string[];
+  }[];
+  /** Paragraphs on uncaught errors and on assumptions. The lines of a stack are indented. */
+  readonly notes: readonly string[];
+  /** The options or the command that repeat the run. */
+  readonly repeat: string;
 }
 
 /**

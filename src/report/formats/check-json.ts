@@ -196,6 +196,8 @@ export function levelsJson(levels: FaultLevels, about: AboutCheck): LevelsJson {
 export interface WalkJsonProperty extends CheckJsonProperty {
   /** For a liveness property: the number of walks that showed a fair behavior. Otherwise null. */
   readonly behaviors: number | null;
+  /** For a violation by programs: uncaught errors, and the assumptions that would rule it out. */
+  readonly notes?: readonly string[];
 }
 
 /** The fields of the result of walks that its JSON form has, too, in order. */
@@ -211,7 +213,7 @@ const walkFields = [
 ] as const;
 
 /** What random walks established, as one JSON object. */
-export interface WalkJson extends Checked, Pick<WalkResult, (typeof walkFields)[number]> {
+export interface WalkJson extends Checked, Pick<WalkResult, (typeof walkFields)[number] | 'live'> {
   readonly properties: readonly WalkJsonProperty[];
 }
 
@@ -220,9 +222,11 @@ export function walkJson(result: WalkResult, about: AboutCheck): WalkJson {
   return {
     ...checkedJson(result.model, about),
     ...picked(result, walkFields),
+    ...(result.live && { live: result.live }),
     properties: result.properties.map((property) => ({
       ...propertyJson(property, about.spec),
       behaviors: property.behaviors ?? null,
+      ...(property.trace?.recording && { notes: property.trace.recording.notes }),
     })),
   };
 }

@@ -37,7 +37,7 @@ const sentenceMax = 300;
  * Cost: one expansion for each step.
  */
 export function traceHtml(trace: Trace, { spec, property }: AboutTrace): string {
-  const { model, start, cycle } = trace;
+  const { model, start, cycle, recording } = trace;
   const steps = stepsOf(trace);
   const { protocol, mutation, size } = model;
   const outcome =
@@ -50,7 +50,7 @@ export function traceHtml(trace: Trace, { spec, property }: AboutTrace): string 
     ...(mutation === undefined ? [] : [`With a bug, ${mutation}: ${changed ?? ''}.`]),
     ...[...inputTexts(trace), ...clockTexts(trace)].map((text) => `${inShort(text)}.`),
   ];
-  const link = linkTextTo(trace, protocol.id);
+  const link = recording ? undefined : linkTextTo(trace, protocol.id);
   const where = spec === protocol.id ? '' : ` --spec ${shellWord(spec)}`;
   // A single process changes only its state, which the list tells.
   const isMachine = protocol.machine !== undefined;
@@ -64,9 +64,11 @@ export function traceHtml(trace: Trace, { spec, property }: AboutTrace): string 
     title: protocol.title,
     outcome: inShort(outcome.charAt(0).toUpperCase() + outcome.slice(1)),
     isBad: property?.verdict === 'violated',
-    about: choices.join(' '),
+    about: [choices.join(' '), ...(recording?.notes ?? [])].join('\n\n').trim(),
     calls: historyHtml(callHistory(trace, property?.name)),
-    start: sentence(`Initially ${startTexts(stateInPicture(run[0]) ?? start).join('; ')}`),
+    start: sentence(
+      `Initially ${startTexts(stateInPicture(run[0]) ?? start).join('; ') || 'all processes start'}`,
+    ),
     films: run.length === 0 ? [] : rooms.trace.map((room) => picturesOf(run, room, drawn)),
     diagram: run.length > steps.length ? diagramOf(trace) : undefined,
     marks: marksOf(run, drawn),
@@ -83,9 +85,9 @@ export function traceHtml(trace: Trace, { spec, property }: AboutTrace): string 
     }),
     // No command finds a machine without its file.
     repeat:
-      isMachine && where === ''
-        ? undefined
-        : link && `npx faultline replay ${shellWord(link)}${where}`,
+      link === undefined || (isMachine && where === '')
+        ? recording?.repeat
+        : `npx faultline replay ${shellWord(link)}${where}`,
   });
 }
 
@@ -245,6 +247,7 @@ export function storyHtml(story: StoryToTell): string {
 /** The steps of a trace, with the initial state first. If a chart throws an error next to it, the rest is missing. */
 function runOf(trace: Trace): readonly Step[] {
   const { path } = endOf(trace);
+  if (trace.recording !== undefined) return path;
   const last = path.find(({ enabled }) => enabled.length === 0);
   return last?.path ?? path;
 }

@@ -154,7 +154,8 @@ const chipsMax = 5;
  */
 export function textsOfStep(step: TakenStep, ticks: number, isIllustration = false): StepTexts {
   const { action, label } = step.taken;
-  const what = action.kind === 'tick' ? `tick ${ticks}` : actionText(step.taken);
+  const what =
+    action.kind === 'tick' && action.ms === undefined ? `tick ${ticks}` : actionText(step.taken);
   const texts = { step, label: what, chips: chipsOf(step), says: onOneLine(label) };
   return withWidth(isIllustration ? { ...texts, ...illustrateStep(step, texts) } : texts);
 }

@@ -190,6 +190,7 @@ const orders: Readonly<Record<Network['order'], string>> = {
   unordered: 'Messages arrive in any order',
   fifo: 'Messages from one process to another arrive in the order in which they were sent',
   set: 'Messages arrive in any order, and equal ones in flight count as one',
+  connections: 'Messages arrive in order, until a fault breaks their connection',
 };
 
 function budgetText(budget: Budget | undefined, what: string): string | undefined {

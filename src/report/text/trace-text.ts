@@ -77,6 +77,7 @@ export function traceText(trace: Trace, options: TraceTextOptions): string {
     ...readLines(trace, reads, options),
     ...historyLines(callHistory(trace, property?.name), options),
     ...propertyLines(trace, options),
+    ...(trace.recording?.notes ?? []).flatMap((note) => ['', ...noteLines(note, options)]),
   ];
   const lines = chart?.lines ?? stepList(trace, options);
   const start = [...inputs, ...initialDataLines(trace, reads, options)];
@@ -113,6 +114,13 @@ function shownValue(text: string, { isBrief = false, unicode }: TraceTextOptions
   return isBrief
     ? fittedValueText(text, briefValueWidth, glyphsFor(unicode).cut, briefQuotedWidth)
     : text;
+}
+
+/** Wraps a note, except for the lines of a stack, which editors turn into links. */
+function noteLines(note: string, { columns }: TextOptions): readonly string[] {
+  return note
+    .split('\n')
+    .flatMap((line) => (line.startsWith(' ') ? onOneLine(line) : wrap(onOneLine(line), columns)));
 }
 
 function leftOutLines(leftOut: readonly string[], { columns, palette }: TextOptions) {

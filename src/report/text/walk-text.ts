@@ -1,5 +1,5 @@
 import { unreachable } from '../../errors.ts';
-import { allFaultKinds, budgetOf } from '../../protocol/faults.ts';
+import { allFaultKinds, budgetOf, faultKinds } from '../../protocol/faults.ts';
 import type { WalkedProperty, WalkResult } from '../../check/walk/walk.ts';
 import { hasTrait, showsWitness } from '../../protocol/property-scopes.ts';
 import {
@@ -34,7 +34,7 @@ export interface WalkTextOptions extends TextOptions {
 export function walkText(result: WalkResult, options: WalkTextOptions): string {
   const sections = [
     headLines(result, options),
-    propertyLines(result, options, verdictWords),
+    propertyLines(result, options, (property) => verdictWords(property, result)),
     closingLines(result, options),
     ...result.properties.flatMap((property) => traceLines(property, options)),
   ];
@@ -42,9 +42,11 @@ export function walkText(result: WalkResult, options: WalkTextOptions): string {
 }
 
 /** The verdict in words. Walks can find violations, but cannot prove that a property always holds. */
-function verdictWords(property: WalkedProperty): string {
-  const { kind, verdict, trace, behaviors } = property;
+function verdictWords(property: WalkedProperty, { live }: WalkResult): string {
+  const { name, kind, verdict, why, trace, behaviors } = property;
+  if (why !== undefined) return `${verdict}: ${why}`;
   if (showsWitness(kind)) {
+    if (live?.goals[name]) return `reached in ${counted(live.goals[name], 'walk')}`;
     if (trace === undefined) return 'not reached';
     return `reached in ${counted(trace.steps.length, 'step')}`;
   }
@@ -53,7 +55,7 @@ function verdictWords(property: WalkedProperty): string {
   if (behaviors === undefined) return verdict;
   return behaviors === 0
     ? `${verdict}: no walk was a fair behavior`
-    : `${verdict} in ${counted(behaviors, 'fair walk')}`;
+    : `${verdict} in ${counted(behaviors, live ? 'calm end' : 'fair walk')}`;
 }
 
 function closingLines(result: WalkResult, options: WalkTextOptions): readonly string[] {
@@ -66,9 +68,43 @@ function closingLines(result: WalkResult, options: WalkTextOptions): readonly st
   const tint = { violated: palette.bad, unknown: palette.warn, 'no violation found': palette.good };
   return [
     ...hangItems('', figures, columns),
+    ...liveTexts(result).flatMap((text) => wrap(text, columns)),
     ...wrap(verdictText(result), columns).map(tint[verdict]),
     ...gapTexts(result).flatMap((text) => wrap(onOneLine(text), columns).map(palette.warn)),
     ...behaviorLines(result, options),
+  ];
+}
+
+/** What runs with live processes have covered, for a test that passes. Each sentence has a line. */
+export function livePassText(result: WalkResult): string {
+  const { model, walks, steps, seed, live, properties } = result;
+  const reached = Object.entries(live!.goals).flatMap(([name, count]) =>
+    count === 0 ? [] : `${name} in ${counted(count, 'run')}`,
+  );
+  const expected = properties.flatMap(({ name, verdict }) => (verdict === 'violated' ? name : []));
+  return [
+    `"${model.protocol.id}": no violation found in ${counted(walks, 'run')} with ${counted(steps, 'step')} (seed ${seed}).`,
+    ...liveTexts(result),
+    ...(reached.length === 0 ? [] : [`Goals reached: ${reached.join(', ')}.`]),
+    ...(expected.length === 0 ? [] : [`Violated as expected: ${expected.join(', ')}.`]),
+    ...gapTexts(result),
+  ].join('\n');
+}
+
+function liveTexts({ live, faultSteps }: WalkResult): readonly string[] {
+  if (live === undefined) return [];
+  const { faults, stimuli, errors, virtualMs, outageMaxMs } = live;
+  const kinds = Object.values(faultKinds).flatMap(({ counter, noun: [one, many] }) =>
+    faults[counter] === 0 ? [] : counted(faults[counter], one, many),
+  );
+  const hasOutages = faults.crashes + faults.pauses + faults.partitions > 0;
+  const outage = hasOutages
+    ? `; the longest outage lasted ${durationText(outageMaxMs / 1000)}`
+    : '';
+  return [
+    `${counted(stimuli, 'stimulus', 'stimuli')} and ${counted(faultSteps, 'fault')}${kinds.length > 0 ? ': ' : ''}${kinds.join(', ')}.`,
+    `${durationText(virtualMs / 1000)} of virtual time passed${outage}.`,
+    ...(errors === 0 ? [] : [`Programs threw ${counted(errors, 'uncaught error')}.`]),
   ];
 }
 
@@ -97,7 +133,11 @@ function gapTexts({ verdict, properties, model, faultSteps }: WalkResult): reado
       ? ['No walk had a fault, although the model allows some.']
       : []),
     ...listed('Not reached', (one) => showsWitness(one.kind) && one.verdict === 'unknown'),
-    ...listed('Not judged on any walk', (one) => one.behaviors === 0 && one.verdict === 'unknown'),
+    ...listed(
+      'Not judged on any walk',
+      (one) => one.behaviors === 0 && one.verdict === 'unknown' && !one.why,
+    ),
+    ...properties.flatMap(({ name, why }) => (why ? `Not judged: ${name}, because ${why}.` : [])),
     ...listed('A violation was expected, but not found', (one) => {
       return one.expected === 'violated' && one.verdict === 'no violation found';
     }),
@@ -118,9 +158,9 @@ function endingText({ ending, model }: WalkResult): string {
 }
 
 /** Explains on which walks liveness was judged. */
-function behaviorLines({ properties }: WalkResult, { columns, palette }: TextOptions) {
+function behaviorLines({ properties, live }: WalkResult, { columns, palette }: TextOptions) {
   const isJudged = properties.some(({ behaviors }) => behaviors !== undefined);
-  if (!isJudged) return [];
+  if (!isJudged || live !== undefined) return [];
   const says =
     'Liveness was judged only on walks that returned to an earlier state or could stay in one forever, and that were fair. How the other walks might have continued is unknown.';
   return wrap(says, columns).map(palette.dim);

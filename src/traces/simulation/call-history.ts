@@ -4,6 +4,7 @@ import { monitorRules, recorderChart, type KeyedObservation } from '../../protoc
 import { isSameData, jsonData } from '../../protocol/plain-data.ts';
 import { Reference } from '../../engine/reference/reference.ts';
 import type { ReferenceState } from '../../engine/reference/reference-steps.ts';
+import { matchesType } from '../../engine/statechart/chart.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
 
 /** When a call or an answer happened. */
@@ -43,7 +44,10 @@ export function callHistory(trace: Trace, name: string | undefined): readonly Ca
   const calls: CallInterval[] = [];
   let history: History = {};
   let index = 0;
-  for (const { step, key, event } of observationsAlong(trace, rules)) {
+  for (const { step, key, event } of (trace.recording ? recordedObservations : observationsAlong)(
+    trace,
+    rules,
+  )) {
     const report = rules.rules[key]!(event as never, history);
     if (report === undefined) continue;
     const client = String(report.client);
@@ -75,7 +79,19 @@ export function areOverlapping(one: CallInterval, other: CallInterval): boolean 
   return !isBefore(one, other) && !isBefore(other, one);
 }
 
-/** A trace has no observations, so it is replayed with one more monitor, which lists them. */
+/** As in XState, an observation belongs to the key that is its type, or else to the longest wildcard. */
+function recordedObservations({ recording }: Trace, { rules }: HistoryRules) {
+  const keys = Object.keys(rules).sort((one, other) => other.length - one.length);
+  return recording!.states.flatMap(({ observations }, step) =>
+    observations.flatMap((event) => {
+      const { type } = event;
+      const key = keys.includes(type) ? type : keys.find((one) => matchesType(one, type));
+      return key === undefined ? [] : { step, key, event };
+    }),
+  );
+}
+
+/** A trace of charts has no observations, so it is replayed with one more monitor, which lists them. */
 function* observationsAlong({ model, initial, start, steps }: Trace, { rules }: HistoryRules) {
   const recorder = { id: ' recorder', chart: recorderChart(Object.keys(rules)), input: undefined };
   const reference = new Reference({ ...model, monitors: [...model.monitors, recorder] });

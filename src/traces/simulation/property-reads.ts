@@ -7,7 +7,7 @@ import { nodesOf, stateText } from '../../engine/statechart/chart.ts';
 import { System } from '../../engine/system/system.ts';
 import { testPathEnd } from '../../engine/verdict/property-kinds.ts';
 import { initialStates } from '../../engine/system/steps.ts';
-import { retraceActions, type Trace } from '../../engine/verdict/trace.ts';
+import { retraceActions, type Trace, type TraceRecording } from '../../engine/verdict/trace.ts';
 import type { StateRecord } from '../../engine/system/state-record.ts';
 
 /** The values that a property read, with the last one read at the end. */
@@ -68,6 +68,7 @@ export function dataReadAtEnd(trace: Trace, name: string): readonly DataRead[] {
   const property = trace.model.properties[name];
   if (property === undefined || trace.steps.length > retracedMax) return [];
   try {
+    if (trace.recording !== undefined) return contextsRead(trace.recording, property);
     const system = new System(trace.model);
     const { stateSlots } = system;
     const start = initialStates(system)[trace.initial]!;
@@ -96,6 +97,34 @@ export function dataReadAtEnd(trace: Trace, name: string): readonly DataRead[] {
     // The trace itself is still worth showing.
     return [];
   }
+}
+
+/** The keys of contexts that a property reads at the end of a run with live processes. */
+function contextsRead({ states }: TraceRecording, property: Property): readonly DataRead[] {
+  const reads = new Map<string, DataRead>();
+  const views = states.slice(hasTrait(property, 'readsStep') ? -2 : -1).map(({ view }) => {
+    const processes = view.processes.map((process) => {
+      const get = (context: object, name: string): unknown => {
+        const read = { kind: 'context', name, of: process.id } as const;
+        if (Object.hasOwn(context, name)) reads.set(`${process.id} ${name}`, read);
+        return Reflect.get(context, name);
+      };
+      return withFields(process, { context: new Proxy(process.context, { get }) });
+    });
+    const all = (role: string) => processes.filter((one) => one.role === role);
+    const process = (id: string) => processes.find((one) => one.id === id);
+    return withFields(view, { processes, all, process, count: countIn({ all }) });
+  });
+  if ('holds' in property) property.holds(views[0]!, views[1]!);
+  if ('where' in property) for (const holds of Object.values(property.where)) holds(views[0]!);
+  return [...reads.values()];
+}
+
+/** An object with some other fields. Its getters still work. */
+function withFields<Value extends object>(value: Value, fields: object): Value {
+  return new Proxy(value, {
+    get: (_, key): unknown => Reflect.get(key in fields ? fields : value, key),
+  });
 }
 
 /** The paths of the states that a question is about, from its key: `0 matches {"job":"working"}` or `0 tag busy`. */
@@ -190,7 +219,7 @@ function watchReads<Value extends object>(
   });
 }
 
-function countIn(view: View): View['count'] {
+function countIn(view: Pick<View, 'all'>): View['count'] {
   return (role, test) => view.all(role).filter(test).length;
 }
 

@@ -26,6 +26,7 @@ import {
   handledEvent,
   type Trace,
   type TraceCycle,
+  type TraceRecording,
   type TraceStep,
 } from '../../engine/verdict/trace.ts';
 import { chartsAfter, statePaths, type ChartNow } from './chart-now.ts';
@@ -81,6 +82,8 @@ export class Step {
   readonly depth: number;
   /** The partition after the step; undefined if the network is connected. */
   readonly partition: Partition | undefined;
+  /** Present in a run with live processes. Such a step has no position, and no action is enabled after it. */
+  readonly #recorded: TraceRecording['states'][number] | undefined;
   #position: Position | undefined;
   #initial: number | undefined;
   #traffic: Traffic | undefined;
@@ -114,6 +117,7 @@ export class Step {
     this.taken = place?.taken;
     this.depth = place === undefined ? 0 : place.before.depth + 1;
     this.partition = place && partitionAfter(place);
+    this.#recorded = 'stepper' in origin ? undefined : origin.recording?.states[this.depth];
   }
 
   /**
@@ -163,7 +167,7 @@ export class Step {
 
   /** The state after the step, as properties see it. */
   get view(): View {
-    return (this.#view ??= this.stepper.view(this.slots));
+    return (this.#view ??= this.#recorded?.view ?? this.stepper.view(this.slots));
   }
 
   /** The actions that are enabled after the step. */
@@ -186,6 +190,7 @@ export class Step {
   }
 
   #listed<Item>(workOut: () => readonly Item[]): readonly Item[] {
+    if (this.#recorded !== undefined) return [];
     try {
       return workOut();
     } catch (error) {
@@ -196,7 +201,7 @@ export class Step {
 
   /** The names of the properties that the step violates. */
   get violated(): readonly string[] {
-    return violatedNames(this.judged);
+    return this.#recorded?.violated ?? violatedNames(this.judged);
   }
 
   /** The values that each violated property read, as `process field`, with the names of these properties. */
@@ -271,6 +276,7 @@ export class Step {
    */
   get cutOff(): readonly Envelope[] {
     const { partition } = this;
+    if (this.#recorded && this.taken?.action.kind !== 'partition') return this.#recorded.cutOff;
     if (partition === undefined || !this.isTaken()) return [];
     const { action, changes } = this.taken;
     if (action.kind === 'partition') return messagesIn(changes, 'gone');
@@ -279,7 +285,8 @@ export class Step {
   }
 
   get #dropsMessages(): boolean {
-    return this.model.faults.partition?.messages === 'dropped';
+    const { faults, network } = this.model;
+    return faults.partition?.messages === 'dropped' || network.order === 'connections';
   }
 
   get #again(): Replayed {

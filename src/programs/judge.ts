@@ -1,0 +1,262 @@
+import { isDeepStrictEqual } from 'node:util';
+import { FaultlineError } from '../errors.ts';
+import { hearsIn } from '../engine/statechart/chart.ts';
+import type { Stepper } from '../engine/statechart/chart-stepper.ts';
+import type { LocalState } from '../engine/statechart/local-state.ts';
+import { passedStates } from '../engine/statechart/passed-states.ts';
+import type { EventData } from '../engine/system/action.ts';
+import { monitorStart, requireSilent, stayingState } from '../engine/system/monitor-table.ts';
+import { askProperty } from '../engine/system/predicate.ts';
+import { isTrueOfFinite } from '../protocol/ltl.ts';
+import type { MonitorDeclaration } from '../protocol/model.ts';
+import { hasTrait } from '../protocol/property-scopes.ts';
+import type { Property } from '../protocol/property.ts';
+import type { View } from '../protocol/view.ts';
+import { chartWords } from './chart-instance.ts';
+import { errorProperty } from './live-model.ts';
+import type { LiveRun } from './live-run.ts';
+import { LiveView, notStarted, takeSnapshot, type RunSnapshot } from './live-view.ts';
+
+/** A monitor in one of its states. */
+export interface LiveMonitor extends MonitorDeclaration {
+  readonly stepper: Stepper;
+  readonly state: LocalState;
+  /** Changes whenever the monitor leaves the states tagged `hot`. */
+  readonly phase: 0 | 1;
+  /** Whether it has had a transition for some observation. */
+  readonly hasHeard: boolean;
+}
+
+/** A property, and what a run has shown of it so far. */
+interface Watched {
+  readonly name: string;
+  readonly property: Property;
+  /** The index of the monitor that defines it, or -1. */
+  readonly monitor: number;
+  /** Since when a liveness property has been waiting for its goal. */
+  waitsSinceMs: number | undefined;
+  /** The predicates of a formula that were true, in each state. */
+  readonly truths: (readonly string[])[];
+}
+
+/** Follows the monitors and properties along one live run. */
+export class RunJudge {
+  /** The first property that the run has violated. */
+  violated: string | undefined;
+  /** Whether the run has left the protocol's constraint. */
+  isOutside = false;
+  /** The properties that this run could have violated, and the goals that it has reached. */
+  readonly judged = new Set<string>([errorProperty]);
+  monitors: readonly LiveMonitor[];
+  /** Those of the current step. */
+  observations: EventData[] = [];
+  /** Whether the protocol has a property that no monitor defines. */
+  readonly readsProcesses: boolean;
+  readonly #run: LiveRun;
+  #watched: readonly Watched[];
+  #last: { readonly snapshot: RunSnapshot; readonly view: View } | undefined;
+
+  constructor(run: LiveRun) {
+    const { model } = run.live;
+    this.#run = run;
+    this.monitors = model.monitors.map((declaration) => {
+      const { id, chart, input } = declaration;
+      const stepper = run.live.stepperFor(declaration);
+      const state = monitorStart(id, stepper.step(undefined, { kind: 'start', input }));
+      return { id, chart, input, stepper, state, phase: 0, hasHeard: false };
+    });
+    const all = Object.entries(model.properties)
+      .filter(([name]) => name !== errorProperty)
+      .map(([name, property]) => ({
+        name,
+        property,
+        monitor: findMonitor(model.monitors, name, property),
+        waitsSinceMs: property.kind === 'eventually' ? 0 : undefined,
+        truths: [],
+      }));
+    this.readsProcesses = all.some(({ monitor }) => monitor < 0) || !!model.protocol.constraint;
+    this.#watched = all.filter(({ name }) => run.options.sought.includes(name));
+  }
+
+  /** Whether the run must end here. */
+  get isOver(): boolean {
+    return this.violated !== undefined || this.isOutside;
+  }
+
+  /** Passes an observation to all monitors. */
+  observe(event: EventData): void {
+    this.observations.push(event);
+    this.monitors = this.monitors.map((monitor) => {
+      const { id, stepper, state: before } = monitor;
+      if (before.snapshot.hasTag('violation')) return monitor;
+      const step = stepper.step(before, { kind: 'event', event });
+      const next = requireSilent(id, step);
+      const wasHot = before.snapshot.hasTag('hot');
+      const passesTags = wasHot || step.visited.some(({ node }) => node.tags.length > 0);
+      const passed = passesTags ? passedStates(before, step) : [next];
+      const cools = wasHot && passed.some(({ snapshot }) => !snapshot.hasTag('hot'));
+      return {
+        ...monitor,
+        state: stayingState(passed),
+        phase: cools ? ((1 - monitor.phase) as 0 | 1) : monitor.phase,
+        hasHeard: monitor.hasHeard || step.taken || hearsIn(before.snapshot, event.type),
+      };
+    });
+  }
+
+  /** Judges the state after a step. */
+  judgeState(): void {
+    const { constraint } = this.#run.live.model.protocol;
+    const areAllDue = this.observations.length > 0 || this.#last === undefined;
+    const due = this.#watched.filter(({ monitor }) => areAllDue || monitor < 0);
+    if (this.observations.length > 0 || this.#run.options.isRecorded === true)
+      this.observations = [];
+    if (due.length === 0 && constraint === undefined) return;
+    const snapshot = takeSnapshot(this.#run);
+    const view = new LiveView(snapshot);
+    for (const watched of due) this.#follow(watched, view, snapshot);
+    this.isOutside = constraint !== undefined && ask('constraint', constraint, view) === false;
+    this.#last = { snapshot, view };
+  }
+
+  #follow(watched: Watched, view: View, snapshot: RunSnapshot): void {
+    const { name, property } = watched;
+    const last = this.#last;
+    switch (property.kind) {
+      case 'invariant':
+        if (property.when !== undefined && ask(name, property.when, view) !== true) return;
+        return this.#decide(watched, ask(name, property.holds, view));
+      case 'stepInvariant': {
+        if (last === undefined) return;
+        const isTrue = ask(name, (after) => property.holds(last.view, after), view);
+        if (isTrue === false && isSameSnapshot(last.snapshot, snapshot)) return;
+        return this.#decide(watched, isTrue);
+      }
+      case 'reachable':
+        if (ask(name, property.holds, view) !== true) return;
+        this.judged.add(name);
+        this.#watched = this.#watched.filter((other) => other !== watched);
+        return;
+      case 'deadlockFree':
+        return this.#decide(watched, !this.#isStuck() || ask(name, property.ends, view));
+      case 'ltl': {
+        const results = Object.entries(property.where).map(
+          ([atom, holds]) => [atom, ask(name, holds, view)] as const,
+        );
+        if (results.some(([, isTrue]) => isTrue === undefined)) return;
+        return void watched.truths.push(results.flatMap(([atom, isTrue]) => (isTrue ? atom : [])));
+      }
+      // These need all states of a model.
+      case 'refines':
+      case 'alwaysReachable':
+        return;
+      default:
+        return this.#followGoal(watched, property, view);
+    }
+  }
+
+  #followGoal(
+    watched: Watched,
+    property: Extract<Property, { readonly fairness: unknown; readonly holds: unknown }>,
+    view: View,
+  ): void {
+    const { name } = watched;
+    const isMet = ask(name, property.holds, view) === true;
+    const phase = property.kind === 'alwaysEventually' ? property.phase : undefined;
+    const wasMet = phase && this.#last && phase(this.#last.view) !== phase(view);
+    if (isMet || wasMet === true) watched.waitsSinceMs = undefined;
+    if (isMet || property.kind === 'eventually') return;
+    if (property.kind === 'leadsTo' && ask(name, property.whenever, view) !== true) return;
+    watched.waitsSinceMs ??= this.#run.elapsedMs;
+  }
+
+  #isStuck(): boolean {
+    const { offers, processes } = this.#run;
+    // Time alone may enable a stimulus.
+    if (processes.some(({ output }) => output.isVolatile && !output.chart)) return false;
+    const kinds = [
+      'deliver',
+      'timeout',
+      'answer',
+      'stimulus',
+      'restart',
+      'resume',
+      'heal',
+    ] as const;
+    return kinds.every((kind) => offers.list(kind).every(({ isFailure }) => isFailure));
+  }
+
+  #decide({ name, monitor }: Watched, isTrue: boolean | undefined): void {
+    if (isTrue === false) this.violated ??= name;
+    if (isTrue !== undefined && this.monitors[monitor]?.hasHeard !== false) this.judged.add(name);
+  }
+
+  /** The liveness properties that would be violated if the current state stayed forever. */
+  listUnmet(isWanted = (_: Property) => true): readonly object[] {
+    return this.#watched
+      .filter(({ property }) => isWanted(property))
+      .filter(({ property, truths, waitsSinceMs }) =>
+        property.kind === 'ltl'
+          ? truths.length > 0 && !isTrueOfFinite(property.formula, truths)
+          : waitsSinceMs !== undefined,
+      );
+  }
+
+  /**
+   * Judges the liveness properties as if the current state stayed forever.
+   *
+   * @param recentMs - A goal that has become due after this time is excused. In a system that never rests, some request is
+   * always open.
+   */
+  judgeLiveness(recentMs: number): void {
+    const unmet = this.listUnmet();
+    for (const watched of this.#watched) {
+      const { property, waitsSinceMs = 0, truths } = watched;
+      if (!hasTrait(property, 'hasLasso') || (property.kind === 'ltl' && !truths[0])) continue;
+      const isExcused = property.kind !== 'eventuallyAlways' && waitsSinceMs > recentMs;
+      this.#decide(watched, isExcused || !unmet.includes(watched));
+    }
+  }
+}
+
+/** The index of the monitor that defines a property, or -1. */
+export function findMonitor(
+  monitors: readonly MonitorDeclaration[],
+  name: string,
+  property: Property,
+) {
+  return monitors.findIndex(({ id, chart }) =>
+    'phase' in property
+      ? `${id}-hot` === name
+      : id === name && chartWords(chart).tags.has('violation'),
+  );
+}
+
+/** The result of a predicate. Undefined if it reads a program that hasn't started yet. */
+function ask(name: string, holds: (view: View) => boolean, view: View): boolean | undefined {
+  const result: unknown = askProperty(name, () => {
+    try {
+      return holds(view);
+    } catch (error) {
+      if (error === notStarted) return error;
+      throw error;
+    }
+  });
+  if (typeof result === 'boolean') return result;
+  if (result === notStarted) return undefined;
+  const problem = `The property "${name}" gave ${String(result)}, which is not a boolean.`;
+  throw new FaultlineError('FL302', problem, 'return true or false.');
+}
+
+/** Whether a step has changed nothing that properties see, except for the time. */
+function isSameSnapshot(before: RunSnapshot, after: RunSnapshot): boolean {
+  const listParts = ({ processes, monitors, faults, partition }: RunSnapshot) => [
+    processes.map((one) => [one.context, one.output.chart?.state.key, one.starts, one.isPaused]),
+    monitors.map(({ state }) => state.key),
+    faults,
+    partition,
+  ];
+  return (
+    before.inFlight === after.inFlight && isDeepStrictEqual(listParts(before), listParts(after))
+  );
+}

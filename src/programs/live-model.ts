@@ -1,0 +1,110 @@
+import { FaultlineError } from '../errors.ts';
+import { stepperOf, type Stepper } from '../engine/statechart/chart-stepper.ts';
+import { getOrMake } from '../maps.ts';
+import { partitionsOf, type Partition } from '../protocol/faults.ts';
+import type { Model, MonitorDeclaration, ProcessDeclaration } from '../protocol/model.ts';
+import { monitorRules } from '../protocol/observer.ts';
+import type { Invariant } from '../protocol/property.ts';
+import type { ProcessId } from '../protocol/role.ts';
+import { FreshModules } from './fresh-modules.ts';
+import type { Instance } from './instance.ts';
+import { realTimers } from './sandbox.ts';
+
+/** The name of the property that an uncaught error violates. No declared property can have it. */
+export const errorProperty = 'program.noUncaughtError';
+
+/** After so many runs, the values that charts and monitors have numbered are forgotten. */
+const runsPerTable = 100;
+
+/** What all live runs of a model share. */
+export class LiveModel {
+  /** With the property {@link errorProperty}, if a program can violate it. */
+  readonly model: Model;
+  readonly ids: readonly ProcessId[];
+  readonly partitions: readonly Partition[];
+  readonly modules: FreshModules;
+  /** The programs that haven't been stopped. */
+  readonly running = new Set<Instance>();
+  /** The error of a program that has acted outside of its steps. The current run throws it. */
+  strayError: FaultlineError | undefined;
+  #reject: (error: Error) => void = () => undefined;
+  readonly #steppers = new Map<object, Stepper>();
+  #runCount = 0;
+
+  /** @throws FaultlineError `FL110` for a network or timeouts that only searches over charts have. */
+  constructor(model: Model, modules = new FreshModules()) {
+    requireSupported(model);
+    const { processes, properties, faults } = model;
+    const mayThrow = processes.some(({ program }) => program?.throws === 'violation');
+    // A run notices the error itself, so no view has to show it.
+    const noError: Invariant = { kind: 'invariant', says: 'no program throws', holds: () => true };
+    const added = mayThrow && { [errorProperty]: noError };
+    this.model = { ...model, properties: { ...properties, ...added } };
+    this.ids = processes.map(({ id }) => id);
+    this.partitions = faults.partition?.max ? partitionsOf(faults.partition, processes) : [];
+    this.modules = modules;
+  }
+
+  /** Awaits some runs, and stops their programs. If the watchdog ends a step, the promise of `work` never settles. */
+  async supervise<Result>(work: () => Promise<Result>): Promise<Result> {
+    try {
+      return await new Promise((resolve, reject) => {
+        this.#reject = reject;
+        // In a turn of its own, the work has no caller on its stack that the watchdog would end, too.
+        realTimers.setImmediate(() => void Promise.resolve().then(work).then(resolve, reject));
+      });
+    } finally {
+      for (const instance of this.running) instance.stop();
+    }
+  }
+
+  /** Makes {@link supervise} reject, but only after the running code has been ended: that discards all microtasks. */
+  abandon(error: Error): void {
+    realTimers.setTimeout(() => this.#reject(error));
+  }
+
+  /** Computes the steps of a chart. */
+  stepperFor(declaration: ProcessDeclaration | MonitorDeclaration): Stepper {
+    return getOrMake(this.#steppers, declaration, () => {
+      const { id, chart } = declaration;
+      const rechecks = this.#runCount >= runsPerTable && { recheckFirst: 0 };
+      const stepper = stepperOf(chart, { name: id, ...rechecks });
+      return 'role' in declaration ? stepper.as(id, declaration) : stepper;
+    });
+  }
+
+  /** Counts a new run. Programs make up new values all the time, so tables of values must not last. */
+  beginRun(): void {
+    this.#runCount += 1;
+    if (this.#runCount % runsPerTable !== 0) return;
+    this.#steppers.clear();
+    for (const { chart } of this.model.monitors) {
+      const rules = monitorRules.get(chart.config);
+      if (rules?.kind === 'history') rules.checked.forget();
+    }
+  }
+}
+
+function requireSupported({ network, time, processes, protocol, mutation }: Model): void {
+  const refuse = (what: string, fix: string) => {
+    throw new FaultlineError('FL110', `Runs with programs or connections can't have ${what}.`, fix);
+  };
+  if (network.order === 'set') {
+    refuse(
+      'the order "set"',
+      "use network: { order: 'unordered' }, with `loss` and `duplication`.",
+    );
+  }
+  if (network.ignored === 'deferred') refuse('deferred messages', 'leave out `ignored`.');
+  if (time.timeouts === 'accurate') {
+    refuse('accurate timeouts', "use time: { timeouts: 'timed', delayMax: 10 }.");
+  }
+  const { charts, durable } = protocol.mutations[mutation ?? ''] ?? {};
+  const changed = { ...charts, ...durable };
+  if (processes.some(({ program, role }) => program && Object.hasOwn(changed, role))) {
+    refuse(
+      "a mutation of a program's chart or durable keys",
+      'switch the bug on with a parameter.',
+    );
+  }
+}

@@ -1,0 +1,268 @@
+import type { WalkProgress } from '../check/walk/random-walk.ts';
+import type { WalkedProperty, WalkResult } from '../check/walk/walk.ts';
+import { FaultlineError } from '../errors.ts';
+import { requireRoleNames } from '../engine/system/declared-names.ts';
+import type { Trace } from '../engine/verdict/trace.ts';
+import { declaredOf, expectedOf } from '../engine/verdict/verdict.ts';
+import { getOrMake } from '../maps.ts';
+import { allFaultKinds, faultCounts, type FaultKind } from '../protocol/faults.ts';
+import type { Model } from '../protocol/model.ts';
+import { hasTrait, showsWitness } from '../protocol/property-scopes.ts';
+import { isLiveness, type Property } from '../protocol/property.ts';
+import { realTime } from '../races/activity.ts';
+import { Random } from '../random.ts';
+import { counted } from '../report/text-layout.ts';
+import { listBrokenAssumptions, type BrokenAssumption } from './assumptions.ts';
+import { runCalmly } from './calm-end.ts';
+import { driveLike, driveRandomly, readPath, writePath } from './drivers.ts';
+import { findMonitor } from './judge.ts';
+import { LiveModel } from './live-model.ts';
+import type { LiveRun } from './live-run.ts';
+import { traceRecordedRun } from './recorded-trace.ts';
+import { requireRepeatable } from './repeat.ts';
+import { inSandbox, realTimers } from './sandbox.ts';
+import { failsAlike, listCauses, shrinkLiveRun } from './shrink.ts';
+
+/** The options of random runs with live processes. */
+export interface LiveWalkOptions {
+  /** The maximum number of steps in a run, without its calm end. Default: 300. */
+  readonly stepsMax?: number | undefined;
+  readonly faultWeight?: number | undefined;
+  /** Whether to shrink a failure. True by default. */
+  readonly shorten?: boolean | undefined;
+  /** Whether there is time left to shrink and explain a failure. */
+  readonly hasTime: () => boolean;
+  /** The options or the command that repeat a failure, given the path of its shrunk run. */
+  readonly repeatText: (path: string) => string;
+}
+
+/** The first runs are all repeated, and then one in so many. */
+const [repeatFirst, repeatEvery] = [5, 25];
+/** How many runs and steps look for a failure in a stricter model. */
+const [probeRunsMax, probeStepsMax] = [300, 30_000];
+/** How often Node's event loop gets a turn. Synchronous programs would never give it one. */
+const turnEveryMs = 20;
+
+/** Random runs of a model with programs or connections. The caller supplies the randomness, and decides when to stop. */
+export class LiveWalk {
+  readonly #live: LiveModel;
+  readonly #options: LiveWalkOptions;
+  readonly #rules: { readonly stepsMax: number; readonly faultWeight: number };
+  readonly #failures = new Map<string, LiveRun>();
+  /** The number of runs that have judged each property, or reached each goal. */
+  readonly #judged = new Map<string, number>();
+  readonly #faults = new Map<FaultKind, number>();
+  /** The kinds of steps that were taken, each with its channel. */
+  readonly #actions = new Map<string, Set<number>>();
+  readonly #totals = {
+    walks: 0,
+    steps: 0,
+    depth: 0,
+    stimuli: 0,
+    errors: 0,
+    virtualMs: 0,
+    outageMaxMs: 0,
+  };
+  #turnedAt = realTime();
+
+  /**
+   * Prepares the runs, lets `work` take them, and restores the globals.
+   *
+   * @throws FaultlineError `FL22x` for a program that can't be run, and the errors of charts and properties.
+   */
+  static with<Result>(
+    model: Model,
+    options: LiveWalkOptions,
+    work: (walk: LiveWalk) => Promise<Result>,
+  ) {
+    const live = new LiveModel(model);
+    return inSandbox(() => live.supervise(() => work(new LiveWalk(live, options))));
+  }
+
+  private constructor(live: LiveModel, options: LiveWalkOptions) {
+    this.#live = live;
+    this.#options = options;
+    this.#rules = { stepsMax: options.stepsMax ?? 300, faultWeight: options.faultWeight ?? 1 };
+  }
+
+  /** Whether a property is violated that the protocol doesn't expect to be. */
+  get isViolated(): boolean {
+    const declared = declaredOf(this.#live.model);
+    return [...this.#failures.keys()].some((name) => declared[name] === undefined);
+  }
+
+  progress(): WalkProgress {
+    const { walks, steps, depth } = this.#totals;
+    const actions = [...this.#actions.values()].reduce((sum, { size }) => sum + size, 0);
+    return { walks, steps, depth, actions };
+  }
+
+  /**
+   * Takes one run. It looks only for the properties that no earlier run has violated.
+   *
+   * @param fraction - Returns a number from 0 (included) to 1 (excluded), for each choice.
+   */
+  async runRandomly(seed: number, fraction: () => number): Promise<void> {
+    const sought = Object.keys(this.#live.model.properties).filter(
+      (name) => !this.#failures.has(name),
+    );
+    const drive = (run: LiveRun) => driveRandomly(run, { ...this.#rules, fraction });
+    await this.#note(await runCalmly(this.#live, { seed, sought }, drive));
+  }
+
+  /** Takes only the run that a failure has printed. */
+  async runPath(path: string): Promise<void> {
+    const { model } = this.#live;
+    const { seed, drive } = readPath(path);
+    const sought = Object.keys(model.properties).filter((name) => !declaredOf(model)[name]);
+    await this.#note(await runCalmly(this.#live, { seed, sought, isRecorded: true }, drive));
+  }
+
+  async #note(run: LiveRun): Promise<void> {
+    const totals = this.#totals;
+    const { violated, judged } = run.judge;
+    if (totals.walks === 0)
+      requireRoleNames(run.live.model, (at) => run.processes[at]!.context ?? {});
+    totals.walks += 1;
+    if (violated !== undefined || totals.walks <= repeatFirst || totals.walks % repeatEvery === 0) {
+      await requireRepeatable(run.programs);
+    }
+    if (violated !== undefined) this.#failures.set(violated, run);
+    totals.steps += run.steps.length;
+    totals.depth = Math.max(totals.depth, run.steps.length + 1);
+    totals.errors += run.errors.length;
+    totals.virtualMs += run.elapsedMs;
+    totals.outageMaxMs = Math.max(totals.outageMaxMs, run.outageMaxMs);
+    for (const name of judged) addTo(this.#judged, name, 1);
+    for (const kind of allFaultKinds) addTo(this.#faults, kind, run.faults[kind] ?? 0);
+    for (const { kind, offer } of run.steps) {
+      if (kind === 'stimulus') totals.stimuli += 1;
+      getOrMake(this.#actions, kind, () => new Set()).add(offer.channel);
+    }
+    await this.#mayGoOn();
+  }
+
+  readonly #mayGoOn = async (): Promise<boolean> => {
+    if (realTime() > this.#turnedAt + turnEveryMs) {
+      await new Promise((resolve) => realTimers.setImmediate(resolve));
+      this.#turnedAt = realTime();
+    }
+    return this.#options.hasTime();
+  };
+
+  /** The results so far, with a shrunk trace for each violation. */
+  async finish(about: Pick<WalkResult, 'seed' | 'ending'>): Promise<WalkResult> {
+    const { model } = this.#live;
+    const { stimuli, errors, virtualMs, outageMaxMs, steps } = this.#totals;
+    const properties: WalkedProperty[] = [];
+    for (const entry of Object.entries(model.properties))
+      properties.push(await this.#judge(...entry));
+    const claims = properties.filter(
+      ({ name, kind }) => name in model.protocol.properties && !showsWitness(kind),
+    );
+    const isJudged = claims.length === 0 || claims.some(({ verdict }) => verdict !== 'unknown');
+    const unviolated = steps > 0 && isJudged ? 'no violation found' : 'unknown';
+    const faults = faultCounts((kind) => this.#faults.get(kind) ?? 0);
+    const goals = properties.flatMap(({ name, kind }) =>
+      showsWitness(kind) ? [[name, this.#judged.get(name) ?? 0] as const] : [],
+    );
+    return {
+      model,
+      verdict: this.isViolated ? 'violated' : unviolated,
+      properties,
+      ...about,
+      ...this.progress(),
+      faultSteps: [...this.#faults.values()].reduce((sum, count) => sum + count, 0),
+      live: { faults, stimuli, errors, virtualMs, outageMaxMs, goals: Object.fromEntries(goals) },
+    };
+  }
+
+  async #judge(name: string, property: Property): Promise<WalkedProperty> {
+    const { model } = this.#live;
+    const failed = this.#failures.get(name);
+    const count = this.#judged.get(name) ?? 0;
+    const verdict = failed ? 'violated' : count > 0 ? 'no violation found' : 'unknown';
+    const { kind, says, source } = property;
+    return {
+      name,
+      kind,
+      says,
+      source,
+      verdict,
+      ...(verdict === 'unknown' && !showsWitness(kind) && { why: explainUnjudged(model, name) }),
+      expected: expectedOf(model, name),
+      trace: failed && (await this.#explain(failed)),
+      behaviors: isLiveness(property) ? count : undefined,
+    };
+  }
+
+  /** Shrinks a failure, repeats it, and names the assumptions that would rule it out. */
+  async #explain(failed: LiveRun): Promise<Trace> {
+    const { seed, isRecorded = false } = failed.options;
+    const { shorten = true, repeatText, hasTime } = this.#options;
+    const shrinks = shorten && !isRecorded;
+    const shrunk = shrinks ? await shrinkLiveRun(failed, this.#rules, this.#mayGoOn) : failed;
+    const notes = shrinks && !hasTime() ? ['With more time, this run may shrink further.'] : [];
+    const path = writePath(seed, listCauses(shrunk));
+    const options = { ...shrunk.options, isRecorded: true };
+    const run = isRecorded ? failed : await runCalmly(this.#live, options, readPath(path).drive);
+    if (!isRecorded) await requireRepeatable(shrunk.programs);
+    if (!failsAlike(run, failed)) {
+      await requireRepeatable(run.programs);
+      throw new FaultlineError(
+        'FL220',
+        `A run violates "${failed.judge.violated!}", but the same steps don't violate it again.`,
+        'let the property read only its view, and pass data to it with `state` or `observe`.',
+      );
+    }
+    for (const assumption of listBrokenAssumptions(run)) {
+      notes.push(...(await this.#probe(run, assumption, isRecorded ? 0 : probeRunsMax)));
+    }
+    return traceRecordedRun(run, notes, repeatText(path));
+  }
+
+  /** The note on an assumption. None if the same failure also occurs where the assumption is true. */
+  async #probe(failed: LiveRun, { says, advice, stricter }: BrokenAssumption, runsMax: number) {
+    if (stricter === undefined) return [`${says} ${advice}`];
+    const live = new LiveModel({ ...this.#live.model, ...stricter }, this.#live.modules);
+    const { seed } = failed.options;
+    const sought = [failed.judge.violated!];
+    const random = new Random(seed);
+    const rules = { ...this.#rules, fraction: () => random.fraction() };
+    return live.supervise(async () => {
+      let [count, steps] = [0, 0];
+      for (; count < runsMax && steps < probeStepsMax && (await this.#mayGoOn()); count += 1) {
+        const run = await runCalmly(live, { seed: seed + count, sought }, async (own) => {
+          if (count === 0) await driveLike(own, listCauses(failed), true);
+          await driveRandomly(own, rules);
+        });
+        if (failsAlike(run, failed)) return [];
+        steps += run.steps.length;
+      }
+      const tried =
+        count === 0 ? '' : ` Without that, the violation didn't occur in ${counted(count, 'run')}.`;
+      return [`${says}${tried} ${advice}`];
+    });
+  }
+}
+
+function addTo<Key>(counts: Map<Key, number>, key: Key, count: number): void {
+  counts.set(key, (counts.get(key) ?? 0) + count);
+}
+
+function explainUnjudged({ properties, monitors }: Model, name: string): string {
+  const property = properties[name]!;
+  const monitor = monitors[findMonitor(monitors, name, property)];
+  if (monitor !== undefined) {
+    const types = (monitor.chart.events as readonly string[]).map((type) => `"${type}"`);
+    return `no process observed ${types.join(' or ') || 'anything'}`;
+  }
+  if (hasTrait(property, 'hasLasso'))
+    return 'no run finished its calm end; give a program a lower calmMs';
+  if (hasTrait(property, 'needsGoalSearch') || hasTrait(property, 'hasAbstractTrace')) {
+    return 'only a check of charts decides it';
+  }
+  return 'when' in property
+    ? 'its "when" was never true'
+    : 'it reads a program that never finished its start';
+}

@@ -1,0 +1,153 @@
+import { eventText, partitionText, type Action, type CutStep } from '../engine/system/action.ts';
+import type { StateRecord } from '../engine/system/state-record.ts';
+import { stepsThrough, type Trace } from '../engine/verdict/trace.ts';
+import { startTime, timeText } from '../protocol/clock-time.ts';
+import { hasTrait } from '../protocol/property-scopes.ts';
+import { counted, grouped, shortened } from '../report/text-layout.ts';
+import { errorProperty } from './live-model.ts';
+import type { LiveMessage } from './live-network.ts';
+import type { LiveRun, LiveStep } from './live-run.ts';
+import { liveEnvelope, LiveView, type RunSnapshot } from './live-view.ts';
+import { packetEvent, readableData } from './messages.ts';
+import { listUserFrames } from './program-instance.ts';
+import { thrownText } from './repeat.ts';
+import { listCauses } from './shrink.ts';
+
+/** The rest of a calm end is shown as one step in which time passes. */
+const calmStepsShown = 12;
+
+/**
+ * A recorded run with a violation, as a trace that can be printed and drawn.
+ *
+ * @param notes - Paragraphs to show below it.
+ * @param repeat - The options or the command that repeat it.
+ */
+export function traceRecordedRun(run: LiveRun, notes: readonly string[], repeat: string): Trace {
+  const { model } = run.live;
+  const violated = run.judge.violated!;
+  const shown = run.steps.slice(0, listCauses(run).length + calmStepsShown);
+  const snapshots = run.snapshots.slice(0, shown.length + 1);
+  const actions = shown.map(describeStep);
+  if (shown.length < run.steps.length) {
+    const { elapsedMs, inFlight } = snapshots.at(-1)!;
+    actions.push({ kind: 'tick', ms: run.elapsedMs - elapsedMs });
+    snapshots.push({ ...run.snapshots.at(-1)!, inFlight, cutOff: [] });
+  }
+  const { start, steps } = stepsThrough(model, snapshots.map(recordState), actions);
+  const isLiveness = hasTrait(model.properties[violated], 'hasLasso');
+  return {
+    model,
+    initial: run.options.seed % model.starts.length,
+    start,
+    steps: steps.map((step, at) => {
+      const { action, says } = step;
+      if (action.kind !== 'timeout' || says !== undefined || model.time.timeouts !== 'timed')
+        return step;
+      const time = timeText(startTime + snapshots[at + 1]!.elapsedMs);
+      return { ...step, says: `${action.process} fires timer ${action.timer} at ${time}` };
+    }),
+    ...(isLiveness && { cycle: { start: steps.length, fairBecause: [] } }),
+    recording: {
+      states: snapshots.map((snapshot, at) => ({
+        view: new LiveView(snapshot),
+        cutOff: snapshot.cutOff.map(showMessage),
+        observations: snapshot.observations,
+        violated: at === steps.length ? [violated] : [],
+      })),
+      notes: [...(isLiveness ? [describeCalmEnd(run)] : []), ...describeEnd(run), ...notes],
+      repeat,
+    },
+  };
+}
+
+const showMessage = (message: LiveMessage) => readableData(liveEnvelope(message));
+
+function recordState({ processes, inFlight, monitors, partition }: RunSnapshot): StateRecord {
+  return {
+    processes: processes.map(({ id, declaration, instance, output, context = {}, isPaused }) => ({
+      id,
+      role: declaration.role,
+      alive: instance !== undefined,
+      state:
+        instance === undefined ? null : ((output.chart?.state.snapshot.value as unknown) ?? {}),
+      context: readableData(context),
+      timers: instance === undefined ? [] : (output.chart?.timers.map(({ name }) => name) ?? []),
+      ...(isPaused && { paused: true as const }),
+    })),
+    messages: inFlight.map(showMessage),
+    monitors: monitors.map(({ id, state: { snapshot } }) => ({
+      id,
+      state: snapshot.value as unknown,
+      context: readableData<unknown>(snapshot.context),
+    })),
+    ...(partition !== undefined && { partition: partitionText(partition) }),
+  };
+}
+
+function describeStep(step: LiveStep): Action {
+  const action = describeMove(step);
+  if (step.interrupted === undefined) return action;
+  const { all, done } = step.interrupted;
+  const sent = all
+    .filter(({ kind }) => kind === 'send')
+    .flatMap((effect, at) => (done.includes(effect) ? at + 1 : []));
+  const writes = done.filter(({ kind }) => kind === 'write').length;
+  const during = { action: action as CutStep['action'], sent, writes };
+  return { kind: 'crash', process: step.offer.process, during };
+}
+
+function describeMove({ kind, offer, amount }: LiveStep): Action {
+  const { process, input, packet } = offer;
+  if (input?.kind === 'timeout') return { kind: 'timeout', process, timer: input.timer.name };
+  if (input?.kind === 'answer') return { kind: 'answer', process, ...input.answer };
+  if (input?.kind === 'stimulus') {
+    return {
+      kind: 'stimulus',
+      process,
+      event: { ...input.event, ...(amount > 0 && { n: amount }) },
+    };
+  }
+  if (packet !== undefined) {
+    return {
+      kind,
+      process,
+      from: offer.from,
+      message: readableData(packetEvent(packet)),
+    } as Action;
+  }
+  switch (kind) {
+    case 'tick':
+      return { kind, ms: amount };
+    case 'drift':
+      return { kind: 'tick', ms: amount, drift: { [process]: Number(offer.type) as 1 | -1 } };
+    case 'amnesia':
+      return { kind: 'restart', process, amnesia: true };
+    case 'partition':
+      return { kind, ...offer.partition! };
+    case 'heal':
+      return { kind };
+    default:
+      return { kind, process } as Action;
+  }
+}
+
+function describeCalmEnd({ calm, steps, elapsedMs }: LiveRun): string {
+  const { stepCount, elapsedMs: begunMs } = calm!;
+  const length = `${grouped(elapsedMs - begunMs)} ms and ${counted(steps.length - stepCount, 'step')}`;
+  return `The calm end begins with step ${stepCount + 1} and lasts ${length}. It has no faults or delays, and only fair stimuli. If your code needs more time, raise the program's option calmMs.`;
+}
+
+/** The uncaught errors with their stacks, and what monitors have heard last. */
+function describeEnd({ errors, live, snapshots, judge }: LiveRun): readonly string[] {
+  const thrown = errors
+    .slice(-3)
+    .map(({ process, error }) =>
+      [`Uncaught in ${process}: ${thrownText(error)}`, ...listUserFrames(error, live)].join('\n'),
+    );
+  const heard = judge.violated === errorProperty ? [] : snapshots.at(-1)!.observations;
+  const observed = heard.slice(-3).map((event) => {
+    const text = shortened(eventText(readableData(event)), 300, '…');
+    return `In the last step, ${String(event.from)} observes ${text}.`;
+  });
+  return [...thrown, ...observed];
+}

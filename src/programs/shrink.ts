@@ -1,0 +1,94 @@
+import { removeSteps } from '../check/walk/shrink-run.ts';
+import { hasTrait } from '../protocol/property-scopes.ts';
+import { Random } from '../random.ts';
+import { runCalmly } from './calm-end.ts';
+import { driveLike, driveRandomly, type RandomRules } from './drivers.ts';
+import { errorProperty } from './live-model.ts';
+import type { LiveRun, LiveStep } from './live-run.ts';
+import { thrownText } from './repeat.ts';
+
+/** The maximum number of steps in all attempts to shrink a run. */
+const shrinkingStepsMax = 200_000;
+
+/** The steps that lead to the violation of a run. Those of its calm end count only for a safety property. */
+export function listCauses({ steps, calm, judge, live }: LiveRun): readonly LiveStep[] {
+  const isLiveness = hasTrait(live.model.properties[judge.violated!], 'hasLasso');
+  return isLiveness ? steps.slice(0, calm!.stepCount) : steps;
+}
+
+/** Whether two runs violate the same property. Uncaught errors must also be equal, except for their numbers. */
+export function failsAlike(one: LiveRun, other: LiveRun): boolean {
+  const describe = ({ judge: { violated }, errors }: LiveRun) =>
+    violated === errorProperty ? thrownText(errors.at(-1)!.error).replaceAll(/\d+/g, '') : violated;
+  return describe(one) === describe(other);
+}
+
+/**
+ * Finds a short run with the same violation.
+ *
+ * Removing steps soon gets stuck: each election of a detour is needed, because the later messages carry its term. So
+ * random runs also branch off from the best run, and the first shorter failure among them is shrunk in turn.
+ *
+ * @param mayGoOn - Asked before each attempt.
+ */
+export async function shrinkLiveRun(
+  failed: LiveRun,
+  { faultWeight }: Pick<RandomRules, 'faultWeight'>,
+  mayGoOn: () => Promise<boolean>,
+): Promise<LiveRun> {
+  const options = { seed: failed.options.seed, sought: [failed.judge.violated!] };
+  let best = failed;
+  let stepsLeft = shrinkingStepsMax;
+  const listBest = () => listCauses(best);
+  const attempt = async (drive: (run: LiveRun) => Promise<void>, extra = 0): Promise<boolean> => {
+    if (stepsLeft <= 0 || !(await mayGoOn())) return false;
+    const run = await runCalmly(failed.live, options, drive);
+    stepsLeft -= run.steps.length + run.programs.length;
+    if (!failsAlike(run, failed) || listCauses(run).length >= listBest().length + extra)
+      return false;
+    best = run;
+    return true;
+  };
+  const remove = async (isRemoved: (step: LiveStep, at: number) => boolean) => {
+    const steps = listBest().filter((step, at) => !isRemoved(step, at));
+    if (steps.length === listBest().length) return;
+    let hasSkipped = false;
+    const isShorter = await attempt(async (run) => {
+      await driveLike(run, steps, false);
+      hasSkipped = run.steps.length < steps.length;
+    });
+    if (!isShorter && hasSkipped) await attempt((run) => driveLike(run, steps, true));
+  };
+  const removeAll = () =>
+    removeSteps(
+      () => listBest().length,
+      remove,
+      async () => {
+        for (const kind of new Set(listBest().map((step) => step.kind))) {
+          await remove((step) => step.kind === kind);
+        }
+        for (const id of failed.live.ids) await remove(({ offer }) => offer.process === id);
+      },
+    );
+  const simplify = (change: (step: LiveStep) => LiveStep) =>
+    attempt((run) => driveLike(run, listBest().map(change), false), 1);
+
+  await simplify((step) => ({ ...step, cut: undefined }));
+  await removeAll();
+  const random = new Random(options.seed);
+  const fraction = () => random.fraction();
+  for (let misses = 0; misses < listBest().length ** 2 && stepsLeft > 0; misses += 1) {
+    const steps = listBest();
+    const isShorter = await attempt(async (run) => {
+      await driveLike(run, steps.slice(0, fraction() * steps.length), false);
+      await driveRandomly(run, { fraction, faultWeight, stepsMax: steps.length - 1 });
+    });
+    if (isShorter) await removeAll();
+  }
+  stepsLeft = shrinkingStepsMax;
+  for (const { key } of listBest().filter(({ cut }) => cut !== undefined)) {
+    await simplify((step) => (step.key === key ? { ...step, cut: undefined } : step));
+  }
+  await simplify((step) => (step.kind === 'timeout' ? { ...step, amount: 1 } : step));
+  return best;
+}

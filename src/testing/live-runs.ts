@@ -1,0 +1,67 @@
+import type { WalkResult } from '../check/walk/walk.ts';
+import { LiveWalk } from '../programs/live-walk.ts';
+import { isDebugged } from '../programs/watchdog.ts';
+import type { Model } from '../protocol/model.ts';
+import { realTime } from '../races/activity.ts';
+import { counted } from '../report/text-layout.ts';
+import { checkProperty, needed } from './check-property.ts';
+import type { RunsOptions } from './expect-no-violation.ts';
+import { currentTimeout } from './test-timeout.ts';
+
+/** Without `runs`, the runs take this share of the test's time. The rest is for shrinking a failure. */
+const searchShare = 0.5;
+/** After this share, only drawing is left. */
+const workShare = 0.85;
+/** How long the runs take in a test without a timeout, and at most. */
+const [searchDefaultMs, searchMaxMs] = [5000, 60_000];
+
+/**
+ * Runs a model with programs or connections, with the seeds and choices of fast-check.
+ *
+ * @throws Error if the test's time is over before `runs` runs are.
+ */
+export async function runLive(model: Model, options: RunsOptions): Promise<WalkResult> {
+  const { runs, path, stepsMax, faultWeight } = options;
+  const timeout = isDebugged() ? undefined : currentTimeout();
+  const begunAt = realTime();
+  const fc = await needed('fast-check', () => import('fast-check'));
+  const workMs = workShare * (timeout?.leftMs ?? Infinity);
+  const fittingMs = timeout ? Math.min(searchMaxMs, searchShare * timeout.leftMs) : searchDefaultMs;
+  const searchMs = runs === undefined ? fittingMs : workMs;
+  let { seed } = options;
+  const hasTime = () => realTime() - begunAt < workMs;
+  const repeatText = (found: string) => `{ seed: ${seed ?? 0}, path: '${found}' }`;
+  return LiveWalk.with(model, { stepsMax, faultWeight, hasTime, repeatText }, async (walk) => {
+    if (path !== undefined) {
+      await walk.runPath(path);
+      return walk.finish({ seed: seed ?? 0, ending: 'complete' });
+    }
+    let lastRun = Promise.resolve();
+    const number = fc.noBias(fc.integer({ min: 0, max: 2 ** 30 - 1 }));
+    // fast-check could only remove choices, which changes what all later ones mean. So it doesn't shrink.
+    const details = await checkProperty(
+      fc,
+      fc.asyncProperty(number, fc.infiniteStream(number), async (runSeed, choices) => {
+        await (lastRun = walk.runRandomly(
+          runSeed,
+          () => (choices.next().value as number) / 2 ** 30,
+        ));
+        return !walk.isViolated && realTime() - begunAt < searchMs;
+      }),
+      { numRuns: runs ?? 2 ** 31, endOnFailure: true, ...(seed !== undefined && { seed }) },
+    );
+    // This throws the error that fast-check has caught.
+    await lastRun;
+    seed = details.seed;
+    const { walks } = walk.progress();
+    if (walk.isViolated || walks >= (runs ?? 1)) {
+      return walk.finish({ seed, ending: walk.isViolated ? 'stopped' : 'complete' });
+    }
+    const more = hasTime()
+      ? 'raise the time limit that is configured for fast-check'
+      : timeout!.fix;
+    throw new Error(
+      `It is not known whether runs of "${model.protocol.id}" violate a property: the time was over after ${walks} of ${counted(runs ?? 1, 'run')}.\n  Fix: leave out "runs", or ${more}.`,
+    );
+  });
+}
