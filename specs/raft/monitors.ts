@@ -74,7 +74,11 @@ const leaders = setup({
         const fresh = entries
           .slice(committed.length)
           .map((entry) => (hasCommand(entry) ? entry : { entry }));
-        return [...committed, ...fresh.map((entry) => ({ ...entry, committedIn: term }))];
+        // With a spread, each entry would get a hidden class of its own, which is slow to read.
+        return [
+          ...committed,
+          ...fresh.map((entry) => Object.assign({}, entry, { committedIn: term })),
+        ];
       },
     }),
     recordElected: assign({

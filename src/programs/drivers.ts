@@ -1,4 +1,4 @@
-// The three ways to take the steps of a live run: at random, like an earlier run, and along the path of a failure.
+// The ways to take the steps of a live run: at random, like an earlier run, and along the path of a failure.
 import { isDeepStrictEqual } from 'node:util';
 import {
   drawStrategy,
@@ -40,13 +40,25 @@ export async function driveRandomly(run: LiveRun, rules: RandomRules): Promise<v
     },
   };
   while (!judge.isOver && steps.length < rules.stepsMax) {
-    const move = choose(offers, steps.length);
+    const move = choose(offers, steps.length, findAchiever(run));
     if (move === undefined) return;
     await run.take(move);
     if (move.kind !== 'stimulus') continue;
     stimulated.push(move.offer.process);
     spent = listSpent(run, stimulated);
   }
+}
+
+/** The process that has just reached a milestone: see `Strategy`. */
+function findAchiever(run: LiveRun): string | undefined {
+  const last = run.steps.at(-1);
+  if (last?.kind !== 'deliver' && last?.kind !== 'answer') return undefined;
+  const { id, output } = run.findProcess(last.offer.process);
+  const first = output.effects.find((effect) => effect.kind === 'send');
+  const isMilestone = output.effects.some(
+    (effect) => effect.kind === 'observe' || (effect.kind === 'send' && effect.to !== first!.to),
+  );
+  return isMilestone ? id : undefined;
 }
 
 /** The processes whose role has had its `stimuliMax`, given the process of each stimulus so far. */
@@ -74,6 +86,38 @@ export async function driveLike(run: LiveRun, steps: readonly LiveStep[], mayRep
     const same = related.length > 1 ? (related.find(isEqual) ?? related[0]) : related[0];
     const offer = same ?? (mayReplace ? similar.at(-1) : undefined);
     if (offer !== undefined) await run.take({ kind, offer, amount, cut }, key);
+  }
+}
+
+/** The most steps that {@link driveCatchingUp} adds before one step. */
+const catchUpsMax = 30;
+
+/** Like {@link driveLike}, in a stricter model: first takes the messages, calls and timers that a step has overtaken. */
+export async function driveCatchingUp(run: LiveRun, steps: readonly LiveStep[]): Promise<void> {
+  for (const step of steps) {
+    const { channel, cause } = step.offer;
+    for (let count = 0; count < catchUpsMax && !run.judge.isOver; count += 1) {
+      const { offers, network } = run;
+      await driveLike(run, [step], false);
+      if (run.offers !== offers) break;
+      const isQueued = network.inFlight.some(
+        (one) => one.channel === channel && one.cause === cause,
+      );
+      const isOfTime = step.kind === 'timeout' || step.kind === 'tick';
+      const [move] = (['deliver', 'answer', 'timeout'] as const).flatMap((kind) =>
+        offers
+          .list(kind)
+          .flatMap((offer) =>
+            isOfTime || (isQueued && offer.channel === channel) ? { kind, offer } : [],
+          ),
+      );
+      if (move === undefined) break;
+      const same = steps.find(
+        ({ offer }) =>
+          offer.packet && offer.cause === move.offer.cause && offer.channel === move.offer.channel,
+      );
+      await run.take(move, same?.key ?? 0);
+    }
   }
 }
 

@@ -1,11 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { FaultlineError } from '../errors.ts';
-import { hearsIn } from '../engine/statechart/chart.ts';
-import type { Stepper } from '../engine/statechart/chart-stepper.ts';
-import type { LocalState } from '../engine/statechart/local-state.ts';
-import { passedStates } from '../engine/statechart/passed-states.ts';
 import type { EventData } from '../engine/system/action.ts';
-import { monitorStart, requireSilent, stayingState } from '../engine/system/monitor-table.ts';
 import { askProperty } from '../engine/system/predicate.ts';
 import { isTrueOfFinite } from '../protocol/ltl.ts';
 import type { MonitorDeclaration } from '../protocol/model.ts';
@@ -14,18 +9,9 @@ import type { Property } from '../protocol/property.ts';
 import type { View } from '../protocol/view.ts';
 import { chartWords } from './chart-instance.ts';
 import { errorProperty } from './live-model.ts';
+import type { MonitorMoment } from './live-monitor.ts';
 import type { LiveRun } from './live-run.ts';
 import { LiveView, notStarted, takeSnapshot, type RunSnapshot } from './live-view.ts';
-
-/** A monitor in one of its states. */
-export interface LiveMonitor extends MonitorDeclaration {
-  readonly stepper: Stepper;
-  readonly state: LocalState;
-  /** Changes whenever the monitor leaves the states tagged `hot`. */
-  readonly phase: 0 | 1;
-  /** Whether it has had a transition for some observation. */
-  readonly hasHeard: boolean;
-}
 
 /** A property, and what a run has shown of it so far. */
 interface Watched {
@@ -47,7 +33,7 @@ export class RunJudge {
   isOutside = false;
   /** The properties that this run could have violated, and the goals that it has reached. */
   readonly judged = new Set<string>([errorProperty]);
-  monitors: readonly LiveMonitor[];
+  monitors: readonly MonitorMoment[];
   /** Those of the current step. */
   observations: EventData[] = [];
   /** Whether the protocol has a property that no monitor defines. */
@@ -59,12 +45,7 @@ export class RunJudge {
   constructor(run: LiveRun) {
     const { model } = run.live;
     this.#run = run;
-    this.monitors = model.monitors.map((declaration) => {
-      const { id, chart, input } = declaration;
-      const stepper = run.live.stepperFor(declaration);
-      const state = monitorStart(id, stepper.step(undefined, { kind: 'start', input }));
-      return { id, chart, input, stepper, state, phase: 0, hasHeard: false };
-    });
+    this.monitors = run.live.monitors.map(({ start }) => start);
     const all = Object.entries(model.properties)
       .filter(([name]) => name !== errorProperty)
       .map(([name, property]) => ({
@@ -86,22 +67,7 @@ export class RunJudge {
   /** Passes an observation to all monitors. */
   observe(event: EventData): void {
     this.observations.push(event);
-    this.monitors = this.monitors.map((monitor) => {
-      const { id, stepper, state: before } = monitor;
-      if (before.snapshot.hasTag('violation')) return monitor;
-      const step = stepper.step(before, { kind: 'event', event });
-      const next = requireSilent(id, step);
-      const wasHot = before.snapshot.hasTag('hot');
-      const passesTags = wasHot || step.visited.some(({ node }) => node.tags.length > 0);
-      const passed = passesTags ? passedStates(before, step) : [next];
-      const cools = wasHot && passed.some(({ snapshot }) => !snapshot.hasTag('hot'));
-      return {
-        ...monitor,
-        state: stayingState(passed),
-        phase: cools ? ((1 - monitor.phase) as 0 | 1) : monitor.phase,
-        hasHeard: monitor.hasHeard || step.taken || hearsIn(before.snapshot, event.type),
-      };
-    });
+    this.monitors = this.#run.live.monitors.map((one, at) => one.hear(this.monitors[at]!, event));
   }
 
   /** Judges the state after a step. */
@@ -250,13 +216,13 @@ function ask(name: string, holds: (view: View) => boolean, view: View): boolean 
 
 /** Whether a step has changed nothing that properties see, except for the time. */
 function isSameSnapshot(before: RunSnapshot, after: RunSnapshot): boolean {
-  const listParts = ({ processes, monitors, faults, partition }: RunSnapshot) => [
+  const listParts = ({ processes, monitors, faults, partition, inFlight }: RunSnapshot) => [
     processes.map((one) => [one.context, one.output.chart?.state.key, one.starts, one.isPaused]),
-    monitors.map(({ state }) => state.key),
+    monitors.map(({ snapshot }): unknown => [snapshot.value, snapshot.context]),
+    inFlight.length,
     faults,
     partition,
   ];
-  return (
-    before.inFlight === after.inFlight && isDeepStrictEqual(listParts(before), listParts(after))
-  );
+  const isStill = (message: object, at: number) => message === after.inFlight[at];
+  return before.inFlight.every(isStill) && isDeepStrictEqual(listParts(before), listParts(after));
 }

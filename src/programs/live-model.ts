@@ -2,12 +2,13 @@ import { FaultlineError } from '../errors.ts';
 import { stepperOf, type Stepper } from '../engine/statechart/chart-stepper.ts';
 import { getOrMake } from '../maps.ts';
 import { partitionsOf, type Partition } from '../protocol/faults.ts';
-import type { Model, MonitorDeclaration, ProcessDeclaration } from '../protocol/model.ts';
+import type { Model, ProcessDeclaration } from '../protocol/model.ts';
 import { monitorRules } from '../protocol/observer.ts';
 import type { Invariant } from '../protocol/property.ts';
 import type { ProcessId } from '../protocol/role.ts';
 import { FreshModules } from './fresh-modules.ts';
 import type { Instance } from './instance.ts';
+import { LiveMonitor } from './live-monitor.ts';
 import { realTimers } from './sandbox.ts';
 
 /** The name of the property that an uncaught error violates. No declared property can have it. */
@@ -22,9 +23,10 @@ export class LiveModel {
   readonly model: Model;
   readonly ids: readonly ProcessId[];
   readonly partitions: readonly Partition[];
+  readonly monitors: readonly LiveMonitor[];
   readonly modules: FreshModules;
-  /** The programs that haven't been stopped. */
-  readonly running = new Set<Instance>();
+  /** The programs that haven't been stopped. A Set's outgrown tables would keep whole runs alive until a full garbage collection. */
+  running: readonly Instance[] = [];
   /** The error of a program that has acted outside of its steps. The current run throws it. */
   strayError: FaultlineError | undefined;
   #reject: (error: Error) => void = () => undefined;
@@ -42,6 +44,7 @@ export class LiveModel {
     this.model = { ...model, properties: { ...properties, ...added } };
     this.ids = processes.map(({ id }) => id);
     this.partitions = faults.partition?.max ? partitionsOf(faults.partition, processes) : [];
+    this.monitors = model.monitors.map((declaration) => new LiveMonitor(declaration));
     this.modules = modules;
   }
 
@@ -64,12 +67,12 @@ export class LiveModel {
   }
 
   /** Computes the steps of a chart. */
-  stepperFor(declaration: ProcessDeclaration | MonitorDeclaration): Stepper {
+  stepperFor(declaration: ProcessDeclaration): Stepper {
     return getOrMake(this.#steppers, declaration, () => {
       const { id, chart } = declaration;
       const rechecks = this.#runCount >= runsPerTable && { recheckFirst: 0 };
       const stepper = stepperOf(chart, { name: id, ...rechecks });
-      return 'role' in declaration ? stepper.as(id, declaration) : stepper;
+      return stepper.as(id, declaration);
     });
   }
 

@@ -31,8 +31,8 @@ interface ConnectionEnd {
 
 /** The messages, the partition and the connections of a live run. */
 export class LiveNetwork {
-  /** In the order in which they were sent. The list is replaced and never changed, so that views can keep it. */
-  inFlight: readonly LiveMessage[] = [];
+  /** In the order in which they were sent. */
+  inFlight: LiveMessage[] = [];
   partition: Partition | undefined;
   /** The messages of the current step that were lost as soon as they were sent. */
   cutOff: readonly LiveMessage[] = [];
@@ -40,6 +40,8 @@ export class LiveNetwork {
   readonly #run: LiveRun;
   readonly #model: Model;
   readonly #hasQueues: boolean;
+  /** By channel, as far as it is known. */
+  #areCut: boolean[] = [];
   /** By the channel on which an end sends. Undefined unless the order is `connections`. */
   readonly #ends: Map<number, ConnectionEnd> | undefined;
 
@@ -74,7 +76,7 @@ export class LiveNetwork {
     const message = this.#makeMessage(sender, receiver, packet);
     const isClosed = this.#ends && sender !== receiver && !this.#ends.get(message.channel)?.maySend;
     if (isClosed === true || this.#isDropped(message)) this.cutOff = [...this.cutOff, message];
-    else this.inFlight = this.inFlight.concat(message);
+    else this.inFlight.push(message);
   }
 
   #makeMessage(sender: LiveProcess, receiver: LiveProcess, packet: Packet): LiveMessage {
@@ -113,7 +115,7 @@ export class LiveNetwork {
         seen[channel] = before | own;
         if ((before & own) !== 0) return false;
       }
-      return kind === 'notice' || !this.isCut(from, receiver.id);
+      return kind === 'notice' || !(this.#areCut[channel] ??= this.isCut(from, receiver.id));
     });
   }
 
@@ -145,22 +147,23 @@ export class LiveNetwork {
   }
 
   duplicate(message: LiveMessage): void {
-    this.inFlight = this.inFlight.toSpliced(this.inFlight.indexOf(message), 0, { ...message });
+    this.inFlight.splice(this.inFlight.indexOf(message), 0, { ...message });
   }
 
   /** Moves a message to the head of its queue. */
   reorder(message: LiveMessage): void {
     this.#remove(message);
-    this.inFlight = [message, ...this.inFlight];
+    this.inFlight.unshift(message);
   }
 
   #remove(message: LiveMessage): void {
-    this.inFlight = this.inFlight.toSpliced(this.inFlight.indexOf(message), 1);
+    this.inFlight.splice(this.inFlight.indexOf(message), 1);
   }
 
   /** Starts a partition, or heals it. */
   split(partition: Partition | undefined): void {
     this.partition = partition;
+    this.#areCut = [];
     this.inFlight = this.inFlight.filter((message) => !this.#isDropped(message));
     this.reconnect();
   }
@@ -201,6 +204,6 @@ export class LiveNetwork {
 
   #notify(own: LiveProcess, peer: LiveProcess, type: 'connected' | 'disconnected'): void {
     const notice = this.#makeMessage(peer, own, { kind: 'notice', type, body: undefined });
-    this.inFlight = this.inFlight.concat(notice);
+    this.inFlight.push(notice);
   }
 }

@@ -348,7 +348,7 @@ export class LiveRun {
         if (effect.value === undefined) return process.disk.delete(effect.key);
         return process.disk.set(effect.key, effect.value);
       case 'observe':
-        return this.judge.observe({ ...effect.event, from: process.id });
+        return this.judge.observe(Object.assign({}, effect.event, { from: process.id }));
       case 'bind':
         return this.network.bound.push({ ...effect.endpoint, process: process.id });
     }

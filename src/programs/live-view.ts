@@ -9,7 +9,7 @@ import type { Model, ProcessDeclaration } from '../protocol/model.ts';
 import type { Envelope } from '../protocol/role.ts';
 import type { FaultCounts, MonitorView, ProcessView, View } from '../protocol/view.ts';
 import { chartWords } from './chart-instance.ts';
-import type { LiveMonitor } from './judge.ts';
+import type { MonitorMoment } from './live-monitor.ts';
 import type { LiveMessage, LiveNetwork } from './live-network.ts';
 import type { LiveProcess, LiveRun } from './live-run.ts';
 import { packetEvent } from './messages.ts';
@@ -21,7 +21,7 @@ export interface RunSnapshot
     Pick<LiveRun, 'elapsedMs' | 'faults'> {
   readonly model: Model;
   readonly processes: readonly Readonly<LiveProcess>[];
-  readonly monitors: readonly LiveMonitor[];
+  readonly monitors: readonly MonitorMoment[];
   /** Those of the last step. */
   readonly observations: readonly EventData[];
 }
@@ -38,7 +38,7 @@ export function takeSnapshot({
   return {
     model: live.model,
     processes: processes.map((process) => ({ ...process })),
-    inFlight: network.inFlight,
+    inFlight: network.inFlight.slice(),
     cutOff: network.cutOff,
     partition: network.partition,
     monitors: judge.monitors,
@@ -90,10 +90,11 @@ export class LiveView implements View {
     (this.messages as readonly Envelope[]).filter((message) => message.type === type) as never;
 
   readonly monitor = (id: string): MonitorView => {
-    const { chart, state, phase } = findNamed('monitor', this.#snapshot.monitors, id);
+    const state = findNamed('monitor', this.#snapshot.monitors, id);
+    const { chart } = findNamed('monitor', this.#snapshot.model.monitors, id);
     return {
       id,
-      phase,
+      phase: state.phase,
       context: state.snapshot.context as MonitorView['context'],
       matches: (value) => isIn(chart, state, value),
       hasTag: (tag) => isTagged(chart, state, tag),
@@ -166,14 +167,15 @@ function skipState(): never {
 
 const missingContext = new Proxy({}, { get: skipState, has: skipState, ownKeys: skipState });
 
+type State = Pick<LocalState, 'snapshot'>;
 type Chart = ProcessDeclaration['chart'];
 
-function isIn(chart: Chart, state: LocalState | undefined, value: unknown): boolean {
+function isIn(chart: Chart, state: State | undefined, value: unknown): boolean {
   chartWords(chart).requireState(value);
   return state?.snapshot.matches(value) === true;
 }
 
-function isTagged(chart: Chart, state: LocalState | undefined, tag: string): boolean {
+function isTagged(chart: Chart, state: State | undefined, tag: string): boolean {
   const { tags } = chartWords(chart);
   return tags.has(tag) ? state?.snapshot.hasTag(tag) === true : unknownName('tag', tag, [...tags]);
 }

@@ -14,7 +14,7 @@ import { Random } from '../random.ts';
 import { counted } from '../report/text-layout.ts';
 import { listBrokenAssumptions, type BrokenAssumption } from './assumptions.ts';
 import { runCalmly } from './calm-end.ts';
-import { driveLike, driveRandomly, readPath, writePath } from './drivers.ts';
+import { driveCatchingUp, driveRandomly, readPath, writePath } from './drivers.ts';
 import { findMonitor } from './judge.ts';
 import { LiveModel } from './live-model.ts';
 import type { LiveRun } from './live-run.ts';
@@ -139,6 +139,10 @@ export class LiveWalk {
       if (kind === 'stimulus') totals.stimuli += 1;
       getOrMake(this.#actions, kind, () => new Set()).add(offer.channel);
     }
+    // V8 soon allocates some objects of runs as old ones. Even as garbage, they would keep all this from young collections.
+    if (violated === undefined)
+      for (const list of [run.steps, run.network.inFlight, ...run.programs.map(({ log }) => log)])
+        list.length = 0;
     await this.#mayGoOn();
   }
 
@@ -233,7 +237,7 @@ export class LiveWalk {
       let [count, steps] = [0, 0];
       for (; count < runsMax && steps < probeStepsMax && (await this.#mayGoOn()); count += 1) {
         const run = await runCalmly(live, { seed: seed + count, sought }, async (own) => {
-          if (count === 0) await driveLike(own, listCauses(failed), true);
+          if (count === 0) await driveCatchingUp(own, listCauses(failed));
           await driveRandomly(own, rules);
         });
         if (failsAlike(run, failed)) return [];

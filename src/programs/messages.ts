@@ -26,14 +26,18 @@ export function copyData(value: unknown, withBytes = copyBytes, depth = 0): unkn
     return list;
   }
   const record = value as Readonly<Record<string, unknown>>;
-  if (record.constructor !== Object || record.toJSON !== undefined) {
+  const isLiteral = record.constructor === Object;
+  if (!isLiteral || record.toJSON !== undefined) {
     const special = copySpecial(value, withBytes, depth + 1);
     if (special !== undefined) return special;
   }
   const copy: Record<string, unknown> = {};
-  for (const key of Object.keys(record)) {
+  for (const key in record) {
     const field = record[key];
-    if (typeof field !== 'function') setKey(copy, key, copyData(field, withBytes, depth + 1));
+    if (typeof field === 'function' || !(isLiteral || Object.hasOwn(record, key))) continue;
+    const own = typeof field === 'object' ? copyData(field, withBytes, depth + 1) : field;
+    if (key === '__proto__') setKey(copy, key, own);
+    else copy[key] = own;
   }
   return copy;
 }

@@ -88,7 +88,7 @@ export class ProgramInstance implements Instance {
     this.mayLog = setup.mayLog;
     this.random = new Random(setup.seed);
     this.datagrams = new Datagrams(this, 49_152 + 100 * setup.live.ids.indexOf(this.id));
-    setup.live.running.add(this);
+    setup.live.running = [...setup.live.running, this];
   }
 
   step(input: InstanceInput, clockMs: number): InstanceOutput | Promise<InstanceOutput> {
@@ -108,7 +108,8 @@ export class ProgramInstance implements Instance {
   stop(): void {
     this.isStopped = true;
     this.loop.stop();
-    this.setup.live.running.delete(this);
+    const { live } = this.setup;
+    live.running = live.running.filter((other) => other !== this);
   }
 
   #handle(input: InstanceInput): unknown {

@@ -75,7 +75,7 @@ function recordState({ processes, inFlight, monitors, partition }: RunSnapshot):
       ...(isPaused && { paused: true as const }),
     })),
     messages: inFlight.map(showMessage),
-    monitors: monitors.map(({ id, state: { snapshot } }) => ({
+    monitors: monitors.map(({ id, snapshot }) => ({
       id,
       state: snapshot.value as unknown,
       context: readableData<unknown>(snapshot.context),

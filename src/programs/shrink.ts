@@ -9,6 +9,8 @@ import { thrownText } from './repeat.ts';
 
 /** The maximum number of steps in all attempts to shrink a run. */
 const shrinkingStepsMax = 200_000;
+/** How many timeouts, stimuli and faults apart two steps may be that are removed together. */
+const pairDistanceMax = 8;
 
 /** The steps that lead to the violation of a run. Those of its calm end count only for a safety property. */
 export function listCauses({ steps, calm, judge, live }: LiveRun): readonly LiveStep[] {
@@ -59,21 +61,37 @@ export async function shrinkLiveRun(
     });
     if (!isShorter && hasSkipped) await attempt((run) => driveLike(run, steps, true));
   };
-  const removeAll = () =>
-    removeSteps(
-      () => listBest().length,
-      remove,
-      async () => {
-        for (const kind of new Set(listBest().map((step) => step.kind))) {
-          await remove((step) => step.kind === kind);
-        }
-        for (const id of failed.live.ids) await remove(({ offer }) => offer.process === id);
-      },
-    );
+  const removeGroups = async () => {
+    for (const kind of new Set(listBest().map((step) => step.kind))) {
+      await remove((step) => step.kind === kind);
+    }
+    for (const id of failed.live.ids) await remove(({ offer }) => offer.process === id);
+  };
+  const removeAll = async (): Promise<void> => {
+    await removeSteps(() => listBest().length, remove, removeGroups);
+    const { length } = listBest();
+    // Steps often balance each other, such as two timeouts that lead to the same term.
+    const roots = listBest().filter(({ kind }) => kind !== 'deliver' && kind !== 'answer');
+    for (const [at, one] of roots.entries()) {
+      for (const other of roots.slice(at + 1, at + pairDistanceMax)) {
+        await remove(({ key }) => key === one.key || key === other.key);
+      }
+    }
+    if (listBest().length < length) await removeAll();
+  };
   const simplify = (change: (step: LiveStep) => LiveStep) =>
     attempt((run) => driveLike(run, listBest().map(change), false), 1);
+  const simplifyCuts = async () => {
+    for (const step of listBest().filter(({ cut }) => cut !== undefined)) {
+      const { id: process, index: channel } = failed.findProcess(step.offer.process);
+      const whole = { ...step, cut: undefined };
+      const crash = { ...whole, kind: 'crash', offer: { process, channel, type: '' } } as const;
+      const replace = (other: LiveStep) => simplify((one) => (one.key === step.key ? other : one));
+      if (!(await replace(whole))) await replace(crash);
+    }
+  };
 
-  await simplify((step) => ({ ...step, cut: undefined }));
+  await simplifyCuts();
   await removeAll();
   const random = new Random(options.seed);
   const fraction = () => random.fraction();
@@ -85,10 +103,10 @@ export async function shrinkLiveRun(
     });
     if (isShorter) await removeAll();
   }
-  stepsLeft = shrinkingStepsMax;
-  for (const { key } of listBest().filter(({ cut }) => cut !== undefined)) {
-    await simplify((step) => (step.key === key ? { ...step, cut: undefined } : step));
-  }
+  stepsLeft = shrinkingStepsMax / 10;
+  await simplifyCuts();
+  await removeSteps(() => listBest().length, remove, removeGroups);
+  stepsLeft = 1;
   await simplify((step) => (step.kind === 'timeout' ? { ...step, amount: 1 } : step));
   return best;
 }

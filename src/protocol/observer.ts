@@ -84,8 +84,13 @@ export type MonitorRules =
 /** The rules of each such chart, by its configuration. @internal */
 export const monitorRules = new WeakMap<object, MonitorRules>();
 
-/** @throws FaultlineError `FL107` for a result that may stand for `false`, as in `count && { … }`. */
-function checkedChange<Change>({ type }: EventObject, change: Change): Change {
+/**
+ * Returns the result of a rule.
+ *
+ * @throws FaultlineError `FL107` for a result that may stand for `false`, as in `count && { … }`.
+ * @internal
+ */
+export function checkedChange<Change>({ type }: EventObject, change: Change): Change {
   const isFalsy = change === null || change === 0 || change === '' || Number.isNaN(change);
   if (!isFalsy && !(change instanceof Promise)) return change;
   throw new FaultlineError(

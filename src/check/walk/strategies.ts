@@ -54,8 +54,18 @@ export interface StrategyRules {
   readonly faultWeight: number;
 }
 
-/** Chooses the next step, given the number of steps so far. Undefined ends the run. */
-export type Strategy = (offers: Offers, stepCount: number) => Move | undefined;
+/**
+ * Chooses the next step. Undefined ends the run.
+ *
+ * @param stepCount - The number of steps so far.
+ * @param achiever - The process whose last step was a milestone, if it was one: it has observed something, or a message has
+ * made it write to several processes.
+ */
+export type Strategy = (
+  offers: Offers,
+  stepCount: number,
+  achiever?: ProcessId,
+) => Move | undefined;
 
 /**
  * Draws a strategy for one run of live processes, because none finds every bug soonest.
@@ -64,8 +74,16 @@ export type Strategy = (offers: Offers, stepCount: number) => Move | undefined;
  * only by repeating the whole run, which is about 40 times slower.
  */
 export function drawStrategy(rules: StrategyRules): Strategy {
-  const dice = new Dice(rules);
-  return dice.pick([byPriorities, inPhases, inRounds, inRounds, withOutages, byWeights])!(dice);
+  const makers = [
+    byPriorities,
+    inPhases,
+    inRounds,
+    atMilestones,
+    withOutages,
+    byWeights,
+    underLoad,
+  ];
+  return makers[Math.floor(rules.fraction() * makers.length)]!(new Dice(rules));
 }
 
 /** Fires the timer that is due first, and moves all clocks with it. */
@@ -103,11 +121,17 @@ const processKinds: readonly OfferKind[] = ['deliver', 'answer', 'timeout', 'sti
 const faults: ReadonlySet<OfferKind> = new Set(allFaultKinds);
 
 /** Each kind of step has a fixed weight. */
-function byWeights(dice: Dice): Strategy {
+function byWeights(dice: Dice, weights = usualWeights): Strategy {
   return (offers) => {
-    const kind = dice.pickKind(offers, (one) => usualWeights[one]);
+    const kind = dice.pickKind(offers, (one) => weights[one]);
     return kind && dice.move(kind, offers.list(kind));
   };
+}
+
+/** Stimuli come at once, calls are slow, and timers and faults are rare. So requests overlap inside the processes. */
+function underLoad(dice: Dice): Strategy {
+  const [deliver, answer, stimulus] = [1000, dice.spread(50, 1000), dice.spread(100, 10_000)];
+  return byWeights(dice, { ...usualWeights, deliver, answer, stimulus, restart: 100, heal: 50 });
 }
 
 /**
@@ -181,7 +205,7 @@ function inRounds(dice: Dice): Strategy {
     sameActor: 0.5 * dice.fraction(),
   };
   const otherwise = byWeights(dice);
-  const planned: (readonly [OfferKind, ProcessId?])[] = [];
+  const planned: PlannedStep[] = [];
   let round = { actor: dice.pick(processes)!, group: processes, start: 0, stepsLeft: 0 };
   const beginRound = (start: number) => {
     if (dice.chance(shares.stimulus)) planned.push(['stimulus', round.actor]);
@@ -197,12 +221,6 @@ function inRounds(dice: Dice): Strategy {
     planned.push(['restart'], ['timeout', actor]);
     round = { actor, group, start, stepsLeft };
   };
-  const takePlanned = (offers: Offers): Move | undefined => {
-    const [kind, process] = planned.shift() ?? [];
-    if (kind === undefined) return undefined;
-    const own = offers.list(kind).filter((offer) => offer.process === process);
-    return dice.move(kind, own.length > 0 ? own : offers.list(kind)) ?? takePlanned(offers);
-  };
   const takeInGroup = (offers: Offers): Move | undefined => {
     if (round.stepsLeft-- <= 0) return undefined;
     const since = dice.chance(shares.stale) ? 0 : round.start;
@@ -212,11 +230,46 @@ function inRounds(dice: Dice): Strategy {
   };
   return (offers, stepCount) => {
     for (let count = 0; count < 5; count += 1) {
-      const move = takePlanned(offers) ?? takeInGroup(offers);
+      const move = dice.moveAsPlanned(offers, planned) ?? takeInGroup(offers);
       if (move !== undefined) return move;
       beginRound(stepCount + 1);
     }
     return otherwise(offers, stepCount);
+  };
+}
+
+/**
+ * One process at a time is cut off, and the others work undisturbed. A process that reaches a milestone, such as a new
+ * leader, is often the next to be cut off, before it can tell the others. Its messages stay in flight.
+ */
+function atMilestones(dice: Dice): Strategy {
+  const { processes, faultWeight } = dice.rules;
+  const cutShare = dice.spread(0.3, 0.9);
+  const stimulusShare = 0.8 * dice.fraction();
+  const crashShare = faultWeight * dice.spread(0.01, 0.5);
+  const otherwise = byWeights(dice);
+  const planned: PlannedStep[] = [];
+  let outsider: ProcessId | undefined;
+  let actor = dice.pick(processes)!;
+  let since = 0;
+  const cutOff = (process: ProcessId, stepCount: number) => {
+    const isBack = outsider !== undefined && outsider !== process && dice.chance(0.8);
+    actor = isBack ? outsider! : (dice.pick(processes.filter((id) => id !== process)) ?? process);
+    [outsider, since] = [process, stepCount + 1];
+    while (planned.length < 3 && dice.chance(stimulusShare)) planned.push(['stimulus', process]);
+    if (dice.chance(crashShare)) planned.push(['crash', process]);
+  };
+  const isInside = ({ process, from = process, sentIn = Infinity }: Offer) =>
+    sentIn >= since && process !== outsider && from !== outsider;
+  return (offers, stepCount, achiever) => {
+    if (achiever && achiever !== outsider && dice.chance(cutShare)) cutOff(achiever, stepCount);
+    const move = dice.moveAsPlanned(offers, planned) ?? dice.movePromptly(offers, isInside);
+    if (move !== undefined) return move;
+    if (dice.chance(0.1)) cutOff(actor, stepCount);
+    if (dice.chance(0.1)) actor = dice.pick(processes)!;
+    if (dice.chance(0.1)) planned.push(['stimulus', actor]);
+    planned.push(['restart'], ['heal'], ['resume'], ['timeout', actor]);
+    return dice.moveAsPlanned(offers, planned) ?? otherwise(offers, stepCount);
   };
 }
 
@@ -240,6 +293,9 @@ function withOutages(dice: Dice): Strategy {
     );
   };
 }
+
+/** A kind of step, and the process that should take it if it can. */
+type PlannedStep = readonly [OfferKind, ProcessId?];
 
 /** The random choices that all strategies make. */
 class Dice {
@@ -291,6 +347,17 @@ class Dice {
     const amount = kind === 'tick' || kind === 'drift' ? Math.floor(this.spread(1, 1e7)) : 0;
     const isCut = this.chance(this.#cutShare * cutFactor);
     return { kind, offer, amount, cut: isCut ? Math.floor(1000 * this.fraction()) : undefined };
+  }
+
+  /** Removes steps from a plan, up to the first one that is possible. */
+  moveAsPlanned(offers: Offers, planned: PlannedStep[]): Move | undefined {
+    const [kind, process] = planned.shift() ?? [];
+    if (kind === undefined) return undefined;
+    const own = offers.list(kind).filter((offer) => offer.process === process);
+    return (
+      this.move(kind, own.length > 0 ? own : offers.list(kind)) ??
+      this.moveAsPlanned(offers, planned)
+    );
   }
 
   /** Delivers one of some messages, or finishes one of some calls. */

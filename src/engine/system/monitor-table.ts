@@ -257,7 +257,7 @@ export function monitorStart(id: string, step: LocalStep): LocalState {
 }
 
 /** Of the states that a monitor passes, the one in which it stays: the last one, unless that would hide a violation. */
-export function stayingState(passed: readonly LocalState[]): LocalState {
+function stayingState(passed: readonly LocalState[]): LocalState {
   const isViolation = ({ snapshot }: LocalState) => snapshot.hasTag('violation');
   const last = passed.at(-1)!;
   return isViolation(last) ? last : (passed.find(isViolation) ?? last);

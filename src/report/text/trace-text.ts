@@ -161,7 +161,7 @@ function inFlightLines(trace: Trace, options: TraceTextOptions) {
     const isResult = serverTraits(end.model, from) !== undefined && !command?.startsWith(type);
     if (command !== undefined)
       return { type: `${isResult ? `${type} ` : ''}"${command}"`, from, to };
-    return isBrief ? { type, from, to } : message;
+    return isBrief || trace.recording ? { type, from, to } : message;
   });
   const glyphs = glyphsFor(unicode);
   const lines = hangItems(first, inFlightTexts(named, glyphs.arrow), columns);
