@@ -55,7 +55,7 @@ const shared = {
   },
 } satisfies BuildOptions;
 
-/** The bundles of the package, for an output folder: its ES modules, its specs, and `faultline/testing` as CommonJS. */
+/** The bundles of the package, for an output folder: its ES modules, its specs, and what tests need as CommonJS. */
 export function bundles(dir: string): BuildOptions[] {
   const output = {
     dir,
@@ -81,9 +81,22 @@ export function bundles(dir: string): BuildOptions[] {
     },
     {
       ...shared,
+      input: withOutputNames(specFiles().filter((file) => /[\\/](?:spec|role)\.ts$/.test(file))),
+      output: {
+        ...output,
+        preserveModules: true,
+        preserveModulesRoot: packageFolder,
+        format: 'cjs',
+        entryFileNames: '[name].cjs',
+      },
+    },
+    {
+      ...shared,
       input: {
         testing: sourceFile('testing/commonjs-entry'),
-        ...withOutputNames(['testing/index', 'testing/races-only'].map(sourceFile)),
+        ...withOutputNames(
+          ['index', 'exports/for-specs', 'testing/index', 'testing/races-only'].map(sourceFile),
+        ),
       },
       plugins: [embedCode(), forbidCycles(), requireLazily(), declareCommonJs()],
       output: {

@@ -93,6 +93,7 @@ const guidePages = {
     'first-protocol': 'Your first protocol',
     'your-machine': 'Check a machine',
     races: 'Find races in your code',
+    programs: 'Test your own implementation',
   },
   Model: {
     'write-a-spec': 'Write a spec',
@@ -211,6 +212,7 @@ export default defineConfig({
             { text: 'Search modes', link: '/reference/search-modes' },
             { text: 'Verdicts', link: '/reference/verdicts' },
             { text: 'Library', link: '/reference/library' },
+            { text: 'Programs', link: '/reference/programs' },
             { text: 'Ready-made servers', link: '/reference/servers' },
             { text: 'Looks and sentences', link: '/reference/looks' },
             { text: 'Fields of a lesson', link: '/reference/lesson' },

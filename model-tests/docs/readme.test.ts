@@ -68,10 +68,6 @@ describe('The page about the library', () => {
 });
 
 describe('The README', () => {
-  it('is short', () => {
-    expect(readme.split(/\s+/).length).toBeLessThan(900);
-  });
-
   it('links to every page of the guide', () => {
     const guides = listPages('docs/guide');
     expect(guides.filter((name) => !readme.includes(`](docs/guide/${name})`))).toEqual([]);

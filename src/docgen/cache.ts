@@ -181,7 +181,7 @@ const leaveOutMissing: Plugin = {
 };
 
 /** The folders that only present results. All other code can change them. */
-const leaves = new Set(['cli', 'docgen', 'testing', 'runtime', 'races', 'lab']);
+const leaves = new Set(['cli', 'docgen', 'testing', 'runtime', 'races', 'programs', 'lab']);
 
 /**
  * Hashes the checker's own files, because its results can change between two releases. XState is included by its

@@ -3,6 +3,7 @@ import { realTime } from '../races/activity.ts';
 import { callers } from '../races/call-sites.ts';
 import {
   cancelCallback,
+  catchInMicrotask,
   isAtWork,
   isPendingImmediate,
   NodeTimer,
@@ -49,6 +50,8 @@ export class EventLoop {
     const kind = resourceKind(type, resource);
     if (kind === 'immediate' || kind === 'promise') {
       if (kind === 'immediate') this.#immediates.push(resource);
+      if (type === 'Microtask')
+        catchInMicrotask(resource, (error) => this.#program.noteThrown(error));
       this.#callbackCount += 1;
       if (this.#callbackCount === callbacksMax) this.#program.stall('it keeps adding callbacks');
       if (this.#program.error !== undefined) cancelCallback(resource);

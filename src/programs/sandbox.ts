@@ -112,8 +112,6 @@ function timerOverrides(): readonly Override[] {
       names.map((name): Override => [holder, name, use(realTimers[name])]),
     ),
     [process, 'nextTick', use(nextTick)],
-    // Node forgets the owner of a microtask before it reports its error.
-    [globalThis, 'queueMicrotask', (_, [job]) => void Promise.resolve().then(job as () => void)],
     // The garbage collector would cancel the timer at a random moment.
     [AbortSignal, 'timeout', (program, given, real) => program.loop.retain(real(...given))],
   ];

@@ -233,6 +233,17 @@ export function cancelCallback(resource: object): void {
   Reflect.set(resource, '_onImmediate' in resource ? '_onImmediate' : 'callback', () => undefined);
 }
 
+/** Catches the error of a callback of `queueMicrotask`. Node would report it only after it has left the callback's context. */
+export function catchInMicrotask(resource: object, onError: (error: unknown) => void): void {
+  Reflect.set(resource, 'runInAsyncScope', (callback: () => void) => {
+    try {
+      asyncHooks.AsyncResource.prototype.runInAsyncScope.call(resource, callback);
+    } catch (error) {
+      onError(error);
+    }
+  });
+}
+
 /**
  * Makes Node forget the callbacks that are running, as it does after an uncaught error. Otherwise, it aborts when they end
  * without their async hooks. The caller must handle the event `uncaughtException`.

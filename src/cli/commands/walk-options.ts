@@ -21,7 +21,7 @@ export const walkDeclaration = {
   name: 'walk',
   argument: '<spec>',
   takesParameters: true,
-  says: 'Takes random walks, for protocols with too many states.',
+  says: 'Takes random walks, for large protocols and for programs.',
   sections: [
     ...modelSections,
     {
@@ -29,7 +29,7 @@ export const walkDeclaration = {
       options: {
         seed: countOption('repeat the walks with this seed (default: a random seed)', 0),
         walks: countOption('the number of walks (default: 1000)'),
-        depth: countOption('the number of states on each walk (default: 100)'),
+        depth: countOption('the number of states on each walk (default: 100; with programs, 301)'),
         faultWeight: weightOption(
           '<x>',
           'how likely a fault is, relative to any other action: 1 is the default, 0.1 a tenth, 0 never',
@@ -58,6 +58,9 @@ export const walkDeclaration = {
     'that a property always holds: "no violation found" does not mean "holds".',
     'Liveness is judged only on walks that return to an earlier state or can stay in',
     'one forever. A "reachable" property holds once a walk finds a witness.',
+    '',
+    'With programs, each walk draws its own strategy instead of following --guided,',
+    'liveness is judged after a calm end, and --save writes pages.',
     '',
     ...specNote,
     '',

@@ -85,8 +85,12 @@ export function networkText(network: Network): string {
 
 /** Describes the connections, the other faults and the timing, with one sentence for each declaration. */
 export function failureTexts(model: Model): readonly string[] {
-  const { faults, time } = model;
-  const { total } = faults;
+  const { time, network } = model;
+  const { total, partition } = model.faults;
+  const breaksConnections = network.order === 'connections' && partition !== undefined;
+  const faults: Faults = breaksConnections
+    ? { ...model.faults, partition: { ...partition, messages: 'dropped' } }
+    : model.faults;
   const servers = model.processes.filter(({ server }) => server?.isOrdered).map(({ id }) => id);
   return [
     ...(servers.length === 0 ? [] : [`Connections to ${servers.join(', ')} keep their order.`]),
