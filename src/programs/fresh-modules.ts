@@ -1,5 +1,11 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { createRequire, isBuiltin, SourceMap, type SourceMapPayload, type SourceMapping } from 'node:module';
+import {
+  createRequire,
+  isBuiltin,
+  SourceMap,
+  type SourceMapPayload,
+  type SourceMapping,
+} from 'node:module';
 import { dirname, extname, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type * as Esbuild from '#esbuild';
@@ -40,7 +46,9 @@ export class FreshModules {
     return stack.replaceAll(/(file:\S+)\.fresh:(\d+):(\d+)/g, (whole, url: string, ...at) => {
       const text = this.#sourceMaps.get(url);
       const map = text && new SourceMap(JSON.parse(text) as SourceMapPayload);
-      const found: Partial<SourceMapping> = map ? map.findEntry(Number(at[0]) - 1, Number(at[1]) - 1) : {};
+      const found: Partial<SourceMapping> = map
+        ? map.findEntry(Number(at[0]) - 1, Number(at[1]) - 1)
+        : {};
       if (found.originalLine === undefined) return whole;
       return `${fileURLToPath(url)}:${found.originalLine + 1}:${found.originalColumn! + 1}`;
     });
@@ -155,6 +163,8 @@ function findCallingFile(): string {
   Error.stackTraceLimit = 30;
   const files = stackFrames(new Error().stack).map(({ file }) => file.replace(/\?.*$/, ''));
   Error.stackTraceLimit = stackTraceLimit;
-  const found = files.find((file) => !file.startsWith(ownFolder) && existsSync(file));
+  const found = files.find(
+    (file) => !file.startsWith(ownFolder) && !file.includes('node_modules') && existsSync(file),
+  );
   return found ?? resolve('index.js');
 }

@@ -3,6 +3,7 @@ import { executionAsyncResource } from 'node:async_hooks';
 import crypto from 'node:crypto';
 import dgram from 'node:dgram';
 import { syncBuiltinESMExports } from 'node:module';
+import { performance as nodePerformance } from 'node:perf_hooks';
 import type { ProgramInstance } from './program-instance.ts';
 
 /** The key under which a promise or another asynchronous resource keeps the program that has made it. */
@@ -97,8 +98,8 @@ export function wrapSources(): () => void {
   const webCrypto = Object.getPrototypeOf(crypto.webcrypto) as object;
   return wrapFunctions([
     [Date, 'now', (program) => program.readDate()],
-    [Object.getPrototypeOf(performance) as object, 'now', (program) => program.readUptime()],
-    // Fake timers put a function on the object itself.
+    [Object.getPrototypeOf(nodePerformance) as object, 'now', (program) => program.readUptime()],
+    // Fake timers replace the global object.
     [performance, 'now', (program) => program.readUptime()],
     [process, 'uptime', (program) => program.readUptime() / 1000],
     [process.hrtime, 'bigint', (program) => BigInt(Math.round(program.readUptime() * 1e6))],

@@ -62,7 +62,13 @@ export function traceRecordedRun(run: LiveRun, notes: readonly string[], repeat:
 
 const showMessage = (message: LiveMessage) => readableData(liveEnvelope(message));
 
-function recordState({ processes, inFlight, monitors, partition }: RunSnapshot): StateRecord {
+/** A state as plain data. */
+export function recordState({
+  processes,
+  inFlight,
+  monitors,
+  partition,
+}: RunSnapshot): StateRecord {
   return {
     processes: processes.map(({ id, declaration, instance, output, context = {}, isPaused }) => ({
       id,
@@ -96,7 +102,12 @@ function describeStep(step: LiveStep): Action {
   return { kind: 'crash', process: step.offer.process, during };
 }
 
-function describeMove({ kind, offer, amount }: LiveStep): Action {
+/** The action of a step, without the crash that may interrupt it. */
+export function describeMove({
+  kind,
+  offer,
+  amount,
+}: Pick<LiveStep, 'kind' | 'offer' | 'amount'>): Action {
   const { process, input, packet } = offer;
   if (input?.kind === 'timeout') return { kind: 'timeout', process, timer: input.timer.name };
   if (input?.kind === 'answer') return { kind: 'answer', process, ...input.answer };
