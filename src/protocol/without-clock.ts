@@ -290,13 +290,22 @@ let areRareClocksWrapped = false;
 /** Undoes each call of {@link refuseInSteps} by which the rare clocks were wrapped. */
 let unwrapRareClocks: (() => void)[] = [];
 
-/** Returns a function that unwraps the globals that {@link withoutClock} wraps until then. They are wrapped again on demand. */
-export function keepingGlobals(): () => void {
-  if (areRareClocksWrapped) return () => undefined;
-  return () => {
-    for (const unwrap of unwrapRareClocks.splice(0).reverse()) unwrap();
-    areRareClocksWrapped = false;
-  };
+/** The number of calls of {@link keepingGlobals} that are open, and whether the first one found the clocks unwrapped. */
+const keepers = { count: 0, mustUnwrap: false };
+
+/** Runs some work, and then unwraps the globals that {@link withoutClock} has wrapped for it. They are wrapped again on demand. */
+export async function keepingGlobals(work: () => Promise<void>): Promise<void> {
+  if (keepers.count === 0) keepers.mustUnwrap = !areRareClocksWrapped;
+  keepers.count += 1;
+  try {
+    await work();
+  } finally {
+    keepers.count -= 1;
+    if (keepers.count === 0 && keepers.mustUnwrap) {
+      for (const unwrap of unwrapRareClocks.splice(0).reverse()) unwrap();
+      areRareClocksWrapped = false;
+    }
+  }
 }
 
 /** Globals that only some runtimes have. */

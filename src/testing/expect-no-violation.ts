@@ -90,15 +90,22 @@ export async function expectNoViolation(
   protocol: Protocol,
   options: RunsOptions = {},
 ): Promise<void> {
-  const { runs = 100, stepsMax = 200, faultWeight = 1, seed, path, save, spec } = options;
+  const { runs = 100, stepsMax = 200, faultWeight = 1 } = options;
   requireKeys('What expectNoViolation is given', options, runsOptionKeys);
   requireLimits('expectNoViolation', { runs, stepsMax, faultWeight }, 1);
-  const restoreGlobals = keepingGlobals();
-  const declared = modelForRuns(protocol, options);
-  if (needsLiveRuns(declared))
-    return reportLiveRuns(await runLive(declared, options).finally(restoreGlobals), save);
+  await keepingGlobals(async () => {
+    const model = modelForRuns(protocol, options);
+    if (needsLiveRuns(model)) reportLiveRuns(await runLive(model, options), options.save);
+    else await runCharts(withProbedHorizon(model), { runs, stepsMax, faultWeight }, options);
+  });
+}
+
+async function runCharts(
+  model: Model,
+  { runs, stepsMax, faultWeight }: Record<'runs' | 'stepsMax' | 'faultWeight', number>,
+  { seed, path, save, spec }: RunsOptions,
+): Promise<void> {
   const fc = await needed('fast-check', () => import('fast-check'));
-  const model = withProbedHorizon(declared);
   const coverage = testCoverage(model);
   const chosen = new ChosenRuns(model, { stepsMax, faultWeight }, coverage?.visited);
   const choice = fc.record({
