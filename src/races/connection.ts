@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import type { Activity } from './activity.ts';
 import { rawSocket, type RawSocket } from './node-internals.ts';
-import { uncaughtReset } from './notes.ts';
+import { SetupError, uncaughtReset } from './notes.ts';
 import type { CallSite } from './call-sites.ts';
 import { readsServerClock } from './wire/wire-notes.ts';
 import { appended } from './wire/wire-protocol.ts';
@@ -123,6 +123,7 @@ export class HeldConnection {
       shared: <State>(create: () => State) => (this.server.shared ??= create()) as State,
       passedMs: () => owner.wireState.clock().passedMs,
       note: (note) => currentHost()?.note(note),
+      refuse: (problem, fix) => currentHost()?.fail(new SetupError(`${problem}\n  Fix: ${fix}`)),
       localPort: () => socket.localPort,
     });
   }

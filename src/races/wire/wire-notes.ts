@@ -1,14 +1,27 @@
 // What a search says where it can't make a server behave as a schedule needs.
 import type { SearchNote } from '../task.ts';
+import { brief } from './wire-protocol.ts';
 
-/** Said if a request depends on a server's clock after the tasks' clock has jumped. */
-export function readsServerClock(label: string): SearchNote {
+/**
+ * Said if a request isn't known to be independent of its server's clock, after the tasks' clock has jumped.
+ *
+ * @param advice - What depends on the clock, or how to avoid that, in whole sentences.
+ */
+export function readsServerClock(
+  label: string,
+  advice = 'Pass the time as a parameter: new Date().',
+): SearchNote {
   return {
-    topic: `clock ${label.replace(/'[^']*'|\d+|\[.*/g, '')}`,
-    why: "the server's clock stayed behind",
+    topic: `clock ${withoutValues(label)}`,
+    why: `the server's clock stayed behind for "${brief(label, 80)}"`,
     kind: 'gap',
-    text: `"${label}" depends on the server's clock in a way that can't follow the sleeps and pauses of the tasks. Pass the time as a parameter: new Date().`,
+    text: `"${label}" may depend on the server's clock in a way that can't follow the sleeps and pauses of the tasks. ${advice}`,
   };
+}
+
+/** A label without the parts that differ from one schedule to the next. */
+export function withoutValues(label: string): string {
+  return label.replace(/'[^']*'|[\w-]*\d[\w-]*|\[.*/g, '');
 }
 
 /** Said if the timeout of a blocked request expired for only one of the server and the tasks, or is unknown. */

@@ -31,6 +31,8 @@ export interface ServerLink {
   /** How far sleeps and pauses have moved the tasks' clock ahead of the server's. */
   readonly passedMs: () => number;
   readonly note: (note: SearchNote) => void;
+  /** Ends the search at once, because the connection can't be read. The fix names the setting to change. */
+  readonly refuse: (problem: string, fix: string) => void;
   readonly localPort: () => number | undefined;
 }
 
