@@ -217,7 +217,7 @@ function timerCandidates(
 }
 
 /** Whether a timer may fire before the other tasks have come to rest. */
-export function isSoon({ dueAt, owner, node }: TaskTimer, { now, earlyMaxMs }: Situation): boolean {
+function isSoon({ dueAt, owner, node }: TaskTimer, { now, earlyMaxMs }: Situation): boolean {
   const mayBeEarly = owner === 'user' || (owner === 'library' && node.hasRef);
   return mayBeEarly && dueAt - now <= earlyMaxMs;
 }

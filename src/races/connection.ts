@@ -1,9 +1,10 @@
 import type { Socket } from 'node:net';
-import type { Activity } from './activity.ts';
+import { setImmediate } from 'node:timers/promises';
+import { realTime, type Activity } from './activity.ts';
 import { rawSocket, type RawSocket } from './node-internals.ts';
 import { SetupError, uncaughtReset } from './notes.ts';
 import type { CallSite } from './call-sites.ts';
-import { readsServerClock } from './wire/wire-notes.ts';
+import { foreignClock, readsServerClock } from './wire/wire-notes.ts';
 import { appended } from './wire/wire-protocol.ts';
 import type { Session, WireProtocol, WireRequest } from './wire/wire-protocol.ts';
 import { RequestTimeout } from './request-timeout.ts';
@@ -35,6 +36,10 @@ export interface PendingRequest {
   wasUncommitted?: boolean;
   /** Set when it is sent as a step. */
   timeout?: RequestTimeout;
+  /** The real time until its reply. */
+  durationMs?: number;
+  /** Whether the server is known to hold it. */
+  isBlocked?: boolean;
 }
 
 /** A request or a notification as a step. */
@@ -45,6 +50,10 @@ export interface RequestStep extends TaskOperation {
 
 /** The connections to one server. */
 export interface Server {
+  /** Its host and port, or its path. Empty if it is unknown. */
+  address: string;
+  /** Whether it is an HTTP server in this process, and so has the tasks' clock. */
+  isOwn: boolean;
   /** What their sessions remember together. */
   shared?: unknown;
   /** The time that has passed for the tasks, but not yet for the server's data. */
@@ -94,6 +103,8 @@ export class HeldConnection {
   inputLength = 0;
   /** Whether a request of the driver or of the scheduler is on its way. */
   isBusy = false;
+  /** Whether its writing side is closed. */
+  isClosing = false;
   readonly #owner: ConnectionOwner;
   readonly #raw: RawSocket;
   readonly #unparsed: { readonly bytes: Buffer; readonly origin: Origin }[] = [];
@@ -146,7 +157,9 @@ export class HeldConnection {
 
   /** Whether the scheduler may use it for a question. So it needs no connection, and no password, of its own. */
   get isIdle(): boolean {
-    return !this.isBusy && this.session.isLendable === true && !this.socket.destroyed;
+    return (
+      !this.isBusy && this.session.isLendable === true && !this.socket.destroyed && !this.isClosing
+    );
   }
 
   /** The task that has written only a part of a request. */
@@ -192,20 +205,29 @@ export class HeldConnection {
   /** Moves on whatever is no step. */
   pump(): void {
     this.#parse();
-    if (this.isBusy) return;
     const [first] = this.queue;
+    // A server forgets a request for data when its connection closes, with all requests behind it.
+    const mayWait =
+      first?.isBlocked === true || (first?.step === undefined && this.queue.length === 1);
+    if (this.#awaited !== undefined && first?.wire.waitsFor === 'data' && mayWait) this.#close();
+    if (this.isBusy) return;
     const isHolding = currentHost()?.isRunning === true;
     if (!isHolding && this.notifications.length > 0) this.notify();
     if (first === undefined || first.state === 'queued') this.#handRest();
     if (first === undefined) {
-      const finish = this.#finish;
-      this.#finish = undefined;
-      finish?.();
+      this.#close();
     } else if (isFenced(first)) {
       this.#refuse(first);
     } else if (first.step === undefined || !isHolding || first.step.task.state === 'killed') {
       this.advance();
     }
+  }
+
+  #close(): void {
+    const finish = this.#finish;
+    this.#finish = undefined;
+    this.isClosing ||= finish !== undefined;
+    finish?.();
   }
 
   /** Moves the first request to its next state: sends it, commits it, or hands its reply to the driver. */
@@ -355,6 +377,7 @@ export class HeldConnection {
     const followsClock = step?.task.host.format.controlsServerTimeouts === true;
     if (followsClock) request.timeout = new RequestTimeout(step.task, wire.label);
     const { timeout } = request;
+    const sentAt = realTime();
     const reply = await this.session.exchange({
       wire,
       bytes,
@@ -365,6 +388,7 @@ export class HeldConnection {
       keepsWaiting: (ms) => timeout?.keepsWaiting(ms) === true,
     });
     timeout?.end();
+    request.durationMs = realTime() - sentAt;
     const isKilled = origin.task?.state === 'killed';
     request.reply = (isKilled ? this.session.withoutWarnings?.(reply) : undefined) ?? reply;
   }
@@ -382,6 +406,13 @@ export class HeldConnection {
     const { server, session } = this;
     session.noteReply?.(wire, reply);
     server.version += 1;
+    if (
+      this.protocol.name === 'HTTP' &&
+      !server.isOwn &&
+      this.#owner.wireState.clock().passedMs > 0
+    ) {
+      currentHost()?.note(foreignClock(wire.label, this.socket.remotePort));
+    }
     if (step === undefined) return;
     step.result = session.resultText(reply, wire);
     if (wire.access?.isRead !== true || wire.waitsFor === 'lock') {
@@ -418,9 +449,9 @@ export class HeldConnection {
     } else {
       request.state = 'answered';
       request.reply = request.wire.isLast === undefined ? [] : [refusal];
-      // No driver expects a reply while it is still writing.
+      // No driver expects a reply while it is still writing, nor before its promises have run.
       void this.borrow(
-        () => Promise.resolve(),
+        () => setImmediate(),
         () => this.#deliver(request),
       );
     }
@@ -428,7 +459,8 @@ export class HeldConnection {
 
   async #ask(bytes: Buffer, isLast: WireRequest['isLast']): Promise<readonly Buffer[]> {
     const messages: Buffer[] = [];
-    if (this.socket.destroyed || this.#hasEnded || this.#isReleased) return messages;
+    if (this.socket.destroyed || this.#hasEnded || this.#isReleased || this.isClosing)
+      return messages;
     const answered = new Promise<void>((resolve) => {
       if (isLast === undefined) return resolve();
       const take = (message: Buffer | undefined) => {

@@ -1,6 +1,7 @@
 import { glyphsFor, onOneLine, padded, widthOf, wrap } from '../report/text-layout.ts';
 import { actingTask, startLabel } from './choices.ts';
 import { callSiteText } from './call-sites.ts';
+import type { Server } from './connection.ts';
 import { splitAtWhere } from './wire/sql.ts';
 import { brief } from './wire/wire-protocol.ts';
 import type { ScheduleEvent } from './schedule.ts';
@@ -20,6 +21,8 @@ interface Row {
   readonly lane: string | undefined;
   readonly text: string;
   readonly result: string;
+  /** Empty unless the schedule uses several servers. */
+  readonly server: string;
   readonly place: string;
 }
 
@@ -38,20 +41,41 @@ export interface Diagram {
  */
 export function diagramOf(events: readonly ScheduleEvent[]): Diagram {
   const tasks = [...new Set(events.map(taskOf))].sort((one, other) => one.index - other.index);
+  const names = nameServers(events);
   const rows = events.flatMap((event, index): readonly Row[] => {
     const text = textOf(event, events[index - 1]);
     if (text === undefined) return [];
     const lane = event.kind === 'pause' ? undefined : taskOf(event).name;
+    const server = ('connection' in event && names.get(event.connection.server)) || '';
     const place = event.kind === 'fire' ? event.timer.place : undefined;
     if (event.kind !== 'begin' && event.kind !== 'send') {
-      return [{ lane, text, result: '', place: callSiteText(place) }];
+      return [{ lane, text, result: '', server, place: callSiteText(place) }];
     }
     const { operation } = event;
     return [
-      { lane, text, result: brief(operation.result, 100), place: callSiteText(operation.place) },
+      {
+        lane,
+        text,
+        result: brief(operation.result, 100),
+        server,
+        place: callSiteText(operation.place),
+      },
     ];
   });
   return { lanes: [...new Set(tasks.map(({ name }) => name))], rows };
+}
+
+/** Names the servers of a schedule, if it has several: by their kind, and by their address if that is needed. */
+function nameServers(events: readonly ScheduleEvent[]): ReadonlyMap<Server, string> {
+  const connections = events.flatMap((event) => ('connection' in event ? event.connection : []));
+  const kinds = [...new Map(connections.map(({ server, protocol }) => [server, protocol.name]))];
+  const named = kinds.map(([server, kind]) => {
+    const alike = kinds.flatMap(([other, otherKind]) => (otherKind === kind ? other : []));
+    const address =
+      server.address.replace(/^127\.0\.0\.1:/, ':') || `#${alike.indexOf(server) + 1}`;
+    return [server, alike.length === 1 ? kind : `${kind} ${address}`] as const;
+  });
+  return new Map(named.length > 1 ? named : []);
 }
 
 /** Draws a diagram, with a lane for each task. Time flows downward. */
@@ -65,14 +89,15 @@ export function diagramText({ lanes, rows: all }: Diagram): string {
   const width = widths.reduce((sum, one) => sum + one, 0);
   const line = (texts: (lane: string) => string) =>
     lanes.map((lane, index) => padded(texts(lane), widths[index] as number)).join('');
-  const body = rows.flatMap(({ lane, lines, place }, row) =>
+  const serverWidth = Math.max(...rows.map(({ server }) => (server ? widthOf(server) + 2 : 0)));
+  const body = rows.flatMap(({ lane, lines, server, place }, row) =>
     lines.map((text, part) => {
       const cells =
         lane === undefined
           ? `${text} ${glyphs.everywhere.repeat(Math.max(2, width - widthOf(text) - 3))}`
           : line((other) => (other === lane ? text : glyphs.lane));
       const number = part === 0 ? String(row + 1) : '';
-      return `${number.padStart(3)}  ${padded(cells, width)}${part === 0 ? place : ''}`.trimEnd();
+      return `${number.padStart(3)}  ${padded(cells, width)}${part === 0 ? padded(server, serverWidth) + place : ''}`.trimEnd();
     }),
   );
   const gap = `     ${glyphs.cut} ${body.length - shownMax} more lines`;

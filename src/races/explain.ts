@@ -4,6 +4,7 @@ import { diagramOf, diagramText } from './diagram.ts';
 import type { Failures } from './choices.ts';
 import type { InterleavingResult } from './public-types.ts';
 import { callSiteText } from './call-sites.ts';
+import { notRepeatable } from './notes.ts';
 import { HangError, type ScheduleEvent } from './schedule.ts';
 import type { SearchNote } from './task.ts';
 
@@ -58,14 +59,17 @@ function boundsText({ preemptionsMax, failures, randomCount, notes }: SearchExte
 
 function whyText({ endedBy, randomCount, notes, timeFix }: SearchExtent): string {
   const random = randomCount > 0 ? ` (${randomCount} of them were random)` : '';
-  switch (endedBy) {
-    case 'time':
-      return `because the time was over${random}. To try more, ${timeFix}`;
-    case 'schedulesMax':
-      return `because schedulesMax was reached${random}`;
-    case 'all schedules':
-      return `because ${notes.flatMap(({ kind, why }) => (kind === 'remark' ? [] : why)).join(', and ')}`;
-  }
+  const ends = {
+    time: [`the time was over${random}`],
+    schedulesMax: [`schedulesMax was reached${random}`],
+    'all schedules': [],
+  };
+  const gaps = notes.flatMap(({ kind, why }) => (kind === 'remark' ? [] : why));
+  const reasons = `because ${[...ends[endedBy], ...gaps].join(', and ')}`;
+  if (endedBy !== 'time') return reasons;
+  // A search that can't repeat its beginnings isn't complete after any time.
+  const isEndless = notes.includes(notRepeatable);
+  return `${reasons}. ${isEndless ? 'Seed its random delays, and reset its data' : `To try more, ${timeFix}`}`;
 }
 
 /** A schedule in which the test has failed. */
@@ -84,6 +88,7 @@ export function raceText(
   shareText: (name: string, page: () => string) => string,
 ): string {
   const why = errorText(error);
+  if (events.length === 0) return why;
   const diagram = diagramOf(events);
   const { lanes, rows } = diagram;
   // The diagram lacks whatever wasn't scheduled.
@@ -112,11 +117,11 @@ export function raceText(
       about: why,
       start: 'The tasks start',
       lanes,
-      steps: rows.map(({ lane, text, result, place }) => {
+      steps: rows.map(({ lane, text, result, server, place }) => {
         const says = result === '' ? text : `${text} → ${result}`;
         // The sign of a row says less without its lane.
         const caption = [lane, says.replace(/^\W+ /, '')].filter(Boolean).join(': ');
-        return { lane, says, caption, details: place === '' ? [] : [place] };
+        return { lane, says, caption, details: [server, place].filter((part) => part !== '') };
       }),
       repeat: `expectEveryInterleaving(test, ${repeat})`,
     });

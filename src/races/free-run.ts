@@ -1,11 +1,10 @@
 import { clearTimeout, setTimeout } from 'node:timers';
 import { realTime, type Activity } from './activity.ts';
-import { actingTask, isSoon, listCandidates } from './choices.ts';
+import { actingTask, listCandidates } from './choices.ts';
 import type { Candidate, ScheduleAction, Situation } from './choices.ts';
 import { effectOf, mayConflict } from './search.ts';
 import { randomInteger } from '../random.ts';
 import { runIn, type TaskOperation } from './task.ts';
-import type { TaskTimer } from './timers.ts';
 
 /** What a free run needs of its schedule. */
 export interface FreeRunHost {
@@ -26,14 +25,13 @@ const unheldStepsMax = 2000;
 /**
  * Lets the requests of tasks overlap, so that they race inside their servers. No schedule repeats such a run.
  *
- * Timers remain the tasks' own: the next one fires when all tasks wait, or when its delay has really passed.
+ * Real time passes for the tasks. When all of them wait, their clock also jumps to the next timer, unless the run sleeps for real.
  */
 export class FreeRun {
   /** Otherwise, it releases conflicting requests together. */
   readonly #holdsNothing: boolean;
   readonly #known: readonly TaskOperation[];
-  /** When timers are due by the real clock. */
-  readonly #realDueAt = new Map<TaskTimer, number>();
+  readonly #sleepsUntil: number;
   /** The requests that have been sent, and whose replies have no row yet. */
   readonly #inFlight = new Set<Extract<ScheduleAction, { variant: unknown }>>();
   #seed: number;
@@ -45,8 +43,10 @@ export class FreeRun {
   /**
    * @param index - Counts the free runs of a search.
    * @param known - The operations of an earlier schedule, which tell what conflicts with what.
+   * @param sleepsUntil - Until when it sleeps for real, by the real clock.
    */
-  constructor(index: number, known: readonly TaskOperation[]) {
+  constructor(index: number, known: readonly TaskOperation[], sleepsUntil: number) {
+    this.#sleepsUntil = sleepsUntil;
     this.#known = known;
     this.#seed = index << 16;
     this.#holdsNothing =
@@ -65,6 +65,15 @@ export class FreeRun {
     this.#host = undefined;
     clearTimeout(this.#alarm?.timeout);
     this.#alarm = undefined;
+  }
+
+  /** Waits for real if a timer is next, until it is due or something happens. False if there is no need or no time. */
+  async sleepBefore([first]: readonly Candidate[]): Promise<boolean> {
+    if (first?.action.kind !== 'fire') return false;
+    const ms = first.action.timer.dueAt - (this.#host?.situation()?.now ?? Infinity);
+    if (ms <= 0 || realTime() + ms > this.#sleepsUntil) return false;
+    await this.#host?.activity.wait(ms);
+    return true;
   }
 
   /** Takes several steps at the same time, when nothing goes on by itself. */
@@ -132,27 +141,21 @@ export class FreeRun {
     }
   }
 
-  #setAlarm(situation: Situation): void {
-    const { timers, now } = situation;
-    for (const timer of timers) {
-      const at = realTime() + Math.max(1, timer.dueAt - now);
-      this.#realDueAt.set(timer, Math.min(at, this.#realDueAt.get(timer) ?? Infinity));
-    }
-    const [next] = timers;
-    const at = next && isSoon(next, situation) ? this.#realDueAt.get(next) : undefined;
-    if (at === this.#alarm?.at) return;
+  /** Fires the next timer when it is due, even if requests are on their way. */
+  #setAlarm({ timers, now }: Situation): void {
+    const timer = timers.find(({ owner }) => owner !== 'driver');
+    const at = timer && realTime() + timer.dueAt - now;
+    if (Math.abs((at ?? Infinity) - (this.#alarm?.at ?? 0)) < 1) return;
     clearTimeout(this.#alarm?.timeout);
     this.#alarm = undefined;
-    if (next === undefined || at === undefined) return;
-    const { dueAt } = next;
+    if (timer === undefined || at === undefined) return;
     const ring = () => {
       this.#alarm = undefined;
-      this.#realDueAt.delete(next);
-      const isNext = this.#host?.situation()?.timers[0] === next && next.dueAt === dueAt;
+      const later = this.#host?.situation();
+      const isDue = later?.timers.includes(timer) === true && timer.dueAt <= later.now;
       // As in a schedule, no timeout expires because a hash or a file takes long.
-      if (isNext && this.#host?.activity.pendingWork() === undefined) {
-        this.#take({ kind: 'fire', timer: next });
-      }
+      if (isDue && this.#host?.activity.pendingWork() === undefined)
+        this.#take({ kind: 'fire', timer });
       this.#onActivity();
     };
     this.#alarm = { at, timeout: setTimeout(ring, Math.max(1, at - realTime())) };

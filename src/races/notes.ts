@@ -97,6 +97,16 @@ export function fewFreeRuns(count: number, fix: string): SearchNote {
   };
 }
 
+/** Said if a request always takes long, and the tasks use their clock. */
+export function slowRequest(label: string, ms: number): SearchNote {
+  return {
+    topic: 'slow',
+    why: `the tasks' clock stood still during "${label}"`,
+    kind: 'gap',
+    text: `"${label}" takes at least ${Math.floor(ms)} ms, but only free runs let that time pass for the tasks. Make the request quick, and let the time pass with { pauses: [${Math.floor(ms)}] }.`,
+  };
+}
+
 /** Said if a driver throws when its connection breaks. */
 export function uncaughtReset(protocol: string): SearchNote {
   return {

@@ -11,6 +11,7 @@ import { withCallSites } from './call-sites.ts';
 import { HangError, Schedule, type Choose, type ScheduleEvent } from './schedule.ts';
 import type { ScheduleFormat } from './schedule-format.ts';
 import { effectOf } from './search.ts';
+import { SlowRequests } from './slow-requests.ts';
 import { Sockets } from './sockets.ts';
 import { runIn, setHost, type SearchNote, type TaskOperation } from './task.ts';
 import { controlDate, controlStopwatches } from './timers.ts';
@@ -50,14 +51,17 @@ export class ScheduleRunner {
   hasPassed = false;
   /** Whether a task has used a socket. */
   usesSockets = false;
-  /** Whether a task has made a call or a request. */
+  /** Whether a task has made a call or a request, or waited for a timer. */
   hasSteps = false;
+  /** For how long the tasks have slept in the first schedule, which has no pauses. */
+  sleptMs: number | undefined;
   readonly #test: (world: World) => Promise<void>;
   readonly #settings: RunnerSettings;
   /** By topic. */
   readonly #notes = new Map<string, SearchNote>();
   readonly #connectionUse: ConnectionUse;
   readonly #mocks: MockedHttp;
+  readonly #slowRequests = new SlowRequests();
   readonly #outsiders = new Outsiders();
   readonly #clients = new ClientWrapper();
   readonly #activity: Activity;
@@ -82,7 +86,10 @@ export class ScheduleRunner {
     this.#mocks = new MockedHttp(this.#sockets, settings.ignorePorts);
     this.#connectionUse = new ConnectionUse();
     this.#restoreClocks = [
-      controlDate(() => this.#schedule?.time.read()),
+      controlDate(() => {
+        this.#slowRequests.noteClockRead();
+        return this.#schedule?.time.now;
+      }),
       controlStopwatches(() => (settings.format.controlsStopwatches ? this.#sockets.passedMs : 0)),
     ];
   }
@@ -102,7 +109,12 @@ export class ScheduleRunner {
   /** What could have hidden a race in the schedules so far. */
   get notes(): readonly SearchNote[] {
     const ofConnections = this.#connectionUse.notes.filter(({ topic }) => !this.#notes.has(topic));
-    return [...this.#notes.values(), ...this.#outsiders.notes, ...ofConnections];
+    return [
+      ...this.#notes.values(),
+      ...this.#outsiders.notes,
+      ...ofConnections,
+      ...this.#slowRequests.notes,
+    ];
   }
 
   /** What the running schedule waits for, as a sentence. */
@@ -137,6 +149,7 @@ export class ScheduleRunner {
       const isInDoubt = this.#outsiders.needsRepetition;
       if ((isRehearsal || isInDoubt) && repeats < repeatsMax) continue;
       this.#keepNotes(schedule, world);
+      this.sleptMs ??= schedule.skippedMs;
       this.#operations = actionsIn(schedule).flatMap((action) => effectOf(action) ?? []);
       return { choices, events, failure };
     }
@@ -146,10 +159,14 @@ export class ScheduleRunner {
    * Runs the test with requests that overlap, and without failures.
    *
    * @param index - Counts the free runs from 0.
+   * @param sleepsUntil - Until when the run sleeps for real, by the real clock.
    * @throws As {@link ScheduleRunner.run}.
    */
-  async runFreely(index: number): Promise<ScheduleOutcome> {
-    const { schedule, failure } = await this.#runOnce(new FreeRun(index, this.#operations), false);
+  async runFreely(index: number, sleepsUntil: number): Promise<ScheduleOutcome> {
+    const { schedule, failure } = await this.#runOnce(
+      new FreeRun(index, this.#operations, sleepsUntil),
+      false,
+    );
     return { choices: schedule.choices, events: schedule.events, failure };
   }
 
@@ -207,8 +224,10 @@ export class ScheduleRunner {
     if (this.#clients.hasLearned) this.#clients.restore();
     if (error instanceof SetupError || error instanceof TimeOver) throw error;
     this.hasPassed ||= failure === undefined;
-    this.hasSteps ||= schedule.events.some(({ kind }) => kind === 'begin' || kind === 'send');
+    this.hasSteps ||= schedule.events.some(({ kind }) => ['begin', 'send', 'fire'].includes(kind));
     this.#connectionUse.noteActions(actionsIn(schedule));
+    if (!(choose instanceof FreeRun))
+      this.#slowRequests.noteActions(actionsIn(schedule), schedule.time.hasOwnTimers);
     // A client that was still connecting sends its first requests from its own callbacks.
     if (!isFirst) this.#outsiders.add(schedule.outsiders, choose instanceof FreeRun);
     return { schedule, world, failure };

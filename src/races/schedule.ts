@@ -75,6 +75,8 @@ const slownessMs = 1000;
 /** More choices than a test needs: its tasks never end. */
 const choicesMax = 10_000;
 const idleTimersMax = 2000;
+/** Killed tasks that sleep more often keep trying forever. */
+const killedSleepsMax = 100;
 /** How much of the work that tasks leave behind is scheduled. */
 const leftoverMax = { steps: 300, timers: 20 };
 /** How long a server may hold a request that has a timeout of its own, such as BLPOP. */
@@ -94,7 +96,9 @@ export class Schedule implements TaskHost {
   readonly events: ScheduleEvent[] = [];
   readonly notes: SearchNote[] = [];
   readonly outsiders: OutsideRequest[] = [];
-  readonly time = new VirtualTime();
+  readonly time: VirtualTime;
+  /** The time that sleeps and pauses have skipped while tasks ran. */
+  skippedMs = 0;
   /** Rejects if the tasks can't go on. */
   readonly failure: Promise<never>;
   readonly format: ScheduleFormat;
@@ -131,6 +135,7 @@ export class Schedule implements TaskHost {
   constructor(settings: ScheduleSettings) {
     this.#settings = settings;
     this.#freeRun = typeof settings.choose === 'function' ? undefined : settings.choose;
+    this.time = new VirtualTime(this.#freeRun !== undefined);
     this.#failures = settings.failures;
     this.format = settings.format;
     this.usesSockets = settings.usesSockets;
@@ -207,6 +212,7 @@ export class Schedule implements TaskHost {
         return job();
       });
       const end = (error?: unknown) => {
+        task.hasReturned = true;
         if (task.state === 'killed') return;
         spare();
         if (isKillError(error)) this.fail(killedTheWrongTask(name));
@@ -250,6 +256,14 @@ export class Schedule implements TaskHost {
     // A connection that was busy can be reset only now.
     for (let round = 0; round <= stopped.length; round += 1) {
       if (sockets.all.length > 0 || stopped.length > 0) await this.#settle().catch(() => undefined);
+    }
+    // A killed task may hold a connection while it sleeps. Only now can't the test see what it does after the sleep.
+    for (
+      let count = 0;
+      this.usesSockets && count < killedSleepsMax && this.time.wakeKilled();
+      count += 1
+    ) {
+      await this.#settle().catch(() => undefined);
     }
   }
 
@@ -298,7 +312,7 @@ export class Schedule implements TaskHost {
     this.#freeRun?.end();
     this.#settings.mocks.restoreFetch();
     // Timers that were left behind and did nothing must not let the data expire that the test will look at.
-    this.time.now -= this.#leftover.idleMs;
+    this.time.advance(-this.#leftover.idleMs);
     this.#leftover = { steps: 0, timers: [], idleMs: 0 };
     const callers = this.format.schedulesLeftovers ? this.#tasks : [];
     for (const call of callers.flatMap(({ calls }) => [...calls])) {
@@ -330,6 +344,7 @@ export class Schedule implements TaskHost {
       if (await this.#awaitChange(isHeld ? serverTimeoutMs : this.#settings.hangMs)) return true;
       throw unsent[0] === undefined ? new HangError(running) : new SetupError(unsent[0].text);
     }
+    if (this.#freeRun && (await this.#freeRun.sleepBefore(candidates))) return true;
     const hasGrace = this.#graceCount < this.#settings.grace.countMax;
     if (hasGrace && (await this.#giveGrace(candidates))) return true;
     if (this.choices.length >= choicesMax) throw endless(running, `${choicesMax} steps`);
@@ -351,7 +366,7 @@ export class Schedule implements TaskHost {
     this.choices.push({ candidates, taken });
     this.#turns.noteCandidates(candidates);
     if (loop === undefined) {
-      this.time.now += 1;
+      if (this.#freeRun === undefined) this.time.advance(1);
       await this.#take(action);
     } else {
       loop.state = 'insists';
@@ -362,16 +377,6 @@ export class Schedule implements TaskHost {
   /** Lets something happen in a free run, while other steps are on their way. */
   #takeAtOnce(action: ScheduleAction): void {
     this.choices.push({ candidates: [{ action, preemptions: 0, isFailure: false }], taken: 0 });
-    if (action.kind === 'fire') {
-      // Its delay has really passed, also for the servers.
-      const ms = Math.max(0, action.timer.dueAt - this.time.now);
-      this.time.now += ms;
-      this.#earlyMs += ms;
-    } else if (action.kind === 'send') {
-      this.time.tickWithRealClock();
-    } else {
-      this.time.now += 1;
-    }
     this.#take(action).catch(this.fail);
   }
 
@@ -578,7 +583,7 @@ export class Schedule implements TaskHost {
   }
 
   async #fire(timer: TaskTimer): Promise<void> {
-    const ms = Math.max(0, timer.dueAt - this.time.now);
+    const ms = Math.max(0, Math.ceil(timer.dueAt - this.time.now));
     const isEarly = this.choices.at(-1)?.candidates.some(({ action }) => action.kind !== 'fire');
     if (isEarly === true && ms <= slownessMs) this.#earlyMs += ms;
     // A free run must not go on before the servers' data has aged.
@@ -594,8 +599,9 @@ export class Schedule implements TaskHost {
     if (ms === 0) return;
     const { sockets } = this.#settings;
     const isLeftover = this.running.length === 0;
-    this.time.now += ms;
+    this.time.advance(ms);
     if (isLeftover) this.#leftover.idleMs += ms;
+    else this.skippedMs += ms;
     sockets.passTime(ms, isLeftover ? 'before the next step' : 'now');
     if (sockets.away.length > 0) await settle(this.#settings.activity, sockets);
   }

@@ -12,10 +12,11 @@ import {
 } from './node-internals.ts';
 import { assumedBlocked, poolTransaction, unknownProtocol } from './notes.ts';
 import { callers, currentCallSite } from './call-sites.ts';
+import { PipePeers } from './pipe-peers.ts';
 import { httpProtocol } from './wire/http.ts';
 import { mongodbProtocol } from './wire/mongodb.ts';
 import { fittingProtocols, wireProtocols } from './wire/recognize.ts';
-import { ambiguousRequest, foreignStream } from './wire/wire-notes.ts';
+import { ambiguousRequest, foreignClock, foreignStream } from './wire/wire-notes.ts';
 import type { WireProtocol } from './wire/wire-protocol.ts';
 import {
   currentContext,
@@ -79,6 +80,7 @@ export class Sockets {
     },
   };
   readonly #silent = new Set<Socket>();
+  readonly #pipes = new PipePeers();
   readonly #unhook: () => void;
 
   constructor(activity: Activity, ignoredPorts: readonly number[]) {
@@ -96,6 +98,7 @@ export class Sockets {
 
   close(): void {
     this.#unhook();
+    this.#pipes.close();
     unsubscribe(requestChannel, this.#onServed);
     for (const connection of this.all) connection.release();
     this.#connections.clear();
@@ -132,8 +135,8 @@ export class Sockets {
    */
   async areBlocked(away: readonly HeldConnection[], waitedMs: number): Promise<boolean> {
     if (waitedMs > streamAfterMs && away.some((one) => one.startStream())) return false;
-    const mayWait = ({ queue: [first], socket }: HeldConnection) => {
-      const isAwaited = first?.timeout?.hasExpired === true || socket.destroyed;
+    const mayWait = ({ queue: [first], socket, isClosing }: HeldConnection) => {
+      const isAwaited = first?.timeout?.hasExpired === true || socket.destroyed || isClosing;
       return first?.state === 'sent' && first.wire.waitsFor !== undefined && !isAwaited;
     };
     if (!away.every(mayWait)) return false;
@@ -148,11 +151,13 @@ export class Sockets {
     }
     if (!away.every(({ isBusy }) => isBusy)) return false;
     for (const connection of away) this.#noteBlocked(connection);
-    return true;
+    return away.every(mayWait);
   }
 
   #noteBlocked(connection: HeldConnection): void {
     const [request] = connection.queue;
+    if (request !== undefined) request.isBlocked = true;
+    connection.pump();
     if (request?.step === undefined || request.step.wasBlocked) return;
     request.step.wasBlocked = true;
     const timeout = connection.session.timeoutOf?.(request.wire, request.bytes);
@@ -274,6 +279,7 @@ export class Sockets {
 
   #onConnect(socket: Socket, destination: Destination): void {
     this.#destinations.set(socket, destination);
+    if (destination.path !== undefined) this.#pipes.noteConnect(socket, destination.path);
     this.#closed.delete(socket);
     this.#silent.add(socket);
     let silentSince: number | undefined;
@@ -355,8 +361,13 @@ export class Sockets {
     if (speaks === null || host?.isRunning !== true || !host.format.schedulesRequests) return;
     const context = currentContext();
     // A wrapped call is a step, whatever it speaks.
-    if (typeof context === 'object' && context.client !== undefined) return;
-    host.note(unknownProtocol(ownTask()?.name, this.#portOf(socket), speaks));
+    const port = this.#portOf(socket);
+    if (typeof context !== 'object' || context.client === undefined) {
+      host.note(unknownProtocol(ownTask()?.name, port, speaks));
+    } else if (this.passedMs > 0) {
+      const call = context.task.calls.find(({ state }) => state === 'begun');
+      host.note(foreignClock(call?.label ?? 'a wrapped call', port));
+    }
   }
 
   #open(socket: Socket, protocol: WireProtocol): HeldConnection {
@@ -364,7 +375,8 @@ export class Sockets {
       activity: this.#activity,
       wireState: this.#wireState,
       isNew: this.#destinations.has(transportSocket(socket)),
-      findServer: (id) => this.#serverOf(`${protocol.name} ${id ?? this.#addressOf(socket)}`),
+      findServer: (id) =>
+        this.#serverOf(`${protocol.name} ${id ?? this.#addressOf(socket)}`, socket),
       upgrade: () => {
         this.#unscheduled.set(socket, 'WebSocket or a tunnel');
         this.#forget(connection);
@@ -387,17 +399,19 @@ export class Sockets {
 
   #addressOf(socket: Socket): string {
     const address = socket.remoteAddress?.replace(/^(?:::1|::ffff:127\.0\.0\.1)$/, '127.0.0.1');
-    return (
-      this.#destinations.get(transportSocket(socket))?.path ?? `${address} ${socket.remotePort}`
-    );
+    const { path = '' } = this.#destinations.get(transportSocket(socket)) ?? {};
+    return address === undefined ? path : `${address}:${socket.remotePort}`;
   }
 
-  #serverOf(key: string): Server {
-    let server = this.#servers.get(key);
-    if (server === undefined) {
-      server = { lagMs: 0, version: 0 };
-      this.#servers.set(key, server);
-    }
+  #serverOf(key: string, socket: Socket): Server {
+    const server = this.#servers.get(key) ?? {
+      address: '',
+      isOwn: false,
+      lagMs: this.passedMs,
+      version: 0,
+    };
+    this.#servers.set(key, server);
+    server.address ||= this.#addressOf(socket);
     return server;
   }
 
@@ -451,10 +465,15 @@ export class Sockets {
   /** A server of this process has got a request: its handler goes on as the task that has sent it. */
   readonly #onServed = (message: unknown): void => {
     const { request } = message as { request: IncomingMessage };
-    const connection = this.all.find(({ protocol, isBusy, socket }) => {
-      return protocol === httpProtocol && isBusy && socket.localPort === request.socket.remotePort;
+    const { remotePort } = request.socket;
+    const asking = this.all.filter(({ protocol, isBusy, socket }) => {
+      return protocol === httpProtocol && isBusy && socket.localPort === remotePort;
     });
+    const isNew = (one: HeldConnection) => this.#served.get(one)?.sent !== one.queue[0];
+    const connection =
+      remotePort === undefined ? this.#pipes.findSender(request, asking.filter(isNew)) : asking[0];
     if (connection === undefined) return;
+    connection.server.isOwn = true;
     const { queue, inputLength } = connection;
     const isHeadOnly = /^100-continue$/i.test(request.headers.expect ?? '');
     this.#served.set(connection, { request, sent: queue[0], isHeadOnly, inputLength });

@@ -103,6 +103,8 @@ export class Task {
   readonly host: TaskHost;
   /** A task that has ended may have left work behind. */
   state: 'running' | 'ended' | 'killed' = 'running';
+  /** Whether its function has returned or thrown. That of a killed task still runs its `finally` blocks. */
+  hasReturned = false;
   /** The last known line of its code. */
   place: CallSite | undefined;
   /** Whether it only repeats itself, and so lets the others go first. */

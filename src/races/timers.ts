@@ -42,33 +42,33 @@ const latencyCountMax = 10;
 
 /**
  * The clock and the timers of a schedule. The clock starts at the real time, and then only steps, timers and pauses move it,
- * so that the same choices lead to the same times.
+ * so that the same choices lead to the same times. In a free run, real time moves it, too.
  */
 export class VirtualTime {
-  now = realNow();
+  /** Whether code other than a driver has set a timer in a task. */
+  hasOwnTimers = false;
+  #now = realNow();
   #timers: TaskTimer[] = [];
   /** The timeouts of drivers that stay on the real clock, with the number of choices before each was set. */
   readonly #unfollowed: (Pick<TaskTimer, 'task' | 'node' | 'dueAt'> & {
     readonly setAt: number;
   })[] = [];
-  /** When the next millisecond begins, by the real clock. */
-  #ticksAt = Infinity;
+  /** Since when real time passes for it. */
+  readonly #flowsSince: number | undefined;
   #isInDriverTimer = false;
   readonly #wrappers = timerWrappers();
 
-  /** The time that `Date` shows. */
-  read(): number {
-    if (realTime() >= this.#ticksAt) {
-      this.now += 1;
-      this.#ticksAt = Infinity;
-    }
-    return this.now;
+  constructor(followsRealTime: boolean) {
+    this.#flowsSince = followsRealTime ? realTime() : undefined;
   }
 
-  /** Lets a millisecond pass when the real one ends, so that quick requests can have the same time. */
-  tickWithRealClock(): void {
-    this.read();
-    this.#ticksAt = Math.floor(realTime()) + 1;
+  /** The time that `Date` shows. */
+  get now(): number {
+    return this.#now + (this.#flowsSince === undefined ? 0 : realTime() - this.#flowsSince);
+  }
+
+  advance(ms: number): void {
+    this.#now += ms;
   }
 
   /** The delay of a timeout that a driver has set for a task at this choice, and that hasn't fired although it is due. */
@@ -108,6 +108,7 @@ export class VirtualTime {
     const isSignal = files.some(isSignalModule);
     const timer = { task, client, owner, isSignal, node, place: currentCallSite(), dueAt };
     this.#timers.push(timer);
+    this.hasOwnTimers ||= owner !== 'driver';
     if (!task.host.isRunning) return;
     this.#park(timer);
     task.host.noteChange(task);
@@ -157,12 +158,22 @@ export class VirtualTime {
     return true;
   }
 
+  /** Ends the latest sleep of a killed task whose function hasn't returned. False if there is none. */
+  wakeKilled(): boolean {
+    const timer = this.#timers.findLast((one) => isKilledSleep(one) && !one.task.hasReturned);
+    if (timer === undefined) return false;
+    this.advance(Math.max(0, timer.dueAt - this.now));
+    this.fire(timer);
+    timer.node.stop();
+    return true;
+  }
+
   /** While no task runs, timers follow the real clock: the test may wait for one. */
   useRealClock(): void {
     const pending = new Set(this.pending);
     for (const timer of this.#timers) {
       if (pending.has(timer)) timer.node.unpark();
-      else timer.node.stop();
+      else if (!isKilledSleep(timer)) timer.node.stop();
     }
   }
 
@@ -173,8 +184,9 @@ export class VirtualTime {
 
   /** Ends the user's timers. Those of libraries go on, because their state may outlive the schedule. */
   end(): void {
-    for (const { node, owner, client } of this.#timers.splice(0)) {
-      if (owner === 'user' && client === undefined) node.stop();
+    for (const timer of this.#timers.splice(0)) {
+      const { node, owner, client } = timer;
+      if ((owner === 'user' && client === undefined) || isKilledSleep(timer)) node.stop();
     }
   }
 
@@ -183,6 +195,12 @@ export class VirtualTime {
       timer.dueAt = this.now + timer.node.delayMs;
     });
   }
+}
+
+function isKilledSleep({ task, owner, node, dueAt }: TaskTimer): boolean {
+  return (
+    task.state === 'killed' && owner !== 'driver' && !node.repeats && node.isSet && dueAt < Infinity
+  );
 }
 
 /** A timer of the test stays on the real clock. If tasks run before it fires, what it leads to races with them unscheduled. */
@@ -215,7 +233,8 @@ function timerWrappers(): ReadonlySet<string> {
   return wrappers;
 }
 
-function ownerOf(file: string): TaskTimer['owner'] {
+/** Whose code is in a file. */
+export function ownerOf(file: string): TaskTimer['owner'] {
   if (!isLibrary(file)) return 'user';
   return drivers.test(file.slice(file.lastIndexOf('node_modules') + 1)) ? 'driver' : 'library';
 }

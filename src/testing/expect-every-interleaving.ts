@@ -136,6 +136,8 @@ const freeShareMax = 0.4;
 const freeRunsMin = 10;
 /** Without sockets, free runs end when so many have had the same order. */
 const equalRunsMax = 5;
+/** The longest real sleep, however much time a test has. Without sockets, hardly any other clock is left to find. */
+const realSleepMaxMs = { withSockets: 30_000, without: 3000 };
 
 /** The time of a search. */
 interface SearchTime {
@@ -272,7 +274,9 @@ class InterleavingSearch {
       notes: [
         ...notes,
         ...(search.isRepeatable ? [] : [notRepeatable]),
-        ...(lacksFreeRuns && endedBy !== 'time' ? [fewFreeRuns(freeRuns.count, fix)] : []),
+        ...(lacksFreeRuns && endedBy !== 'time' && search.isRepeatable
+          ? [fewFreeRuns(freeRuns.count, fix)]
+          : []),
       ],
     });
   }
@@ -288,7 +292,21 @@ class InterleavingSearch {
     // A free run may take longer than a schedule, because its short timers follow the real clock.
     const count = Math.min(this.#freeWanted, this.#runner.usesSockets ? Infinity : equalRunsMax);
     const neededMs = 1.5 * count * this.#scheduleMs;
-    return this.#lastBeginAt - Math.min(neededMs, freeShareMax * this.#time.ms);
+    const shareMs = freeShareMax * this.#time.ms;
+    const { sleptMs = 0 } = this.#runner;
+    const isSlept = count > 0 && sleptMs <= Math.min(shareMs, this.#realSleepMaxMs);
+    return this.#lastBeginAt - Math.min(neededMs + (isSlept ? 1.2 * sleptMs : 0), shareMs);
+  }
+
+  get #realSleepMaxMs(): number {
+    return realSleepMaxMs[this.#runner.usesSockets ? 'withSockets' : 'without'];
+  }
+
+  /** Until when the first free run sleeps for real, so that every server's clock keeps up. 0 if its sleeps don't fit. */
+  get #sleepsUntil(): number {
+    const othersMs = 1.5 * Math.min(this.#freeWanted, freeRunsMin) * this.#scheduleMs;
+    const leftMs = Math.min(this.#lastBeginAt - othersMs - realTime(), this.#realSleepMaxMs);
+    return this.#freeCount === 0 && (this.#runner.sleptMs ?? 0) < leftMs ? realTime() + leftMs : 0;
   }
 
   async #runSystematic(search: BoundedSearch): Promise<InterleavingResult['endedBy']> {
@@ -323,7 +341,10 @@ class InterleavingSearch {
     const runner = this.#runner;
     const orders = new Map<string, number>();
     while (this.#freeCount < this.#freeWanted && realTime() < this.#lastBeginAt) {
-      const { failure, events, choices } = await runner.runFreely(this.#freeCount);
+      const { failure, events, choices } = await runner.runFreely(
+        this.#freeCount,
+        this.#sleepsUntil,
+      );
       if (failure !== undefined) {
         const { error } = failure;
         const race = { error, events, failures: this.#failures, notes: runner.notes };

@@ -48,7 +48,7 @@ class HttpSession implements Session {
     const [method = '', path = ''] = head.split(' ');
     const start = `${method} ${brief(path, 100)}`;
     const access = { target: path.replace(/\?.*/, ''), isRead: method === 'GET' };
-    if (sent === 0 && /^expect: *100-continue/im.test(head)) {
+    if (sent === 0 && /^expect:[ \t]*100-continue/im.test(head)) {
       this.#expecting = whole.subarray(0, head.length);
       return {
         length: head.length,
@@ -86,7 +86,7 @@ class HttpSession implements Session {
     const head = headOf(bytes);
     if (head === undefined) return 0;
     const hasNoBody = this.#isHead || /^HTTP\S+ (?:1..|204|304)/.test(head);
-    const streams = this.#startsStream || /^content-type: *text\/event-stream/im.test(head);
+    const streams = this.#startsStream || /^content-type:[ \t]*text\/event-stream/im.test(head);
     // A body without a length ends with the connection.
     const length = hasNoBody || streams ? head.length : (endOfBody(bytes, head) ?? 0);
     const leftLength = isChunked(head) ? Infinity : (contentLength(head) ?? Infinity);
@@ -127,7 +127,7 @@ class HttpSession implements Session {
 }
 
 function isInterim(response: Buffer): boolean {
-  return /^HTTP\S+ 10[023]/.test(response.toString('latin1', 0, 16));
+  return /^HTTP\S+ 1(?!01)\d\d/.test(response.toString('latin1', 0, 16));
 }
 
 function headOf(bytes: Buffer): string | undefined {
@@ -140,7 +140,7 @@ function isChunked(head: string): boolean {
 }
 
 function contentLength(head: string): number | undefined {
-  const size = /^content-length: *(\d+)/im.exec(head)?.[1];
+  const size = /^content-length:[ \t]*(\d+)/im.exec(head)?.[1];
   return size === undefined ? undefined : Number(size);
 }
 
@@ -170,7 +170,9 @@ function endOfBody(bytes: Buffer, head: string): number | undefined {
 /** The start of a body, if it is text. */
 function bodyText(message: Buffer, head: string, at = head.length): string {
   if (
-    /^content-(?:encoding:|type: *(?!text\/(?:plain|event)|\S*json|\S*urlencoded)\S)/im.test(head)
+    /^content-(?:encoding:|type:[ \t]*(?!text\/(?:plain|event)|\S*json|\S*urlencoded)\S)/im.test(
+      head,
+    )
   )
     return '';
   const start = message.toString('utf8', at, at + 100);

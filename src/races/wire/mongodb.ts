@@ -1,11 +1,14 @@
 // Sources: MongoDB's manual, "MongoDB Wire Protocol", and bsonspec.org.
+import { inflateSync } from 'node:zlib';
 import { anyData, killedMessage } from '../task.ts';
+import { isTimelessCommand, mongodbLimitsMs, usesTimedCollection } from './mongodb-clock.ts';
 import { readsServerClock } from './wire-notes.ts';
 import { brief, type OutgoingRequest, type ServerLink, type Session } from './wire-protocol.ts';
 import type { ServerTimeout, WireProtocol, WireRequest } from './wire-protocol.ts';
 
 const opcodes = { query: 2004, compressed: 2012, message: 2013 };
 const moreToCome = 2;
+const zlibCompressor = 2;
 
 /** MongoDB's protocol. */
 export const mongodbProtocol: WireProtocol = {
@@ -45,9 +48,9 @@ class MongodbSession implements Session {
     this.#link = link;
   }
 
-  /** The sessions that have an open transaction. */
-  get #transactions(): Set<string> {
-    return this.#link.shared(() => new Set<string>());
+  /** The sessions that have an open transaction, with the time that the tasks had skipped at its start. */
+  get #transactions(): Map<string, number> {
+    return this.#link.shared(() => new Map<string, number>());
   }
 
   get id(): number | undefined {
@@ -57,7 +60,16 @@ class MongodbSession implements Session {
   nextRequest(bytes: Buffer): WireRequest | undefined {
     const length = this.messageLength(bytes);
     if (length === 0) return undefined;
-    const opcode = bytes.readInt32LE(12);
+    const message = inflated(bytes.subarray(0, length));
+    const opcode = message.readInt32LE(12);
+    if (opcode === opcodes.compressed) {
+      const problem =
+        "A MongoDB connection uses snappy or zstd compression, so its requests can't be read.";
+      this.#link.refuse(
+        problem,
+        "leave out the option `compressors` in this test, or set it to 'zlib'.",
+      );
+    }
     if (opcode === opcodes.query) {
       const isLogin = /(?:ismaster|hello|sasl\w+)\0/i.test(bytes.toString('latin1', 0, 200));
       const login = { length, label: 'login', kind: 'upkeep', isLast: () => true } as const;
@@ -70,13 +82,14 @@ class MongodbSession implements Session {
         beforeEditions: { kind: 'upkeep' },
       };
     }
-    const command = bodyOf(bytes.subarray(0, length));
+    const command = bodyOf(message);
     const [[name, collection] = ['compressed command', '']] = Object.entries(command);
     const target = typeof collection === 'string' ? collection : '';
     const details = shownFields.flatMap((field) =>
       field !== name && field in command ? JSON.stringify(command[field]) : [],
     );
-    const isUnanswered = opcode === opcodes.message && (bytes.readUInt32LE(16) & moreToCome) !== 0;
+    const isUnanswered =
+      opcode === opcodes.message && (message.readUInt32LE(16) & moreToCome) !== 0;
     const request: WireRequest = {
       length,
       label: brief([name, target, ...details].join(' ').trim(), 200),
@@ -90,7 +103,7 @@ class MongodbSession implements Session {
     };
     const session = JSON.stringify(command.lsid);
     if (command.startTransaction === true) {
-      this.#effects.set(request, () => this.#transactions.add(session));
+      this.#effects.set(request, () => this.#transactions.set(session, this.#link.passedMs()));
     } else if (name.endsWith('Transaction')) {
       this.#effects.set(request, () => this.#transactions.delete(session));
     }
@@ -102,10 +115,37 @@ class MongodbSession implements Session {
     return length <= bytes.length ? length : 0;
   }
 
-  exchange({ wire, bytes }: OutgoingRequest): Promise<readonly Buffer[]> {
-    const readsClock = () => bytes.includes('$$NOW') || bytes.includes('$currentDate\0');
-    if (this.#link.passedMs() > 0 && readsClock()) this.#link.note(readsServerClock(wire.label));
+  async exchange({ wire, bytes }: OutgoingRequest): Promise<readonly Buffer[]> {
+    const advice =
+      wire.kind === 'step' && this.#link.passedMs() > 0 && (await this.#findClock(inflated(bytes)));
+    if (typeof advice === 'string') this.#link.note(readsServerClock(wire.label, advice));
     return this.#link.ask(bytes, wire.isLast);
+  }
+
+  /** Says how a command may depend on the server's clock. Undefined if it is known not to. */
+  async #findClock(message: Buffer): Promise<string | undefined> {
+    const command = bodyOf(message);
+    const [name = ''] = Object.keys(command);
+    const passedMs = this.#link.passedMs();
+    if (!isTimelessCommand(name, message)) return 'Pass the time as a value: new Date().';
+    const isContinued = command.autocommit === false && command.startTransaction !== true;
+    const openMs = passedMs - (this.#transactions.get(JSON.stringify(command.lsid)) ?? passedMs);
+    if (isContinued && openMs >= mongodbLimitsMs.transaction)
+      return 'The server would have aborted its transaction.';
+    if (name === 'getMore' && passedMs >= mongodbLimitsMs.cursor)
+      return 'The server may have closed its cursor.';
+    if (name.endsWith('Transaction')) return undefined;
+    const isTimed = await usesTimedCollection(message, async (question) => {
+      const [reply] = await this.#link.ask(
+        encoded({ ...question, $db: String(command.$db) }, 0),
+        () => true,
+      );
+      const { id, firstBatch } = ((reply && bodyOf(reply).cursor) ?? {}) as Document;
+      return id === 0 ? (firstBatch as readonly Document[]) : undefined;
+    });
+    return isTimed
+      ? 'It may use a collection whose documents expire, as by a TTL index, or a view that reads the time.'
+      : undefined;
   }
 
   timeoutOf({ waitsFor }: WireRequest, bytes: Buffer): ServerTimeout | undefined {
@@ -152,8 +192,20 @@ class MongodbSession implements Session {
   }
 }
 
-/** The command or reply in a message, with its sequences of documents as fields. Empty if it is compressed. */
-function bodyOf(message: Buffer): Document {
+/** A message without its compression, if that is zlib. */
+function inflated(message: Buffer): Buffer {
+  if (message.readInt32LE(12) !== opcodes.compressed || message[24] !== zlibCompressor)
+    return message;
+  return Buffer.concat([
+    message.subarray(0, 12),
+    message.subarray(16, 20),
+    inflateSync(message.subarray(25)),
+  ]);
+}
+
+/** The command or reply in a message, with its sequences of documents as fields. Empty if it can't be read. */
+function bodyOf(sent: Buffer): Document {
+  const message = inflated(sent);
   const body: Record<string, unknown> = {};
   if (message.readInt32LE(12) !== opcodes.message) return body;
   // A checksum of four bytes may follow the last section.
@@ -220,7 +272,11 @@ function encoded(document: Readonly<Record<string, number | string>>, replyTo: n
   const fields = Object.entries(document).flatMap(([name, value]) =>
     typeof value === 'number'
       ? [Buffer.from(`\u0010${name}\0`), int32(value)]
-      : [Buffer.from(`\u0002${name}\0`), int32(value.length + 1), Buffer.from(`${value}\0`)],
+      : [
+          Buffer.from(`\u0002${name}\0`),
+          int32(Buffer.byteLength(value) + 1),
+          Buffer.from(`${value}\0`),
+        ],
   );
   const body = Buffer.concat([...fields, Buffer.alloc(1)]);
   const header = [body.length + 25, 0, replyTo, opcodes.message, 0].map(int32);

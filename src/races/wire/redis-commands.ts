@@ -1,5 +1,9 @@
 // Source: Redis's documentation, "Redis serialization protocol specification".
 
+/** Commands that use only the key that they name first. Any other one may conflict with everything. */
+export const usesOneKey =
+  /^(?:[hlsxz]?(?:get|set|incr|decr|len|add|rem|range|card)(?!\w*store)\w*|[lr]p(?:ush|op)x?|h(?:del|m[gs]et|exists)|sismember|smembers|zscore|p?(?:expire(?:at)?|ttl|setex)|persist|append)$/;
+
 /** The first command, or a whole transaction if the client has written it at once. */
 export function firstCommands(
   bytes: Buffer,
@@ -44,8 +48,14 @@ export function timeoutArgument(
   const name = commandName(argv);
   if (/^bz?l?mpop$/.test(name)) return { at: 1, unitMs: 1000 };
   if (/^b[lrz]?\w*(?:pop|move)\w*$/.test(name)) return { at: argv.length - 1, unitMs: 1000 };
-  const at = name.startsWith('xread') ? argv.findIndex((word) => /^block$/i.test(word)) : -1;
-  return at < 0 ? undefined : { at: at + 1, unitMs: 1 };
+  // A group, a consumer or a stream can be called "block", too.
+  for (let at = 1; name.startsWith('xread') && at < argv.length; at += 1) {
+    const word = argv[at]!.toLowerCase();
+    if (word === 'streams') break;
+    if (word === 'block') return { at: at + 1, unitMs: 1 };
+    if (word === 'group') at += 2;
+  }
+  return undefined;
 }
 
 /** Converts the time at which a command lets a key expire from the tasks' clock to the server's. */

@@ -2,8 +2,16 @@
 import { createHash } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { anyData, killedMessage, type Access } from '../task.ts';
-import { commandName, encodeCommand, endsMulti, firstCommands } from './redis-commands.ts';
+import {
+  commandName,
+  encodeCommand,
+  endsMulti,
+  firstCommands,
+  usesOneKey,
+} from './redis-commands.ts';
 import { respText, timeoutArgument, respValueAt, withServerTime } from './redis-commands.ts';
+import { agingScript, countClockReads, isScript, isTimeless } from './redis-clock.ts';
+import { maySetDeadline, namesItsKeys, noteScript } from './redis-clock.ts';
 import { noticedAging, readsServerClock, unagedKey } from './wire-notes.ts';
 import {
   brief,
@@ -28,9 +36,6 @@ const upkeep = /^(?:hello|auth|client|info|select|ping|quit|script|command|reado
 /** The forms of those commands that other connections see. */
 const changesServer = /^(?:script (?:flush|kill)|client (?:kill|(?:un)?pause|unblock|list))$/i;
 const settings = /^(?:select |client (?:setname|tracking|no-))/i;
-/** Commands that use only the key that they name first. Any other one may conflict with everything. */
-const usesOneKey =
-  /^(?:[hlsxz]?(?:get|set|incr|decr|len|add|rem|range|card)(?!\w*store)\w*|[lr]p(?:ush|op)x?|h(?:del|m[gs]et|exists)|sismember|smembers|zscore|p?(?:expire(?:at)?|ttl|setex)|persist|append)$/;
 const reads = /^(?:[hm]?get(?:all)?|exists|p?ttl|.*range.*|.*(?:len|card|members?|score|scan))$/;
 /** The keys whose lifetimes follow the tasks' clock are the most recent ones. */
 const keysMax = 2000;
@@ -41,31 +46,11 @@ const keysMax = 2000;
 const renewalMs = { usual: 1000, alone: 10 };
 const nothing = /^(?:[*$]-1|_)\r\n$/;
 
-/**
- * Shortens lifetimes by the first argument. Each further one is a database, a space, and a key or, for scripts, `*` and the
- * start of keys. An argument that starts with `!` exempts a key. A key that is due gets one last millisecond, so that it
- * expires instead of being deleted. Returns the due keys, and the exempt ones that have a lifetime.
- */
-const ageKeys = `
-local seen, found = {}, {}
-for index = 2, #ARGV do
-  local mark, database, star, name = string.match(ARGV[index], '^(!?)(%d+) (%*?)(.*)$')
-  redis.call('select', database)
-  local keys = star == '' and { name } or redis.call('keys', string.gsub(name, '%p', '\\\\%0') .. '*')
-  for _, key in ipairs(keys) do
-    local entry, left = database .. ' ' .. key, redis.call('pttl', key)
-    if left > 0 and not seen[entry] then
-      if mark == '' then redis.call('pexpire', key, math.max(1, left - ARGV[1])) end
-      if mark ~= '' or left <= tonumber(ARGV[1]) then table.insert(found, mark .. entry) end
-    end
-    seen[entry] = true
-  end
-end
-return found`;
-
 /** What the sessions of one server remember together. Keys start with their database and a space. */
 interface ServerState {
   readonly keys: Set<string>;
+  /** The other keys that had a lifetime when the tasks' clock jumped. They may be other programs'. An empty entry stands for any key. */
+  readonly unaged: Set<string>;
   readonly watchers: Set<RedisSession>;
   sessionCount: number;
 }
@@ -84,6 +69,8 @@ class RedisSession implements Session {
   /** The commands since a MULTI that the client sends one by one. */
   #queued: string[] | undefined;
   #isInMulti = false;
+  /** Whether the server has used a type of RESP3. */
+  #hasPushes = false;
   /** The number of channels and patterns, which an UNSUBSCRIBE without arguments answers one by one. */
   readonly #subscriptions = new Set<string>();
 
@@ -94,6 +81,7 @@ class RedisSession implements Session {
   get #server(): ServerState {
     const create = () => ({
       keys: new Set<string>(),
+      unaged: new Set<string>(),
       watchers: new Set<RedisSession>(),
       sessionCount: 0,
     });
@@ -131,10 +119,10 @@ class RedisSession implements Session {
   #noteCommand(argv: readonly string[]): void {
     const name = commandName(argv);
     if (name === 'select') this.#database = argv[1] ?? '0';
+    noteScript(argv);
     const known = this.#server.keys;
     for (const key of keysOf(argv)) {
-      // A script may add to the name of a key.
-      const entry = `${this.#database} ${isScript(argv) ? '*' : ''}${key}`;
+      const entry = `${this.#database} ${key}`;
       known.delete(entry);
       known.add(entry);
     }
@@ -168,29 +156,55 @@ class RedisSession implements Session {
       encodeCommand(withServerTime(one, passedMs), 'latin1');
     const bytes = passedMs > 0 ? Buffer.concat(commands.map(encode)) : exchange.bytes;
     this.#undo.follow(exchange);
-    for (const command of firstCommands(bytes).commands) this.#noteSent(command);
+    if (passedMs === 0) this.#server.unaged.clear();
+    for (const command of firstCommands(bytes).commands) {
+      if (passedMs > 0 && (wire.kind === 'step' || wire.kind === 'begin'))
+        this.#checkClock(command);
+      this.#noteSent(command);
+    }
     this.#sent.multi = wire.kind === 'begin' ? [...this.#sent.multi, bytes] : [];
     this.#renewalMs = undefined;
     if (wire.waitsFor === 'data' && wire.kind === 'step' && exchange.followsClock) {
       return this.#awaitData(argv, exchange);
     }
-    if (passedMs === 0 || !commands.some(mayReadClock)) return this.#link.ask(bytes, wire.isLast);
+    const mayRunScript = commands.some(isScript);
+    if (passedMs === 0 || !mayRunScript) return this.#link.ask(bytes, wire.isLast);
     // A script's text may be unknown, but the server counts the commands that it calls.
     const before = await this.#clockReads();
     const reply = await this.#link.ask(bytes, wire.isLast);
-    const setsTime = commands.some((one) => isScript(one) && /['"][ep]xat['"]/i.test(one[1] ?? ''));
+    const setsTime = commands.some((one) => isScript(one) && maySetDeadline(one));
     if (before === undefined || before !== (await this.#clockReads()) || setsTime) {
       this.#link.note(readsServerClock(wire.label));
     }
     return reply;
   }
 
+  /** Names a command that reads the clock, or that may see a lifetime which wasn't shortened. */
+  #checkClock(argv: readonly string[]): void {
+    const { unaged } = this.#server;
+    const { database } = this.#sent;
+    const note = (advice: string) => this.#link.note(readsServerClock(commandText(argv), advice));
+    if (!isTimeless(argv))
+      return note("Only the lifetimes of keys and fields follow the tasks' clock.");
+    if (unaged.size === 0 || /^(?:multi|exec|discard|flush.*)$/.test(commandName(argv))) return;
+    if (unaged.has('')) {
+      return note(
+        "The server's lifetimes can't be listed: use a small database, and let its user run EVAL, KEYS and INFO.",
+      );
+    }
+    const seen = namesItsKeys(argv)
+      ? argv.slice(1).find((word) => unaged.has(`${database} ${word}`))
+      : [...unaged].find((entry) => entry.startsWith(`${database} `))?.slice(database.length + 1);
+    if (seen === undefined) return;
+    note(
+      `The lifetime of "${brief(seen)}" wasn't shortened, because no earlier request had named that key. Delete the key by name when the test begins.`,
+    );
+  }
+
   async #clockReads(): Promise<string | undefined> {
     if (!this.isLendable || this.#sent.multi.length > 0) return undefined;
-    const counts = await this.#ask('info', 'commandstats');
-    return counts.startsWith('-')
-      ? undefined
-      : String(counts.match(/_(?:time|p?expire(?:at|time)):calls=\d+/g));
+    const stats = await this.#ask('info', 'commandstats');
+    return stats.startsWith('-') ? undefined : countClockReads(stats);
   }
 
   #noteSent(argv: readonly string[]): void {
@@ -276,7 +290,10 @@ class RedisSession implements Session {
   notificationText(message: Buffer): string | undefined {
     const start = message.toString('latin1', 0, 24);
     const isPush = start.startsWith('>') && !/^>\d+\r\n\$\d+\r\n[ps]?(?:un)?sub/.test(start);
-    if (!isPush && !(this.isListening && notification.test(start))) return undefined;
+    // Only RESP3 lets a subscriber send other commands, whose replies can look like RESP2's messages.
+    this.#hasPushes ||= /^[>%=]/.test(start);
+    if (!isPush && (this.#hasPushes || !this.isListening || !notification.test(start)))
+      return undefined;
     const label = commandText([respValueAt(message, 0)?.value].flat().map(respText));
     const mayBeOurs = /^invalidate|__keyevent@\d+__:expire |__keyspace@.* expire$/.test(label);
     if (mayBeOurs && this.#link.passedMs() > 0) this.#link.note(noticedAging(label));
@@ -316,7 +333,7 @@ class RedisSession implements Session {
 
   /** A shorter lifetime counts as a change of the key, so each WATCH that was intact is renewed afterward. */
   async #ageKeys(ms: number, held: readonly RedisSession[]): Promise<void> {
-    const { keys, watchers } = this.#server;
+    const { keys, unaged, watchers } = this.#server;
     const intact: RedisSession[] = [];
     const exempt: string[] = [];
     for (const watcher of watchers) {
@@ -330,12 +347,20 @@ class RedisSession implements Session {
       else exempt.push(...[...watcher.#sent.watched].map((key) => `!${key}`));
     }
     const age = async (by: number, entries: Iterable<string>) => {
-      const reply = await this.#ask('eval', ageKeys, '0', String(by), ...entries);
+      const reply = await this.#ask('eval', agingScript, '0', String(by), ...entries);
       const { value = [] } = respValueAt(Buffer.from(reply), 0) ?? {};
-      return typeof value === 'string' ? [] : value.map(respText);
+      return typeof value === 'string' ? ['?'] : value.map(respText);
     };
-    const found = await age(Math.ceil(ms), [...exempt, ...keys]);
-    const due = found.filter((entry) => !entry.startsWith('!'));
+    const keyspace = await this.#ask('info', 'keyspace');
+    const databases = keyspace.startsWith('-')
+      ? [this.#database]
+      : (keyspace.match(/(?<=^db)\d+(?=:.*expir\w+=[1-9])/gm) ?? []);
+    const used = databases.filter(
+      (one) => one === this.#database || [...keys].some((key) => key.startsWith(`${one} `)),
+    );
+    const found = await age(Math.ceil(ms), [...exempt, ...keys, ...used.map((one) => `?${one} *`)]);
+    for (const entry of found) if (entry.startsWith('?')) unaged.add(entry.slice(1));
+    const due = found.filter((entry) => !/^[!?]/.test(entry));
     const spared = found.find((entry) => entry.startsWith('!'));
     if (spared !== undefined) this.#link.note(unagedKey(spared.replace(/^\S+ /, '')));
     if (due.length > 0) await sleep(3).then(() => age(0, due));
@@ -381,18 +406,15 @@ function blockingMs(argv: readonly string[]): number {
   return argument === undefined ? 0 : Number(argv[argument.at]) * argument.unitMs;
 }
 
-function isScript(argv: readonly string[]): boolean {
-  return /^(?:eval|fcall)/.test(commandName(argv));
-}
-
+/** The arguments that may be keys. A script may add to the names of its keys, so those start with `*`. */
 function keysOf(argv: readonly string[]): readonly string[] {
-  if (isScript(argv)) return argv.slice(3, 3 + Number(argv[2]));
-  if (upkeep.test(commandName(argv))) return [];
-  return /^(?:mget|exists|rename|watch)/.test(commandName(argv)) ? argv.slice(1) : argv.slice(1, 2);
-}
-
-function mayReadClock(argv: readonly string[]): boolean {
-  return isScript(argv) || /^(?:time|p?expiretime)$/.test(commandName(argv));
+  const name = commandName(argv);
+  if (isScript(argv)) return argv.slice(3, 3 + Number(argv[2])).map((key) => `*${key}`);
+  if (upkeep.test(name) || /^(?:keys|scan)$|subscribe$|publish$/.test(name)) return [];
+  // The others are values or patterns. If one is a key with a lifetime after all, the result names it.
+  return argv
+    .slice(1, usesOneKey.test(name) ? 2 : undefined)
+    .filter((word) => /^[^*].{0,999}$/s.test(word));
 }
 
 function commandText(argv: readonly string[]): string {

@@ -19,6 +19,18 @@ export function readsServerClock(
   };
 }
 
+/** The same for a server of which nothing is known. */
+export function foreignClock(label: string, port: number | undefined): SearchNote {
+  const ignore =
+    port === undefined
+      ? ''
+      : ` If neither its time nor its order matters, pass { ignorePorts: [${port}] }.`;
+  return readsServerClock(
+    label,
+    `Only a server in the test's process has the tasks' clock.${ignore}`,
+  );
+}
+
 /** A label without the parts that differ from one schedule to the next. */
 export function withoutValues(label: string): string {
   return label.replace(/'[^']*'|[\w-]*\d[\w-]*|\[.*/g, '');
