@@ -7,7 +7,7 @@ import type { StateRecord } from '../../src/engine/system/state-record.ts';
 import { LiveModel } from '../../src/programs/live-model.ts';
 import { LiveRun } from '../../src/programs/live-run.ts';
 import { describeMove, recordState } from '../../src/programs/recorded-trace.ts';
-import { isTrueOfFinite, parseLtl } from '../../src/protocol/ltl.ts';
+import { isTrueOfLasso, parseLtl } from '../../src/protocol/ltl.ts';
 import { modelOf } from '../../src/protocol/model.ts';
 import { Random } from '../../src/random.ts';
 import { formulas, infixText } from '../ltl/formulas.ts';
@@ -78,13 +78,13 @@ it('Live charts have the same steps and states as in the reference interpreter',
   expect(stepCount).toBeGreaterThan(2000);
 });
 
-it('A formula is true of a finite run exactly if it is true of the lasso that stays in its last state', () => {
-  const property = fc.property(formulas(), lassos, (formula, { letters }) => {
+it('A formula is true of a lasso exactly if its definition says so', () => {
+  const property = fc.property(formulas(), lassos, (formula, { letters, loopStart }) => {
     const states = letters.map((letter) =>
       [0, 1, 2].flatMap((bit) => ((letter >> bit) & 1 ? `p${bit}` : [])),
     );
-    expect(isTrueOfFinite(parseLtl(infixText(formula)), states)).toBe(
-      isTrueOf(formula, { letters, loopStart: letters.length - 1 }),
+    expect(isTrueOfLasso(parseLtl(infixText(formula)), states, loopStart)).toBe(
+      isTrueOf(formula, { letters, loopStart }),
     );
   });
   fc.assert(property, { seed: 1, numRuns: 2000 });

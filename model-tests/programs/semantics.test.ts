@@ -161,6 +161,68 @@ describe('The calm end', () => {
     expect(await reportOn(protocol)).toContain('violates live');
   });
 
+  it.each([undefined, 5000])('sees a goal that never lasts, with the calmMs %s', async (calmMs) => {
+    const flapping: StartNode = () => {
+      let count = 0;
+      setInterval(() => (count += 1), 100);
+      return { state: () => ({ isDone: count % 10 > 0 }) };
+    };
+    expect(await reportOn(twoNodes(flapping, { isLive: true, calmMs }))).toContain('violates live');
+  });
+
+  it.each([
+    ['([] <> p) && ([] <> !p)', passed],
+    ['[] (p -> <> !p)', passed],
+    ['<> [] p', 'violates'],
+    ['(<> [] p) || (<> [] !p)', 'violates'],
+  ])('judges %s on a cycle', async (formula, expected) => {
+    const node = program(() => {
+      const state = { isOn: false };
+      setInterval(() => (state.isOn = !state.isOn), 1000);
+      return { state: () => state };
+    });
+    const protocol = defineProtocol({
+      id: 'blinking',
+      roles: () => ({ node }),
+      properties: ({ ltl }) => ({
+        claim: ltl('it blinks', formula, {
+          where: { p: (view) => view.process('node').context.isOn },
+        }),
+      }),
+    });
+    expect(await reportOn(protocol, { stepsMax: 5 })).toContain(expected);
+  });
+
+  it('waits for a timer behind a shorter one, and gives no verdict if that takes too long', async () => {
+    const doneAfter = (ms: number) =>
+      twoNodes(
+        () => {
+          let isDone = false;
+          setInterval(() => undefined, 100);
+          setTimeout(() => (isDone = true), ms);
+          return { state: () => ({ isDone }) };
+        },
+        { isLive: true },
+      );
+    expect(await reportOn(doneAfter(60_000), { runs: 3 })).toContain(passed);
+    expect(await reportOn(doneAfter(1e9), { runs: 3 })).toMatch(/^It is not known .* set calmMs/);
+  });
+
+  it('lets time pass while processes poll each other', async () => {
+    const polling: StartNode = ({ send, peers }) => {
+      const receive = () => send(peers[0]!, 'ready?');
+      receive();
+      return { receive, state: () => ({ isDone: performance.now() > 5000 }) };
+    };
+    expect(
+      await reportOn(twoNodes(polling, { isLive: true }), {
+        runs: 2,
+        stepsMax: 5,
+        time: timed(50),
+      }),
+    ).toContain(passed);
+  });
+
   it('excuses a recent request, and takes only fair stimuli', async () => {
     const node = program(
       () => {
@@ -222,6 +284,27 @@ it("A client keeps a lock in the ready-made etcd until its session can't be rene
     faults: { pause: { max: 1, roles: ['client'] } },
   });
   expect(message).toMatch(/in 8 steps[^]*session client\d/);
+});
+
+it('A pass names the signs of a test that checks too little', async () => {
+  const protocol = twoNodes(() => ({ stimuli: { work: () => 0 }, connected: () => 0 }));
+  expect(await reportOn(protocol, { path: '1:d0a0' })).toMatch(
+    /1 step that the code no longer offers.* `connected` was never called.* safe reads "isBad", which no state/,
+  );
+  const whole = twoNodes(() => ({ stimuli: { work: () => 0 }, state: () => ({ isBad: false }) }));
+  expect(await reportOn(whole)).not.toContain('reads');
+});
+
+it('Stacks, callbacks and listeners of the real process repeat, and leave nothing behind', async () => {
+  const count = process.listenerCount('exit');
+  const protocol = twoNodes(({ id, send }) => {
+    process.once('exit', () => undefined);
+    const work = () => send(id, [new Error().stack, new Date(NaN), new Map([[1, () => 0]])]);
+    const state = () => ({ isBad: performance.timeOrigin + performance.now() !== Date.now() });
+    return { stimuli: { work }, state };
+  });
+  expect(await reportOn(protocol, { faults: { crash } })).toContain(passed);
+  expect(process.listenerCount('exit')).toBe(count);
 });
 
 describe('No pass is reported', () => {

@@ -16,7 +16,9 @@ export interface BrokenAssumption {
 /** The usual causes of false alarms that occur in a shrunk and recorded run. */
 export function listBrokenAssumptions(run: LiveRun): readonly BrokenAssumption[] {
   const steps = listCauses(run);
-  return [findHastyTimer, findLoss, findOvertaking].flatMap((find) => find(run, steps) ?? []);
+  return [findHastyTimer, findLoss, findOvertaking, findHeldMessage, findLostObservation].flatMap(
+    (find) => find(run, steps) ?? [],
+  );
 }
 
 function findHastyTimer(
@@ -30,7 +32,10 @@ function findHastyTimer(
   if (offer === undefined) return undefined;
   const stricter = { time: { ...time, timeouts: 'timed', delayMax: 0 } } as const;
   const unit = time.tick === undefined ? 'ms' : 'ticks';
-  const advice = `If your code may assume bounded delays, set time: { timeouts: 'timed', delayMax: 0 }, or the longest delay in ${unit} that it must tolerate.`;
+  const advice =
+    time.delayMax !== undefined
+      ? `Your time.delayMax allows that. Lower it if no message takes ${time.delayMax} ${unit}.`
+      : `If your code may assume bounded delays, set time: { timeouts: 'timed', delayMax: 0 }, or the longest delay in ${unit} that it must tolerate.`;
   if (overtaken === undefined) {
     const says = `This run needs one clock to run ahead: in step ${early + 1}, the timer of ${offer.process} fires while the other clocks stand still.`;
     return { says, advice, stricter };
@@ -48,13 +53,13 @@ function findHastyTimer(
   return { says, advice, stricter };
 }
 
-const connectionsAdvice =
-  "If your code runs over TCP or WebSocket, set network: { order: 'connections' } and handle `connected` and `disconnected`.";
+const adviseConnections = ({ network }: LiveRun) =>
+  network.bound.length > 0
+    ? "UDP allows that. Only network: { order: 'connections' } rules it out."
+    : "If your code runs over TCP or WebSocket, set network: { order: 'connections' } and handle `connected` and `disconnected`.";
 
-function findLoss(
-  { live, snapshots }: LiveRun,
-  steps: readonly LiveStep[],
-): BrokenAssumption | undefined {
+function findLoss(run: LiveRun, steps: readonly LiveStep[]): BrokenAssumption | undefined {
+  const { live, snapshots } = run;
   if (live.model.network.order === 'connections') return undefined;
   const at = steps.findIndex(({ kind }, index) => {
     const [before, after] = [snapshots[index]!, snapshots[index + 1]!];
@@ -63,14 +68,12 @@ function findLoss(
   });
   if (at < 0) return undefined;
   const says = `This run needs a loss without a reconnect: in step ${at + 1}, a message is lost and neither end notices.`;
-  return { says, advice: connectionsAdvice };
+  return { says, advice: adviseConnections(run) };
 }
 
 /** Shrinking turns most losses into messages that stay in flight while later ones arrive. */
-function findOvertaking(
-  { live, snapshots }: LiveRun,
-  steps: readonly LiveStep[],
-): BrokenAssumption | undefined {
+function findOvertaking(run: LiveRun, steps: readonly LiveStep[]): BrokenAssumption | undefined {
+  const { live, snapshots } = run;
   if (live.model.network.order !== 'unordered') return undefined;
   const at = steps.findLastIndex(({ kind, offer }, index) => {
     if (kind !== 'deliver' || (offer as LiveMessage).queue !== undefined) return false;
@@ -81,7 +84,36 @@ function findOvertaking(
   const { type, from, process } = steps[at]!.offer;
   return {
     says: `This run needs a reordering, or a loss without a reconnect: in step ${at + 1}, "${type}" from ${from!} reaches ${process} before an earlier message.`,
-    advice: connectionsAdvice,
-    stricter: { network: { order: 'fifo' } },
+    advice: adviseConnections(run),
+    stricter: { network: { ...live.model.network, order: 'fifo' } },
+  };
+}
+
+function findHeldMessage(
+  { live, snapshots }: LiveRun,
+  steps: readonly LiveStep[],
+): BrokenAssumption | undefined {
+  const { delayMax = Infinity, tick = 1 } = live.model.time;
+  const delays = steps.map(({ kind, offer }, at) =>
+    kind === 'deliver' && offer.packet!.kind !== 'notice'
+      ? snapshots[at]!.elapsedMs - (offer as LiveMessage).sentMs
+      : 0,
+  );
+  const at = delays.findLastIndex((ms) => ms > delayMax * tick);
+  if (at < 0 || !steps.some(({ kind }) => kind === 'heal' || kind === 'restart')) return undefined;
+  return {
+    says: `In step ${at + 1}, a message arrives after ${delays[at]!} ms: delayMax doesn't count while its receiver is out of reach.`,
+    advice: "With network: { order: 'connections' }, a crash or partition discards it instead.",
+  };
+}
+
+function findLostObservation(_: LiveRun, steps: readonly LiveStep[]): BrokenAssumption | undefined {
+  const at = steps.findIndex(({ interrupted }) =>
+    interrupted?.all.some((one) => one.kind === 'observe' && !interrupted.done.includes(one)),
+  );
+  if (at < 0) return undefined;
+  return {
+    says: `In step ${at + 1}, the crash comes before an observation, which no monitor hears.`,
+    advice: 'If a monitor must hear it, call `observe` before the step writes.',
   };
 }

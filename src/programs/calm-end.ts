@@ -6,18 +6,28 @@ import type { LiveModel } from './live-model.ts';
 import { LiveRun, type LiveRunOptions } from './live-run.ts';
 import type { LiveOffer } from './offers.ts';
 
-/** Without `calmMs`, goals get this much time, or this many times the longest timer. */
-const [calmMinMs, timerFactor] = [30_000, 10];
-/** Without `calmMs`, a calm end stops early if all goals are met after three times the longest timer, or after these steps. */
-const settlingStepsMax = 200;
-/** Processes that take this many steps without waiting will probably never stop. Time then passes anyway, if it may. */
-const burstStepsMax = 2000;
-/** After this many such bursts, the run is judged as a livelock. */
-const burstsMax = 5;
-/** Without `calmMs`, a longer calm end stays unjudged. */
+/** Without `calmMs`, goals get this many times the longest timer. */
+const timerFactor = 10;
+/** They also get this time, or else this many steps. */
+const [calmMinMs, calmStepsMin] = [30_000, 20_000];
+/** Without `calmMs`, a calm end with more steps is given up. */
 const calmStepsMax = 100_000;
+/** Goals that stay met for this many times the longest timer are met for good. */
+const watchFactor = 3;
+/** So are goals that stay met for some steps. Most runs draw a low number, which keeps them fast. */
+const [watchStepsMin, watchStepsMax] = [50, 5000];
+/** Processes that take this many steps without waiting will probably never stop. Their messages then begin to take time. */
+const burstStepsMax = 2000;
+/** Such processes get at least this many steps, and no more than that if time can't pass. */
+const livelockSteps = 10_000;
+/** Without a timer, time passes in this many slices for fair stimuli, and for states that depend on the clock. */
+const [stimulusSlices, clockSlices] = [1000, 30];
 
 const promptKinds: readonly OfferKind[] = ['heal', 'resume', 'restart', 'answer', 'deliver'];
+
+type Moment = NonNullable<LiveRun['calm']>;
+
+const isLasting = ({ kind }: Property) => kind === 'eventuallyAlways';
 
 /** Takes a whole run: the steps of `drive`, and then a calm end if a liveness property is sought. */
 export function runCalmly(
@@ -27,66 +37,117 @@ export function runCalmly(
 ): Promise<LiveRun> {
   return LiveRun.perform(live, options, async (run) => {
     await drive(run);
-    await endCalmly(run);
+    const isLiveness = (name: string) => hasTrait(live.model.properties[name], 'hasLasso');
+    if (!run.judge.isOver && options.sought.some(isLiveness)) await new CalmEnd(run).perform();
   });
 }
 
 /**
- * Ends a run calmly, and then judges its liveness properties. Live code has no lassos, because its states can't be compared.
+ * Ends a run calmly, and judges its liveness properties. Live code has no lassos, because its states can't be compared.
  *
  * Faults stop and are repaired, as far as the model allows that. Messages arrive at once and in order, timers fire on time,
- * and only fair stimuli arrive. Goals are judged after `calmMs`. One that has become due meanwhile gets `calmMs` more.
+ * and only fair stimuli arrive. Goals must be met after a period of `calmMs`. In a second period, lasting goals must stay
+ * met, and those that have become due meanwhile must be met.
  */
-async function endCalmly(run: LiveRun): Promise<void> {
-  const { judge, elapsedMs: begunMs } = run;
-  const { properties, processes } = run.live.model;
-  if (judge.isOver || !run.options.sought.some((name) => hasTrait(properties[name], 'hasLasso')))
-    return;
-  run.calm = { stepCount: run.steps.length, elapsedMs: begunMs };
-  const declared = processes.flatMap(({ program }) => program?.calmMs ?? []);
-  const end = new CalmEnd(run);
-  // A restart may start the longest timer.
-  await end.settle();
-  const { timerMaxMs } = run;
-  const isDefault = declared.length === 0;
-  const calmMs = Math.max(...(isDefault ? [calmMinMs, timerFactor * timerMaxMs] : declared));
-  const countSteps = () => run.steps.length - run.calm!.stepCount;
-  const isTooLong = () => isDefault && countSteps() > calmStepsMax;
-  const hasSettled = () =>
-    run.elapsedMs > begunMs + 3 * timerMaxMs || countSteps() > settlingStepsMax;
-  for (const period of [0, 1]) {
-    const mayStop = () => period > 0 || (isDefault && hasSettled());
-    const sinceMs = begunMs + period * calmMs;
-    const isAtRest = await end.waitUntil(sinceMs + calmMs, () => {
-      return isTooLong() || (mayStop() && end.areGoalsMet());
-    });
-    if (judge.isOver || isTooLong()) return;
-    judge.judgeLiveness(isAtRest ? Infinity : sinceMs);
-    if (judge.isOver || judge.listUnmet().length === 0) return;
-  }
-}
-
 class CalmEnd {
   readonly #run: LiveRun;
-  #burstCount = 0;
-  #nextLook = 0;
+  readonly #begin: Moment;
+  readonly #declaredMs: number | undefined;
+  readonly #watchSteps: number;
+  #timerMaxMs = 0;
+  /** Whether steps that need no time are left over. */
+  #isBusy = false;
+  /** When time has last passed. */
+  #instant: Moment;
 
   constructor(run: LiveRun) {
+    const declared = run.live.model.processes.flatMap(({ program }) => program?.calmMs ?? []);
     this.#run = run;
+    run.calm = this.#instant = this.#begin = this.#now();
+    this.#declaredMs = declared.length === 0 ? undefined : Math.max(...declared);
+    this.#watchSteps = Math.min(watchStepsMax, watchStepsMin / drawFraction(run.options.seed, 0));
+  }
+
+  async perform(): Promise<void> {
+    const { judge } = this.#run;
+    await this.#settle();
+    // The longest timer may start only in the course of the period.
+    for (let round = 0; round < 2; round += 1) {
+      const { timerMaxMs, programs } = this.#run;
+      this.#timerMaxMs = Math.max(timerMaxMs, ...programs.map(({ loop }) => loop.delayMaxMs()));
+      if (!(await this.#passPeriod(this.#begin))) return;
+    }
+    judge.judgeLiveness(this.#begin.stepCount, ({ kind }) => kind !== 'ltl');
+    const second = this.#now();
+    if (await this.#passPeriod(second)) judge.judgeLiveness(second.stepCount);
+  }
+
+  /** Returns false if the calm end is over before the period is. */
+  async #passPeriod(begin: Moment): Promise<boolean> {
+    const { judge, options } = this.#run;
+    const isSecond = begin !== this.#begin;
+    const isDefault = this.#declaredMs === undefined;
+    let watch = this.#now();
+    while (!judge.isOver) {
+      if (judge.listUnmet(isLasting).length > 0) {
+        watch = this.#now();
+        if (isSecond) judge.judgeLiveness(watch.stepCount, isLasting);
+      } else if ((isSecond || isDefault) && this.#hasWatched(watch)) {
+        if (judge.acceptLiveness(watch.stepCount)) return false;
+        watch = this.#now();
+      }
+      if (!(await this.#advance(begin))) return !judge.isOver;
+      const isTooLong = isDefault && this.#since(begin).stepCount > calmStepsMax;
+      if (isTooLong || options.hasTime?.() === false) {
+        judge.giveUpLiveness();
+        break;
+      }
+    }
+    return false;
   }
 
   /** A formula is evaluated on the whole run, so a long run is asked less and less often. */
-  areGoalsMet(): boolean {
-    const { steps, judge } = this.#run;
-    if (steps.length < this.#nextLook) return false;
-    this.#nextLook = 1.05 * steps.length;
-    return judge.listUnmet().length === 0;
+  #hasWatched(watch: Moment): boolean {
+    const { stepCount, elapsedMs } = this.#since(watch);
+    if (stepCount < (watch.stepCount - this.#begin.stepCount) / 20) return false;
+    return elapsedMs > watchFactor * this.#timerMaxMs || stepCount > this.#watchSteps;
   }
 
-  /** Takes all steps that need no time. */
-  async settle(): Promise<void> {
+  /** Takes a fair stimulus and lets some time pass. Returns false at the end of the period. */
+  async #advance(begin: Moment): Promise<boolean> {
     const run = this.#run;
-    for (let count = 0; count < burstStepsMax; count += 1) {
+    const { stepCount, elapsedMs } = this.#since(begin);
+    const leastMs = stepCount < calmStepsMin ? calmMinMs : 0;
+    const periodMs = this.#declaredMs ?? Math.max(leastMs, timerFactor * this.#timerMaxMs);
+    const leftMs = periodMs - elapsedMs;
+    if (run.elapsedMs > this.#instant.elapsedMs) this.#instant = this.#now();
+    if (Math.min(stepCount, this.#since(this.#instant).stepCount) > livelockSteps) return false;
+    const stimulus = this.#pick(this.#listFairStimuli());
+    if (stimulus !== undefined) await this.#take({ kind: 'stimulus', offer: stimulus });
+    const timer = findPunctualTimer(run.offers);
+    const [tick] = run.offers.list('tick');
+    if (timer !== undefined && timer.offer.waitMs! <= leftMs) await this.#take(timer);
+    else if (tick !== undefined && leftMs > 0) {
+      const slices = stimulus ? stimulusSlices : run.isVolatile() ? clockSlices : 1;
+      await this.#take({ kind: 'tick', offer: tick, amount: Math.min(leftMs, periodMs / slices) });
+    } else if (this.#isBusy && (leftMs > 0 || stepCount < livelockSteps)) await this.#settle();
+    else return false;
+    return true;
+  }
+
+  async #take(move: Move<LiveOffer>): Promise<void> {
+    if (!this.#run.judge.isOver) await this.#run.take(move);
+    await this.#settle();
+  }
+
+  /** Takes all steps that need no time, or one round of an endless exchange. */
+  async #settle(): Promise<void> {
+    const run = this.#run;
+    const stepsMax = this.#isBusy
+      ? promptKinds.length + run.network.inFlight.length
+      : burstStepsMax;
+    this.#isBusy = false;
+    for (let count = 0; count < stepsMax; count += 1) {
       // Kinds take turns, so that endless calls or restarts don't starve the messages.
       const kinds = promptKinds.filter((kind) => run.offers.list(kind).length > 0);
       const kind = kinds[count % kinds.length];
@@ -94,33 +155,16 @@ class CalmEnd {
       const offers = run.offers.list(kind);
       await run.take({ kind, offer: kind === 'deliver' ? offers[0]! : this.#pick(offers)! });
     }
-    this.#burstCount += 1;
+    this.#isBusy = true;
   }
 
-  /** Lets time pass. Returns whether more time would change nothing. */
-  async waitUntil(endMs: number, isEnough: () => boolean): Promise<boolean> {
-    const run = this.#run;
-    let instant = { ms: run.elapsedMs, count: 0 };
-    while (!run.judge.isOver && !isEnough()) {
-      if (run.elapsedMs > instant.ms) instant = { ms: run.elapsedMs, count: 0 };
-      if (this.#burstCount >= burstsMax || ++instant.count > burstStepsMax) return true;
-      const stimulus = this.#pick(this.#listFairStimuli());
-      if (stimulus !== undefined) await this.#take({ kind: 'stimulus', offer: stimulus });
-      const timer = findPunctualTimer(run.offers);
-      const [tick] = run.offers.list('tick');
-      const leftMs = endMs - run.elapsedMs;
-      if (timer !== undefined && timer.offer.waitMs! <= leftMs) await this.#take(timer);
-      else if (timer === undefined && stimulus !== undefined) continue;
-      else if (leftMs <= 0) return false;
-      else if (tick === undefined) await this.settle();
-      else await this.#take({ kind: 'tick', offer: tick, amount: leftMs });
-    }
-    return false;
+  #now(): Moment {
+    return { stepCount: this.#run.steps.length, elapsedMs: this.#run.elapsedMs };
   }
 
-  async #take(move: Move<LiveOffer>): Promise<void> {
-    if (!this.#run.judge.isOver) await this.#run.take(move);
-    await this.settle();
+  #since({ stepCount, elapsedMs }: Moment): Moment {
+    const now = this.#now();
+    return { stepCount: now.stepCount - stepCount, elapsedMs: now.elapsedMs - elapsedMs };
   }
 
   /** The stimuli that an unmet property assumes. */
@@ -136,7 +180,6 @@ class CalmEnd {
   }
 
   #pick(offers: readonly LiveOffer[]): LiveOffer | undefined {
-    const { steps, calm } = this.#run;
-    return offers[Math.floor(drawFraction(steps.length - calm!.stepCount, 0) * offers.length)];
+    return offers[Math.floor(drawFraction(this.#since(this.#begin).stepCount, 0) * offers.length)];
   }
 }

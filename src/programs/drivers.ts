@@ -92,8 +92,9 @@ export async function driveLike(run: LiveRun, steps: readonly LiveStep[], mayRep
 /** The most steps that {@link driveCatchingUp} adds before one step. */
 const catchUpsMax = 30;
 
-/** Like {@link driveLike}, in a stricter model: first takes the messages, calls and timers that a step has overtaken. */
+/** Like {@link driveLike}, but first takes the messages, calls and timers that a step has overtaken. */
 export async function driveCatchingUp(run: LiveRun, steps: readonly LiveStep[]): Promise<void> {
+  let keyMax = steps.reduce((max, { key }) => Math.max(max, key), 0);
   for (const step of steps) {
     const { channel, cause } = step.offer;
     for (let count = 0; count < catchUpsMax && !run.judge.isOver; count += 1) {
@@ -116,7 +117,7 @@ export async function driveCatchingUp(run: LiveRun, steps: readonly LiveStep[]):
         ({ offer }) =>
           offer.packet && offer.cause === move.offer.cause && offer.channel === move.offer.channel,
       );
-      await run.take(move, same?.key ?? 0);
+      await run.take(move, same?.key ?? (keyMax += 1));
     }
   }
 }
@@ -150,5 +151,5 @@ export function readPath(path: string) {
       await run.take({ kind, offer, amount: Number(amount), cut: cut ? Number(cut) : undefined });
     }
   };
-  return { seed: Number.parseInt(path), drive };
+  return { seed: Number.parseInt(path), drive, stepCount: [...path.matchAll(pathStep)].length };
 }

@@ -95,6 +95,14 @@ export class EventLoop {
     return next;
   }
 
+  /** The longest delay among the running timers. */
+  delayMaxMs(): number {
+    return [...this.#dueMs.keys()].reduce(
+      (ms, one) => Math.max(ms, one.isSet ? one.delayMs : 0),
+      0,
+    );
+  }
+
   fireTimer(): void {
     const { timer } = this.nextTimer() ?? {};
     if (timer === undefined) throw this.#program.differ('another process has cleared its timer');

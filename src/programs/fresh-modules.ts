@@ -131,8 +131,10 @@ export class FreshModules {
     });
     this.#sourceMaps.set(url, map);
     const address = `data:application/json;base64,${Buffer.from(map).toString('base64')}`;
+    // The inner function lets an ES module declare a name such as `require`.
+    const body = `(() => {${code}\n})()`;
     // Under the name of its source, a test runner would apply its own source map.
-    return compileFunction(`${code}\n//# ${'sourceMappingURL'}=${address}`, `${url}.fresh`);
+    return compileFunction(`${body}\n//# ${'sourceMappingURL'}=${address}`, `${url}.fresh`);
   }
 }
 
@@ -152,8 +154,7 @@ function prepare<Value>(cache: Map<string, Value>, key: string, make: () => Valu
 }
 
 function compileFunction(body: string, url: string): ModuleCode {
-  // The inner function lets the body declare the names of parameters again.
-  const code = `(function (${moduleParameters}) { (() => {${body}\n})() })\n//# sourceURL=${url}`;
+  const code = `(function (${moduleParameters}) {${body}\n})\n//# sourceURL=${url}`;
   // eslint-disable-next-line no-eval -- Under Jest, `node:vm` would compile it for other globals than those of the test.
   return (0, eval)(code) as ModuleCode;
 }

@@ -32,8 +32,7 @@ export type InstanceInput =
 /** The effects of a step, and the instance after it. */
 export interface InstanceOutput {
   readonly effects: readonly InstanceEffect[];
-  /** An error that nothing has caught. */
-  readonly thrown?: { readonly error: unknown } | undefined;
+  readonly thrown?: Thrown | undefined;
   /** Undefined until an asynchronous start has finished. Until then, most messages wait. */
   readonly context: Readonly<Record<string, unknown>> | undefined;
   /** The timers that can fire next. */
@@ -44,6 +43,12 @@ export interface InstanceOutput {
   readonly isVolatile: boolean;
   /** The state of a chart, and all its timers. */
   readonly chart?: { readonly state: LocalState; readonly timers: readonly RunningTimer[] };
+}
+
+/** An error that nothing has caught. */
+export interface Thrown {
+  readonly error: unknown;
+  readonly isRejection: boolean;
 }
 
 /** A timer of an instance. */

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { FaultlineError } from '../errors.ts';
 import type { EventData } from '../engine/system/action.ts';
 import { askProperty } from '../engine/system/predicate.ts';
-import { isTrueOfFinite } from '../protocol/ltl.ts';
+import { isTrueOfLasso } from '../protocol/ltl.ts';
 import type { MonitorDeclaration } from '../protocol/model.ts';
 import { hasTrait } from '../protocol/property-scopes.ts';
 import type { Property } from '../protocol/property.ts';
@@ -19,8 +19,10 @@ interface Watched {
   readonly property: Property;
   /** The index of the monitor that defines it, or -1. */
   readonly monitor: number;
-  /** Since when a liveness property has been waiting for its goal. */
-  waitsSinceMs: number | undefined;
+  /** Since which step a liveness property has been waiting for its goal. */
+  waitsSince: number | undefined;
+  /** Whether a liveness property has demanded anything. */
+  isRaised: boolean;
   /** The predicates of a formula that were true, in each state. */
   readonly truths: (readonly string[])[];
 }
@@ -33,6 +35,8 @@ export class RunJudge {
   isOutside = false;
   /** The properties that this run could have violated, and the goals that it has reached. */
   readonly judged = new Set<string>([errorProperty]);
+  /** The liveness properties that were unmet when the calm end was given up. */
+  undecided: readonly string[] = [];
   monitors: readonly MonitorMoment[];
   /** Those of the current step. */
   observations: EventData[] = [];
@@ -52,7 +56,8 @@ export class RunJudge {
         name,
         property,
         monitor: findMonitor(model.monitors, name, property),
-        waitsSinceMs: property.kind === 'eventually' ? 0 : undefined,
+        waitsSince: property.kind === 'eventually' ? 0 : undefined,
+        isRaised: property.kind !== 'leadsTo' && property.kind !== 'ltl',
         truths: [],
       }));
     this.readsProcesses = all.some(({ monitor }) => monitor < 0) || !!model.protocol.constraint;
@@ -110,6 +115,7 @@ export class RunJudge {
           ([atom, holds]) => [atom, ask(name, holds, view)] as const,
         );
         if (results.some(([, isTrue]) => isTrue === undefined)) return;
+        watched.isRaised = true;
         return void watched.truths.push(results.flatMap(([atom, isTrue]) => (isTrue ? atom : [])));
       }
       // These need all states of a model.
@@ -130,10 +136,11 @@ export class RunJudge {
     const isMet = ask(name, property.holds, view) === true;
     const phase = property.kind === 'alwaysEventually' ? property.phase : undefined;
     const wasMet = phase && this.#last && phase(this.#last.view) !== phase(view);
-    if (isMet || wasMet === true) watched.waitsSinceMs = undefined;
-    if (isMet || property.kind === 'eventually') return;
+    if (isMet || wasMet === true) watched.waitsSince = undefined;
+    if (property.kind === 'eventually') return;
     if (property.kind === 'leadsTo' && ask(name, property.whenever, view) !== true) return;
-    watched.waitsSinceMs ??= this.#run.elapsedMs;
+    watched.isRaised = true;
+    if (!isMet) watched.waitsSince ??= this.#run.steps.length;
   }
 
   #isStuck(): boolean {
@@ -157,33 +164,52 @@ export class RunJudge {
     if (isTrue !== undefined && this.monitors[monitor]?.hasHeard !== false) this.judged.add(name);
   }
 
-  /** The liveness properties that would be violated if the current state stayed forever. */
-  listUnmet(isWanted = (_: Property) => true): readonly object[] {
-    return this.#watched
-      .filter(({ property }) => isWanted(property))
-      .filter(({ property, truths, waitsSinceMs }) =>
-        property.kind === 'ltl'
-          ? truths.length > 0 && !isTrueOfFinite(property.formula, truths)
-          : waitsSinceMs !== undefined,
-      );
+  /**
+   * The liveness properties that are waiting for their goal.
+   *
+   * @param cycleStep - A formula is evaluated as if the states since this step repeated forever.
+   */
+  listUnmet(isWanted = isAny, cycleStep = this.#run.steps.length): readonly Watched[] {
+    return this.#watched.filter(({ property, truths, waitsSince, isRaised }) => {
+      if (!isRaised || !isWanted(property)) return false;
+      if (property.kind !== 'ltl') return waitsSince !== undefined;
+      // The cycle begins after a state like the last one. So it adds no change that the run hasn't shown.
+      const last = truths.length - 1;
+      let at = Math.max(0, last - (this.#run.steps.length - cycleStep));
+      while (truths[at]!.join() !== truths[last]!.join()) at += 1;
+      return !isTrueOfLasso(property.formula, truths, Math.min(last, at + 1));
+    });
   }
 
   /**
-   * Judges the liveness properties as if the current state stayed forever.
+   * Judges liveness properties at the end of a period.
    *
-   * @param recentMs - A goal that has become due after this time is excused. In a system that never rests, some request is
+   * @param firstStep - A goal that has become due after this step is excused. In a system that never rests, some request is
    * always open.
    */
-  judgeLiveness(recentMs: number): void {
-    const unmet = this.listUnmet();
+  judgeLiveness(firstStep: number, isWanted = isAny): void {
+    const unmet = this.listUnmet(isWanted, firstStep);
     for (const watched of this.#watched) {
-      const { property, waitsSinceMs = 0, truths } = watched;
-      if (!hasTrait(property, 'hasLasso') || (property.kind === 'ltl' && !truths[0])) continue;
-      const isExcused = property.kind !== 'eventuallyAlways' && waitsSinceMs > recentMs;
+      const { property, waitsSince = 0, isRaised } = watched;
+      if (!hasTrait(property, 'hasLasso') || !isRaised || !isWanted(property)) continue;
+      const isExcused = property.kind !== 'eventuallyAlways' && waitsSince > firstStep;
       this.#decide(watched, isExcused || !unmet.includes(watched));
     }
   }
+
+  /** Judges the liveness properties if all are met, and returns whether they are. */
+  acceptLiveness(firstStep: number): boolean {
+    const areMet = this.listUnmet(isAny, firstStep).length === 0;
+    if (areMet) this.judgeLiveness(firstStep);
+    return areMet;
+  }
+
+  giveUpLiveness(): void {
+    this.undecided = this.listUnmet().map(({ name }) => name);
+  }
 }
+
+const isAny = (_: Property) => true;
 
 /** The index of the monitor that defines a property, or -1. */
 export function findMonitor(

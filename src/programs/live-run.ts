@@ -6,7 +6,13 @@ import type { ProcessDeclaration } from '../protocol/model.ts';
 import type { ProcessId } from '../protocol/role.ts';
 import { combinedHash, drawFraction, hashText, mixBits } from '../random.ts';
 import { ChartInstance } from './chart-instance.ts';
-import type { Instance, InstanceEffect, InstanceInput, InstanceOutput } from './instance.ts';
+import type {
+  Instance,
+  InstanceEffect,
+  InstanceInput,
+  InstanceOutput,
+  Thrown,
+} from './instance.ts';
 import { RunJudge } from './judge.ts';
 import { errorProperty, type LiveModel } from './live-model.ts';
 import { LiveNetwork, type LiveMessage } from './live-network.ts';
@@ -58,6 +64,8 @@ export interface LiveRunOptions {
   readonly sought: readonly string[];
   /** Whether to keep each state, and to let programs print. */
   readonly isRecorded?: boolean;
+  /** Once this returns false, a calm end is given up. */
+  readonly hasTime?: (() => boolean) | undefined;
 }
 
 /** A program whose start makes more calls than these keeps its last context while it is down. */
@@ -93,7 +101,7 @@ export class LiveRun {
   timerMaxMs = 0;
   outageMaxMs = 0;
   /** The uncaught errors of programs. */
-  readonly errors: { readonly process: ProcessId; readonly error: unknown }[] = [];
+  readonly errors: ({ readonly process: ProcessId } & Thrown)[] = [];
   /** Where the calm end has begun. */
   calm: { readonly stepCount: number; readonly elapsedMs: number } | undefined;
   /** When each current outage has begun, by its process. The key of a partition is empty. */
@@ -156,14 +164,14 @@ export class LiveRun {
     else if (input?.kind === 'start') await this.#start([process], cut);
     else if (input !== undefined) {
       // The others must see the time at which this timer fires, because that may end a lease.
-      if (kind === 'timeout' && this.#isVolatile()) await this.#refresh(process);
+      if (kind === 'timeout' && this.isVolatile()) await this.#refresh(process);
       // Most steps are synchronous, and each `await` costs a tenth of one.
       const output = process.instance!.step(input, process.clockMs);
       const isUp = this.#apply(process, 'then' in output ? await output : output, cut);
       if (!isUp) await this.#crash(process);
     }
     const isLocal = input !== undefined && input.kind !== 'start' && process.instance !== undefined;
-    if (!isLocal && this.#isVolatile()) await this.#refresh();
+    if (!isLocal && this.isVolatile()) await this.#refresh();
     this.#endStep();
   }
 
@@ -323,7 +331,7 @@ export class LiveRun {
     for (const timer of output.timers) this.timerMaxMs = Math.max(this.timerMaxMs, timer.delayMs);
     for (const effect of done) this.#perform(process, effect);
     if (thrown !== undefined) {
-      this.errors.push({ process: process.id, error: thrown.error });
+      this.errors.push({ process: process.id, ...thrown });
       const isViolation = process.declaration.program!.throws === 'violation';
       if (isViolation && this.options.sought.includes(errorProperty)) {
         this.judge.violated ??= errorProperty;
@@ -375,7 +383,8 @@ export class LiveRun {
       process.context = { ...output.context, ...(durable as object) };
   }
 
-  #isVolatile(): boolean {
+  /** Whether time alone can change the output of a process. */
+  isVolatile(): boolean {
     return this.processes.some(({ output }) => output.isVolatile);
   }
 
@@ -399,14 +408,16 @@ export class LiveRun {
 
 /**
  * The effects that happen before a crash: the first few. In half of all cuts, the messages to some receivers also stay in
- * their buffers.
+ * their buffers. Observations count up to the next write, because code often reports what it has just sent.
  *
  * @param cut - Any whole number.
  */
 function cutEffects(effects: readonly InstanceEffect[], cut: number): readonly InstanceEffect[] {
-  if (cut % 2 === 0) return effects.slice(0, (cut >> 1) % effects.length);
-  const isBuffered = (to: unknown) => drawFraction(cut, hashText(JSON.stringify(to))) < 0.5;
+  const end = (cut % 2) + ((cut >> 1) % effects.length);
+  const lostWrite = effects.findIndex(({ kind }, at) => at >= end && kind === 'write');
+  const isBuffered = (to: unknown) =>
+    cut % 2 === 1 && drawFraction(cut, hashText(JSON.stringify(to))) < 0.5;
   return effects
-    .slice(0, 1 + ((cut >> 1) % effects.length))
-    .filter((effect) => effect.kind !== 'send' || !isBuffered(effect.to));
+    .slice(0, lostWrite < 0 ? undefined : lostWrite)
+    .filter((effect, at) => effect.kind !== 'send' || (at < end && !isBuffered(effect.to)));
 }

@@ -14,6 +14,7 @@ import { Random } from '../random.ts';
 import { counted } from '../report/text-layout.ts';
 import { listBrokenAssumptions, type BrokenAssumption } from './assumptions.ts';
 import { runCalmly } from './calm-end.ts';
+import { Doubts } from './doubts.ts';
 import { driveCatchingUp, driveRandomly, readPath, writePath } from './drivers.ts';
 import { findMonitor } from './judge.ts';
 import { LiveModel } from './live-model.ts';
@@ -39,7 +40,7 @@ export interface LiveWalkOptions {
 /** The first runs are all repeated, and then one in so many. */
 const [repeatFirst, repeatEvery] = [5, 25];
 /** How many runs and steps look for a failure in a stricter model. */
-const [probeRunsMax, probeStepsMax] = [300, 30_000];
+const [probeRunsMax, probeStepsMax] = [1000, 100_000];
 /** How often Node's event loop gets a turn. Synchronous programs would never give it one. */
 const turnEveryMs = 20;
 
@@ -51,6 +52,9 @@ export class LiveWalk {
   readonly #failures = new Map<string, LiveRun>();
   /** The number of runs that have judged each property, or reached each goal. */
   readonly #judged = new Map<string, number>();
+  /** The liveness properties that were unmet in a calm end that was given up. */
+  readonly #undecided = new Set<string>();
+  readonly #doubts = new Doubts();
   readonly #faults = new Map<FaultKind, number>();
   /** The kinds of steps that were taken, each with its channel. */
   readonly #actions = new Map<string, Set<number>>();
@@ -104,23 +108,30 @@ export class LiveWalk {
    */
   async runRandomly(seed: number, fraction: () => number): Promise<void> {
     const sought = Object.keys(this.#live.model.properties).filter(
-      (name) => !this.#failures.has(name),
+      (name) => !this.#failures.has(name) && !this.#undecided.has(name),
     );
     const drive = (run: LiveRun) => driveRandomly(run, { ...this.#rules, fraction });
-    await this.#note(await runCalmly(this.#live, { seed, sought }, drive));
+    const { hasTime } = this.#options;
+    await this.#note(await runCalmly(this.#live, { seed, sought, hasTime }, drive));
   }
 
   /** Takes only the run that a failure has printed. */
   async runPath(path: string): Promise<void> {
     const { model } = this.#live;
-    const { seed, drive } = readPath(path);
+    const { seed, drive, stepCount } = readPath(path);
     const sought = Object.keys(model.properties).filter((name) => !declaredOf(model)[name]);
-    await this.#note(await runCalmly(this.#live, { seed, sought, isRecorded: true }, drive));
+    const run = await runCalmly(this.#live, { seed, sought, isRecorded: true }, drive);
+    const skipped = stepCount - (run.calm?.stepCount ?? run.steps.length);
+    if (skipped > 0)
+      this.#doubts.add(
+        `The path has ${counted(skipped, 'step')} that the code no longer offers. Leave it out to search again.`,
+      );
+    await this.#note(run);
   }
 
   async #note(run: LiveRun): Promise<void> {
     const totals = this.#totals;
-    const { violated, judged } = run.judge;
+    const { violated, judged, undecided } = run.judge;
     if (totals.walks === 0)
       requireRoleNames(run.live.model, (at) => run.processes[at]!.context ?? {});
     totals.walks += 1;
@@ -133,6 +144,8 @@ export class LiveWalk {
     totals.errors += run.errors.length;
     totals.virtualMs += run.elapsedMs;
     totals.outageMaxMs = Math.max(totals.outageMaxMs, run.outageMaxMs);
+    this.#doubts.noteRun(run);
+    for (const name of undecided) this.#undecided.add(name);
     for (const name of judged) addTo(this.#judged, name, 1);
     for (const kind of allFaultKinds) addTo(this.#faults, kind, run.faults[kind] ?? 0);
     for (const { kind, offer } of run.steps) {
@@ -164,8 +177,12 @@ export class LiveWalk {
     const claims = properties.filter(
       ({ name, kind }) => name in model.protocol.properties && !showsWitness(kind),
     );
-    const isJudged = claims.length === 0 || claims.some(({ verdict }) => verdict !== 'unknown');
-    const unviolated = steps > 0 && isJudged ? 'no violation found' : 'unknown';
+    const isJudged =
+      claims.length === 0
+        ? properties.length > 0
+        : claims.some(({ verdict }) => verdict !== 'unknown');
+    const unviolated =
+      steps > 0 && isJudged && this.#undecided.size === 0 ? 'no violation found' : 'unknown';
     const faults = faultCounts((kind) => this.#faults.get(kind) ?? 0);
     const goals = properties.flatMap(({ name, kind }) =>
       showsWitness(kind) ? [[name, this.#judged.get(name) ?? 0] as const] : [],
@@ -177,7 +194,15 @@ export class LiveWalk {
       ...about,
       ...this.progress(),
       faultSteps: [...this.#faults.values()].reduce((sum, count) => sum + count, 0),
-      live: { faults, stimuli, errors, virtualMs, outageMaxMs, goals: Object.fromEntries(goals) },
+      live: {
+        faults,
+        stimuli,
+        errors,
+        virtualMs,
+        outageMaxMs,
+        goals: Object.fromEntries(goals),
+        doubts: this.#doubts.list(),
+      },
     };
   }
 
@@ -185,7 +210,12 @@ export class LiveWalk {
     const { model } = this.#live;
     const failed = this.#failures.get(name);
     const count = this.#judged.get(name) ?? 0;
-    const verdict = failed ? 'violated' : count > 0 ? 'no violation found' : 'unknown';
+    const isUndecided = this.#undecided.has(name);
+    const verdict = failed
+      ? 'violated'
+      : count > 0 && !isUndecided
+        ? 'no violation found'
+        : 'unknown';
     const { kind, says, source } = property;
     return {
       name,
@@ -193,7 +223,8 @@ export class LiveWalk {
       says,
       source,
       verdict,
-      ...(verdict === 'unknown' && !showsWitness(kind) && { why: explainUnjudged(model, name) }),
+      ...(verdict === 'unknown' &&
+        !showsWitness(kind) && { why: isUndecided ? undecidedText : explainUnjudged(model, name) }),
       expected: expectedOf(model, name),
       trace: failed && (await this.#explain(failed)),
       behaviors: isLiveness(property) ? count : undefined,
@@ -202,13 +233,13 @@ export class LiveWalk {
 
   /** Shrinks a failure, repeats it, and names the assumptions that would rule it out. */
   async #explain(failed: LiveRun): Promise<Trace> {
-    const { seed, isRecorded = false } = failed.options;
+    const { isRecorded = false } = failed.options;
     const { shorten = true, repeatText, hasTime } = this.#options;
     const shrinks = shorten && !isRecorded;
     const shrunk = shrinks ? await shrinkLiveRun(failed, this.#rules, this.#mayGoOn) : failed;
     const notes = shrinks && !hasTime() ? ['With more time, this run may shrink further.'] : [];
-    const path = writePath(seed, listCauses(shrunk));
-    const options = { ...shrunk.options, isRecorded: true };
+    const path = writePath(shrunk.options.seed, listCauses(shrunk));
+    const options = { ...shrunk.options, isRecorded: true, hasTime: undefined };
     const run = isRecorded ? failed : await runCalmly(this.#live, options, readPath(path).drive);
     if (!isRecorded) await requireRepeatable(shrunk.programs);
     if (!failsAlike(run, failed)) {
@@ -219,14 +250,14 @@ export class LiveWalk {
         'let the property read only its view, and pass data to it with `state` or `observe`.',
       );
     }
-    for (const assumption of listBrokenAssumptions(run)) {
-      notes.push(...(await this.#probe(run, assumption, isRecorded ? 0 : probeRunsMax)));
+    for (const assumption of isRecorded ? [] : listBrokenAssumptions(run)) {
+      notes.push(...(await this.#probe(run, assumption)));
     }
     return traceRecordedRun(run, notes, repeatText(path));
   }
 
   /** The note on an assumption. None if the same failure also occurs where the assumption is true. */
-  async #probe(failed: LiveRun, { says, advice, stricter }: BrokenAssumption, runsMax: number) {
+  async #probe(failed: LiveRun, { says, advice, stricter }: BrokenAssumption) {
     if (stricter === undefined) return [`${says} ${advice}`];
     const live = new LiveModel({ ...this.#live.model, ...stricter }, this.#live.modules);
     const { seed } = failed.options;
@@ -235,16 +266,22 @@ export class LiveWalk {
     const rules = { ...this.#rules, fraction: () => random.fraction() };
     return live.supervise(async () => {
       let [count, steps] = [0, 0];
-      for (; count < runsMax && steps < probeStepsMax && (await this.#mayGoOn()); count += 1) {
-        const run = await runCalmly(live, { seed: seed + count, sought }, async (own) => {
-          if (count === 0) await driveCatchingUp(own, listCauses(failed));
-          await driveRandomly(own, rules);
-        });
+      for (; count < probeRunsMax && steps < probeStepsMax && (await this.#mayGoOn()); count += 1) {
+        const run = await runCalmly(
+          live,
+          { seed: seed + count, sought, hasTime: this.#options.hasTime },
+          async (own) => {
+            if (count === 0) await driveCatchingUp(own, listCauses(failed));
+            await driveRandomly(own, rules);
+          },
+        );
         if (failsAlike(run, failed)) return [];
         steps += run.steps.length;
       }
       const tried =
-        count === 0 ? '' : ` Without that, the violation didn't occur in ${counted(count, 'run')}.`;
+        count === 0
+          ? ''
+          : ` Without that, the violation didn't occur in ${counted(count, 'run')}, but it may in more.`;
       return [`${says}${tried} ${advice}`];
     });
   }
@@ -254,6 +291,9 @@ function addTo<Key>(counts: Map<Key, number>, key: Key, count: number): void {
   counts.set(key, (counts.get(key) ?? 0) + count);
 }
 
+const undecidedText =
+  'it was still unmet when a calm end became too long; set calmMs to the time that your code needs';
+
 function explainUnjudged({ properties, monitors }: Model, name: string): string {
   const property = properties[name]!;
   const monitor = monitors[findMonitor(monitors, name, property)];
@@ -261,6 +301,7 @@ function explainUnjudged({ properties, monitors }: Model, name: string): string 
     const types = (monitor.chart.events as readonly string[]).map((type) => `"${type}"`);
     return `no process observed ${types.join(' or ') || 'anything'}`;
   }
+  if (property.kind === 'leadsTo') return 'its premise was never true';
   if (hasTrait(property, 'hasLasso'))
     return 'no run finished its calm end; give a program a lower calmMs';
   if (hasTrait(property, 'needsGoalSearch') || hasTrait(property, 'hasAbstractTrace')) {

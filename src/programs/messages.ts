@@ -8,6 +8,8 @@ import type { Packet } from './instance.ts';
 /** Deeper data probably contains itself. */
 const depthMax = 500;
 
+const textMax = 300;
+
 type Bytes = ArrayBufferView | ArrayBuffer;
 
 /**
@@ -18,6 +20,7 @@ type Bytes = ArrayBufferView | ArrayBuffer;
  * @throws TypeError for a promise, or for data that contains itself.
  */
 export function copyData(value: unknown, withBytes = copyBytes, depth = 0): unknown {
+  if (typeof value === 'function') return undefined;
   if (typeof value !== 'object' || value === null) return value;
   if (depth > depthMax) throw new TypeError(`it contains itself, or has over ${depthMax} levels`);
   if (Array.isArray(value)) {
@@ -74,9 +77,11 @@ export function packetEvent({ type, body }: Packet): EventData {
   return body === undefined ? { type } : { type, data: body };
 }
 
-/** Data as diagrams and JSON show it: bytes become text, or hexadecimal digits. */
+/** Data as diagrams and JSON show it: bytes become text, or hexadecimal digits. Long texts are cut. */
 export function readableData<Value>(value: Value): Value {
-  return JSON.parse(JSON.stringify(jsonData(copyData(value, bytesText))) ?? 'null') as Value;
+  const cut = (_: string, part: unknown) =>
+    typeof part === 'string' && part.length > textMax ? `${part.slice(0, textMax)}…` : part;
+  return JSON.parse(JSON.stringify(jsonData(copyData(value, bytesText)), cut) ?? 'null') as Value;
 }
 
 function bytesText(bytes: Bytes): string {

@@ -217,6 +217,10 @@ export class ProgramInstance implements Instance {
     return { context, stimuli };
   }
 
+  get awaitsConnections(): boolean {
+    return this.#handlers?.connected !== undefined;
+  }
+
   /** Whether an asynchronous start waits for something that no step will bring, such as an `import()`. */
   isLoading(): boolean {
     if (this.#handlers !== undefined || this.#thrown !== undefined) return false;
@@ -268,7 +272,7 @@ export class ProgramInstance implements Instance {
       load: (specifier) =>
         this.#inGlue(
           `it can't load "${specifier}"`,
-          'give the name of an installed package or the path of a file, without `await` at its top level.',
+          'name an installed package or a file that loads without errors and has no top-level `await`.',
           () => live.modules.load(role, specifier, loaded) as never,
         ),
     };
@@ -319,8 +323,8 @@ export class ProgramInstance implements Instance {
     }
   }
 
-  noteThrown(error: unknown): void {
-    this.#thrown ??= { error };
+  noteThrown(error: unknown, isRejection = false): void {
+    this.#thrown ??= { error, isRejection };
   }
 
   /** What `Date.now()` gives. */
@@ -396,7 +400,7 @@ export class ProgramInstance implements Instance {
 export function listUserFrames(error: unknown, { modules }: LiveModel): readonly string[] {
   const stack = isObject(error) && typeof error.stack === 'string' ? error.stack : '';
   const isOwn = (line: string) =>
-    [ownFolder, encodeURI(ownFolder)].some((own) => line.includes(own));
+    [ownFolder, encodeURI(ownFolder), '/fast-check/'].some((own) => line.includes(own));
   return modules
     .mapStack(stack)
     .split('\n')

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { eventText, partitionText, type Action, type CutStep } from '../engine/system/action.ts';
 import type { StateRecord } from '../engine/system/state-record.ts';
 import { stepsThrough, type Trace } from '../engine/verdict/trace.ts';
@@ -13,8 +14,8 @@ import { listUserFrames } from './program-instance.ts';
 import { thrownText } from './repeat.ts';
 import { listCauses } from './shrink.ts';
 
-/** The rest of a calm end is shown as one step in which time passes. */
-const calmStepsShown = 12;
+/** A calm end is shown up to its last change of a state, within these limits. The rest is one step in which time passes. */
+const [calmStepsMin, calmStepsMax] = [8, 40];
 
 /**
  * A recorded run with a violation, as a trace that can be printed and drawn.
@@ -25,7 +26,12 @@ const calmStepsShown = 12;
 export function traceRecordedRun(run: LiveRun, notes: readonly string[], repeat: string): Trace {
   const { model } = run.live;
   const violated = run.judge.violated!;
-  const shown = run.steps.slice(0, listCauses(run).length + calmStepsShown);
+  const causeCount = listCauses(run).length;
+  const lastChange = run.snapshots
+    .slice(0, causeCount + calmStepsMax)
+    .map(({ processes }) => processes.map(({ context }) => context))
+    .findLastIndex((contexts, at, all) => !isDeepStrictEqual(contexts, all[at - 1]));
+  const shown = run.steps.slice(0, Math.max(lastChange, causeCount + calmStepsMin));
   const snapshots = run.snapshots.slice(0, shown.length + 1);
   const actions = shown.map(describeStep);
   if (shown.length < run.steps.length) {
@@ -46,7 +52,7 @@ export function traceRecordedRun(run: LiveRun, notes: readonly string[], repeat:
       const time = timeText(startTime + snapshots[at + 1]!.elapsedMs);
       return { ...step, says: `${action.process} fires timer ${action.timer} at ${time}` };
     }),
-    ...(isLiveness && { cycle: { start: steps.length, fairBecause: [] } }),
+    ...(isLiveness && { cycle: { start: steps.length, fairBecause: [], isCalmEnd: true } }),
     recording: {
       states: snapshots.map((snapshot, at) => ({
         view: new LiveView(snapshot),
@@ -54,7 +60,11 @@ export function traceRecordedRun(run: LiveRun, notes: readonly string[], repeat:
         observations: snapshot.observations,
         violated: at === steps.length ? [violated] : [],
       })),
-      notes: [...(isLiveness ? [describeCalmEnd(run)] : []), ...describeEnd(run), ...notes],
+      notes: [
+        ...(isLiveness ? [describeCalmEnd(run, shown.length)] : []),
+        ...describeEnd(run),
+        ...notes,
+      ],
       repeat,
     },
   };
@@ -142,18 +152,26 @@ export function describeMove({
   }
 }
 
-function describeCalmEnd({ calm, steps, elapsedMs }: LiveRun): string {
+function describeCalmEnd({ calm, steps, elapsedMs }: LiveRun, shownCount: number): string {
+  const restCount = steps.length - shownCount;
+  const rest =
+    restCount > 1
+      ? ` Step ${shownCount + 1} stands for the last ${grouped(restCount)} of them.`
+      : '';
   const { stepCount, elapsedMs: begunMs } = calm!;
   const length = `${grouped(elapsedMs - begunMs)} ms and ${counted(steps.length - stepCount, 'step')}`;
-  return `The calm end begins with step ${stepCount + 1} and lasts ${length}. It has no faults or delays, and only fair stimuli. If your code needs more time, raise the program's option calmMs.`;
+  return `The calm end begins with step ${stepCount + 1} and lasts ${length}.${rest} It has no faults or delays, and only fair stimuli. If your code needs more time, raise the program's option calmMs.`;
 }
 
 /** The uncaught errors with their stacks, and what monitors have heard last. */
 function describeEnd({ errors, live, snapshots, judge }: LiveRun): readonly string[] {
   const thrown = errors
     .slice(-3)
-    .map(({ process, error }) =>
-      [`Uncaught in ${process}: ${thrownText(error)}`, ...listUserFrames(error, live)].join('\n'),
+    .map(({ process, error, isRejection }) =>
+      [
+        `Uncaught in ${process}${isRejection ? ', in a promise that nothing awaits' : ''}: ${thrownText(error)}`,
+        ...listUserFrames(error, live),
+      ].join('\n'),
     );
   const heard = judge.violated === errorProperty ? [] : snapshots.at(-1)!.observations;
   const observed = heard.slice(-3).map((event) => {

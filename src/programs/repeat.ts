@@ -34,7 +34,9 @@ export async function requireRepeatable(programs: readonly ProgramInstance[]): P
 
 function findDifference(first: InstanceOutput, second: InstanceOutput): string | undefined {
   const [was, is] = [listFacts(first), listFacts(second)];
-  const at = was.findIndex((fact, index) => !isDeepStrictEqual(fact, is[index]));
+  const at = was.findIndex(
+    (fact, index) => !isDeepStrictEqual(fact, is[index]) && factText(fact) !== factText(is[index]),
+  );
   if (at < 0) return undefined;
   const describe = ([verb, value]: Fact) =>
     `${verb} ${shortened(JSON.stringify(readableData(value)), 200, '…')}`;
@@ -42,6 +44,12 @@ function findDifference(first: InstanceOutput, second: InstanceOutput): string |
 }
 
 type Fact = readonly [verb: string, value: unknown];
+
+/** Invalid dates are never equal, and the stack of an error names whoever has asked for the step. */
+function factText(fact: Fact | undefined): string {
+  const whole = { depth: null, maxArrayLength: null, maxStringLength: null, breakLength: Infinity };
+  return inspect(fact, { ...whole, customInspect: false }).replaceAll(/\\+n {4}at [^\\'"]*/g, '');
+}
 
 function listFacts({ effects, thrown, context, timers, stimuli, answers }: InstanceOutput): Fact[] {
   return [

@@ -1,7 +1,8 @@
 import { createHook } from 'node:async_hooks';
-import { ChildProcess } from 'node:child_process';
+import childProcess, { ChildProcess } from 'node:child_process';
 import dgram from 'node:dgram';
 import { Server, Socket } from 'node:net';
+import { performance } from 'node:perf_hooks';
 import timers from 'node:timers';
 import { runInThisContext } from 'node:vm';
 import { FaultlineError } from '../errors.ts';
@@ -37,6 +38,7 @@ export async function inSandbox<Result>(work: () => Promise<Result>): Promise<Re
       wrapSources(),
       wrapFunctions([...timerOverrides(), ...consoleOverrides(), ...outsideOverrides]),
       controlDate(() => runningProgram()?.readDate()),
+      controlTimeOrigin(),
       followResources(),
       catchErrors(),
       startWatchdog(),
@@ -60,6 +62,17 @@ function requireRealTimers(): void {
     'The timers were already fake when Faultline was loaded.',
     'turn off fake timers for this test file: each program has virtual timers of its own.',
   );
+}
+
+/** Keeps `performance.timeOrigin + performance.now()` equal to the date. */
+function controlTimeOrigin(): () => void {
+  const { timeOrigin } = performance;
+  const get = () => {
+    const program = runningProgram();
+    return program === undefined ? timeOrigin : program.readDate() - program.readUptime();
+  };
+  Object.defineProperty(performance, 'timeOrigin', { get, configurable: true });
+  return () => Reflect.deleteProperty(performance, 'timeOrigin');
 }
 
 /** Hands each new promise, timer or other resource to the program that makes it. */
@@ -87,7 +100,7 @@ function catchErrors(): () => void {
     const thrower = name === 'uncaughtException' ? runningProgram() : undefined;
     const program = name === 'unhandledRejection' ? promise?.[ownerKey] : thrower;
     if (program === undefined) return emit!.apply(real, given);
-    program.noteThrown(error);
+    program.noteThrown(error, thrower === undefined);
     return true;
   };
   return () => {
@@ -139,6 +152,17 @@ const outsideOverrides: readonly Override[] = [
   [dgram.Socket.prototype, 'send', refusing('writes to a real socket')],
   [globalThis, 'fetch', refusing('calls fetch(), which opens a real socket')],
   [ChildProcess.prototype, 'spawn', refusing('starts a real process')],
+  ...['execSync', 'execFileSync', 'spawnSync'].map((name): Override => [
+    childProcess,
+    name,
+    refusing('starts a real process'),
+  ]),
+  // Listeners for signals or for the exit would pile up, and keep each run in memory.
+  ...['on', 'addListener', 'prependListener'].map((name): Override => [
+    process,
+    name,
+    () => process,
+  ]),
   [
     Socket.prototype,
     'write',

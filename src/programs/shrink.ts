@@ -9,6 +9,8 @@ import { thrownText } from './repeat.ts';
 
 /** The maximum number of steps in all attempts to shrink a run. */
 const shrinkingStepsMax = 200_000;
+/** For a run that stays longer than this, new runs are tried. */
+const longRunSteps = 50;
 /** How many timeouts, stimuli and faults apart two steps may be that are removed together. */
 const pairDistanceMax = 8;
 
@@ -38,13 +40,17 @@ export async function shrinkLiveRun(
   { faultWeight }: Pick<RandomRules, 'faultWeight'>,
   mayGoOn: () => Promise<boolean>,
 ): Promise<LiveRun> {
-  const options = { seed: failed.options.seed, sought: [failed.judge.violated!] };
+  const sought = [failed.judge.violated!];
   let best = failed;
   let stepsLeft = shrinkingStepsMax;
   const listBest = () => listCauses(best);
-  const attempt = async (drive: (run: LiveRun) => Promise<void>, extra = 0): Promise<boolean> => {
+  const attempt = async (
+    drive: (run: LiveRun) => Promise<void>,
+    extra = 0,
+    seed = best.options.seed,
+  ): Promise<boolean> => {
     if (stepsLeft <= 0 || !(await mayGoOn())) return false;
-    const run = await runCalmly(failed.live, options, drive);
+    const run = await runCalmly(failed.live, { ...failed.options, seed, sought }, drive);
     stepsLeft -= run.steps.length + run.programs.length;
     if (!failsAlike(run, failed) || listCauses(run).length >= listBest().length + extra)
       return false;
@@ -81,7 +87,10 @@ export async function shrinkLiveRun(
   };
   const simplify = (change: (step: LiveStep) => LiveStep) =>
     attempt((run) => driveLike(run, listBest().map(change), false), 1);
-  const simplifyCuts = async () => {
+  const simplifyFaults = async () => {
+    for (const { key } of listBest().filter(({ kind }) => kind === 'drop')) {
+      await simplify((step) => (step.key === key ? { ...step, kind: 'deliver' } : step));
+    }
     for (const step of listBest().filter(({ cut }) => cut !== undefined)) {
       const { id: process, index: channel } = failed.findProcess(step.offer.process);
       const whole = { ...step, cut: undefined };
@@ -91,9 +100,9 @@ export async function shrinkLiveRun(
     }
   };
 
-  await simplifyCuts();
+  await simplifyFaults();
   await removeAll();
-  const random = new Random(options.seed);
+  const random = new Random(failed.options.seed);
   const fraction = () => random.fraction();
   for (let misses = 0; misses < listBest().length ** 2 && stepsLeft > 0; misses += 1) {
     const steps = listBest();
@@ -103,8 +112,17 @@ export async function shrinkLiveRun(
     });
     if (isShorter) await removeAll();
   }
-  stepsLeft = shrinkingStepsMax / 10;
-  await simplifyCuts();
+  // The random numbers of programs, such as the lengths of their timers, may allow no short run.
+  for (
+    stepsLeft = shrinkingStepsMax;
+    listBest().length > longRunSteps && stepsLeft > 0;
+    stepsLeft -= 1
+  ) {
+    const rules = { fraction, faultWeight, stepsMax: listBest().length - 1 };
+    await attempt((run) => driveRandomly(run, rules), 0, random.next());
+  }
+  stepsLeft = shrinkingStepsMax / 5;
+  await simplifyFaults();
   await removeSteps(() => listBest().length, remove, removeGroups);
   stepsLeft = 1;
   await simplify((step) => (step.kind === 'timeout' ? { ...step, amount: 1 } : step));

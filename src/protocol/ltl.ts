@@ -52,26 +52,30 @@ export function mapAtoms<From, To>(
 }
 
 /**
- * Whether a formula is true of a behavior that stays in the last of these states forever.
+ * Whether a formula is true of a behavior that repeats its states from the index `cycleStart` on forever.
  *
  * @param states - The true atoms in each state. There must be at least one state.
  *
- * Cost: one pass over the states for each operator.
+ * Cost: two passes over the states for each operator.
  */
-export function isTrueOfFinite(
+export function isTrueOfLasso(
   formula: LtlFormula,
   states: readonly (readonly string[])[],
+  cycleStart: number,
 ): boolean {
   const evaluate = (part: LtlFormula): readonly boolean[] => {
     if (part.kind === 'constant') return states.map(() => part.value);
     if (part.kind === 'atom') return states.map((atoms) => atoms.includes(part.atom));
     const left = evaluate('operand' in part ? part.operand : part.left);
-    if (part.kind === 'next') return [...left.slice(1), left.at(-1)!];
+    if (part.kind === 'next') return [...left.slice(1), left[cycleStart]!];
     const right = 'right' in part ? evaluate(part.right) : left;
     const truths = [...left];
     let later: boolean | undefined;
-    for (let at = states.length - 1; at >= 0; at -= 1) {
-      later = truths[at] = expansions[part.kind](left[at]!, right[at]!, later);
+    // The first pass finds the truth at the start of the cycle, which follows the last state.
+    for (const first of [cycleStart, 0]) {
+      for (let at = states.length - 1; at >= first; at -= 1) {
+        later = truths[at] = expansions[part.kind](left[at]!, right[at]!, later);
+      }
     }
     return truths;
   };

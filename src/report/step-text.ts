@@ -440,7 +440,8 @@ export function unquoted(text: string): string {
  *
  * @param steps - The number of steps in the trace.
  */
-export function cycleText({ start }: TraceCycle, steps: number): string {
+export function cycleText({ start, isCalmEnd }: TraceCycle, steps: number): string {
+  if (isCalmEnd) return 'unmet after the calm end';
   if (start === steps) {
     return steps === 0 ? 'nothing ever happens' : `nothing happens after step ${steps}`;
   }

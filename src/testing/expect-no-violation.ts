@@ -151,7 +151,7 @@ function reportLiveRuns(result: WalkResult, save: string | undefined): void {
     const problem =
       steps === 0
         ? 'no run took a step.\n  Fix: let a program return "stimuli", or send a message when it starts.'
-        : `no run could judge ${reasons.join('; nor ')}.\n  Fix: let the programs provide that, or add an invariant.`;
+        : `the runs couldn't judge ${reasons.join('; nor ') || 'anything, because there are no properties'}.`;
     throw new Error(`It is not known whether runs of "${id}" violate a property: ${problem}`);
   }
   const property = worstViolation(result)!;

@@ -77,6 +77,8 @@ export interface LiveFigures {
   readonly outageMaxMs: number;
   /** For each `reachable` property, the number of runs that have reached it. */
   readonly goals: Readonly<Record<string, number>>;
+  /** Sentences on signs that the runs check less than intended, such as a misspelled key. */
+  readonly doubts: readonly string[];
 }
 
 const stepsPerSlice = 1000;

@@ -46,6 +46,8 @@ export interface TraceCycle {
   readonly start: number;
   /** Why the cycle satisfies all fairness assumptions, in short phrases. */
   readonly fairBecause: readonly string[];
+  /** Whether a run with live processes was judged here, although it may go on. */
+  readonly isCalmEnd?: true;
 }
 
 /** A sequence of steps from an initial state. */

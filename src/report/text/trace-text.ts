@@ -72,7 +72,7 @@ export function traceText(trace: Trace, options: TraceTextOptions): string {
   const chart = sequenceChart(trace, options, focusOn(reads, endOf(trace).state));
   const closing = [
     ...leftOutLines(chart?.leftOut ?? [], options),
-    ...inFlightLines(trace, options),
+    ...(trace.cycle?.isCalmEnd ? [] : inFlightLines(trace, options)),
     ...cycleLines(trace, options),
     ...readLines(trace, reads, options),
     ...historyLines(callHistory(trace, property?.name), options),

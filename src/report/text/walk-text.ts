@@ -112,6 +112,7 @@ function verdictText(result: WalkResult): string {
   const { verdict, properties } = result;
   if (verdict === 'violated') return `Violated. ${endingText(result)}.`;
   if (verdict === 'unknown') {
+    if (result.live && result.steps > 0) return 'Unknown. See the reasons above.';
     const why = result.steps === 0 ? 'took no step' : 'could judge no property';
     return `Unknown. Nothing was checked: the walks ${why}.`;
   }
@@ -120,7 +121,7 @@ function verdictText(result: WalkResult): string {
 }
 
 /** What walks without a violation have never met. */
-function gapTexts({ verdict, properties, model, faultSteps }: WalkResult): readonly string[] {
+function gapTexts({ verdict, properties, model, faultSteps, live }: WalkResult): readonly string[] {
   if (verdict !== 'no violation found') return [];
   const listed = (title: string, isWanted: (property: WalkedProperty) => boolean) => {
     const names = properties.filter(isWanted).map(({ name }) => name);
@@ -132,6 +133,7 @@ function gapTexts({ verdict, properties, model, faultSteps }: WalkResult): reado
     ...(mayFail && faultSteps === 0
       ? ['No walk had a fault, although the model allows some.']
       : []),
+    ...(live?.doubts ?? []),
     ...listed('Not reached', (one) => showsWitness(one.kind) && one.verdict === 'unknown'),
     ...listed(
       'Not judged on any walk',

@@ -7,7 +7,7 @@ import { nodesOf, stateText } from '../../engine/statechart/chart.ts';
 import { System } from '../../engine/system/system.ts';
 import { testPathEnd } from '../../engine/verdict/property-kinds.ts';
 import { initialStates } from '../../engine/system/steps.ts';
-import { retraceActions, type Trace, type TraceRecording } from '../../engine/verdict/trace.ts';
+import { retraceActions, type Trace } from '../../engine/verdict/trace.ts';
 import type { StateRecord } from '../../engine/system/state-record.ts';
 
 /** The values that a property read, with the last one read at the end. */
@@ -68,7 +68,10 @@ export function dataReadAtEnd(trace: Trace, name: string): readonly DataRead[] {
   const property = trace.model.properties[name];
   if (property === undefined || trace.steps.length > retracedMax) return [];
   try {
-    if (trace.recording !== undefined) return contextsRead(trace.recording, property);
+    if (trace.recording !== undefined) {
+      const views = trace.recording.states.map(({ view }) => view);
+      return contextsRead(views, property, Object.hasOwn);
+    }
     const system = new System(trace.model);
     const { stateSlots } = system;
     const start = initialStates(system)[trace.initial]!;
@@ -100,13 +103,18 @@ export function dataReadAtEnd(trace: Trace, name: string): readonly DataRead[] {
 }
 
 /** The keys of contexts that a property reads at the end of a run with live processes. */
-function contextsRead({ states }: TraceRecording, property: Property): readonly DataRead[] {
+export function contextsRead(
+  states: readonly View[],
+  property: Property,
+  isWanted: (context: object, key: string) => boolean,
+): readonly DataRead[] {
   const reads = new Map<string, DataRead>();
-  const views = states.slice(hasTrait(property, 'readsStep') ? -2 : -1).map(({ view }) => {
+  const views = states.slice(hasTrait(property, 'readsStep') ? -2 : -1).map((view) => {
     const processes = view.processes.map((process) => {
       const get = (context: object, name: string): unknown => {
         const read = { kind: 'context', name, of: process.id } as const;
-        if (Object.hasOwn(context, name)) reads.set(`${process.id} ${name}`, read);
+        if (typeof name === 'string' && isWanted(context, name))
+          reads.set(`${process.id} ${name}`, read);
         return Reflect.get(context, name);
       };
       return withFields(process, { context: new Proxy(process.context, { get }) });
