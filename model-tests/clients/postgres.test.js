@@ -331,7 +331,7 @@ test("now() follows the tasks' clock, or the statement is named", async (t) => {
       const [{ now, count: valid }] = await prepared(0);
       assert.deepEqual([valid, Math.round((now - Date.now()) / 600_000) + 1], [0, 1]);
       assert.equal(
-        await count("leases where expires_at > current_timestamp and 'now()' = 'no' || 'w()'"),
+        await count("leases where expires_at > current_timestamp and 'a now()' = 'a no' || 'w()'"),
         0,
       );
     });
@@ -472,4 +472,19 @@ test("the server's answer tells the protocol of a request that fits two", async 
         .then(() => assert.fail('shown')),
     );
   await expectRace(shown, /● select 1000000/);
+});
+
+test('a diagram shows binary results', () =>
+  expectRace(async ({ run }) => {
+    const text =
+      "select $1::int as n, true as b, -5000000000 as big, 'é' as t, date '2020-02-03' as d";
+    await run('ada', () => pool.query({ text, values: [7], binary: true }));
+    assert.fail('shown');
+  }, /n=7,\s+b=t,\s+big=-5000000000,\s+t=é,\s+d=2020-02-03/));
+
+test('a connection for replication is refused', async () => {
+  const client = new pg.Client({ connectionString: DATABASE_URL, replication: 'database' });
+  const search = resultOf(({ run }) => run('ada', () => client.connect()));
+  await assert.rejects(search, /Fix: remove the setting `replication`/);
+  await client.end();
 });

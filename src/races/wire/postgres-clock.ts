@@ -1,85 +1,192 @@
-// PostgreSQL's clock can't be set, so the statements that read it are rewritten.
-import { sqlTokens, type SqlStatement } from './sql.ts';
+// PostgreSQL's clock can't be set. Once the tasks' clock has jumped, a statement is rewritten to follow it, or is known to be
+// independent of it, or is named in a note.
+import { isAgeFromToday, isClockCall, isRelativeTime } from './postgres-now.ts';
+import { locateWords, shiftClockCalls, type ClockOffsets } from './postgres-now.ts';
+import { parseSchema, schemaQuery } from './postgres-schema.ts';
+import type { PostgresDefinition, PostgresSchema } from './postgres-schema.ts';
+import { codeAt, reachDefinitions, sqlWords, type SqlWord } from './sql-schema.ts';
+import { controlsTransaction, type SqlStatement } from './sql.ts';
 
-/** What reads the clock where no rewriting reaches. */
-export interface HiddenClocks {
-  /** Columns that a default or a trigger fills with the time. */
-  readonly columns: ReadonlySet<string>;
-  /** Views, functions, and tables whose policies or triggers compare with the time. */
-  readonly routines: ReadonlySet<string>;
+/** Resolves to the first value of a query's result. */
+type AskValue = (query: string) => Promise<string | undefined>;
+
+/** These evaluate nothing. A question before them could take the transaction's snapshot too early. */
+const evaluatesNothing =
+  /^(?:$|(?:lock|set|reset|show|listen|unlisten|notify|drop|discard|close)\b)/i;
+const temporalWords =
+  /^(?:date(?:_trunc|_part|_bin)?|time(?:stamp)?(?:tz)?|timezone|interval|age|overlaps|to_(?:date|timestamp)|make_\w+|jsonb?_populate_\w+|execute)$/;
+const passTime = 'Pass the time as a parameter: new Date().';
+
+/** What the sessions of one server know about the uses of its clock. */
+export class PostgresClock {
+  #schema: PostgresSchema | undefined;
+  /** The columns that may have got the server's time since the tasks' clock jumped, by table. Their rows look too old. */
+  readonly #staleColumns = new Map<string, Set<string>>();
+
+  /** A statement may have changed the schema. */
+  forgetSchema(): void {
+    this.#schema = undefined;
+  }
+
+  /** Resolves to the text that reads the tasks' clock, and to advice if the statement may still depend on the server's. */
+  async follow(
+    sql: SqlStatement,
+    session: ClockOffsets & { readonly isInTransaction: boolean },
+    ask: AskValue,
+  ): Promise<{ readonly text: string | undefined; readonly advice?: string | undefined }> {
+    const { text, parts } = sql;
+    if (session.now === 0) {
+      this.#staleColumns.clear();
+      return { text };
+    }
+    if (text === undefined) return { text, advice: 'Its text is unknown.' };
+    const isInert = (part: string) => controlsTransaction.test(part) || evaluatesNothing.test(part);
+    if (parts.every(isInert)) return { text };
+    // SET TRANSACTION would fail after a question, and LOCK would come after the snapshot.
+    const mayAsk = !session.isInTransaction || !isInert(parts[0] ?? '');
+    const schema =
+      this.#schema ?? (mayAsk ? await this.#readSchema(ask, session.isInTransaction) : undefined);
+    const words = sqlWords(text, 'postgres');
+    const shifted = shiftClockCalls(text, words, session);
+    if (shifted === undefined) return { text, advice: passTime };
+    if (schema === undefined) return { text: shifted, advice: "The schema couldn't be read." };
+    const inner = await readInnerCode(words, mayAsk ? ask : undefined);
+    if (inner === undefined || readsClock(inner)) return { text: shifted, advice: passTime };
+    return { text: shifted, advice: this.#findDependence([...words, ...inner], sql, schema) };
+  }
+
+  /** The question is rolled back, so neither its settings nor an error affect the session's transaction. */
+  async #readSchema(ask: AskValue, isInTransaction: boolean): Promise<PostgresSchema | undefined> {
+    await ask(isInTransaction ? 'savepoint faultline' : 'begin isolation level read committed');
+    await ask("select set_config('statement_timeout', '0', true), set_config('jit', 'off', true)");
+    const json = await ask(schemaQuery);
+    await ask(isInTransaction ? 'rollback to faultline' : 'rollback');
+    if (isInTransaction) await ask('release faultline');
+    return (this.#schema = json === undefined ? undefined : parseSchema(json));
+  }
+
+  #findDependence(
+    words: readonly SqlWord[],
+    sql: SqlStatement,
+    schema: PostgresSchema,
+  ): string | undefined {
+    if (words.some((_, at) => isAgeFromToday(words, at)))
+      return 'Pass now() to age() as its first argument.';
+    const hasRelativeTime = sql.values.some(isRelativeTime) || words.some(isRelativeLiteral);
+    if (hasRelativeTime && mayConvertToTime(words, sql, schema)) {
+      return `The server reads values such as 'now' and 'today' by its own clock. ${passTime}`;
+    }
+    const routines = schema.definitions.filter(({ column }) => column === undefined);
+    const reader = reachDefinitions(words, routines).definitions.find((one) =>
+      readsClock(one.words),
+    );
+    if (reader !== undefined)
+      return `It uses "${reader.name}", whose definition may read that clock. ${passTime}`;
+    const { definitions, names } = reachDefinitions(words, schema.definitions);
+    for (const definition of definitions) {
+      const { name, column, words: value = [] } = definition;
+      if (column === undefined || !mayFill(definition, sql, names)) continue;
+      const used = [definition, ...reachDefinitions(value, routines).definitions];
+      if (!used.some((one) => readsClock(one.words))) continue;
+      this.#staleColumns.set(name, (this.#staleColumns.get(name) ?? new Set<string>()).add(column));
+    }
+    const codes = [words, ...definitions.map((one) => one.words ?? [])];
+    for (const [table, columns] of this.#staleColumns) {
+      if (!names.has(table)) continue;
+      const isWholeRow = schema.columns.get(table)?.every((column) => names.has(column)) === true;
+      const used = [...columns].find((column) =>
+        codes.some((code) => usesValue(code, column, isWholeRow)),
+      );
+      if (used !== undefined)
+        return `A default or a trigger gave "${used}" the server's time. Write now() or new Date() into it instead.`;
+    }
+    return undefined;
+  }
 }
 
-/** The time that has passed for the tasks, in milliseconds. */
-export interface ClockOffsets {
-  readonly now: number;
-  /** `now()` stands still during a transaction. */
-  readonly atBegin: number;
+/** The code of DO blocks, and of the statements that EXECUTE runs. Undefined if some of it is unknown. */
+async function readInnerCode(
+  words: readonly SqlWord[],
+  ask: AskValue | undefined,
+): Promise<readonly SqlWord[] | undefined> {
+  const sources: (string | undefined)[] = [];
+  const places = locateWords(words);
+  for (const [at, { kind, text }] of words.entries()) {
+    const { verb = '' } = places[at] ?? {};
+    if (verb === 'do' && kind === 'string') sources.push(text);
+    const isExecuted =
+      codeAt(words, at - 1) === 'execute' && !/^(?:function|procedure|on)$/.test(text);
+    if (!isExecuted || !/^(?:execute|explain|create)$/.test(verb)) continue;
+    const question = `select statement from pg_prepared_statements where lower(name) = $faultline$${text}$faultline$`;
+    sources.push(await ask?.(question));
+  }
+  if (sources.includes(undefined)) return undefined;
+  return sqlWords(['', ...sources].join('\n;'), 'postgres');
 }
 
-const calls =
-  /(?<![\w.$]|\bas\s+)(?:pg_catalog\.)?(?:(now|(?:clock|statement|transaction)_timestamp)\s*\(\s*\)|(current_timestamp|localtimestamp|current_date)\b(\s*\(\s*\d\s*\))?)/gi;
-const otherReads = /\b(?:timeofday|current_time|localtime)\b|\bage\s*\([^,()]*\)|'(?:now|today)'/i;
-/** Only these statements may have a subquery wherever they have a function. */
-const rewritable = /^(?:select|with|values|insert|update|delete|merge)\b/i;
+/** Whether code in the server may read the clock by itself. EXECUTE may run anything. */
+function readsClock(words: readonly SqlWord[] | undefined): boolean {
+  return (
+    words?.some(
+      (word, at) =>
+        isClockCall(words, at) ||
+        isAgeFromToday(words, at) ||
+        isRelativeLiteral(word) ||
+        codeAt(words, at) === 'execute',
+    ) ?? true
+  );
+}
 
-const inSource = `~* '\\m(now\\s*\\(|(clock|statement|transaction|current)_timestamp|localtimestamp|current_date)'`;
-const ofUser = `not in ('pg_catalog'::regnamespace, 'information_schema'::regnamespace)`;
+function isRelativeLiteral({ kind, text }: SqlWord): boolean {
+  return kind === 'string' && isRelativeTime(text);
+}
 
-/** Asks for the columns and the routines of {@link HiddenClocks}, as two lists in JSON. */
-export const hiddenClocksQuery = `select
-  to_json(array(
-    select attname::text from pg_attrdef join pg_attribute on attrelid = adrelid and attnum = adnum
-    where pg_get_expr(adbin, adrelid) ${inSource}
-    union select (regexp_matches(prosrc, 'new\\."?(\\w+)', 'gi'))[1] from pg_proc
-    where pronamespace ${ofUser} and prosrc ${inSource})),
-  to_json(array(
-    select proname::text from pg_proc where pronamespace ${ofUser} and prosrc ${inSource}
-    union select relname::text from pg_class where oid in (
-      select polrelid from pg_policy where pg_get_expr(polqual, polrelid) ${inSource}
-      union select tgrelid from pg_trigger join pg_proc on pg_proc.oid = tgfoid
-      where prosrc ${inSource} and prosrc ~* '[<>]|between')
-    union select relname::text from pg_class
-    where case when relkind = 'v' and relnamespace ${ofUser} then pg_get_viewdef(oid) ${inSource} end))`;
+/** 'today' is only text in a statement that has no time in it. */
+function mayConvertToTime(
+  words: readonly SqlWord[],
+  { parts }: SqlStatement,
+  schema: PostgresSchema,
+): boolean {
+  const hasUnnamedColumns =
+    /\binsert (?!into [^ (]+ ?\((?!select))|(?:select |\.)\*.*\b(?:union|except|intersect)\b|\(select \*/i;
+  const isTemporal = ({ kind, text }: SqlWord, at: number) =>
+    kind !== 'string' &&
+    (temporalWords.test(text) || schema.temporalNames.has(text) || isClockCall(words, at));
+  return parts.some((part) => hasUnnamedColumns.test(part)) || words.some(isTemporal);
+}
+
+/** A default isn't used by a plain UPDATE, or by an INSERT that lists its column. */
+function mayFill(
+  { name, column = '', isDefault }: PostgresDefinition,
+  { parts }: SqlStatement,
+  names: ReadonlySet<string>,
+): boolean {
+  if (isDefault !== true || names.has('default') || names.has('copy')) return true;
+  const code = parts.join(';').toLowerCase().replaceAll('"', '');
+  const [, table, listed = ''] =
+    /^insert into (?:\w+\.)?(\w+) ?\(([\w, ]*)\)[^;]*$/.exec(code) ?? [];
+  return names.has('insert') && !(table === name && listed.split(/[, ]/).includes(column));
+}
 
 /**
- * Makes a statement read the tasks' clock.
- *
- * @returns The same text if it reads no clock. Undefined if it reads one that can't follow.
+ * Whether code depends on the time in a column. Sorting doesn't: the server's times have the right order.
+ * ORMs fetch whole rows and return generated columns whether or not anything reads them, so that doesn't count either.
  */
-export function withTasksClock(
-  { text, parts }: SqlStatement,
-  hidden: HiddenClocks,
-  offsets: ClockOffsets,
-): string | undefined {
-  if (text === undefined || otherReads.test(text)) return undefined;
-  const readsClock = (part: string) => part.search(calls) >= 0;
-  for (const part of parts) {
-    if (mentions(part, hidden.routines) || (readsClock(part) && !rewritable.test(part))) return;
-    // A row that got the server's time would look older than it is.
-    const comparisons = part.split(/\b(?:and|or|where|from|order by|returning|set)\b/i);
-    const isCompared = (one: string) => /[<>]|\bbetween\b/i.test(one) || one.includes('-');
-    if (comparisons.some((one) => isCompared(one) && mentions(one, hidden.columns))) return;
-  }
-  if (/^do\b/i.test(parts[0] ?? '') && readsClock(text)) return undefined;
-  if (!parts.some(readsClock)) return text;
-  const tokens = sqlTokens(text, 'postgres');
-  return tokens
-    .map((one) => (one.kind === 'code' ? shifted(one.text, offsets) : one.text))
-    .join('');
-}
-
-/** Whether one of these names, which are in lower case, is a word of the code. */
-export function mentions(code: string, names: ReadonlySet<string>): boolean {
-  return names.size > 0 && code.split(/\W+/).some((word) => names.has(word.toLowerCase()));
-}
-
-/** A subquery keeps the name that the function gives to its column. */
-function shifted(code: string, offsets: ClockOffsets): string {
-  return code.replace(calls, (call, name: string | undefined, keyword: string | undefined) => {
-    const column = (name ?? keyword ?? '').toLowerCase();
-    const ms = /^(?:clock|statement)/.test(column) ? offsets.now : offsets.atBegin;
-    const offset = `interval '${Math.round(ms)} milliseconds'`;
-    const value = column === 'current_date' ? `(now() + ${offset})::date` : `${call} + ${offset}`;
-    return `(select ${value} as "${column}")`;
+function usesValue(words: readonly SqlWord[], column: string, isWholeRow: boolean): boolean {
+  return locateWords(words).some(({ clause, outerClause }, at) => {
+    if (words[at]?.text !== column || words[at].kind === 'string') return false;
+    let first = at;
+    while (codeAt(words, first - 1) === '.') first -= 2;
+    const [before, after] = [codeAt(words, first - 1), codeAt(words, at + 1)];
+    const isNullTest = after === 'is' && [2, 3].some((by) => codeAt(words, at + by) === 'null');
+    if (before === 'as' || outerClause === 'into' || isNullTest) return false;
+    if (!/^(?:select|returning|set|by|,)$/.test(before)) return true;
+    if (clause === 'set') return after !== '=';
+    if (!/^(?:[,;)"]|as|from|asc|desc|nulls|limit|offset|for)$/.test(after)) return true;
+    if (clause === 'order') return false;
+    const isOnlyColumn = before !== ',' && codeAt(words, at + (after === 'as' ? 3 : 1)) !== ',';
+    // ORMs quote every name, so a bare one was asked for by hand.
+    if (clause === 'returning') return isOnlyColumn && words[at].kind === 'code';
+    return isOnlyColumn || clause !== 'select' || !isWholeRow;
   });
 }

@@ -59,3 +59,8 @@ export function changedSettings({ text = '', parts, values }: SqlStatement): rea
   );
   return [...set, ...configured.filter((name) => /^[\w.]+$/.test(name))];
 }
+
+/** Whether one of these names, which are in lower case, is a word of the code. */
+export function mentions(code: string, names: ReadonlySet<string>): boolean {
+  return names.size > 0 && code.split(/\W+/).some((word) => names.has(word.toLowerCase()));
+}

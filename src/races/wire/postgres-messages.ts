@@ -12,6 +12,26 @@ export function postgresMessageLength(bytes: Buffer): number {
   return length <= bytes.length ? length : 0;
 }
 
+/** Whether the bytes are one message without a type, as only the first of a connection is. */
+export function isUntyped(bytes: Buffer): boolean {
+  return bytes.length >= 8 && bytes.readUInt32BE() === bytes.length;
+}
+
+/** Whether the bytes open a session. */
+export function isStartup(bytes: Buffer): boolean {
+  return isUntyped(bytes) && bytes.readUInt16BE(4) === 3;
+}
+
+/** Whether the bytes are whole messages of these types, and nothing else. */
+export function isMessages(bytes: Buffer, types: string): boolean {
+  for (let rest = bytes; rest.length > 0;) {
+    const length = postgresMessageLength(rest);
+    if (length < 5 || !types.includes(messageType(rest))) return false;
+    rest = rest.subarray(length);
+  }
+  return true;
+}
+
 /** Encodes a message. */
 export function postgresMessage(type: string, ...body: readonly (string | Buffer)[]): Buffer {
   const parts = body.map((part) => (typeof part === 'string' ? Buffer.from(part) : part));
@@ -77,36 +97,117 @@ export function leadingStrings(message: Buffer): { first: string; second: string
 /** The values of a Bind message. */
 export function boundValues(bind: Buffer): readonly string[] {
   const { end } = leadingStrings(bind);
-  return valuesAt(bind, end + 2 + 2 * bind.readUInt16BE(end));
+  return valuesAt(bind, end + 2 + 2 * bind.readUInt16BE(end)).map(asText);
 }
 
-/** The values of a DataRow message. */
-export function rowValues(row: Buffer): readonly string[] {
-  return valuesAt(row, 5);
+/** The formats that a Bind or a Query asks for: 1 is binary. A single format applies to all columns. */
+export function resultFormats(request: Buffer): readonly number[] {
+  if (messageType(request) !== 'B') return [];
+  const { end } = leadingStrings(request);
+  const start = end + 2 + 2 * request.readUInt16BE(end);
+  const at = valuesAt(request, start).reduce((sum, one) => sum + 4 + (one?.length ?? 0), start + 2);
+  return Array.from({ length: request.readUInt16BE(at) }, (_, index) =>
+    request.readUInt16BE(at + 2 + 2 * index),
+  );
+}
+
+/** The values of a DataRow message, for a diagram. A binary value of an unknown type is shown in hexadecimal. */
+export function shownValues(
+  row: Buffer,
+  columns: readonly ResultColumn[],
+  formats: readonly number[],
+): readonly string[] {
+  return valuesAt(row, 5).map((value, at) => {
+    if (value === undefined || (formats[at] ?? formats[0]) !== 1) return asText(value);
+    return String(
+      binaryReaders[columns[at]?.type ?? 0]?.(value) ?? `\\x${value.toString('hex', 0, 32)}`,
+    );
+  });
+}
+
+/** By the number of the type in `pg_type`. */
+const binaryReaders: Readonly<Record<number, (value: Buffer) => string | number | bigint>> = {
+  16: (bool) => (bool[0] === 1 ? 't' : 'f'),
+  19: asText,
+  20: (int8) => int8.readBigInt64BE(),
+  21: (int2) => int2.readInt16BE(),
+  23: (int4) => int4.readInt32BE(),
+  25: asText,
+  114: asText,
+  700: (float4) => Number(float4.readFloatBE().toPrecision(7)),
+  701: (float8) => float8.readDoubleBE(),
+  1042: asText,
+  1043: asText,
+  1082: (date) => timeText(date.readInt32BE() * 864e5).replace(/T.*/, ''),
+  1114: (timestamp) => timeText(Number(timestamp.readBigInt64BE() / 1000n)).replace('Z', ''),
+  1184: (timestamptz) => timeText(Number(timestamptz.readBigInt64BE() / 1000n)),
+  2950: (uuid) => uuid.toString('hex').replace(/(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-'),
+  3802: (jsonb) => jsonb.toString('utf8', 1),
+};
+
+function timeText(since2000Ms: number): string {
+  const date = new Date(Date.UTC(2000) + since2000Ms);
+  return Number.isNaN(date.getTime()) ? String(since2000Ms * Infinity) : date.toISOString();
+}
+
+function asText(value: Buffer | undefined): string {
+  return value?.toString() ?? 'null';
 }
 
 /** The first row of a reply. Empty if it has none. */
 export function firstRow(reply: readonly Buffer[]): readonly string[] {
   const row = reply.find((message) => messageType(message) === 'D');
-  return row === undefined ? [] : rowValues(row);
+  return row === undefined ? [] : valuesAt(row, 5).map(asText);
 }
 
-/** The names in a RowDescription message. */
-export function columnNames(description: Buffer): readonly string[] {
+/** A column of a result, with the number of its type. */
+export interface ResultColumn {
+  readonly name: string;
+  readonly type: number;
+}
+
+/** The columns in a RowDescription message. */
+export function describedColumns(description: Buffer): readonly ResultColumn[] {
   let at = 7;
   return Array.from({ length: description.readUInt16BE(5) }, () => {
     const [start, end] = [at, description.indexOf(0, at)];
     at = end + 19;
-    return description.toString('utf8', start, end);
+    return {
+      name: description.toString('utf8', start, end),
+      type: description.readUInt32BE(end + 7),
+    };
   });
 }
 
 /** Reads a count, and as many values with their lengths. */
-function valuesAt(message: Buffer, start: number): readonly string[] {
+function valuesAt(message: Buffer, start: number): readonly (Buffer | undefined)[] {
   let at = start + 2;
   return Array.from({ length: message.readUInt16BE(start) }, () => {
     const length = message.readInt32BE(at);
     at += 4 + Math.max(0, length);
-    return length < 0 ? 'null' : message.toString('utf8', at - length, at);
+    return length < 0 ? undefined : message.subarray(at - length, at);
   });
+}
+
+/** Drops the answers to the Close and the Parse that the scheduler has put before a request. */
+export function withoutConfirmations(reply: readonly Buffer[], count: number): readonly Buffer[] {
+  let left = count;
+  return reply.filter((message) => !('13'.includes(messageType(message)) && (left -= 1) >= 0));
+}
+
+/** Whether a request has failed. */
+export function hasError(reply: readonly Buffer[]): boolean {
+  return reply.some((message) => messageType(message) === 'E');
+}
+
+/** The server is ready, refuses, or asks for more. Authentication codes 0 and 12 ask for nothing. */
+export function endsPostgresLogin(message: Buffer): boolean {
+  const type = messageType(message);
+  return 'ZE'.includes(type) || (type === 'R' && ![0, 12].includes(message.readUInt32BE(5)));
+}
+
+/** The state after a reply: `I` if idle, `T` in a transaction, `E` in a failed one. */
+export function statusOf(reply: readonly Buffer[]): string | undefined {
+  const last = reply.at(-1);
+  return last !== undefined && messageType(last) === 'Z' ? last.toString('latin1', 5) : undefined;
 }

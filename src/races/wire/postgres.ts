@@ -1,20 +1,28 @@
 // Source: PostgreSQL's manual, "Frontend/Backend Protocol".
 import { anyData, killedMessage } from '../task.ts';
 import { IdleTimeout } from './idle-timeout.ts';
-import {
-  hiddenClocksQuery,
-  mentions,
-  withTasksClock,
-  type HiddenClocks,
-} from './postgres-clock.ts';
-import { boundValues, columnNames, endsFlush, endsQuery } from './postgres-messages.ts';
+import { PostgresClock } from './postgres-clock.ts';
+import { isRelativeTime } from './postgres-now.ts';
+import { boundValues, describedColumns, endsFlush, endsQuery } from './postgres-messages.ts';
 import { errorMessage, firstBatch, firstRow, leadingStrings } from './postgres-messages.ts';
 import { messageType, postgresMessage, postgresMessageLength } from './postgres-messages.ts';
-import { asExtendedQuery, rowValues } from './postgres-messages.ts';
+import {
+  endsPostgresLogin,
+  hasError,
+  statusOf,
+  withoutConfirmations,
+} from './postgres-messages.ts';
+import {
+  asExtendedQuery,
+  resultFormats,
+  shownValues,
+  type ResultColumn,
+} from './postgres-messages.ts';
+import { isMessages, isStartup, isUntyped } from './postgres-messages.ts';
 import { changedSettings, cleanUpCommands, writingViewsQuery } from './postgres-effects.ts';
-import { timedRoutinesQuery } from './postgres-effects.ts';
+import { mentions, timedRoutinesQuery } from './postgres-effects.ts';
 import { calledFunctions, changedText, controlsTransaction, describeSql } from './sql.ts';
-import { describeUnknownSql, rowsText, type SqlStatement } from './sql.ts';
+import { describeUnknownSql, hasDeadlock, rowsText, type SqlStatement } from './sql.ts';
 import { noLateCommit, readsServerClock } from './wire-notes.ts';
 import {
   UndoLog,
@@ -36,33 +44,13 @@ export const postgresProtocol: WireProtocol = {
   open: (link) => new PostgresSession(link),
 };
 
-function isUntyped(bytes: Buffer): boolean {
-  return bytes.length >= 8 && bytes.readUInt32BE() === bytes.length;
-}
-
-function isStartup(bytes: Buffer): boolean {
-  return isUntyped(bytes) && bytes.readUInt16BE(4) === 3;
-}
-
-/** Whether the bytes are whole messages of these types, and nothing else. */
-function isMessages(bytes: Buffer, types: string): boolean {
-  for (let rest = bytes; rest.length > 0;) {
-    const length = postgresMessageLength(rest);
-    if (length < 5 || !types.includes(messageType(rest))) return false;
-    rest = rest.subarray(length);
-  }
-  return true;
-}
-
 /** What the sessions of one server know about its schema. */
 interface Catalog {
   /** Views that call a volatile function, so that a query of them may write. */
   writingViews?: readonly string[];
   /** Functions and tables whose use may set a `lock_timeout`. */
   timedRoutines?: ReadonlySet<string>;
-  hiddenClocks?: HiddenClocks;
-  /** Whether a statement of this schedule may have written since the tasks' clock left the server's behind. */
-  hasWrittenLate?: boolean | undefined;
+  readonly clock: PostgresClock;
 }
 
 const sync = postgresMessage('S');
@@ -84,8 +72,9 @@ class PostgresSession implements Session {
   readonly #link: ServerLink;
   #isIntroduced = false;
   readonly #statements = new Map<string, Prepared>();
-  /** The names of the columns, by statement. Some drivers ask for them only once. */
-  readonly #columns = new Map<string | undefined, readonly string[]>();
+  /** The columns, by statement. Some drivers ask for them only once. */
+  readonly #columns = new Map<string | undefined, readonly ResultColumn[]>();
+  #resultFormats: readonly number[] = [];
   #bound = describeSql('', 'postgres');
   /** Whether a statement has run that only the next Sync commits. */
   #hasCursor = false;
@@ -96,6 +85,9 @@ class PostgresSession implements Session {
   readonly #idleTimeout = new IdleTimeout();
   #mayChangeTimeouts = false;
   #passedAtBeginMs = 0;
+  #hasSessionTimeout = false;
+  /** Whether its transaction may change the schema, which other sessions see only at its end. */
+  #changesSchema = false;
   readonly #undo = new UndoLog();
 
   constructor(link: ServerLink) {
@@ -107,11 +99,11 @@ class PostgresSession implements Session {
   }
 
   get #catalog(): Catalog {
-    return this.#link.shared<Catalog>(() => ({}));
+    return this.#link.shared<Catalog>(() => ({ clock: new PostgresClock() }));
   }
 
   nextRequest(bytes: Buffer): WireRequest | undefined {
-    const login = { label: 'login', kind: 'upkeep', isLast: endsLogin } as const;
+    const login = { label: 'login', kind: 'upkeep', isLast: endsPostgresLogin } as const;
     if (bytes[0] === 0) return { ...login, length: bytes.readUInt32BE() };
     const batch = firstBatch(bytes);
     if (batch === undefined) return undefined;
@@ -134,7 +126,11 @@ class PostgresSession implements Session {
     const texts = executed.map(({ sql, label }) => sql.text ?? label);
     const statement =
       executed.length > 1
-        ? describeSql(texts.join('\n; '), 'postgres', this.#bound.sql.values)
+        ? describeSql(
+            texts.join('\n; '),
+            'postgres',
+            executed.flatMap(({ sql }) => sql.values),
+          )
         : this.#bound;
     const commits = /Q|B.*E.*S/.test(types);
     this.#hasCursor = isFlush && (runs || this.#hasCursor);
@@ -185,7 +181,9 @@ class PostgresSession implements Session {
     this.#undo.follow(exchange);
     if (!this.isInTransaction) this.#passedAtBeginMs = this.#link.passedMs();
     let batch = bytes[0] === 0 ? [bytes] : (firstBatch(bytes) ?? [bytes]);
-    const startsStatement = batch.some((message) => 'QB'.includes(messageType(message)));
+    const start = batch.findLast((message) => 'QB'.includes(messageType(message)));
+    const startsStatement = start !== undefined;
+    this.#checkUnreadData(batch, wire);
     if (wire.sql !== undefined && startsStatement && this.#state === 'ready') {
       await this.#recordUndo(wire.sql);
       if (wire.kind === 'step' && this.#mayChangeTimeouts) await this.#readTimeouts();
@@ -198,11 +196,30 @@ class PostgresSession implements Session {
     const reply = exchange.commitsLate
       ? await this.#sendUncommitted(batch, wire)
       : await this.#link.ask(Buffer.concat(batch), isFlush ? endsFlush(batch) : wire.isLast);
-    if (startsStatement) this.#noteColumns(reply, wire);
+    if (startsStatement) {
+      this.#resultFormats = resultFormats(start);
+      this.#noteColumns(reply, wire);
+    }
     const own = withoutConfirmations(reply, addedCount);
     const ended = this.isUncommitted && hasError(own) ? await this.commit(own) : own;
     await this.#describeColumns(batch, reply, wire);
     return exchange.hasExpired() ? ended.map((message) => this.#asTimeout(message)) : ended;
+  }
+
+  /** Replication and COPY carry data that is not part of a statement. */
+  #checkUnreadData(batch: readonly Buffer[], { label }: WireRequest): void {
+    const [first = sync] = batch;
+    const replicates =
+      isStartup(first) && /\0replication\0(?:database|true|on|yes|1)\0/.test(String(first));
+    if (replicates || /^start_replication\b/i.test(label)) {
+      this.#link.refuse(
+        "A connection to PostgreSQL uses the replication protocol, which the search can't read.",
+        'remove the setting `replication` from the connection, and read changes with pg_logical_slot_get_changes().',
+      );
+    }
+    const rows = this.#link.passedMs() > 0 ? batch.filter((one) => messageType(one) === 'd') : [];
+    if (rows.some((one) => isRelativeTime(one.toString('utf8', 5))))
+      this.#link.note(readsServerClock(label));
   }
 
   /**
@@ -246,20 +263,20 @@ class PostgresSession implements Session {
   /** The driver's prepared statement stays as it is: a copy with the tasks' time is bound in its place. */
   async #withTasksClock(
     batch: readonly Buffer[],
-    { label, access }: WireRequest,
+    { label }: WireRequest,
     sql: SqlStatement,
   ): Promise<readonly Buffer[]> {
-    const offsets = { now: this.#link.passedMs(), atBegin: this.#passedAtBeginMs };
-    const isInert = (part: string) => controlsTransaction.test(part) || /^lock\b/i.test(part);
-    const catalog = this.#catalog;
-    catalog.hasWrittenLate &&= offsets.now > 0;
-    if (offsets.now === 0 || (sql.text !== undefined && sql.parts.every(isInert))) return batch;
-    const hidden = await this.#hiddenClocks();
-    const stale =
-      catalog.hasWrittenLate === true ? hidden : { ...hidden, columns: new Set<string>() };
-    const text = withTasksClock(sql, stale, offsets);
-    if (access?.isRead !== true) catalog.hasWrittenLate = true;
-    if (text !== undefined && text === sql.text) return batch;
+    const { text, advice } = await this.#catalog.clock.follow(
+      sql,
+      {
+        now: this.#link.passedMs(),
+        atBegin: this.#passedAtBeginMs,
+        isInTransaction: this.isInTransaction,
+      },
+      async (query) => firstRow(await this.#ask(query))[0],
+    );
+    if (advice !== undefined) this.#link.note(readsServerClock(label, advice));
+    if (text === sql.text) return batch;
     const [request, ...more] = batch.filter((message) => 'QB'.includes(messageType(message)));
     if (text === undefined || request === undefined || more.length > 0) {
       this.#link.note(readsServerClock(label));
@@ -274,14 +291,6 @@ class PostgresSession implements Session {
       postgresMessage('P', `${name}${text}\0`, this.#statements.get(original)?.types ?? '\0\0'),
       ...batch.map((message) => (message === request ? bind : message)),
     ];
-  }
-
-  async #hiddenClocks(): Promise<HiddenClocks> {
-    const catalog = this.#catalog;
-    if (catalog.hiddenClocks !== undefined) return catalog.hiddenClocks;
-    const [columns, routines] = firstRow(await this.#ask(hiddenClocksQuery));
-    const names = (json = '[]') => new Set(JSON.parse(json.toLowerCase()) as string[]);
-    return (catalog.hiddenClocks = { columns: names(columns), routines: names(routines) });
   }
 
   async #recordUndo(sql: SqlStatement): Promise<void> {
@@ -300,7 +309,7 @@ class PostgresSession implements Session {
 
   #noteColumns(reply: readonly Buffer[], { sql }: WireRequest): void {
     const description = reply.findLast((message) => messageType(message) === 'T');
-    if (description !== undefined) this.#columns.set(sql?.text, columnNames(description));
+    if (description !== undefined) this.#columns.set(sql?.text, describedColumns(description));
   }
 
   /** Asks for the columns of a statement that the driver had described before the search. */
@@ -329,13 +338,15 @@ class PostgresSession implements Session {
     const tag = reply.findLast((one) => messageType(one) === 'C')?.toString('latin1', 5) ?? '';
     if (rows.length > 0 || tag.startsWith('SELECT')) {
       const columns = this.#columns.get(sql?.text) ?? [];
-      return rowsText(columns, rows.slice(0, 3).map(rowValues), rows.length);
+      const shown = rows.slice(0, 3).map((row) => shownValues(row, columns, this.#resultFormats));
+      const names = columns.map(({ name }) => name);
+      return rowsText(names, shown, rows.length);
     }
     const count = / (\d+)\0$/.exec(tag)?.[1];
     return count === undefined ? '' : changedText(Number(count));
   }
 
-  noteReply({ kind, label }: WireRequest, reply: readonly Buffer[]): void {
+  noteReply({ kind, label, sql }: WireRequest, reply: readonly Buffer[]): void {
     this.#idleTimeout.start(this.#link);
     const status = this.isUncommitted ? 'T' : statusOf(reply);
     // A question must not end a cursor, or take the snapshot of a transaction that hasn't read yet.
@@ -345,6 +356,17 @@ class PostgresSession implements Session {
     if (status !== undefined) this.isInTransaction = status !== 'I';
     const last = messageType(reply.at(-1) ?? sync);
     this.#state = last === 'G' ? 'copying' : last === 'E' || status === 'E' ? 'failed' : 'ready';
+    this.#noteEffects(sql?.parts ?? []);
+  }
+
+  #noteEffects(parts: readonly string[]): void {
+    const has = (pattern: RegExp) => parts.some((part) => pattern.test(part));
+    // The same request may have begun the next transaction, as COMMIT AND CHAIN does.
+    if (has(/^(?:commit|end|abort|rollback)\b(?!.* to )/i))
+      this.#passedAtBeginMs = this.#link.passedMs();
+    this.#changesSchema ||= has(/^(?:create|alter|drop|import|do)\b/i);
+    if (this.#changesSchema) this.#catalog.clock.forgetSchema();
+    this.#changesSchema &&= this.isInTransaction;
   }
 
   needsIntroduction(bytes: Buffer): boolean {
@@ -356,10 +378,14 @@ class PostgresSession implements Session {
     const reply = await this.#ask(
       `select pg_backend_pid(), extract(epoch from pg_postmaster_start_time()) || current_database(),
       current_setting('lock_timeout'), current_setting('statement_timeout'),
-      current_setting('idle_in_transaction_session_timeout'),
+      current_setting('idle_in_transaction_session_timeout'), current_setting('idle_session_timeout', true),
       (select json_agg(json_build_array(name, statement, parameter_types::oid[])) from pg_prepared_statements)`,
     );
-    const [id, serverId, lock, statement, idle, statements = 'null'] = firstRow(reply);
+    const [id, serverId, lock, statement, idle, session = 'null', statements = 'null'] =
+      firstRow(reply);
+    // PostgreSQL has it since version 14.
+    this.#hasSessionTimeout = session !== 'null';
+    if (this.#hasSessionTimeout) this.#idleTimeout.sessionMs = durationMs(session);
     this.#idleTimeout.ms = durationMs(idle);
     this.id = id === undefined ? undefined : Number(id);
     this.serverId = serverId;
@@ -387,14 +413,7 @@ class PostgresSession implements Session {
     const row = firstRow(await this.#ask(`select ${columns.join(', ')}`));
     if (row.length === 0) return undefined;
     const blockers = new Map(ids.map((id, at) => [id, JSON.parse(row[at] ?? '[]') as number[]]));
-    if ([...blockers.values()].some((own) => own.length === 0)) return false;
-    // Those that remain wait for each other: the server will end this deadlock with an error.
-    for (let round = 0; round < ids.length; round += 1) {
-      for (const [id, own] of blockers) {
-        if (!own.some((blocker) => blockers.has(blocker))) blockers.delete(id);
-      }
-    }
-    return blockers.size === 0;
+    return [...blockers.values()].every((own) => own.length > 0) && !hasDeadlock(blockers);
   }
 
   async #readTimeouts(): Promise<void> {
@@ -403,6 +422,9 @@ class PostgresSession implements Session {
     const [idle] = firstRow(await this.#ask('show idle_in_transaction_session_timeout'));
     this.#idleTimeout.ms = durationMs(idle);
     this.#timeoutsMs = { lock: durationMs(lock), statement: durationMs(statement) };
+    if (!this.#hasSessionTimeout) return;
+    const [session] = firstRow(await this.#ask('show idle_session_timeout'));
+    this.#idleTimeout.sessionMs = durationMs(session);
   }
 
   timeoutOf({ sql }: WireRequest): ServerTimeout | undefined {
@@ -493,29 +515,8 @@ class PostgresSession implements Session {
   }
 }
 
-/** Drops the answers to the Close and the Parse that the scheduler has put before a request. */
-function withoutConfirmations(reply: readonly Buffer[], count: number): readonly Buffer[] {
-  let left = count;
-  return reply.filter((message) => !('13'.includes(messageType(message)) && (left -= 1) >= 0));
-}
-
 /** Reads a setting such as `500ms` or `2min`. */
 function durationMs(text = '0'): number {
   const unitsMs: Readonly<Record<string, number>> = { s: 1e3, min: 6e4, h: 36e5, d: 864e5 };
   return parseFloat(text) * (unitsMs[text.replace(/^[\d.]+/, '')] ?? 1);
-}
-
-function hasError(reply: readonly Buffer[]): boolean {
-  return reply.some((message) => messageType(message) === 'E');
-}
-
-/** The server is ready, refuses, or asks for more. Authentication codes 0 and 12 ask for nothing. */
-function endsLogin(message: Buffer): boolean {
-  const type = messageType(message);
-  return 'ZE'.includes(type) || (type === 'R' && ![0, 12].includes(message.readUInt32BE(5)));
-}
-
-function statusOf(reply: readonly Buffer[]): string | undefined {
-  const last = reply.at(-1);
-  return last !== undefined && messageType(last) === 'Z' ? last.toString('latin1', 5) : undefined;
 }

@@ -137,7 +137,8 @@ export function sqlTokens(text: string, dialect: SqlDialect): readonly SqlToken[
     const isName = open === (dialect === 'mysql' ? '`' : '"');
     const kind = isName ? 'name' : /^[-#/]/.test(open) ? 'comment' : 'string';
     const from = index + open.length;
-    if (kind === 'comment') at = after(text, open === '/*' ? '*/' : '\n', from);
+    if (open === '/*' && dialect === 'postgres') at = afterNestedComment(text, from);
+    else if (kind === 'comment') at = after(text, open === '/*' ? '*/' : '\n', from);
     else if (open.startsWith('$')) at = after(text, open, from);
     else at = afterQuote(text, from, !isName && (dialect === 'mysql' || open.length === 2));
     tokens.push({ kind, text: text.slice(index, at) });
@@ -147,6 +148,15 @@ export function sqlTokens(text: string, dialect: SqlDialect): readonly SqlToken[
 function after(text: string, close: string, from: number): number {
   const index = text.indexOf(close, from);
   return index < 0 ? text.length : index + close.length;
+}
+
+function afterNestedComment(text: string, from: number): number {
+  let depth = 1;
+  for (const { 0: mark, index } of text.slice(from).matchAll(/\/\*|\*\//g)) {
+    depth += mark === '/*' ? 1 : -1;
+    if (depth === 0) return from + index + 2;
+  }
+  return text.length;
 }
 
 function afterQuote(text: string, from: number, hasBackslashes: boolean): number {
@@ -230,4 +240,15 @@ export function rowsText(
 /** The result of a statement that changes rows. */
 export function changedText(count: number): string {
   return count === 1 ? '1 row' : `${count} rows`;
+}
+
+/** Whether some waiters block each other. The server will end that with an error. */
+export function hasDeadlock<Id>(blockers: ReadonlyMap<Id, readonly Id[]>): boolean {
+  const left = new Map(blockers);
+  for (let round = 0; round < blockers.size; round += 1) {
+    for (const [id, own] of left) {
+      if (!own.some((blocker) => left.has(blocker))) left.delete(id);
+    }
+  }
+  return left.size > 0;
 }
