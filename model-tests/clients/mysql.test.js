@@ -14,8 +14,9 @@ import {
 } from './expectations.js';
 
 const pool = mysql.createPool(MYSQL_URL);
-await pool.query('create or replace table counter (id int primary key, n int)');
-await pool.query('create or replace table leaders (name text)');
+const isMariadb = /MariaDB/.test((await pool.query('select version() as v'))[0][0].v);
+await pool.query('create table counter (id int primary key, n int)');
+await pool.query('create table leaders (name text)');
 after(() => pool.end());
 
 const counter = {
@@ -93,10 +94,11 @@ const valueOf = async (db, expression) =>
 test('a procedure commits late, unless that would change what it does', async (t) => {
   const own = await connect(t);
   const claim = 'insert into leaders select 1 where not exists (select 1 from leaders)';
-  await pool.query(`create or replace procedure claim() begin ${claim}; end`);
-  await pool.query(`create or replace procedure claim_locked()
+  await pool.query(`create procedure claim() begin ${claim}; end`);
+  await pool.query(`create procedure claim_locked()
     begin do get_lock('leaders', 60); ${claim}; do release_lock('leaders'); end`);
-  for (const db of Object.values(own)) await db.query("set tx_isolation = 'READ-COMMITTED'");
+  for (const db of Object.values(own))
+    await db.query('set session transaction isolation level read committed');
   const callTwice =
     (procedure) =>
     async ({ run }) => {
@@ -113,16 +115,18 @@ test('a procedure commits late, unless that would change what it does', async (t
 
 test('statements from before the search keep their locks and transactions', async (t) => {
   const own = await connect(t);
+  // MySQL can't prepare these.
+  const method = isMariadb ? 'execute' : 'query';
   const increments = {
     'lock tables counter write': 'unlock tables',
     'start transaction': 'commit',
   };
   for (const [first, last] of Object.entries(increments)) {
     const increment = async (db) => {
-      await db.execute(first);
+      await db[method](first);
       const [[{ n }]] = await db.execute('select n from counter for update');
       await db.execute('update counter set n = ?', [n + 1]);
-      await db.execute(last);
+      await db[method](last);
     };
     await counter.reset();
     for (const db of Object.values(own)) await increment(db);
@@ -198,7 +202,7 @@ test("the timeouts of locks follow the tasks' clock", async (t) => {
 
 test("now() follows the tasks' clock, also in a default", async (t) => {
   const { ada: db } = await connect(t);
-  await db.query('create or replace table visits (at timestamp default now())');
+  await db.query('create table visits (at timestamp default now())');
   const age = '(select timestampdiff(hour, at, now() + interval 1 minute) from visits)';
   await expectNoRace(async ({ run }) => {
     await db.query('delete from visits');
@@ -214,6 +218,7 @@ test("now() follows the tasks' clock, also in a default", async (t) => {
 
 test('a file is loaded, also if its task may be killed', async (t) => {
   const { ada: db } = await connect(t);
+  await db.query('set global local_infile = 1');
   const sql = "load data local infile 'names' into table leaders";
   // The numbers of its packets start again at 0.
   const infileStreamFactory = () =>
@@ -233,7 +238,7 @@ test('a file is loaded, also if its task may be killed', async (t) => {
 test('a transaction that was idle for too long is named', async (t) => {
   const connection = await mysql.createConnection(MYSQL_URL);
   t.after(() => connection.end());
-  await connection.query('set idle_transaction_timeout = 60');
+  await connection.query(`set ${isMariadb ? 'idle_transaction_timeout' : 'wait_timeout'} = 60`);
   const idle =
     (ms) =>
     ({ run }) =>
@@ -244,6 +249,141 @@ test('a transaction that was idle for too long is named', async (t) => {
         await connection.query('commit');
       });
   const { text } = await resultOf(idle(120_000), brief);
-  assert.match(text, /Before "commit", a transaction was idle[^]*not complete/);
+  assert.match(text, /"commit".* idle for[^]*not complete/);
   await expectNoRace(idle(30_000), brief);
+});
+
+const afterAnHour =
+  (work) =>
+  ({ run }) =>
+    run('ada', () => sleep(3_600_000).then(work));
+
+test("a request is named unless it is known to follow the tasks' clock", async (t) => {
+  const db = await mysql.createConnection({ uri: MYSQL_URL, multipleStatements: true });
+  t.after(() => db.query('drop event sweep').finally(() => db.end()));
+  await db.query(`create function real_time() returns datetime no sql return sysdate();
+    create function session_time() returns datetime no sql return now();
+    create view real_times as select real_time() as at;
+    create table stamps (at datetime); create table sessions (n int); create table logins (at datetime default (sysdate()));
+    create trigger stamp before insert on stamps for each row set new.at = real_time();
+    create procedure clear_sessions() delete from sessions;
+    create event sweep on schedule every 1 day do call clear_sessions()`);
+  for (const sql of [
+    'select * from real_times',
+    'insert into stamps values ()',
+    'insert into logins values ()',
+    'select * from sessions',
+    'set @at = sysdate()',
+    "show global status like 'uptime'",
+    'select max(time) from information_schema.processlist',
+    "prepare one from 'select sysdate()'; execute one",
+  ]) {
+    const { text } = await resultOf(
+      afterAnHour(() => db.query(sql)),
+      brief,
+    );
+    assert.match(text, /may depend on the server's clock[^]*not complete/, sql);
+  }
+  for (const sql of [
+    "select session_time(), uuid(), 'sysdate()'",
+    'delete from stamps',
+    "prepare two from 'select now()'",
+    'execute two',
+  ]) {
+    await expectNoRace(
+      afterAnHour(() => db.query(sql)),
+      brief,
+    );
+  }
+  // The second search doesn't see the statement being prepared.
+  const prepared = afterAnHour(() => db.execute('select ?', [1]));
+  await expectNoRace(prepared, brief);
+  await expectNoRace(prepared, brief);
+  await expectNoRace(
+    afterAnHour(() => db.query('set @at = now()')),
+    brief,
+  );
+  assert.equal(await valueOf(db, 'timestampdiff(hour, now() - interval 10 minute, @at)'), 1);
+  const createLate = async () => {
+    await db.query('create or replace view late as select sysdate() as at');
+    await db.query('select * from late');
+  };
+  assert.match((await resultOf(afterAnHour(createLate), brief)).text, /It uses "late"/);
+});
+
+test("the questions about the schema leave a transaction's snapshot and settings alone", async (t) => {
+  const { ada: db, eve: other } = await connect(t);
+  await expectNoRace(
+    afterAnHour(async () => {
+      await db.query('set transaction read only');
+      await other.query('drop view if exists missing');
+      await db.query('begin');
+      await assert.rejects(db.query('delete from leaders'), /READ ONLY/);
+      await db.query('rollback');
+    }),
+    brief,
+  );
+  await db.query('set autocommit = 0');
+  await expectNoRace(
+    afterAnHour(async () => {
+      await db.query('select 1');
+      await other.query('update counter set n = n + 1');
+      assert.equal(await valueOf(db, '(select n from counter)'), await counter.read());
+      await db.query('commit');
+    }),
+    brief,
+  );
+});
+
+test('a first read waits for a shared lock', async (t) => {
+  const { ada, eve } = await connect(t);
+  const inTransaction = async (db, sql) => {
+    for (const one of ['begin', sql, 'commit']) await db.query(one);
+  };
+  await eve.query('set session transaction isolation level serializable');
+  for (const read of [
+    () => eve.query('select n from counter lock in share mode'),
+    () => inTransaction(eve, 'select n from counter'),
+  ]) {
+    const write = () => inTransaction(ada, 'update counter set n = n + 1');
+    await expectNoRace(({ run }) => Promise.all([run('ada', write), run('eve', read)]), brief);
+  }
+});
+
+test('a compressed connection is refused, and can be closed', async () => {
+  for (const [isOpen, sql] of [
+    [false, 'select 1'],
+    [true, 'select 1'],
+    [true, `select '${'x'.repeat(500)}'`],
+  ]) {
+    const compressed = mysql.createPool({ uri: MYSQL_URL, compress: true });
+    if (isOpen) await compressed.query(sql);
+    const search = resultOf(({ run }) => run('ada', () => compressed.query(sql)));
+    await assert.rejects(search, /uses compression[^]*compress: false/);
+    await compressed.end();
+  }
+});
+
+test('a diagram shows large numbers, and no query attributes', async (t) => {
+  const { ada: db } = await connect(t);
+  const attributes = { trace: 'abc', depth: 2, parent: null };
+  const sql = 'select ? as a, -9007199254740993 as b, ~0 as c';
+  await expectRace(async ({ run }) => {
+    await run('ada', async () => {
+      await db.query({ sql: 'select 1', attributes });
+      await db.execute({ sql, attributes }, ['x']);
+      db.unprepare({ sql });
+    });
+    assert.fail('shown');
+  }, /● select 1[^]*\[x\][^]*b=-9007199254740993,\s+c=18446744073709551615/);
+});
+
+test('a prepared statement waits for a named lock', async (t) => {
+  const own = await connect(t);
+  const hold = async (name) => {
+    await own[name].execute('select get_lock(?, ?)', ['prepared', 60]);
+    await sleep(1000);
+    await own[name].query('do release_all_locks()');
+  };
+  await expectNoRace(({ run }) => twice(run, hold), brief);
 });

@@ -4,9 +4,14 @@ import { changedText, rowsText } from './sql.ts';
 /** The bits of a server's status. */
 export const serverFlags = { inTransaction: 1, autocommit: 2, moreResults: 8, cursor: 64 };
 const headers = { ok: 0x00, file: 0xfb, eof: 0xfe, error: 0xff };
+/** The bit that marks the type of a parameter as unsigned. */
+const unsignedType = 0x8000;
 const payloadMax = 0xff_ffff;
 /** MariaDB reports the progress of a statement as an error with this code. */
 const progressCode = 0xffff;
+
+/** Runs a statement of the scheduler, and resolves to its rows. Undefined if it fails. */
+export type AskRows = (text: string) => Promise<readonly (readonly string[])[] | undefined>;
 
 /** Follows the packets of the reply to a statement. */
 export class ResultReader {
@@ -42,10 +47,11 @@ export class ResultReader {
     }
     if (this.#part === 'start') return this.#readStart(packet);
     if (this.#part === 'columns') {
-      const fields = new Fields(packet, 4);
+      const fields = new PacketFields(packet, 4);
       // The catalog, the schema and two names of the table come first.
       this.#names.push(Array.from({ length: 5 }, () => fields.text()).at(-1) ?? '');
-      this.#types.push(packet.at(-6) ?? 0);
+      const isUnsigned = ((packet.at(-5) ?? 0) & 0x20) !== 0;
+      this.#types.push((packet.at(-6) ?? 0) | (isUnsigned ? unsignedType : 0));
       if ((this.#columnsLeft -= 1) === 0) this.#part = 'after columns';
       return false;
     }
@@ -70,7 +76,7 @@ export class ResultReader {
     }
     this.wantsFile = packet[4] === headers.file;
     if (this.wantsFile) return true;
-    const fields = new Fields(packet, 4);
+    const fields = new PacketFields(packet, 4);
     this.#columnsLeft = fields.integer();
     this.#names = [];
     this.#types = [];
@@ -88,10 +94,10 @@ export class ResultReader {
   #row(packet: Buffer): readonly string[] {
     const types = this.#types;
     if (!this.#isBinary) {
-      const fields = new Fields(packet, 4);
+      const fields = new PacketFields(packet, 4);
       return types.map(() => fields.text());
     }
-    const fields = new Fields(packet, 5 + ((types.length + 9) >> 3));
+    const fields = new PacketFields(packet, 5 + ((types.length + 9) >> 3));
     return types.map((type, at) => (hasBit(packet, 5, at + 2) ? 'null' : fields.binary(type)));
   }
 }
@@ -100,7 +106,7 @@ export class ResultReader {
 const integerSizes: Readonly<Record<number, number>> = { 1: 1, 2: 2, 3: 4, 8: 8, 9: 4, 13: 2 };
 
 /** Reads the fields of a packet in turn. */
-class Fields {
+export class PacketFields {
   readonly #packet: Buffer;
   at: number;
 
@@ -121,9 +127,13 @@ class Fields {
     return 'null';
   }
 
-  binary(type: number): string {
+  binary(flaggedType: number): string {
+    const type = flaggedType & 0xff;
     const size = integerSizes[type];
-    if (size !== undefined) return String(this.#take(size).readIntLE(0, Math.min(6, size)));
+    if (size !== undefined) {
+      const value = this.#take(size).reduceRight((sum, byte) => 256n * sum + BigInt(byte), 0n);
+      return String(flaggedType & unsignedType ? value : BigInt.asIntN(8 * size, value));
+    }
     if (type === 4) return String(this.#take(4).readFloatLE());
     if (type === 5) return String(this.#take(8).readDoubleLE());
     const text = this.text();
@@ -137,7 +147,7 @@ class Fields {
 }
 
 function okOf(packet: Buffer): { changed: number; status: number; statusAt: number } {
-  const fields = new Fields(packet, 5);
+  const fields = new PacketFields(packet, 5);
   const changed = fields.integer();
   // The last inserted id.
   fields.integer();
@@ -159,17 +169,8 @@ export function isErrorPacket(packet: Buffer | undefined): boolean {
   return packet?.[4] === headers.error;
 }
 
-/** The values with which a prepared statement is executed, if their types come with them. */
-export function executedValues(packet: Buffer, count: number): readonly string[] {
-  const typesAt = 15 + ((count + 7) >> 3);
-  if (count === 0 || packet[typesAt - 1] !== 1) return [];
-  const fields = new Fields(packet, typesAt + 2 * count);
-  return Array.from({ length: count }, (_, at) =>
-    hasBit(packet, 14, at) ? 'null' : fields.binary(packet[typesAt + 2 * at] ?? 0),
-  );
-}
-
-function hasBit(packet: Buffer, start: number, bit: number): boolean {
+/** Reads a bit of the bitmap that begins at `start`. */
+export function hasBit(packet: Buffer, start: number, bit: number): boolean {
   return (((packet[start + (bit >> 3)] ?? 0) >> (bit & 7)) & 1) === 1;
 }
 

@@ -1,7 +1,13 @@
 // Source: MariaDB's documentation, "Client/Server Protocol".
 import { anyData, killedMessage } from '../task.ts';
-import { asCommitted, errorPacket, executedValues, isErrorPacket } from './mysql-packets.ts';
+import { asCommitted, errorPacket, isErrorPacket, type AskRows } from './mysql-packets.ts';
 import { mysqlMessageLength, mysqlPacket, ResultReader, serverFlags } from './mysql-packets.ts';
+import { isCommands, isLogin, mysqlCommands, queryText } from './mysql-requests.ts';
+import { asksForCompression, executedValues, isCompressed } from './mysql-requests.ts';
+import { changesStoredCode, mayReadClock, MysqlClock } from './mysql-clock.ts';
+import { readMysqlSchema, type MysqlSchema } from './mysql-clock.ts';
+import { findDataLockWaiters, findOtherWaiters, findReportedWaiters } from './mysql-locks.ts';
+import { findLockTimeout, lockColumn } from './mysql-locks.ts';
 import { describeSql, describeUnknownSql, type SqlStatement } from './sql.ts';
 import { IdleTimeout } from './idle-timeout.ts';
 import { noLateCommit, readsServerClock } from './wire-notes.ts';
@@ -13,33 +19,18 @@ import {
 } from './wire-protocol.ts';
 import type { Session, WireProtocol, WireRequest } from './wire-protocol.ts';
 
-const commands = {
-  quit: 0x01,
-  useDatabase: 0x02,
-  query: 0x03,
-  ping: 0x0e,
-  changeUser: 0x11,
-  prepare: 0x16,
-  execute: 0x17,
-  sendLongData: 0x18,
-  closeStatement: 0x19,
-  resetStatement: 0x1a,
-  fetch: 0x1c,
-  resetConnection: 0x1f,
-  executeBulk: 0xfa,
-};
 const upkeepCommands = {
-  answered: [commands.ping, commands.resetStatement],
-  unanswered: [commands.quit, commands.sendLongData, commands.closeStatement],
+  answered: [mysqlCommands.ping, mysqlCommands.resetStatement],
+  unanswered: [mysqlCommands.quit, mysqlCommands.sendLongData, mysqlCommands.closeStatement],
 };
 const errorCodes = { unknown: 1105, lockTimeout: 1205, interrupted: 1317 };
 /** MariaDB's name for the statement that was prepared last. */
 const lastStatementId = 0xffff_ffff;
 
-/** The protocol of MariaDB and MySQL, without compression. */
+/** The protocol of MariaDB and MySQL. A compressed connection is recognized, and refused. */
 export const mysqlProtocol: WireProtocol = {
   name: 'MySQL',
-  matches: (bytes) => isLogin(bytes) || isCommands(bytes),
+  matches: (bytes) => isLogin(bytes) || isCommands(bytes) || isCompressed(bytes),
   matchesHandshake: isLogin,
   matchesAnswer: (bytes) => bytes[3] === 1 && mysqlMessageLength(bytes) > 4,
   // The request for TLS is a login without a name.
@@ -47,28 +38,13 @@ export const mysqlProtocol: WireProtocol = {
   open: (link) => new MysqlSession(link),
 };
 
-function isLogin(bytes: Buffer): boolean {
-  const hasFiller = bytes.length >= 36 && bytes.subarray(13, 32).every((byte) => byte === 0);
-  const isWhole = mysqlMessageLength(bytes) === bytes.length;
-  return hasFiller && (bytes[3] === 1 || bytes[3] === 2) && isWhole;
-}
-
-/** Whether the bytes are whole commands, and nothing else. A driver may write a very long one in pieces. */
-function isCommands(bytes: Buffer): boolean {
-  if (bytes.length >= 4 && bytes.readUInt32LE() === 0xff_ffff) return true;
-  for (let rest = bytes; rest.length > 0; rest = rest.subarray(mysqlMessageLength(rest))) {
-    if (rest[3] !== 0 || !Object.values(commands).includes(rest[4] ?? 0)) return false;
-    if (mysqlMessageLength(rest) < 5) return false;
-  }
-  return true;
-}
-
 /** What the sessions of one server know together. */
 interface ServerState {
   /** Whether the test asks about its last statement, so that none of the scheduler's may follow one. */
   readsDiagnostics: boolean;
   /** The connections that waited for a row when the server was last asked. */
   rowWaiters: readonly number[];
+  schema?: MysqlSchema | undefined;
 }
 
 const readsDiagnostics =
@@ -97,7 +73,16 @@ class MysqlSession implements Session {
   readonly #results = new WeakMap<Buffer, ResultReader>();
   /** Whether the driver's next packets are a file, and whether the server still waits for that. */
   readonly #file = { isNext: false, isAwaited: false };
-  #isClockSet = false;
+  readonly #askRows: AskRows = async (text) =>
+    hasFailed(await this.#ask(text)) ? undefined : this.#result.rows;
+  readonly #clock = new MysqlClock(this.#askRows);
+  /** The server's flags after the last statement. */
+  #status = 0;
+  /** SET TRANSACTION applies to the next transaction only, so a question that reads a table would use it up. */
+  #nextTransaction: readonly string[] = [];
+  #isCompressed = false;
+  #isMariadb = false;
+  #hasPerformanceSchema = false;
   #timeoutsMs = { row: NaN, table: NaN };
   readonly #idleTimeout = new IdleTimeout();
   #mayHaveNewTimeouts = false;
@@ -118,7 +103,24 @@ class MysqlSession implements Session {
   }
 
   nextRequest(bytes: Buffer): WireRequest | undefined {
-    if (this.#file.isNext) return this.#nextFile(bytes);
+    this.#isCompressed ||=
+      !this.#isIntroduced && (asksForCompression(bytes) || isCompressed(bytes));
+    if (this.#isCompressed) return this.#refuseCompressed(bytes);
+    return this.#file.isNext ? this.#nextFile(bytes) : this.#nextCommand(bytes);
+  }
+
+  /** The bytes pass unread, so that the driver can still close its connection. */
+  #refuseCompressed({ length }: Buffer): WireRequest | undefined {
+    // mysql2 writes the header of a frame by itself.
+    if (length === 7) return undefined;
+    this.#link.refuse(
+      "A connection to MySQL uses compression, so the search can't read its statements.",
+      'turn compression off for the test: { compress: false } in mysql2 and mariadb.',
+    );
+    return { length, label: 'compressed', kind: 'upkeep', isLast: undefined };
+  }
+
+  #nextCommand(bytes: Buffer): WireRequest | undefined {
     const length = mysqlMessageLength(bytes);
     if (length === 0) return undefined;
     const upkeep = { length, label: 'login', kind: 'upkeep', isLast: () => true } as const;
@@ -133,27 +135,34 @@ class MysqlSession implements Session {
     const packet = bytes.subarray(0, length);
     const command = packet[4] ?? 0;
     switch (command) {
-      case commands.query: {
-        const text = packet.toString('utf8', packet[5] === 0 ? 7 : 5);
+      case mysqlCommands.query: {
+        const text = queryText(packet, this.#queryPrefix !== '');
         return { ...this.#describe(text), length, isLast: this.#read(new ResultReader(false)) };
       }
-      case commands.execute:
-        return this.#execution(packet, this.#queryPrefix === '');
-      case commands.executeBulk:
+      case mysqlCommands.execute:
+        return this.#execution(packet, true);
+      case mysqlCommands.executeBulk:
         return { ...this.#execution(packet, false), beforeEditions: step.beforeEditions };
-      case commands.fetch:
+      case mysqlCommands.fetch:
         return { ...step, label: 'fetch', isLast: this.#read(ResultReader.ofCursor()) };
-      case commands.prepare:
+      case mysqlCommands.prepare:
         return { ...upkeep, isLast: this.#readPrepared(packet.toString('utf8', 5)) };
-      case commands.useDatabase:
+      case mysqlCommands.useDatabase:
         return {
           ...describeSql(`use ${packet.toString('utf8', 5)}`, 'mysql'),
           length,
           isLast: () => true,
         };
-      case commands.changeUser:
-      case commands.resetConnection:
+      case mysqlCommands.changeUser:
+      case mysqlCommands.resetConnection:
         return { ...step, label: 'reset the session', isRollback: true, isLast: endsLogin };
+      case mysqlCommands.dumpBinlog:
+      case mysqlCommands.dumpBinlogByGtid:
+        this.#link.refuse(
+          "A connection to MySQL streams the binary log, which the search can't read.",
+          'turn the reader of the binary log off for the test.',
+        );
+        return { ...upkeep, isLast: undefined };
       default:
         if (upkeepCommands.unanswered.includes(command)) return { ...upkeep, isLast: undefined };
         if (upkeepCommands.answered.includes(command)) return upkeep;
@@ -167,7 +176,10 @@ class MysqlSession implements Session {
     const statement =
       text === undefined
         ? describeUnknownSql(`execute statement ${id}`)
-        : this.#describe(text, hasPlainValues ? executedValues(packet, parameterCount) : []);
+        : this.#describe(
+            text,
+            hasPlainValues ? executedValues(packet, parameterCount, this.#queryPrefix !== '') : [],
+          );
     return { ...statement, length: packet.length, isLast: this.#read(new ResultReader(true)) };
   }
 
@@ -202,6 +214,7 @@ class MysqlSession implements Session {
       const { status } = result;
       const { inTransaction, autocommit } = serverFlags;
       if (status !== undefined) {
+        this.#status = status;
         this.isInTransaction = (status & (inTransaction | autocommit)) !== autocommit;
       }
       return isLast;
@@ -216,23 +229,27 @@ class MysqlSession implements Session {
       if (isErrorPacket(packet)) return true;
       const [columnCount, parameterCount] = [packet.readUInt16LE(9), packet.readUInt16LE(11)];
       this.#statements.set(packet.readUInt32LE(5), { text, parameterCount });
+      this.#clock.notePrepared(String(packet.readUInt32LE(5)), text);
       const packets = (count: number) => count + (count > 0 && this.#hasEof ? 1 : 0);
       left = packets(columnCount) + packets(parameterCount);
       return left === 0;
     };
   }
 
-  messageLength = mysqlMessageLength;
+  messageLength(bytes: Buffer): number {
+    return this.#isCompressed ? bytes.length : mysqlMessageLength(bytes);
+  }
 
   async exchange(exchange: OutgoingRequest): Promise<readonly Buffer[]> {
     const { wire, bytes } = exchange;
     const { sql } = wire;
     this.#undo.follow(exchange);
+    if (sql !== undefined) await this.#readSchema();
     if (sql !== undefined && wire.kind !== 'upkeep' && wire.kind !== 'begin') {
       await this.#recordUndo(sql, exchange);
       if (this.#mayHaveNewTimeouts && this.isLendable) await this.#readTimeouts();
       this.#mayHaveNewTimeouts = /timeout/i.test(wire.label);
-      if (wire.kind === 'step') await this.#setClock(wire, sql);
+      await this.#setClock(exchange, sql);
     }
     this.#idleTimeout.check(this.#link, this, wire.label);
     const sent = exchange.commitsLate
@@ -240,22 +257,49 @@ class MysqlSession implements Session {
       : await this.#link.ask(bytes, wire.isLast);
     this.#idleTimeout.start(this.#link);
     const reply = exchange.hasExpired() ? await this.#asTimeout(sent, wire) : sent;
-    if (this.#isClockSet && !this.#file.isAwaited) await this.#ask('set timestamp = default');
-    this.#isClockSet &&= this.#file.isAwaited;
+    if (!this.#file.isAwaited) await this.#clock.restore();
+    this.#noteEffects(sql?.parts ?? []);
     return this.isUncommitted && hasFailed(reply) ? this.commit(reply) : reply;
   }
 
-  /** The session's timestamp is what `now()` returns, also in defaults, triggers and views. */
-  async #setClock({ label }: WireRequest, { parts }: SqlStatement): Promise<void> {
+  #noteEffects(parts: readonly string[]): void {
+    for (const part of parts) {
+      if (changesStoredCode.test(part)) this.#server.schema = undefined;
+      if (/^set transaction\b/i.test(part))
+        this.#nextTransaction = [...this.#nextTransaction, part];
+      else if (!/^set\b/i.test(part)) this.#nextTransaction = [];
+    }
+  }
+
+  /** Reads the schema ahead of need: the clock may jump in a transaction, where the question would take the snapshot. */
+  async #readSchema(): Promise<void> {
+    if (this.#server.schema !== undefined || !this.isLendable || this.#hasBegun) return;
+    this.#server.schema = await this.#readTables(readMysqlSchema);
+  }
+
+  get #hasBegun(): boolean {
+    return (this.#status & serverFlags.inTransaction) !== 0;
+  }
+
+  /** Asks questions that read tables. Without autocommit, they may begin a transaction. */
+  async #readTables<Value>(read: (ask: AskRows) => Promise<Value>): Promise<Value> {
+    const hadBegun = this.#hasBegun;
+    const value = await read(this.#askRows);
+    if (!hadBegun && this.#hasBegun) await this.#ask('rollback and no chain no release');
+    for (const setting of this.#nextTransaction) await this.#ask(setting);
+    return value;
+  }
+
+  async #setClock({ wire, bytes }: OutgoingRequest, sql: SqlStatement): Promise<void> {
     const passedMs = this.#link.passedMs();
-    if (passedMs === 0) return;
-    const reads = this.isLendable
-      ? /\bsysdate ?\(/i
-      : /\b(?:now|sysdate|cur(?:time|date)|unix_timestamp) ?\(|\b(?:current_|utc_|local)(?:time|date)/i;
-    if (parts.some((part) => reads.test(part))) this.#link.note(readsServerClock(label));
-    if (!this.isLendable) return;
-    this.#isClockSet = true;
-    await this.#ask(`set timestamp = @@timestamp + ${passedMs / 1000}`);
+    this.#clock.noteStatement(sql);
+    if (passedMs === 0 || !mayReadClock(sql)) return;
+    const isSet = this.isLendable && (await this.#clock.shift(passedMs));
+    const text = sql.text ?? `execute ${bytes.readUInt32LE(5)}`;
+    const advice = isSet
+      ? this.#clock.findDependence(text, this.#server.schema)
+      : "The session's timestamp can't be set if the server refuses, or if the test reads ROW_COUNT() or warnings.";
+    if (advice !== undefined) this.#link.note(readsServerClock(wire.label, advice));
   }
 
   /** Turns autocommit off for one statement. A BEGIN would release the locks of LOCK TABLES. */
@@ -352,28 +396,36 @@ class MysqlSession implements Session {
   }
 
   needsIntroduction(bytes: Buffer): boolean {
-    return !this.#isIntroduced && bytes[3] === 0 && bytes[4] !== commands.quit;
+    if (this.#isIntroduced || this.#isCompressed || isCompressed(bytes)) return false;
+    return bytes[3] === 0 && bytes[4] !== mysqlCommands.quit;
   }
 
   async introduce(): Promise<void> {
     this.#isIntroduced = true;
-    const question = "select concat_ws(' ', connection_id(), @@hostname, @@port, @@datadir)";
+    const question =
+      "select concat_ws(' ', connection_id(), @@hostname, @@port, @@datadir), @@version, @@performance_schema";
     let reply = await this.#ask(question);
     if (hasFailed(reply)) {
       this.#queryPrefix = '\0\u0001';
       reply = await this.#ask(question);
     }
-    // The count of columns, the column, an EOF or none, the row, and the end.
-    this.#hasEof = reply.length === 5;
-    const [, id, serverId] = /^(\d+) (.*)/.exec(this.#result.rows[0]?.[0] ?? '') ?? [];
+    // The count of columns, three columns, an EOF or none, the row, and the end.
+    this.#hasEof = reply.length === 7;
+    const [identity = '', version = '', hasPerformanceSchema] = this.#result.rows[0] ?? [];
+    this.#isMariadb = version.includes('MariaDB');
+    this.#hasPerformanceSchema = hasPerformanceSchema === '1';
+    const [, id, serverId] = /^(\d+) (.*)/.exec(identity) ?? [];
     this.id = id === undefined ? undefined : Number(id);
     this.serverId = serverId;
+    await this.#readTables(() => this.#clock.introduce(`${identity} ${this.#link.localPort()}`));
     await this.#readTimeouts();
   }
 
   async #readTimeouts(): Promise<void> {
-    await this.#ask('select @@innodb_lock_wait_timeout, @@lock_wait_timeout');
-    const [row, table] = this.#result.rows[0] ?? [];
+    await this.#ask('select @@innodb_lock_wait_timeout, @@lock_wait_timeout, @@wait_timeout');
+    const [row, table, idle] = this.#result.rows[0] ?? [];
+    // A test that sleeps for a day isn't about the default of 8 hours.
+    this.#idleTimeout.sessionMs = Number(idle) < 28_800 ? 1000 * Number(idle) : 0;
     this.#timeoutsMs = { row: 1000 * Number(row), table: 1000 * Number(table) };
     // Only MariaDB has these.
     await this.#ask("show session variables like 'idle%transaction_timeout'");
@@ -382,51 +434,21 @@ class MysqlSession implements Session {
   }
 
   async areBlocked(ids: readonly number[]): Promise<boolean | undefined> {
-    // The tables of information_schema are cached, so they may show a wait that has ended.
-    if (hasFailed(await this.#ask('show engine innodb status'))) return undefined;
-    const transactions = (this.#result.rows[0]?.[2] ?? '').split('\n---TRANSACTION').slice(1);
-    const waiting = transactions
-      .filter((text) => text.includes('\nLOCK WAIT'))
-      .map((text) => Number(/ thread id (\d+)/.exec(text)?.[1]));
-    this.#server.rowWaiters = [...waiting];
-    if (ids.every((id) => waiting.includes(id))) return true;
-    await this.#ask('show full processlist');
-    for (const [id, , , , , , state = '', statement = ''] of this.#result.rows) {
-      if (!/^(?:User lock|Waiting for .* lock)$/.test(state)) continue;
-      // A thread that has been granted its lock shows this state until it wakes up.
-      const name = /get_lock\(\s*('[^'\\]*')/i.exec(statement)?.[1];
-      if (name !== undefined) await this.#ask(`select is_used_lock(${name})`);
-      const isGranted = name !== undefined && [id, 'null'].includes(this.#result.rows[0]?.[0]);
-      if (!isGranted) waiting.push(Number(id));
-    }
-    return ids.every((id) => waiting.includes(id));
+    const hasTable = !this.#isMariadb && this.#hasPerformanceSchema;
+    const listed = hasTable ? await this.#readTables(findDataLockWaiters) : undefined;
+    const rowWaiters = listed ?? (await findReportedWaiters(this.#askRows));
+    if (rowWaiters === undefined) return undefined;
+    this.#server.rowWaiters = rowWaiters;
+    const rest = ids.filter((id) => !rowWaiters.includes(id));
+    const others = rest.length === 0 ? [] : await findOtherWaiters(this.#askRows);
+    if (rest.every((id) => others.includes(id))) return true;
+    return this.#isMariadb || listed !== undefined ? false : undefined;
   }
 
   timeoutOf({ sql }: WireRequest, bytes: Buffer): ServerTimeout | undefined {
-    const { text, parts = [], values = [] } = sql ?? {};
-    const code = parts.join(';');
     const isRow = this.#server.rowWaiters.includes(this.id ?? NaN);
-    const namedLock = isRow
-      ? null
-      : /\bget_lock ?\((?:[^()]|\([^()]*\))*, ?([^(),]*)\)/i.exec(code);
-    if (namedLock !== null) {
-      const [call, argument = ''] = namedLock;
-      const index = code.slice(0, namedLock.index + call.length).split('?').length - 2;
-      const seconds = Number(argument === '?' ? values[index] : argument);
-      const isInterruptible = bytes[4] === commands.query && lockColumn(text) !== undefined;
-      return seconds < 0 ? undefined : { ms: 1000 * seconds, isInterruptible };
-    }
-    const isHidden = text === undefined || /^(?:call|execute)\b/i.test(code);
-    if ((isHidden && !isRow) || /timeout|max_(?:statement|execution)_time/i.test(code)) {
-      return { ms: NaN, isInterruptible: false };
-    }
-    const seconds = /\bwait (\d+)/i.exec(code)?.[1];
     const usualMs = isRow ? this.#timeoutsMs.row : this.#timeoutsMs.table;
-    // A procedure could catch a timeout, but not an interruption.
-    return {
-      ms: seconds === undefined ? usualMs : 1000 * Number(seconds),
-      isInterruptible: !isHidden,
-    };
+    return findLockTimeout(sql, { isRow, usualMs, isPrepared: bytes[4] !== mysqlCommands.query });
   }
 
   async interrupt(id: number): Promise<boolean> {
@@ -460,6 +482,7 @@ class MysqlSession implements Session {
       await this.#link.ask(mysqlPacket(2, ''), this.#read(new ResultReader(false)));
     }
     await this.#ask('rollback');
+    this.#nextTransaction = [];
     await this.#ask('unlock tables');
     await this.#ask('do release_all_locks()');
     if (this.isUncommitted) await this.commit([]);
@@ -477,13 +500,6 @@ class MysqlSession implements Session {
     const body = `\u0003${this.#queryPrefix}${Buffer.from(text).toString('latin1')}`;
     return this.#link.ask(mysqlPacket(0, body), this.#read(new ResultReader(false)));
   }
-}
-
-/** The quoted name of the only column, if a statement does nothing but take a named lock. */
-function lockColumn(text = ''): string | undefined {
-  const [, call, alias] =
-    /^\s*select\s+(get_lock\s*\([^()]*\))(?:\s+(?:as\s+)?(\w+|`[^`]+`))?[\s;]*$/i.exec(text) ?? [];
-  return alias ?? (call && `\`${call.replaceAll('`', '``')}\``);
 }
 
 /** "Fast authentication succeeded" comes before the OK. */

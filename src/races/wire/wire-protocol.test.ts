@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { anyData } from '../task.ts';
 import { mysqlPacket } from './mysql-packets.ts';
 import { mysqlProtocol } from './mysql.ts';
+import { asksForCompression } from './mysql-requests.ts';
 import { postgresMessage } from './postgres-messages.ts';
 import { fittingProtocols } from './recognize.ts';
 import { describeSql } from './sql.ts';
@@ -22,6 +23,13 @@ describe('A protocol', () => {
 
   it('is told by the header of a packet of 16 MB', () => {
     expect(namesFor(Buffer.from([0xff, 0xff, 0xff, 0]))).toEqual(['MySQL']);
+  });
+
+  it('is told by a frame or a login with zstd', () => {
+    expect(namesFor(Buffer.from('0600000064000028b52ffd2064', 'hex'))).toEqual(['MySQL']);
+    const login = (flags: string) => mysqlPacket(1, `${flags.padEnd(32, '\0')}root\0`);
+    expect(asksForCompression(login('\0\0\0\u0004'))).toBe(true);
+    expect(asksForCompression(login('\0\0\0\u0008'))).toBe(false);
   });
 
   it('is left to the answer if a request fits two', () => {
@@ -45,6 +53,7 @@ it.each([0xfa, 0x1f, 0x0c, 0x77])(
       shared: (create) => create(),
       passedMs: () => 0,
       note: () => expect.unreachable(),
+      refuse: () => expect.unreachable(),
       localPort: () => undefined,
     });
     const request = session.nextRequest(
@@ -64,6 +73,8 @@ describe('SQL', () => {
   it.each([
     ['postgres', "select 'a;''b', $x$ ; $x$, e'\\';' -- ;\n/* ; */ from \"t'\"; select 1", 2],
     ['postgres', "select '\\'; select 1", 2],
+    ['postgres', "select /* /* ; */ it's; */ 1; select 2", 2],
+    ['mysql', 'select /* /* */ 1; select 2', 2],
     ['mysql', "select '\\';', \";\" # ;\n from `t'`; select 1--1; select 1", 3],
   ] as const)('of %s has no statements inside strings and comments: %s', (dialect, text, count) => {
     expect(describeSql(text, dialect).sql.parts).toHaveLength(count);

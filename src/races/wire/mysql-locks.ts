@@ -1,0 +1,77 @@
+// Asks MariaDB and MySQL which connections wait for a lock, and tells for how long they will.
+import type { AskRows } from './mysql-packets.ts';
+import { hasDeadlock, type SqlStatement } from './sql.ts';
+import type { ServerTimeout } from './wire-protocol.ts';
+
+/** The connections that wait for a row, by InnoDB's report. Undefined if the server won't say. */
+export async function findReportedWaiters(ask: AskRows): Promise<readonly number[] | undefined> {
+  // The tables of information_schema are cached, so they may show a wait that has ended.
+  const report = (await ask('show engine innodb status'))?.[0]?.[2];
+  return report
+    ?.split('\n---TRANSACTION')
+    .slice(1)
+    .filter((text) => text.includes('\nLOCK WAIT'))
+    .map((text) => Number(/ thread id (\d+)/.exec(text)?.[1]));
+}
+
+/** The same from MySQL's performance schema. InnoDB's report there lacks transactions that have only read. */
+export async function findDataLockWaiters(ask: AskRows): Promise<readonly number[] | undefined> {
+  const rows = await ask(
+    `select processlist_id, requesting_engine_transaction_id, if(@@innodb_deadlock_detect, blocking_engine_transaction_id, 0)
+    from performance_schema.data_lock_waits join performance_schema.threads on thread_id = requesting_thread_id`,
+  );
+  const blockers = new Map<string, readonly string[]>();
+  for (const [, waiter = '', holder = ''] of rows ?? []) {
+    blockers.set(waiter, [...(blockers.get(waiter) ?? []), holder]);
+  }
+  // MySQL ends a deadlock in the background, a moment later.
+  return hasDeadlock(blockers) ? [] : rows?.map(([id]) => Number(id));
+}
+
+/** The connections that wait for a table or a named lock. */
+export async function findOtherWaiters(ask: AskRows): Promise<readonly number[]> {
+  const waiting: number[] = [];
+  const threads = (await ask('show full processlist')) ?? [];
+  for (const [id, , , , , , state = '', statement = ''] of threads) {
+    if (!/^(?:User lock|Waiting for .* lock)$/.test(state)) continue;
+    // A thread that has been granted its lock shows this state until it wakes up.
+    const name = /get_lock\(\s*('[^'\\]*')/i.exec(statement)?.[1];
+    const holder = name && (await ask(`select is_used_lock(${name})`))?.[0]?.[0];
+    if (holder !== id && holder !== 'null') waiting.push(Number(id));
+  }
+  return waiting;
+}
+
+/** The timeout of a blocked statement. `usualMs` is the session's timeout for its kind of lock. */
+export function findLockTimeout(
+  sql: SqlStatement | undefined,
+  { isRow, usualMs, isPrepared }: { isRow: boolean; usualMs: number; isPrepared: boolean },
+): ServerTimeout | undefined {
+  const { text, parts = [], values = [] } = sql ?? {};
+  const code = parts.join(';');
+  const namedLock = isRow ? null : /\bget_lock ?\((?:[^()]|\([^()]*\))*, ?([^(),]*)\)/i.exec(code);
+  if (namedLock !== null) {
+    const [call, argument = ''] = namedLock;
+    const index = code.slice(0, namedLock.index + call.length).split('?').length - 2;
+    const seconds = Number(argument === '?' ? values[index] : argument);
+    const isInterruptible = !isPrepared && lockColumn(text) !== undefined;
+    return seconds < 0 ? undefined : { ms: 1000 * seconds, isInterruptible };
+  }
+  const isHidden = text === undefined || /^(?:call|execute)\b/i.test(code);
+  if ((isHidden && !isRow) || /timeout|max_(?:statement|execution)_time/i.test(code)) {
+    return { ms: NaN, isInterruptible: false };
+  }
+  const seconds = /\bwait (\d+)/i.exec(code)?.[1];
+  // A procedure could catch a timeout, but not an interruption.
+  return {
+    ms: seconds === undefined ? usualMs : 1000 * Number(seconds),
+    isInterruptible: !isHidden,
+  };
+}
+
+/** The quoted name of the only column, if a statement does nothing but take a named lock. */
+export function lockColumn(text = ''): string | undefined {
+  const [, call, alias] =
+    /^\s*select\s+(get_lock\s*\([^()]*\))(?:\s+(?:as\s+)?(\w+|`[^`]+`))?[\s;]*$/i.exec(text) ?? [];
+  return alias ?? (call && `\`${call.replaceAll('`', '``')}\``);
+}
