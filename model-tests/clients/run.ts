@@ -1,13 +1,14 @@
 // Starts the servers, and runs the tests of this folder against the built package.
 //
 //   npm run build && model-tests/clients/install.sh && node --import tsx model-tests/clients/run.ts [PART OF A FILE NAME]
-import { execFileSync, spawn } from 'node:child_process';
+import { execFile, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync } from 'node:fs';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { userInfo } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
 import { postgres, startPostgres } from '../races/postgres-server.ts';
 import {
   freePorts,
@@ -32,7 +33,7 @@ async function start(
   const [port = 0] = await freePorts(1);
   const folder = join(data.path, String(port));
   mkdirSync(join(folder, 'test'), { recursive: true });
-  prepare?.(folder);
+  await prepare?.(folder);
   const ping = async () => {
     const socket = connect(port, '127.0.0.1');
     await once(socket, 'connect').finally(() => socket.destroy());
@@ -48,10 +49,28 @@ function installMariadb(folder: string): void {
   const args = [
     '--no-defaults',
     '--skip-test-db',
+    '--auth-root-authentication-method=normal',
     `--user=${userInfo().username}`,
     `--datadir=${folder}`,
   ];
   execFileSync('mariadb-install-db', args, { stdio: 'ignore' });
+}
+
+const mysqld = join(here, 'node_modules/.mysql/bin/mysqld');
+
+function mysqlArgs(folder: string): readonly string[] {
+  return [
+    ...['--no-defaults', `--user=${userInfo().username}`, `--datadir=${join(folder, 'data')}`],
+    ...['--skip-log-bin', '--innodb-flush-log-at-trx-commit=0', '--innodb-doublewrite=off'],
+  ];
+}
+
+/** Creates the system tables, the database `test`, and a root without a password. */
+async function installMysql(folder: string): Promise<void> {
+  const script = join(folder, 'init.sql');
+  writeFileSync(script, 'create database test;');
+  const args = [...mysqlArgs(folder), '--initialize-insecure', `--init-file=${script}`];
+  await promisify(execFile)(mysqld, args);
 }
 
 /** For each server: its tests, and how to start it. That resolves to the variables that the tests read. */
@@ -59,6 +78,8 @@ const servers = {
   PostgreSQL: {
     files: [
       'postgres.test.js',
+      'postgres-clock.test.js',
+      'cursors.test.js',
       'postgres-clients.test.js',
       'express.test.js',
       'random-programs.test.js',
@@ -87,6 +108,29 @@ const servers = {
         : { REDIS_URL: `redis://127.0.0.1:${port}`, REDIS_SOCKETS };
     },
   },
+  'The newer Redis': {
+    files: ['redis-clocks.test.js'],
+    start: async () => {
+      const programs = [join(here, 'node_modules/.redis/bin/redis-server')];
+      const port = await start(programs, (own) => ['--bind', '127.0.0.1', '--port', String(own)]);
+      return port === undefined ? undefined : { REDIS_URL: `redis://127.0.0.1:${port}` };
+    },
+  },
+  MySQL: {
+    files: ['mysql.test.js'],
+    start: async () => {
+      const port = await start(
+        [mysqld],
+        (own, folder) => [
+          ...mysqlArgs(folder),
+          ...['--bind-address=127.0.0.1', `--port=${own}`, `--socket=${join(folder, 'socket')}`],
+          '--mysqlx=off',
+        ],
+        installMysql,
+      );
+      return port === undefined ? undefined : { MYSQL_URL: `mysql://root@127.0.0.1:${port}/test` };
+    },
+  },
   MariaDB: {
     files: ['mysql.test.js'],
     start: async () => {
@@ -94,7 +138,7 @@ const servers = {
       const port = await start(
         ['mariadbd', '/usr/sbin/mariadbd'],
         (own, folder) => [
-          ...['--no-defaults', '--skip-grant-tables', '--innodb-flush-log-at-trx-commit=0'],
+          ...['--no-defaults', '--event-scheduler=on', '--innodb-flush-log-at-trx-commit=0'],
           ...['--bind-address=127.0.0.1', `--port=${own}`, `--socket=${join(folder, 'socket')}`],
           ...[`--user=${userInfo().username}`, `--datadir=${folder}`],
         ],
@@ -133,7 +177,7 @@ async function testServer([name, server]: [string, (typeof servers)[keyof typeof
   const variables = await server.start();
   if (variables === undefined)
     return console.log(`${name} isn't installed: its tests are left out.`);
-  for (const file of files) await runFile(process.execPath, file, file, variables);
+  for (const file of files) await runFile(process.execPath, file, `${file} (${name})`, variables);
 }
 
 async function testHooks(): Promise<void> {
