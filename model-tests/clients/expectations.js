@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { expectEveryInterleaving } from '../../dist/testing.js';
 
 export { expectEveryInterleaving };
@@ -57,4 +58,20 @@ export async function expectLostUpdate({ reset, read, racy, safe }) {
   await expectNoRace(test(safe));
   await expectNoRace(test(safe), { kills: 1, preemptionsMax: 1, runs: 0 });
   return message;
+}
+
+/** Resolves to the result of a search with one task, which sleeps for an hour between `before` and `after`. */
+export function resultAfterJump(before, after) {
+  const task = async () => {
+    await before();
+    await sleep(3_600_000);
+    await after();
+  };
+  return resultOf(({ run }) => run('ada', task), brief);
+}
+
+/** Checks that a search is not complete, and that its last line names a request. */
+export function expectNamed({ isComplete, text }, request) {
+  assert.equal(isComplete, false);
+  assert.ok(text.split('\n').at(-1).includes(`clock stayed behind for "${request}`), text);
 }

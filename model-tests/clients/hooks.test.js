@@ -371,3 +371,40 @@ test('stopwatches follow the clock of the tasks', async () => {
   );
   assert.deepEqual([process.hrtime, performance.now], [hrtime, now]);
 });
+
+test('a handler on a Unix socket runs as its caller, and each row names its server', async (t) => {
+  let count = 0;
+  const store = http.createServer((request, response) => {
+    if (request.url !== '/') count = Number(request.url.slice(1));
+    response.end(String(count));
+  });
+  const port = await listening(t, store);
+  const ask = (path) => clients['node:http'](`http://127.0.0.1:${port}/${path}`);
+  const server = http.createServer(async (_, response) =>
+    response.end(await ask(Number(await ask('')) + 1)),
+  );
+  const socketPath = join(tmpdir(), `counter-${process.pid}.sock`);
+  await once(server.listen(socketPath), 'listening');
+  t.after(() => server.close());
+  const { message } = await expectRace(async ({ run }) => {
+    count = 0;
+    await twice(run, async () => (await once(http.get({ socketPath }), 'response'))[0].toArray());
+    assert.equal(count, 2, 'an update is lost');
+  }, /an update is lost/);
+  assert.match(message, new RegExp(`POST /1.*:${port}`));
+  assert.match(message, /GET \/.*\.sock/);
+});
+
+test('tasks that only wait for one timer pass', async () => {
+  await expectNoRace(({ run }) => {
+    let loading;
+    return twice(run, () => (loading ??= sleep(50)));
+  });
+});
+
+test('an error before the first task offers no page', async () => {
+  await assert.rejects(
+    resultOf(() => assert.fail('no database')),
+    ({ message }) => message.includes('no database') && !message.includes('.html'),
+  );
+});

@@ -2,7 +2,14 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { MongoClient } from 'mongodb';
-import { expectLostUpdate, MONGO_URL, resultOf, twice } from './expectations.js';
+import {
+  expectLostUpdate,
+  expectNamed,
+  MONGO_URL,
+  resultAfterJump,
+  resultOf,
+  twice,
+} from './expectations.js';
 
 const client = await new MongoClient(MONGO_URL).connect();
 after(() => client.close());
@@ -49,4 +56,33 @@ test('a write waits for a transaction, which a kill aborts', async () => {
   );
   assert.equal(endedBy, 'all schedules');
   assert.doesNotMatch(text, /assumed/);
+});
+
+test('after a jump, a request is named if its documents expire or it reads the clock', async () => {
+  const db = client.db();
+  await db.collection('leases').createIndex({ at: 1 }, { expireAfterSeconds: 60 });
+  await db.createCollection('holders', { viewOn: 'leases', pipeline: [] });
+  const lookup = { $lookup: { from: 'leases', pipeline: [], as: 'leases' } };
+  for (const [name, request] of [
+    ['find leases', () => db.collection('leases').findOne()],
+    ['find holders', () => db.collection('holders').findOne()],
+    ['aggregate counters', () => counters.aggregate([lookup]).toArray()],
+    ['update counters', () => counters.updateOne({}, { $currentDate: { at: true } })],
+  ]) {
+    expectNamed(await resultAfterJump(counter.reset, request), name);
+  }
+  const { isComplete, text } = await resultAfterJump(counter.reset, () => inTransaction(client));
+  assert.ok(isComplete, text);
+});
+
+test('a connection with zlib is read', async (t) => {
+  const compressed = await new MongoClient(MONGO_URL, { compressors: ['zlib'] }).connect();
+  t.after(() => compressed.close());
+  const own = compressed.db().collection('counters');
+  const message = await expectLostUpdate({
+    ...counter,
+    racy: async () => own.updateOne({}, { $set: { n: (await own.findOne()).n + 1 } }),
+    safe: () => own.updateOne({}, { $inc: { n: 1 } }),
+  });
+  assert.match(message, /● find counters/);
 });

@@ -96,7 +96,7 @@ describe('An uncaught error', () => {
     ['a microtask', () => queueMicrotask(fail)],
   ])('in %s is shown with its stack', async (_name, work) => {
     expect(await reportOn(onStimulus(work))).toMatch(
-      /in 1 step;.* Uncaught in node\d: RangeError: broken at .*sandbox\.test\.ts/,
+      /in 1 step;.* Uncaught in node\d[^:]*: RangeError: broken at .*sandbox\.test\.ts/,
     );
   });
 

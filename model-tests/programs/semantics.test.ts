@@ -185,7 +185,8 @@ describe('The calm end', () => {
       id: 'blinking',
       roles: () => ({ node }),
       properties: ({ ltl }) => ({
-        claim: ltl('it blinks', formula, {
+        claim: ltl('it blinks', {
+          formula,
           where: { p: (view) => view.process('node').context.isOn },
         }),
       }),

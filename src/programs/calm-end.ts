@@ -12,10 +12,10 @@ const timerFactor = 10;
 const [calmMinMs, calmStepsMin] = [30_000, 20_000];
 /** Without `calmMs`, a calm end with more steps is given up. */
 const calmStepsMax = 100_000;
-/** Goals that stay met for this many times the longest timer are met for good. */
-const watchFactor = 3;
-/** So are goals that stay met for some steps. Most runs draw a low number, which keeps them fast. */
-const [watchStepsMin, watchStepsMax] = [50, 5000];
+/** Goals are met for good if they stay met for this many times the longest timer, or for this many steps. */
+const [watchFactor, watchSteps] = [3, 50];
+/** Each run multiplies both by a random patience up to this. Most draw a low one, which keeps them fast. */
+const patienceMax = 100;
 /** Processes that take this many steps without waiting will probably never stop. Their messages then begin to take time. */
 const burstStepsMax = 2000;
 /** Such processes get at least this many steps, and no more than that if time can't pass. */
@@ -53,7 +53,7 @@ class CalmEnd {
   readonly #run: LiveRun;
   readonly #begin: Moment;
   readonly #declaredMs: number | undefined;
-  readonly #watchSteps: number;
+  readonly #patience: number;
   #timerMaxMs = 0;
   /** Whether steps that need no time are left over. */
   #isBusy = false;
@@ -65,7 +65,7 @@ class CalmEnd {
     this.#run = run;
     run.calm = this.#instant = this.#begin = this.#now();
     this.#declaredMs = declared.length === 0 ? undefined : Math.max(...declared);
-    this.#watchSteps = Math.min(watchStepsMax, watchStepsMin / drawFraction(run.options.seed, 0));
+    this.#patience = Math.min(patienceMax, 1 / drawFraction(run.options.seed, 0));
   }
 
   async perform(): Promise<void> {
@@ -110,7 +110,10 @@ class CalmEnd {
   #hasWatched(watch: Moment): boolean {
     const { stepCount, elapsedMs } = this.#since(watch);
     if (stepCount < (watch.stepCount - this.#begin.stepCount) / 20) return false;
-    return elapsedMs > watchFactor * this.#timerMaxMs || stepCount > this.#watchSteps;
+    return (
+      elapsedMs > this.#patience * watchFactor * this.#timerMaxMs ||
+      stepCount > this.#patience * watchSteps
+    );
   }
 
   /** Takes a fair stimulus and lets some time pass. Returns false at the end of the period. */

@@ -1,7 +1,7 @@
 import { createHook, executionAsyncResource } from 'node:async_hooks';
 import { dirname, isAbsolute, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { ownTask } from './task.ts';
+import { ownTask, type Task } from './task.ts';
 
 /** A stack with a line of the user's code. It is formatted only if a diagram shows it. */
 export type CallSite = Error;
@@ -12,10 +12,15 @@ const framesMax = 50;
 let isRecording = false;
 /** A driver often writes from a callback, so each promise and callback keeps the call site that has led to it. */
 const causes = new WeakMap<object, CallSite>();
+/** postgres.js queues each query in a microtask, and may write it from an older callback. These have come since a task's last write. */
+const queued = new WeakMap<Task, readonly CallSite[]>();
 const hook = createHook({
-  init(_id, _type, _trigger, resource: object) {
-    const site = ownTask() && currentCallSite();
-    if (site !== undefined) causes.set(resource, site);
+  init(_id, type, _trigger, resource: object) {
+    const task = ownTask();
+    const site = task && (findOnStack() ?? causes.get(executionAsyncResource()));
+    if (task === undefined || site === undefined) return;
+    causes.set(resource, site);
+    if (type === 'Microtask') queued.set(task, [...(queued.get(task) ?? []), site]);
   },
 });
 
@@ -37,10 +42,23 @@ export async function withCallSites<Value>(work: () => Promise<Value>): Promise<
 /** The user's line that has led to the running code, if call sites are recorded. */
 export function currentCallSite(): CallSite | undefined {
   if (!isRecording) return undefined;
+  return findOnStack() ?? causes.get(executionAsyncResource()) ?? ownTask()?.place;
+}
+
+/** The same for a driver's write. Undefined if it may carry the requests of several lines. */
+export function callSiteOfWrite(): CallSite | undefined {
   const task = ownTask();
-  if (!callers().some(({ file }) => isAbsolute(file) && !isLibrary(file))) {
-    return causes.get(executionAsyncResource()) ?? task?.place;
-  }
+  if (!isRecording || task === undefined) return currentCallSite();
+  const sites = queued.get(task) ?? [];
+  queued.delete(task);
+  const isAmbiguous = new Set(sites.map(callSiteText)).size > 1;
+  if (sites.length > 0) task.place = isAmbiguous ? undefined : sites[0];
+  return isAmbiguous ? findOnStack() : currentCallSite();
+}
+
+function findOnStack(): CallSite | undefined {
+  if (!callers().some(({ file }) => isAbsolute(file) && !isLibrary(file))) return undefined;
+  const task = ownTask();
   const site = new Error();
   if (task !== undefined) task.place = site;
   return site;

@@ -11,7 +11,7 @@ import {
   type Destination,
 } from './node-internals.ts';
 import { assumedBlocked, poolTransaction, unknownProtocol } from './notes.ts';
-import { callers, currentCallSite } from './call-sites.ts';
+import { callers, callSiteOfWrite } from './call-sites.ts';
 import { PipePeers } from './pipe-peers.ts';
 import { httpProtocol } from './wire/http.ts';
 import { mongodbProtocol } from './wire/mongodb.ts';
@@ -311,7 +311,7 @@ export class Sockets {
     if (this.checksPools && task !== undefined && beginsThroughPool(bytes)) {
       task.host.fail(poolTransaction());
     }
-    connection.write(bytes, { task, place: currentCallSite(), isOutside: isOutside() });
+    connection.write(bytes, { task, place: callSiteOfWrite(), isOutside: isOutside() });
     return true;
   }
 
