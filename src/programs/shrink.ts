@@ -104,7 +104,8 @@ export async function shrinkLiveRun(
   await removeAll();
   const random = new Random(failed.options.seed);
   const fraction = () => random.fraction();
-  for (let misses = 0; misses < listBest().length ** 2 && stepsLeft > 0; misses += 1) {
+  for (let misses = 0; misses < listBest().length ** 2; misses += 1) {
+    if (stepsLeft <= 0) break;
     const steps = listBest();
     const isShorter = await attempt(async (run) => {
       await driveLike(run, steps.slice(0, fraction() * steps.length), false);

@@ -273,7 +273,7 @@ describe('modelOf with invalid roles', () => {
 
   // Types are not checked when a spec is loaded.
   it.each([
-    [{ order: 'ordered' }, 'order "ordered"', 'unordered, fifo or set'],
+    [{ order: 'ordered' }, 'order "ordered"', 'unordered, fifo, set or connections'],
     [{ order: 'set', delivery: 'keep' }, 'delivery "keep"', 'consumes or keeps'],
     [{ order: 'set', ignored: 'waits' }, 'ignored "waits"', 'consumed or deferred'],
   ])('refuses the network %j', (network, what, known) => {

@@ -46,7 +46,7 @@ export function diagramOf(events: readonly ScheduleEvent[]): Diagram {
     const text = textOf(event, events[index - 1]);
     if (text === undefined) return [];
     const lane = event.kind === 'pause' ? undefined : taskOf(event).name;
-    const server = ('connection' in event && names.get(event.connection.server)) || '';
+    const server = 'connection' in event ? (names.get(event.connection.server) ?? '') : '';
     const place = event.kind === 'fire' ? event.timer.place : undefined;
     if (event.kind !== 'begin' && event.kind !== 'send') {
       return [{ lane, text, result: '', server, place: callSiteText(place) }];

@@ -39,17 +39,11 @@ const sentenceMax = 300;
 export function traceHtml(trace: Trace, { spec, property }: AboutTrace): string {
   const { model, start, cycle, recording } = trace;
   const steps = stepsOf(trace);
-  const { protocol, mutation, size } = model;
+  const { protocol } = model;
   const outcome =
     property === undefined
       ? `A run of ${steps.length} steps`
       : outcomeText(property, steps.length, cycle);
-  const changed = mutation === undefined ? undefined : protocol.mutations[mutation]?.says;
-  const choices = [
-    ...(size === undefined ? [] : [`Size ${size}.`]),
-    ...(mutation === undefined ? [] : [`With a bug, ${mutation}: ${changed ?? ''}.`]),
-    ...[...inputTexts(trace), ...clockTexts(trace)].map((text) => `${inShort(text)}.`),
-  ];
   const link = recording ? undefined : linkTextTo(trace, protocol.id);
   const where = spec === protocol.id ? '' : ` --spec ${shellWord(spec)}`;
   // A single process changes only its state, which the list tells.
@@ -64,7 +58,7 @@ export function traceHtml(trace: Trace, { spec, property }: AboutTrace): string 
     title: protocol.title,
     outcome: inShort(outcome.charAt(0).toUpperCase() + outcome.slice(1)),
     isBad: property?.verdict === 'violated',
-    about: [choices.join(' '), ...(recording?.notes ?? [])].join('\n\n').trim(),
+    about: aboutText(trace),
     calls: historyHtml(callHistory(trace, property?.name)),
     start: sentence(
       `Initially ${startTexts(stateInPicture(run[0]) ?? start).join('; ') || 'all processes start'}`,
@@ -89,6 +83,17 @@ export function traceHtml(trace: Trace, { spec, property }: AboutTrace): string 
         ? recording?.repeat
         : `npx faultline replay ${shellWord(link)}${where}`,
   });
+}
+
+function aboutText(trace: Trace): string {
+  const { protocol, mutation, size } = trace.model;
+  const changed = mutation === undefined ? undefined : protocol.mutations[mutation]?.says;
+  const choices = [
+    ...(size === undefined ? [] : [`Size ${size}.`]),
+    ...(mutation === undefined ? [] : [`With a bug, ${mutation}: ${changed ?? ''}.`]),
+    ...[...inputTexts(trace), ...clockTexts(trace)].map((text) => `${inShort(text)}.`),
+  ];
+  return [choices.join(' '), ...(trace.recording?.notes ?? [])].join('\n\n').trim();
 }
 
 /** A state with the names that the picture gives to the processes and their states. */
