@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import pg from 'pg';
 import Cursor from 'pg-cursor';
 import postgres from 'postgres';
-import { brief, DATABASE_URL, expectRace, resultOf } from './expectations.js';
+import { brief, DATABASE_URL, expectRace, resultOf, twice } from './expectations.js';
 
 const uses = {
   'a cursor': async (client) => {
@@ -17,6 +17,13 @@ const uses = {
       await cursor.close();
     }
   },
+  'the pause before a retry': (client) => client.query('select 1').catch(() => sleep(60_000)),
+  'an interval': async (client) => {
+    await client.query('select 1').catch(() => undefined);
+    let timer;
+    await new Promise((resolve) => (timer = setInterval(resolve, 60_000)));
+    clearInterval(timer);
+  },
   'a long sleep': async (client) => {
     await client.query('select 1');
     await sleep(3_600_000);
@@ -26,13 +33,22 @@ const uses = {
 
 for (const [name, use] of Object.entries(uses)) {
   test(`a task that is killed in ${name} gives back its connection`, async () => {
-    const pool = new pg.Pool({ connectionString: DATABASE_URL });
+    const pool = new pg.Pool({ connectionString: DATABASE_URL, max: 1 });
     pool.on('connect', (client) => client.on('error', () => undefined));
     const work = async () => {
       const client = await pool.connect();
       await use(client).finally(() => client.release());
     };
-    await resultOf(({ run }) => run('ada', work), { ...brief, kills: 1 });
+    await resultOf(
+      ({ run }) =>
+        twice(run, work)
+          .then(() => pool.connect())
+          .then((client) => client.release()),
+      {
+        ...brief,
+        kills: 1,
+      },
+    );
     assert.equal(pool.idleCount, pool.totalCount);
     await pool.end();
   });
@@ -50,6 +66,11 @@ test('a slow query is named if the tasks read the clock, and takes its time in a
   const search = (task, options) => resultOf(({ run }) => run('ada', task), options);
   assert.match((await search(leased, brief)).text, /not complete.*pg_sleep/);
   assert.equal((await search(query, brief)).isComplete, true);
+  const series = async () => {
+    for (let count = 0; count < 4; count += 1)
+      await pool.query('select pg_sleep(0.03), $1::bigint', [Date.now()]);
+  };
+  assert.match((await search(series, brief)).text, /not complete.*pg_sleep/);
   await assert.rejects(search(leased), /the lease has ended/);
 });
 

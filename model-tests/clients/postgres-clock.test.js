@@ -22,6 +22,8 @@ await db.query(`create schema clocks; create extension pgcrypto;
   create function given(at timestamptz default now()) returns timestamptz language sql as 'select at';
   create function doubled(n int) returns int language plpgsql as 'begin /* not now() */ return 2 * n; end';
   create view "Due terms" as select * from terms where until < outer_time();
+  create view newest as select max(created_at) as latest from posts;
+  create table holds (at timestamp default now(), until timestamp generated always as (at + '1s') stored);
   create view nested as select * from "Due terms";
   create view late_cast as select 'now'::text::timestamptz;
   create view plain as select doubled(id), current_user from terms;
@@ -68,7 +70,11 @@ for (const queries of [
   "insert into births values ('epoch')",
   'insert into bonuses default values on conflict do nothing',
   'delete from parents',
-  `${post} returning created_at`,
+  `${post} returning id, created_at`,
+  [post, 'select * from posts'],
+  [post, 'select id from posts order by created_at'],
+  [post, 'select latest from newest'],
+  'insert into holds default values',
   [post, 'select created_at from posts'],
   [post, 'select from posts where created_at::date = current_date'],
   ["update posts set title = ''", 'select max(updated_at) from posts'],
@@ -87,17 +93,14 @@ for (const queries of [
 }
 
 for (const queries of [
-  [`${post} returning id, created_at`, 'select * from posts order by created_at desc'],
-  [
-    post,
-    "update posts set title = ''",
-    'select p.id, p.title, p."created_at" as "created_at", p.updated_at from posts p',
-  ],
+  [`${post} returning id`, 'select count(*) from posts'],
+  'select * from posts',
+  [post, "update posts set title = ''", 'select p.id, p.title, p.updated_at is null from posts p'],
   ['insert into posts (created_at) values (now())', 'select from posts where created_at < now()'],
   bound('insert into posts (title) values ($1)', 'today'),
   bound('update posts set title = $1, created_at = now()', 'buy now'),
   "select nextval('posts_id_seq'), pg_advisory_xact_lock(1), gen_random_uuid(), gen_salt('bf'), (select count(*) from pg_locks)",
-  [post, 'update "posts" set "created_at" = current_timestamp returning "created_at"'],
+  [post, 'update "posts" set "created_at" = current_timestamp'],
   ['table plain', 'table checked', 'select from children for update', 'execute timeless'],
   "select age(now(), 'epoch')",
 ]) {

@@ -38,6 +38,7 @@ for (const command of [
   'object idletime jobs',
   'pexpiretime jobs',
   'time',
+  'info server',
   "eval return(redis.call('ti'..'me')) 0",
 ]) {
   test(`${command} is named after a jump`, async () => {
@@ -66,13 +67,33 @@ for (const [name, setup, read] of [
   });
 }
 
-test('a key that a script builds is named only if it has a lifetime', async () => {
+test('a key that a script builds is named only if it would have expired', async () => {
   const search = (lifetime) => {
     const command = `eval return(redis.call('set','lock:'..ARGV[1],1,'nx'${lifetime})) 0 report`;
     return resultAfterJump(prepare(command), () => redis.call(...command.split(' ')));
   };
   expectNamed(await search(",'ex',60"), 'script');
-  assert.equal((await search('')).isComplete, true);
+  assert.equal((await search(",'ex',9999")).isComplete, true);
+});
+
+test('a key that a script builds is named if its lifetime is read, or its end is announced', async (t) => {
+  const build = (seconds) => prepare(`eval redis.call('setex','a'..'b',${seconds},1) 0`);
+  expectNamed(
+    await resultAfterJump(build(9999), () => redis.eval("return redis.call('ttl','a'..'b')", 0)),
+    'script',
+  );
+  await redis.config('set', 'notify-keyspace-events', 'Ex');
+  t.after(() => redis.config('set', 'notify-keyspace-events', ''));
+  expectNamed(await resultAfterJump(build(60), () => redis.get('other')), 'expired ab');
+});
+
+test('a key of any bytes ages', async () => {
+  for (const key of [Buffer.from('ff80aa01', 'hex'), 'schlüssel']) {
+    await resultAfterJump(
+      () => redis.setex(key, 60, 1),
+      async () => assert.equal(await redis.get(key), null),
+    );
+  }
 });
 
 test('one free run sleeps for real, so a pending entry gets idle', async () => {

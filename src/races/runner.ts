@@ -3,7 +3,7 @@ import { ConnectionUse } from './connection-use.ts';
 import { FreeRun } from './free-run.ts';
 import { MockedHttp } from './mocked-http.ts';
 import { missingInternals } from './node-internals.ts';
-import { notAwaited, oneConnection, SetupError } from './notes.ts';
+import { killedTheWrongTask, notAwaited, oneConnection, SetupError } from './notes.ts';
 import { TimeOver, unseenWork, unsupportedNode } from './notes.ts';
 import type { Decision, Failures, ScheduleAction } from './choices.ts';
 import { Outsiders } from './outsiders.ts';
@@ -16,7 +16,7 @@ import { Sockets } from './sockets.ts';
 import { runIn, setHost, type SearchNote, type TaskOperation } from './task.ts';
 import { controlDate, controlStopwatches } from './timers.ts';
 import type { World } from './public-types.ts';
-import { ScheduledWorld } from './world.ts';
+import { isKillError, ScheduledWorld } from './world.ts';
 import { beginsTransaction, ClientWrapper } from './wrap.ts';
 
 /** What happened in one schedule. */
@@ -249,7 +249,7 @@ export class ScheduleRunner {
         error.progress = this.progress;
         error.durationMs = realTime() - begunAt;
       }
-      return { error };
+      return { error: isKillError(error) ? killedTheWrongTask('The test') : error };
     }
   }
 

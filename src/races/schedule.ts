@@ -1,3 +1,4 @@
+import { setTimeout } from 'node:timers';
 import { endsBefore, realTime, type Activity } from './activity.ts';
 import { connectionReset, type PendingRequest } from './connection.ts';
 import type { ConnectionUse } from './connection-use.ts';
@@ -77,6 +78,8 @@ const choicesMax = 10_000;
 const idleTimersMax = 2000;
 /** Killed tasks that sleep more often keep trying forever. */
 const killedSleepsMax = 100;
+/** A test that goes on for this long after its tasks, without a request, may be waiting for a pool. */
+const stuckTestMs = 250;
 /** How much of the work that tasks leave behind is scheduled. */
 const leftoverMax = { steps: 300, timers: 20 };
 /** How long a server may hold a request that has a timeout of its own, such as BLPOP. */
@@ -131,6 +134,7 @@ export class Schedule implements TaskHost {
   readonly #endless = new Set<Task>();
   #driving: Promise<void> | undefined;
   #isOver = false;
+  #wakeCount = 0;
 
   constructor(settings: ScheduleSettings) {
     this.#settings = settings;
@@ -258,13 +262,25 @@ export class Schedule implements TaskHost {
       if (sockets.all.length > 0 || stopped.length > 0) await this.#settle().catch(() => undefined);
     }
     // A killed task may hold a connection while it sleeps. Only now can't the test see what it does after the sleep.
-    for (
-      let count = 0;
-      this.usesSockets && count < killedSleepsMax && this.time.wakeKilled();
-      count += 1
-    ) {
-      await this.#settle().catch(() => undefined);
-    }
+    while (this.#wakeKilled()) await this.#settle().catch(() => undefined);
+  }
+
+  /** Lets a killed task that sleeps go on, so that it returns its connection. False if there is none. */
+  #wakeKilled(): boolean {
+    const isWoken =
+      this.usesSockets && this.#wakeCount < killedSleepsMax && this.time.wakeKilled(this.#isOver);
+    if (isWoken) this.#wakeCount += 1;
+    return isWoken;
+  }
+
+  /** The test itself may wait for the connection of a killed task. */
+  #wakeKilledLater(): void {
+    const wake = () => {
+      if (this.#isOver || this.isRunning) return;
+      if (this.#settings.sockets.away.length > 0 || this.#wakeKilled()) this.#wakeKilledLater();
+    };
+    if (this.#tasks.some(({ state, hasReturned }) => state === 'killed' && !hasReturned))
+      setTimeout(wake, stuckTestMs).unref();
   }
 
   #newTask(name: string, place: CallSite | undefined): Task {
@@ -299,6 +315,7 @@ export class Schedule implements TaskHost {
       try {
         while (await this.#step());
         if (!this.#isOver) this.#stopRunning();
+        this.#wakeKilledLater();
       } catch (error) {
         this.fail(error);
       }
@@ -340,6 +357,7 @@ export class Schedule implements TaskHost {
     const unsent = unsentParts(situation.connections);
     for (const note of unsent) this.note(note);
     if (candidates.length === 0) {
+      if (this.#wakeKilled()) return true;
       const isHeld = this.#settings.sockets.awaitsServer;
       if (await this.#awaitChange(isHeld ? serverTimeoutMs : this.#settings.hangMs)) return true;
       throw unsent[0] === undefined ? new HangError(running) : new SetupError(unsent[0].text);
@@ -607,7 +625,8 @@ export class Schedule implements TaskHost {
   }
 }
 
-function isKillError(error: unknown): boolean {
+/** Whether an error is the one that a killed task gets for its requests. */
+export function isKillError(error: unknown): boolean {
   const { message, cause } = (error ?? {}) as Partial<Error>;
   return [message, (cause as Partial<Error> | undefined)?.message].some((text) =>
     text?.includes(killedMessage),

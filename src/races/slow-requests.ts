@@ -7,18 +7,35 @@ import { withoutValues } from './wire/wire-notes.ts';
 
 /** A request is slow if it has taken this long each time, and this long in all. A busy machine delays requests only now and then. */
 const slowMs = { each: 50, all: 200 };
+/** Several requests of a task are slow together if each has always taken this long, and they have this sum. */
+const seriesMs = { each: 20, sum: 100 };
+
+interface Sample {
+  readonly label: string;
+  /** Undefined if requests of all tasks count. */
+  readonly task: string | undefined;
+  readonly count: number;
+  readonly minMs: number;
+}
 
 /** Finds requests that really take long. In a schedule they take no time, so no lease or timer of the tasks ends meanwhile. */
 export class SlowRequests {
-  /** By the task, the request without its values, and how many such requests came before it. */
-  readonly #samples = new Map<string, { label: string; count: number; minMs: number }>();
+  /** By the task, the request without its values, and how many such requests came before it. A suspect also has one by its values. */
+  readonly #samples = new Map<string, Sample>();
   #hasSuspects = false;
   /** Whether code other than a driver has read the clock or set a timer in a task. */
   #usesTime = false;
 
   get notes(): readonly SearchNote[] {
-    const slow = [...this.#samples.values()].find(
-      ({ count, minMs }) => count > 1 && minMs >= slowMs.each && count * minMs >= slowMs.all,
+    const suspects = [...this.#samples.values()].filter(
+      ({ count, minMs }) => count > 1 && minMs >= seriesMs.each,
+    );
+    const sumMs = (task: string) =>
+      suspects.reduce((sum, one) => sum + (one.task === task ? one.minMs : 0), 0);
+    const slow = suspects.find(
+      ({ task, count, minMs }) =>
+        (minMs >= slowMs.each && count * minMs >= slowMs.all) ||
+        (task !== undefined && sumMs(task) >= seriesMs.sum),
     );
     return slow !== undefined && this.#usesTime ? [slowRequest(slow.label, slow.minMs)] : [];
   }
@@ -34,6 +51,7 @@ export class SlowRequests {
   noteActions(actions: readonly ScheduleAction[], hasOwnTimers: boolean): void {
     this.#usesTime ||= hasOwnTimers;
     const counts = new Map<string, number>();
+    const lastResults = new Map<object, string>();
     for (const action of actions) {
       if (action.kind !== 'send') continue;
       const { operation, request, connection } = action;
@@ -42,14 +60,19 @@ export class SlowRequests {
       if (request.durationMs === undefined || wasBlocked || connection.server.isOwn) continue;
       const kind = `${task.name} ${withoutValues(label)}`;
       counts.set(kind, (counts.get(kind) ?? 0) + 1);
-      const key = `${kind} ${counts.get(kind)}`;
-      const { count = 0, minMs = Infinity } = this.#samples.get(key) ?? {};
-      this.#samples.set(key, {
-        label,
-        count: count + 1,
-        minMs: Math.min(minMs, request.durationMs),
-      });
-      this.#hasSuspects ||= request.durationMs >= slowMs.each;
+      const { durationMs } = request;
+      this.#add(`${kind} ${counts.get(kind)}`, { label, task: task.name }, durationMs);
+      // It may be slow only for the task that has won a lease.
+      const exact = `${label} ${lastResults.get(task) ?? ''}`;
+      if (durationMs >= slowMs.each || this.#samples.has(exact))
+        this.#add(exact, { label, task: undefined }, durationMs);
+      lastResults.set(task, operation.result);
+      this.#hasSuspects ||= durationMs >= seriesMs.each;
     }
+  }
+
+  #add(key: string, about: Pick<Sample, 'label' | 'task'>, ms: number): void {
+    const { count = 0, minMs = Infinity } = this.#samples.get(key) ?? {};
+    this.#samples.set(key, { ...about, count: count + 1, minMs: Math.min(minMs, ms) });
   }
 }

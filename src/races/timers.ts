@@ -159,12 +159,13 @@ export class VirtualTime {
   }
 
   /** Ends the latest sleep of a killed task whose function hasn't returned. False if there is none. */
-  wakeKilled(): boolean {
-    const timer = this.#timers.findLast((one) => isKilledSleep(one) && !one.task.hasReturned);
+  wakeKilled(movesClock: boolean): boolean {
+    const sleeps = this.#timers.filter((one) => isKilledSleep(one) && !one.task.hasReturned);
+    const timer = sleeps.findLast(({ node }) => !node.repeats) ?? sleeps.at(-1);
     if (timer === undefined) return false;
-    this.advance(Math.max(0, timer.dueAt - this.now));
+    if (movesClock) this.advance(Math.max(0, timer.dueAt - this.now));
     this.fire(timer);
-    timer.node.stop();
+    if (!timer.node.repeats) timer.node.stop();
     return true;
   }
 
@@ -198,9 +199,7 @@ export class VirtualTime {
 }
 
 function isKilledSleep({ task, owner, node, dueAt }: TaskTimer): boolean {
-  return (
-    task.state === 'killed' && owner !== 'driver' && !node.repeats && node.isSet && dueAt < Infinity
-  );
+  return task.state === 'killed' && owner !== 'driver' && node.isSet && dueAt < Infinity;
 }
 
 /** A timer of the test stays on the real clock. If tasks run before it fires, what it leads to races with them unscheduled. */

@@ -116,8 +116,12 @@ class MongodbSession implements Session {
   }
 
   async exchange({ wire, bytes }: OutgoingRequest): Promise<readonly Buffer[]> {
+    // The reply has the server's time. A driver's own greetings have no session.
+    const isOwnHello = /^(?:hello|ismaster)$/i.test(wire.label) && bytes.includes('lsid\0');
     const advice =
-      wire.kind === 'step' && this.#link.passedMs() > 0 && (await this.#findClock(inflated(bytes)));
+      (wire.kind === 'step' || isOwnHello) &&
+      this.#link.passedMs() > 0 &&
+      (await this.#findClock(inflated(bytes)));
     if (typeof advice === 'string') this.#link.note(readsServerClock(wire.label, advice));
     return this.#link.ask(bytes, wire.isLast);
   }

@@ -93,9 +93,16 @@ export class PostgresClock {
     const codes = [words, ...definitions.map((one) => one.words ?? [])];
     for (const [table, columns] of this.#staleColumns) {
       if (!names.has(table)) continue;
-      const isWholeRow = schema.columns.get(table)?.every((column) => names.has(column)) === true;
-      const used = [...columns].find((column) =>
-        codes.some((code) => usesValue(code, column, isWholeRow)),
+      // The columns that a view uses are unknown.
+      const isInView = definitions.some(
+        ({ name, verbs, words: code }) =>
+          verbs === '' &&
+          name !== table &&
+          schema.relations.has(name) &&
+          code?.some(({ text }) => text === table),
+      );
+      const used = [...columns].find(
+        (column) => isInView || codes.some((code) => usesValue(code, column)),
       );
       if (used !== undefined)
         return `A default or a trigger gave "${used}" the server's time. Write now() or new Date() into it instead.`;
@@ -168,25 +175,16 @@ function mayFill(
   return names.has('insert') && !(table === name && listed.split(/[, ]/).includes(column));
 }
 
-/**
- * Whether code depends on the time in a column. Sorting doesn't: the server's times have the right order.
- * ORMs fetch whole rows and return generated columns whether or not anything reads them, so that doesn't count either.
- */
-function usesValue(words: readonly SqlWord[], column: string, isWholeRow: boolean): boolean {
+/** Whether code may read the time in a column, also as a part of whole rows. */
+function usesValue(words: readonly SqlWord[], column: string): boolean {
   return locateWords(words).some(({ clause, outerClause }, at) => {
+    const [before, word, after] = [codeAt(words, at - 1), codeAt(words, at), codeAt(words, at + 1)];
+    if (word === '*')
+      return /^(?:select|distinct|all|returning|[.,])$/.test(before) || after === 'from';
+    if (/^(?:table|stdout|(?:row_)?to_jsonb?|(?:jsonb?|array)_agg)$/.test(word)) return true;
     if (words[at]?.text !== column || words[at].kind === 'string') return false;
-    let first = at;
-    while (codeAt(words, first - 1) === '.') first -= 2;
-    const [before, after] = [codeAt(words, first - 1), codeAt(words, at + 1)];
     const isNullTest = after === 'is' && [2, 3].some((by) => codeAt(words, at + by) === 'null');
-    if (before === 'as' || outerClause === 'into' || isNullTest) return false;
-    if (!/^(?:select|returning|set|by|,)$/.test(before)) return true;
-    if (clause === 'set') return after !== '=';
-    if (!/^(?:[,;)"]|as|from|asc|desc|nulls|limit|offset|for)$/.test(after)) return true;
-    if (clause === 'order') return false;
-    const isOnlyColumn = before !== ',' && codeAt(words, at + (after === 'as' ? 3 : 1)) !== ',';
-    // ORMs quote every name, so a bare one was asked for by hand.
-    if (clause === 'returning') return isOnlyColumn && words[at].kind === 'code';
-    return isOnlyColumn || clause !== 'select' || !isWholeRow;
+    const isAssigned = clause === 'set' && /^(?:set|,)$/.test(before) && after === '=';
+    return before !== 'as' && outerClause !== 'into' && !isNullTest && !isAssigned;
   });
 }

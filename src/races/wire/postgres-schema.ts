@@ -12,8 +12,8 @@ export interface PostgresDefinition extends SqlDefinition {
 /** What tells whether a statement depends on the clock. */
 export interface PostgresSchema {
   readonly definitions: readonly PostgresDefinition[];
-  /** The names of the columns, by table. */
-  readonly columns: ReadonlyMap<string, readonly string[]>;
+  /** The tables and views. */
+  readonly relations: ReadonlySet<string>;
   /** The columns, types and functions that may turn a string into a time. */
   readonly temporalNames: ReadonlySet<string>;
 }
@@ -27,7 +27,7 @@ const timelessLibraries = `'pgcrypto|citext|hstore|pg_trgm|unaccent|ltree|btree_
 
 /**
  * Expressions are read in their stored form, because `pg_get_viewdef` and `pg_get_expr` would wait for locks.
- * A default that a constraint looks at has no `col`: it may decide whether the write succeeds.
+ * A default that a constraint or a generated column looks at has no `col`: the write itself depends on it.
  */
 const trees = `
   select relname, case when relkind = 'm' then 'refresh' when ev_type = '1' then '' else 'insert update delete' end,
@@ -35,6 +35,7 @@ const trees = `
   from pg_rewrite join pg_class c on c.oid = ev_class where c.oid >= ${userOidMin}
   union all select relname, 'insert update', case when atttypid = 'uuid'::regtype or not (
       exists (select from pg_constraint where conrelid = adrelid and adnum = any(conkey))
+      or exists (select from pg_attrdef other where other.adrelid = attrelid and other.adbin::text like concat('%:varattno ', attnum, ' %'))
       or exists (select from pg_depend d join pg_index on indexrelid = d.objid and (indisunique or indisexclusion)
         where d.refclassid = 'pg_class'::regclass and d.refobjid = adrelid and d.refobjsubid = adnum)) then attname end, adbin::text
   from pg_attrdef join pg_class c on c.oid = adrelid join pg_attribute on attrelid = adrelid and attnum = adnum
@@ -90,7 +91,7 @@ export const schemaQuery = `with
     union all select 'waitstart', '', null, null)
   select json_build_array(
     array(select json_build_array(name, verbs, col, source) from definitions where source is distinct from ''),
-    array(select json_build_array(lower(relname), json_agg(lower(attname))) from columns group by relname),
+    array(select distinct lower(relname) from columns),
     array(select lower(attname) from columns where typcategory not in ('S', 'N', 'B', 'E', 'U') and typname !~ '^_(text|varchar)$'
       union select lower(proname) from routines
       union select lower(typname) from pg_type where typtype in ('d', 'r', 'm')
@@ -102,9 +103,9 @@ const assignment =
 
 /** Reads the answer to {@link schemaQuery}. */
 export function parseSchema(json: string): PostgresSchema {
-  const [rows, columns, temporalNames] = JSON.parse(json) as [
+  const [rows, relations, temporalNames] = JSON.parse(json) as [
     [name: string, verbs: string, column: string | null, source: string | null][],
-    [table: string, columns: string[]][],
+    string[],
     string[],
   ];
   const definitions = rows.flatMap(([name, verbs, column, source]) => {
@@ -121,5 +122,5 @@ export function parseSchema(json: string): PostgresSchema {
       ...assigned.map(([, to, code]) => define(code, to)),
     ];
   });
-  return { definitions, columns: new Map(columns), temporalNames: new Set(temporalNames) };
+  return { definitions, relations: new Set(relations), temporalNames: new Set(temporalNames) };
 }

@@ -6,11 +6,13 @@ import { commandName, usesOneKey } from './redis-commands.ts';
 const scannedMax = 20_000;
 
 /**
- * Shortens the lifetimes of keys and hash fields by the first argument. Each further one is a mark, a database, a space, and
+ * Shortens the lifetimes of keys and hash fields by the first argument. The second is all the time that was skipped.
+ * Each further one is a mark, a database, a space, and
  * a key or `*` and the start of keys. The first entry for a key counts. Keys with the mark `!` or `?` are only looked at.
  * A lifetime that is due gets one last millisecond, so that it expires instead of being deleted.
  *
- * Returns the due keys, and the marked ones that have a lifetime. A bare `?` stands for a database that is too large.
+ * Returns the due keys, and the marked ones that have a lifetime. Those of `?` that may be overdue come again with `~`.
+ * A bare `?` stands for a database that is too large.
  */
 export const agingScript = `
 local seen, found, ms = {}, {}, tonumber(ARGV[1])
@@ -28,7 +30,7 @@ local function age(key, mark)
   end
   return least
 end
-for index = 2, #ARGV do
+for index = 3, #ARGV do
   local mark, database, star, name = string.match(ARGV[index], '^([!?]?)(%d+) (%*?)(.*)$')
   redis.call('select', database)
   if mark == '?' and redis.call('dbsize') > ${scannedMax} then table.insert(found, '?') break end
@@ -37,6 +39,7 @@ for index = 2, #ARGV do
     local entry = database .. ' ' .. key
     local least = seen[entry] and math.huge or age(key, mark)
     if least <= ms or (mark ~= '' and least < math.huge) then table.insert(found, mark .. entry) end
+    if mark == '?' and least <= tonumber(ARGV[2]) then table.insert(found, '~' .. entry) end
     seen[entry] = true
   end
 end
@@ -97,8 +100,11 @@ export function isTimeless(argv: readonly string[]): boolean {
 }
 
 /** How often the server has run commands that may read its clock, from `INFO commandstats`. It counts those of scripts, too. */
-export function countClockReads(stats: string): string {
-  const isTimed = (name: string) => !isTimeless([name, '*']) || name.endsWith('expireat');
+export function countClockReads(stats: string, countsLifetimes: boolean): string {
+  const isTimed = (name: string) =>
+    !isTimeless([name, '*']) ||
+    name.endsWith('expireat') ||
+    (countsLifetimes && name.endsWith('ttl'));
   // Drivers and the scheduler send INFO and CLIENT at any time.
   return [...stats.matchAll(/cmdstat_([^:|]+)\S*?:calls=\d+/g)]
     .flatMap(([count, name]) =>
@@ -119,7 +125,8 @@ const scripts = new Map<string, string>();
 export function noteScript(argv: readonly string[]): void {
   const name = commandName(argv);
   const text = /^eval(?:_ro)?$/.test(name) ? argv[1] : name === 'script' ? argv[2] : undefined;
-  if (text !== undefined) scripts.set(createHash('sha1').update(text).digest('hex'), text);
+  if (text !== undefined)
+    scripts.set(createHash('sha1').update(text, 'latin1').digest('hex'), text);
 }
 
 function findScript(argv: readonly string[]): string | undefined {

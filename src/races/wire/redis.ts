@@ -46,11 +46,13 @@ const keysMax = 2000;
 const renewalMs = { usual: 1000, alone: 10 };
 const nothing = /^(?:[*$]-1|_)\r\n$/;
 
-/** What the sessions of one server remember together. Keys start with their database and a space. */
+/** What the sessions of one server remember together. Keys start with their database and a space, and have a character for each byte. */
 interface ServerState {
   readonly keys: Set<string>;
   /** The other keys that had a lifetime when the tasks' clock jumped. They may be other programs'. An empty entry stands for any key. */
   readonly unaged: Set<string>;
+  /** Those of them that may have expired for the tasks. */
+  readonly overdue: Set<string>;
   readonly watchers: Set<RedisSession>;
   sessionCount: number;
 }
@@ -82,6 +84,7 @@ class RedisSession implements Session {
     const create = () => ({
       keys: new Set<string>(),
       unaged: new Set<string>(),
+      overdue: new Set<string>(),
       watchers: new Set<RedisSession>(),
       sessionCount: 0,
     });
@@ -97,7 +100,7 @@ class RedisSession implements Session {
     const [argv] = commands;
     if (argv === undefined) return undefined;
     const name = commandName(argv);
-    for (const command of commands) this.#noteCommand(command);
+    for (const command of firstCommands(bytes, 'latin1').commands) this.#noteCommand(command);
     const labels = [...(this.#queued ?? []), ...commands.map(commandText)];
     const isQueued = (name === 'multi' && commands.length === 1) || this.#queued !== undefined;
     this.#queued = isQueued && !endsMulti(argv) ? labels : undefined;
@@ -156,10 +159,13 @@ class RedisSession implements Session {
       encodeCommand(withServerTime(one, passedMs), 'latin1');
     const bytes = passedMs > 0 ? Buffer.concat(commands.map(encode)) : exchange.bytes;
     this.#undo.follow(exchange);
-    if (passedMs === 0) this.#server.unaged.clear();
-    for (const command of firstCommands(bytes).commands) {
-      if (passedMs > 0 && (wire.kind === 'step' || wire.kind === 'begin'))
-        this.#checkClock(command);
+    const { unaged, overdue } = this.#server;
+    if (passedMs === 0) for (const keys of [unaged, overdue]) keys.clear();
+    // A driver sends INFO only when it opens a connection.
+    const isOwnInfo = commandName(argv) === 'info' && exchange.sender !== undefined;
+    const isChecked = passedMs > 0 && (wire.kind === 'step' || wire.kind === 'begin' || isOwnInfo);
+    for (const command of commands) {
+      if (isChecked) this.#checkClock(command);
       this.#noteSent(command);
     }
     this.#sent.multi = wire.kind === 'begin' ? [...this.#sent.multi, bytes] : [];
@@ -167,13 +173,19 @@ class RedisSession implements Session {
     if (wire.waitsFor === 'data' && wire.kind === 'step' && exchange.followsClock) {
       return this.#awaitData(argv, exchange);
     }
-    const mayRunScript = commands.some(isScript);
-    if (passedMs === 0 || !mayRunScript) return this.#link.ask(bytes, wire.isLast);
-    // A script's text may be unknown, but the server counts the commands that it calls.
-    const before = await this.#clockReads();
+    const mayReadClock = passedMs > 0 && commands.some(isScript);
+    return mayReadClock
+      ? this.#runScripts(commands, bytes, wire)
+      : this.#link.ask(bytes, wire.isLast);
+  }
+
+  /** A script's text may be unknown, but the server counts the commands that it calls. */
+  async #runScripts(commands: readonly (readonly string[])[], bytes: Buffer, wire: WireRequest) {
+    const maySeeUnaged = this.#server.unaged.size > 0 && !commands.every(namesItsKeys);
+    const before = await this.#clockReads(maySeeUnaged);
     const reply = await this.#link.ask(bytes, wire.isLast);
     const setsTime = commands.some((one) => isScript(one) && maySetDeadline(one));
-    if (before === undefined || before !== (await this.#clockReads()) || setsTime) {
+    if (before === undefined || before !== (await this.#clockReads(maySeeUnaged)) || setsTime) {
       this.#link.note(readsServerClock(wire.label));
     }
     return reply;
@@ -181,9 +193,10 @@ class RedisSession implements Session {
 
   /** Names a command that reads the clock, or that may see a lifetime which wasn't shortened. */
   #checkClock(argv: readonly string[]): void {
-    const { unaged } = this.#server;
+    const { unaged, overdue } = this.#server;
     const { database } = this.#sent;
-    const note = (advice: string) => this.#link.note(readsServerClock(commandText(argv), advice));
+    const note = (advice: string) =>
+      this.#link.note(readsServerClock(commandText(argv.map(asUtf8)), advice));
     if (!isTimeless(argv))
       return note("Only the lifetimes of keys and fields follow the tasks' clock.");
     if (unaged.size === 0 || /^(?:multi|exec|discard|flush.*)$/.test(commandName(argv))) return;
@@ -194,17 +207,17 @@ class RedisSession implements Session {
     }
     const seen = namesItsKeys(argv)
       ? argv.slice(1).find((word) => unaged.has(`${database} ${word}`))
-      : [...unaged].find((entry) => entry.startsWith(`${database} `))?.slice(database.length + 1);
+      : [...overdue].find((entry) => entry.startsWith(`${database} `))?.slice(database.length + 1);
     if (seen === undefined) return;
     note(
-      `The lifetime of "${brief(seen)}" wasn't shortened, because no earlier request had named that key. Delete the key by name when the test begins.`,
+      `The lifetime of "${brief(asUtf8(seen))}" wasn't shortened, because no earlier request had named that key. Delete the key by name when the test begins.`,
     );
   }
 
-  async #clockReads(): Promise<string | undefined> {
+  async #clockReads(countsLifetimes: boolean): Promise<string | undefined> {
     if (!this.isLendable || this.#sent.multi.length > 0) return undefined;
     const stats = await this.#ask('info', 'commandstats');
-    return stats.startsWith('-') ? undefined : countClockReads(stats);
+    return stats.startsWith('-') ? undefined : countClockReads(stats, countsLifetimes);
   }
 
   #noteSent(argv: readonly string[]): void {
@@ -333,7 +346,7 @@ class RedisSession implements Session {
 
   /** A shorter lifetime counts as a change of the key, so each WATCH that was intact is renewed afterward. */
   async #ageKeys(ms: number, held: readonly RedisSession[]): Promise<void> {
-    const { keys, unaged, watchers } = this.#server;
+    const { keys, watchers } = this.#server;
     const intact: RedisSession[] = [];
     const exempt: string[] = [];
     for (const watcher of watchers) {
@@ -347,8 +360,15 @@ class RedisSession implements Session {
       else exempt.push(...[...watcher.#sent.watched].map((key) => `!${key}`));
     }
     const age = async (by: number, entries: Iterable<string>) => {
-      const reply = await this.#ask('eval', agingScript, '0', String(by), ...entries);
-      const { value = [] } = respValueAt(Buffer.from(reply), 0) ?? {};
+      const reply = await this.#ask(
+        'eval',
+        agingScript,
+        '0',
+        String(by),
+        String(this.#link.passedMs()),
+        ...entries,
+      );
+      const { value = [] } = respValueAt(Buffer.from(reply, 'latin1'), 0, 'latin1') ?? {};
       return typeof value === 'string' ? ['?'] : value.map(respText);
     };
     const keyspace = await this.#ask('info', 'keyspace');
@@ -359,20 +379,35 @@ class RedisSession implements Session {
       (one) => one === this.#database || [...keys].some((key) => key.startsWith(`${one} `)),
     );
     const found = await age(Math.ceil(ms), [...exempt, ...keys, ...used.map((one) => `?${one} *`)]);
-    for (const entry of found) if (entry.startsWith('?')) unaged.add(entry.slice(1));
-    const due = found.filter((entry) => !/^[!?]/.test(entry));
+    await this.#noteUnaged(found);
+    const due = found.filter((entry) => !/^[!?~]/.test(entry));
     const spared = found.find((entry) => entry.startsWith('!'));
-    if (spared !== undefined) this.#link.note(unagedKey(spared.replace(/^\S+ /, '')));
+    if (spared !== undefined) this.#link.note(unagedKey(asUtf8(spared).replace(/^\S+ /, '')));
     if (due.length > 0) await sleep(3).then(() => age(0, due));
     for (const watcher of intact) {
       if (!due.some((key) => watcher.#sent.watched.has(key))) await watcher.#renewWatch();
     }
   }
 
+  async #noteUnaged(found: readonly string[]): Promise<void> {
+    const { unaged, overdue } = this.#server;
+    for (const entry of found) {
+      if (entry.startsWith('?')) unaged.add(entry.slice(1));
+      if (entry.startsWith('~')) overdue.add(entry.slice(1));
+    }
+    const [key] = overdue;
+    if (key === undefined) return;
+    if (!/\n\S*[xA]\S*\r\n$/.test(await this.#ask('config', 'get', 'notify-keyspace-events')))
+      return;
+    const advice =
+      'No request has named this key, so no subscriber has heard it expire. Delete the key by name when the test begins.';
+    this.#link.note(readsServerClock(asUtf8(key).replace(/^\d+/, 'expired'), advice));
+  }
+
   /** Whether one WATCH can name all of its keys again. */
   get #mayRenewWatch(): boolean {
     const { database, watched } = this.#sent;
-    return [...watched].every((key) => key.startsWith(`${database} `) && !key.includes('\ufffd'));
+    return [...watched].every((key) => key.startsWith(`${database} `));
   }
 
   async #renewWatch(): Promise<void> {
@@ -383,9 +418,13 @@ class RedisSession implements Session {
   }
 
   async #ask(...argv: readonly string[]): Promise<string> {
-    return (await this.#link.ask(encodeCommand(argv), () => true)).join('');
+    return Buffer.concat(await this.#link.ask(encodeCommand(argv, 'latin1'), () => true)).toString(
+      'latin1',
+    );
   }
 }
+
+const asUtf8 = (bytes: string) => Buffer.from(bytes, 'latin1').toString();
 
 function upkeepKind([name, subcommand = '']: readonly string[]): WireRequest['kind'] {
   const start = `${name} ${brief(subcommand)}`;
