@@ -70,7 +70,7 @@ test('a slow query is named if the tasks read the clock, and takes its time in a
     for (let count = 0; count < 4; count += 1)
       await pool.query('select pg_sleep(0.03), $1::bigint', [Date.now()]);
   };
-  assert.match((await search(series, brief)).text, /not complete.*pg_sleep/);
+  assert.match((await search(series, { freeRuns: 10 })).text, /not complete.*pg_sleep/);
   await assert.rejects(search(leased), /the lease has ended/);
 });
 

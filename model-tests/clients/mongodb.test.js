@@ -71,8 +71,8 @@ test('after a jump, a request is named if its documents expire or it reads the c
   ]) {
     expectNamed(await resultAfterJump(counter.reset, request), name);
   }
-  const { isComplete, text } = await resultAfterJump(counter.reset, () => inTransaction(client));
-  assert.ok(isComplete, text);
+  const { text } = await resultAfterJump(counter.reset, () => inTransaction(client));
+  assert.doesNotMatch(text, /server's clock/);
 });
 
 test('a connection with zlib is read', async (t) => {

@@ -8,7 +8,7 @@ import { TimeOver, unseenWork, unsupportedNode } from './notes.ts';
 import type { Decision, Failures, ScheduleAction } from './choices.ts';
 import { Outsiders } from './outsiders.ts';
 import { withCallSites } from './call-sites.ts';
-import { HangError, Schedule, type Choose, type ScheduleEvent } from './schedule.ts';
+import { isKillError, HangError, Schedule, type Choose, type ScheduleEvent } from './schedule.ts';
 import type { ScheduleFormat } from './schedule-format.ts';
 import { effectOf } from './search.ts';
 import { SlowRequests } from './slow-requests.ts';
@@ -16,7 +16,7 @@ import { Sockets } from './sockets.ts';
 import { runIn, setHost, type SearchNote, type TaskOperation } from './task.ts';
 import { controlDate, controlStopwatches } from './timers.ts';
 import type { World } from './public-types.ts';
-import { isKillError, ScheduledWorld } from './world.ts';
+import { ScheduledWorld } from './world.ts';
 import { beginsTransaction, ClientWrapper } from './wrap.ts';
 
 /** What happened in one schedule. */
@@ -226,8 +226,11 @@ export class ScheduleRunner {
     this.hasPassed ||= failure === undefined;
     this.hasSteps ||= schedule.events.some(({ kind }) => ['begin', 'send', 'fire'].includes(kind));
     this.#connectionUse.noteActions(actionsIn(schedule));
-    if (!(choose instanceof FreeRun))
-      this.#slowRequests.noteActions(actionsIn(schedule), schedule.time.hasOwnTimers);
+    this.#slowRequests.noteActions(
+      actionsIn(schedule),
+      schedule.time.hasOwnTimers,
+      choose instanceof FreeRun,
+    );
     // A client that was still connecting sends its first requests from its own callbacks.
     if (!isFirst) this.#outsiders.add(schedule.outsiders, choose instanceof FreeRun);
     return { schedule, world, failure };

@@ -28,14 +28,13 @@ export class SlowRequests {
 
   get notes(): readonly SearchNote[] {
     const suspects = [...this.#samples.values()].filter(
-      ({ count, minMs }) => count > 1 && minMs >= seriesMs.each,
+      ({ count, minMs }) => count > 1 && minMs >= seriesMs.each && count * minMs >= slowMs.all,
     );
     const sumMs = (task: string) =>
       suspects.reduce((sum, one) => sum + (one.task === task ? one.minMs : 0), 0);
     const slow = suspects.find(
-      ({ task, count, minMs }) =>
-        (minMs >= slowMs.each && count * minMs >= slowMs.all) ||
-        (task !== undefined && sumMs(task) >= seriesMs.sum),
+      ({ task, minMs }) =>
+        minMs >= slowMs.each || (task !== undefined && sumMs(task) >= seriesMs.sum),
     );
     return slow !== undefined && this.#usesTime ? [slowRequest(slow.label, slow.minMs)] : [];
   }
@@ -47,8 +46,8 @@ export class SlowRequests {
     this.#usesTime = !file.startsWith('node:') && ownerOf(file) !== 'driver';
   }
 
-  /** Looks at a schedule that has ended. */
-  noteActions(actions: readonly ScheduleAction[], hasOwnTimers: boolean): void {
+  /** Looks at a schedule that has ended. In a free run, a request may have waited for a lock, so it makes no new suspect. */
+  noteActions(actions: readonly ScheduleAction[], hasOwnTimers: boolean, isFree: boolean): void {
     this.#usesTime ||= hasOwnTimers;
     const counts = new Map<string, number>();
     const lastResults = new Map<object, string>();
@@ -61,10 +60,11 @@ export class SlowRequests {
       const kind = `${task.name} ${withoutValues(label)}`;
       counts.set(kind, (counts.get(kind) ?? 0) + 1);
       const { durationMs } = request;
-      this.#add(`${kind} ${counts.get(kind)}`, { label, task: task.name }, durationMs);
+      const key = `${kind} ${counts.get(kind)}`;
+      if (!isFree || this.#samples.has(key)) this.#add(key, { label, task: task.name }, durationMs);
       // It may be slow only for the task that has won a lease.
       const exact = `${label} ${lastResults.get(task) ?? ''}`;
-      if (durationMs >= slowMs.each || this.#samples.has(exact))
+      if ((!isFree && durationMs >= slowMs.each) || this.#samples.has(exact))
         this.#add(exact, { label, task: undefined }, durationMs);
       lastResults.set(task, operation.result);
       this.#hasSuspects ||= durationMs >= seriesMs.each;
