@@ -1,7 +1,12 @@
 import { parseArgs } from 'node:util';
 import type { Protocol } from 'faultline';
 import { expectNoViolation, ViolationError } from 'faultline/testing';
-import { raftBugs, raftPrograms, registerBugs, registerPrograms } from '../programs/planted-bugs.ts';
+import {
+  raftBugs,
+  raftPrograms,
+  registerBugs,
+  registerPrograms,
+} from '../programs/planted-bugs.ts';
 
 /*
  * Looks for each planted bug with several seeds, and then runs the correct implementations. The time for a bug includes
@@ -27,9 +32,21 @@ const broken = [
   ...raftBugs.map((bug) => [bug, raftPrograms(bug)] as const),
   ...registerBugs.map((bug) => [bug, registerPrograms(bug)] as const),
 ];
-printRow('bug', 'seeds that find it', 'runs, median', 'CPU s, median', 'at most', 'steps, median', 'at most');
+printRow(
+  'bug',
+  'seeds that find it',
+  'runs, median',
+  'CPU s, median',
+  'at most',
+  'steps, median',
+  'at most',
+);
 for (const [bug, protocol] of broken.filter(isChosen)) {
-  const found: Record<'runs' | 'seconds' | 'steps', number[]> = { runs: [], seconds: [], steps: [] };
+  const found: Record<'runs' | 'seconds' | 'steps', number[]> = {
+    runs: [],
+    seconds: [],
+    steps: [],
+  };
   for (let seed = 1; seed <= Number(values.seeds); seed += 1) {
     const begun = readCpuSeconds();
     await expectNoViolation(protocol, { seed, runs }).catch((error: unknown) => {

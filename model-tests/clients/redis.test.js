@@ -248,6 +248,7 @@ test("EXPIREAT follows the tasks' clock, and a script that reads the server's is
     });
   }, brief);
   const afterSleep = async (lua) => {
+    await redis.flushall();
     const hash = await redis.script('LOAD', lua);
     return (
       await resultOf(

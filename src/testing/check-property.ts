@@ -1,5 +1,5 @@
 // Apart from the public modules, whose declarations must compile without fast-check.
-import type { IRawProperty, Parameters, RunDetails } from 'fast-check';
+import type { Arbitrary, IRawProperty, Parameters, RunDetails } from 'fast-check';
 
 type FastCheck = typeof import('fast-check');
 
@@ -15,6 +15,18 @@ export async function checkProperty<Values>(
     const plugin = () => ({ onAllRunsComplete: resolve });
     assert(property, { ...parameters, noDefaultPlugins: true, plugins: [plugin] }).catch(reject);
   });
+}
+
+/** Endless sequences of values. Version 5 has renamed their function. */
+export function endlessStream<Value>(
+  fc: FastCheck,
+  item: Arbitrary<Value>,
+): Arbitrary<Iterator<Value>> {
+  if ('infiniteStream' in fc) return fc.infiniteStream(item);
+  const { iterator } = fc as {
+    readonly iterator: (...given: readonly unknown[]) => Arbitrary<Iterator<Value>>;
+  };
+  return iterator(item, { minLength: Infinity });
 }
 
 /**

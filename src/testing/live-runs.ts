@@ -4,7 +4,7 @@ import { isDebugged } from '../programs/watchdog.ts';
 import type { Model } from '../protocol/model.ts';
 import { realTime } from '../races/activity.ts';
 import { counted } from '../report/text-layout.ts';
-import { checkProperty, needed } from './check-property.ts';
+import { checkProperty, endlessStream, needed } from './check-property.ts';
 import type { RunsOptions } from './expect-no-violation.ts';
 import { currentTimeout } from './test-timeout.ts';
 
@@ -41,7 +41,7 @@ export async function runLive(model: Model, options: RunsOptions): Promise<WalkR
     // fast-check could only remove choices, which changes what all later ones mean. So it doesn't shrink.
     const details = await checkProperty(
       fc,
-      fc.asyncProperty(number, fc.infiniteStream(number), async (runSeed, choices) => {
+      fc.asyncProperty(number, endlessStream(fc, number), async (runSeed, choices) => {
         await (lastRun = walk.runRandomly(
           runSeed,
           () => (choices.next().value as number) / 2 ** 30,
