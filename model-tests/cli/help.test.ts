@@ -27,7 +27,7 @@ Usage
 Commands
   list [<spec>]    Lists the bundled specs, or what a spec declares.
   check <spec>     Explores every reachable state and checks all properties.
-  walk <spec>      Takes random walks, for protocols with too many states.
+  walk <spec>      Takes random walks, for large protocols and for programs.
   mutate <spec>    Plants bugs, and shows those that no property catches.
   run <spec>       Runs the protocol with real processes, and checks each step.
   validate <log>   Compares the log of a real system with a protocol.

@@ -1,4 +1,4 @@
-import { findPunctualTimer, type Move, type OfferKind } from '../check/walk/strategies.ts';
+import { findPunctualTimer, type ChosenMove, type OfferKind } from '../check/walk/strategies.ts';
 import { hasTrait } from '../protocol/property-scopes.ts';
 import type { ActionClass, Property } from '../protocol/property.ts';
 import { drawFraction } from '../random.ts';
@@ -138,7 +138,7 @@ class CalmEnd {
     return true;
   }
 
-  async #take(move: Move<LiveOffer>): Promise<void> {
+  async #take(move: ChosenMove<LiveOffer>): Promise<void> {
     if (!this.#run.judge.isOver) await this.#run.take(move);
     await this.#settle();
   }

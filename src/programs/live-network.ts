@@ -1,4 +1,4 @@
-import type { Offer } from '../check/walk/strategies.ts';
+import type { StepOffer } from '../check/walk/strategies.ts';
 import { FaultlineError } from '../errors.ts';
 import { separates, type Partition } from '../protocol/faults.ts';
 import type { Model } from '../protocol/model.ts';
@@ -10,7 +10,7 @@ import type { LiveProcess, LiveRun } from './live-run.ts';
 import { findMessageType, packetEvent } from './messages.ts';
 
 /** An in-flight message. Its `process` is the receiver. */
-export interface LiveMessage extends Offer {
+export interface LiveMessage extends StepOffer {
   readonly from: ProcessId;
   readonly receiver: LiveProcess;
   readonly packet: Packet;

@@ -1,4 +1,4 @@
-import type { Move } from '../check/walk/strategies.ts';
+import type { ChosenMove } from '../check/walk/strategies.ts';
 import type { EventData } from '../engine/system/action.ts';
 import { listOrders } from '../engine/system/any-order.ts';
 import type { FaultKind } from '../protocol/faults.ts';
@@ -40,7 +40,7 @@ export interface LiveProcess {
 }
 
 /** A move that a run has taken, with what came of it. Its `amount` and `cut` are those that have had an effect. */
-export interface LiveStep extends Pick<Move<LiveOffer>, 'kind' | 'offer'> {
+export interface LiveStep extends Pick<ChosenMove<LiveOffer>, 'kind' | 'offer'> {
   /** Identifies the step, also in the runs that shrinking makes of this one. */
   readonly key: number;
   /** The index of its offer among those of its kind. */
@@ -153,7 +153,7 @@ export class LiveRun {
   }
 
   /** Takes one of the current offers, and judges the state after it. */
-  async take({ kind, offer, amount = 0, cut }: Move<LiveOffer>, key = this.#keyMax + 1) {
+  async take({ kind, offer, amount = 0, cut }: ChosenMove<LiveOffer>, key = this.#keyMax + 1) {
     const index = this.offers.list(kind).indexOf(offer);
     const step: LiveStep = { kind, offer, amount, cut: undefined, key, index };
     this.steps.push(step);

@@ -1,4 +1,4 @@
-import type { Offer, OfferKind, Offers } from '../check/walk/strategies.ts';
+import type { StepOffer, OfferKind, Offers } from '../check/walk/strategies.ts';
 import { partitionText } from '../engine/system/action.ts';
 import { memoize } from '../maps.ts';
 import {
@@ -16,7 +16,7 @@ import type { LiveMessage } from './live-network.ts';
 import type { LiveProcess, LiveRun } from './live-run.ts';
 
 /** Something that can happen in a live run, with what the run needs to let it happen. */
-export interface LiveOffer extends Offer, Partial<Pick<LiveMessage, 'packet' | 'cause'>> {
+export interface LiveOffer extends StepOffer, Partial<Pick<LiveMessage, 'packet' | 'cause'>> {
   readonly input?: InstanceInput;
   readonly partition?: Partition;
 }

@@ -8,7 +8,7 @@ export type OfferKind =
   'deliver' | 'answer' | 'timeout' | 'stimulus' | 'tick' | RepairKind | FaultKind;
 
 /** A possible step, as far as it is known before it is taken. */
-export interface Offer {
+export interface StepOffer {
   /** The process that it affects. Empty if it affects all. */
   readonly process: ProcessId;
   /** The name of its message, timer, stimulus or call. */
@@ -25,12 +25,12 @@ export interface Offer {
 }
 
 /** The possible steps in one state. */
-export interface Offers<Own extends Offer = Offer> {
+export interface Offers<Own extends StepOffer = StepOffer> {
   list(kind: OfferKind): readonly Own[];
 }
 
 /** A chosen step. */
-export interface Move<Own extends Offer = Offer> {
+export interface ChosenMove<Own extends StepOffer = StepOffer> {
   readonly kind: OfferKind;
   readonly offer: Own;
   /**
@@ -65,7 +65,7 @@ export type Strategy = (
   offers: Offers,
   stepCount: number,
   achiever?: ProcessId,
-) => Move | undefined;
+) => ChosenMove | undefined;
 
 /**
  * Draws a strategy for one run of live processes, because none finds every bug soonest.
@@ -87,7 +87,9 @@ export function drawStrategy(rules: StrategyRules): Strategy {
 }
 
 /** Fires the timer that is due first, and moves all clocks with it. */
-export function findPunctualTimer<Own extends Offer>(offers: Offers<Own>): Move<Own> | undefined {
+export function findPunctualTimer<Own extends StepOffer>(
+  offers: Offers<Own>,
+): ChosenMove<Own> | undefined {
   let first: Own | undefined;
   for (const offer of offers.list('timeout')) {
     if (offer.isFailure !== true && offer.waitMs! < (first?.waitMs ?? Infinity)) first = offer;
@@ -174,7 +176,7 @@ function inPhases(dice: Dice): Strategy {
   );
   const typeWeights = new Map<string, number>();
   const drawTypeWeight = () => (dice.chance(0.15) ? 0.05 : 1);
-  const weighMessage = ({ type, from, process }: Offer) =>
+  const weighMessage = ({ type, from, process }: StepOffer) =>
     getOrMake(typeWeights, type, drawTypeWeight) * phases.weighLink(from!, process);
   return (offers) => {
     const messages = offers.list('deliver').map(weighMessage);
@@ -221,10 +223,10 @@ function inRounds(dice: Dice): Strategy {
     planned.push(['restart'], ['timeout', actor]);
     round = { actor, group, start, stepsLeft };
   };
-  const takeInGroup = (offers: Offers): Move | undefined => {
+  const takeInGroup = (offers: Offers): ChosenMove | undefined => {
     if (round.stepsLeft-- <= 0) return undefined;
     const since = dice.chance(shares.stale) ? 0 : round.start;
-    const isInside = ({ process, from = process, sentIn = Infinity }: Offer) =>
+    const isInside = ({ process, from = process, sentIn = Infinity }: StepOffer) =>
       sentIn >= since && round.group.includes(process) && round.group.includes(from);
     return dice.movePromptly(offers, isInside);
   };
@@ -259,7 +261,7 @@ function atMilestones(dice: Dice): Strategy {
     while (planned.length < 3 && dice.chance(stimulusShare)) planned.push(['stimulus', process]);
     if (dice.chance(crashShare)) planned.push(['crash', process]);
   };
-  const isInside = ({ process, from = process, sentIn = Infinity }: Offer) =>
+  const isInside = ({ process, from = process, sentIn = Infinity }: StepOffer) =>
     sentIn >= since && process !== outsider && from !== outsider;
   return (offers, stepCount, achiever) => {
     if (achiever && achiever !== outsider && dice.chance(cutShare)) cutOff(achiever, stepCount);
@@ -341,7 +343,7 @@ class Dice {
   }
 
   /** One of these offers. Undefined if there is none. */
-  move(kind: OfferKind, offers: readonly Offer[], cutFactor = 1): Move | undefined {
+  move(kind: OfferKind, offers: readonly StepOffer[], cutFactor = 1): ChosenMove | undefined {
     const offer = this.pick(offers);
     if (offer === undefined) return undefined;
     const amount = kind === 'tick' || kind === 'drift' ? Math.floor(this.spread(1, 1e7)) : 0;
@@ -350,7 +352,7 @@ class Dice {
   }
 
   /** Removes steps from a plan, up to the first one that is possible. */
-  moveAsPlanned(offers: Offers, planned: PlannedStep[]): Move | undefined {
+  moveAsPlanned(offers: Offers, planned: PlannedStep[]): ChosenMove | undefined {
     const [kind, process] = planned.shift() ?? [];
     if (kind === undefined) return undefined;
     const own = offers.list(kind).filter((offer) => offer.process === process);
@@ -361,7 +363,7 @@ class Dice {
   }
 
   /** Delivers one of some messages, or finishes one of some calls. */
-  movePromptly(offers: Offers, isWanted: (offer: Offer) => boolean): Move | undefined {
+  movePromptly(offers: Offers, isWanted: (offer: StepOffer) => boolean): ChosenMove | undefined {
     const [messages, calls] = [
       offers.list('deliver').filter(isWanted),
       offers.list('answer').filter(isWanted),

@@ -16,7 +16,7 @@ import type { PropertyResult } from '../../engine/verdict/verdict.ts';
 import { coverageFile } from '../coverage-file.ts';
 import { failureText } from '../failure.ts';
 import { FollowedRun } from '../followed-run.ts';
-import type { LiveRun } from '../lab/live-run.ts';
+import type { LabRun } from '../lab/live-run.ts';
 import { modelChoices, openSpec } from '../options/model-options.ts';
 import { endingSignals, exitCodes, flagFor, flagOf, type CommandRun } from '../options/options.ts';
 import type { ChildTask } from '../run-child.ts';
@@ -124,7 +124,7 @@ async function labOf(
   given: RunInput,
   found: FoundSpec,
   { model, start }: FollowedRun,
-): Promise<LiveRun | undefined> {
+): Promise<LabRun | undefined> {
   if (given.options.lab !== true) return undefined;
   const { serveRun } = await import('../lab/live-run.ts');
   const live = await serveRun(found, model, start);
@@ -162,7 +162,7 @@ interface Screen {
 }
 
 /** Draws the run while it happens, if there is a terminal to watch. */
-function screenOf(followed: FollowedRun, given: RunInput, live: LiveRun | undefined): Screen {
+function screenOf(followed: FollowedRun, given: RunInput, live: LabRun | undefined): Screen {
   const options = textOptions(given);
   const { stdout } = process;
   const isWatched = stdout.isTTY === true;

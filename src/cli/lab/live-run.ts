@@ -14,7 +14,7 @@ const stepsMax = 10_000;
 const pauseMs = 200;
 
 /** A lab that follows a run. */
-export interface LiveRun {
+export interface LabRun {
   readonly address: string;
   /** Adds steps to the page. */
   add(steps: readonly TraceStep[]): void;
@@ -36,7 +36,7 @@ export async function serveRun(
   found: FoundSpec,
   model: Model,
   start: StateRecord,
-): Promise<LiveRun> {
+): Promise<LabRun> {
   const { folder, files, place } = await labSite(found);
   const trace = traceToJson({ model, initial: 0, start, steps: [] }, { spec: found.spec });
   const pages = new Map<ServerResponse, number>();
