@@ -11,6 +11,7 @@ import { openInLab, slugOf, stayInside } from './links.ts';
 import { keepNumbers } from './numbers.ts';
 import { showParts } from './parts.ts';
 import { questions } from './questions.ts';
+import { writeRedirects } from './redirects.ts';
 import { search } from './search.ts';
 import { playStories } from './stories.ts';
 
@@ -100,6 +101,7 @@ const guidePages = {
     properties: 'Properties',
     failures: 'Failures and time',
     'model-your-code': 'Model your system',
+    clocks: 'Clocks',
   },
   Check: {
     counterexamples: 'Read a result',
@@ -193,6 +195,7 @@ export default defineConfig({
     };
   },
   transformHtml: (html, _file, { page }) => readableFromDisk(html, page, base),
+  buildEnd: ({ outDir }) => writeRedirects(outDir),
   themeConfig: {
     search,
     outline: [2, 3],

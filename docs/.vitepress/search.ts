@@ -9,8 +9,6 @@ export const search: DefaultTheme.Config['search'] = {
       const page = env.relativePath;
       // Reports only use terms.
       if (/^protocols\/.+\/report\.md$/.test(page)) return '';
-      // An old address only links to the new one.
-      if (/^# .+\n\nMoved to /.test(source)) return '';
       // Of the API, only names and summaries: the rest is types.
       const text = page.startsWith('reference/api/') ? source.split(/^##/m, 1).join('') : source;
       // The lists of all lessons and protocols would be found before the pages that they list, and the quiz has answers.

@@ -4,6 +4,7 @@ import { join, posix } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { run } from '../cli/support/faultline.ts';
 import { repositoryRoot } from '../support/read-tree.ts';
+import { listAnchors, withoutBlocks } from './page-files.ts';
 
 describe('The pages of the package', () => {
   it('link only to its files and their headings', async () => {
@@ -81,25 +82,4 @@ function findDeadLinks(
     return anchor !== undefined && target.endsWith('.md') && !listAnchors(read(target)).has(anchor);
   };
   return links.filter(isDead).map((link) => `${page}: ${link}`);
-}
-
-function withoutBlocks(text: string): string {
-  return text.replaceAll(/^ *(`{3,})[^]*?^ *\1 *$/gm, '');
-}
-
-/** The ids of a page's headings, as GitHub and the site write them, and of its elements. */
-function listAnchors(text: string): ReadonlySet<string> {
-  const anchors = new Set([...text.matchAll(/\bid="([^"]+)"/g)].map(([, id = '']) => id));
-  for (const [, heading = ''] of withoutBlocks(text).matchAll(/^#+ (.+)$/gm)) {
-    const slug = heading
-      .replaceAll(/\]\([^)]*\)/g, '')
-      .trim()
-      .toLowerCase()
-      .replaceAll(/[^\p{L}\p{N}\s_-]/gu, '')
-      .replaceAll(/\s/g, '-');
-    let id = slug;
-    for (let count = 1; anchors.has(id); count += 1) id = `${slug}-${count}`;
-    anchors.add(id);
-  }
-  return anchors;
 }

@@ -15,14 +15,29 @@ export function writePage(path: string, text: string): void {
   writeFileSync(file, text);
 }
 
-/** The file names of the pages in a folder, without the stubs at old addresses. */
+/** The file names of the pages in a folder. */
 export function listPages(folder: string): readonly string[] {
-  return readdirSync(join(repositoryRoot, folder)).filter(
-    (name) => name.endsWith('.md') && !isStub(readPage(`${folder}/${name}`)),
-  );
+  return readdirSync(join(repositoryRoot, folder)).filter((name) => name.endsWith('.md'));
 }
 
-/** Whether a page has only a heading and a line that says where it has moved. */
-export function isStub(text: string): boolean {
-  return /^# .+\n\nMoved to .+\n$/.test(text);
+/** The text of a page without its code blocks. */
+export function withoutBlocks(text: string): string {
+  return text.replaceAll(/^ *(`{3,})[^]*?^ *\1 *$/gm, '');
+}
+
+/** The ids of a page's headings, as GitHub and the site write them, and of its elements. */
+export function listAnchors(text: string): ReadonlySet<string> {
+  const anchors = new Set([...text.matchAll(/\bid="([^"]+)"/g)].map(([, id = '']) => id));
+  for (const [, heading = ''] of withoutBlocks(text).matchAll(/^#+ (.+)$/gm)) {
+    const slug = heading
+      .replaceAll(/\]\([^)]*\)/g, '')
+      .trim()
+      .toLowerCase()
+      .replaceAll(/[^\p{L}\p{N}\s_-]/gu, '')
+      .replaceAll(/\s/g, '-');
+    let id = slug;
+    for (let count = 1; anchors.has(id); count += 1) id = `${slug}-${count}`;
+    anchors.add(id);
+  }
+  return anchors;
 }

@@ -14,12 +14,8 @@ const tests = [checkRows, searchRows, logRows, pageRows, testingRows]
     Object.entries(own).map(([when, test]) => ({ title: `${subject}: ${when}`, test })),
   );
 
-const [, commonCases = ''] = readPage('docs/reference/verdicts.md').split(
-  /^## What does a green result cover\?$|^## What "holds" assumes$/m,
-);
-
 /** The rows of the tables. An empty first cell repeats the one above it. */
-const rows = (commonCases + readPage('docs/reference/verdict-cases.md'))
+const rows = readPage('model-tests/green/cases.md')
   .split('\n')
   .filter((line) => /^\|(?! what | --- )/.test(line))
   .map((line) => line.split('|').map((cell) => cell.trim()))

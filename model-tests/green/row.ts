@@ -7,7 +7,7 @@ import { warmFaultline } from '../cli/support/warm.ts';
 /** How a row ends: with the exit code of a command, as a test does, or with an answer of the lab. */
 export type Ending = number | null | 'passes' | 'fails' | 'answers';
 
-/** The tests of rows of the table in docs/reference/verdicts.md, by their first cell and their second. */
+/** The tests of rows of the tables in cases.md, by their first cell and their second. */
 export type Rows = Readonly<
   Record<string, Readonly<Record<string, () => Ending | Promise<Ending>>>>
 >;

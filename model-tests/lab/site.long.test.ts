@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import type { Browser, Page, Response } from 'playwright-core';
+import { redirects } from '../../docs/.vitepress/redirects.ts';
 import { siteSections } from '../../src/report/header.ts';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { faultsIn } from '../support/axe.ts';
@@ -52,7 +53,11 @@ describe.runIf(isBuilt)('the files of the site', () => {
   const files = isBuilt ? readdirSync(site, { recursive: true, encoding: 'utf8' }) : [];
   const html = files.filter((path) => path.endsWith('.html'));
 
-  const pagesOfSite = html.filter((path) => !path.startsWith('lab/'));
+  const pagesOfSite = html.filter((path) => !path.startsWith('lab/') && !(path in redirects));
+
+  it('include a redirect at each old address', () => {
+    expect(html).toEqual(expect.arrayContaining(Object.keys(redirects)));
+  });
 
   it('have no dead links', () => {
     const ids = new Map(
