@@ -54,7 +54,7 @@ describe.concurrent('a file of any project', () => {
     const { code, stdout } = await faultline(['check', 'old/protocol.js'], { cwd: folder });
     expect({ code, stdout }).toEqual({
       code: 0,
-      stdout: expect.stringContaining('✓ 1 rule holds') as string,
+      stdout: expect.stringContaining('✓ 1 property holds') as string,
     });
   });
 

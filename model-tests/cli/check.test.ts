@@ -15,7 +15,7 @@ describe.concurrent('faultline check', () => {
     expect(code).toBe(0);
     expect(stdout.replace(/\s\(\d[\d.\smin]*s\)/, ' (1 s)'))
       .toBe(`Two-phase commit, small: 2 participants, up to 2 crashes
-  ✓ 10 rules hold: agreement, commitValidity, stability, abortValidity, commits,
+  ✓ 10 properties hold: agreement, commitValidity, stability, abortValidity, commits,
     refinesAtomicCommit, termination, decides, forgetsLast, settles
   ✓ 7 goals are reached (--verbose)
   ! Known weakness: it can happen that a process blocks forever (neverBlocks).

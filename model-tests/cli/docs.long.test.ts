@@ -201,7 +201,7 @@ describe('faultline docs', () => {
     expect(await docsInto(into, [])).toMatchObject({ code: 0 });
     rmSync(readme);
     expect(readFileSync(join(into, 'lamp.md'), 'utf8')).toContain(
-      '# A lamp | that breaks\n\nIt *shines*, see the rest.\n\nA run without faults. At its end, a lamp shines:\n\n![A trace: canShine](lamp/good-run.svg)\n\n## What it promises\n\nIt does not promise:',
+      '# A lamp | that breaks\n\nIt *shines*, see the rest.\n\nA run without faults. At its end, a lamp shines:\n\n![A trace: canShine](lamp/good-run.svg)\n\n## What it guarantees\n\nIt does not guarantee:',
     );
     const report = readFileSync(join(into, 'lamp/report.md'), 'utf8');
     expect(report).toContain('| always: no lamp breaks | violated, as expected, ');

@@ -30,7 +30,7 @@ describe.concurrent('faultline draw', () => {
     expect([code, stderr]).toEqual([2, expect.stringContaining('write --out chart.svg.')]);
   });
 
-  it('shows no delay that comes from a made-up argument', async () => {
+  it('shows no delay that comes from a generated argument', async () => {
     const path = join(folder, 'kettle.ts');
     writeFileSync(
       path,

@@ -144,7 +144,7 @@ describe('a file with a machine', () => {
     expect([says.includes('visited: 2 states'), says.includes('noise')]).toEqual([true, false]);
   });
 
-  it('gets made-up arguments if a function makes the machine', async () => {
+  it('gets generated arguments if a function makes the machine', async () => {
     const { code, says } = await check('options.ts');
     expect([code, says]).toEqual([0, expect.stringContaining('Made with make({"size":')]);
   });
@@ -185,7 +185,7 @@ describe('a file that can be loaded only in part', () => {
     ['constant.ts', 0, 'not reached without what could not be loaded: b'],
     ['typo.ts', 2, '"xstate" has no export "asign"'],
     ['states.ts', 2, 'Could not resolve "states"'],
-  ])('has no certain result that depends on a stand-in: %s', async (file, expected, text) => {
+  ])('has no certain result that depends on a stub: %s', async (file, expected, text) => {
     const { code, says } = await check(`partly/${file}`);
     expect([code, says]).toEqual([expected, expect.stringContaining(text)]);
   });
@@ -197,7 +197,7 @@ it('checks a machine whose first context is drawn when it loads, and says so', a
   expect([code, says]).toEqual([0, expect.stringContaining(reason)]);
 });
 
-it('makes up a key that a protocol needs to load, and says so', async () => {
+it('generates a key that a protocol needs to load, and says so', async () => {
   const { code, says } = await check('keyed.ts');
   expect([code, says]).toEqual([0, expect.stringContaining("SHOP_KEY isn't set")]);
 });

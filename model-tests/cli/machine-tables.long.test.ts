@@ -152,7 +152,7 @@ it('all pages compile as MDX, and contain no JavaScript', async () => {
   }
 });
 
-it('a check makes up only values of the declared types', async () => {
+it('a check generates only values of the declared types', async () => {
   const { stdout } = await run('check', 'src/lift.ts', '--json');
   expect(JSON.parse(stdout)).toMatchObject({
     machine: { assumed: { events: ['slow', 'fast'].map((speed) => ({ type: 'pick', speed })) } },

@@ -38,14 +38,14 @@ it('promises only what Redlock keeps, with its conditions', async () => {
   expect(titlesOf(lists, 'has validity time left')).toEqual([
     expect.stringMatching(/^As long as .* no server loses a key that is still valid \(verified/),
   ]);
-  expect(titlesOf(lists, 'a greater fencing token')).toEqual(['It does not promise']);
+  expect(titlesOf(lists, 'a greater fencing token')).toEqual(['It does not guarantee']);
   // No size breaks this one, but the spec expects three clients that write to do so.
-  expect(titlesOf(lists, 'no write of another client')).toEqual(['It does not promise']);
+  expect(titlesOf(lists, 'no write of another client')).toEqual(['It does not guarantee']);
 });
 
 it('does not promise that two-phase commit never blocks', async () => {
   const lists = await listsOf(specNamed('two-phase-commit'));
-  expect(titlesOf(lists, 'even if others stay down')).toEqual(['It does not promise']);
+  expect(titlesOf(lists, 'even if others stay down')).toEqual(['It does not guarantee']);
 });
 
 it.each([

@@ -124,7 +124,7 @@ describe('a monitor', () => {
   });
 
   it.each([0, null, '', Promise.resolve(false)])('refuses a rule that returns %o', (result) => {
-    expect(() => verdictOn({ 'lamp.lit': () => result })).toThrow('The rule of an observer');
+    expect(() => verdictOn({ 'lamp.lit': () => result })).toThrow('The handler of an observer');
   });
 
   it("is refused if the default parameters don't have it", () => {

@@ -67,11 +67,11 @@ export const pageRows: Rows = {
       await says(docs('violated', staysDark), 'Violated: defaults.');
       await says(docs('bounded', `${staysUp}, constraint: isOff`));
       expect(pageOf('bounded')).toContain(
-        '## What it promises\n\nThese hold within the bounds of the model. Nothing is promised beyond',
+        '## What it guarantees\n\nThese properties hold within the bounds of the model. Nothing is guaranteed beyond',
       );
       const code = await says(`${docs('cut', twoRules)} --states-max 1`, 'Not decided: defaults.');
       expect(pageOf('cut')).toContain(
-        '## What it promises\n\nIt does not promise:\n\n- it is dark\n\nIt does not promise what the checks for this page could not decide:\n\n- it is up\n',
+        '## What it guarantees\n\nIt does not guarantee:\n\n- it is dark\n\nIt does not guarantee these properties, which the checks for this page could not decide:\n\n- it is up\n',
       );
       return code;
     },

@@ -89,7 +89,7 @@ export const searchRows: Rows = {
     },
     'a limit keeps a single machine in its initial state': () =>
       says(`check ${machine('counter', counter)} --states-max 1`, 'Only the initial state'),
-    'made-up payloads keep it there': async () => {
+    'generated payloads keep it there': async () => {
       const guard = '({ event }) => event.code.length * 3 === 51';
       const config = `{ initial: 'a', states: { a: { on: { go: { guard: ${guard}, target: 'b' } } }, b: {} } }`;
       const line = `check ${machine('locked', config)}`;
@@ -98,7 +98,7 @@ export const searchRows: Rows = {
       });
       return says(
         line,
-        'not reached with made-up payloads: b',
+        'not reached with generated payloads: b',
         'Only the initial state was visited',
       );
     },

@@ -67,7 +67,7 @@ const timerless = () => ({ start() {}, receive() {}, fire() {}, crash() {}, look
 const abstract = twoPhaseCommitAbstract;
 const tiny = { size: 'tiny' };
 
-/** A door that opens only with a code that no made-up payload has. */
+/** A door that opens only with a code that no generated payload has. */
 function door(initial: 'away' | 'locked') {
   return createMachine({
     types: {} as { events: { type: 'come' } | { type: 'enter'; code: string } },
@@ -147,21 +147,21 @@ export const testingRows: Rows = {
       const events = [{ type: 'enter', code: 'x'.repeat(17) }];
       return passes(() => expectNever(door('away'), ({ done }) => done, { events }));
     },
-    'payloads were made up, without the declared types': () => {
+    'payloads were generated, without the declared types': () => {
       const sorter = createMachine({
         types: {} as { context: { lane: string }; events: { type: 'choose'; lane: 'left' } },
         context: { lane: 'none' },
         on: { choose: { actions: assign({ lane: ({ event }) => event.lane }) } },
       });
       const isLeft = () => expectNever(sorter, ({ context }) => context.lane === 'left');
-      return passes(isLeft, 'Values for choose were made up without reading your types.');
+      return passes(isLeft, 'Values for choose were generated without reading your types.');
     },
-    'a limit or made-up payloads leave out other states than the test asks for': async () => {
+    'a limit or generated payloads leave out other states than the test asks for': async () => {
       const isNegative = () =>
         expectNever(counter, ({ context }) => context.count < 0, { statesMax: 9 });
       await passes(isNegative, 'Only its first 9 states were visited');
       const isDone = () => expectNever(door('away'), ({ done }) => done);
-      return passes(isDone, 'open was not reached with made-up payloads');
+      return passes(isDone, 'open was not reached with generated payloads');
     },
     'they leave out a state or a tag that it asks for': async () => {
       await fails(
@@ -170,7 +170,7 @@ export const testingRows: Rows = {
       );
       return fails(
         () => expectNever(door('away'), ({ matches }) => matches('open')),
-        'open was not reached with made-up payloads.\nFix: pass {"events":[{"type":"enter"',
+        'open was not reached with generated payloads.\nFix: pass {"events":[{"type":"enter"',
       );
     },
     "no event leaves the initial state, or a part can't be explored": async () => {

@@ -116,7 +116,7 @@ describe.runIf(isBuilt)('the files of the site', () => {
       ['redlock', 1],
     ] as const) {
       const text = readFileSync(join(site, `protocols/${name}.html`), 'utf8');
-      const [before = '', after = ''] = text.split('id="what-it-promises"');
+      const [before = '', after = ''] = text.split('id="what-it-guarantees"');
       expect(before).toContain('/good-run.');
       expect(after.match(/<protocol-lab /g)).toHaveLength(stories);
       expect(after).toMatch(/alt="A trace: (?:leaderCompleteness|mutualExclusion)"/);

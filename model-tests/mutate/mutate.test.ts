@@ -27,25 +27,25 @@ describe('the mutants of a chart', () => {
     const { mutants } = await mutate(single(everything, ['go', 'stop']));
     const both = 'isEven and isBelow(3)';
     expect(mutants.map(({ name, says }) => `${name} ${says}`)).toEqual([
-      'it:entry:without-set without the action set(1) on entering the chart',
-      'it:left.initial:without-action1 without the action assign count at the start of left',
-      'it:left.on.stop:without without the transition on stop in left',
-      'it:left.onDone:without without the transition on done in left',
-      'it:left.onDone:without-set without the action set(5) on done in left',
-      'it:left.idle.exit:without-set without the action set(2) on leaving left.idle',
-      'it:left.idle.exit:without-set-2 without the action set(3) on leaving left.idle',
-      `it:left.idle.on.go.0:true the guard ${both} is always true on go in left.idle`,
-      `it:left.idle.on.go.0:false the guard ${both} is always false on go in left.idle`,
-      'it:left.idle.on.go.1:without without the transition on go in left.idle [else]',
-      'it:left.idle.on.stop:without without the transition on stop in left.idle',
-      'it:left.busy.after.10:never the timer 10 in left.busy never fires',
-      'it:left.busy.invoke.onDone:without without the transition on done of job in left.busy',
-      'it:right.low.always:true the guard context.count > 8 is always true on always in right.low',
-      'it:right.low.always:false the guard context.count > 8 is always false on always in right.low',
-      'it:guards.isEven:true the guard isEven is always true, wherever it is used',
-      'it:guards.isEven:false the guard isEven is always false, wherever it is used',
-      'it:guards.isBelow:true the guard isBelow is always true, wherever it is used',
-      'it:guards.isBelow:false the guard isBelow is always false, wherever it is used',
+      'it:entry:without-set action set(1) removed (on entering the chart)',
+      'it:left.initial:without-action1 action assign count removed (initial transition of left)',
+      'it:left.on.stop:without transition on stop in left removed',
+      'it:left.onDone:without onDone transition in left removed',
+      'it:left.onDone:without-set action set(5) removed (onDone transition in left)',
+      'it:left.idle.exit:without-set action set(2) removed (on leaving left.idle)',
+      'it:left.idle.exit:without-set-2 action set(3) removed (on leaving left.idle)',
+      `it:left.idle.on.go.0:true guard ${both} forced to true (transition on go in left.idle)`,
+      `it:left.idle.on.go.0:false guard ${both} forced to false (transition on go in left.idle)`,
+      'it:left.idle.on.go.1:without transition on go in left.idle [else] removed',
+      'it:left.idle.on.stop:without transition on stop in left.idle removed',
+      'it:left.busy.after.10:never timer 10 in left.busy never fires',
+      'it:left.busy.invoke.onDone:without onDone transition of job in left.busy removed',
+      'it:right.low.always:true guard context.count > 8 forced to true (eventless transition in right.low)',
+      'it:right.low.always:false guard context.count > 8 forced to false (eventless transition in right.low)',
+      'it:guards.isEven:true guard isEven forced to true (wherever it is used)',
+      'it:guards.isEven:false guard isEven forced to false (wherever it is used)',
+      'it:guards.isBelow:true guard isBelow forced to true (wherever it is used)',
+      'it:guards.isBelow:false guard isBelow forced to false (wherever it is used)',
     ]);
   });
 
@@ -99,7 +99,7 @@ describe('a survivor', () => {
 
   it('comes with the shortest run that differs', async () => {
     const result = await mutate(protocol);
-    expect(textOf(result)).toContain(`  it: without the action assign count on entering knocked
+    expect(textOf(result)).toContain(`  it: action assign count removed (on entering knocked)
     it:knocked.entry:without-action1
      1 stimulus lock at it
      2 stimulus knock at it
@@ -124,7 +124,7 @@ describe('a survivor', () => {
     const result = await mutate({ ...protocol, survivors });
     expect(result.mutants.flatMap(({ allowed }) => allowed ?? [])).toEqual(['Dust is optional.']);
     expect(textOf(result)).toContain(
-      'The spec allows these to survive: Dust is optional.\n  it: the timer 50 in closed never fires\n\n',
+      'The spec allows these to survive: Dust is optional.\n  it: timer 50 in closed never fires\n\n',
     );
     await expect(mutate({ ...protocol, survivors: {} as never })).rejects.toThrow('FL108');
   });
@@ -171,7 +171,7 @@ describe('retries', () => {
     ]);
     expect(textOf(result)).toContain('caught at size four by small in 3 steps');
     expect(mutationEntry(result.mutants[0]!)).toBe(`'it-on-up-0-false': {
-  says: 'it: the guard isLast is always false on up',
+  says: 'it: guard isLast forced to false (transition on up)',
   violates: 'small',
   steps: 3,
   parameters: { limit: 4 },

@@ -352,7 +352,7 @@ describe('the id that XState makes up for an actor', () => {
       },
     });
     expect(() => checkSync(single(chart, { stimuli: [{ type: 'open' }] }))).toThrow(
-      '[FL214] Chart "one", in state "closed" on event "open", emits "x:1", which XState makes up anew',
+      '[FL214] Chart "one", in state "closed" on event "open", emits "x:1", which XState generates anew',
     );
   });
 });

@@ -4,7 +4,7 @@ import { modelOf, type Model } from '../protocol/model.ts';
 import type { Parameter, ParameterValues } from '../protocol/parameters.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 
-/** The condition of a promise. */
+/** The condition of a guarantee. */
 export interface Condition {
   /** The start of a sentence: `As long as no client is paused`. Empty if nothing is required. */
   readonly text: string;

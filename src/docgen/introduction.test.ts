@@ -37,7 +37,7 @@ it('explains first, promises nothing that a size breaks, and reports on another 
   const files = await documentation({ protocol, study: inOrder(protocol, found), prose });
   const [page = '', report = ''] = ['lamps.md', 'lamps/report.md'].map((path) => files.get(path));
   expect(page).toContain(
-    'Lamps shine.\n\n## What it promises\n\nIt does not promise:\n\n- at most one lamp is on\n- every lamp is off\n',
+    'Lamps shine.\n\n## What it guarantees\n\nIt does not guarantee:\n\n- at most one lamp is on\n- every lamp is off\n',
   );
   expect(page).toContain('(lamps/report.md)');
   expect(page).not.toContain('The switch.');
@@ -51,7 +51,7 @@ it.each([{ statesMax: 3 }, { statesMax: 1 }, { statesMax: 9, selection: { sizes:
     const found = await study(protocol, { spec: 'lamps', mutationStatesMax: 1, ...limits });
     const parts = { study: inOrder(protocol, found, limits.selection), prose: '', report: '' };
     const page = introductionPage(protocol, parts);
-    expect(page).toContain('It does not promise:\n\n- at most one lamp is on');
+    expect(page).toContain('It does not guarantee:\n\n- at most one lamp is on');
     expect(page.includes('this page covers only `one`')).toBe('selection' in limits);
   },
 );
@@ -78,10 +78,10 @@ it('begins with a run that goes well, in the words of the looks, and then has it
       'Lamps shine.',
       'A run without faults. At its end, both are on:',
       '![A trace: lit](hall/good-run.svg)',
-      '## What it promises',
+      '## What it guarantees',
       `As long as the power is steady ${scope}`,
       '- no fuse blows',
-      `These hold in every check ${scope}`,
+      `These properties hold in every check ${scope}`,
       '- all is fine',
       '## Why?',
     ].join('\n\n'),

@@ -3,7 +3,7 @@ import { counted } from '../report/text-layout.ts';
 import type { Figures } from './figures.ts';
 import { joined, plain, sentence, table, type Part } from './markdown.ts';
 import { pageMark } from './output.ts';
-import { promisesSection } from './promises.ts';
+import { disclaimedProperties, promisesSection } from './promises.ts';
 import type { Study } from './study.ts';
 
 /** The input of the page that explains a protocol. */
@@ -19,7 +19,7 @@ interface IntroductionParts {
 /** The number of mutations that a reader can take in. */
 const bugsMax = 8;
 
-/** Generates the page that explains a protocol: its purpose, its rules, and what breaks them. */
+/** Generates the page that explains a protocol: its purpose, its guarantees, and what breaks them. */
 export function introductionPage(protocol: Protocol, parts: IntroductionParts): string {
   const { prose, study, figures } = parts;
   const [opening = '', ...sections] = prose.split(/\n+(?=## )|^(?=## )/);
@@ -49,10 +49,8 @@ export function dividedProse(prose: string): { readonly explains: string; readon
 }
 
 /** The first mutations that were caught, each with a link to its counterexample. */
-function bugsSection(
-  { mutations, properties }: Protocol,
-  { study, report }: IntroductionParts,
-): Part {
+function bugsSection(protocol: Protocol, { study, report }: IntroductionParts): Part {
+  const { mutations, properties } = protocol;
   const caught = study.mutations.flatMap((check) => {
     const name = check.mutation ?? '';
     const declared = mutations[name];
@@ -61,14 +59,20 @@ function bugsSection(
     if (declared === undefined || says === undefined || (found?.trace ?? null) === null) return [];
     const steps = counted(found?.steps ?? 0, 'step');
     const watch = `[${steps}](${report}#${name.toLowerCase()})`;
-    return [[sentence(declared.says), sentence(says), watch]];
+    return [{ property: declared.violates, row: [sentence(declared.says), sentence(says), watch] }];
   });
-  if (caught.length === 0) return undefined;
-  const rest = caught.length - bugsMax;
+  // A change can't break what the protocol doesn't guarantee. The report lists such mutations, with their parameters.
+  const disclaimed = disclaimedProperties(protocol, study);
+  const rows = caught
+    .filter(({ property }) => !disclaimed.includes(property))
+    .slice(0, bugsMax)
+    .map(({ row }) => row);
+  if (rows.length === 0) return undefined;
+  const rest = caught.length - rows.length;
   return joined(
     '## What would break it',
-    'Each of these changes breaks a promise. The link shows how, in as few steps as possible.',
-    table(['change', 'broken promise', 'counterexample'], caught.slice(0, bugsMax)),
+    'Each of these changes violates a property. The link leads to a shortest counterexample.',
+    table(['change', 'violated property', 'counterexample'], rows),
     rest > 0 ? `The report has [${rest} more](${report}#what-breaks-it).` : undefined,
   );
 }

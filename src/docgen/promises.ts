@@ -9,10 +9,10 @@ import { code, codes, joined, plain, type Part } from './markdown.ts';
 import type { Study } from './study.ts';
 
 /** A property in the list that its title begins. */
-interface ListedPromise {
+interface ListedProperty {
   readonly title: string;
   readonly says: string;
-  /** What was checked: `verified for up to 3 servers, without faults`. Undefined for what is not promised. */
+  /** What was checked: `verified for up to 3 servers, without faults`. Undefined for what is not guaranteed. */
   readonly scope?: string;
   /** Which sizes catch its mutations, as Markdown. */
   readonly catching?: Part;
@@ -20,37 +20,50 @@ interface ListedPromise {
 }
 
 const titles = {
-  holds: 'These hold in every check',
-  bounded: 'These hold within the bounds of the model. Nothing is promised beyond them',
-  broken: 'It does not promise',
-  open: 'It does not promise what the checks for this page could not decide',
+  holds: 'These properties hold in every check',
+  bounded:
+    'These properties hold within the bounds of the model. Nothing is guaranteed beyond them',
+  broken: 'It does not guarantee',
+  open: 'It does not guarantee these properties, which the checks for this page could not decide',
 } as const;
 
 /**
- * Lists what a protocol promises, each with its condition and what was checked, and then what it doesn't promise. Only a
- * check that has confirmed a property makes a promise. A violation that the spec expects, even in a model that this page
- * doesn't cover, gives the promise a condition. Any other violation takes it back.
+ * Lists what a protocol guarantees, each with its condition and what was checked, and then what it doesn't guarantee. Only a
+ * check that has confirmed a property makes a guarantee. A violation that the spec expects, even in a model that this page
+ * doesn't cover, gives the guarantee a condition. Any other violation takes it back.
  */
 export function promisesSection(protocol: Protocol, study: Study): Part {
+  const listed = [...listProperties(protocol, study).values()];
+  if (listed.length === 0) return undefined;
+  const guaranteed = listed.filter(({ scope }) => scope !== undefined);
+  const order = new Set([...guaranteed.map(({ title }) => title), titles.broken, titles.open]);
+  return joined(
+    '## What it guarantees',
+    ...[...order].map((title) => listText(listed.filter((item) => item.title === title))),
+    remarks(guaranteed, study),
+  );
+}
+
+/** The properties that the page lists as not guaranteed because they are violated even without a mutation. */
+export function disclaimedProperties(protocol: Protocol, study: Study): readonly string[] {
+  const listed = [...listProperties(protocol, study)];
+  return listed.flatMap(([name, { title }]) => (title === titles.broken ? name : []));
+}
+
+function listProperties(protocol: Protocol, study: Study): ReadonlyMap<string, ListedProperty> {
   const sizes = Object.keys(protocol.sizes);
   const models = (sizes.length === 0 ? [undefined] : sizes).map((size) =>
     modelOf(protocol, { size }),
   );
-  const listed = mainFirst(protocol)
-    .filter((name) => !showsWitness(protocol.properties[name]!.kind))
-    .filter((name) => models.some(({ properties }) => Object.hasOwn(properties, name)))
-    .map((name) => listPromise(name, { protocol, models, study }));
-  if (listed.length === 0) return undefined;
-  const promised = listed.filter(({ scope }) => scope !== undefined);
-  const order = new Set([...promised.map(({ title }) => title), titles.broken, titles.open]);
-  return joined(
-    '## What it promises',
-    ...[...order].map((title) => listText(listed.filter((item) => item.title === title))),
-    remarks(promised, study),
+  return new Map(
+    mainFirst(protocol)
+      .filter((name) => !showsWitness(protocol.properties[name]!.kind))
+      .filter((name) => models.some(({ properties }) => Object.hasOwn(properties, name)))
+      .map((name) => [name, listProperty(name, { protocol, models, study })]),
   );
 }
 
-/** The names of the properties: those that the spec declares as promises, and then the others. */
+/** The names of the properties: those that the spec declares as guarantees, and then the others. */
 function mainFirst({ promises = [], properties }: Protocol): readonly string[] {
   return [
     ...new Set([...promises.flatMap((group) => group.properties), ...Object.keys(properties)]),
@@ -64,7 +77,7 @@ interface Evidence {
   readonly study: Study;
 }
 
-function listPromise(name: string, evidence: Evidence): ListedPromise {
+function listProperty(name: string, evidence: Evidence): ListedProperty {
   const { protocol, models, study } = evidence;
   const property = protocol.properties[name]!;
   const { says } = property;
@@ -132,7 +145,7 @@ function conditionOn(name: string, { protocol, models }: Evidence): Condition | 
     return { text: `As long as ${group.asLongAs}`, isMetBy };
   }
   const derived = derivedCondition(name, models);
-  // An author who declares the promises has left this one out for a reason.
+  // An author who declares the guarantees has left this one out for a reason.
   const isLeftOut = tradeOffs.includes(name) || (promises !== undefined && group === undefined);
   return isLeftOut && derived?.text !== '' ? undefined : derived;
 }
@@ -166,7 +179,7 @@ function scopeText(models: readonly Model[]): string {
 }
 
 /** A list below its title. What was checked for all of its items stands in the title. */
-function listText(items: readonly ListedPromise[]): Part {
+function listText(items: readonly ListedProperty[]): Part {
   const [first] = items;
   if (first === undefined) return undefined;
   const isShared = items.every(({ scope }) => scope === first.scope);
@@ -178,16 +191,16 @@ function listText(items: readonly ListedPromise[]): Part {
   return joined(`${scoped(first.title, isShared ? first.scope : '')}:`, lines.join('\n'));
 }
 
-/** What a reader must know to take the promises for no more than they are. */
-function remarks(promised: readonly ListedPromise[], { sizes, leftOut }: Study): Part {
+/** What a reader must know to take the guarantees for no more than they are. */
+function remarks(guaranteed: readonly ListedProperty[], { sizes, leftOut }: Study): Part {
   const names = codes(sizes.map(({ size }) => size ?? 'defaults'));
   const sentences = [
     leftOut.sizes.length > 0 && `Of its sizes, this page covers only ${names}.`,
-    promised.length > 0 &&
+    guaranteed.length > 0 &&
       sizes.length > 1 &&
       'Each number is the highest in any model that was checked completely; no single model needs to have them all.',
-    promised.some(({ assumesFairness }) => assumesFairness) &&
-      'A promise that something happens eventually also assumes the fairness that its property declares.',
+    guaranteed.some(({ assumesFairness }) => assumesFairness) &&
+      'A guarantee that something happens eventually also assumes the fairness that its property declares.',
   ];
   return sentences.filter((text) => text !== false).join(' ') || undefined;
 }

@@ -176,7 +176,7 @@ function catchingCell(protocol: Protocol, property: string, mutated: MutationRes
 function sizeCell(mutation: string, { caughtIn, byRandomRuns = [] }: MutationResults): string {
   const size = caughtIn[mutation];
   if (typeof size === 'string') return code(size);
-  if (byRandomRuns.includes(mutation)) return 'no size; this rule is only tested by random runs';
+  if (byRandomRuns.includes(mutation)) return 'no size; only random runs catch this mutation';
   return size === null ? 'no size' : 'not tried';
 }
 

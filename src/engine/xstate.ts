@@ -123,7 +123,7 @@ export function givenIds(actor: AnyActor): ActorInside['options'] {
   return inside(actor).options;
 }
 
-/** Replaces the id that XState made up for an actor. */
+/** Replaces the id that XState generated for an actor. */
 export function rename(actor: AnyActor, id: string): void {
   inside(actor).id = id;
   inside(actor)._actorScope.id = id;
@@ -389,7 +389,7 @@ export function isAfter(name: unknown): boolean {
   return typeof name === 'string' && name.startsWith('xstate.after.');
 }
 
-/** Whether the source of an actor is a name. XState makes up names for logic that a state invokes in place. */
+/** Whether the source of an actor is a name. XState generates names for logic that a state invokes in place. */
 export function isNamed(src: unknown): src is string {
   return typeof src === 'string' && !src.startsWith('xstate.invoke.');
 }

@@ -211,7 +211,7 @@ describe('payloads', () => {
     expect(check(machine).findings).toEqual([]);
   });
 
-  it('of an actor are made up for what the notes leave out', () => {
+  it('of an actor are generated for what the notes leave out', () => {
     const machine = setup({
       types: { context: {} as { text: string } },
       actors: { load: fromPromise(() => Promise.resolve('Ann')) },
@@ -463,7 +463,7 @@ declare const misspelled: unknown;
 declare const AudioContext: unknown;
 declare const document: { querySelector(name: string): { href: string } };
 
-describe('a made-up payload', () => {
+describe('a generated payload', () => {
   type Data = Record<string, unknown>;
   const final = { type: 'final' } as const;
   const gate = (guard: (given: { context: Data; event: Data }) => boolean, context?: object) =>
@@ -565,7 +565,7 @@ it('says that "onDone" among the states is a state', () => {
   ]);
 });
 
-it('names made-up payloads as a reason, also if the search has ended at its limit', () => {
+it('names generated payloads as a reason, also if the search has ended at its limit', () => {
   const machine = createMachine({
     context: { count: 0 },
     initial: 'typing',
@@ -583,7 +583,7 @@ it('names made-up payloads as a reason, also if the search has ended at its limi
   });
   const { findings } = checkSync(protocolOfMachine(machine), { statesMax: 10 }).machine!;
   expect(findings.find(({ kind }) => kind === 'notReached')).toMatchObject({
-    detail: 'within the limit and with made-up payloads',
+    detail: 'within the limit and with generated payloads',
     fix: 'write {"events":[{"type":"key","size":1}]} to the events file, with values for which typing.always is taken, or allow more states with --states-max.',
   });
 });

@@ -52,7 +52,7 @@ export interface AuthorNotes {
 /** What is known of a machine besides the machine itself. */
 export interface MachineIdentity extends Pick<MachineDescription, 'key' | 'title'> {
   readonly notes?: AuthorNotes | undefined;
-  /** Whether it was made with arguments or environment variables that were made up. */
+  /** Whether it was made with arguments or environment variables that were generated. */
   readonly isMadeUp?: boolean;
 }
 

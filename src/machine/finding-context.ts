@@ -42,7 +42,7 @@ export function about(
 /** A searched machine, and what all findings need to know about it. */
 export interface FindingContext extends SearchedMachine {
   readonly explored: ExploredStates;
-  /** The types of the events whose payloads were made up. */
+  /** The types of the events whose payloads were generated. */
   readonly assumedTypes: ReadonlySet<string>;
   /** What the results depend on, if on anything: see {@link whyOpen}. */
   readonly whyOpen: string | undefined;
@@ -52,7 +52,7 @@ export interface FindingContext extends SearchedMachine {
 interface PathEvent {
   /** A readable label: `rename(name=Ada)`, `after 1000`. */
   readonly text: string;
-  /** Whether its payload may have been made up. */
+  /** Whether its payload may have been generated. */
   readonly isAssumed: boolean;
 }
 
@@ -106,7 +106,7 @@ export function machineEventText(action: Action): string {
 /** How many findings of a kind come with their path: finding one takes time in a large search. */
 export const pathsMax = 20;
 
-/** Whether any step of a machine, even its start, may depend on something that was made up or left out. */
+/** Whether any step of a machine, even its start, may depend on something that was generated or left out. */
 export function isAllMadeUp(machine: SingleMachine): boolean {
   const { assumed, madeWith, unloaded, chart, lacksPayloads } = machine;
   if (lacksPayloads === true) return true;

@@ -7,7 +7,7 @@ export interface MachineFindings {
   /** The worst first. */
   readonly findings: readonly MachineFinding[];
   /**
-   * The payloads that were made up because the machine reads them and nobody declares them. Findings that may be
+   * The payloads that were generated because the machine reads them and nobody declares them. Findings that may be
    * due to one of them are left out.
    */
   readonly assumed: MachineNotes;
@@ -64,7 +64,7 @@ export type MachineFindingKind =
   | 'loops'
   /** The machine does something that can't be explored, so the continuation is unknown. */
   | 'notExplored'
-  /** A guard or an action throws an error, but perhaps only because of a payload that was made up. */
+  /** A guard or an action throws an error, but perhaps only because of a payload that was generated. */
   | 'mayThrow'
   /** Nothing can change any more, but the state isn't final. */
   | 'stuck'
@@ -88,7 +88,7 @@ export type MachineFindingKind =
   | 'grows'
   /** The state has no transition for some events. */
   | 'ignores'
-  /** Parts of the machine's file could not be loaded: `names` have stand-ins, and `detail` says why. */
+  /** Parts of the machine's file could not be loaded: `names` have stubs, and `detail` says why. */
   | 'notLoaded'
   /** XState ignores something in the machine, such as a misspelled key: `detail` says what, unless it is left over from XState 4. */
   | 'ignoredOption'

@@ -183,7 +183,7 @@ function whyOpen({ machine, system }: SearchedMachine): string | undefined {
   const errors = system.stateSlots.processes.flatMap((process) => process.errors);
   const constants = [...(clocksRead(chart) ?? [])].filter((name) => !onlyIds.includes(name));
   const reasons = [
-    areEventsMadeUp || isAllMadeUp(machine) ? 'with made-up payloads' : undefined,
+    areEventsMadeUp || isAllMadeUp(machine) ? 'with generated payloads' : undefined,
     errors.some(({ error }) => !isReal(error))
       ? 'without the steps that are not explored'
       : undefined,

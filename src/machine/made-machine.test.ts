@@ -20,9 +20,9 @@ test('arguments fit how the machine uses them', () => {
   const machine = machineMadeBy(createEditor as never, {});
   expect(madeUpArguments(machine)).toEqual([['item'], { max: 1 }]);
   const { findings = [] } = checkSync(protocolOfMachine(machine)).machine ?? {};
-  // One line is all that the made-up maximum allows.
+  // One line is all that the generated maximum allows.
   expect(findings.map(({ kind, detail }) => [kind, detail])).toEqual([
-    ['neverTaken', 'with made-up payloads'],
+    ['neverTaken', 'with generated payloads'],
   ]);
 });
 

@@ -10,10 +10,10 @@ import { withoutClock } from '../protocol/without-clock.ts';
 import { standInForBrowser } from '../engine/statechart/browser.ts';
 import { clocksRead, stopClocks } from '../engine/statechart/sandbox.ts';
 
-/** The made-up arguments of the functions that made machines, by the configuration of the machine. */
+/** The generated arguments of the functions that made machines, by the configuration of the machine. */
 const made = new WeakMap<object, readonly unknown[]>();
 
-/** The arguments that were made up for the function that made a machine. Undefined for any other machine. */
+/** The arguments that were generated for the function that made a machine. Undefined for any other machine. */
 export function madeUpArguments({ config }: AnyStateMachine): readonly unknown[] | undefined {
   return made.get(config);
 }
@@ -137,7 +137,7 @@ export function makesMachine(code: object): boolean {
 
 /** The machine in the result of a function, such as `{ machine, selectors }`. */
 function machineIn(result: object): AnyStateMachine {
-  // An async function returns no machine. If it fails, the made-up arguments are to blame.
+  // An async function returns no machine. If it fails, the generated arguments are to blame.
   if (result instanceof Promise) result.catch(() => undefined);
   const parts: readonly unknown[] = Object.values(result);
   const isMachine = (part: unknown): part is AnyStateMachine =>

@@ -29,7 +29,7 @@ describe('a wildcard', () => {
     expect(model.protocol.machine?.unnamedTypes).toEqual(['key.up', 'key.down']);
   });
 
-  test('causes no certain error with a type that was made up', () => {
+  test('causes no certain error with a type that was generated', () => {
     const sizes: Record<string, { size: number }> = {};
     const actions = assign(({ event }) => ({ size: sizes[event.type]!.size }));
     const { verdict, of } = checked(machineOf({ on: { '*': { target: 'done', actions } } }));
@@ -37,7 +37,7 @@ describe('a wildcard', () => {
   });
 });
 
-describe('a made-up value', () => {
+describe('a generated value', () => {
   const guard = ({ event }: Seen<{ user: { can(what: string): boolean } }>) =>
     event.user.can('edit');
   const edit = machineOf({ on: { edit: { guard, target: 'done' } } });

@@ -54,7 +54,7 @@ function placeholders({ implementations }: AnyStateMachine): readonly MissingNam
   );
 }
 
-/** Whether a value is no implementation, but an empty object, or the made-up argument of a function. */
+/** Whether a value is no implementation, but an empty object, or the generated argument of a function. */
 function isPlaceholder(section: MissingName['section'], value: unknown): boolean {
   if (typeof value === 'object' && value !== null && payloadOf(value) !== undefined) return true;
   if (section === 'actors') return !isLogic(value);

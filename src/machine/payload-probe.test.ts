@@ -47,7 +47,7 @@ test('undeclared payloads are generated from what the machine reads', () => {
   expect([declared.distinctStates, declared.machine?.assumed.events]).toEqual([6, []]);
 });
 
-test('a made-up text has the parts that the machine looks for', () => {
+test('a generated text has the parts that the machine looks for', () => {
   const machine = createMachine({
     types: {} as {
       context: { email: string };

@@ -66,7 +66,7 @@ export function examplePayloads(
   if (parents.length === 0) calledNames.clear();
   const probed = probe(chart, types, notes, parents);
   if (!isRecord(notes.input) || !probed.missesValue) return probed;
-  // What a declared input leaves out may be optional, so it is made up only if the machine fails without it.
+  // What a declared input leaves out may be optional, so it is generated only if the machine fails without it.
   const madeUp = probe(chart, types, { ...notes, input: undefined }, parents).examples.input;
   const input = completed(notes.input, madeUp);
   const whole = probe(chart, types, { ...notes, input }, parents);
@@ -221,7 +221,7 @@ function probe(
   const reach = (one: unknown, steps: number) =>
     guards.asWritten(() => run(one, known, steps).reached);
   const reached = inputs.map((one) => reach(one, inputs.length > 1 ? stepsPerInput : 0));
-  // A part that has methods can't be made up, but it may be optional.
+  // A part that has methods can't be generated, but it may be optional.
   const isEmptyBetter = Math.max(...reached) === 0 && reach({}, 0) > 0;
   const best = isEmptyBetter ? {} : inputs[reached.indexOf(Math.max(...reached))];
   return { examples: { ...examples, input: best }, ...resultOfRun(run(best, known)) };

@@ -24,7 +24,7 @@ import { fitExamples } from './typed-examples.ts';
  * Makes a protocol of a single machine, so that everything that takes a protocol takes the machine as it is.
  * One process runs it and receives each of its own event types at any moment.
  *
- * If the machine reads payloads that the notes don't declare, examples are made up. `protocol.machine.assumed`
+ * If the machine reads payloads that the notes don't declare, examples are generated. `protocol.machine.assumed`
  * lists them. `Date.now()` and `Math.random()` return constants. Actions, delays and actors that the machine names but
  * doesn't implement are replaced: see `implementMissing`.
  *
@@ -52,7 +52,7 @@ export function protocolOfMachine(chart: AnyStateMachine, notes: MachineNotes = 
 }
 
 /**
- * Declares the machine of a protocol again, with more answers of actors. Its payloads aren't made up a second time,
+ * Declares the machine of a protocol again, with more answers of actors. Its payloads aren't generated a second time,
  * which can take seconds.
  *
  * @param answers - Each by the name of the actor.
@@ -70,7 +70,7 @@ export function protocolAssuming(
   return declareMachine(chart, withRoutes(chart, notes), { ...assumed, actors }, probed);
 }
 
-/** Declares the machine of a protocol again, with made-up values that fit the types in the notes. */
+/** Declares the machine of a protocol again, with generated values that fit the types in the notes. */
 export function protocolWithTypes(
   { chart, assumed, ...probed }: SingleMachine,
   notes: MachineNotes,

@@ -12,7 +12,7 @@ const logMethods: ReadonlySet<string | symbol> = new Set(['debug', 'error', 'inf
 /**
  * A value in place of one that could not be loaded, such as the client of a database.
  *
- * While the file loads, its fields and results are stand-ins too, but it refuses to become a text or a list of keys:
+ * While the file loads, its fields and results are stubs too, but it refuses to become a text or a list of keys:
  * the structure of a machine must not come from it. Later it is an idle function, and a step that uses it is not explored.
  *
  * @param name - The name of its variable.
@@ -48,7 +48,7 @@ export function standIn(name: string, isLoading: () => boolean): object {
   return value;
 }
 
-/** Whether a stand-in is a part of a machine, such as an action that may really change the context. */
+/** Whether a stub is a part of a machine, such as an action that may really change the context. */
 export function hasStandIn({ config, implementations }: AnyStateMachine): boolean {
   const parts = new Set<unknown>([config, implementations.actions, implementations.guards]);
   // The set grows while it is visited.

@@ -105,7 +105,7 @@ describe('a machine that fails when it starts', () => {
     expect(result.machine?.findings).toMatchObject([{ kind, severity: 'error', detail }]);
   });
 
-  test('is refused if its input was made up', () => {
+  test('is refused if its input was generated', () => {
     const machine = createMachine({
       context: ({ input }) => {
         if (!/^user-\d$/.test(input as string)) throw new Error('no user');
@@ -139,7 +139,7 @@ test('a step that can only be explored after a change comes with the fix', () =>
   expect(of('neverTaken')).toEqual([]);
 });
 
-describe('an error that made-up payloads can also cause', () => {
+describe('an error that generated payloads can also cause', () => {
   type Load = { readonly type: 'load'; readonly user: { readonly name: string } };
   const types = {} as { context: { list: readonly string[] }; events: Load };
   const failing = assign({
@@ -196,7 +196,7 @@ describe('an error that made-up payloads can also cause', () => {
   });
 });
 
-describe('an endless loop after a made-up payload', () => {
+describe('an endless loop after a generated payload', () => {
   const loopsOf = (guard?: (given: { context: { name: string } }) => boolean) => {
     const rename = assign({ name: ({ event }) => (event.name as string).trim() });
     const { of } = checked(
@@ -222,7 +222,7 @@ describe('an endless loop after a made-up payload', () => {
   });
 });
 
-test('an event of a callback has the same made-up payload, so its error is not certain', () => {
+test('an event of a callback has the same generated payload, so its error is not certain', () => {
   const stepOf = (direction: string) => {
     if (direction.length > 4) throw new Error('unknown direction');
     return 1;

@@ -19,7 +19,7 @@ import {
 } from './finding-context.ts';
 
 /**
- * The errors that guards and actions threw, one for each event and message. If a payload on the path was made up,
+ * The errors that guards and actions threw, one for each event and message. If a payload on the path was generated,
  * the error may be due to that.
  */
 export function thrownErrors(surroundings: FindingContext): readonly MachineFinding[] {
@@ -41,7 +41,7 @@ export function thrownErrors(surroundings: FindingContext): readonly MachineFind
     const key = JSON.stringify([event.text, cause]);
     const at = explored.firstOf.get(failed.state.key);
     const known = found.get(key);
-    // An error that may be due to a made-up payload can be certain in another state.
+    // An error that may be due to a generated payload can be certain in another state.
     if (known !== undefined && (isAssumed || known.kind !== 'mayThrow')) continue;
     const limit = isAssumed ? pathsMax : 5 * pathsMax;
     if (pathCount >= limit || at === undefined) continue;
@@ -80,7 +80,7 @@ function isUnavoidable({ error, state, trigger }: ProcessTable['errors'][number]
   return leadsToUnguardedCycle(state.snapshot, type);
 }
 
-/** Whether an error after made-up payloads is probably real. A loop may only wait for a clock that stands still. */
+/** Whether an error after generated payloads is probably real. A loop may only wait for a clock that stands still. */
 function isProbable(error: FaultlineError, { chart }: SingleMachine): boolean {
   if (error.code !== 'FL209') return isNull.test(causeOf(error).detail);
   return [...(clocksRead(chart) ?? [])].every((name) => onlyIds.includes(name));
@@ -101,7 +101,7 @@ function fixOf(error: FaultlineError): Pick<MachineFinding, 'fix' | 'answers'> {
   return { answers, fix: `write ${notes} to events.json, and add --events events.json.` };
 }
 
-/** Matches errors about null, which no made-up payload contains. They are probably real. */
+/** Matches errors about null, which no generated payload contains. They are probably real. */
 const isNull = /\bnull\b/;
 
 /** A line of a stack trace, with the file and the line number. */
@@ -139,7 +139,7 @@ export function causeOf({ code, cause, problem }: FaultlineError): {
 const guardError =
   /^Unable to evaluate guard (?:'(.+?)' )?in transition for event .+? in state node '.*?': (.*)$/;
 
-/** Whether a machine itself fails when it starts, rather than the input that was made up for it. */
+/** Whether a machine itself fails when it starts, rather than the input that was generated for it. */
 export function isFailedStart(
   error: unknown,
   { protocol: { machine } }: Model,

@@ -36,7 +36,7 @@ test.each<[string, ValueType, unknown[], unknown[]]>([
   ).toEqual({ events: events(fitted), actors: { load: { done: fitted } } });
 });
 
-test('only an input that is made up changes', () => {
+test('only an input that is generated changes', () => {
   const types = { input: record({ limit: number }) };
   const input = { limit: 'many' };
   expect(fitExamples({ input }, { types }).input).toEqual({ limit: 1 });

@@ -2,7 +2,7 @@ import type { MachineEvent, MachineNotes, MachineTypes, ValueType } from '../pro
 import { isRecord } from '../protocol/records.ts';
 
 /**
- * Makes the made-up values of a check fit the types that the machine declares. A value that fits stays, because a guard
+ * Makes the generated values of a check fit the types that the machine declares. A value that fits stays, because a guard
  * may ask for it. A field with few possible values gets each of them.
  *
  * @param notes - What the user declares, which stays as it is.

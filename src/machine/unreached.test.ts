@@ -21,7 +21,7 @@ test('unused states, transitions and events are named as in the file', () => {
   ]);
 });
 
-test('states that made-up payloads do not reach are named', () => {
+test('states that generated payloads do not reach are named', () => {
   const machine = createMachine({
     types: {} as { events: { type: 'enter'; code: string } },
     initial: 'locked',
@@ -44,7 +44,7 @@ test('states that made-up payloads do not reach are named', () => {
       severity: 'note',
       state: 'open',
       names: ['enter'],
-      detail: 'with made-up payloads',
+      detail: 'with generated payloads',
       guards: ['locked.on.enter'],
       transitions: ["locked.on.enter ([...event.code].toReversed().join('') === '1234')"],
       line: { events: [{ type: 'enter', code: [0] }] },

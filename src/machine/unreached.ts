@@ -160,7 +160,7 @@ function howToGetFurther(
   };
 }
 
-/** The made-up values on which it depends whether a transition is taken, the nearest first. */
+/** The generated values on which it depends whether a transition is taken, the nearest first. */
 function linesBehind(
   { machine: { chart, assumed }, explored, system }: FindingContext,
   barrier: Transition,
@@ -207,7 +207,7 @@ function readsEvent({ parameters, nodes }: ParsedFunction): boolean {
   return parameters.length > 1 || nodes.some((node) => refersTo(node, 'event', 'params'));
 }
 
-/** What was made up for the event of a transition, if anything, as the contents of an events file. */
+/** What was generated for the event of a transition, if anything, as the contents of an events file. */
 function lineFor({ source, type }: Transition, assumed: MachineNotes): readonly MachineNotes[] {
   const event = assumed.events?.find((one) => one.type === type && hasPayload(one));
   if (event !== undefined) return [{ events: [event] }];

@@ -13,7 +13,7 @@ export interface Mutant {
   readonly name: string;
   readonly role: string;
   readonly kind: MutantKind;
-  /** The change in the words of the chart: `without the action logYes on chooseYes in working.voting`. */
+  /** The change in the words of the chart: `action logYes removed (transition on chooseYes in working.voting)`. */
   readonly says: string;
   /** The state or transition that is changed, as coverage names it. Undefined for the root and for other changes. */
   readonly part: string | undefined;
@@ -44,7 +44,7 @@ export function mutantsOf({ processes }: Model): readonly Mutant[] {
       ...durable.map((key): Change => ({
         name: `durable.${key}:forgotten`,
         kind: 'durable',
-        says: `forgets the durable key ${key} in a crash`,
+        says: `durable key ${key} lost in a crash`,
         part: undefined,
         durable: durable.filter((other) => other !== key),
       })),
@@ -94,7 +94,7 @@ interface Place {
   /** The keys that lead to it from the state. */
   readonly keys: readonly (string | number)[];
   readonly part: string | undefined;
-  /** When it takes effect: `on prepare in waiting`, `on entering committed`. */
+  /** When it takes effect: `transition on prepare in waiting`, `on entering committed`. */
   readonly when: string;
 }
 
@@ -109,7 +109,7 @@ function changesOfState(node: AnyStateNode): readonly Change[] {
   return [
     ...withoutActions(at(`on entering ${state}`, 'entry'), config.entry),
     ...withoutActions(at(`on leaving ${state}`, 'exit'), config.exit),
-    ...withoutActions(at(`at the start of ${state}`, 'initial'), first, 'actions'),
+    ...withoutActions(at(`initial transition of ${state}`, 'initial'), first, 'actions'),
     ...transitionLists(node).flatMap(changesOfList),
   ];
 }
@@ -130,19 +130,19 @@ function transitionLists(node: AnyStateNode): readonly TransitionList[] {
   return [
     // `undefined` under an event is a transition, too: it keeps the parent from handling the event.
     ...Object.entries(on as Config).map(([type, one]) =>
-      list(one ?? {}, `on ${type}`, ['on', type]),
+      list(one ?? {}, `transition on ${type}`, ['on', type]),
     ),
     ...Object.entries(after as Config).map(([delay, one]) =>
-      list(one, `after ${delay}`, ['after', delay]),
+      list(one, `transition after ${delay}`, ['after', delay]),
     ),
-    list(always, 'on always', ['always']),
-    list(onDone, 'on done', ['onDone']),
+    list(always, 'eventless transition', ['always']),
+    list(onDone, 'onDone transition', ['onDone']),
     ...invoked.flatMap((actor, index) =>
       ['onDone', 'onError', 'onSnapshot'].map((key) => {
         const name = [actor.id, actor.src].find((one) => typeof one === 'string') ?? 'the actor';
         const keys = Array.isArray(invoke) ? ['invoke', index, key] : ['invoke', key];
         const place = `invoke${invoked.length > 1 ? `[${index}]` : ''}.${key}`;
-        return list(actor[key], `on ${key.slice(2).toLowerCase()} of ${name}`, keys, place);
+        return list(actor[key], `${key} transition of ${name}`, keys, place);
       }),
     ),
   ];
@@ -167,11 +167,11 @@ function changesOfList(list: TransitionList): readonly Change[] {
     if (guard !== undefined) return [...withConstantGuard(place, condition), ...own];
     // Without its only transition, a timer is as good as one that never fires.
     if (isTimer && isOnly) return own;
-    const says = `without the transition ${branch.when}`;
+    const says = `${branch.when} removed`;
     return [changeAt(isOnly ? list : place, { kind: 'transition', word: 'without', says }), ...own];
   });
   if (!isTimer) return changes;
-  const says = `the timer ${list.when.slice('after '.length)} never fires`;
+  const says = `timer ${list.when.slice('transition after '.length)} never fires`;
   const timer = { ...list, part: isOnly ? list.part : undefined };
   return [changeAt(timer, { kind: 'timer', word: 'never', says }), ...changes];
 }
@@ -181,7 +181,7 @@ const truthValues = ['true', 'false'] as const;
 
 function withConstantGuard(place: Place, guard: string): readonly Change[] {
   return truthValues.map((value) => {
-    const says = `the guard ${guard} is always ${value} ${place.when}`;
+    const says = `guard ${guard} forced to ${value} (${place.when})`;
     return changeAt(
       place,
       { kind: `guard ${value}`, word: value, says },
@@ -194,7 +194,7 @@ function withConstantGuard(place: Place, guard: string): readonly Change[] {
 function withoutActions(place: Place, written: unknown, key?: string): readonly Change[] {
   return listOf(written).map((action, index) => {
     const name = nameOf(action) ?? `action${index + 1}`;
-    const says = `without the action ${actionText(action)} ${place.when}`;
+    const says = `action ${actionText(action)} removed (${place.when})`;
     const rest = Array.isArray(written) ? { [index]: undefined } : undefined;
     return changeAt(
       place,
@@ -249,7 +249,7 @@ function changesOfOperands(chart: AnyStateMachine): readonly Change[] {
     truthValues.map((value): Change => ({
       name: `guards.${name}:${value}`,
       kind: `guard ${value}`,
-      says: `the guard ${name} is always ${value}, wherever it is used`,
+      says: `guard ${name} forced to ${value} (wherever it is used)`,
       part: undefined,
       chart: { guards: { [name]: constants[value] } },
     })),

@@ -76,7 +76,7 @@ export class LiveModel {
     });
   }
 
-  /** Counts a new run. Programs make up new values all the time, so tables of values must not last. */
+  /** Counts a new run. Programs generate new values all the time, so tables of values must not last. */
   beginRun(): void {
     this.#runCount += 1;
     if (this.#runCount % runsPerTable !== 0) return;

@@ -29,7 +29,7 @@ export interface MachineNotes {
    */
   readonly madeWith?: readonly unknown[] | undefined;
   /**
-   * The types that made-up values must have.
+   * The types that generated values must have.
    *
    * @internal
    */
@@ -73,7 +73,7 @@ export type ValueType =
  * @internal
  */
 export interface Unloaded {
-  /** The variables that have stand-ins. */
+  /** The variables that have stubs. */
   readonly names: readonly string[];
   /** The errors that occurred. */
   readonly reasons: readonly string[];
@@ -100,11 +100,11 @@ export interface SingleMachine {
   readonly sizes: ReadonlyMap<string, number>;
   /** The event types that only a wildcard such as `*` or `order.*` matches. */
   readonly unnamedTypes: readonly string[];
-  /** The arguments that were made up for the function that makes the machine. */
+  /** The arguments that were generated for the function that makes the machine. */
   readonly madeWith?: readonly unknown[] | undefined;
   /** @internal */
   readonly unloaded?: Unloaded | undefined;
-  /** Whether the time ran out before all payloads were made up. */
+  /** Whether the time ran out before all payloads were generated. */
   readonly lacksPayloads?: boolean | undefined;
   /** The transitions that it may have lost, if it comes from JSON. */
   readonly lacks?: string | undefined;

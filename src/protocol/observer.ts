@@ -17,7 +17,7 @@ export type Rules<Memory> = Readonly<
  * A chart for a monitor that remembers something of what processes observe, and judges each observation by it.
  *
  * @param memory - What it remembers at the start: its context.
- * @param rules - What it does with each observation. Others are ignored.
+ * @param rules - A handler for each type of observation. Other types are ignored.
  * @param states - The names of its two states: before and after a violation.
  *
  * @example
@@ -85,7 +85,7 @@ export type MonitorRules =
 export const monitorRules = new WeakMap<object, MonitorRules>();
 
 /**
- * Returns the result of a rule.
+ * Returns the result of a handler.
  *
  * @throws FaultlineError `FL107` for a result that may stand for `false`, as in `count && { … }`.
  * @internal
@@ -95,7 +95,7 @@ export function checkedChange<Change>({ type }: EventObject, change: Change): Ch
   if (!isFalsy && !(change instanceof Promise)) return change;
   throw new FaultlineError(
     'FL107',
-    `The rule of an observer for "${type}" returns ${isFalsy ? JSON.stringify(change) : 'a promise'}.`,
+    `The handler of an observer for "${type}" returns ${isFalsy ? JSON.stringify(change) : 'a promise'}.`,
     'return what changes in the memory, {} if nothing does, or false for a violation.',
   );
 }

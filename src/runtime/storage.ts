@@ -267,7 +267,7 @@ class FileStorage implements Storage {
 }
 
 const startAnew =
-  'if the protocol survives the loss of a log (the fault "amnesia"), move the file away and start the process again. A replicated store of several servers survives one such loss at a time. Don\'t restore a backup: it lacks the promises that the process has made since.';
+  'if the protocol survives the loss of a log (the fault "amnesia"), move the file away and start the process again. A replicated store of several servers survives one such loss at a time. Don\'t restore a backup: it lacks the votes and writes that the process has acknowledged since.';
 
 /** Where the JSON of a line starts, after the checksum and a space. */
 const textStart = 9;

@@ -40,7 +40,7 @@ describe('expectNever', () => {
     expect(() =>
       expectNever(upload, (state) => state.matches('uploading') && state.context.file === null),
     ).toThrow(
-      'These events lead there:\n  choose(file=file) → fail → cancel → retry\nValues for choose were made up without reading your types.',
+      'These events lead there:\n  choose(file=file) → fail → cancel → retry\nValues for choose were generated without reading your types.',
     );
   });
 

@@ -21,9 +21,9 @@ export interface NeverOptions extends Omit<MachineNotes, 'name'>, Pick<CheckOpti
  * Fails the test if an XState machine can get into a state that it must never reach. The message has a shortest list of
  * events that lead there.
  *
- * It tries every event in every state, and makes up the payloads that you don't declare. Unlike `faultline check`, it can't fit
+ * It tries every event in every state, and generates the payloads that you don't declare. Unlike `faultline check`, it can't fit
  * them to your types, which are gone when a test runs. If the machine has too many states, it tries every list of events up
- * to a length. If it passes, it warns on the console about what it made up or didn't reach.
+ * to a length. If it passes, it warns on the console about what it generated or didn't reach.
  *
  * @param machine - A machine made by XState's `createMachine`. No protocol is needed.
  * @param isWrong - Whether a state is one of those. It must depend on nothing but the state.
@@ -159,7 +159,7 @@ function gapTexts(result: CheckResult): readonly string[] {
   ];
 }
 
-/** Which values were made up. They may lie outside the declared types, or miss members of them. */
+/** Which values were generated. They may lie outside the declared types, or miss members of them. */
 function madeUpTexts({ model }: CheckResult): readonly string[] {
   const { events = [], input, actors = {} } = model.protocol.machine!.assumed;
   const names = [
@@ -169,7 +169,7 @@ function madeUpTexts({ model }: CheckResult): readonly string[] {
   ];
   if (names.length === 0) return [];
   return [
-    `Values for ${names.join(', ')} were made up without reading your types. Pass your own as "events", "input" or "actors".`,
+    `Values for ${names.join(', ')} were generated without reading your types. Pass your own as "events", "input" or "actors".`,
   ];
 }
 

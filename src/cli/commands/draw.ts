@@ -201,7 +201,7 @@ async function chartOf(model: Model, { found, given }: Drawing): Promise<Drawn> 
   throw new FaultlineError('FL601', `There is no chart "${name}".`, didYouMean(name, names, use));
 }
 
-/** A machine from made-up arguments or variables shows its delays as its page does: as they are written, or as not known. */
+/** A machine from generated arguments or variables shows its delays as its page does: as they are written, or as not known. */
 async function chooseOutliner({ protocol, file }: FoundSpec): Promise<typeof outlineWithCode> {
   const { madeWith, unloaded } = protocol.machine ?? {};
   if (madeWith === undefined && unloaded?.lacksVariables !== true) return outlineWithCode;

@@ -187,7 +187,7 @@ async function refuseChoices(given: ReplayInput): Promise<void> {
 
 const ownOptions = ['spec', 'format', 'theme', 'json', 'mermaid', 'ascii', 'color'] as const;
 
-/** A run of a machine may have been saved without a compiler, and then has made-up values outside their types. */
+/** A run of a machine may have been saved without a compiler, and then has generated values outside their types. */
 async function replayIn<Result>(
   { protocol, spec, notes }: FoundSpec,
   replay: (protocol: FoundSpec['protocol']) => Result | Promise<Result>,

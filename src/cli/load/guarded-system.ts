@@ -156,7 +156,7 @@ function guardNames(): void {
   }
 }
 
-/** Native code can do anything, so an addon becomes a stand-in. A step that needs it isn't explored. */
+/** Native code can do anything, so an addon becomes a stub. A step that needs it isn't explored. */
 function guardAddons(): void {
   intercept(process, 'dlopen', ([module, path]) => {
     const name = basename(String(path));

@@ -37,7 +37,7 @@ const placeFinders: FindPlace[] = [];
  * Imports a user's JavaScript or TypeScript file with all its imports. Types are not checked.
  *
  * @param path - Absolute.
- * @param how - `partly` replaces what fails by stand-ins, and lists it in the export {@link unloadedExport}.
+ * @param how - `partly` replaces what fails by stubs, and lists it in the export {@link unloadedExport}.
  * @throws Any error that the file throws; an error of esbuild if it doesn't compile.
  */
 export async function importFile(

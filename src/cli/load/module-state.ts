@@ -505,7 +505,7 @@ function stepsIn(model: Model, index: number, values = new ValueTable()): Repeat
     // One time stands for all.
     return { take: (from, trigger) => once(from, { ...trigger, now: startTime }), declaration };
   }
-  // Only compared steps have constants instead of what a single machine makes up anew.
+  // Only compared steps have constants instead of what a single machine generates anew.
   return { take: declaration.isSingle === true ? step : once, declaration };
 }
 

@@ -14,7 +14,7 @@ var address = \`https://\${host}\`;
 var size = twice(2);
 `;
 
-test('each statement that fails leaves stand-ins, and the others run', () => {
+test('each statement that fails leaves stubs, and the others run', () => {
   const $load = new PartialLoad();
   const variables: Record<string, unknown> = { $load };
   runInNewContext(withEachStatementTried(code), variables);

@@ -13,7 +13,7 @@ import { unlessBlocked } from './interference.ts';
 
 /**
  * Makes a bundle load as far as it can. Each statement at its top level runs on its own; if one fails, its variables get
- * stand-ins. A machine rarely needs what fails outside its application: a connection, a generated file, a web page.
+ * stubs. A machine rarely needs what fails outside its application: a connection, a generated file, a web page.
  *
  * @param code - As esbuild writes it, with `var` for all variables at the top level.
  * @returns The same lines, so that the source map stays valid. They need a {@link PartialLoad} in `$load`.
@@ -111,7 +111,7 @@ export class PartialLoad {
   });
   readonly #read = new Set<string>();
 
-  /** The values that were made up for environment variables, by name. */
+  /** The values that were generated for environment variables, by name. */
   readonly #examples = new Map<string, string>();
 
   /**

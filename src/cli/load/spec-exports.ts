@@ -87,7 +87,7 @@ export interface OfferedMachine extends NamedMachine {
   readonly access: 'exported' | 'made' | 'hidden';
 }
 
-/** All protocols and machines of a file, also those that its functions make with made-up arguments. */
+/** All protocols and machines of a file, also those that its functions make with generated arguments. */
 export function offeredBy(
   module: Exports,
   path: string,
@@ -195,7 +195,7 @@ function makerOf(value: object): object | undefined {
   return machineMethodOf(value) ?? (makesMachine(value) ? value : undefined);
 }
 
-/** The machine that a function makes, or an error if no arguments could be made up for it. */
+/** The machine that a function makes, or an error if no arguments could be generated for it. */
 function resultOf(make: () => Machine, notes: MachineNotes): unknown {
   try {
     const result: unknown = guarded(() => machineMadeBy(make, notes));

@@ -19,7 +19,7 @@ function written(name: string, text: string): string {
   return path;
 }
 
-test('a machine logs nothing while its payloads are made up', async () => {
+test('a machine logs nothing while its payloads are generated', async () => {
   const path = written(
     'noisy.ts',
     `import { createMachine } from 'xstate';

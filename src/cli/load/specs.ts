@@ -92,7 +92,7 @@ export async function findSpec(
   protocol = found.protocol;
   const { bundledCode, importCopy, scopes } = await import('./import-file.ts');
   const { ModuleState } = await import('./module-state.ts');
-  // What was made up for the machine doesn't have to be found again.
+  // What was generated for the machine doesn't have to be found again.
   const known = protocol.machine?.assumed ?? {};
   const all = {
     ...known,
@@ -120,7 +120,7 @@ export async function findSpec(
   return { ...found, moduleState };
 }
 
-/** The same machine with made-up values of its declared types. The compiler is loaded only if values were made up. */
+/** The same machine with generated values of its declared types. The compiler is loaded only if values were generated. */
 async function withDeclaredTypes(
   { protocol: { machine, title }, file, notes }: Pick<FoundSpec, 'protocol' | 'file' | 'notes'>,
   exports: Exports,

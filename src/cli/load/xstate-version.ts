@@ -34,14 +34,14 @@ export async function chooseXState(version = xstateVersion(import.meta.url)): Pr
   if (!process.execArgv.includes(own)) process.execArgv.push('--import', own);
 }
 
-/** Bun and Deno lack the inspector, the module hooks and the stack traces with which Faultline loads and guards a file. */
+/** Bun and Deno lack the inspector, the module hooks and the stack traces with which Faultline loads a file and blocks its side effects. */
 function requireNode(): void {
   const other = ['Bun', 'Deno'].find((name) => name.toLowerCase() in process.versions);
   if (other === undefined) return;
   throw new FaultlineError(
     'FL608',
     `Faultline needs Node.js, but it was started with ${other}.`,
-    'install Node.js 20.19 or newer, and start the command with npx faultline.',
+    'install Node 20.19+, 22.13+ or 24+, and start the command with npx faultline.',
   );
 }
 

@@ -148,7 +148,7 @@ async function loaded(): Promise<{ readonly exports: Exports; readonly failure?:
   }
 }
 
-/** Whether a machine comes from a call of a function with made-up arguments. */
+/** Whether a machine comes from a call of a function with generated arguments. */
 function isMadeUp(machine: Machine): boolean {
   if (madeByFiles.has(machine.config)) return false;
   // Nothing records the arguments of a function that has failed after it made its machine.
@@ -158,7 +158,7 @@ function isMadeUp(machine: Machine): boolean {
 /**
  * A machine, and those that it runs.
  *
- * @param lacksVariables - Whether the file was loaded with made-up environment variables.
+ * @param lacksVariables - Whether the file was loaded with generated environment variables.
  */
 function described(
   first: Machine,
@@ -192,7 +192,7 @@ function described(
   }));
 }
 
-/** An id that a function computes from made-up arguments is made up, too. */
+/** An id that a function computes from generated arguments is generated, too. */
 function hasRealId(machine: Machine, written: WrittenMachine | undefined): boolean {
   if (machine.id === unnamed) return false;
   const isWritten = (written?.id ?? written?.config) !== undefined;

@@ -15,7 +15,7 @@ import { isMachine, isOwnType, routeType } from '../xstate.ts';
 /** The event types that a machine can receive from outside, in document order. */
 export function eventTypesOf(machine: AnyStateMachine): {
   readonly named: readonly string[];
-  /** The types for its wildcards: those that its code names, and one that is made up, unless the code allows no other. */
+  /** The types for its wildcards: those that its code names, and one that is generated, unless the code allows no other. */
   readonly unnamed: readonly string[];
 } {
   const { root } = machine;

@@ -279,7 +279,7 @@ class StandIns {
   /** The types of the events whose fields are undeclared. */
   readonly #types = new Map<StandIn, string>();
 
-  /** Replaces an undeclared value in an event by a stand-in. */
+  /** Replaces an undeclared value in an event by a stub. */
   watch(event: EventObject): EventObject {
     // Only XState's own events contain answers, and looking into another counts as reading it.
     if (!isOwnType(event.type)) return event;
@@ -290,7 +290,7 @@ class StandIns {
   }
 
   /**
-   * Replaces the undeclared value in an event or a snapshot by a stand-in.
+   * Replaces the undeclared value in an event or a snapshot by a stub.
    *
    * @param ofContext - Given if the context is undeclared, whatever it is now.
    */

@@ -381,7 +381,7 @@ export class LiveActors {
   }
 
   /**
-   * An id for an actor without one. XState would make up a new one for each actor that ever runs. Here, an id
+   * An id for an actor without one. XState would generate a new one for each actor that ever runs. Here, an id
    * is free again once no actor has it and no data contains it, so that the number of states stays finite.
    */
   #freeId(): string {
@@ -432,10 +432,10 @@ export class LiveActors {
   }
 }
 
-/** The ids that have been made up for actors without one, by the configuration of their chart. */
+/** The ids that have been generated for actors without one, by the configuration of their chart. */
 const madeUpIds = new WeakMap<object, Set<string>>();
 
-/** The ids in a text that have been made up for actors of a chart. The end of a word, as in `index:1`, is none. */
+/** The ids in a text that have been generated for actors of a chart. The end of a word, as in `index:1`, is none. */
 export function madeUpIdsOf({ config }: AnyStateMachine, text: string): readonly string[] {
   const given = madeUpIds.get(config);
   if (given === undefined) return [];

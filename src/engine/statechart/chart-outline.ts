@@ -377,7 +377,7 @@ function actorEffectText(
   }
 }
 
-/** The length is left out: it may come from an argument that was made up. */
+/** The length is left out: it may come from an argument that was generated. */
 function delayNote(delay: unknown): string | undefined {
   return delay === undefined ? undefined : '(delayed)';
 }

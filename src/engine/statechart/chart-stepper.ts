@@ -171,7 +171,7 @@ export function stepperOf(
         throw explain({ chart: machine, ...given }, error);
       }
     };
-    /** Whether a single machine makes up something anew in each step. */
+    /** Whether a single machine generates something anew in each step. */
     let isUnsteady = false;
     const checked = (given: StepInput): LocalStep => {
       const idle = idleStep(runner, given);

@@ -41,7 +41,7 @@ export function answersIn(
       const events = eventsForChild(surroundings, tree, index);
       return events.map((value) => ({ actor: name, outcome: 'receives', value }));
     }
-    // The result for a single machine names all that is made up for it.
+    // The result for a single machine names all that is generated for it.
     const assume = (text: string) => void (surroundings.isSingle === true || assumeIn(chart, text));
     if (sendsItself) assume(`what ${name} sends`);
     const declared = declaredFor(surroundings, tree, index);
@@ -202,7 +202,7 @@ export function actorNames({ actors }: ActorTree): readonly string[] {
   return names;
 }
 
-/** Matches the ids that XState makes up: `0.machine.state` for an invoke, `x:1` for a spawned actor. */
+/** Matches the ids that XState generates: `0.machine.state` for an invoke, `x:1` for a spawned actor. */
 const madeUpId = /^(?:\d+\.|x:\d+$)/;
 
 /** The name of an actor among the children of a machine. */

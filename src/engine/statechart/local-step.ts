@@ -166,7 +166,7 @@ export function applyEffects(place: StepPlace, executed: readonly Executable[]):
 }
 
 /**
- * Checks that an emitted event contains no id that XState has made up: the checker gives such an id to another
+ * Checks that an emitted event contains no id that XState has generated: the checker gives such an id to another
  * actor later, and a receiver would confuse the two.
  *
  * @throws FaultlineError `FL214`.
@@ -176,7 +176,7 @@ function requireLastingIds(place: Place, event: string): void {
   if (id === undefined) return;
   throw new FaultlineError(
     'FL214',
-    `${placeText(place)} emits "${id}", which XState makes up anew for each actor without an id.`,
+    `${placeText(place)} emits "${id}", which XState generates anew for each actor without an id.`,
     "give the actor an id where it starts: spawn(…, { id: '…' }).",
   );
 }

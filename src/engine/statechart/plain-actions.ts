@@ -57,7 +57,7 @@ export function assumeInert(
       'move its code into another function, and call that with the data that it needs.',
     );
   }
-  // The input of a single machine is made up. What it uses as an actor is one outside, unless it runs the actor itself.
+  // The input of a single machine is generated. What it uses as an actor is one outside, unless it runs the actor itself.
   // What it sends to itself can arrive at any moment anyway.
   const isOwn = taken !== undefined && !actorKeys.includes(taken);
   if (taken === undefined || isSingle === true) {

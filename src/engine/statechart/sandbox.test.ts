@@ -651,7 +651,7 @@ describe('self', () => {
       context: ({ self }) => ({ session: sessionOf(self) }),
     });
     const message =
-      '[FL214] Chart "session", starting, reads self.sessionId, which XState makes up anew for each actor that runs.\n' +
+      '[FL214] Chart "session", starting, reads self.sessionId, which XState generates anew for each actor that runs.\n' +
       '  Fix: use self.id: it is the id of the process.';
     expect(() => stepperOf(chart).step(undefined, { kind: 'start' })).toThrow(message);
     expect(() => publicStart(chart, undefined)).toThrow(message);

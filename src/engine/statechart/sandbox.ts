@@ -86,7 +86,7 @@ const refusals = {
   },
   session: {
     code: 'FL214',
-    describe: (name) => `reads ${name}, which XState makes up anew for each actor that runs.`,
+    describe: (name) => `reads ${name}, which XState generates anew for each actor that runs.`,
     fix: 'use self.id: it is the id of the process.',
   },
   exit: {

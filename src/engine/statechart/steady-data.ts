@@ -5,7 +5,7 @@ import { isObject } from '../../protocol/records.ts';
 import { collectionWith, isCollection, membersOf, withParts } from '../../protocol/plain-data.ts';
 
 /**
- * A state without what a chart makes up anew each time, such as ids from a counter in its module. Each such value becomes
+ * A state without what a chart generates anew each time, such as ids from a counter in its module. Each such value becomes
  * a constant, like the ids of `crypto.randomUUID()`.
  *
  * @param other - The result of the same step, computed a second time.
@@ -41,7 +41,7 @@ function steady(one: unknown, other: unknown, name: string): unknown {
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** A record in which each key that is made up anew is a constant. */
+/** A record in which each key that is generated anew is a constant. */
 function withSteadyKeys(one: Fields, other: Fields): Fields {
   const newIn = (record: Fields, known: Fields) =>
     Object.keys(record).filter((key) => !Object.hasOwn(known, key));

@@ -54,7 +54,7 @@ export function exampleText(value: unknown): string {
 }
 
 /**
- * A stand-in for an undeclared value. A chart can read any field of it, so that one step shows all
+ * A stub for an undeclared value. A chart can read any field of it, so that one step shows all
  * fields that it needs.
  */
 export class StandIn {

@@ -81,7 +81,7 @@ export function isTimeless(argv: readonly string[]): boolean {
     case 'hsetex':
     case 'msetex':
       return !argv.some(isAbsolute);
-    // An id that the server makes up is its time.
+    // An id that the server generates is its time.
     case 'xadd':
       return !argv.includes('*');
     // The other forms have idle times.

@@ -34,7 +34,7 @@ describe('checkSummary', () => {
     const text = checkSummary(sampleResult({ model, properties, distinctStates: 1200 }), options);
     expect(text.split('\n')).toEqual([
       'A sample: up to 2 crashes',
-      '  ✓ 2 rules hold: mutex, order',
+      '  ✓ 2 properties hold: mutex, order',
       "  ! Known weakness: it isn't always true that nothing bad happens (slow).",
       '  ✓ late  holds, although a violation was expected',
       '      always: nothing bad happens',

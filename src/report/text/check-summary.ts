@@ -37,7 +37,7 @@ export interface SummaryOptions extends CheckTextOptions {
 const [screenLines, fittedStepsMax] = [40, 10];
 
 /**
- * What a check established, on one screen: the model, the rules that hold, the known weaknesses, each property that isn't as
+ * What a check established, on one screen: the model, the properties that hold, the known weaknesses, each property that isn't as
  * expected, the counterexample to one of them, and the verdict. `checkText` has everything.
  */
 export function checkSummary(result: CheckResult, options: SummaryOptions): string {
@@ -138,29 +138,29 @@ function isSurprising({ verdict, expected }: PropertyResult): boolean {
   return (verdict === 'violated') !== (expected === 'violated');
 }
 
-/** How many rules are named. */
-const rulesMax = 16;
+/** How many properties are named. */
+const namesMax = 16;
 
-/** The rules that hold, and how many goals are reached. */
+/** The properties that hold, and how many goals are reached. */
 function expectedLines(
   { properties }: CheckResult,
   { columns, palette, unicode }: SummaryOptions,
 ): readonly string[] {
   const kept = properties.filter((one) => !isSurprising(one) && one.verdict !== 'violated');
-  const rules = kept.filter(({ kind }) => !showsWitness(kind));
-  const goals = kept.length - rules.length;
-  const isBounded = rules.some(({ verdict }) => verdict === 'holds in bounds');
-  const names = rules.slice(0, rulesMax).map(({ name }) => name);
-  const rest = rules.length > rulesMax ? `, and ${rules.length - rulesMax} more` : '';
-  const hold = `${rules.length === 1 ? 'holds' : 'hold'}${isBounded ? ' in bounds' : ''}`;
+  const holding = kept.filter(({ kind }) => !showsWitness(kind));
+  const goals = kept.length - holding.length;
+  const isBounded = holding.some(({ verdict }) => verdict === 'holds in bounds');
+  const names = holding.slice(0, namesMax).map(({ name }) => name);
+  const rest = holding.length > namesMax ? `, and ${holding.length - namesMax} more` : '';
+  const hold = `${holding.length === 1 ? 'holds' : 'hold'}${isBounded ? ' in bounds' : ''}`;
   const line = (sign: 'good' | 'bounded', text: string) =>
     hang(`  ${glyphsFor(unicode)[sign]} `, onOneLine(text), columns).map(palette.good);
   return [
-    ...(rules.length === 0
+    ...(holding.length === 0
       ? []
       : line(
           isBounded ? 'bounded' : 'good',
-          `${counted(rules.length, 'rule')} ${hold}: ${names.join(', ')}${rest}`,
+          `${counted(holding.length, 'property', 'properties')} ${hold}: ${names.join(', ')}${rest}`,
         )),
     ...(goals === 0
       ? []
@@ -197,6 +197,14 @@ function weaknessLines(
 /** The verdict of a complete search without surprises or conditions. */
 function plainText(result: CheckResult): string {
   const states = counted(exactStates(result), 'state');
+  const checked = result.properties.filter(({ kind }) => !showsWitness(kind));
+  const failing = checked.filter(({ verdict }) => verdict === 'violated').map(({ name }) => name);
+  const holdingCount = checked.length - failing.length;
+  if (failing.length > 0 && holdingCount > 0) {
+    const hold = counted(holdingCount, 'property holds', 'properties hold');
+    const fail = `${onOneLine(failing.join(', '))} ${failing.length === 1 ? 'fails' : 'fail'}`;
+    return `Checked all ${states}: ${hold}; ${fail}, as the spec expects`;
+  }
   const holds = holdsText('Holds', result.properties, ` in all ${states}`);
   return holds.startsWith('Holds') ? holds : `${holds}. The search visited all ${states}`;
 }

@@ -37,7 +37,7 @@ export interface CheckTextOptions extends TextOptions {
   readonly seconds: number;
   /** Of a single machine: the statement that imports it. */
   readonly machineImport?: string | undefined;
-  /** Of a single machine: whether to leave out ignored events, and errors that made-up values may have caused. */
+  /** Of a single machine: whether to leave out ignored events, and errors that generated values may have caused. */
   readonly isBrief?: boolean | undefined;
 }
 
@@ -299,9 +299,9 @@ const tints: Readonly<Record<CheckResult['verdict'], Tint>> = {
 };
 
 /**
- * A verdict without an unexpected violation. It names the known weaknesses, and is only about them if no other rule is left.
+ * A verdict without an unexpected violation. It names the known weaknesses, and is only about them if no other property is left.
  *
- * @param verdict - The words for the other rules, such as `Holds`.
+ * @param verdict - The words for the other properties, such as `Holds`.
  * @param where - What was covered, such as ` with up to 1 fault`.
  * @internal
  */

@@ -22,7 +22,7 @@ type Options = TextOptions & {
   readonly seconds: number;
   /** The statement that imports the machine, if it has one. */
   readonly machineImport?: string | undefined;
-  /** Whether to leave out ignored events, and errors that made-up values may have caused. */
+  /** Whether to leave out ignored events, and errors that generated values may have caused. */
   readonly isBrief?: boolean | undefined;
 };
 
@@ -283,7 +283,7 @@ function failedStepsTexts({ findings }: MachineFindings): readonly string[] {
   const isHidden = ({ kind, severity }: MachineFinding) =>
     kind === 'mayThrow' && severity === 'note';
   if (!findings.some(isHidden)) return [];
-  return ['Some steps failed with made-up values, and were not followed: --verbose lists them.'];
+  return ['Some steps failed with generated values, and were not followed: --verbose lists them.'];
 }
 
 /** Probable errors are shown like certain ones, and the others in one line. */
@@ -356,7 +356,7 @@ function listText(items: readonly string[], max: number, separator = ', '): stri
   return `${items.slice(0, max).join(separator)}${separator}and ${items.length - max} more`;
 }
 
-/** The arguments of the function that made the machine, if they were made up. */
+/** The arguments of the function that made the machine, if they were generated. */
 function argumentLines({ model }: CheckResult, { columns }: TextOptions): readonly string[] {
   const { title, machine } = model.protocol;
   if (machine?.madeWith === undefined) return [];
@@ -372,10 +372,10 @@ function argumentText(value: unknown): string {
   return JSON.stringify(value, shown)?.replaceAll('"() => …"', '() => …') ?? 'undefined';
 }
 
-/** How many made-up payloads are shown. A file that declares only some of them works too. */
+/** How many generated payloads are shown. A file that declares only some of them works too. */
 const assumedMax = 6;
 
-/** The payloads that were made up, as the contents of an events file that can be changed. */
+/** The payloads that were generated, as the contents of an events file that can be changed. */
 function assumedLines(
   { assumed }: MachineFindings,
   { columns, palette }: TextOptions,
@@ -392,7 +392,7 @@ function assumedLines(
   if (members.length === 0 && list.length === 0) return [];
   const rest = Math.max(events.length - assumedMax, 0) + Math.max(answers.length - assumedMax, 0);
   const more = rest === 0 ? '' : ` (${rest} more with --json)`;
-  const says = `Assumed payloads, made up from what the machine reads${more}. To use your own, write them to events.json and add --events events.json:`;
+  const says = `Assumed payloads, generated from what the machine reads${more}. To use your own, write them to events.json and add --events events.json:`;
   // The file must work as it stands here, so its lines are not wrapped.
   const listed = list.length === 0 ? [] : [`[${list.join(',\n ')}]`];
   const file =
