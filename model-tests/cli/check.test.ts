@@ -15,13 +15,14 @@ describe.concurrent('faultline check', () => {
     expect(code).toBe(0);
     expect(stdout.replace(/\s\(\d[\d.\smin]*s\)/, ' (1 s)'))
       .toBe(`Two-phase commit, small: 2 participants, up to 2 crashes
-  ✓ 10 properties hold: agreement, commitValidity, stability, abortValidity, commits,
-    refinesAtomicCommit, termination, decides, forgetsLast, settles
+  ✓ 10 properties hold: agreement, commitValidity, stability, abortValidity,
+    commits, refinesAtomicCommit, termination, decides, forgetsLast, settles
   ✓ 7 goals are reached (--verbose)
   ! Known weakness: it can happen that a process blocks forever (neverBlocks).
     See how:
   npx faultline check two-phase-commit --size small --only neverBlocks
-Holds in all 168 944 states, apart from the known weakness neverBlocks (1 s).
+Checked all 168 944 states: 10 properties hold; neverBlocks fails, as the spec
+expects (1 s).
 Now break it:
   npx faultline check two-phase-commit --mutation unilateral-abort-after-yes
 `);

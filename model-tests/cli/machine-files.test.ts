@@ -134,9 +134,9 @@ describe('a file with a machine', () => {
     expect([code, says]).toEqual([0, expect.stringContaining('visited: 2 states')]);
   });
 
-  it('ends with a test, also if the context has nothing to ask about', async () => {
+  it('ends with a test, which names no state if no state looks wrong', async () => {
     const { says } = await check('vite.ts');
-    expect(says).toMatch(/expectNever\(one, \(state\) => state\.matches\('b'\)\)\); $/);
+    expect(says).toMatch(/expectNever\(one, \(state\) => state\.matches\('<state>'\)\)\); $/);
   });
 
   it('has its logs discarded, also those of a logger that it has made when it was loaded', async () => {

@@ -10,7 +10,7 @@ async function printed(...words: readonly string[]): Promise<readonly string[]> 
 
 it.each(everySpec.map(({ id }) => id))('%s is as expected, in 20 lines at most', async (id) => {
   const lines = await printed(id, '--size', 'tiny');
-  expect(lines.join('\n')).toMatch(/^Holds/m);
+  expect(lines.join('\n')).toMatch(/^(?:Holds|Checked all)/m);
   expect(lines.length).toBeLessThanOrEqual(20);
 });
 

@@ -207,7 +207,9 @@ describe('an expected violation', () => {
 
   it('is named in the verdict on the other rules', async () => {
     for (const text of await textsOf({ dark, up })) {
-      expect(text).toMatch(/^(Holds|No violation found).*, apart from the known weakness dark/m);
+      expect(text).toMatch(
+        /^(Holds|No violation found).*, apart from the known weakness dark|^Checked all .*: 1 property holds; dark fails/m,
+      );
     }
   });
 });

@@ -89,3 +89,32 @@ it('begins with a run that goes well, in the words of the looks, and then has it
   expect(files.get('hall/good-run.svg')).toContain('>800 lumens<');
   expect(files.get('hall/good-run.svg')).not.toContain('watts');
 });
+
+it.each([
+  ['the spec expects it', { expectations: () => ({ dark: 'violated' as const }) }],
+  ['a check finds it', {}],
+])('lists no mutation as breaking a property that is violated anyway, if %s', async (_, more) => {
+  const hall = defineProtocol({
+    id: 'hall',
+    parameters: { lamps: integer({ min: 1, max: 2, default: 1 }) },
+    roles: ({ lamps }) => ({ lamp: role(lamp, { count: lamps, stimuli: ['press'] }) }),
+    properties: ({ invariant }) => ({
+      dark: invariant('all are off', (view) => view.all('lamp').every((one) => one.matches('off'))),
+      single: invariant(
+        'one is on at most',
+        (view) => view.all('lamp').filter((one) => one.matches('on')).length < 2,
+      ),
+    }),
+    mutations: {
+      bright: { says: 'it is bright', violates: 'dark', parameters: { lamps: 2 } },
+      second: { says: 'a lamp is added', violates: 'single', parameters: { lamps: 2 } },
+    },
+    ...more,
+  });
+  const found = await study(hall, { spec: 'hall', statesMax: 100, mutationStatesMax: 100 });
+  const page = introductionPage(hall, { study: inOrder(hall, found), prose: '', report: '' });
+  expect(page).toContain('It does not guarantee:\n\n- all are off');
+  expect(page).toContain('| A lamp is added. | One is on at most. |');
+  expect(page).not.toContain('It is bright');
+  expect(page).toContain('The report has [1 more]');
+});

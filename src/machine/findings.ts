@@ -1,3 +1,5 @@
+import { isEventType } from '../engine/functions/event-types.ts';
+import { namesInCode } from './payload-probe.ts';
 import type { FaultlineError } from '../errors.ts';
 import { itemsIn, type SingleMachine } from '../protocol/machine.ts';
 import type { Model } from '../protocol/model.ts';
@@ -145,7 +147,7 @@ export function machineFindings(searched: SearchedMachine): MachineFindings {
     explored,
     assumedTypes: new Set([
       ...events.filter(hasPayload).map(({ type }) => type),
-      ...machine.unnamedTypes,
+      ...machine.guessedTypes,
     ]),
     whyOpen: whyOpen(searched),
   };
@@ -177,7 +179,7 @@ export function machineFindings(searched: SearchedMachine): MachineFindings {
 
 /** What the check had to assume, so that more may be possible than it has found. Undefined if nothing. */
 function whyOpen({ machine, system }: SearchedMachine): string | undefined {
-  const { chart, assumed, unnamedTypes, lacks } = machine;
+  const { chart, assumed, guessedTypes, lacks } = machine;
   const { events = [], actors = {} } = assumed;
   const areEventsMadeUp = events.some(hasPayload) || Object.keys(actors).length > 0;
   const errors = system.stateSlots.processes.flatMap((process) => process.errors);
@@ -190,11 +192,16 @@ function whyOpen({ machine, system }: SearchedMachine): string | undefined {
     constants.length > 0 ? `while ${constants.join(' and ')} always returned the same` : undefined,
     machine.unloaded === undefined ? undefined : 'without what could not be loaded',
     lacks === undefined ? undefined : `without ${lacks}`,
-    unnamedTypes.length > 0 && hasGuardedWildcard(chart)
-      ? `with ${unnamedTypes.join(' and ')} for wildcards`
+    guessedTypes.length > 0 && (hasGuardedWildcard(chart) || readsEventType(chart))
+      ? `with ${guessedTypes.join(' and ')} for wildcards`
       : undefined,
   ].filter((reason) => reason !== undefined);
   return reasons.length === 0 ? undefined : reasons.join(' and ');
+}
+
+/** An action may store the type of an event, and an eventless transition may ask for the type. */
+function readsEventType(chart: SingleMachine['chart']): boolean {
+  return [...namesInCode(chart, (node) => (isEventType(node) ? 'type' : undefined))].length > 0;
 }
 
 /** How many of the errors of a file are shown. The later ones often follow from the first. */

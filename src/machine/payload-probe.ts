@@ -88,7 +88,13 @@ const lessonsMax = 4;
 function probe(
   chart: AnyStateMachine,
   types: readonly string[],
-  { events = [], input, actors = {}, isOutOfTime = () => false }: MachineNotes,
+  {
+    events = [],
+    input,
+    actors = {},
+    types: declaredTypes,
+    isOutOfTime = () => false,
+  }: MachineNotes,
   parents: readonly AnyStateMachine[],
 ): Probed {
   const guards = new OpenGuards();
@@ -189,7 +195,10 @@ function probe(
       listed,
     ),
     actors: {
-      ...actorsOfChildren(new Map(children), { actors, isOutOfTime }, [...parents, chart]),
+      ...actorsOfChildren(new Map(children), { actors, isOutOfTime, types: declaredTypes }, [
+        ...parents,
+        chart,
+      ]),
       ...Object.fromEntries(
         keys.flatMap((key) => {
           const [done, error] = [found('output', key), found('error', key)];
@@ -288,15 +297,22 @@ function actorsOfChildren(
   const machines = [...new Set(children.values())].filter(isMachine);
   const found = machines.flatMap((machine) => {
     if (parents.some(({ config }) => config === machine.config)) return [];
-    const { named, unnamed } = eventTypesOf(machine);
+    const names = [...children.keys()].filter((name) => children.get(name) === machine);
+    const declared = names.flatMap((name) =>
+      Object.keys(notes.types?.actors?.[name]?.receives ?? {}),
+    );
+    const { named, unnamed } = eventTypesOf(machine, declared);
     const { events, actors } = examplePayloads(
       machine,
       [...named, ...unnamed],
-      notes,
+      // The types describe the actors of the parent, not the actors of this child.
+      { ...notes, types: undefined },
       parents,
     ).examples;
-    const names = [...children.keys()].filter((name) => children.get(name) === machine);
-    const own = events.length === 0 ? [] : names.map((name) => ({ [name]: { receives: events } }));
+    // The chart doesn't name the events for its wildcards, so they are listed even without a payload.
+    const bare = unnamed.filter((type) => events.every((event) => event.type !== type));
+    const receives = [...events, ...bare.map((type) => ({ type }))];
+    const own = receives.length === 0 ? [] : names.map((name) => ({ [name]: { receives } }));
     return [actors, ...own];
   });
   return Object.assign({}, ...found) as ExamplePayloads['actors'];

@@ -42,9 +42,14 @@ import { fitExamples } from './typed-examples.ts';
 export function protocolOfMachine(chart: AnyStateMachine, notes: MachineNotes = {}): Protocol {
   requireXStateInside(xstate);
   const machine = implementMissing(chart);
-  const { named, unnamed } = eventTypesOf(machine);
   stopClocks(machine);
   for (const name of namesInCode(machine, environmentVariableIn)) clocksRead(machine)?.add(name);
+  return probeMachine(machine, notes);
+}
+
+/** Generates the payloads that a machine reads, and declares its protocol. */
+function probeMachine(machine: AnyStateMachine, notes: MachineNotes): Protocol {
+  const { named, unnamed } = eventTypesOf(machine, declaredEventTypes(notes));
   const known = withRoutes(machine, notes);
   const { examples, sizes } = examplePayloads(machine, [...named, ...unnamed], known);
   const lacksPayloads = notes.isOutOfTime?.();
@@ -75,7 +80,14 @@ export function protocolWithTypes(
   { chart, assumed, ...probed }: SingleMachine,
   notes: MachineNotes,
 ): Protocol {
+  const hasChildEvents = Object.values(assumed.actors ?? {}).some(({ receives }) => receives);
+  // The types may declare events for wildcards, whose payloads are still unknown.
+  if (probed.guessedTypes.length > 0 || hasChildEvents) return probeMachine(chart, notes);
   return declareMachine(chart, withRoutes(chart, notes), fitExamples(assumed, notes), probed);
+}
+
+function declaredEventTypes({ types }: MachineNotes): readonly string[] {
+  return Object.keys(types?.events ?? {});
 }
 
 function withRoutes({ root }: AnyStateMachine, notes: MachineNotes): MachineNotes {
@@ -108,7 +120,7 @@ function declareMachine(
     }),
   );
   const name = processName(notes.name ?? machine.id);
-  const { named, unnamed } = eventTypesOf(machine);
+  const { named, unnamed, guessed } = eventTypesOf(machine, declaredEventTypes(notes));
   for (const { type } of events) requireHandled(machine, type, named);
   const types = [...named, ...unnamed];
   const stimuli = types.flatMap((type): readonly MachineEvent[] => {
@@ -143,6 +155,7 @@ function declareMachine(
       lacksPayloads,
       itemsMax,
       unnamedTypes: unnamed,
+      guessedTypes: guessed,
       madeWith: madeUpArguments(machine),
       unloaded: notes.unloaded,
       lacks: transitionsLost(machine),

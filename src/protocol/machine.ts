@@ -42,6 +42,7 @@ export interface MachineNotes {
  * @internal
  */
 export interface MachineTypes {
+  /** By event type. The key `key.*` stands for a type that allows any text after `key.`, and `*` for `string`. */
   readonly events?: Readonly<Record<string, ValueType>> | undefined;
   readonly input?: ValueType | undefined;
   /** For each named actor: its output, and its events if it is a machine. */
@@ -100,6 +101,8 @@ export interface SingleMachine {
   readonly sizes: ReadonlyMap<string, number>;
   /** The event types that only a wildcard such as `*` or `order.*` matches. */
   readonly unnamedTypes: readonly string[];
+  /** The unnamed types that Faultline has guessed, because it knows no declaration of them. @internal */
+  readonly guessedTypes: readonly string[];
   /** The arguments that were generated for the function that makes the machine. */
   readonly madeWith?: readonly unknown[] | undefined;
   /** @internal */

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { assign, createMachine, setup } from 'xstate';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { expectNever } from './expect-never.ts';
 
 const upload = setup({
@@ -26,6 +26,16 @@ const upload = setup({
 });
 
 describe('expectNever', () => {
+  it('names the events that it guessed for a wildcard', () => {
+    const keys = createMachine({ initial: 'a', states: { a: { on: { 'key.*': 'b' } }, b: {} } });
+    expect(() => expectNever(keys, (state) => state.matches('b'))).toThrow('guessed key.other');
+    const warn = vi.spyOn(console, 'warn').mockImplementation(() => undefined);
+    expectNever(keys, () => false);
+    expectNever(keys, () => false, { events: [{ type: 'key.up' }] });
+    expect(warn.mock.calls).toEqual([[expect.stringContaining('guessed key.other')]]);
+    warn.mockRestore();
+  });
+
   it('takes a context with an object that contains itself', () => {
     const child = createMachine({ initial: 'a', states: { a: { on: { go: 'b' } }, b: {} } });
     const host = createMachine({

@@ -9,6 +9,7 @@ import { protocolOfMachine } from '../machine/protocol-of-machine.ts';
 import { checkSync, type CheckOptions, type CheckResult } from '../check/check.ts';
 import { machineEventText } from '../machine/finding-context.ts';
 import type { MachineFinding } from '../machine/finding.ts';
+import { eventTypesOf } from '../engine/functions/event-types.ts';
 import { isUntried } from '../machine/findings.ts';
 import { conditionText } from '../report/text/doubts.ts';
 import { counted } from '../report/text-layout.ts';
@@ -61,20 +62,35 @@ export function expectNever<Machine extends AnyStateMachine>(
   const name = machine.id === unnamed ? 'The machine' : `The machine "${machine.id}"`;
   const property = result.properties[0]!;
   const { trace } = property;
+  const { guessedTypes, chart } = protocol.machine!;
+  const given = (notes.events ?? []).map(({ type }) => type);
+  const guessed = guessedTypes.filter((type) => !given.includes(type));
   if (trace !== undefined) {
+    const isSent = (type: string) =>
+      trace.steps.some(({ action }) => 'event' in action && action.event.type === type);
     const events = trace.steps.map(({ action }) => machineEventText(action));
     const way =
       events.length === 0
         ? 'It starts there.'
         : `These events lead there:\n  ${events.join(' → ')}`;
     const page = () => traceHtml(trace, { spec: protocol.id, property });
-    const lines = [way, ...madeUpTexts(result), shareText(protocol.id, page)];
+    const lines = [
+      way,
+      ...madeUpTexts(result),
+      ...guessedTexts(guessed.filter(isSent)),
+      shareText(protocol.id, page),
+    ];
     throw failure(`${name} gets into such a state. ${lines.join('\n')}`);
   }
   const tagged = nodesOf(machine).filter(({ tags }) => tags.some((tag) => asked.tags.has(tag)));
   const doubt = doubtText(result, [...asked.states, ...tagged.map(({ path }) => path.join('.'))]);
   if (doubt !== undefined) throw failure(`${name} may get into such a state: ${doubt}`);
-  const gaps = gapTexts(result);
+  // A wildcard needs no warning once the test passes events for it.
+  const open = eventTypesOf(
+    chart,
+    given.filter((type) => !chart.events.includes(type)),
+  ).guessed;
+  const gaps = [...gapTexts(result), ...guessedTexts(open)];
   const where = result.ending === 'statesMax' ? ' as far as it was searched' : '';
   if (gaps.length > 0)
     console.warn([`${name} didn't get into such a state${where}, but:`, ...gaps].join('\n  '));
@@ -170,6 +186,13 @@ function madeUpTexts({ model }: CheckResult): readonly string[] {
   if (names.length === 0) return [];
   return [
     `Values for ${names.join(', ')} were generated without reading your types. Pass your own as "events", "input" or "actors".`,
+  ];
+}
+
+function guessedTexts(types: readonly string[]): readonly string[] {
+  if (types.length === 0) return [];
+  return [
+    `For wildcards, the test guessed ${types.join(', ')} without reading your types. Add your own events with the option "events".`,
   ];
 }
 

@@ -1,3 +1,4 @@
+import { modelForRuns, needsLiveRuns } from '../../protocol/model.ts';
 import { resolveParameters, type Parameter } from '../../protocol/parameters.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
 import { propertyText } from '../../report/text/check-text.ts';
@@ -93,9 +94,19 @@ function detailsText(protocol: Protocol, spec: string, { columns, palette }: Tex
       return ['', title, ...lines];
     }),
     '',
-    `Check it: npx faultline check ${spec}`,
+    `Check it: npx faultline ${checkingCommand(protocol)} ${spec}`,
     '',
   ].join('\n');
+}
+
+/** Only random walks can run programs and connections. */
+function checkingCommand(protocol: Protocol): 'check' | 'walk' {
+  try {
+    return needsLiveRuns(modelForRuns(protocol, {})) ? 'walk' : 'check';
+  } catch {
+    // The list is useful even if the defaults are invalid, and `check` explains the error.
+    return 'check';
+  }
 }
 
 function valuesText(values: Readonly<Record<string, unknown>>): string {

@@ -100,6 +100,7 @@ export async function findSpec(
     events: [...(notes.events ?? []), ...(known.events ?? [])],
     input: known.input ?? notes.input,
     actors: { ...known.actors, ...notes.actors },
+    types: found.notes?.types,
     madeWith: protocol.machine?.madeWith,
     isOutOfTime: () => true,
   };
@@ -120,7 +121,7 @@ export async function findSpec(
   return { ...found, moduleState };
 }
 
-/** The same machine with generated values of its declared types. The compiler is loaded only if values were generated. */
+/** The same machine with generated values of its declared types. The compiler is loaded only if values or event types were generated. */
 async function withDeclaredTypes(
   { protocol: { machine, title }, file, notes }: Pick<FoundSpec, 'protocol' | 'file' | 'notes'>,
   exports: Exports,
@@ -129,7 +130,8 @@ async function withDeclaredTypes(
   const { events = [], input, actors = {} } = machine.assumed;
   const isMadeUp = events.length > 0 || input !== undefined || Object.keys(actors).length > 0;
   const { mayDeclareTypes } = await import('./import-file.ts');
-  if (!isMadeUp || !mayDeclareTypes()) return {};
+  const needsTypes = isMadeUp || machine.guessedTypes.length > 0;
+  if (!needsTypes || !mayDeclareTypes()) return {};
   const { readTypes } = await import('../project/read-types.ts');
   const isDefault = !(title in exports) && exportsOf(exports, machine.chart).includes('default');
   const [declared] = await readTypes([{ file, name: isDefault ? 'default' : title }]);

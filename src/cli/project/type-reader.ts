@@ -240,7 +240,13 @@ export class TypeReader {
       });
       return [name, { kind: 'union', members: records }] as const;
     });
-    return Object.fromEntries(values);
+    // A `type` such as `string` or `key.${string}` allows more events than can be listed.
+    const open = membersOf(events)
+      .flatMap((member) => membersOf(this.#field(member, 'type')))
+      .filter((name) => !name.isStringLiteral())
+      .map((name) => (name as Partial<TypeScript.TemplateLiteralType>).texts?.[0] ?? '')
+      .map((prefix) => [`${prefix}*`, { kind: 'unknown' }] as const);
+    return Object.fromEntries<ValueType>([...values, ...open]);
   }
 
   /** @param actors - A union of `{ src, logic }`. */

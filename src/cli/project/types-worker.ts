@@ -12,6 +12,10 @@ import type { TypesQuery } from './read-types.ts';
 import { TypeReader, type Compiler } from './type-reader.ts';
 
 const xstatePackage = fileURLToPath(import.meta.resolve('xstate/package.json'));
+/** Before 5.4, TypeScript finds no types through a path to XState's folder, so the file with the declarations comes first. */
+const xstatePaths = ['dist/xstate.cjs.d.ts', '.'].map((path) =>
+  resolve(dirname(xstatePackage), path),
+);
 const configs = new Map<string, TypeScript.ParsedCommandLine | undefined>();
 /** The packages of a monorepo have the same libraries, which take most of the time. */
 const parsedFiles = new Map<string, TypeScript.SourceFile | undefined>();
@@ -91,7 +95,7 @@ function makeProgram(
     // Imports are found as they are when the file is loaded, with the same XState.
     module: ts.ModuleKind.ESNext,
     moduleResolution: ts.ModuleResolutionKind.Bundler,
-    paths: { ...config?.options.paths, xstate: [dirname(xstatePackage)] },
+    paths: { ...config?.options.paths, xstate: xstatePaths },
     allowJs: true,
     jsx: ts.JsxEmit.Preserve,
     // Otherwise the compiler turns `string | null` into `string`.

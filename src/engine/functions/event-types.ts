@@ -13,31 +13,60 @@ import {
 import { isMachine, isOwnType, routeType } from '../xstate.ts';
 
 /** The event types that a machine can receive from outside, in document order. */
-export function eventTypesOf(machine: AnyStateMachine): {
+interface EventTypes {
   readonly named: readonly string[];
-  /** The types for its wildcards: those that its code names, and one that is generated, unless the code allows no other. */
+  /** The types that only a wildcard matches. */
   readonly unnamed: readonly string[];
-} {
-  const { root } = machine;
-  const descriptors = new Set(descriptorsOf(root as AnyStateNode));
+  /** The unnamed types that nothing declares. The real program may send other types instead. */
+  readonly guessed: readonly string[];
+}
+
+/**
+ * Lists the event types of a machine. A wildcard gets the declared types that it matches, or guesses if there are none.
+ *
+ * @param declared - The declared event types. `key.*` stands for a type that allows any text after `key.`.
+ */
+export function eventTypesOf(
+  machine: AnyStateMachine,
+  declared: readonly string[] = [],
+): EventTypes {
+  const descriptors = new Set(descriptorsOf(machine.root as AnyStateNode));
   const named = [...descriptors].filter((type) => !type.endsWith('*'));
-  const wildcards = [...descriptors].filter((type) => type.endsWith('*'));
-  const code = wildcards.length === 0 ? [] : codeOf(machine);
-  const unnamed = wildcards.flatMap((wildcard) => {
-    const prefix = wildcard.slice(0, -1);
-    const matching = (typesIn: (node: SyntaxNode) => readonly SyntaxNode[]) =>
-      code
-        .flatMap(typesIn)
-        .flatMap((node) => stringIn(node) ?? [])
-        .filter((type) => type !== '' && !type.includes('*'))
-        .filter((type) => type.startsWith(prefix) && !descriptors.has(type) && !isOwnType(type));
-    let other = `${prefix}other`;
-    while (descriptors.has(other)) other += '.other';
-    const asserted = matching(assertedTypes);
-    // `assertEvent` lists all types that are allowed.
-    return [...(asserted.length > 0 ? asserted : [other]), ...matching(comparedTypes)];
+  const literals = declared.filter((type) => !type.endsWith('*') && !isOwnType(type));
+  const forWildcards = wildcardPrefixes([...descriptors]).flatMap((prefix) => {
+    const matching = literals.filter((type) => `${type}.`.startsWith(prefix));
+    const open = wildcardPrefixes(declared).flatMap((start) =>
+      start.startsWith(prefix) ? [start] : prefix.startsWith(start) ? [prefix] : [],
+    );
+    const unknown = matching.length + open.length === 0 ? [prefix] : open;
+    return [...matching, ...unknown.flatMap((start) => guessTypes(machine, start, descriptors))];
   });
-  return { named, unnamed: [...new Set(unnamed)] };
+  const unnamed = [...new Set(forWildcards)].filter((type) => !descriptors.has(type));
+  return { named, unnamed, guessed: unnamed.filter((type) => !literals.includes(type)) };
+}
+
+function wildcardPrefixes(types: readonly string[]): readonly string[] {
+  return types.filter((type) => type.endsWith('*')).map((type) => type.slice(0, -1));
+}
+
+/** The types with a prefix that the machine's code names, and a generated type unless the code allows no other. */
+function guessTypes(
+  machine: AnyStateMachine,
+  prefix: string,
+  descriptors: ReadonlySet<string>,
+): readonly string[] {
+  const code = codeOf(machine);
+  const matching = (typesIn: (node: SyntaxNode) => readonly SyntaxNode[]) =>
+    code
+      .flatMap(typesIn)
+      .flatMap((node) => stringIn(node) ?? [])
+      .filter((type) => type !== '' && !type.includes('*'))
+      .filter((type) => type.startsWith(prefix) && !descriptors.has(type) && !isOwnType(type));
+  let other = `${prefix}other`;
+  while (descriptors.has(other)) other += '.other';
+  const asserted = matching(assertedTypes);
+  // `assertEvent` lists all types that are allowed.
+  return [...(asserted.length > 0 ? asserted : [other]), ...matching(comparedTypes)];
 }
 
 /** The nodes after the event in `assertEvent(event, ['a', 'b'])`. */
@@ -55,7 +84,8 @@ function comparedTypes(node: SyntaxNode): readonly SyntaxNode[] {
   return isEventType(node.left) ? [node.right] : isEventType(node.right) ? [node.left] : [];
 }
 
-function isEventType(node: SyntaxNode): boolean {
+/** Whether a node reads the type of an event. */
+export function isEventType(node: SyntaxNode): boolean {
   const value = unwrap(node);
   if (value.type !== 'MemberExpression') return refersTo(value, 'type');
   return keyOf(value) === 'type' && refersTo(value.object, 'event');

@@ -107,12 +107,25 @@ function eventsForChild(
   const snapshot = tree.actors[index]!.machineSnapshot;
   if (surroundings.isSingle !== true || index === 0 || snapshot === undefined) return [];
   const declared = declaredEvents(surroundings, tree, index, 'receives') ?? [];
-  return typesHeardBy(snapshot.machine)
+  return typesForChild(snapshot.machine, declared)
     .filter((type) => hearsIn(snapshot, type))
     .flatMap((type) => {
       const own = declared.filter((event) => event.type === type);
       return own.length > 0 ? own : [{ type }];
     });
+}
+
+/** The event types that a child handles. Declared events that only a wildcard matches replace the guesses for that wildcard. */
+function typesForChild(
+  machine: AnyStateMachine,
+  declared: readonly EventObject[],
+): readonly string[] {
+  const unnamedTypes = declared
+    .map(({ type }) => type)
+    .filter((type) => !machine.events.includes(type));
+  if (unnamedTypes.length === 0) return typesHeardBy(machine);
+  const { named, unnamed } = eventTypesOf(machine, unnamedTypes);
+  return [...named, ...unnamed];
 }
 
 /** The answers that the role declares for an actor: by its full name, its id or its source. */

@@ -2,6 +2,7 @@ import { isUntried } from '../../machine/findings.ts';
 import { clocksRead } from '../../engine/statechart/sandbox.ts';
 import type { CheckResult } from '../../check/check.ts';
 import type { MachineFinding, MachineFindingKind, MachineFindings } from '../../machine/finding.ts';
+import type { SingleMachine } from '../../protocol/machine.ts';
 import {
   counted,
   durationText,
@@ -410,21 +411,26 @@ function assumedLines(
 
 /** A test with a question of the author's own, ready to be changed. */
 function questionLines(
-  { machine, model }: CheckResult,
+  { machine }: CheckResult,
   { machineImport, columns, palette }: Options,
 ): readonly string[] {
   const name = /^import \{? ?(\w+)/.exec(machineImport ?? '')?.[1];
   const { question } = machine ?? {};
-  const state = question?.state ?? Object.keys(model.protocol.machine?.chart.states ?? {}).at(-1);
-  if (state === undefined || name === undefined) return [];
+  // Only the author knows which states are wrong. A stuck state probably is, but a final state may be the goal.
+  const state =
+    question?.state ??
+    machine?.findings.find(({ kind }) => kind === 'stuck')?.state?.split(', ')[0] ??
+    '<state>';
+  if (name === undefined) return [];
   const text = (one: unknown) => (typeof one === 'string' ? `'${one}'` : String(one));
   const field = (part: string) =>
     /^[\w$]+$/.test(part) ? `.${part}` : `[${JSON.stringify(part)}]`;
   const asked = question && ` && state.context${field(question.part)} === ${text(question.value)}`;
   return [
-    ...wrap('To ask whether it can get into a state of your choice, write a test:', columns).map(
-      palette.dim,
-    ),
+    ...wrap(
+      'To assert that the machine never reaches a state, write a test like this:',
+      columns,
+    ).map(palette.dim),
     "  import { expectNever } from 'faultline/testing';",
     `  ${machineImport}`,
     `  it('never gets there', () => expectNever(${name}, (state) =>`,
@@ -472,7 +478,6 @@ function assumedTexts(result: CheckResult): readonly string[] {
   const merging = mergingText(result);
   const { machine } = model.protocol;
   const clocks = [...((machine && clocksRead(machine.chart)) ?? [])];
-  const unnamed = machine?.unnamedTypes ?? [];
   return [
     'Assumed: each event can arrive at any moment, and timers can fire in any order.',
     ...(assumed.length === 0
@@ -480,6 +485,17 @@ function assumedTexts(result: CheckResult): readonly string[] {
       : [`These do nothing that the machine notices: ${listText(assumed, 8)}.`]),
     ...(merging === undefined ? [] : [`Also, ${merging}.`]),
     ...(clocks.length === 0 ? [] : [`${clocks.join(' and ')} always returned the same.`]),
-    ...(unnamed.length === 0 ? [] : [`For wildcards, ${unnamed.join(' and ')} was sent too.`]),
+    ...(machine === undefined ? [] : wildcardTexts(machine)),
   ];
+}
+
+/** Which events the check sent for wildcards such as `key.*`. */
+function wildcardTexts({ unnamedTypes, guessedTypes }: SingleMachine): readonly string[] {
+  const declared = unnamedTypes.filter((type) => !guessedTypes.includes(type));
+  return [
+    declared.length > 0 &&
+      `For wildcards, Faultline sent what your types declare: ${listText(declared, 8)}.`,
+    guessedTypes.length > 0 &&
+      `Faultline could not read a wildcard's events from your types, so it guessed ${listText(guessedTypes, 8)}. Add your own events with --events.`,
+  ].filter((text) => text !== false);
 }
