@@ -8,7 +8,7 @@ folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
 
 main() {
-  local tarball warnings
+  local tarball version warnings
   tarball=$(packed)
   cp .ci/package-test/* "$folder"
   cd "$folder"
@@ -46,6 +46,16 @@ main() {
   exits 0 node --input-type=module -e "import { expectEveryInterleaving as search } from 'faultline/testing';
     await search(({ run, call }) => run('ada', () => call('save', () => 1)))"
   mv xstate-aside node_modules/xstate
+
+  echo 'With older versions of TypeScript'
+  echo "import { setup } from 'xstate';
+    export const gate = setup({ types: { events: {} as { type: 'open'; by: string } } })
+      .createMachine({ id: 'gate', on: { open: {} } });" >gate.ts
+  for version in 5.0 5.3; do
+    npm install --silent --no-audit --no-fund "typescript@$version"
+    exits 0 npx --no-install faultline docs gate.ts --out "docs-$version"
+    exits 0 grep 'by: string' "docs-$version/gate.md"
+  done
 
   echo 'With pnpm'
   withPnpm

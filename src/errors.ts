@@ -9,87 +9,99 @@ export const errorCodes = {
   FL102: 'A parameter is unknown, has the wrong type or is out of range.',
   FL103: "A size is unknown, or sets a parameter that the protocol doesn't have.",
   FL104:
-    'The network, faults or time are declared inconsistently, or a name matches nothing in a chart, or too much.',
+    'The settings for the network, faults or time contradict each other, or use a name that is unknown or ambiguous.',
   FL105: "A mutation is unknown, or names a property that the protocol doesn't have.",
-  FL106: 'A role has an invalid count or input.',
+  FL106:
+    'A role has an invalid count or input, or a machine is given an event that it never handles.',
   FL107:
-    "A monitor can't work: its chart has no violation or hot state, it has timers or emits events, or it can't record an observation.",
+    'A monitor is invalid. For example, its chart has timers, emits events, or has no state that marks a violation.',
   FL108:
-    'A declaration, or a request to a ready-made server, has an unknown key or a value of another kind.',
-  FL109: 'A protocol has more processes, or more orders of something, than can be checked.',
+    'A declaration, or a request to a bundled server role, has an unknown field or a value of the wrong type.',
+  FL109: 'A protocol exceeds a fixed limit, such as the maximum number of processes.',
   FL110:
-    'A protocol with programs or connections is given to something other than random runs, or has an option that only charts support.',
+    'A protocol with programs or connections uses a feature that needs charts. For example, such a protocol works with `walk`, but not with `check`.',
   FL201:
-    "A message goes to a process that doesn't exist, or a chart uses `from` or `to` for other data.",
+    "A message goes to a process that doesn't exist, or a chart uses the reserved field `from` or `to` for its own data.",
   FL202:
-    "A context contains a value that isn't plain data, or a message or durable data one that JSON doesn't keep.",
+    "A context contains a value that isn't plain data. Messages and durable data must also survive conversion to JSON.",
   FL203: 'A guard, action or expression of a chart threw an error.',
-  FL204: "A chart uses an actor in a way that can't be explored.",
+  FL204: "A chart uses an actor in a way that Faultline can't explore.",
   FL205:
-    "An action is a plain function that takes `self` or `system`, so the checker can't see what it sends.",
+    "An action is a plain function that takes `self` or `system`, so Faultline can't see what the action sends.",
   FL206:
-    'A chart or an input reads a source of randomness, or a clock that the model or the log lacks.',
+    'A chart or its input uses randomness, or reads the clock although the model or log has no time.',
   FL207: 'A chart changes its context, its input or an event in place.',
-  FL208: 'The same local step, computed twice, gave two different results.',
+  FL208:
+    'A chart is nondeterministic: the same event in the same state gave two different results.',
   FL209: 'A chart never finishes a step: it raises events or takes eventless transitions forever.',
   FL210: 'A chart uses an action, guard or delay without an implementation.',
   FL211: 'XState rejects the chart, or two of its states have the same id.',
-  FL212: "A chart starts a timer whose delay isn't a duration, or that is already running.",
+  FL212: 'A chart starts a timer with an invalid delay, or starts a timer that is already running.',
   FL213: "A timer's delay isn't a whole number of ticks.",
   FL214:
     'A chart depends on something outside the protocol: a variable that processes share, or `sessionId`.',
   FL215: 'A guard is asynchronous.',
-  FL216: "A chart reads an answer of an actor, or a field of an event, that isn't declared.",
+  FL216:
+    "A chart reads an actor's result or an event's field, but the spec declares no value for it.",
   FL219: 'A chart is written for XState 4, which XState 5 would misread.',
-  FL220: "A program doesn't repeat its steps, or its processes share a variable.",
-  FL221: 'A program uses a real socket, process or thread, or waits for something outside its run.',
+  FL220:
+    'A program behaves differently when Faultline repeats a run, or its processes share a variable.',
+  FL221:
+    "A program uses a real socket, process or thread, or waits for something that Faultline doesn't control.",
   FL222: 'A step of a program never ends.',
-  FL223: "The handlers of a program are invalid, or it passes on data that can't be copied.",
+  FL223: "A program has invalid handlers, or gives Faultline data that can't be copied.",
   FL301:
-    "A property or a function of stimuli refers to a process, role or state that doesn't exist, or reads the number of faults that have no limit.",
+    'A property or a `stimuli` function names an unknown process, role or state, or reads the count of an unbounded fault.',
   FL302:
-    'A property, constraint or sequential object threw an error, or gave two answers for the same data.',
-  FL303: "A fairness assumption names a fault, or a process, message or timer that doesn't exist.",
+    'A property, a constraint or the sequential model of a linearizability check threw an error or is nondeterministic.',
+  FL303:
+    'A fairness assumption names an unknown process, message or timer. Naming a fault is also an error.',
   FL304: 'A temporal formula has a syntax error.',
   FL305: 'A temporal formula is too large.',
   FL306: 'A temporal formula uses an undefined predicate, or one of its predicates is unused.',
   FL307: 'A refinement maps one state to several states of the abstract protocol.',
   FL308: 'The abstract protocol of a refinement has too many states.',
   FL401: 'A protocol has no initial state.',
-  FL402: 'An action that was enabled before is no longer enabled, or leads elsewhere.',
-  FL403: 'A search has options that exclude each other.',
+  FL402:
+    'Faultline repeated a step, but the step was no longer enabled or led to a different state.',
+  FL403: "Two search options can't be combined.",
   FL404:
     "Symmetry was requested, but processes aren't interchangeable, or there are too many permutations.",
   FL405: 'The constraint rejects every initial state.',
-  FL406: 'A checkpoint belongs to another search.',
+  FL406: 'A checkpoint was saved by a different search.',
   FL407: "The processes of a distributed search can't work together.",
-  FL408: "The server of a distributed search can't be used, or every shard has a process.",
-  FL409: 'A message that a role declares obsolete has an effect, or a property reads it.',
-  FL410: 'A spec has no property that could catch a mutant, or no mutant of that name.',
-  FL501: "A file of traces or coverage isn't valid JSON or doesn't have the expected shape.",
-  FL502: 'A file of traces or coverage has an unsupported format version.',
-  FL503: "A trace doesn't match the protocol it names: it was edited, or the protocol has changed.",
-  FL504: 'No steps of the protocol lead through the states of an ITF trace.',
+  FL408:
+    "The NATS server of a distributed search can't be used, or the job already has all its workers.",
+  FL409:
+    'A role declares a message obsolete, but the message still has an effect or a property reads it.',
+  FL410: "A spec has no property that could catch a mutant, or the requested mutant doesn't exist.",
+  FL501: "A trace file or coverage file isn't valid JSON or doesn't have the expected shape.",
+  FL502: 'A trace file or coverage file has an unsupported format version.',
+  FL503:
+    "A trace doesn't match its protocol. Either the trace was edited or the protocol has changed.",
+  FL504: "The protocol can't reproduce the states of an imported `.itf.json` trace.",
   FL505: "A simulation was asked for a step that isn't enabled.",
-  FL506: 'A file of homework is invalid, or was edited after the lab had saved it.',
+  FL506: 'A homework file is invalid, or was edited after the lab saved it.',
   FL601: 'A command, option or value is unknown.',
   FL602: 'A spec was not found.',
   FL603: "A spec file couldn't be loaded or doesn't export a machine or a protocol.",
   FL604: "A file couldn't be read or written.",
-  FL605: "Faultline would overwrite a file that it hasn't written.",
+  FL605: "Faultline refuses to overwrite a file that it didn't generate.",
   FL606: "The lab couldn't be served.",
-  FL607: 'A spec ended the process, never finished loading, or left a rejected promise.',
+  FL607:
+    'A spec file exited the Node process, never finished loading, or left a promise rejection unhandled.',
   FL608: "The installed version of XState isn't supported, or the runtime isn't Node.js.",
-  FL701: "A process to run doesn't exist, or has durable data and no storage.",
+  FL701: "The process that you asked to run doesn't exist, or it has durable data but no storage.",
   FL702: "The stored data of a process can't be read.",
   FL703:
-    "A process can't listen on its address or has lost its server, or the address is missing, invalid or unprotected.",
+    'A process has a network problem. For example, its address is invalid or unprotected, or its NATS connection was lost.',
   FL704: 'A process of a run could not start, failed, or was stopped.',
-  FL705: "A log has no events, or a line that isn't one.",
+  FL705: "A log is empty, or one of its lines isn't a valid event.",
   FL706: 'A message is too large for the transport of a process.',
   FL707:
-    "A process can't talk to another one: it is out of reach, or has another secret, protocol or version.",
-  FL708: 'An event would send a message to a process for which too many wait already.',
+    "A process can't talk to a peer. The peer is unreachable, or uses a different secret, protocol or version.",
+  FL708:
+    'A process refused an event, because too many of its messages are still waiting for delivery.',
   FL901: 'This is a bug in Faultline. Please report it.',
 } as const;
 

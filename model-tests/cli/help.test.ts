@@ -20,6 +20,8 @@ describe.concurrent('faultline --help', () => {
       expect(outcome).toMatchObject({ code: 0, stderr: '' });
       expect(outcome.stdout)
         .toBe(`Faultline checks distributed protocols written as XState statecharts.
+It also checks single XState machines for errors and dead ends. To find races in
+async code, call expectEveryInterleaving from faultline/testing in a test.
 
 Usage
   faultline <command> [options]
@@ -27,8 +29,8 @@ Usage
 Commands
   list [<spec>]    Lists the bundled specs, or what a spec declares.
   check <spec>     Explores every reachable state and checks all properties.
-  walk <spec>      Takes random walks, for large protocols and for programs.
-  mutate <spec>    Plants bugs, and shows those that no property catches.
+  walk <spec>      Tests random runs of a large protocol or of programs.
+  mutate <spec>    Plants bugs, and lists the bugs that no property catches.
   run <spec>       Runs the protocol with real processes, and checks each step.
   validate <log>   Compares the log of a real system with a protocol.
   coverage <file>  Shows what tests, runs and production have visited.

@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
@@ -15,6 +15,23 @@ const specs = readdirSync(`${top}specs`)
   .sort();
 
 describe.concurrent('faultline list', () => {
+  it.each([
+    ['program', 'roles: () => ({ node: program(() => ({})) })'],
+    [
+      'connections',
+      "roles: () => ({ node: role(createMachine({})) }), network: { order: 'connections' }",
+    ],
+  ])('suggests a walk if a check is impossible: %s', async (id, fields) => {
+    const path = join(folder, `${id}.ts`);
+    writeFileSync(
+      path,
+      `import { defineProtocol, program, role } from 'faultline';
+      import { createMachine } from 'xstate';
+      export default defineProtocol({ id: '${id}', ${fields} });`,
+    );
+    expect((await warmFaultline(['list', path])).stdout).toContain(`npx faultline walk ${path}`);
+  });
+
   it('has one line for every spec', async () => {
     const { code, stdout, stderr } = await warmFaultline(['list']);
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });

@@ -1,3 +1,5 @@
+import { precedenceNote, specNote } from '../../src/cli/options/shared-options.ts';
+import { hang } from '../../src/report/text-layout.ts';
 import { warmFaultline } from '../cli/support/warm.ts';
 import type { GeneratedPage } from './generated-page.ts';
 
@@ -11,33 +13,102 @@ export const commandPage: GeneratedPage = {
     const helps = await Promise.all(
       names.map(async (name) => ({ name, ...(await warmFaultline([name, '--help', '--all'])) })),
     );
-    /** The command that has shown a part of its help first. */
-    const shown = new Map<string, string>();
-    const sections = helps.map(({ name, stdout }) => {
-      const parts = stdout.trimEnd().split('\n\n');
-      const others = new Map<string, string[]>();
-      const own = parts.filter((part) => {
-        const first = shown.get(part);
-        if (first === undefined) shown.set(part, name);
-        // A short part is easier to read than a link.
-        if (first === undefined || part.split('\n').length < 4) return true;
-        others.set(first, [...(others.get(first) ?? []), titleOf(part)]);
-        return false;
-      });
-      const links = [...others].map(
-        ([first, titles]) => `As for [\`${first}\`](#${first}): ${titles.join(', ')}.`,
-      );
-      return [`## ${name}`, block(own.join('\n\n')), ...links].join('\n\n');
+    const all = helps.map(({ name, stdout }) => ({ name, parts: stdout.trimEnd().split('\n\n') }));
+    const partsOfCheck = all.find(({ name }) => name === 'check')!.parts;
+    const groups = partsOfCheck.filter((part) => sharedTitles.includes(titleOf(part)));
+    const notes = [specNote, precedenceNote].map((lines) => lines.join('\n'));
+    const options = all.flatMap(({ parts }) =>
+      parts.filter((part) => isOptions(part) && !groups.includes(part)).flatMap(rowsOf),
+    );
+    const repeated = options.filter((row) => sharedFlags.includes(flagIn(row)));
+    const others = sharedFlags.map((flag) => repeated.find((row) => flagIn(row) === flag)!);
+    const sharedRows = new Set([...groups.flatMap(rowsOf), ...others].map(flat));
+    const sections = all.map(({ name, parts: [says, usage, ...parts] }) => {
+      const own = parts.filter((part) => !groups.includes(part) && !notes.includes(part));
+      const isShared = (row: string) => sharedRows.has(flat(row));
+      const shared = [
+        ...groups.filter((part) => parts.includes(part)).map((part) => titleOf(part).toLowerCase()),
+        ...own
+          .flatMap(rowsOf)
+          .filter(isShared)
+          .map((row) => `\`${flagIn(row)}\``),
+      ];
+      const isOmitted = (row: string) =>
+        isShared(row) || isSharedExit(row) || flagIn(row) === '-h,';
+      const rest = own.flatMap((part) => withoutRows(part, isOmitted));
+      return [
+        `## ${name}`,
+        says,
+        block([rowsOf(usage!).join().trim(), ...rest].join('\n\n')),
+        ...(shared.length === 0
+          ? []
+          : [`[Shared options](#shared-options): ${shared.join(', ')}.`]),
+      ].join('\n\n');
     });
-    return `${['# Command line', block(general), ...sections].join('\n\n')}\n`;
+    const page = [
+      '# Command line',
+      'Add `--help` to a command to see its main options, or `--help --all` to see every option. `npx faultline --version` prints the version.',
+      asProse(specNote),
+      ...sections,
+      '## Shared options',
+      block([...groups, ['Other', ...others.flatMap(realigned)].join('\n')].join('\n\n')),
+      asProse(precedenceNote),
+      '## Shared exit codes',
+      sharedExits.join('\n'),
+    ];
+    return `${page.join('\n\n')}\n`;
   },
 };
 
-/** The title of a group of options, or the beginning of a note: `<spec>`. */
+const sharedTitles = ['Model', 'Faults', 'Time'];
+const sharedFlags = ['--memory-max', '--theme', '--ascii', '--no-color'];
+const sharedExits = [
+  '| code | meaning |',
+  '| --- | --- |',
+  "| 2 | The command line or an input is invalid, or Faultline can't use a file, port or process. |",
+  '| 130 | Ctrl-C, SIGTERM or SIGHUP stopped the command. `check`, `walk` and `mutate` first print their results so far. |',
+  '| 141 | The program that reads the output, such as `head`, closed the pipe. |',
+];
+
+function isSharedExit(row: string): boolean {
+  return /^ {2}(?:2 |141 |130 )/.test(row);
+}
+
+function isOptions(part: string): boolean {
+  return part.includes('\n  -');
+}
+
 function titleOf(part: string): string {
-  const isGroup = part.includes('\n  ');
-  const [title = ''] = part.split(isGroup ? '\n' : ' ', 1);
-  return title.startsWith('<') ? `\`${title}\`` : title.toLowerCase();
+  return part.split('\n', 1)[0]!;
+}
+
+/** The options or exit codes below a title, each with its continuation lines. */
+function rowsOf(part: string): readonly string[] {
+  return part.split(/\n(?= {2}\S)/).slice(1);
+}
+
+/** A part of the help without some rows, or nothing if only its title would remain. */
+function withoutRows(part: string, isOmitted: (row: string) => boolean): readonly string[] {
+  if (!rowsOf(part).some(isOmitted)) return [part];
+  const rows = rowsOf(part).filter((row) => !isOmitted(row));
+  return rows.length === 0 ? [] : [[titleOf(part), ...rows].join('\n')];
+}
+
+function flagIn(row: string): string {
+  return flat(row).split(' ', 1)[0]!;
+}
+
+function flat(row: string): string {
+  return row.trim().replaceAll(/\s+/g, ' ');
+}
+
+function realigned(row: string): readonly string[] {
+  const [flag = '', ...says] = row.trim().split(/\s{2,}/);
+  return hang(`  ${flag}`.padEnd(22), says.join(' '), 80);
+}
+
+function asProse(lines: readonly string[]): string {
+  return lines.join(' ').replaceAll(/<spec>|--[\w:<>]+/g, '`$&`');
 }
 
 function block(text: string): string {

@@ -19,12 +19,12 @@ export const errorPage: GeneratedPage = {
     const sections = Object.entries(groups).map(([prefix, title]) => {
       const codes = Object.entries(errorCodes).filter(([code]) => code.startsWith(prefix));
       const rows = codes.map(([code, says]) => `| \`${code}\` | ${says} |`);
-      return [`## ${title}`, '', '| code | means |', '| --- | --- |', ...rows].join('\n');
+      return [`## ${title}`, '', '| code | meaning |', '| --- | --- |', ...rows].join('\n');
     });
     const head = [
       '# Errors',
       '',
-      'Each error has a code, says what is wrong with which value, and gives a fix. A violated property is a result,',
+      'Each error message has a code, describes the problem and suggests a fix. A violated property is a result,',
       'not an error.',
     ];
     return `${[head.join('\n'), ...sections].join('\n\n')}\n`;

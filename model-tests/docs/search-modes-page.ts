@@ -20,7 +20,7 @@ function table(): string {
     const liveness = decidesLiveness ? 'yes' : 'no';
     return [flagOf(mode), inCode, does, liveness, excluded.join(', '), ignored.join(', ')];
   });
-  const head = ['flag', 'in code', 'use it to', 'liveness', 'excludes', 'ignores'];
+  const head = ['flag', 'in code', 'use it to', 'checks liveness', 'excludes', 'ignores'];
   return [head, head.map(() => '---'), ...rows].map((row) => `| ${row.join(' | ')} |`).join('\n');
 }
 

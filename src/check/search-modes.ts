@@ -40,14 +40,14 @@ export const searchModes: Readonly<Record<SearchMode, SearchModeRow>> = {
   auto: {
     flag: ['search', 'auto'],
     option: "search: 'auto'",
-    does: 'let all searches take turns',
+    does: 'alternate between several searches',
     decidesLiveness: true,
     ignores: [],
   },
   plain: {
     flag: ['search', 'plain'],
     option: "search: 'breadth-first'",
-    does: 'store every state',
+    does: 'store every state in one breadth-first search',
     decidesLiveness: true,
     ignores: [],
   },
@@ -76,7 +76,7 @@ export const searchModes: Readonly<Record<SearchMode, SearchModeRow>> = {
   symmetry: {
     flag: ['symmetry'],
     option: 'symmetry',
-    does: 'use symmetry',
+    does: 'merge symmetric states',
     decidesLiveness: false,
     excludes: { as: 'A search with symmetry', modes: ['checkpoint'] },
     ignores: ['auto'],
@@ -84,7 +84,7 @@ export const searchModes: Readonly<Record<SearchMode, SearchModeRow>> = {
   lowMemory: {
     flag: ['lowMemory'],
     option: "search: 'depth-first'",
-    does: 'store states without their parents',
+    does: 'store states without their predecessors',
     decidesLiveness: true,
     excludes: { as: 'A search for low memory', modes: ['checkpoint'] },
     // Threads choose the first of several paths by the parents.
@@ -107,10 +107,10 @@ export const searchModes: Readonly<Record<SearchMode, SearchModeRow>> = {
   cluster: {
     flag: ['cluster'],
     option: undefined,
-    does: 'use several machines',
+    does: 'use several computers',
     decidesLiveness: false,
     excludes: {
-      as: 'A search on several machines',
+      as: 'A search on several computers',
       modes: ['machine', 'lowMemory', 'checkpoint', 'faultsUpTo', 'profile'],
     },
     ignores: ['auto'],
@@ -118,15 +118,15 @@ export const searchModes: Readonly<Record<SearchMode, SearchModeRow>> = {
   faultsUpTo: {
     flag: ['faultsUpTo'],
     option: 'checkFaultLevels',
-    does: 'check level by level',
+    does: 'raise the number of faults step by step',
     decidesLiveness: true,
-    excludes: { as: 'A check level by level', modes: ['checkpoint', 'profile'] },
+    excludes: { as: 'A check with a rising number of faults', modes: ['checkpoint', 'profile'] },
     ignores: ['auto'],
   },
   profile: {
     flag: ['profile'],
     option: 'profile',
-    does: 'make a profile',
+    does: 'show which data causes the most states',
     decidesLiveness: true,
     ignores: ['auto'],
   },

@@ -23,6 +23,8 @@ export function helpText(
 function generalHelp(): readonly string[] {
   return [
     'Faultline checks distributed protocols written as XState statecharts.',
+    'It also checks single XState machines for errors and dead ends. To find races in',
+    'async code, call expectEveryInterleaving from faultline/testing in a test.',
     '',
     'Usage',
     '  faultline <command> [options]',

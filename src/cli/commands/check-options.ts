@@ -35,11 +35,13 @@ export const checkDeclaration = {
       options: {
         only: textOption('<names>', 'check only these properties, such as mutex,progress'),
         watch: switchOption('check again whenever the file or one of its imports changes'),
-        verbose: switchOption('print every property, all counterexamples, and what never happened'),
+        verbose: switchOption(
+          'print every property, counterexample and unexercised part of a chart',
+        ),
         json: switchOption('print JSON, the same as --format json'),
         save: pathOption(
           '<folder>',
-          `save each counterexample and witness there, for \`replay\`; with --format ${exchangeFormatsText}, also in that format`,
+          `save each counterexample and witness in this folder, for \`replay\`. Add --format to also save them as ${exchangeFormatsText}`,
         ),
         help: helpOption,
       },
@@ -53,25 +55,25 @@ export const checkDeclaration = {
         statesMax: countOption('stop after n distinct states'),
         depthMax: countOption('explore paths of at most n states'),
         memoryMax: memoryOption,
-        keepGoing: switchOption('continue after a violation until everything is decided'),
+        keepGoing: switchOption('continue after a violation until every property is decided'),
         checkpoint: pathOption(
           '<folder>',
-          'save the search there every 30 seconds, and when it is stopped or reaches a limit',
+          'save the search in this folder every 30 seconds, and when the search stops early',
         ),
         resume: switchOption('continue from the checkpoint, if there is one'),
       },
     },
     {
-      title: 'Several machines',
+      title: 'Cluster',
       isAdvanced: true,
       options: {
         cluster: textOption(
           '<url>',
-          'share the search with other processes over this NATS server, such as nats://host:4222; skips liveness properties',
+          'distribute the search over several computers through this NATS server, such as nats://host:4222 (skips liveness properties)',
         ),
-        job: textOption('<name>', 'the name of the job, the same for all its processes'),
-        shards: countOption('the number of --workers on all machines together (default: 2)'),
-        clusterShards: countOption('the same, for a spec with a parameter called shards'),
+        job: textOption('<name>', 'the name of the search; pass the same name on every computer'),
+        shards: countOption('the sum of --workers over all computers (default: 2)'),
+        clusterShards: countOption('replaces --shards if the spec has a parameter called shards'),
       },
     },
     {
@@ -89,7 +91,7 @@ export const checkDeclaration = {
           'how to report an event or message that a state ignores: note (default) or error',
         ),
         restore: switchOption(
-          'for a machine: check that it goes on as before if the page reloads and restores its persisted snapshot',
+          'check that a single machine still works after it is restored from a persisted snapshot',
         ),
       },
     },
@@ -100,32 +102,28 @@ export const checkDeclaration = {
         search: choiceOption(
           '<name>',
           ['auto', 'plain'],
-          'auto: several searches take turns (default); plain: only the one that stores every state (default with --json). Any other flag that names a search, and a limit on states or depth, also means that search alone',
+          '"auto" (default) alternates between several kinds of search. "plain" (default with --json) runs one breadth-first search. See docs/reference/search-modes.md',
         ),
         symbolic: switchOption(
-          'hold sets of states as decision diagrams, for many similar processes',
+          'store sets of states as decision diagrams, which helps with many similar processes',
         ),
         symmetry: switchOption(
-          'merge states that differ only by a permutation of symmetric processes; skips liveness properties',
+          'merge states that differ only by swapping interchangeable processes (skips liveness properties)',
         ),
-        profile: switchOption(
-          'say where the states come from: the values of each key and type of message, and messages without any effect',
-        ),
+        profile: switchOption('show which context fields and messages cause the most states'),
         compareAll: switchOption(
-          'compare all merged states, however long it takes; the result says if some were left out',
+          "verify for every state that key order and shared objects don't affect a chart (by default, a large check verifies a sample)",
         ),
-        workers: countOption(
-          'use up to n threads in a large breadth-first search (default: 1); the result is the same for any number',
-        ),
+        workers: countOption('use up to n threads in a large breadth-first search (default: 1)'),
         lowMemory: {
           ...switchOption(
-            'store visited states without their parents: uses 80 % of the memory, but takes longer to show a counterexample',
+            'save 4 bytes per state by not storing its predecessor; a counterexample then takes longer to build',
           ),
           alias: 'depthFirst',
         },
         shorten: { ...switchOption('no effect: counterexamples are the shortest'), isHidden: true },
         faultsUpTo: countOption(
-          'check with 0 faults, then with at most 1, 2, … n; stop at the first number that violates a property',
+          'check with 0 faults, then with 1, and so on up to n; stop at the first violation',
           0,
         ),
       },
@@ -135,7 +133,7 @@ export const checkDeclaration = {
       isAdvanced: true,
       options: {
         format: traceFormatOption(
-          'text (default) or json; or print only the counterexample, and the verdict to stderr:',
+          'text (default) or json. The other formats print the counterexample to stdout and the verdict to stderr:',
         ),
         mermaid: switchOption('the same as --format mermaid'),
         theme: themeOption,
@@ -146,16 +144,16 @@ export const checkDeclaration = {
   notes: [
     ...specNote,
     '',
-    'A folder or a glob, such as src/, gets a line for each machine and protocol.',
+    'Pass a folder or a glob, such as src/, to check every machine and protocol in',
+    'it.',
     '',
     ...precedenceNote,
   ],
   exits: {
     holds: 'every property holds, or is violated as the spec expects',
-    violated:
-      'a property is violated, also if a mutation has to violate it; or a\nmachine throws an error',
+    violated: 'a property is violated (even with --mutation), or a machine throws',
     refused: 'error in the command line or the spec, or a file cannot be written',
-    unknown: 'unknown: a limit was reached before all properties were decided',
+    unknown: 'the search reached a limit before it decided every property',
     interrupted: interruptedExit,
     closedPipe: closedPipeExit,
   },

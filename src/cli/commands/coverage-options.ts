@@ -13,20 +13,20 @@ export const coverageDeclaration = {
     {
       title: 'Check',
       options: {
-        spec: textOption('<spec>', 'the spec, if its file has moved'),
+        spec: textOption('<spec>', 'the path of the spec, if its file has moved'),
         statesMax: countOption('explore at most n states (default: 1000000)'),
       },
     },
     { title: 'Output', options: { json: jsonOption, ...layoutOptions, help: helpOption } },
   ],
   notes: [
-    'It explores the protocol and compares the states and transitions it reaches with',
-    'those in the file, to which these add what they visit:',
+    'Faultline compares the reachable states and transitions of a protocol with the',
+    'visits recorded in <file>. These commands record visits:',
     '  npx faultline run <spec> --coverage <file>',
     '  npx faultline validate <log> --spec <spec> --coverage <file>',
-    '  FAULTLINE_COVERAGE=<file> npx vitest run   (see docs/guide/testing.md)',
-    'There is a table for each protocol and size in the file. If you choose a model,',
-    'all records of a protocol are compared with it.',
+    '  FAULTLINE_COVERAGE=<file> npx vitest run',
+    'Each recorded protocol and size gets a table. With --size or parameters,',
+    'Faultline compares all visits with that one model.',
   ],
   exits: {
     holds: 'the comparison is printed',

@@ -31,9 +31,9 @@ export const docsDeclaration = {
     {
       title: 'Checks',
       options: {
-        findings: switchOption('add what a check finds to the page of each machine'),
+        findings: switchOption('check each machine, and add the findings to its page'),
         size: namesOption(
-          'check only these sizes, such as tiny,small; skips mutations unless you name them',
+          'check only these sizes, such as tiny,small, and only the mutations that --mutation names',
         ),
         mutation: namesOption('check only these mutations'),
         statesMax: countOption(
@@ -44,21 +44,20 @@ export const docsDeclaration = {
     },
   ],
   notes: [
-    'A <spec> can also be a folder or a glob, such as src/. A file that does not load',
-    'is reported, and stops no other.',
+    'A <spec> can also be a folder or a glob, such as src/. Faultline reports and',
+    'skips files that fail to load.',
     '',
-    'For a protocol, every size and every mutation is checked. The page lists what',
-    'was left out. Results are cached in <folder>/.faultline-docs.json, so an',
-    'unchanged spec is not checked again. The page starts with the text of the',
-    'README.md next to the spec, if there is one.',
+    'Faultline checks every size and mutation of a protocol, and caches the results',
+    'in <folder>/.faultline-docs.json. If a README.md is next to the spec, the page',
+    'starts with its text.',
     '',
     ...specNote,
   ],
   exits: {
     holds: 'the pages were written, or are up to date',
-    violated: 'with --check: a file is out of date',
+    violated: '--check found a file that is out of date',
     refused: 'error in the command line or a spec, or a file cannot be written',
-    interrupted: 'Ctrl-C, SIGTERM or SIGHUP: the results so far stay in the cache',
+    interrupted: 'you interrupted the command; finished results stay in the cache',
     closedPipe: closedPipeExit,
   },
   examples: [

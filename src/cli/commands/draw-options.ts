@@ -27,24 +27,19 @@ export const drawDeclaration = {
       options: {
         chart: textOption(
           '<role>',
-          'the role, monitor or invoked machine whose statechart to draw; if a monitor has the name of a role, write monitor:<name>',
+          'the role, monitor or invoked machine to draw. Write monitor:<name> if a monitor and a role share a name',
         ),
         inside: textOption(
           '<state>',
           'draw only what is inside this state, such as active.loading',
         ),
         coverage: switchOption(
-          'explore all states, and label each transition with how many steps take it; unexercised transitions are dashed',
+          'label each transition with how often a full search takes it; unused transitions are dashed',
         ),
-        trace: pathOption(
-          '<file>',
-          'show a saved trace in the chart: the path of each process, with step numbers, and the state it ends in',
-        ),
-        step: countOption('with --trace: only the first n steps', 0),
-        process: textOption('<id>', 'with --trace: only this process'),
-        flow: switchOption(
-          'draw the message flow instead: which role sends which message to which, and in which states',
-        ),
+        trace: pathOption('<file>', 'highlight the path that each process takes in a saved trace'),
+        step: countOption('show only the first n steps of the trace', 0),
+        process: textOption('<id>', 'show only this process of the trace'),
+        flow: switchOption('draw the messages between the roles instead of a statechart'),
         statesMax: countOption('explore at most n states (default: 1000000)'),
       },
     },

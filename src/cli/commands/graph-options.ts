@@ -39,9 +39,9 @@ export const graphDeclaration = {
         ),
         view: textOption(
           '<what>',
-          'svg: merge states that agree in: charts (the chart states of all processes), counts (how many processes of each role are in each chart state), or the processes or roles named: a,b',
+          'simplify an SVG by merging states. "charts" shows only the chart state of each process. "counts" shows how many processes are in each chart state. A list such as client,server shows only those roles or processes',
         ),
-        trace: pathOption('<file>', 'svg: highlight the path of a saved trace'),
+        trace: pathOption('<file>', 'highlight the path of a saved trace in an SVG'),
         theme: themeOption,
         json: switchOption('the same as --format json'),
         out: pathOption('<file>', 'write to a file instead of stdout'),

@@ -12,15 +12,15 @@ export const labDeclaration = {
     {
       title: 'Page',
       options: {
-        port: countOption('the port on this machine (default: 4173)', 0),
-        out: pathOption('<folder>', 'write the lab to a folder as static files instead'),
-        site: textOption('<url>', 'where students open the lab: the address on printed homework'),
+        port: countOption('the local port (default: 4173)', 0),
+        out: pathOption('<folder>', 'write the lab as static files instead of serving it'),
+        site: textOption('<url>', 'the address of the lab to print on homework'),
         help: helpOption,
       },
     },
   ],
   notes: [
-    'Only this machine can open the page. It loads nothing from other hosts.',
+    'Only your computer can open the lab. The lab loads nothing from other hosts.',
     '',
     ...specNote,
   ],

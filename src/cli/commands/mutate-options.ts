@@ -17,7 +17,7 @@ export const mutateDeclaration = {
   name: 'mutate',
   argument: '<spec>',
   takesParameters: true,
-  says: 'Plants bugs, and shows those that no property catches.',
+  says: 'Plants bugs, and lists the bugs that no property catches.',
   sections: [
     {
       title: 'Model',
@@ -30,9 +30,12 @@ export const mutateDeclaration = {
       title: 'Mutants',
       options: {
         mutant: namesOption('check only these mutants, and print each as an entry for `mutations`'),
-        retrySeconds: countOption('how long to try survivors at the next sizes (default: 10)', 0),
+        retrySeconds: countOption(
+          'how many seconds to spend rechecking surviving mutants at the next sizes (default: 10)',
+          0,
+        ),
         statesMax: countOption(
-          'stop each search after n states (default for a mutant: 5 times as many as the original has, at least 10000)',
+          "stop each search after n states (default for a mutant: 5 times the spec's state count, at least 10000)",
         ),
         memoryMax: memoryOption,
       },
@@ -42,7 +45,9 @@ export const mutateDeclaration = {
     {
       title: 'Output',
       options: {
-        verbose: switchOption('print the name of every mutant, and all runs that differ'),
+        verbose: switchOption(
+          "print every mutant's name, and each run in which a mutant differs from the spec",
+        ),
         json: jsonOption,
         ...layoutOptions,
         help: helpOption,
@@ -50,15 +55,15 @@ export const mutateDeclaration = {
     },
   ],
   notes: [
-    'A mutant differs from the spec in one place: a guard is always true or always',
-    'false, an action or a transition is left out, a timer never fires, or a durable',
-    'key is forgotten. Without a size or parameters, it starts at the first size.',
+    'A mutant is a copy of the spec with one change, such as a guard forced to false',
+    'or an action removed. A mutant survives if it violates no property. By default,',
+    "Faultline starts with the spec's first size.",
   ],
   exits: {
-    holds: 'no mutant that changes the behavior survives, unless the spec allows it',
-    violated: 'such a mutant survives, or the spec itself violates a property',
+    holds: 'each mutant is caught, changes no behavior, or is an allowed survivor',
+    violated: 'a mutant changes the behavior and survives, or the spec itself violates\na property',
     refused: 'error in the command line or the spec',
-    unknown: 'unknown: the search of the spec or of a mutant was cut off',
+    unknown: 'the search of the spec or of a mutant reached a limit',
     interrupted: interruptedExit,
     closedPipe: closedPipeExit,
   },

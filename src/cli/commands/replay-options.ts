@@ -21,7 +21,7 @@ export const replayDeclaration = {
       options: {
         spec: textOption(
           '<spec>',
-          'the spec, if its file has moved or the trace comes from another tool',
+          'the spec to use if its file has moved or the trace comes from another tool',
         ),
         hiddenSteps: countOption(
           'how many steps a trace from another tool may omit between two states (default: 1)',
@@ -43,18 +43,16 @@ export const replayDeclaration = {
     },
   ],
   notes: [
-    '`npx faultline check <spec> --save <folder>` writes traces. Put a link to the',
-    'lab in quotes; the part from # on is enough. Traces in the Informal Trace Format',
-    '(.itf.json) may also come from other tools, such as Apalache or Quint: Faultline',
-    'finds the steps between their states. Only for those do you choose the model; a',
-    'trace written by Faultline names its own.',
+    '<trace> is a file from `check --save`, or a link to the lab in quotes. Faultline',
+    'also replays .itf.json traces from tools such as Apalache and Quint. The options',
+    'for the model, faults and time apply only to traces from other tools.',
   ],
   exits: {
-    holds: 'the trace was replayed, and violates nothing',
+    holds: 'the trace violates no property',
     violated:
-      'the trace was replayed, and violates its property (for a link or a\ntrace from another tool: any property)',
+      "the trace violates the property that it was saved for. For a link or\nanother tool's trace, every property counts",
     refused: 'the file cannot be read or does not match the spec',
-    unknown: 'nothing was checked: no step of the link or trace was compared',
+    unknown: 'the link or trace has no step that Faultline could compare with the spec',
     closedPipe: closedPipeExit,
   },
   examples: ['npx faultline replay traces/two-phase-commit-abstract.canCommit.json'],

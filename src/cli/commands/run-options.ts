@@ -19,11 +19,11 @@ export const runDeclaration = {
     {
       title: 'Run',
       options: {
-        seconds: countOption('how long it runs (default: 10)'),
+        seconds: countOption('the duration of the run (default: 10)'),
         speed: countOption('fire timers n times as fast (default: 1)'),
         chaos: textOption(
           '<faults>',
-          'the faults to cause, such as "crash 1, partition 2"; kinds: crash (kill -9), pause, partition, slow',
+          'the faults to inject, such as "crash 1, partition 2". The kinds are crash (kill -9), pause, partition and slow',
         ),
         seed: countOption('repeat the same faults and delays (default: a random seed)', 0),
       },
@@ -31,10 +31,8 @@ export const runDeclaration = {
     {
       title: 'Output',
       options: {
-        lab: switchOption(
-          'show the run in the lab while it happens; the lab then stays open until Ctrl-C',
-        ),
-        log: pathOption('<file>', 'keep the log of all events, one as JSON on each line'),
+        lab: switchOption('show the run live in the lab, which stays open until Ctrl-C'),
+        log: pathOption('<file>', 'write all events to this file, one JSON object per line'),
         coverage: coverageOption,
         save: pathOption(
           '<folder>',
@@ -46,14 +44,14 @@ export const runDeclaration = {
     },
   ],
   notes: [
-    'Each process of the protocol runs as a process of the operating system. On a',
-    'terminal, you see every step as it happens. Without --chaos, timers fire as the',
-    'protocol assumes (accurate, timed); otherwise at any moment.',
+    'Each process of the protocol runs as an operating system process. With --chaos,',
+    'timers can fire at any moment, even if the protocol assumes accurate or timed',
+    'timeouts.',
     '',
     ...specNote,
   ],
   exits: {
-    holds: 'every step is one that the protocol allows, and no property is violated',
+    holds: 'the protocol allows every step, and no property is violated',
     violated: 'a step is not allowed, or a safety property is violated',
     refused: 'error in the command line or the spec, or a process cannot run',
     unknown: 'nothing was checked: no process took a step',

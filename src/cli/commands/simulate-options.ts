@@ -20,15 +20,15 @@ export const simulateDeclaration = {
     {
       title: 'Session',
       options: {
-        from: pathOption('<file>', 'start at the end of a saved trace, with its model'),
+        from: pathOption('<file>', 'continue from the last state of a saved trace'),
       },
     },
     { title: 'Output', options: { ...layoutOptions, help: helpOption } },
   ],
   notes: [
     'Enter the number of an action, or a command: undo, state, properties, trace,',
-    'save <file>, start, quit. `help` explains them. Commands can also come from a',
-    'pipe; then the first invalid one ends the session.',
+    'save <file>, start, quit or help. If you pipe commands in, the first invalid',
+    'command ends the session.',
     '',
     ...specNote,
     '',

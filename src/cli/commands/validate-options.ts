@@ -23,13 +23,13 @@ export const validateCommandDeclaration = {
     { title: 'Output', options: { coverage: coverageOption, help: helpOption } },
   ],
   notes: [
-    'The log has one event as JSON on each line, in one file or in several (then give',
-    'their folder), also rotated or compressed. docs/guide/logs.md shows how to write',
-    'it. Faults of a kind that the protocol has may happen any number of times.',
+    '<log> is a file with one JSON event per line, or a folder of such files (see',
+    'docs/guide/logs.md). The files may be rotated or compressed. If the protocol',
+    'declares a kind of fault, the log may contain any number of such faults.',
   ],
   exits: {
-    holds: 'a behavior of the protocol explains the log, and no property is violated',
-    violated: 'no behavior explains the log, or a safety property is violated',
+    holds: 'the protocol allows the logged events, and no property is violated',
+    violated: "the protocol doesn't allow the events, or a safety property is violated",
     refused: 'error in the command line, the spec or the log',
     unknown: 'nothing was checked: the log has only starts and crashes',
   },

@@ -21,7 +21,7 @@ export const walkDeclaration = {
   name: 'walk',
   argument: '<spec>',
   takesParameters: true,
-  says: 'Takes random walks, for large protocols and for programs.',
+  says: 'Tests random runs of a large protocol or of programs.',
   sections: [
     ...modelSections,
     {
@@ -32,7 +32,7 @@ export const walkDeclaration = {
         depth: countOption('the number of states on each walk (default: 100; with programs, 301)'),
         faultWeight: weightOption(
           '<x>',
-          'how likely a fault is, relative to any other action: 1 is the default, 0.1 a tenth, 0 never',
+          'how likely a fault is relative to other actions (default: 1); 0 turns faults off',
         ),
         guided: choiceOption(
           '<which>',
@@ -46,28 +46,31 @@ export const walkDeclaration = {
     {
       title: 'Output',
       options: {
-        json: switchOption('print one JSON object and nothing else'),
-        save: pathOption('<folder>', 'save each counterexample and witness there, for `replay`'),
+        json: switchOption('print JSON'),
+        save: pathOption(
+          '<folder>',
+          'save each counterexample and witness in this folder, for `replay`',
+        ),
         ...layoutOptions,
         help: helpOption,
       },
     },
   ],
   notes: [
-    'Counterexamples are shortened to the steps they need. Random walks cannot prove',
-    'that a property always holds: "no violation found" does not mean "holds".',
-    'Liveness is judged only on walks that return to an earlier state or can stay in',
-    'one forever. A "reachable" property holds once a walk finds a witness.',
+    'Random walks can find a violation, but cannot prove that a property always',
+    'holds. Faultline checks liveness only on walks that reach a cycle or can stay in',
+    'one state forever. A "reachable" property holds once a walk reaches its goal.',
     '',
-    'With programs, each walk draws its own strategy instead of following --guided,',
-    'liveness is judged after a calm end, and --save writes pages.',
+    'If a role is a program instead of a chart, --guided has no effect and --save',
+    'writes HTML pages. Faultline then checks liveness at the end of each walk, after',
+    'the faults have stopped.',
     '',
     ...specNote,
     '',
     ...precedenceNote,
   ],
   exits: {
-    holds: 'no violation found, or only those that the spec expects',
+    holds: 'the walks found no unexpected violation',
     violated: 'a property is violated',
     refused: 'error in the command line or the spec, or a file cannot be written',
     unknown: 'nothing was checked: the walks took no step, or decided no property',

@@ -24,18 +24,18 @@ export const helpOption = { ...switchOption('print this help'), short: 'h' };
 /** The options for text layout. */
 export const layoutOptions = {
   ascii: switchOption('use ASCII characters only'),
-  color: switchOption('disable colors; so does NO_COLOR in the environment', 'no-'),
+  color: switchOption('disable colors (or set NO_COLOR)', 'no-'),
 };
 /** `--theme`, for commands that draw pictures. */
 export const themeOption = choiceOption(
   '<name>',
   ['auto', 'light', 'dark'],
-  "svg: auto (default, follows the reader's system), light or dark",
+  "the colors of an SVG: light, dark, or auto (default), which follows the reader's system",
 );
 /** `--memory-max`. */
 export const memoryOption = {
   ...countOption(
-    "stop when the states take this much memory (default: 60 % of the machine's memory)",
+    "stop when the states take this much memory (default: 60% of the computer's memory)",
   ),
   value: '<MiB>',
 };
@@ -47,7 +47,7 @@ export const coverageOption = pathOption(
 /** `--events`, for the surroundings of a machine. */
 export const eventsOption = pathOption(
   '<file>',
-  'for a machine: the payloads of its events, its input and the answers of its actors, as JSON',
+  'a JSON file with event payloads, input and actor results for a single machine',
 );
 
 const exchangeFormats = traceFormatNames.filter(isExchangeFormat);
@@ -67,52 +67,63 @@ function joinWithOr(texts: readonly string[]): string {
 
 const optionsByFault = {
   drop: {
-    loss: { ...budgetOption('up to n messages are dropped; or "unbounded"'), alias: 'drops' },
+    loss: { ...budgetOption('drop up to n messages (n can be "unbounded")'), alias: 'drops' },
   },
   duplicate: {
     duplication: {
-      ...budgetOption('up to n messages are duplicated; or "unbounded"'),
+      ...budgetOption('duplicate up to n messages (n can be "unbounded")'),
       alias: 'duplicates',
     },
   },
   reorder: {
     reordering: {
-      ...budgetOption('up to n messages overtake others (fifo only)'),
+      ...budgetOption('let up to n messages overtake others in a FIFO network'),
       alias: 'reorders',
     },
   },
   crash: {
-    crashes: budgetOption('up to n crashes in total; or "unbounded"'),
-    crashesEach: wholeOption('<n>', 'up to n crashes of each process'),
+    crashes: budgetOption('allow up to n crashes in total (n can be "unbounded")'),
+    crashesEach: wholeOption('<n>', 'allow up to n crashes of each process'),
     downMax: {
-      ...wholeOption('<n>', 'up to n processes are down at the same time'),
+      ...wholeOption('<n>', 'let up to n processes be down at once'),
       alias: 'atOnce',
     },
-    cutBroadcasts: switchOption('whether a crash may interrupt a step', '[no-]'),
+    cutBroadcasts: switchOption(
+      'whether a process may crash after sending only some messages of a step',
+      '[no-]',
+    ),
     restart: switchOption('whether crashed processes may restart', '[no-]'),
   },
   amnesia: {
-    amnesia: { ...budgetOption('up to n restarts lose the durable data'), alias: 'amnesias' },
+    amnesia: { ...budgetOption('let up to n restarts lose their durable data'), alias: 'amnesias' },
   },
-  pause: { pauses: budgetOption('up to n pauses of processes') },
+  pause: { pauses: budgetOption('allow up to n process pauses') },
   partition: {
-    partitions: budgetOption('up to n network partitions'),
-    partitionShapes: shapesOption('<list>', 'any of isolated,halves,oneWay,bridge'),
+    partitions: budgetOption('allow up to n network partitions'),
+    partitionShapes: shapesOption(
+      '<list>',
+      'the allowed kinds of partition: any of isolated,halves,oneWay,bridge',
+    ),
     partitionMessages: choiceOption(
       '<word>',
       ['held', 'dropped'],
-      'held or dropped: messages across a partition',
+      'whether messages across a partition are "held" or "dropped"',
     ),
     heal: switchOption('whether partitions may heal', '[no-]'),
   },
-  drift: { drift: wholeOption('<ticks>', 'clocks drift by up to n ticks (timed only)') },
+  drift: {
+    drift: wholeOption(
+      '<ticks>',
+      'let clocks drift by up to this many ticks (needs --timeouts timed)',
+    ),
+  },
 } satisfies Record<FaultKind, OptionDeclarations>;
 
 /** The options for faults, which override what the spec declares. */
 export const faultOptions = {
   ...mergeOptions(Object.values(optionsByFault)),
   faultsMax: {
-    ...wholeOption('<n>', 'up to n faults of all kinds in one behavior'),
+    ...wholeOption('<n>', 'allow up to n faults in total in one run'),
     alias: 'total',
   },
 };
@@ -154,11 +165,11 @@ export const timeSection = {
     timeouts: choiceOption(
       '<word>',
       ['nondeterministic', 'accurate', 'timed'],
-      'nondeterministic: timers fire at any moment; accurate: only when no awaited process can answer; timed: when due',
+      '"nondeterministic" timers fire at any moment. "accurate" timers fire only when no awaited process can answer. "timed" timers fire when their delay has passed',
     ),
     tick: wholeOption('<n>', "the length of a tick, in the units of the charts' delays"),
     delayMax: wholeOption('<ticks>', 'the longest time that a message takes, in ticks'),
-    horizon: wholeOption('<ticks>', 'for how long time passes if charts read the clock'),
+    horizon: wholeOption('<ticks>', 'how many ticks to explore if a chart reads the clock'),
   },
 } as const;
 
@@ -167,22 +178,22 @@ export const modelSections = [modelSection, faultSection, timeSection] as const;
 
 /** The forms of a spec argument. */
 export const specNote = [
-  '<spec> is a bundled spec (see `npx faultline list`), or the path of a file that',
-  'exports an XState machine or a protocol: TypeScript, JavaScript, or a machine as',
-  'JSON. Write `file.ts#name` if it exports several. Types are not checked;',
-  '`npx tsc --noEmit` does that.',
+  '<spec> is a bundled spec (see `npx faultline list`), a TypeScript or JavaScript',
+  'file that exports an XState machine or a protocol, or a machine as JSON. Write',
+  '`file.ts#name` to choose one of several exports. Faultline does not report type',
+  'errors.',
 ];
 /** The order of precedence. */
 export const precedenceNote = [
-  "Parameters start with the spec's defaults. The mutation overrides them, then the",
-  'size, then --<parameter>. Fault options override the faults that the spec or the',
-  'mutation declares. If the spec has a parameter with the name of an option, such',
-  'as crashes, --crashes sets the parameter, and --option:crashes is the option.',
-  '--help after a spec lists its parameters.',
+  'A parameter takes its value from --<parameter>, or else from the size, the',
+  "mutation or the spec's default, in that order. Fault options override the",
+  'declared faults. If a parameter and an option share a name, such as crashes,',
+  '--crashes sets the parameter and --option:crashes sets the option. To list a',
+  "spec's parameters, put --help after the spec.",
 ];
 
 /** The exit code of a command that can stop early. */
 export const interruptedExit =
-  'Ctrl-C, SIGTERM or SIGHUP: prints the results so far; a second one\nexits immediately';
+  'Ctrl-C, SIGTERM or SIGHUP stopped the command, which prints its results\nso far. A second signal ends the command immediately';
 /** The exit code of a command that prints much. */
-export const closedPipeExit = 'the reader closed the output pipe';
+export const closedPipeExit = 'the program that reads the output, such as head, closed the pipe';

@@ -66,7 +66,7 @@ export const traceFormats = {
   },
   html: {
     title: 'Page that plays it (HTML)',
-    description: 'a page that plays it offline, to share',
+    description: 'a page that plays the trace offline',
     extension: 'html',
     mediaType: 'text/html',
     hasTheme: false,
@@ -97,7 +97,7 @@ export const traceFormats = {
   },
   dot: {
     title: 'DOT',
-    description: 'a graph of its states, for Graphviz',
+    description: 'a state graph for Graphviz',
     extension: 'dot',
     mediaType: 'text/vnd.graphviz',
     hasTheme: false,
