@@ -146,10 +146,14 @@ describe('the reference of the JSON output', () => {
     ['### A state of a graph', () => graph.states],
     ['### An edge of a graph', () => graph.edges],
     ['## `list --json`', () => listed],
-    ['### A property of a spec', () => listed.flatMap(({ properties }) => properties)],
-    ['### A mutation of a spec', () => listed.flatMap(({ mutations }) => mutations)],
   ])('names existing fields: %s', (heading, objects) => {
     expect([...namesUnder(heading)].sort()).toEqual(keysOf(objects()));
+  });
+
+  it.each(['properties', 'mutations'] as const)('names the fields of listed %s', (list) => {
+    const row = guide.split('\n').findLast((line) => line.startsWith(`| \`${list}\``)) ?? '';
+    const names = /\{.+\}/.exec(row)?.[0].match(/\w+/g) ?? [];
+    expect([...names].sort()).toEqual(keysOf(listed.flatMap((one) => one[list])));
   });
 
   it('names the fields of a finding, of which the last four are optional', () => {

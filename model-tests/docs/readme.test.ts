@@ -57,10 +57,21 @@ describe('The page about the library', () => {
     expect(String(chart)).toContain('✗ crash');
   });
 
+  it('has short examples that run', async () => {
+    const examples = codeBlocksIn(library).filter(
+      ({ name, text }) => name === undefined && text.startsWith('import '),
+    );
+    const printed: unknown[] = [];
+    const console = { log: (value: unknown) => void printed.push(value) };
+    for (const { text } of examples) await runBlock(text, { console });
+    expect(printed).toEqual(['no violation found']);
+  });
+
   it('names functions that exist', () => {
-    const sections = library.slice(library.indexOf('\n## '));
+    const sections = library.slice(library.indexOf('\n## Other functions'));
     const cells = [...sections.matchAll(/^\| (`[a-zA-Z`, ]+`) \|/gm)].map(([, cell]) => cell);
-    const names = cells.join().match(/\w+/g) ?? [];
+    const declared = library.match(/(?<=^function )\w+/gm) ?? [];
+    const names = [...declared, ...(cells.join().match(/\w+/g) ?? [])];
     expect(names.length).toBeGreaterThan(15);
     const exported = { ...faultlineApi, ...runtimeApi, ...testingApi };
     expect(names.filter((name) => !(name in exported))).toEqual([]);

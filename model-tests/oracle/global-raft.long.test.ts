@@ -1,15 +1,8 @@
-import { boolean, checkSync, defineProtocol, role, type Protocol } from '#faultline';
-import { beforeAll, describe, expect, it } from 'vitest';
-import { assign, setup } from 'xstate';
-import { findingsOf } from '../oracle/comparison.ts';
-import { naiveSearch } from '../oracle/naive-search.ts';
-import { codeBlocksIn } from './code-blocks.ts';
-import { readPage } from './page-files.ts';
-import { runBlock } from './run-block.ts';
-
-const { text } = codeBlocksIn(readPage('docs/reference/other-tools.md')).find((block) =>
-  block.text.includes('export const raft'),
-)!;
+import { checkSync, type Protocol } from '#faultline';
+import { describe, expect, it } from 'vitest';
+import { findingsOf } from './comparison.ts';
+import { globalRaft } from './global-raft.ts';
+import { naiveSearch } from './naive-search.ts';
 
 /** Two leaders remove different servers, so that their quorums no longer overlap. */
 const bug = [
@@ -24,16 +17,7 @@ const bug = [
 ] as const;
 
 describe('Raft with one global state', () => {
-  let raft!: Protocol;
-  beforeAll(async () => {
-    const module = text.replaceAll(/^import .*$/gm, '').replace('export const', 'const');
-    const see = (protocol: Protocol) => void (raft = protocol);
-    await runBlock(`${module}\nsee(raft);`, { assign, boolean, defineProtocol, role, setup, see });
-  });
-
-  it('has at most 55 lines', () => {
-    expect(text.trim().split('\n').length).toBeLessThanOrEqual(55);
-  });
+  const raft: Protocol = globalRaft;
 
   it('has the first states of the reference semantics', () => {
     const result = checkSync(raft, { depthMax: 3, keepGoing: true });
