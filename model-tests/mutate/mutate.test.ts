@@ -278,7 +278,9 @@ describe('properties', () => {
         canReturn: alwaysReachable('it is home', (view) => view.process('it').matches('home')),
       }),
     });
-    expect(textOf(await mutate(protocol))).toContain('go in away   caught by canReturn in 1 step');
+    expect(textOf(await mutate(protocol))).toContain(
+      'go in away removed   caught by canReturn in 1 step',
+    );
   });
 
   it('are needed', async () => {
