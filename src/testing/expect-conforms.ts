@@ -39,7 +39,7 @@ export interface PathsOptions extends StepsOptions {
   readonly role?: string | undefined;
   /** The approximate maximum number of steps in a path. Default: 50. */
   readonly stepsMax?: number | undefined;
-  /** Runs the paths. Default: `TestModel` of `xstate/graph`. The one of `@xstate/test` works too. */
+  /** Runs the paths. Default: `TestModel` of `xstate/graph`, which comes with XState. You can pass that of `@xstate/test`. */
   readonly TestModel?: TestModelClass | undefined;
 }
 
