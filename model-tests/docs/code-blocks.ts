@@ -14,7 +14,7 @@ export function codeBlocksIn(page: string): readonly CodeBlock[] {
   const blocks = page.matchAll(/^```(\w*)(?: ([\w.-]+))?\n([\s\S]*?)^```$/gm);
   return [...blocks].map(([, language = '', name, text = '']) => ({
     language,
-    name: name ?? /^\/\/ ([\w.-]+\.m?ts)\n/.exec(text)?.[1],
+    name: name ?? /^\/\/ ([\w.-]+\.m?[jt]s)\n/.exec(text)?.[1],
     text,
   }));
 }

@@ -9,7 +9,7 @@ import { runBlock } from './run-block.ts';
 
 it('The documentation guide generates a page and its pictures from a program', async () => {
   const blocks = codeBlocksIn(readPage('docs/guide/documentation.md'));
-  const { text = '' } = blocks.find(({ name }) => name === 'pages.ts') ?? {};
+  const { text = '' } = blocks.find(({ name }) => name === 'pages.mts') ?? {};
   const files = new Map<unknown, unknown>();
   const console = { log: (path: unknown, length: unknown) => void files.set(path, length) };
   await runBlock(text, { console });

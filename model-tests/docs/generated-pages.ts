@@ -17,6 +17,8 @@ import { specPages } from './spec-pages.ts';
 export const pagesWithCommands: readonly GeneratedPage[] = [
   { path: 'README.md', render: withShownOutput },
   { path: 'docs/guide/first-protocol.md', render: withShownOutput },
+  { path: 'docs/guide/write-a-spec.md', render: withShownOutput },
+  { path: 'docs/guide/programs.md', render: withShownOutput },
   { path: 'docs/guide/logs.md', render: withShownOutput },
   { path: 'docs/reference/formats.md', render: withShownOutput },
   { path: 'docs/guide/your-machine.md', render: withShownOutput },

@@ -14,15 +14,18 @@ async function checkModule(module: string) {
 
 describe('The guide to properties', () => {
   it('adds properties to the first protocol', async () => {
-    const more = blockWith(guide, 'served:') + blockWith(guide, 'granted:');
+    const more = ['served:', 'granted:', 'recovers:']
+      .map((name) => blockWith(guide, name))
+      .join('');
     const properties = blockWith(guide, 'canWork:')
-      .replace('reachable }', 'reachable, deadlockFree, leadsTo }')
+      .replace('reachable }', 'reachable, deadlockFree, leadsTo, alwaysReachable }')
       .replace(/^\}\),$/m, `${more}}),`);
     expect(await checkModule(lock.replace(/properties: [^]*/, `${properties}});`))).toEqual({
       mutex: 'violated',
       canWork: 'holds',
       served: 'violated',
       granted: 'violated',
+      recovers: 'violated',
     });
   });
 

@@ -23,9 +23,11 @@ it('The TypeScript in the README and the guides has no type errors', () => {
     ),
   );
   expect([...files.keys()].map((path) => basename(path)).sort()).toEqual([
-    'bank.ts',
+    'ballot.ts',
+    'bank.mts',
     'cafe.ts',
     'check.mts',
+    'checkout.test.ts',
     'checkout.ts',
     'coupon.ts',
     'cron.ts',
@@ -37,7 +39,6 @@ it('The TypeScript in the README and the guides has no type errors', () => {
     'election.ts',
     'fenced.ts',
     'jugs.ts',
-    'lease.ts',
     'lock.ts',
     'lock.ts',
     'lost-ping.test.ts',
@@ -45,14 +46,16 @@ it('The TypeScript in the README and the guides has no type errors', () => {
     'member.ts',
     'order.ts',
     'outbox.ts',
-    'pages.ts',
+    'pages.mts',
+    'participant.test.ts',
     'payment.test.ts',
-    'store.ts',
+    'payment.ts',
+    'store.mts',
     'sync.ts',
     'tickets.test.ts',
     'tickets.ts',
     'two-phase-commit.test.ts',
-    'upload.ts',
+    'voting.ts',
   ]);
   expect(typeProblems(files)).toEqual([]);
 });

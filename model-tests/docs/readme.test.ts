@@ -9,8 +9,9 @@ import { faultline } from '../cli/support/faultline.ts';
 import { repositoryRoot } from '../support/read-tree.ts';
 import { codeBlocksIn } from './code-blocks.ts';
 import { listPages, readPage } from './page-files.ts';
-import { runBlock } from './run-block.ts';
+import { runBlock, testsIn } from './run-block.ts';
 import { isShownBy, wordsOf } from './shown-output.ts';
+import { blockWith } from './spec-fragments.ts';
 
 const readme = readPage('README.md');
 const firstProtocol = readPage('docs/guide/first-protocol.md');
@@ -45,6 +46,15 @@ describe('The first protocol in the guide', () => {
     const { verdict } = await checked(lock.replace(long, short));
     expect(verdict).toBe('violated');
   });
+});
+
+it('The guide to machines shows how its test fails', async () => {
+  const guide = readPage('docs/guide/your-machine.md');
+  const module = blockNamed(guide, 'checkout.test.ts').replace(/^import .*checkout.*$/m, () =>
+    blockNamed(guide, 'checkout.ts').replace('export ', ''),
+  );
+  const [, test] = (await testsIn(module))[0]!;
+  await expect(test()).rejects.toThrow(blockWith(guide, 'These events lead there').trim());
 });
 
 describe('The page about the library', () => {

@@ -14,7 +14,7 @@ const run = promisify(execFile);
 
 it('serves a store as the guide shows, also after a server is killed', async () => {
   const [, program = ''] =
-    /```ts\n\/\/ store\.ts\n([^]*?)```/.exec(readPage('docs/guide/run.md')) ?? [];
+    /```ts\n\/\/ store\.mts\n([^]*?)```/.exec(readPage('docs/guide/run.md')) ?? [];
   const places = [...program.matchAll(/127\.0\.0\.1:(\d+)/g)].map(([, port = '']) => port);
   expect(places).toHaveLength(4);
   const ports = await freePorts(places.length);
@@ -22,7 +22,7 @@ it('serves a store as the guide shows, also after a server is killed', async () 
   // Within the repository, so that the program finds the package.
   mkdirSync(join(repositoryRoot, '.faultline'), { recursive: true });
   const folder = mkdtempSync(join(repositoryRoot, '.faultline', 'store-'));
-  const path = join(folder, 'store.ts');
+  const path = join(folder, 'store.mts');
   writeFileSync(path, text);
   const servers = ports.slice(0, 3).map(
     (port, at) =>

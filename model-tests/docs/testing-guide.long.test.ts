@@ -9,6 +9,7 @@ import { faultline } from '../cli/support/faultline.ts';
 import { codeBlocksIn } from './code-blocks.ts';
 import { readPage } from './page-files.ts';
 import { testsIn } from './run-block.ts';
+import { blockWith } from './spec-fragments.ts';
 
 const guide = readPage('docs/guide/testing.md');
 const blocks = codeBlocksIn(guide).filter(({ language }) => language === 'ts');
@@ -37,6 +38,20 @@ describe('The guide to testing', () => {
     const tests = await testsIn(readTestFile('deposits.test.ts').replace(line, ''));
     expect(tests).toHaveLength(2);
     for (const [, test] of tests) await expect(test()).rejects.toThrow(error);
+  });
+
+  it('has four paths of @xstate/test, one of which finds a missing abort', async () => {
+    const tests = await testsIn(textOf('participant.test.ts').replace(/if \(!canCommit.*/, ''));
+    const failed: string[] = [];
+    for (const [name, test] of tests) await test()?.catch(() => failed.push(name));
+    expect(tests).toHaveLength(4);
+    expect(failed).toEqual(['xstate.init → prepare → chooseNo']);
+  });
+
+  it('runs the paths of the deposits with @xstate/test', async () => {
+    const added = blockWith(guide, 'implementation, TestModel');
+    const tests = await testsIn(readTestFile('deposits.test.ts') + added);
+    await expect(tests[2]![1]()).resolves.toBeUndefined();
   });
 
   it('names functions that exist', () => {
