@@ -130,6 +130,7 @@ describe('faultline docs', () => {
   });
 
   it('checks only the given sizes and mutations, and lists the omitted ones', slow, async () => {
+    await docs();
     const few = join(folder, 'few');
     const named = (...more: readonly string[]) => docsInto(few, more);
     const text = () => readFileSync(join(few, 'lamp.md'), 'utf8');

@@ -45,7 +45,6 @@ const files = {
     "export const gate = { id: 'gate', initial: 'shut', states: { shut: {} } };",
   'src/shop/start.ts': `${xstate}import { gate } from './config';
     export const start = () => [connect(), createMachine(gate)];`,
-  'src/exits.ts': `${xstate}process.exit(0);\nexport const one = createMachine({});`,
   'src/pay.test.ts': `${xstate}export const fake = createMachine({});`,
   'src/server.ts': "throw new Error('A file without machines is never run.');",
 };
@@ -60,6 +59,8 @@ const pages = () => readdirSync(join(folder, 'docs')).filter((name) => name.ends
 
 describe('faultline docs for a folder', () => {
   it('writes a page for each machine and an index, and reports a file that does not load', async () => {
+    const exits = `${xstate}process.exit(0);\nexport const one = createMachine({});`;
+    writeFileSync(join(folder, 'src/exits.ts'), exits);
     const { code, stderr } = await run('docs', 'src');
     expect([code, stderr]).toEqual([2, expect.stringMatching(/^src\/exits\.ts: \[FL607\]/)]);
     expect(pages()).toEqual(['gate.md', 'index.md', 'lamp.md', 'order.md', 'pay.md']);
@@ -169,6 +170,7 @@ it('the TypeDoc plugin adds the chart and its tables, in HTML and in Markdown', 
 });
 
 it('faultline docs notices a page whose machine is gone, and removes it', slow, async () => {
+  await run('docs', 'src');
   rmSync(join(folder, 'src/shop'), { recursive: true });
   const { code, stdout } = await run('docs', 'src', '--check');
   expect([code, stdout]).toEqual([1, expect.stringContaining('order.md')]);
