@@ -37,9 +37,8 @@ describe.each(everyLesson)('lesson $lesson.number, $lesson.title', ({ protocol, 
       if (stage.kind === 'ask') {
         expect(stage.choices[stage.answer]).toBeDefined();
         const refuted = Object.keys(stage.refutations ?? {}).map(Number);
-        expect(refuted.filter((at) => at === stage.answer || !(at in stage.choices))).toEqual([]);
-        // Each wrong prediction is refuted by a trace.
-        if (stage.aim === undefined) expect(refuted).not.toEqual([]);
+        // Each wrong choice has a reply of its own.
+        expect(refuted).toEqual([...stage.choices.keys()].filter((at) => at !== stage.answer));
       } else if (stage.kind === 'tell') {
         expect(stage.parts.filter(({ steps }) => steps.length === 0)).toEqual([]);
       } else if (stage.kind !== 'foresee') expect(stage.hints.length).toBeGreaterThan(0);

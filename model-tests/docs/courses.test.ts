@@ -122,13 +122,6 @@ describe('the path through the courses', () => {
     }
   });
 
-  it('refutes each wrong answer by a run', () => {
-    const unrefuted = questions.flatMap(({ choices, answer, refutations = {} }) =>
-      choices.filter((_, index) => index !== answer && !(index in refutations)),
-    );
-    expect(unrefuted).toEqual([]);
-  });
-
   it('has its right answers in all places', () => {
     for (const place of [0, 1, 2]) {
       const share = questions.filter(({ answer }) => answer === place).length / questions.length;
@@ -151,6 +144,8 @@ describe('a run that only seems to solve a task', () => {
       5,
       ['deliver requestVote(term=3* server1 → server2', ...elects('server2', 4)],
     ],
+    ['newest-leader-writes', 1, ['deliver append(epoch=1, log=[]) replica1 → replica3']],
+    ['split-vote', 0, [1, 1, 2, 3].map((id) => `timeout electionTimeout at server${id}`)],
     ['timeouts-guess', 0, [play, 'timeout pongTimeout at pinger', 'crash ponger1']],
     ['you-are-the-network', 1, [play, 'deliver ping*', 'drop pong*']],
     ['who-has-seen-what', 1, [sends, 'deliver message*', sends, 'stimulus send at process2']],

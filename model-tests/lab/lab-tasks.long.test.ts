@@ -163,6 +163,37 @@ describe.skipIf(!hasBrowser)('tasks and questions in a browser', () => {
     },
   );
 
+  it.each([
+    ['server1', 'server3', 1],
+    ['server3', 'server2', 1],
+    ['server2', 'server1', 0],
+  ])(
+    'ask about the state that they describe, after %s and %s split the vote',
+    slow,
+    async (one, other, notes) => {
+      const page = await opened('#raft?n=two-candidates.1');
+      for (const id of [one, other]) await clickMove(page, `timeout electionTimeout at ${id}`);
+      expect(await page.locator('.reached').textContent()).not.toMatch(/server\d/);
+      await page.locator('.go-on').click();
+      await page.locator('.choices').waitFor();
+      expect(await page.getByText('which differs from yours').count()).toBe(notes);
+      expect(
+        await page.locator('#network .process', { hasText: 'server3' }).textContent(),
+      ).toContain('follower');
+    },
+  );
+
+  it.each([
+    ['#two-phase-commit?n=two-phase-commit-blocks.3', 'waiting', /“prepared”, not “waiting”/],
+    ['#ping-pong?n=state-action-trace.1', 'finished', /“ready”, not “finished”/],
+    ['#ping-pong?n=too-many-states.0', 'About 500', /^Not quite\. 500 is .*“About 12,000”/],
+    ['#paxos?n=quorums-intersect.4', 'Three', /^Not quite\. Three are .*The answer is “Two”/],
+  ])('reply to a wrong choice, and name the right one: %s', slow, async (link, name, reply) => {
+    const page = await opened(link);
+    await page.locator('.choices').getByRole('button', { name, exact: true }).click();
+    expect(await page.locator('.reached').textContent()).toMatch(reply);
+  });
+
   it('report too many steps and wrong answers', slow, async () => {
     const page = await opened('#ping-pong?n=interleaving.1');
     await clickMove(page, 'stimulus play at pinger');

@@ -45,8 +45,16 @@ const plainStatesMax = 2_000_000;
 const plain = { search: 'breadth-first', symmetry: false, depthMax: undefined } as const;
 
 /**
- * Checks whether a protocol can go wrong. If the model is safe, further failures are tried. If it has too many states,
- * fewer failures are tried, and then several searches take turns.
+ * Checks whether a protocol can go wrong. The searches start in the initial state, and run in this order:
+ *
+ * 1. The model with the failures that the reader has allowed.
+ * 2. If that model is safe: one further pause, crash or partition, each alone. Pauses and partitions are assumed to end.
+ *    These searches go on until one violates the main property.
+ * 3. If that model has too many states: each allowed failure once and alone. Then several searches take turns.
+ *
+ * The answer is "No" only if the searches are complete. Harm is reported before starvation, and an unexpected violation
+ * before an expected one. The reported run is a shortest one, except that an endless run begins with a prepared situation
+ * if it can.
  *
  * @param onProgress - Called regularly with the model that is being checked.
  */
@@ -70,7 +78,7 @@ export async function findAnswer(
   let whole = await search(protocol, own, plainLimit);
   const others: (typeof whole)[] = [];
   const isHarmed = () => worstFound([whole, ...others])?.isEndless === false;
-  // One failure may break only a side rule, and the next one the rule that the protocol is about.
+  // One failure may violate only a minor property, and the next one the property that the protocol is about.
   const isSettled = () => {
     const main = mainProperty(whole.model);
     const isMain = main === undefined || worstFound([whole, ...others])?.property.name === main;

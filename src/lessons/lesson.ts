@@ -54,7 +54,7 @@ interface AnyStage {
   readonly afresh?: boolean;
   /** The labels of the steps before this stage, from the initial state on. */
   readonly start?: readonly string[];
-  /** The lesson learned, in a sentence or two. */
+  /** The lesson learned, in a sentence or two. In a task, it has to be true of every run that reaches the goal. */
   readonly because: string;
   /**
    * Messages that the picture shows although a story neither delivers nor loses them, or although a task or a question is

@@ -39,7 +39,7 @@ export const allOrNothing = lesson<typeof roles>({
       goal: violates('stability'),
       hints: ['The outcome is commit. What happens if you choose it again?'],
       because:
-        'The first bank has paid out the money, but the second one will never receive it. So a decision has to be final.',
+        "The outcome is now abort, but the first bank has already paid out the money and can't take it back. So a decision has to be final.",
       claims: [
         { property: 'stability', verdict: 'violated', mutation: 'chooses-again', steps: 2 },
         { property: 'stability', verdict: 'holds' },

@@ -27,7 +27,7 @@ export const unblocked = lesson<typeof roles>({
       say: 'Bank A is sending $100 to bank B once more. Now they are two shards of one database. What if the coordinator crashes at the worst moment?',
       parts: [
         {
-          say: 'The coordinator asks both banks. Each locks its account and promises to commit if told to.',
+          say: 'The coordinator asks both banks. Each locks its account and agrees to commit if told to.',
           steps: [
             'stimulus begin at coordinator1',
             ...[1, 2].flatMap((place) => [

@@ -71,7 +71,7 @@ export const newLeader = lesson<typeof roles>({
         'Then let a client send a command to replica2.',
       ],
       because:
-        'The new leader proposes command b in its place. This breaks no promise: only one replica had command a, so it was not chosen, and the client got no reply.',
+        'The new leader proposes command b in its place. This is safe: only one replica had command a, so it was not chosen, and the client got no reply.',
       solution: [
         'stimulus lead at replica2',
         'deliver prepare(ballot=2) replica2 → replica3',

@@ -131,6 +131,10 @@ export const quorums = lesson<typeof roles>({
           says: 'Here, proposer2 has asked one of them, acceptor3. But v1 was accepted by the other two.',
           steps: [...v1Chosen, ...minorityAsked],
         },
+        2: {
+          says: 'Three are more than it needs. Here, proposer2 has asked only acceptor3 and acceptor2, and the reply of acceptor2 reports v1.',
+          steps: [...v1Chosen, ...minorityAsked, 'deliver prepare(ballot=2) proposer2 → acceptor2'],
+        },
       },
       because:
         'Two plus two is four, which is more than three, so the two groups overlap. Asking all three would be safe, too, but then a single crash would block the protocol.',

@@ -61,7 +61,7 @@ export const valueSurvives = lesson<typeof roles>({
           ],
         },
         {
-          say: 'Validity: the chosen value is one that was proposed. The acceptors report v1, which proposer1 wanted. They may not make up a value.',
+          say: 'Validity: the chosen value is one that was proposed. The acceptors report v1, which proposer1 wanted. They may not invent a value.',
           steps: ['deliver accepted(ballot=2* acceptor2 → *'],
         },
         {

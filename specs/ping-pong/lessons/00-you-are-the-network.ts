@@ -50,7 +50,7 @@ export const youAreTheNetwork = lesson<typeof roles>({
         'Click the ping, and drop it.',
       ],
       because:
-        'The message is gone. Look at the pinger: it is still waiting, and nothing about it has changed.',
+        "The ping is gone, but the pinger hasn't noticed the loss. It is still waiting for a reply.",
       solution: ['stimulus play at pinger', 'drop ping(round=2) pinger → ponger1'],
     },
     {

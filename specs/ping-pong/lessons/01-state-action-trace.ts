@@ -36,7 +36,7 @@ export const stateActionTrace = lesson<typeof roles>({
       then: ['deliver pong(round=1) ponger1 → pinger'],
       answer: 'ready',
       because:
-        'It has received its reply and can start round 2. The second ping is still in flight and can arrive at any time.',
+        'The pong ends round 1, so the pinger stops waiting and is ready for round 2. It only finishes after round 2, and only a timeout makes it suspect a crash.',
     },
     {
       kind: 'ask',
@@ -77,6 +77,14 @@ export const stateActionTrace = lesson<typeof roles>({
       choices: ['No, eight is the minimum', 'Yes, in six', 'Yes, in four'],
       answer: 1,
       refutations: {
+        0: {
+          says: 'Here, both rounds finish in six steps.',
+          steps: [1, 2].flatMap((round) => [
+            'stimulus play at pinger',
+            `deliver ping(round=${round}) pinger → ponger1`,
+            `deliver pong(round=${round}) ponger1 → pinger`,
+          ]),
+        },
         2: {
           says: 'These four steps are all necessary, and round 2 has only started.',
           steps: [
@@ -134,6 +142,14 @@ export const stateActionTrace = lesson<typeof roles>({
             'deliver pong(round=2) ponger1 → pinger',
             'deliver ping(round=2) pinger → ponger1',
             'deliver pong(round=2) ponger1 → pinger',
+          ],
+        },
+        2: {
+          says: 'A million is far too many. Here, the pinger has given up after three steps. All traces of this model are short, and they share most of their states.',
+          steps: [
+            'stimulus play at pinger',
+            'timeout pongTimeout at pinger',
+            'timeout pongTimeout at pinger',
           ],
         },
       },

@@ -57,6 +57,14 @@ export const interleaving = lesson<typeof roles>({
             'deliver ping(round=1) pinger → ponger2',
           ],
         },
+        2: {
+          says: '8 would be two choices at each of three steps. But there are three choices at first, and here, after two pings, only one is left.',
+          steps: [
+            'stimulus play at pinger',
+            'deliver ping(round=1) pinger → ponger2',
+            'deliver ping(round=1) pinger → ponger1',
+          ],
+        },
       },
       because:
         'Any of the three can be first, and any of the remaining two can be second: 3 · 2 · 1 = 6. Such an order is called an interleaving. With ten messages, there are 3,628,800.',
@@ -67,6 +75,15 @@ export const interleaving = lesson<typeof roles>({
       choices: ['6', '8', '24'],
       answer: 1,
       refutations: {
+        0: {
+          says: 'There are 6 states in which one or two pings have arrived. But the first state counts, too, and so does this last one.',
+          steps: [
+            'stimulus play at pinger',
+            'deliver ping(round=1) pinger → ponger1',
+            'deliver ping(round=1) pinger → ponger2',
+            'deliver ping(round=1) pinger → ponger3',
+          ],
+        },
         2: {
           says: 'You have reached this state twice, in two orders. If each of the 6 traces had 4 states of its own, there would be 24. But traces share states.',
           steps: [

@@ -49,7 +49,7 @@ export const timeoutsGuess = lesson<typeof roles>({
         'The reply is in flight, but slow.',
         'Deliver the ping, leave the pong in flight, and let the pinger time out.',
       ],
-      because: 'Nothing has failed. The reply just took longer than the timeout.',
+      because: 'Nothing has failed. The ping and its reply just take longer than the timeout.',
       claims: [
         { property: 'canSuspectSlow', verdict: 'holds', steps: 3 },
         { property: 'suspectsOnlyCrashed', verdict: 'violated', steps: 2 },
@@ -110,7 +110,7 @@ export const timeoutsGuess = lesson<typeof roles>({
       goal: ({ view }) => view.process('pinger').hasTag('end'),
       hints: ["While ponger1 is up, the timer can't fire. Deliver the messages instead."],
       because:
-        'It is impossible: the pinger is right in all 9 states. Three-phase commit relies on such a network and fails without it.',
+        "You can't fool this pinger: it is right in all 9 states. Three-phase commit relies on such a network and fails without it.",
       claims: [
         { property: 'suspectsOnlyCrashed', verdict: 'holds', size: 'accurate', distinct: 9 },
       ],

@@ -84,6 +84,14 @@ export const fairness = lesson<typeof roles>({
           says: 'This state is the same as after step 1. In between, there was no ping to deliver. So a weakly fair network can repeat this forever, and the round never ends.',
           steps: repeatedLoss,
         },
+        2: {
+          says: "endsStrongly is not violated. A strongly fair network can't lose every message. Here, the fourth ping gets through, and the round ends.",
+          steps: [
+            ...thriceLost,
+            'deliver ping(round=1) pinger → ponger1',
+            'deliver pong(round=1) ponger1 → pinger',
+          ],
+        },
       },
       because:
         'The pinger is the same in both cases. Only the assumption about the network is different.',
@@ -107,7 +115,7 @@ export const fairness = lesson<typeof roles>({
     },
     {
       kind: 'ask',
-      say: 'Your protocol ends if deliveries are strongly fair. What can you promise its users?',
+      say: 'Your protocol ends if deliveries are strongly fair. What can you guarantee its users?',
       mutate: null,
       choices: [
         'It ends within a minute',
@@ -121,7 +129,7 @@ export const fairness = lesson<typeof roles>({
           steps: thriceLost,
         },
         2: {
-          says: "Here, three pings were lost. A network can continue like this, for example if a cable is cut. Then it isn't fair, and you have promised nothing.",
+          says: "Here, three pings were lost. A network can continue like this, for example if a cable is cut. Then it isn't fair, and your guarantee doesn't apply.",
           steps: thriceLost,
         },
       },

@@ -2,6 +2,11 @@ import { lesson } from '#faultline';
 import type { roles } from '../spec.ts';
 
 const firstHears = ['stimulus play at pinger', 'deliver ping(round=1) pinger → ponger1'];
+const twoFailures = [
+  'stimulus play at pinger',
+  'drop ping(round=1) pinger → ponger1',
+  'crash ponger2',
+];
 
 /** Why there are so many states, and how symmetry reduces them. */
 export const stateExplosion = lesson<typeof roles>({
@@ -20,6 +25,18 @@ export const stateExplosion = lesson<typeof roles>({
       say: 'Three pongers, one ping each, no failures: 91 states. Now take two pongers, two rounds of two attempts, two lost messages and one crash. How many states does that make?',
       choices: ['About 50', 'About 500', 'About 12,000'],
       answer: 2,
+      refutations: {
+        0: {
+          says: 'There is one ponger less, but failures add far more states. Here, a ping is lost and a ponger has crashed.',
+          size: 'small',
+          steps: twoFailures,
+        },
+        1: {
+          says: '500 is still too few. Here, a ping is lost and a ponger has crashed. Each failure could also hit the other ponger, in any attempt of any round.',
+          size: 'small',
+          steps: twoFailures,
+        },
+      },
       because:
         'There are 12,495. Each failure can happen at almost any moment, so possibilities are multiplied, not added. This is called state explosion.',
       claims: [
@@ -62,8 +79,14 @@ export const stateExplosion = lesson<typeof roles>({
       say: "Suppose the pinger waits only for ponger1's pong and ignores the others. Compare this state with the one in which ponger2 has received the ping. Can you still merge the two states?",
       choices: ['Yes', 'No'],
       answer: 1,
+      refutations: {
+        0: {
+          says: 'Here, ponger2 has received the ping instead. The pinger would ignore this pong, so the two states have different futures.',
+          steps: ['stimulus play at pinger', 'deliver ping(round=1) pinger → ponger2'],
+        },
+      },
       because:
-        "Now the names matter: the pong that is in flight here ends the round, and ponger2's doesn't. Symmetry requires that the protocol treats all processes the same.",
+        "Now the names matter: ponger1's pong would end the round, and ponger2's wouldn't. Symmetry requires that the protocol treats all processes the same.",
     },
     {
       kind: 'ask',
@@ -76,8 +99,19 @@ export const stateExplosion = lesson<typeof roles>({
         'Nothing, because there could be more pongers',
       ],
       answer: 1,
+      refutations: {
+        0: {
+          says: 'Here is a state with three pongers. The check of two pongers never visited it.',
+          size: 'together',
+          steps: firstHears,
+        },
+        2: {
+          says: 'You do know something. The check has covered this run, and every other run with two pongers and these failures.',
+          steps: twoFailures,
+        },
+      },
       because:
-        'It says nothing about three pongers. But most bugs show up with only a few processes: every bug in these lessons needed six or fewer.',
+        'The check says nothing about three pongers. But most bugs show up with only a few processes: every bug in these lessons needed six or fewer.',
     },
   ],
 });

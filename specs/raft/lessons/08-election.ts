@@ -73,12 +73,12 @@ export const election = lesson<typeof roles>({
         'Let both server1 and server2 time out.',
       ],
       because:
-        "Each candidate has voted for itself, so both have one vote. server3's vote decides.",
+        "Each candidate has voted for itself, and has no vote left for its rival. To win term 1, a candidate needs the remaining server's vote.",
       solution: ['timeout electionTimeout at server1', 'timeout electionTimeout at server2'],
     },
     {
       kind: 'ask',
-      say: 'server1 and server2 have both asked for its vote in term 1. Can server3 vote for both candidates?',
+      say: 'server1 and server2 have both asked server3 for its vote in term 1. Can server3 vote for both candidates?',
       keeps: ['requestVote* → server3'],
       choices: ['Yes', 'No: a server has one vote per term', 'Yes, if it crashes in between'],
       answer: 1,
@@ -158,7 +158,7 @@ export const election = lesson<typeof roles>({
         },
       },
       because:
-        "A majority has moved on to term 2 and ignores older terms. So a stale leader can change nothing. Raft doesn't promise one leader at a time: it promises at most one leader per term.",
+        "A majority has moved on to term 2 and ignores older terms. So a stale leader can change nothing. Raft doesn't guarantee one leader at a time: it guarantees at most one leader per term.",
     },
     {
       kind: 'foresee',
@@ -168,7 +168,7 @@ export const election = lesson<typeof roles>({
       then: ['deliver requestVote(term=2, lastLogIndex=0, lastLogTerm=0) server2 → server1'],
       answer: 'follower',
       because:
-        'A server that receives a newer term adopts it and becomes a follower. Now there is only one leader, and server1 has done no harm.',
+        'A server that receives a newer term adopts it and becomes a follower, even if it was the leader. Only a timeout makes it a candidate. Now there is only one leader, and server1 has done no harm.',
     },
     {
       kind: 'do',
@@ -193,7 +193,7 @@ export const election = lesson<typeof roles>({
         shows: ['server1', 'server2'],
         endings: [
           {
-            title: 'Each leader takes a command',
+            title: 'If server1 and server2 lead',
             says: 'The logs disagree',
             looks: closeUp,
             steps: [

@@ -93,7 +93,7 @@ export const log = lesson<typeof roles>({
         'Let server2 get the entry from server1. Then deliver the reply.',
       ],
       because:
-        'Entry a is committed: it must never be lost. Every later leader needs a vote from one of the two servers that have it, and they only vote for a log that is at least as up to date as their own.',
+        'Entry a is committed: it must never be lost. Every later leader needs a vote from a server that has it, and a server only votes for a log that is at least as up to date as its own.',
       solution: v1Committed,
     },
     {
@@ -101,7 +101,9 @@ export const log = lesson<typeof roles>({
       say: 'An uncommitted entry can be lost. Only server1 has entry a, and server2 must not get it. Make server2 the leader of term 2 and send it a command.',
       start: v1AtServer1,
       goal: ({ view }) =>
-        view.process('server2').matches('leader') && firstEntry(view, 'server2')?.term === 2,
+        view.process('server2').matches('leader') &&
+        view.process('server2').context.currentTerm === 2 &&
+        firstEntry(view, 'server2')?.term === 2,
       formerGoal: ({ view }) => firstEntry(view, 'server2')?.term === 2,
       hints: [
         "Let server2 time out and get server3's vote.",
@@ -117,7 +119,7 @@ export const log = lesson<typeof roles>({
       goal: ({ view }) => firstEntry(view, 'server1')?.term === 2,
       hints: ['Let server1 get the entry from server2.'],
       because:
-        'The client was never told that entry a was safe, so no promise is broken. It has to send its command again.',
+        'The client was never told that entry a was safe, so no guarantee is broken. The client has to send its command again.',
       solution: [
         'deliver appendEntries(term=2, prevLogIndex=0, prevLogTerm=0, entries=[{"term":2,"command":"v2"}], leaderCommit=0) server2 → server1',
       ],
@@ -134,7 +136,7 @@ export const log = lesson<typeof roles>({
         'Then let server3 get the entry, and deliver its reply.',
       ],
       because:
-        'Two of three servers have entry a. So server1 considers it committed and tells the client that it is safe.',
+        'A majority of the servers has entry a. So server1 considers it committed and tells the client that it is safe.',
       solution: v1Copied,
     },
     {
@@ -175,7 +177,7 @@ export const log = lesson<typeof roles>({
       ],
       endsBadly: true,
       because:
-        'The new leader has overwritten entry a, although the client was told that it was safe. The Raft paper shows this run in its figure 8.',
+        'The new leader has overwritten entry a, although the client was told that it was safe. The Raft paper shows such a run in its figure 8.',
       solution: [...server2Again, ...v1Overwritten],
     },
     {

@@ -61,7 +61,7 @@ export const invariants = lesson<typeof roles>({
     },
     {
       kind: 'ask',
-      say: 'A rule for every state is called an invariant. Ours says that at most one client believes that it holds the lock. Is there at most one holder, even if a client can freeze?',
+      say: 'A property of every state is called an invariant. Ours says that at most one client believes that it holds the lock. Is there at most one holder, even if a client can freeze?',
       choices: [
         'Yes: Redis grants the key to only one client',
         'No',
@@ -174,7 +174,7 @@ export const invariants = lesson<typeof roles>({
         'Wake client1. It still believes that it holds the lock, so it can write, too.',
       ],
       because:
-        'The file has seen token 2, so it refuses token 1. Both clients believe that they hold the lock, but the file is safe.',
+        'The file has seen token 2, so it refuses token 1. The lock had two holders at once, but the file is safe.',
       solution: lateWrite,
     },
   ],

@@ -124,7 +124,7 @@ export const redlockAndFencing = lesson<typeof roles>({
         'Wake client1, let it write, and deliver its write with token 1.',
       ],
       because:
-        'Two clients hold the lock, but the file is safe. The lock saves work, because usually only one client tries. The token keeps the file correct.',
+        'The lock had two holders at once, but the file is safe. The lock saves work, because usually only one client tries. The token keeps the file correct.',
       solution: [
         'stimulus work at client2',
         'deliver write(fence=2) client2 → resource1',

@@ -5,13 +5,13 @@ import type { roles } from '../spec.ts';
 export const neverForgets = lesson<typeof roles>({
   id: 'never-forgets',
   title: 'The leader is gone, its work is not',
-  about: 'A group of servers loses its leader right after it has promised something.',
+  about: 'A group of servers loses its leader right after it has stored an entry.',
   size: 'tiny',
   panes: ['network'],
   stages: [
     {
       kind: 'tell',
-      say: 'A single server can crash and forget what it has promised. So several servers store the same log, and one of them leads. Here, the whole group is one process.',
+      say: 'A single server can crash and forget what it has stored. So several servers store the same log, and one of them leads. Here, the whole group is one process.',
       parts: [
         {
           say: 'The leader gets the entry v1. If it crashed now, v1 could be lost.',
@@ -47,7 +47,7 @@ export const neverForgets = lesson<typeof roles>({
       goal: violates('leaderCompleteness'),
       hints: ['Choose the election of a leader with an empty log.'],
       because:
-        "The new leader doesn't know v1 and will put another entry in its place. So the group has forgotten what it promised.",
+        "The new leader doesn't know v1 and will put another entry in its place. So the group has lost an entry that a majority had stored.",
       solution: ['stimulus elect(known=[]) at group'],
     },
   ],

@@ -1,4 +1,4 @@
-import { lesson, violates } from '#faultline';
+import { lesson, reaches, violates } from '#faultline';
 import { leadersAmong } from '../properties.ts';
 import type { roles } from '../spec.ts';
 
@@ -43,7 +43,7 @@ export const newestLeaderWrites = lesson<typeof roles>({
       kind: 'do',
       aim: 'break',
       panes: ['actions'],
-      say: "There are two leaders again, and a majority has stored replica2's command a. This version has a bug: replicas obey older epochs, too. Let replica1 overwrite it.",
+      say: "There are two leaders again, and a majority has stored replica2's command a. This version has a bug: replicas obey older epochs, too. Let replica1 overwrite it with a command of its own.",
       mutate: 'no-fence',
       start: [
         ...stepsOfElection('replica1', 1, 'replica2'),
@@ -52,13 +52,18 @@ export const newestLeaderWrites = lesson<typeof roles>({
         'deliver append(epoch=2, log=[{* replica2 → replica3',
         'deliver appended(epoch=2, length=1) replica3 → replica2',
       ],
-      goal: violates('fencingSafety'),
+      goal: reaches(
+        'fencingSafety',
+        (view) =>
+          view.all('replica').filter(({ context }) => context.copy.log[0]?.term === 1).length >= 2,
+      ),
+      formerGoal: violates('fencingSafety'),
       hints: [
         'Let a client send a command to replica1, which asks the others to store it.',
-        "Let replica3 get replica1's log.",
+        "Let replica3 get the log with replica1's command.",
       ],
       because:
-        'Now a majority has command b in the place of command a, although the client was told that its command is stored. The epoch would have prevented it: it works like the fencing token of a lock.',
+        "Now a majority has replica1's command in the place of command a, although a client was told that command a is stored. The epoch would have prevented this: it works like the fencing token of a lock.",
       solution: [
         'stimulus request(command=v1) at replica1',
         'deliver append(epoch=1, log=[{"term":1,"command":"v1"}]) replica1 → replica3',

@@ -51,13 +51,13 @@ export const noReadFromThePast = lesson<typeof roles>({
       kind: 'do',
       aim: 'break',
       panes: ['actions'],
-      say: 'This version has a bug: a leader answers reads at once, from its own data. client1 has written x, and client2 is about to read it. Let client2 miss the value.',
+      say: 'This version has a bug: a leader answers reads at once, from its own data. client1 has written x, and client2 is about to read it. Let a read miss the value.',
       mutate: 'reads-without-log',
       start: [...twoLeaders, ...clientWrites, 'stimulus call(call={"key":"x"}) at client2'],
       goal: violates('linearizable'),
       hints: ['client2 has sent its request to server1. Deliver it, and then the reply.'],
       because:
-        "client2 was told that there is no x, although client1 had already written it. server1 couldn't know this: it has to ask a majority, even for a read.",
+        "The reader was told that there is no x, although x had already been written. The old leader couldn't know this: it has to ask a majority, even for a read.",
       solution: [
         'deliver request(number=1, key=x) client2 → server1',
         'deliver reply(number=1, value=null, version=0) server1 → client2',

@@ -116,7 +116,7 @@ export const undoTrip = lesson<typeof roles>({
       solution: overtaken,
       endsBadly: true,
       because:
-        'The request for the room was so slow that its cancellation overtook it. The orchestrator is done, so this room stays booked.',
+        'A request for the room reached the hotel after its cancellation. The orchestrator is done, so this room stays booked.',
     },
     {
       kind: 'ask',

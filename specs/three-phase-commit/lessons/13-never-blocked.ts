@@ -113,7 +113,7 @@ export const neverBlocked = lesson<typeof roles>({
         },
       },
       because:
-        "That is the extra phase. Before it commits, the coordinator sends preCommit to both banks and waits for their replies. It only stops waiting for a bank that it takes for dead. Both banks are up, and neither has a preCommit, so it can't have committed.",
+        "That is the extra phase. Before it commits, the coordinator sends preCommit to both banks and waits for their replies. It only stops waiting for a bank that it takes for dead. The banks that aborted were both up and had no preCommit, so it can't have committed.",
     },
     {
       kind: 'do',
@@ -129,7 +129,7 @@ export const neverBlocked = lesson<typeof roles>({
       ],
       endsBadly: true,
       because:
-        'Each side took the other for dead and went on alone. One side commits, the other aborts, and the books no longer add up. A partition looks just like a crash.',
+        'Each side took the other for dead and went on alone. One side has committed the transfer, and the other has aborted it. A partition looks just like a crash.',
       claims: [{ property: 'agreement', verdict: 'violated', size: 'partitioned' }],
       solution: [
         cutOff,

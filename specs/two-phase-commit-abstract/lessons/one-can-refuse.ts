@@ -1,6 +1,6 @@
 import { lesson, violates } from '#faultline';
 
-/** All three have promised to commit, and the transaction manager has decided to. */
+/** All three are prepared, and the transaction manager has decided to. */
 const committing = [
   ...[1, 2, 3].flatMap((id) => [
     `stimulus prepare at resourceManager${id}`,
@@ -9,7 +9,7 @@ const committing = [
   'stimulus decideCommit at transactionManager',
 ];
 
-/** Why a transaction needs a promise from every participant. */
+/** Why a transaction needs the consent of every participant. */
 export const oneCanRefuse = lesson({
   id: 'one-can-refuse',
   title: 'One refusal is enough',
@@ -22,7 +22,7 @@ export const oneCanRefuse = lesson({
       say: 'A transaction has changed data at three resource managers. Either all of them commit, so that the changes stay, or all of them abort.',
       parts: [
         {
-          say: 'Two of them are prepared: they promise to commit if the transaction manager says so and can no longer abort on their own.',
+          say: 'Two of them are prepared: they agree to commit if the transaction manager says so and can no longer abort on their own.',
           steps: [
             'stimulus prepare at resourceManager1',
             'deliver prepared resourceManager1 → transactionManager',
@@ -31,11 +31,11 @@ export const oneCanRefuse = lesson({
           ],
         },
         {
-          say: 'The third one has not promised anything. It aborts.',
+          say: 'The third one has not agreed to anything. It aborts.',
           steps: ['stimulus chooseToAbort at resourceManager3'],
         },
         {
-          say: 'One promise will never come, so the transaction manager aborts, and the other two follow.',
+          say: 'The third one will never be prepared, so the transaction manager aborts, and the other two follow.',
           steps: [
             'stimulus decideAbort at transactionManager',
             'deliver abort transactionManager → resourceManager1',
@@ -45,13 +45,13 @@ export const oneCanRefuse = lesson({
       ],
       goal: ({ view }) => view.all('resourceManager').every((one) => one.matches('aborted')),
       because:
-        'The first phase collects promises, and the second one spreads the decision. So no one commits while another aborts.',
+        'The first phase finds out whether all are prepared, and the second one spreads the decision. So no one commits while another aborts.',
     },
     {
       kind: 'do',
       aim: 'break',
       panes: ['actions'],
-      say: 'Here, all three have promised to commit. But this version has a bug: a resource manager may abort even after its promise. Make one of them commit and another abort.',
+      say: 'Here, all three are prepared to commit. But this version has a bug: a resource manager may abort even when it is prepared. Make one of them commit and another abort.',
       mutate: 'abort-when-prepared',
       start: committing,
       goal: violates('consistent'),
@@ -59,7 +59,7 @@ export const oneCanRefuse = lesson({
         'Deliver the commit to one of them. What can another one do before it gets the commit?',
       ],
       because:
-        'Some changes stay, and others are gone. So a promise has to be kept, even if the decision takes long.',
+        'Some changes stay, and others are gone. So a prepared resource manager has to wait, even if the decision takes long.',
       claims: [
         { property: 'consistent', verdict: 'violated', mutation: 'abort-when-prepared' },
         { property: 'consistent', verdict: 'holds' },

@@ -42,7 +42,7 @@ export const blocking = lesson<typeof roles>({
         'Then deliver prepare to bank A. Now it can vote yes.',
       ],
       because:
-        'Bank A is prepared: it has promised to commit if the coordinator decides so. It can no longer abort on its own.',
+        'Bank A is prepared: it has agreed to commit if the coordinator decides so. It can no longer abort on its own.',
       solution: [
         'stimulus begin at coordinator',
         'deliver prepare coordinator → participant1',
@@ -108,7 +108,7 @@ export const blocking = lesson<typeof roles>({
       then: ['timeout decisionTimeout at participant1'],
       answer: 'prepared',
       because:
-        "It asks for the decision and keeps waiting. A timeout can't tell it what was decided.",
+        "Bank A stays prepared, which the picture calls blocked. A timeout can't tell it whether to commit or abort, so it only asks for the decision. The states waiting and voting come before its vote.",
     },
     {
       kind: 'do',
@@ -124,7 +124,8 @@ export const blocking = lesson<typeof roles>({
         'Let bank A time out before the commit reaches it.',
       ],
       endsBadly: true,
-      because: "A bank broke its promise. Blocking is bad, but books that don't add up are worse.",
+      because:
+        "A bank voted yes and then aborted on its own, but the decision is commit. Blocking is bad, but books that don't add up are worse.",
       claims: [
         {
           property: 'agreement',
@@ -136,11 +137,11 @@ export const blocking = lesson<typeof roles>({
       ],
       solution: timedOut,
       comparison: {
-        title: 'A bank gives up while the commit is on its way',
+        title: 'A bank gives up, but the coordinator commits',
         property: 'agreement',
         shows: ['participant1', 'participant2'],
         endings: [
-          { title: 'The other bank commits', says: 'Total: $200, not $100', steps: bankBPaid },
+          { title: 'If only bank A gives up', says: 'Total: $200, not $100', steps: bankBPaid },
           {
             title: 'The same, but both wait',
             says: 'Total: $100',

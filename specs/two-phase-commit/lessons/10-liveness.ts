@@ -47,13 +47,17 @@ export const liveness = lesson<typeof roles>({
       choices: ['The first', 'The second', 'Neither'],
       answer: 2,
       refutations: {
+        0: {
+          says: 'The first property is violated only if one process commits and another aborts. Here, no process has done either.',
+          steps: waiting,
+        },
         1: {
           says: 'Here, the coordinator has restarted, and every process has decided after all.',
           steps: [...waiting, ...recovery],
         },
       },
       because:
-        'No one has decided yet, so no two decisions differ. And everyone can still decide later.',
+        'When the coordinator crashed, no process had decided, so no two decisions differed. And every process could still decide later.',
     },
     {
       kind: 'ask',
@@ -66,6 +70,16 @@ export const liveness = lesson<typeof roles>({
         'Every request eventually gets a reply',
       ],
       answer: 2,
+      refutations: {
+        0: {
+          says: 'Two different decisions are something bad, so this is a safety property. It holds even here, where the banks only wait.',
+          steps: bothAskAgain,
+        },
+        1: {
+          says: 'A changed decision is something bad, so this is a safety property. It holds even here, where nothing is decided.',
+          steps: bothAskAgain,
+        },
+      },
       because:
         'You can point to the step where two decisions differ, or where one changes. But you can never point to the step where a reply is missing for good: it might arrive in the next one.',
     },
@@ -99,7 +113,7 @@ export const liveness = lesson<typeof roles>({
       answer: 1,
       refutations: { 0: decidesAfterRestart, 2: decidesAfterRestart },
       because:
-        'The coordinator never restarts. In that case, "decides" promises nothing, but "neverBlocks" does.',
+        'While the banks ask forever, the coordinator never restarts. "decides" guarantees nothing about such a run, but "neverBlocks" does.',
       claims: [
         { property: 'neverBlocks', verdict: 'violated' },
         { property: 'decides', verdict: 'holds' },

@@ -6,7 +6,7 @@ import { participantsAsBanks } from '../banks.ts';
 export const bothOrNone = lesson<typeof roles>({
   id: 'both-or-none',
   title: 'Both or none',
-  about: 'Two banks move money together, because both have promised to.',
+  about: 'Two banks move money together, because both have agreed to.',
   size: 'tiny',
   parameters: { patient: true },
   panes: ['network'],
@@ -25,7 +25,7 @@ export const bothOrNone = lesson<typeof roles>({
           ],
         },
         {
-          say: 'Both set the change aside and vote yes. A yes is a promise.',
+          say: 'Both set the change aside and vote yes. A yes is binding.',
           steps: [
             'stimulus chooseYes at participant1',
             'deliver yes participant1 → coordinator',

@@ -22,7 +22,7 @@ export const oneCrash = lesson<typeof roles>({
           steps: ['stimulus begin at coordinator'],
         },
         {
-          say: 'Both vote yes, and their votes are on the way. Now they are prepared: they have promised to commit and can no longer back out.',
+          say: 'Both vote yes, and their votes are on the way. Now they are prepared: they have agreed to commit and can no longer back out.',
           steps: [
             'deliver prepare coordinator → participant1',
             'stimulus chooseYes at participant1',

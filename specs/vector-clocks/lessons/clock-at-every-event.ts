@@ -121,7 +121,7 @@ export const clockAtEveryEvent = lesson<typeof roles>({
         'deliver message(clock={"process1":1,"process2":2,"process3":0}, sentBy={"process":"process2","number":2}) process2 → process3',
       ],
       because:
-        "C's clock counts an event at A, although A never wrote to C. A clock carries the whole past of its event.",
+        "C's clock counts an event at A, although C has received no message from A. A clock carries the whole past of its event.",
     },
   ],
 });

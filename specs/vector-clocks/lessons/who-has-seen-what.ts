@@ -72,7 +72,7 @@ export const whoHasSeenWhat = lesson<typeof roles>({
         'stimulus act at process2',
       ],
       because:
-        'Compare the last two clocks: each has a larger number somewhere. This is how a program recognizes a conflict.',
+        'Compare the latest clocks of the two phones: each has a larger number somewhere. This is how a program recognizes a conflict.',
     },
     {
       kind: 'do',

@@ -39,7 +39,7 @@ export const neverHalfNew = lesson<typeof roles>({
         view.process('reader1').context.parts.length === 0 &&
         view.process('service').context.nodes.every(({ data }) => data === 'version 2'),
       because:
-        'ZooKeeper promises this order: a client hears of a change that it watches before it sees any later data.',
+        'ZooKeeper guarantees this order: a client hears of a change that it watches before it sees any later data.',
       claims: [{ property: 'neverMixed', verdict: 'holds' }],
     },
   ],

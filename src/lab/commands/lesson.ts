@@ -21,6 +21,7 @@ import { inWordsOf } from '../../lessons/lesson-looks.ts';
 import { leavesBounds } from '../../lessons/tutor.ts';
 import {
   indicesAmong,
+  isAtStartOfStage,
   isModelOfStage,
   isWorthListing,
   leftoverMessages,
@@ -280,7 +281,13 @@ function openStage(lesson: Lesson, stage: number): void {
   });
 }
 
-/** Moves to the next stage. It continues from the current state unless it has its own start. */
+/** The place at which the lab has replaced the reader's run with that of the lesson. */
+export const replacedAt = signal<LessonPlace | undefined>(undefined);
+
+/**
+ * Moves to the next stage. Its texts describe the state in which the stored solutions end, so the reader's run is kept
+ * only if it ends in that state, too.
+ */
 export function nextStage({ lesson, stage }: LessonPlace): void {
   // The state of a refutation is not that of the lesson.
   const isAside = refutation.value !== undefined;
@@ -293,8 +300,14 @@ export function nextStage({ lesson, stage }: LessonPlace): void {
     beginStage(lesson, stage + 1);
     return;
   }
-  moveTo({ lesson, stage: stage + 1 });
-  recordAttempt({ lesson, stage: stage + 1 });
+  const [shown, place] = [open.value, { lesson, stage: stage + 1 }];
+  if (next && shown && !isAtStartOfStage(shown, { spec: shown.entry.name, ...place })) {
+    beginStage(lesson, stage + 1);
+    replacedAt.value = lessonPlace.value;
+    return;
+  }
+  moveTo(place);
+  recordAttempt(place);
   notices.value = [];
   writeAddress('place');
 }

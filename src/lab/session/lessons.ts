@@ -1,3 +1,4 @@
+import { sameSlots } from '../../engine/explore/transition-system.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
 import { modelFor, settingsFor, type Settings } from '../../traces/files/link.ts';
 import { learningPath, pitfalls } from '../../lessons/courses.ts';
@@ -11,7 +12,7 @@ import { begin, selectedNode } from '../../traces/simulation/run.ts';
 import { fitsLabel, follow } from '../../traces/simulation/script.ts';
 import { playOf, type Play } from './play.ts';
 
-/** A lesson with a single task, which can be taken without being a course: to break a rule by hand. */
+/** A lesson with a single task, which can be taken without being a course: to violate a property by hand. */
 export function isTask({ stages }: Lesson): boolean {
   return stages.length === 1 && stages[0]?.kind === 'do';
 }
@@ -214,6 +215,17 @@ export function settingsOfStage(
 /** Whether a model is that of a stage, and the reader has not changed it. */
 export function isModelOfStage(settings: Settings, place: Omit<StagePlace, 'protocol'>): boolean {
   return textOf(settings) === textOf(settingsOfStage(place));
+}
+
+/** Whether the reader is in the state in which a stage starts, by whichever steps. */
+export function isAtStartOfStage(
+  { settings, session }: Play,
+  place: Omit<StagePlace, 'protocol'>,
+): boolean {
+  if (!isModelOfStage(settings, place)) return false;
+  const { stepper, slots } = selectedNode(session);
+  const start = follow(begin(stepper), stageStart(place.lesson, place.stage)).session;
+  return sameSlots(slots, selectedNode(start).slots);
 }
 
 /** Starts a stage where the stored solutions of the stages before it end. */

@@ -118,14 +118,14 @@ describe('headlineOf', () => {
   });
 
   it.each([cutOff, { verdict: 'unknown' }, { verdict: 'violated' }] as const)(
-    'promises nothing after %o, even if fewer failures are safe',
+    'guarantees nothing after %o, even if fewer failures are safe',
     (checked) => {
       const { word } = headlineOf(searched({ crash: 2 }, checked), [searched({ crash: 1 })]);
       expect(word).toBe('Not known yet');
     },
   );
 
-  it('promises nothing if the search with a further failure is cut off', () => {
+  it('guarantees nothing if the search with a further failure is cut off', () => {
     const further = [searched({ pause: 1 }), searched({ partition: 1 }, cutOff)];
     expect(headlineOf(searched({}), further)).toMatchObject({
       word: 'Not known yet',
@@ -133,7 +133,7 @@ describe('headlineOf', () => {
     });
   });
 
-  it('promises nothing about a protocol without properties', () => {
+  it('guarantees nothing about a protocol without properties', () => {
     const { model, checked } = searched({});
     expect(headlineOf({ model: { ...model, properties: {} }, checked }, [])).toMatchObject({
       word: 'Not known yet',

@@ -57,7 +57,7 @@ describe('verdict', () => {
   });
 });
 
-it('promises nothing about unchecked states', () => {
+it('guarantees nothing about unchecked states', () => {
   expect(unviolatedText({ distinct: 4, ending: 'complete' })).toBe('No violation in 4 states.');
   expect(unviolatedText({ distinct: 10_000, ending: 'statesMax' })).toBe(
     'No violation in the first 10,000 states. The others are not checked yet.',

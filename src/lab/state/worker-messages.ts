@@ -260,7 +260,7 @@ export function commandFor(
   return argv.map(shellWord).join(' ');
 }
 
-/** What a check without a violation has shown. It promises nothing about states that it hasn't reached. */
+/** What a check without a violation has shown. It guarantees nothing about states that it hasn't reached. */
 export function unviolatedText({
   distinct,
   ending,

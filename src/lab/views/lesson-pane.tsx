@@ -8,6 +8,7 @@ import {
   beginStage,
   isQuestion,
   nextLessons,
+  replacedAt,
   stageAnswer,
   stageNow,
 } from '../commands/lesson.ts';
@@ -18,7 +19,7 @@ import { doneLessons } from '../state/page.ts';
 import { CourseSteps } from './courses.tsx';
 import { Icon } from './header.tsx';
 import { ContinueButton } from './lesson-lead.tsx';
-import { GlossaryText, hasFoot, isStageOver, StageOutcome } from './lesson-text.tsx';
+import { choiceLabel, GlossaryText, hasFoot, isStageOver, StageOutcome } from './lesson-text.tsx';
 import { Pane } from './pane.tsx';
 import { SaveAnswers } from './save-answers.tsx';
 import { setsAt, setsText } from './sets-picture.tsx';
@@ -70,6 +71,9 @@ export function LessonSide({ place }: { readonly place: LessonPlace }) {
   const { rest } = splitHeadline(stage.say, stage.kind);
   return (
     <>
+      {replacedAt.value === place && !isStageOver.value && (
+        <p class="quiet">This stage continues from the lesson’s run, which differs from yours.</p>
+      )}
       {rest !== '' && (isQuestion.value || !isStageOver.value) && (
         <p class="explanation">
           <GlossaryText text={rest} />
@@ -117,7 +121,7 @@ function Question({ stage }: { readonly stage: Extract<Stage, { kind: 'ask' | 'f
           return (
             <li key={text}>
               <button type="button" class={tone} aria-pressed={given === text} onClick={choose}>
-                {isAsked ? text : text.slice(text.lastIndexOf('.') + 1)}
+                {choiceLabel(stage, text)}
                 {tone !== '' && (
                   <span role="img" aria-label={tone}>
                     <Icon name={tone === 'right' ? 'check' : 'cross'} />

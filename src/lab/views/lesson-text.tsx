@@ -1,6 +1,7 @@
 import { computed, signal } from '@preact/signals';
 import type { ComponentChildren } from 'preact';
 import { isRightAnswer, rightAnswer } from '../../lessons/grade-lesson.ts';
+import type { AskStage, ForeseeStage } from '../../lessons/lesson.ts';
 import { looksInLesson } from '../../lessons/lesson-looks.ts';
 import { splitAtNames } from '../../report/network/colored-names.ts';
 import { huesOfNames } from '../../report/network/process-look.ts';
@@ -42,22 +43,44 @@ export function StageOutcome() {
   const stage = place?.lesson.stages[place.stage];
   if (stage === undefined || !isStageOver.value) return null;
   const tone = isAnswerWrong.value ? 'wrong' : stage.endsBadly === true ? 'sober' : '';
-  const verdict = isAnswerWrong.value ? 'Not quite' : 'Right';
+  const refuting = refutation.value;
   return (
     <GoalReached tone={tone}>
+      {refuting !== undefined && (
+        <p class="refutation">
+          <strong>Not quite. </strong>
+          {refuting.says}{' '}
+        </p>
+      )}
       <p>
-        {stage.kind === 'ask' || stage.kind === 'foresee' ? (
-          <strong>
-            {stageAnswer.value?.isShown ? `The answer is “${rightAnswer(stage)}”` : verdict}.{' '}
-          </strong>
+        {'answer' in stage ? (
+          <AnswerVerdict stage={stage} />
         ) : (
           stage.kind !== 'tell' && <Icon name="check" />
         )}
         <GlossaryText text={stage.because} />
       </p>
-      {refutation.value !== undefined && <p class="refutation">{refutation.value.says}</p>}
     </GoalReached>
   );
+}
+
+/** Names the right answer unless the reader has chosen it, because the text that follows explains that answer. */
+function AnswerVerdict({ stage }: { readonly stage: AskStage | ForeseeStage }) {
+  const { text = '', isShown = false } = stageAnswer.value ?? {};
+  const answer = `The answer is “${choiceLabel(stage, rightAnswer(stage))}”`;
+  if (!isAnswerWrong.value) return <strong>{isShown ? answer : 'Right'}. </strong>;
+  if (refutation.value !== undefined) return <>{answer}. </>;
+  return (
+    <>
+      <strong>Not quite. </strong>
+      {answer}, not “{choiceLabel(stage, text)}”.{' '}
+    </>
+  );
+}
+
+/** The text on the button of a choice. A state is named without its ancestors. */
+export function choiceLabel({ kind }: AskStage | ForeseeStage, choice: string): string {
+  return kind === 'ask' ? choice : choice.slice(choice.lastIndexOf('.') + 1);
 }
 
 /** What must not begin a line. */
