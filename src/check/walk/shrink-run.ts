@@ -23,27 +23,29 @@ export async function shrinkRun(
 ): Promise<void> {
   let best = failing;
   let stepsLeft = shrinkingStepsMax;
+  let preferred: PreferredPayload;
   const remove = async (isRemoved: (step: RunStep, at: number) => boolean): Promise<void> => {
     const steps = best.steps.filter((step, at) => !isRemoved(step, at));
     if (steps.length === best.steps.length || stepsLeft <= 0) return;
     stepsLeft -= steps.length;
     const unchanged = best.steps.findIndex(isRemoved);
-    const shorter = await attempt(retake(enumerator, { initial: best.initial, steps }, unchanged));
+    const shorter = await attempt(
+      retake(enumerator, { initial: best.initial, steps }, unchanged, preferred),
+    );
     best = shorter ?? best;
   };
-  // The last step is the one that fails, so it stays.
-  await removeSteps(
-    () => best.steps.length,
-    remove,
-    async () => {
-      const { length } = best.steps;
-      await remove(({ id }, at) => id === undefined && at < length - 1);
-      for (const process of enumerator.system.stateSlots.processes) {
-        await remove((step) => step.process === process);
-      }
-    },
-    1,
-  );
+  const removeGroups = async () => {
+    const { length } = best.steps;
+    await remove(({ id }, at) => id === undefined && at < length - 1);
+    for (const process of enumerator.system.stateSlots.processes) {
+      await remove((step) => step.process === process);
+    }
+  };
+  // Most failures need the message of the newest term, but some need a stale message.
+  for (preferred of ['highest', 'lowest'] as const) {
+    // The last step is the one that fails, so it stays.
+    await removeSteps(() => best.steps.length, remove, removeGroups, 1);
+  }
 }
 
 /**
@@ -69,6 +71,9 @@ export async function removeSteps(
   }
 }
 
+/** Which of several similar messages replaces a message that no longer exists. */
+type PreferredPayload = 'highest' | 'lowest';
+
 /**
  * Takes the actions of a run that are still possible. A message may have another payload now, such as a lower term, so
  * one of the same type between the same processes replaces it.
@@ -79,6 +84,7 @@ function retake(
   enumerator: StepEnumerator,
   { initial, steps }: ProtocolRun,
   unchanged: number,
+  preferred: PreferredPayload,
 ): ProtocolRun {
   const taken = steps.slice(0, unchanged);
   let enabled = enumerator.listFrom(taken.at(-1)?.slots ?? enumerator.starts[initial]!);
@@ -91,9 +97,12 @@ function retake(
     const labeled = similar
       .map((step) => ({ step, label: fullLabelOf(step.action) }))
       .sort((first, second) => (first.label < second.label ? 1 : -1));
+    if (preferred === 'lowest') labeled.reverse();
     const found =
       labeled.find((other) => other.label === label) ??
-      labeled.find(({ step }) => (step.id === undefined) === (id === undefined));
+      labeled.find(({ step }) => (step.id === undefined) === (id === undefined)) ??
+      // The chart ignores a stale message, but the implementation may not.
+      (preferred === 'lowest' ? labeled[0] : undefined);
     if (found === undefined) continue;
     taken.push(found.step);
     if (found.step.id !== undefined) enabled = enumerator.listFrom(found.step.slots);
