@@ -185,8 +185,8 @@ export const specNote = [
 ];
 /** The order of precedence. */
 export const precedenceNote = [
-  'A parameter takes its value from --<parameter>, or else from the size, the',
-  "mutation or the spec's default, in that order. Fault options override the",
+  'For each parameter, --<parameter> overrides the size. The size overrides the',
+  "mutation, which overrides the spec's default. Fault options override the",
   'declared faults. If a parameter and an option share a name, such as crashes,',
   '--crashes sets the parameter and --option:crashes sets the option. To list a',
   "spec's parameters, put --help after the spec.",
