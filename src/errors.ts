@@ -7,7 +7,8 @@
 export const errorCodes = {
   FL101: 'A protocol, role, property or mutation has an invalid name.',
   FL102: 'A parameter is unknown, has the wrong type or is out of range.',
-  FL103: "A size is unknown, or sets a parameter that the protocol doesn't have.",
+  FL103:
+    "The name given to `--size` doesn't exist, or an entry of `sizes` sets an unknown parameter.",
   FL104:
     'The settings for the network, faults or time contradict each other, or use a name that is unknown or ambiguous.',
   FL105: "A mutation is unknown, or names a property that the protocol doesn't have.",
@@ -19,7 +20,7 @@ export const errorCodes = {
     'A declaration, or a request to a bundled server role, has an unknown field or a value of the wrong type.',
   FL109: 'A protocol exceeds a fixed limit, such as the maximum number of processes.',
   FL110:
-    'A protocol with programs or connections uses a feature that needs charts. For example, such a protocol works with `walk`, but not with `check`.',
+    'A command or option is unavailable because the protocol uses `program` or a network of connections. For example, use `walk` instead of `check`.',
   FL201:
     "A message goes to a process that doesn't exist, or a chart uses the reserved field `from` or `to` for its own data.",
   FL202:
@@ -29,7 +30,7 @@ export const errorCodes = {
   FL205:
     "An action is a plain function that takes `self` or `system`, so Faultline can't see what the action sends.",
   FL206:
-    'A chart or its input uses randomness, or reads the clock although the model or log has no time.',
+    'A chart or its input uses random numbers or the clock. Reading the clock is allowed only with `timed` timeouts, or in a log that has times.',
   FL207: 'A chart changes its context, its input or an event in place.',
   FL208:
     'A chart is nondeterministic: the same event in the same state gave two different results.',
@@ -51,9 +52,9 @@ export const errorCodes = {
   FL222: 'A step of a program never ends.',
   FL223: "A program has invalid handlers, or gives Faultline data that can't be copied.",
   FL301:
-    'A property or a `stimuli` function names an unknown process, role or state, or reads the count of an unbounded fault.',
+    'A property or a `stimuli` function names an unknown process, role or state. Reading `view.faults` for a fault without a limit is also an error.',
   FL302:
-    'A property, a constraint or the sequential model of a linearizability check threw an error or is nondeterministic.',
+    'One of your functions threw an error, or gave different results for the same state. This applies to properties, constraints and the object passed to `linearizable`.',
   FL303:
     'A fairness assumption names an unknown process, message or timer. Naming a fault is also an error.',
   FL304: 'A temporal formula has a syntax error.',
@@ -73,7 +74,7 @@ export const errorCodes = {
   FL408:
     "The NATS server of a distributed search can't be used, or the job already has all its workers.",
   FL409:
-    'A role declares a message obsolete, but the message still has an effect or a property reads it.',
+    "A role's `obsolete` function discards a message that still matters. Either the receiver would react to the message, or a property reads it.",
   FL410: "A spec has no property that could catch a mutant, or the requested mutant doesn't exist.",
   FL501: "A trace file or coverage file isn't valid JSON or doesn't have the expected shape.",
   FL502: 'A trace file or coverage file has an unsupported format version.',
@@ -94,7 +95,7 @@ export const errorCodes = {
   FL701: "The process that you asked to run doesn't exist, or it has durable data but no storage.",
   FL702: "The stored data of a process can't be read.",
   FL703:
-    'A process has a network problem. For example, its address is invalid or unprotected, or its NATS connection was lost.',
+    'A process has a network problem. For example, its address is invalid, or it listens on a public address without `secret` or `tls`.',
   FL704: 'A process of a run could not start, failed, or was stopped.',
   FL705: "A log is empty, or one of its lines isn't a valid event.",
   FL706: 'A message is too large for the transport of a process.',

@@ -40,11 +40,10 @@ describe('The guide to programs', () => {
   });
 
   it('has a lock that only a pause breaks', async () => {
-    expect(await runWithFiles('walk lock.ts --seed 1')).toHaveProperty('code', 1);
-    expect(await runWithFiles('walk lock.ts --seed 1 --walks 200 --pauses 0')).toHaveProperty(
-      'code',
-      0,
-    );
+    expect(await runWithFiles('walk redis-client.ts --seed 1')).toHaveProperty('code', 1);
+    expect(
+      await runWithFiles('walk redis-client.ts --seed 1 --walks 200 --pauses 0'),
+    ).toHaveProperty('code', 0);
   });
 
   it.each(['check', 'mutate', 'simulate', 'graph', 'draw', 'run'])(

@@ -99,7 +99,7 @@ function loadFix(message: string, isSyntax: boolean, when: 'loaded' | 'set up'):
   }
   const undefinedName = /^(\w+) is not defined$/.exec(message)?.[1];
   if (undefinedName !== undefined && when === 'loaded') {
-    return `define it before: node --import ./globals.js, with globalThis.${undefinedName} = … in that file; or move the machine to a file that doesn't use it.`;
+    return `import or declare ${undefinedName}. If it is a global of your platform, set globalThis.${undefinedName} in globals.js, and run with NODE_OPTIONS="--import ./globals.js".`;
   }
   return isSyntax || message.includes('Cannot find')
     ? 'correct the file; `npx tsc --noEmit` or an editor finds such mistakes.'

@@ -178,15 +178,16 @@ export const modelSections = [modelSection, faultSection, timeSection] as const;
 
 /** The forms of a spec argument. */
 export const specNote = [
-  '<spec> is a bundled spec (see `npx faultline list`), a TypeScript or JavaScript',
-  'file that exports an XState machine or a protocol, or a machine as JSON. Write',
-  '`file.ts#name` to choose one of several exports. Faultline does not report type',
-  'errors.',
+  '<spec> is the name of a bundled spec (see `npx faultline list`) or a path.',
+  'A TypeScript or JavaScript file must export an XState machine or a protocol.',
+  'A JSON file must contain a machine. Write `file.ts#name` to choose one of',
+  'several exports. Faultline does not report type errors.',
 ];
 /** The order of precedence. */
 export const precedenceNote = [
-  'For each parameter, --<parameter> overrides the size. The size overrides the',
-  "mutation, which overrides the spec's default. Fault options override the",
+  'An option such as --participants overrides the value that --size gives.',
+  'Without either option, a parameter gets the value that --mutation needs, or',
+  "else the spec's default. Fault options such as --loss override the spec's",
   'declared faults. If a parameter and an option share a name, such as crashes,',
   '--crashes sets the parameter and --option:crashes sets the option. To list a',
   "spec's parameters, put --help after the spec.",
