@@ -15,6 +15,7 @@ const files = {
   'package.json': '{ "type": "module" }',
   '.env': 'VITE_SIZE=5\nSECRET=1',
   'five.txt': 'five!',
+  'not-final.ts': `${xstate}export const one = ${machine('5').replace("type: 'final'", '')};`,
   // Node doesn't find the name that this module exports.
   'node_modules/tools/index.js': "const all = {}; all['size'] = () => 5; module.exports = all;",
   'node_modules/tools/package.json': '{ "name": "tools", "main": "index.js" }',
@@ -134,8 +135,8 @@ describe('a file with a machine', () => {
     expect([code, says]).toEqual([0, expect.stringContaining('visited: 2 states')]);
   });
 
-  it('ends with a test, which names no state if no state looks wrong', async () => {
-    const { says } = await check('vite.ts');
+  it.each(['vite.ts', 'not-final.ts'])('suggests no test against its end: %s', async (file) => {
+    const { says } = await check(file);
     expect(says).toMatch(/expectNever\(one, \(state\) => state\.matches\('<state>'\)\)\); $/);
   });
 

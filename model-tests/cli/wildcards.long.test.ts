@@ -47,7 +47,6 @@ it.each([
   expect(text).toContain('not final key.arrow.left(speed=fast)');
   expect(text).toContain(`what your types declare: ${sent}`);
   expect(text).not.toContain('other');
-  expect(text).toContain("state.matches('jammed')");
 });
 
 it.each([

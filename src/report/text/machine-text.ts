@@ -416,11 +416,8 @@ function questionLines(
 ): readonly string[] {
   const name = /^import \{? ?(\w+)/.exec(machineImport ?? '')?.[1];
   const { question } = machine ?? {};
-  // Only the author knows which states are wrong. A stuck state probably is, but a final state may be the goal.
-  const state =
-    question?.state ??
-    machine?.findings.find(({ kind }) => kind === 'stuck')?.state?.split(', ')[0] ??
-    '<state>';
+  // Only the author knows which states are wrong. Even a stuck state may be a successful end that isn't marked as final.
+  const state = question?.state ?? '<state>';
   if (name === undefined) return [];
   const text = (one: unknown) => (typeof one === 'string' ? `'${one}'` : String(one));
   const field = (part: string) =>
