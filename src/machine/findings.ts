@@ -1,4 +1,5 @@
 import { isEventType } from '../engine/functions/event-types.ts';
+import { isMachine } from '../engine/xstate.ts';
 import { namesInCode } from './payload-probe.ts';
 import type { FaultlineError } from '../errors.ts';
 import { itemsIn, type SingleMachine } from '../protocol/machine.ts';
@@ -180,8 +181,8 @@ export function machineFindings(searched: SearchedMachine): MachineFindings {
 /** What the check had to assume, so that more may be possible than it has found. Undefined if nothing. */
 function whyOpen({ machine, system }: SearchedMachine): string | undefined {
   const { chart, assumed, guessedTypes, lacks } = machine;
-  const { events = [], actors = {} } = assumed;
-  const areEventsMadeUp = events.some(hasPayload) || Object.keys(actors).length > 0;
+  const { events = [] } = assumed;
+  const areEventsMadeUp = events.some(hasPayload) || dependsOnAssumedActors(machine);
   const errors = system.stateSlots.processes.flatMap((process) => process.errors);
   const constants = [...(clocksRead(chart) ?? [])].filter((name) => !onlyIds.includes(name));
   const reasons = [
@@ -197,6 +198,15 @@ function whyOpen({ machine, system }: SearchedMachine): string | undefined {
       : undefined,
   ].filter((reason) => reason !== undefined);
   return reasons.length === 0 ? undefined : reasons.join(' and ');
+}
+
+/** Events without a payload don't count if the child that receives them can't tell them apart. */
+function dependsOnAssumedActors({ chart, assumed }: SingleMachine): boolean {
+  return Object.entries(assumed.actors ?? {}).some(([name, { receives = [] }]) => {
+    const child: unknown = chart.implementations.actors[name];
+    if (!isMachine(child) || receives.length === 0) return true;
+    return receives.some(hasPayload) || hasGuardedWildcard(child) || readsEventType(child);
+  });
 }
 
 /** An action may store the type of an event, and an eventless transition may ask for the type. */

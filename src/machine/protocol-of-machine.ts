@@ -116,7 +116,14 @@ function declareMachine(
   const input = assumed.input ?? notes.input;
   const actors = Object.fromEntries(
     Object.entries({ ...assumed.actors, ...notes.actors }).map(([key, declared]) => {
-      return [key, { ...assumed.actors?.[key], ...declared }];
+      const answers = { ...assumed.actors?.[key], ...declared };
+      // Declaring one event of a child must not remove the other events for its wildcards.
+      const { receives = [] } = answers;
+      const missing = new Set(assumed.actors?.[key]?.receives?.map(({ type }) => type));
+      for (const { type } of receives) missing.delete(type);
+      if (missing.size === 0) return [key, answers];
+      const bare = [...missing].map((type) => ({ type }));
+      return [key, { ...answers, receives: [...receives, ...bare] }];
     }),
   );
   const name = processName(notes.name ?? machine.id);

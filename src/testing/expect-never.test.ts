@@ -89,3 +89,30 @@ it('The page of a failure names no command, because none would find the machine'
   expect(page).toContain('a → b');
   expect(page).not.toContain('npx');
 });
+
+describe('a child machine with a wildcard', () => {
+  const child = createMachine({
+    initial: 'open',
+    states: {
+      open: { on: { 'key.*': { guard: ({ event }) => event.type === 'key.b', target: 'closed' } } },
+      closed: { type: 'final' },
+    },
+  });
+  const parent = setup({ actors: { child } }).createMachine({
+    initial: 'running',
+    states: { running: { invoke: { src: 'child', onDone: 'ended' } }, ended: {} },
+  });
+
+  it('raises no doubt if it treats all events alike', () => {
+    const endless = createMachine({ initial: 'a', states: { a: { on: { 'key.*': 'b' } }, b: {} } });
+    const machine = parent.provide({ actors: { child: endless } });
+    expect(() => expectNever(machine, (state) => state.matches('ended'))).not.toThrow();
+  });
+
+  it('keeps its other events if the test adds one', () => {
+    const actors = { child: { receives: [{ type: 'key.a' }] } };
+    expect(() => expectNever(parent, (state) => state.matches('ended'), { actors })).toThrow(
+      'receives key.b',
+    );
+  });
+});
