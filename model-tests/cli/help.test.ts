@@ -29,7 +29,7 @@ Usage
 Commands
   list [<spec>]    Lists the bundled specs, or what a spec declares.
   check <spec>     Explores every reachable state and checks all properties.
-  walk <spec>      Tests random runs of a large protocol or of programs.
+  walk <spec>      Tests random runs of a large protocol or of your code.
   mutate <spec>    Plants bugs, and lists the bugs that no property catches.
   run <spec>       Runs the protocol with real processes, and checks each step.
   validate <log>   Compares the log of a real system with a protocol.

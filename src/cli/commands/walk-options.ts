@@ -21,7 +21,7 @@ export const walkDeclaration = {
   name: 'walk',
   argument: '<spec>',
   takesParameters: true,
-  says: 'Tests random runs of a large protocol or of programs.',
+  says: 'Tests random runs of a large protocol or of your code.',
   sections: [
     ...modelSections,
     {
