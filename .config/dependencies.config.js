@@ -59,9 +59,9 @@ const excluded = {
   any: [],
 };
 
-/** The parts of tests that tune a search or call the lab's code. Like tests themselves, they may import anything. */
+/** The parts of tests that tune a search, or call the code of the lab or the help. Like tests themselves, they may import anything. */
 const testParts =
-  '^model-tests/(green/.*-rows|support/(every-lesson|openings)|symbolic/(comparison|random-liveness)|search/turns-comparison|oracle/featured-protocols)\\.ts$';
+  '^model-tests/(green/.*-rows|docs/command-page|support/(every-lesson|openings|task-solutions)|symbolic/(comparison|random-liveness)|search/turns-comparison|oracle/featured-protocols)\\.ts$';
 
 const ofLayers = rows.flatMap(({ path, imports, packages }) => {
   const from = { path: pattern(path), pathNot: [tests, testParts] };

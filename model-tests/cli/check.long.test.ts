@@ -24,7 +24,7 @@ describe.concurrent('faultline check', () => {
       '1',
     ]);
     expect(refused.code).toBe(2);
-    expect(refused.stderr).toMatch(/^\[FL403\].*--faults-up-to and\s+--checkpoint exclude/);
+    expect(refused.stderr).toMatch(/^\[FL403\][^]*--faults-up-to and\s+--checkpoint exclude/);
     const { code, stderr } = await faultline(['check', pingPong, '--low-memory', '--workers', '2']);
     expect({ code, stderr }).toEqual({
       code: 0,

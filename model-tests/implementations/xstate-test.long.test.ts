@@ -26,7 +26,10 @@ const roles = [
     ThreePhaseCoordinator,
     'aborts if an acknowledgment is missing',
   ),
-  implement(raft, 'server', RaftServer, 'does not save its vote', { crashes: 1 }),
+  {
+    ...implement(raft, 'server', RaftServer, 'does not save its vote'),
+    parameters: { crashes: 1 },
+  },
   implement(redlock, 'client', LockClient, 'keeps the validity timer after a release'),
   implement(lamportClocks, 'process', LamportProcess, 'ignores the timestamp of a message'),
   implement(vectorClocks, 'process', VectorProcess, 'ignores the timestamp of a message'),
@@ -64,11 +67,10 @@ function implement<Bug extends string>(
   role: string,
   Class: new (input: never, host: Host<never>, bug?: Bug) => { receive(event: never): void },
   bug: NoInfer<Bug>,
-  parameters: Readonly<Record<string, number>> = {},
 ) {
   return {
     protocol,
-    parameters,
+    parameters: {},
     role,
     bug,
     correct: () => adapt((input, host) => new Class(input, host)),

@@ -115,5 +115,5 @@ it('keeps the faults of a mutation only if they are all that it changes', () => 
 it.each(['properties', 'mutations'])('admits random runs in the table of %s', (name) => {
   const page = `<!-- generated: ${name} -->\n<!-- end -->`;
   const mutated = { caughtIn: { open: null }, byRandomRuns: ['open'] };
-  expect(withSections(page, hall, [], mutated)).toContain('only tested by random runs');
+  expect(withSections(page, hall, [], mutated)).toContain('only random runs catch this mutation');
 });
