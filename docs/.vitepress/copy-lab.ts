@@ -1,6 +1,6 @@
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { headerHtml } from '../../src/report/header.ts';
-import { storyPlace } from '../../src/report/network/player-page.ts';
+import { headerHtml } from '../../src/pictures/header.ts';
+import { storyPlace } from '../../src/pictures/network/player-page.ts';
 
 // Puts the lab beside the pages, whose interactive figures load it from there, and links it to the site.
 const lab = 'docs/public/lab';

@@ -20,11 +20,11 @@ import {
   type DoStage,
 } from '../../src/lessons/lesson.ts';
 import { modelOf } from '../../src/protocol/model.ts';
-import { endingPicture } from '../../src/report/network/ending-picture.ts';
-import { drawInFlight } from '../../src/report/network/network-drawing.ts';
-import { inFlightPicture } from '../../src/report/network/network-picture.ts';
-import { drawingOf, withNames } from '../../src/report/network/process-look.ts';
-import { clockLabel, clockRun, exampleOf } from '../../src/report/spacetime/clock-events.ts';
+import { endingPicture } from '../../src/pictures/network/ending-picture.ts';
+import { drawInFlight } from '../../src/pictures/network/network-drawing.ts';
+import { inFlightPicture } from '../../src/pictures/network/network-picture.ts';
+import { drawingOf, withNames } from '../../src/pictures/network/process-look.ts';
+import { clockLabel, clockRun, exampleOf } from '../../src/pictures/spacetime/clock-events.ts';
 import { linkIn } from '../../src/traces/files/link.ts';
 import { openLink } from '../../src/traces/files/trace-link.ts';
 import { branchOf } from '../../src/traces/simulation/run.ts';

@@ -14,7 +14,7 @@ import {
   drawnMessage,
   thingSays,
   withWords,
-} from '../../src/report/network/process-look.ts';
+} from '../../src/pictures/network/process-look.ts';
 import { branchOf } from '../../src/traces/simulation/run.ts';
 import { runOfScript } from '../../src/traces/simulation/script.ts';
 import { Step } from '../../src/traces/simulation/step.ts';

@@ -5,7 +5,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import type { Browser, Page, Response } from 'playwright-core';
 import { redirects } from '../../docs/.vitepress/redirects.ts';
-import { siteSections } from '../../src/report/header.ts';
+import { siteSections } from '../../src/pictures/header.ts';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { faultsIn } from '../support/axe.ts';
 import { hasBrowser, launched, openContext } from '../support/browser.ts';

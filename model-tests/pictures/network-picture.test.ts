@@ -2,10 +2,13 @@ import { defineProtocol, modelOf, pictureText, role, send, type ProcessLook } fr
 import { describe, expect, it } from 'vitest';
 import { setup } from 'xstate';
 import type { Sent } from '../../src/protocol/role.ts';
-import { around, isInside, overlaps, type Box } from '../../src/report/geometry.ts';
-import { crackBetween, cracksOf } from '../../src/report/network/crack.ts';
-import { drawInFlight } from '../../src/report/network/network-drawing.ts';
-import { inFlightPicture, type InFlightDetails } from '../../src/report/network/network-picture.ts';
+import { around, isInside, overlaps, type Box } from '../../src/pictures/geometry.ts';
+import { crackBetween, cracksOf } from '../../src/pictures/network/crack.ts';
+import { drawInFlight } from '../../src/pictures/network/network-drawing.ts';
+import {
+  inFlightPicture,
+  type InFlightDetails,
+} from '../../src/pictures/network/network-picture.ts';
 import { separates } from '../../src/protocol/faults.ts';
 import { begin, selectedNode } from '../../src/traces/simulation/run.ts';
 import { follow } from '../../src/traces/simulation/script.ts';

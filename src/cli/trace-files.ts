@@ -14,7 +14,7 @@ import {
 import { basename, dirname, join, resolve } from 'node:path';
 import { FaultlineError } from '../errors.ts';
 import { readTextFile } from './read-text-file.ts';
-import type { Theme } from '../report/svg.ts';
+import type { Theme } from '../pictures/svg.ts';
 import { grouped, jsonText, shellWord, type Text } from '../report/text-layout.ts';
 import {
   isExchangeFormat,

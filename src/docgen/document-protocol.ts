@@ -5,7 +5,7 @@ import { FaultlineError } from '../errors.ts';
 import { describeMachines } from '../machine/description.ts';
 import { modelOf } from '../protocol/model.ts';
 import type { Protocol } from '../protocol/protocol.ts';
-import { requireDrawable } from '../report/chart/layout.ts';
+import { requireDrawable } from '../pictures/chart/layout.ts';
 import { chartOutline } from '../engine/statechart/chart-outline.ts';
 import { pathFrom } from '../portable.ts';
 import {

@@ -1,26 +1,26 @@
 import { FaultlineError } from '../errors.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import type { Role } from '../protocol/role.ts';
-import type { LayoutEngine, LayoutNode } from '../report/chart/graph.ts';
+import type { LayoutEngine, LayoutNode } from '../pictures/chart/graph.ts';
 import {
   chartPages,
   outlinePages,
   pagesPicture,
   type ChartPage,
   type ChartScope,
-} from '../report/chart/subcharts.ts';
+} from '../pictures/chart/subcharts.ts';
 import {
   chartPicture,
   coverageOf,
   traceInChart,
   type ChartOverlay,
-} from '../report/chart/picture.ts';
+} from '../pictures/chart/picture.ts';
 import type { CheckJson, CheckJsonProperty } from '../report/formats/check-json.ts';
-import { flowLayout, flowPicture } from '../report/message-flow.ts';
-import { spacetimeSvgPages } from '../report/spacetime/svg.ts';
-import { graphPicture, layersPicture, statesToMergeMax } from '../report/state-graph/picture.ts';
-import { graphPictureSvg } from '../report/state-graph/svg.ts';
-import { pictureText } from '../report/svg.ts';
+import { flowLayout, flowPicture } from '../pictures/message-flow.ts';
+import { spacetimeSvgPages } from '../pictures/spacetime/svg.ts';
+import { graphPicture, layersPicture, statesToMergeMax } from '../pictures/state-graph/picture.ts';
+import { graphPictureSvg } from '../pictures/state-graph/svg.ts';
+import { pictureText } from '../pictures/svg.ts';
 import {
   outlineWithCode,
   relatedCharts,

@@ -4,7 +4,7 @@ import type { DeclaredEvent, DeclaredField } from '../machine/declared-types.ts'
 import type { DescribedActor } from '../machine/described-actors.ts';
 import { unknownDelay, type MachineDescription } from '../machine/description.ts';
 import type { CodePart } from '../machine/inline-code.ts';
-import { delayText } from '../report/chart/labels.ts';
+import { delayText } from '../pictures/chart/labels.ts';
 import { code, codes, joined, link, plain, table, type Part } from './markdown.ts';
 
 /** The address of the page or section about a machine, by its key. Undefined if there is none. */

@@ -194,8 +194,8 @@ export {
   spacetimeSvg,
   spacetimeSvgPages,
   type SpacetimeSvgOptions,
-} from '../report/spacetime/svg.ts';
-export { spacetimePages, type PagesOptions } from '../report/spacetime/pages.ts';
+} from '../pictures/spacetime/svg.ts';
+export { spacetimePages, type PagesOptions } from '../pictures/spacetime/pages.ts';
 export type {
   MessageArrow as Arrow,
   Band,
@@ -210,7 +210,7 @@ export type {
   Spacetime,
   Stretch,
   TimerLine,
-} from '../report/spacetime/diagram.ts';
+} from '../pictures/spacetime/diagram.ts';
 
 // Draw and export state graphs.
 export {
@@ -220,15 +220,15 @@ export {
   graphMermaid,
   type GraphJson,
 } from '../report/formats/graph-formats.ts';
-export { graphSvg, type GraphSvgOptions } from '../report/state-graph/svg.ts';
-export { graphPicture, type GraphPictureOptions } from '../report/state-graph/picture.ts';
+export { graphSvg, type GraphSvgOptions } from '../pictures/state-graph/svg.ts';
+export { graphPicture, type GraphPictureOptions } from '../pictures/state-graph/picture.ts';
 export type {
   DepthBar,
   GraphPictureEdge,
   GraphPicture,
   GraphView,
   GraphPictureNode,
-} from '../report/state-graph/merge-states.ts';
+} from '../pictures/state-graph/merge-states.ts';
 
 // Write lessons for the lab.
 export {

@@ -45,8 +45,8 @@ export {
   type ChartLayout,
   type PlacedArrow,
   type PlacedState,
-} from '../report/chart/layout.ts';
-export type { LayoutEngine } from '../report/chart/graph.ts';
+} from '../pictures/chart/layout.ts';
+export type { LayoutEngine } from '../pictures/chart/graph.ts';
 export {
   chartPicture,
   type ChartMarks,
@@ -54,9 +54,9 @@ export {
   coverageOf,
   traceInChart,
   type TraceInChart,
-} from '../report/chart/picture.ts';
-export { flowLayout, type FlowLayout, flowPicture, flowMermaid } from '../report/message-flow.ts';
+} from '../pictures/chart/picture.ts';
+export { flowLayout, type FlowLayout, flowPicture, flowMermaid } from '../pictures/message-flow.ts';
 export { propertyText, quantifiers } from '../report/text/check-text.ts';
-export { pictureText, type Picture, type PictureOptions } from '../report/svg.ts';
+export { pictureText, type Picture, type PictureOptions } from '../pictures/svg.ts';
 export { asServer } from '../protocol/server.ts';
 export { requireShape, shape, type Shape } from '../protocol/shape.ts';

@@ -1,4 +1,4 @@
-import { playerHtml } from '../report/network/player-page.ts';
+import { playerHtml } from '../pictures/network/player-page.ts';
 import { counted } from '../report/text-layout.ts';
 import { diagramOf, diagramText } from './diagram.ts';
 import type { Failures } from './choices.ts';

@@ -11,8 +11,8 @@ import type { Change, Trace } from '../engine/verdict/trace.ts';
 import { mermaidSequence } from './formats/mermaid.ts';
 import { messageAction, paymentTrace, sampleTrace, stimulus } from './samples.fixture.ts';
 import { sequenceChart } from './text/sequence-chart.ts';
-import { spacetime } from './spacetime/spacetime.ts';
-import { spacetimeSvg } from './spacetime/svg.ts';
+import { spacetime } from '../pictures/spacetime/spacetime.ts';
+import { spacetimeSvg } from '../pictures/spacetime/svg.ts';
 import {
   everyChangeTexts,
   processChangeTexts,

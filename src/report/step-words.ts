@@ -15,7 +15,7 @@ import {
 import type { Partition } from '../protocol/faults.ts';
 import type { Choice } from '../traces/simulation/stepper.ts';
 import type { TakenStep } from '../traces/simulation/step.ts';
-import type { Mark } from './spacetime/diagram.ts';
+import type { Mark } from '../pictures/spacetime/diagram.ts';
 import { onOneLine, type Glyphs, type Tint } from './text-layout.ts';
 
 /** How one kind of action is shown. */

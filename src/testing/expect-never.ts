@@ -2,7 +2,7 @@ import type { AnyStateMachine } from 'xstate';
 import type { MachineNotes } from '../protocol/machine.ts';
 import { propertiesFor } from '../protocol/property.ts';
 import type { ProcessView } from '../protocol/view.ts';
-import { traceHtml } from '../report/network/network-player.ts';
+import { traceHtml } from '../pictures/network/network-player.ts';
 import { nodesOf, stateText, unnamed } from '../engine/statechart/chart.ts';
 import { clocksRead } from '../engine/statechart/sandbox.ts';
 import { protocolOfMachine } from '../machine/protocol-of-machine.ts';

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { specsFolder } from '../package-files.ts';
 import type { PropertyResult } from '../engine/verdict/verdict.ts';
 import { declarationStack, type Protocol } from '../protocol/protocol.ts';
-import { traceHtml } from '../report/network/network-player.ts';
+import { traceHtml } from '../pictures/network/network-player.ts';
 import { pathFrom, stackFrames } from '../portable.ts';
 import { pageHint, savePage, shareText } from './share-text.ts';
 

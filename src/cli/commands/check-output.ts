@@ -4,7 +4,7 @@ import { checkSummary } from '../../report/text/check-summary.ts';
 import { checkText } from '../../report/text/check-text.ts';
 import { profileSections } from '../../report/text/profile-text.ts';
 import { unexercisedInCharts } from '../../report/text/unexercised-text.ts';
-import type { Theme } from '../../report/svg.ts';
+import type { Theme } from '../../pictures/svg.ts';
 import { jsonText, onOneLine, wrap, type TextOptions } from '../../report/text-layout.ts';
 import {
   isExchangeFormat,

@@ -1,14 +1,14 @@
 import { FaultlineError } from '../../errors.ts';
 import { modelOf, type Model, type ModelChoices } from '../../protocol/model.ts';
-import { chartDot, chartMermaid } from '../../report/chart/formats.ts';
-import { monitorChart } from '../../report/chart/graph.ts';
-import { isContainer } from '../../report/chart/labels.ts';
-import { chartLayout, requireDrawable } from '../../report/chart/layout.ts';
-import { coverageOf, traceInChart, type ChartOverlay } from '../../report/chart/picture.ts';
-import { insideOf } from '../../report/chart/simplify.ts';
-import { chartPages, pagesPicture } from '../../report/chart/subcharts.ts';
-import { flowLayout, flowMermaid, flowPicture } from '../../report/message-flow.ts';
-import { pictureText, type Theme } from '../../report/svg.ts';
+import { chartDot, chartMermaid } from '../../pictures/chart/formats.ts';
+import { monitorChart } from '../../pictures/chart/graph.ts';
+import { isContainer } from '../../pictures/chart/labels.ts';
+import { chartLayout, requireDrawable } from '../../pictures/chart/layout.ts';
+import { coverageOf, traceInChart, type ChartOverlay } from '../../pictures/chart/picture.ts';
+import { insideOf } from '../../pictures/chart/simplify.ts';
+import { chartPages, pagesPicture } from '../../pictures/chart/subcharts.ts';
+import { flowLayout, flowMermaid, flowPicture } from '../../pictures/message-flow.ts';
+import { pictureText, type Theme } from '../../pictures/svg.ts';
 import { counted, jsonText, shellWord, type Text } from '../../report/text-layout.ts';
 import {
   outlineWithCode,

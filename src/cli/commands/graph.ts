@@ -10,9 +10,9 @@ import {
   findPath,
   type GraphView,
   type CustomView,
-} from '../../report/state-graph/merge-states.ts';
-import { graphSvg } from '../../report/state-graph/svg.ts';
-import type { Theme } from '../../report/svg.ts';
+} from '../../pictures/state-graph/merge-states.ts';
+import { graphSvg } from '../../pictures/state-graph/svg.ts';
+import type { Theme } from '../../pictures/svg.ts';
 import { stateGraph, type StateGraph } from '../../traces/simulation/state-graph.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
 import { modelChoices, openSpec } from '../options/model-options.ts';

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { filesManifest, Manifest } from '../../docgen/manifest.ts';
 import { notesOn, updateFolder, type PlannedFile } from '../../docgen/output.ts';
-import { escaped } from '../../report/svg.ts';
+import { escaped } from '../../pictures/svg.ts';
 import { pathFrom } from '../../portable.ts';
 import { labPort } from '../lab/link.ts';
 import { serveLab, type OwnFiles } from '../lab/serve.ts';

@@ -4,7 +4,7 @@ import { stageStart, stepsOfStage } from '../../lessons/follow-lesson.ts';
 import { splitHeadline, type Lesson, type TellStage } from '../../lessons/lesson.ts';
 import { modelOf } from '../../protocol/model.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
-import { storyHtml } from '../../report/network/network-player.ts';
+import { storyHtml } from '../../pictures/network/network-player.ts';
 import { branchOf } from '../../traces/simulation/run.ts';
 import { runOfScript } from '../../traces/simulation/script.ts';
 import type { Step } from '../../traces/simulation/step.ts';

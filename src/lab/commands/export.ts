@@ -1,4 +1,4 @@
-import { spacetimeSvg } from '../../report/spacetime/svg.ts';
+import { spacetimeSvg } from '../../pictures/spacetime/svg.ts';
 import { traceFormats } from '../../report/formats/trace-formats.ts';
 import { linkLengthMax } from '../../traces/files/link.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';

@@ -16,7 +16,7 @@ import {
   type StoryPart,
 } from '../../lessons/lesson.ts';
 import { actionSentence } from '../../report/step-words.ts';
-import { withNames } from '../../report/network/process-look.ts';
+import { withNames } from '../../pictures/network/process-look.ts';
 import { inWordsOf } from '../../lessons/lesson-looks.ts';
 import { leavesBounds } from '../../lessons/tutor.ts';
 import {
@@ -40,7 +40,7 @@ import { show, showPlay, writeAddress } from './open.ts';
 import { playing, playSteps, stopPlaying } from './player.ts';
 import { goTo, shownOrder } from './steps.ts';
 import { inOtherModel } from '../session/play.ts';
-import { unusedMessages } from '../../report/network/network-step.ts';
+import { unusedMessages } from '../../pictures/network/network-step.ts';
 import { fullLabelOf, isFault, type Action } from '../../engine/system/action.ts';
 import { begin, branchOf, enabledHere, select, selectedNode } from '../../traces/simulation/run.ts';
 import { fitsAction, follow } from '../../traces/simulation/script.ts';

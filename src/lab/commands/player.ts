@@ -1,7 +1,7 @@
 import { effect, signal, untracked } from '@preact/signals';
 import { Random } from '../../random.ts';
-import { timelineMarks } from '../../report/marks.ts';
-import { stagedStepTo, type Beat } from '../../report/network/network-step.ts';
+import { timelineMarks } from '../../pictures/marks.ts';
+import { stagedStepTo, type Beat } from '../../pictures/network/network-step.ts';
 import { alarmsAt, open } from '../state/lab.ts';
 import { isInView } from '../state/layout.ts';
 import { notices } from '../state/page.ts';

@@ -1,5 +1,5 @@
 import { hasTrait } from '../../protocol/property-scopes.ts';
-import type { CustomView, GraphPath } from '../../report/state-graph/merge-states.ts';
+import type { CustomView, GraphPath } from '../../pictures/state-graph/merge-states.ts';
 import { changeTexts } from '../../report/step-text.ts';
 import { glyphsFor } from '../../report/text-layout.ts';
 import { stateText } from '../../engine/statechart/chart.ts';

@@ -5,8 +5,8 @@ import {
   type Course,
   type CourseStep,
 } from '../../lessons/courses.ts';
-import { coursePicture } from '../../report/course-pictures.ts';
-import { catalogLink } from '../../report/header.ts';
+import { coursePicture } from '../../pictures/course-pictures.ts';
+import { catalogLink } from '../../pictures/header.ts';
 import { alarm, announcement, doneLessons, labView, pageState, specs } from '../state/page.ts';
 import { Catalog, type FileProps } from './catalog.tsx';
 import { CourseSteps } from './courses.tsx';

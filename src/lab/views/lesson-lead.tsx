@@ -17,7 +17,7 @@ import {
 } from '../commands/lesson.ts';
 import type { LessonPlace } from '../state/lab.ts';
 import { hidden, inSameView } from '../state/layout.ts';
-import { catalogLink } from '../../report/header.ts';
+import { catalogLink } from '../../pictures/header.ts';
 import { sitePath } from '../state/page.ts';
 import { Icon } from './header.tsx';
 import { headlineSize } from './headline.tsx';

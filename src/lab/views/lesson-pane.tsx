@@ -1,7 +1,7 @@
 import { placeInCourse } from '../../lessons/courses.ts';
 import { rightAnswer } from '../../lessons/grade-lesson.ts';
 import { splitHeadline, numberedTitle, type Lesson, type Stage } from '../../lessons/lesson.ts';
-import { briefOutline } from '../../report/chart/brief.ts';
+import { briefOutline } from '../../pictures/chart/brief.ts';
 import { selectedNode } from '../../traces/simulation/run.ts';
 import {
   answerQuestion,

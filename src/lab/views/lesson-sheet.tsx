@@ -14,15 +14,15 @@ import { notices, problemOf, specs, storedValue, storeValue } from '../state/pag
 import { addressOf, loadSpec } from '../state/spec-files.ts';
 import { branchOf, selectedNode } from '../../traces/simulation/run.ts';
 import { follow } from '../../traces/simulation/script.ts';
-import { endingPicture } from '../../report/network/ending-picture.ts';
-import { drawInFlight } from '../../report/network/network-drawing.ts';
-import type { DrawingArea } from '../../report/network/network-layout.ts';
-import { inFlightPicture } from '../../report/network/network-picture.ts';
-import { unusedMessages } from '../../report/network/network-step.ts';
-import { clockRun } from '../../report/spacetime/clock-events.ts';
-import { clockPicture } from '../../report/spacetime/clock-picture.ts';
-import { slideOf, type SlideText } from '../../report/slide.ts';
-import { pictureText } from '../../report/svg.ts';
+import { endingPicture } from '../../pictures/network/ending-picture.ts';
+import { drawInFlight } from '../../pictures/network/network-drawing.ts';
+import type { DrawingArea } from '../../pictures/network/network-layout.ts';
+import { inFlightPicture } from '../../pictures/network/network-picture.ts';
+import { unusedMessages } from '../../pictures/network/network-step.ts';
+import { clockRun } from '../../pictures/spacetime/clock-events.ts';
+import { clockPicture } from '../../pictures/spacetime/clock-picture.ts';
+import { slideOf, type SlideText } from '../../pictures/slide.ts';
+import { pictureText } from '../../pictures/svg.ts';
 import { briefActionSentence } from '../../report/step-words.ts';
 import type { Step } from '../../traces/simulation/step.ts';
 

@@ -1,9 +1,9 @@
 import { signal } from '@preact/signals';
 import { useEffect, useMemo, useRef } from 'preact/hooks';
-import { namesOfArrow } from '../../report/chart/brief.ts';
-import type { ChartLayout } from '../../report/chart/layout.ts';
-import { chartPicture } from '../../report/chart/picture.ts';
-import { element, pictureElement, pictureText, type SvgElement } from '../../report/svg.ts';
+import { namesOfArrow } from '../../pictures/chart/brief.ts';
+import type { ChartLayout } from '../../pictures/chart/layout.ts';
+import { chartPicture } from '../../pictures/chart/picture.ts';
+import { element, pictureElement, pictureText, type SvgElement } from '../../pictures/svg.ts';
 import type { ChartOutline } from '../../engine/statechart/chart-outline.ts';
 import { answerQuestion, askedProcess } from '../commands/lesson.ts';
 import { goTo } from '../commands/steps.ts';

@@ -1,10 +1,10 @@
 import type { Scene, SceneCell } from '../../protocol/looks.ts';
 import { looksInLesson } from '../../lessons/lesson-looks.ts';
-import { logGrid, peersWithLogs } from '../../report/network/log-grid.ts';
-import { networkPicture } from '../../report/network/network-drawing.ts';
-import { pieceAt } from '../../report/network/pieces.ts';
-import { drawingOf, thingSays, type DrawnThing } from '../../report/network/process-look.ts';
-import { pictureElement } from '../../report/svg.ts';
+import { logGrid, peersWithLogs } from '../../pictures/network/log-grid.ts';
+import { networkPicture } from '../../pictures/network/network-drawing.ts';
+import { pieceAt } from '../../pictures/network/pieces.ts';
+import { drawingOf, thingSays, type DrawnThing } from '../../pictures/network/process-look.ts';
+import { pictureElement } from '../../pictures/svg.ts';
 import { beat } from '../commands/player.ts';
 import { offendingIn } from '../session/violations.ts';
 import { lessonPlace, offendersAt, type OpenModel, type OpenProtocol } from '../state/lab.ts';

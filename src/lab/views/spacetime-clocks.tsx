@@ -9,9 +9,9 @@ import {
   exampleOf,
   type ClockEvent,
   type ClockRun,
-} from '../../report/spacetime/clock-events.ts';
-import { clockPicture } from '../../report/spacetime/clock-picture.ts';
-import { pictureElement, type SvgChild } from '../../report/svg.ts';
+} from '../../pictures/spacetime/clock-events.ts';
+import { clockPicture } from '../../pictures/spacetime/clock-picture.ts';
+import { pictureElement, type SvgChild } from '../../pictures/svg.ts';
 import { selectedNode } from '../../traces/simulation/run.ts';
 import { refutation, stageNow, storyNow } from '../commands/lesson.ts';
 import { lessonPlace, type OpenProtocol } from '../state/lab.ts';

@@ -7,11 +7,11 @@ import {
   pointOn,
   wayOf,
   wireElement,
-} from '../../report/network/message-dots.ts';
-import type { InFlightPicture } from '../../report/network/network-picture.ts';
-import { channelText } from '../../report/network/network-step.ts';
-import { drawnMessage } from '../../report/network/process-look.ts';
-import type { SvgElement } from '../../report/svg.ts';
+} from '../../pictures/network/message-dots.ts';
+import type { InFlightPicture } from '../../pictures/network/network-picture.ts';
+import { channelText } from '../../pictures/network/network-step.ts';
+import { drawnMessage } from '../../pictures/network/process-look.ts';
+import type { SvgElement } from '../../pictures/svg.ts';
 import type { Step } from '../../traces/simulation/step.ts';
 import { bounced, countdowns } from '../commands/pass-time.ts';
 import { beat } from '../commands/player.ts';

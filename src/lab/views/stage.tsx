@@ -1,16 +1,16 @@
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { looksInLesson } from '../../lessons/lesson-looks.ts';
-import { withMargin, apart } from '../../report/geometry.ts';
-import type { DrawingArea } from '../../report/network/network-layout.ts';
-import { crackElement, cracksOf } from '../../report/network/crack.ts';
-import { drawInFlight } from '../../report/network/network-drawing.ts';
+import { withMargin, apart } from '../../pictures/geometry.ts';
+import type { DrawingArea } from '../../pictures/network/network-layout.ts';
+import { crackElement, cracksOf } from '../../pictures/network/crack.ts';
+import { drawInFlight } from '../../pictures/network/network-drawing.ts';
 import {
   inFlightPicture,
   type InFlightDetails,
   type InFlightPicture,
-} from '../../report/network/network-picture.ts';
-import { channelText } from '../../report/network/network-step.ts';
-import { pictureElement, type Theme } from '../../report/svg.ts';
+} from '../../pictures/network/network-picture.ts';
+import { channelText } from '../../pictures/network/network-step.ts';
+import { pictureElement, type Theme } from '../../pictures/svg.ts';
 import { partitionText } from '../../engine/system/action.ts';
 import { hasLetterShortcuts } from '../commands/keyboard.ts';
 import {

@@ -1,7 +1,7 @@
 import { signal } from '@preact/signals';
 import { stateText } from '../../engine/statechart/chart.ts';
 import type { ProcessRecord } from '../../engine/system/state-record.ts';
-import { drawingOf, withNames } from '../../report/network/process-look.ts';
+import { drawingOf, withNames } from '../../pictures/network/process-look.ts';
 import { changesInside, valueText } from '../../report/step-text.ts';
 import { counted } from '../../report/text-layout.ts';
 import { branchOf, selectedNode } from '../../traces/simulation/run.ts';

@@ -1,6 +1,6 @@
 import { useMemo } from 'preact/hooks';
 import { looksInLesson } from '../../lessons/lesson-looks.ts';
-import { marksWithRoom, timelineMarks, type TimelineMark } from '../../report/marks.ts';
+import { marksWithRoom, timelineMarks, type TimelineMark } from '../../pictures/marks.ts';
 import { branchOf, selectedNode, tipOf } from '../../traces/simulation/run.ts';
 import { playOrStop } from '../commands/keyboard.ts';
 import { isStoryPlaying, isToJudge } from '../commands/lesson.ts';

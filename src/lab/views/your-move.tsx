@@ -1,9 +1,9 @@
 import { useMemo } from 'preact/hooks';
 import type { Action } from '../../engine/system/action.ts';
 import type { RepairKind } from '../../protocol/faults.ts';
-import { fillOf } from '../../report/network/process-look.ts';
+import { fillOf } from '../../pictures/network/process-look.ts';
 import { actionSentence } from '../../report/step-words.ts';
-import type { IconName } from '../../report/theme.ts';
+import type { IconName } from '../../pictures/theme.ts';
 import { selectedNode } from '../../traces/simulation/run.ts';
 import type { Step } from '../../traces/simulation/step.ts';
 import { playing, stopPlaying } from '../commands/player.ts';

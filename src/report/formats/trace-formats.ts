@@ -1,6 +1,6 @@
 import type { AboutTrace } from '../../traces/files/trace-file.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
-import type { Theme } from '../svg.ts';
+import type { Theme } from '../../pictures/svg.ts';
 import type { Text, TextOptions } from '../text-layout.ts';
 
 /** A format in which a trace can be printed and saved. */
@@ -73,7 +73,7 @@ export const traceFormats = {
     // Each step has a line in the list.
     stepsMax: 300,
     write: async (trace, about) =>
-      (await import('../network/network-player.ts')).traceHtml(trace, about),
+      (await import('../../pictures/network/network-player.ts')).traceHtml(trace, about),
   },
   svg: {
     title: 'Picture (SVG)',
@@ -84,7 +84,7 @@ export const traceFormats = {
     // The picture takes 1 KB for each step, and browsers hardly open a larger one.
     stepsMax: 20_000,
     write: async (trace, { property }, { theme = 'auto' } = {}) =>
-      (await import('../spacetime/svg.ts')).spacetimeSvg(trace, { property, theme }),
+      (await import('../../pictures/spacetime/svg.ts')).spacetimeSvg(trace, { property, theme }),
   },
   mermaid: {
     title: 'Mermaid',

@@ -5,7 +5,7 @@ import { eventText, type Action } from '../../engine/system/action.ts';
 import type { ProcessRecord, StateRecord } from '../../engine/system/state-record.ts';
 import type { Change, Trace } from '../../engine/verdict/trace.ts';
 import { stepsOf, type TakenStep } from '../../traces/simulation/step.ts';
-import { largest } from '../geometry.ts';
+import { largest } from '../../pictures/geometry.ts';
 import {
   everyChangeTexts,
   isIgnoredForever,

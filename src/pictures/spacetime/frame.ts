@@ -1,0 +1,256 @@
+import type { Partition } from '../../protocol/faults.ts';
+import { partitionText } from '../../engine/system/action.ts';
+import type { ProcessRecord } from '../../engine/system/state-record.ts';
+import type { Trace } from '../../engine/verdict/trace.ts';
+import { showsWitness } from '../../protocol/property-scopes.ts';
+import { textWidth, type Box, type Point } from '../geometry.ts';
+import { changedFaultTexts, effectiveParametersText } from '../../report/text/model-text.ts';
+import { cycleText, fairnessTexts } from '../../report/step-text.ts';
+import { counted } from '../../report/text-layout.ts';
+import { outcomeText } from '../../report/text/trace-text.ts';
+import { partitionStrips, type Grid, type DiagramPlan } from './arrows.ts';
+import {
+  placeLabel,
+  fontSize,
+  lineHeight,
+  type Band,
+  type Cut,
+  type Heading,
+  type Label,
+  type Mark,
+  type StepRow,
+  type Spacetime,
+  type TimerLine,
+} from './diagram.ts';
+import { chipSizes } from './lanes.ts';
+
+/** The margin around a picture. */
+export const pictureMargin = 16;
+/** The distance from the top of the process names to the top of the lanes. */
+const headHeight = 46;
+
+/**
+ * Returns the vertical extent of the lane heads, below a heading.
+ *
+ * @param processes - The processes at the start of the lanes. Running timers need a chip, except in an illustration.
+ */
+export function headBounds(
+  heading: readonly Heading[],
+  processes: readonly ProcessRecord[],
+  isIllustration = false,
+): { readonly top: number; readonly bottom: number } {
+  const last = heading.at(-1)?.label;
+  const top = (last === undefined ? 0 : last.y + last.height) + 12;
+  const hasTimers = !isIllustration && processes.some(({ timers }) => timers.length > 0);
+  return { top, bottom: top + headHeight + (hasTimers ? chipSizes.pitch : 0) };
+}
+
+/** Places the legend below the lanes, and returns the total height. */
+export function diagramFoot(
+  { happenings, timers }: Pick<Spacetime, 'happenings' | 'timers'>,
+  { bottom, width }: { readonly bottom: number; readonly width: number },
+): Pick<Spacetime, 'legend' | 'height'> {
+  const marks = new Set(happenings.map(({ mark }) => mark));
+  if (timers.length > 0) marks.add('timerSet');
+  const isStopped = ({ ends, bottom: end }: TimerLine) => ends === 'stopped' && end <= bottom;
+  if (timers.some(isStopped)) marks.add('timerStopped');
+  const y = bottom + chipSizes.height + pictureMargin;
+  const legend = legendOf(marks, { x: pictureMargin, y, width: width - 2 * pictureMargin });
+  const last = legend.at(-1)?.label;
+  return { legend, height: last === undefined ? y : last.y + last.height + pictureMargin };
+}
+
+/** Lays out the heading: the protocol, the model, the property and notes. */
+export function diagramHeading(plan: DiagramPlan, width: number): readonly Heading[] {
+  const { trace, property } = plan;
+  const old = plan.old.length;
+  const { model, steps, cycle } = trace;
+  const isWitness = showsWitness(property?.kind);
+  return placeHeading(
+    [
+      { kind: 'title', text: traceTitle(trace) },
+      { kind: 'model', text: plan.isIllustration === true ? '' : effectiveParametersText(model) },
+      { kind: 'model', text: changedFaultTexts(model).join(' ').replace(/\.$/, '') },
+      ...(property === undefined
+        ? []
+        : [
+            {
+              kind: isWitness ? ('witnessed' as const) : ('violated' as const),
+              text: outcomeText(property, steps.length, cycle),
+            },
+          ]),
+      ...(cycle === undefined || property !== undefined
+        ? []
+        : [{ kind: 'note' as const, text: cycleText(cycle, steps.length) }]),
+      ...(cycle === undefined ? [] : fairnessTexts(cycle)).map((text) => ({
+        kind: 'note' as const,
+        text,
+      })),
+      { kind: 'note', text: old === 0 ? '' : oldText(old) },
+    ],
+    width,
+  );
+}
+
+function oldText(count: number): string {
+  const what = `${counted(count, 'message was', 'messages were')} sent but not received`;
+  return `${what}: ${count === 1 ? 'a short dashed line stands for it' : 'short dashed lines stand for them'}.`;
+}
+
+/** A line of a heading without a position. */
+export interface HeadingText {
+  readonly kind: Heading['kind'];
+  /** An empty text is omitted. */
+  readonly text: string;
+}
+
+/** The fonts of the heading. */
+const headingFaces = {
+  title: { size: 15, bold: true },
+  model: { size: 12 },
+  violated: { size: 13 },
+  witnessed: { size: 13 },
+  note: { size: 12 },
+};
+
+/** Places the lines of a heading below each other, with space for symbols. */
+export function placeHeading(texts: readonly HeadingText[], width: number): readonly Heading[] {
+  const lines: Heading[] = [];
+  for (const { kind, text } of texts) {
+    if (text === '') continue;
+    const last = lines.at(-1)?.label;
+    const y = last === undefined ? pictureMargin : last.y + last.height + 5;
+    const x = pictureMargin + (kind === 'violated' || kind === 'witnessed' ? 16 : 0);
+    const room = { widthMax: width - x - pictureMargin, linesMax: 6, ...headingFaces[kind] };
+    // A parameter and its value stay on one line.
+    const whole = kind === 'model' ? text.replaceAll(' = ', '\u00a0=\u00a0') : text;
+    lines.push({ kind, label: placeLabel(whole, { x, y, align: 'left', at: 'top', ...room }) });
+  }
+  return lines;
+}
+
+/** The title of a picture of a trace. */
+export function traceTitle({ model }: Trace): string {
+  return `${model.protocol.title}${model.mutation === undefined ? '' : `, broken by ${model.mutation}`}`;
+}
+
+/** The meaning of each symbol, in the order of the legend. */
+const meanings: Readonly<Record<Mark, string>> = {
+  received: 'receives a message',
+  local: 'acts on its own',
+  timer: 'timer fires',
+  timerSet: 'timer runs',
+  timerStopped: 'timer stopped',
+  lost: 'message lost',
+  forked: 'message duplicated',
+  overtakes: 'message overtakes',
+  crash: 'crash',
+  restart: 'restart',
+  pause: 'pause',
+  resume: 'resume',
+  everywhere: 'happens to all',
+};
+
+const signWidth = 18;
+const between = 18;
+
+/** Lays out the legend of the symbols used. */
+function legendOf(
+  marks: ReadonlySet<Mark>,
+  { x, y, width }: { readonly x: number; readonly y: number; readonly width: number },
+): Spacetime['legend'] {
+  const entries: { mark: Mark; at: { x: number; y: number }; label: Label }[] = [];
+  let [left, top] = [x, y];
+  for (const mark of Object.keys(meanings) as Mark[]) {
+    // A line across all lanes is labeled.
+    if (!marks.has(mark) || mark === 'everywhere') continue;
+    const needed = signWidth + textWidth(meanings[mark], { size: fontSize });
+    if (left > x && left + needed > x + width) [left, top] = [x, top + lineHeight(fontSize) + 4];
+    const middle = top + lineHeight(fontSize) / 2;
+    const label = placeLabel(meanings[mark], {
+      x: left + signWidth,
+      y: middle,
+      align: 'left',
+      at: 'middle',
+      widthMax: width,
+      linesMax: 1,
+    });
+    entries.push({ mark, at: { x: left + 6, y: middle }, label });
+    left += needed + between;
+  }
+  return entries;
+}
+
+/** Returns the strips of all partitions, for as long as they last. */
+export function partitionCuts({ plan, lanes, rows }: Grid, bottom: number): readonly Cut[] {
+  const cuts: Cut[] = [];
+  let open: { readonly partition: Partition; readonly from: number } | undefined;
+  const close = (until: number) => {
+    if (open === undefined) return;
+    const { partition, from } = open;
+    const says = `${partitionText(partition)} from step ${rows.findIndex(({ y }) => y === from) + 1}`;
+    for (const { x, width, bridge } of partitionStrips([...lanes], partition)) {
+      const reaches = bridge === undefined ? '' : `, ${bridge} reaches both sides`;
+      cuts.push({ x, width, y: from, height: until - from, says: `${says}${reaches}` });
+    }
+    open = undefined;
+  };
+  for (const [index, { partition }] of plan.steps.entries()) {
+    if (partition === open?.partition) continue;
+    const { y } = rows[index] as StepRow;
+    close(y);
+    if (partition !== undefined) open = { partition, from: y };
+  }
+  close(bottom);
+  return cuts;
+}
+
+/** Returns the bands around the steps before the cycle and around the cycle. */
+export function cycleBands(
+  { plan, rows, top }: Pick<Grid, 'plan' | 'rows' | 'top'>,
+  frame: { readonly numbersRight: number; readonly width: number },
+): readonly Band[] {
+  const { cycle, steps } = plan.trace;
+  if (cycle === undefined) return [];
+  const stem = rows.slice(0, cycle.start);
+  const repeated = rows.filter(({ isInCycle }) => isInCycle);
+  const { numbersRight, width } = frame;
+  const bandOf = (
+    kind: Band['kind'],
+    of: readonly StepRow[],
+    text: string,
+    back: readonly Point[],
+  ): Band => {
+    const box: Box = {
+      x: pictureMargin / 2,
+      y: of[0]?.top ?? top,
+      width: width - pictureMargin,
+      height: (of.at(-1)?.bottom ?? top) - (of[0]?.top ?? top),
+    };
+    const label = placeLabel(text, {
+      x: box.x + 8,
+      y: box.y + 3,
+      align: 'left',
+      at: 'top',
+      widthMax: width - 2 * pictureMargin,
+      linesMax: 1,
+    });
+    return { kind, ...box, label, back };
+  };
+  const x = pictureMargin + 4;
+  const [firstY, lastY] = [repeated[0]?.y ?? top, repeated.at(-1)?.y ?? top];
+  // A cycle without steps has a single row, so the line leads from below it to above it.
+  const [from, to] = firstY === lastY ? [lastY + 5, firstY - 5] : [lastY, firstY];
+  const back = [
+    { x: numbersRight - 21, y: from },
+    { x, y: from },
+    { x, y: to },
+    { x: numbersRight - 21, y: to },
+  ];
+  const says =
+    cycle.start === steps.length ? 'forever: nothing happens' : 'forever: these steps repeat';
+  return [
+    ...(stem.length === 0 ? [] : [bandOf('stem', stem, 'once: the steps before the cycle', [])]),
+    bandOf('cycle', repeated, says, back),
+  ];
+}

@@ -1,0 +1,347 @@
+import { valueText } from '../../report/step-text.ts';
+import { stateText } from '../../engine/statechart/chart.ts';
+import type { Action } from '../../engine/system/action.ts';
+import type { ProcessRecord } from '../../engine/system/state-record.ts';
+import type { Change, Trace } from '../../engine/verdict/trace.ts';
+import { stepsOf, type TakenStep } from '../../traces/simulation/step.ts';
+import { begunIn } from '../../traces/simulation/traffic.ts';
+import { fitted, textWidth } from '../geometry.ts';
+import { actionText } from '../../report/step-words.ts';
+import { onOneLine, widthOf } from '../../report/text-layout.ts';
+import {
+  placeLabel,
+  fontSize,
+  measureLabel,
+  type Chip,
+  type Lane,
+  type MeasuredLabel,
+  type LabelLimits,
+  type Stretch,
+  type TimerLine,
+} from './diagram.ts';
+import { illustrateStep, type LaneTexts } from './illustration.ts';
+
+/** The height of a chip, and the distance to the next one. */
+export const chipSizes = { height: 18, pitch: 20, padding: 6 };
+/** The free space between chips or names of neighboring lanes. */
+const beside = 16;
+const gapMin = 96;
+const gapMax = 230;
+/** The total width of the lanes above which texts are shortened. */
+const lanesWidthMax = 1000;
+/** The same for an illustration with its labels. In a column of 880 px, its text then has at least 11 px. */
+const illustrationWidthMax = 920;
+const nameFace = { size: 13, bold: true };
+const face = { size: fontSize };
+
+/** Computes the distance between lanes from the width of their texts. */
+export function laneDistance(
+  { start }: Trace,
+  texts: readonly StepTexts[],
+  isIllustration = false,
+): number {
+  const names = start.processes.map(({ id }) => textWidth(onOneLine(id), nameFace));
+  const states = start.processes.map((process) => textWidth(laneStateText(process), face));
+  const widest = texts.reduce(
+    (widthMax, one) => Math.max(widthMax, one.width),
+    Math.max(...names, ...states),
+  );
+  const needed = widest + 2 * chipSizes.padding + beside;
+  const count = start.processes.length;
+  // Labels reach almost a lane beyond each outer lane.
+  const share = isIllustration ? illustrationWidthMax / (count + 1) : lanesWidthMax / count;
+  const room = Math.max(gapMin, share);
+  return Math.ceil(Math.max(gapMin, Math.min(needed, gapMax, room)));
+}
+
+/** A chip without a position. */
+export type ChipShape = Omit<Chip, 'x' | 'y'>;
+
+/** Makes a chip, and shortens its text to the width of the lane. */
+export function fitChip({ kind, full }: Pick<Chip, 'kind' | 'full'>, gap: number): ChipShape {
+  const room = gap - beside - 2 * chipSizes.padding;
+  // The state that a monitor leaves is in an earlier chip.
+  const isLong = kind === 'monitor' && textWidth(full, face) > room;
+  const text = fitted(isLong ? full.replace(/(?<=: ).* → /, '') : full, room, face);
+  const width = Math.ceil(textWidth(text, face)) + 2 * chipSizes.padding;
+  return { kind, text, full, width, height: chipSizes.height };
+}
+
+/** Centers a chip on a lane. */
+export function placeChip(
+  chip: ChipShape,
+  { x, top }: { readonly x: number; readonly top: number },
+): Chip {
+  return { ...chip, x: x - chip.width / 2, y: top };
+}
+
+/** The head of a lane: the name of the process, its state and its timers. */
+export function laneHead(
+  process: ProcessRecord,
+  { x, top, gap }: { readonly x: number; readonly top: number; readonly gap: number },
+  illustrated?: LaneTexts,
+): Pick<Lane, 'process' | 'x' | 'name' | 'state' | 'timers'> {
+  const placing = { align: 'middle', at: 'top', widthMax: gap - beside, linesMax: 1 } as const;
+  const [timers] = illustrated === undefined ? timersOf(process.timers) : [];
+  return {
+    process: process.id,
+    x,
+    name: placeLabel(illustrated?.name ?? process.id, { ...placing, x, y: top, ...nameFace }),
+    state: placeChip(
+      fitChip({ kind: 'state', full: illustrated?.state ?? laneStateText(process) }, gap),
+      {
+        x,
+        top: top + 20,
+      },
+    ),
+    timers: timers && placeChip(fitChip(timers, gap), { x, top: top + 20 + chipSizes.pitch }),
+  };
+}
+
+/**
+ * Divides the lane of a process into the parts in which it is up, down or paused.
+ *
+ * @param index - The index of the process.
+ * @param heights - The top of the lane, the position of each step, and the bottom of the lane.
+ */
+export function laneStretches(
+  trace: Trace,
+  index: number,
+  heights: readonly number[],
+): readonly Stretch[] {
+  const stretches: Stretch[] = [];
+  let is = conditionOf(trace.start.processes[index] as ProcessRecord);
+  let top = heights[0] as number;
+  const end = (at: number, next: Stretch['is']) => {
+    const bottom = heights[at] as number;
+    stretches.push({ is, top, bottom });
+    [is, top] = [next, bottom];
+  };
+  for (const { depth, state } of stepsOf(trace)) {
+    const next = conditionOf(state.processes[index] as ProcessRecord);
+    if (next !== is) end(depth, next);
+  }
+  end(heights.length - 1, is);
+  return stretches;
+}
+
+function conditionOf({ alive, paused }: ProcessRecord): Stretch['is'] {
+  if (!alive) return 'down';
+  return paused === true ? 'paused' : 'up';
+}
+
+/** The texts of a step. */
+export interface StepTexts {
+  readonly step: TakenStep;
+  readonly label: string;
+  readonly chips: readonly ChipText[];
+  /** A description of the step in one line, for a tooltip. */
+  readonly says: string;
+  /** The width of the widest text. */
+  readonly width: number;
+}
+
+type ChipText = Pick<Chip, 'kind' | 'full'>;
+
+const contextColumnsMax = 28;
+const chipsMax = 5;
+
+/**
+ * Returns the label of a step, and the changes of its process and of the monitors.
+ *
+ * @param ticks - The number of ticks so far, including this step.
+ * @param isIllustration - See `PagesOptions`.
+ */
+export function textsOfStep(step: TakenStep, ticks: number, isIllustration = false): StepTexts {
+  const { action, label } = step.taken;
+  const what =
+    action.kind === 'tick' && action.ms === undefined ? `tick ${ticks}` : actionText(step.taken);
+  const texts = { step, label: what, chips: chipsOf(step), says: onOneLine(label) };
+  return withWidth(isIllustration ? { ...texts, ...illustrateStep(step, texts) } : texts);
+}
+
+function withWidth(texts: Omit<StepTexts, 'width'>): StepTexts {
+  const widthOfText = (text: string) => textWidth(text, { size: fontSize });
+  const chips = texts.chips.map(({ full }) => widthOfText(full));
+  return { ...texts, width: Math.max(...chips, Math.min(widthOfText(texts.label), 160) + 8) };
+}
+
+function chipsOf({ taken: { action, changes } }: TakenStep): readonly ChipText[] {
+  const process = 'process' in action ? action.process : undefined;
+  // The lane already shows that the process is down.
+  const told = action.kind === 'crash' ? changes.filter(isOfContext) : changes;
+  const chips = told.flatMap((change) => chipOf(change, process));
+  const timers = timersOf(timersStarted(changes, process));
+  if (chips.length <= chipsMax) return [...chips, ...timers];
+  const shown = chips.slice(0, chipsMax - 1);
+  const rest = chips.slice(shown.length).map(({ full }) => full);
+  const more = { kind: 'context', full: `and ${rest.length} more changes` } as const;
+  return [...shown, more, ...timers];
+}
+
+/** A chip for running timers, if there are any. */
+function timersOf(names: readonly string[]): readonly ChipText[] {
+  if (names.length === 0) return [];
+  const word = names.length === 1 ? 'timer' : 'timers';
+  return [{ kind: 'timer', full: onOneLine(`${word} ${names.join(', ')}`) }];
+}
+
+/** The timers that a step started. */
+function timersStarted(changes: readonly Change[], process: string | undefined): readonly string[] {
+  return changes.flatMap((change) => {
+    if (change.kind !== 'process' || change.process !== process) return [];
+    if (change.field !== 'timers') return [];
+    const [before, after] = [change.before, change.after] as [string[], string[]];
+    return after.filter((timer) => !before.includes(timer));
+  });
+}
+
+/** The state of a process, for a chip at an end of its lane. */
+export function laneStateText({ state, paused }: ProcessRecord): string {
+  return onOneLine(paused === true ? `${stateText(state)}, paused` : stateText(state));
+}
+
+function isOfContext(change: Change): boolean {
+  return change.kind === 'process' && change.field.startsWith('context.');
+}
+
+function chipOf(change: Change, process: string | undefined): readonly ChipText[] {
+  if (change.kind === 'monitor') {
+    const { monitor, before, after } = change;
+    const full = onOneLine(`${monitor}: ${stateText(before)} → ${stateText(after)}`);
+    return [{ kind: 'monitor', full }];
+  }
+  if (change.kind !== 'process' || change.process !== process) return [];
+  const { field, before, after } = change;
+  if (field === 'state') {
+    // A process that restarts had no state before.
+    const was = before === null ? '' : `${stateText(before)} → `;
+    return [{ kind: 'state', full: onOneLine(`${was}${stateText(after)}`) }];
+  }
+  // A list that was emptied says little.
+  const isEmpty = Array.isArray(after) && after.length === 0;
+  if (!field.startsWith('context.') || isEmpty) return [];
+  const full = onOneLine(contextText(field.slice('context.'.length), before, after));
+  // Long values would hide short ones.
+  return widthOf(full) > contextColumnsMax ? [] : [{ kind: 'context', full }];
+}
+
+function contextText(key: string, before: unknown, after: unknown): string {
+  const isCount = typeof before === 'number' && typeof after === 'number';
+  return isCount ? `${key} ${before} → ${after}` : `${key} = ${valueText(after)}`;
+}
+
+/** The measured label and chips of a step, without positions. */
+export interface StepShapes extends Pick<StepTexts, 'says'> {
+  readonly label: MeasuredLabel;
+  readonly chips: readonly ChipShape[];
+}
+
+/**
+ * Wraps and shortens the texts of a step to the space between lanes.
+ *
+ * @param gap - The distance between lanes.
+ */
+export function stepShapes({ says, label, step, chips }: StepTexts, gap: number): StepShapes {
+  return {
+    says,
+    label: measureLabel(label, roomOf(step, gap)),
+    chips: chips.map((chip) => fitChip(chip, gap)),
+  };
+}
+
+/** The maximum size of the label of a step. */
+function roomOf({ taken: { action, state } }: TakenStep, gap: number): LabelLimits {
+  if ('process' in action) return { widthMax: gap - 24, linesMax: action.kind === 'crash' ? 4 : 3 };
+  return { widthMax: Math.max(160, gap * (state.processes.length - 1) - 40), linesMax: 2 };
+}
+
+/** The distances of timer lines from their lane. */
+const besideLane = [6, -6, 9, -9];
+
+/** The positions of lanes and steps. `heights` is as for {@link laneStretches}. */
+export interface TimerPlaces {
+  readonly lanes: ReadonlyMap<string, number>;
+  readonly heights: readonly number[];
+}
+
+/** Returns a line for each run of a timer, from its start until it fires or is stopped. */
+export function timerLines(trace: Trace, { lanes, heights }: TimerPlaces): readonly TimerLine[] {
+  return trace.start.processes.flatMap(({ id }, index) =>
+    [...runsAt(trace, index)].flatMap(([timer, runs], order) => {
+      const x = (lanes.get(id) as number) + (besideLane[order % besideLane.length] as number);
+      return runs.map(({ from, to, ends }): TimerLine => ({
+        process: id,
+        timer,
+        x,
+        ends,
+        top: heights[from] as number,
+        bottom: heights[to] as number,
+        begins: from === 0 ? 'before' : 'set',
+        says: timerRunText({ id, timer, from, to, ends }),
+      }));
+    }),
+  );
+}
+
+/** One run of a timer, between two steps. `from` is 0 if it was running initially. */
+interface TimerRun {
+  readonly from: number;
+  readonly to: number;
+  readonly ends: TimerLine['ends'];
+}
+
+/** The runs of the timers of a process, by name, in the order in which they are first started. */
+function runsAt(trace: Trace, index: number): ReadonlyMap<string, readonly TimerRun[]> {
+  const runs = new Map<string, TimerRun[]>();
+  const since = new Map<string, number>();
+  const set = (timer: string, step: number) => {
+    since.set(timer, step);
+    if (!runs.has(timer)) runs.set(timer, []);
+  };
+  const end = (timer: string, to: number, ends: TimerRun['ends']) => {
+    runs.get(timer)?.push({ from: since.get(timer) as number, to, ends });
+    since.delete(timer);
+  };
+  const steps = stepsOf(trace);
+  let before = trace.start.processes[index] as ProcessRecord;
+  for (const timer of before.timers) set(timer, 0);
+  for (const { depth, taken, state } of steps) {
+    const record = state.processes[index] as ProcessRecord;
+    for (const timer of [...since.keys()]) {
+      const fires = isFiring(taken.action, record.id, timer);
+      const isSame = record.timers.includes(timer) && !fires;
+      if (isSame && !isRestarted(before, record, timer)) continue;
+      const stopped = record.alive ? 'stopped' : 'crash';
+      end(timer, depth, fires ? 'fires' : stopped);
+    }
+    for (const timer of record.timers) if (!since.has(timer)) set(timer, depth);
+    before = record;
+  }
+  for (const timer of [...since.keys()]) end(timer, steps.length + 1, 'goesOn');
+  return runs;
+}
+
+function isFiring(action: Action, process: string, timer: string): boolean {
+  const begun = begunIn(action);
+  return begun.kind === 'timeout' && begun.process === process && begun.timer === timer;
+}
+
+/** Whether a running timer was restarted, which only timed models show. */
+function isRestarted(before: ProcessRecord, { ticks }: ProcessRecord, timer: string): boolean {
+  const [was, is] = [before.ticks?.[timer], ticks?.[timer]];
+  return was !== undefined && is !== undefined && is > was;
+}
+
+function timerRunText({
+  id,
+  timer,
+  from,
+  to,
+  ends,
+}: TimerRun & { readonly id: string; readonly timer: string }) {
+  const begins = from === 0 ? 'runs from the start' : `set in step ${from}`;
+  const end = { fires: 'fires', stopped: 'stopped', crash: 'lost in the crash', goesOn: '' }[ends];
+  const until = ends === 'goesOn' ? 'still running at the end' : `${end} in step ${to}`;
+  return `timer ${timer} at ${id}: ${begins}, ${until}`;
+}
