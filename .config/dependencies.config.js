@@ -111,7 +111,7 @@ const entries = [
   '^src/(testing|docgen|runtime)/index\\.ts$',
   '^src/testing/\\w+-entry\\.ts$',
   '^src/(cli|docgen|runtime|lab|cli/lab)/main\\.tsx?$',
-  '^src/(lab/(editor|from-disk|player|protocol-lab|whole)|cli/lab/exported-machine|cli/watched-check|cli/project/typedoc|cli/load/own-xstate)\\.ts$',
+  '^src/(lab/(editor|from-disk|player|protocol-lab|whole)|cli/lab/exported-machine|cli/watched-check|cli/project/typedoc|load/own-xstate)\\.ts$',
   '[/-](worker|thread)\\.ts$',
   tests,
 ];

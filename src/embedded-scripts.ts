@@ -32,7 +32,7 @@ export const playerScript = bundleOnce('./lab/player.ts', 'browser');
 export const exportedMachineScript = bundleOnce('./cli/lab/exported-machine.ts', 'neutral');
 
 /** The module that stands for a web worker in a user's code. */
-export const idleWorkerScript = bundleOnce('./cli/load/idle-worker.ts', 'neutral');
+export const idleWorkerScript = bundleOnce('./load/idle-worker.ts', 'neutral');
 
 /** The format of a script, by where it runs. */
 const formats = { node: 'cjs', browser: 'iife', neutral: 'esm' } as const;

@@ -47,14 +47,14 @@ describe('a stack trace of Windows', () => {
   });
 
   it("leads to the user's line, although Faultline's own frames are URLs", async () => {
-    const { errorPlace } = await import('../../src/cli/failure.ts');
+    const { errorPlace } = await import('../../src/failure.ts');
     const own = onDrive(new URL('../../src/protocol/role.ts', import.meta.url).href);
     const stack = stackWith(`role (${own}:1:2)`, 'D:\\shop\\cart.ts:3:5');
     expect(errorPlace({ stack })).toBe(' (D:\\shop\\cart.ts:3:5)');
   });
 
   it('has the line of a syntax error in CommonJS', async () => {
-    const { loadError } = await import('../../src/cli/failure.ts');
+    const { loadError } = await import('../../src/failure.ts');
     const error = new SyntaxError('broken');
     error.stack = 'D:\\my shop\\cart.cjs:3\n}\n^\n\nSyntaxError: broken';
     expect(loadError('cart.ts', error).message).toContain('(D:\\my shop\\cart.cjs:3): broken');
@@ -87,7 +87,7 @@ describe('a path of Windows', () => {
   });
 
   it('is not looked up as the name of a package', async () => {
-    const { browserPlugins } = await import('../../src/cli/load/bundle-file.ts');
+    const { browserPlugins } = await import('../../src/load/bundle-file.ts');
     const handlers: ((args: Partial<OnResolveArgs>) => Promise<unknown>)[] = [];
     const resolve = vi.fn(() => Promise.resolve({ errors: [], external: true }));
     const onResolve = (_: unknown, handler: (typeof handlers)[number]) => handlers.push(handler);

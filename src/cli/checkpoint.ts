@@ -16,7 +16,7 @@ import type { OutdatedSearch, SavedCounters, SavedList } from '../engine/explore
 import type { Checkpoint, CheckSnapshot, ModelParts } from '../engine/verdict/checkpoint.ts';
 import { renameWhenFree } from '../portable.ts';
 import type { CheckInput } from './commands/check-options.ts';
-import { versionText, writeOut } from './terminal.ts';
+import { versionText, writeOut } from '../terminal.ts';
 import { makeFolder } from './trace-files.ts';
 
 /** The content of `checkpoint.json`. The lists are files of 32-bit integers next to it. */

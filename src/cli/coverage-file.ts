@@ -8,7 +8,7 @@ import {
   type VisitedParts,
 } from '../coverage/coverage-record.ts';
 import type { CommandInput } from './options/options.ts';
-import { writing } from './load/guard.ts';
+import { writing } from '../load/guard.ts';
 
 /** A file with records of coverage, one on each line. */
 export interface CoverageFile {

@@ -5,8 +5,8 @@ import { ownExtension, specsFolder } from '../package-files.ts';
 import { FaultlineError } from '../errors.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import { compareLessons, isLesson, type Lesson } from '../lessons/lesson.ts';
-import { bundledNames, findSpec, importExports } from './load/specs.ts';
-import { isProtocol } from './load/spec-exports.ts';
+import { bundledNames, findSpec, importExports } from '../load/specs.ts';
+import { isProtocol } from '../load/spec-exports.ts';
 
 /** A lesson and the protocol that it is about. */
 export interface FoundLesson {

@@ -23,6 +23,6 @@ try {
   const { run } = await parseCommandLine(process.argv.slice(2));
   await endWhenPrinted(await run());
 } catch (error) {
-  const { reportFailure } = await import('./failure.ts');
+  const { reportFailure } = await import('../failure.ts');
   await endWhenPrinted(reportFailure(error));
 }

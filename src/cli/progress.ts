@@ -4,9 +4,9 @@ import { Worker } from 'node:worker_threads';
 import { signalScript } from '../embedded-scripts.ts';
 import { grouped, memoryText, onOneLine } from '../report/text-layout.ts';
 import type { CheckProgress } from '../engine/verdict/verdict.ts';
-import { unguarded } from './load/guard.ts';
+import { unguarded } from '../load/guard.ts';
 import { signalFields, signalStages } from './signal-state.ts';
-import type { Output } from './terminal.ts';
+import type { Output } from '../terminal.ts';
 import { endingSignals } from './options/options.ts';
 
 const redrawMs = 200;

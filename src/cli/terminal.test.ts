@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { writeOut } from './terminal.ts';
+import { writeOut } from '../terminal.ts';
 
 function written(text: string): string {
   let all = '';

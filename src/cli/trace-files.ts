@@ -32,9 +32,9 @@ import type { CheckResult } from '../check/check.ts';
 import { worstViolation, type PropertyResult } from '../engine/verdict/verdict.ts';
 import { labHint } from './lab/link.ts';
 import { flagFor, type CommandInput } from './options/options.ts';
-import { writing } from './load/guard.ts';
-import { isSpecName } from './load/specs.ts';
-import { writeOut } from './terminal.ts';
+import { writing } from '../load/guard.ts';
+import { isSpecName } from '../load/specs.ts';
+import { writeOut } from '../terminal.ts';
 
 /** The result of a check or of random walks. */
 type Established = Pick<CheckResult, 'model' | 'properties'>;

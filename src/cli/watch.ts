@@ -3,10 +3,10 @@ import { dirname, resolve } from 'node:path';
 import { modulePath } from '../package-files.ts';
 import { FaultlineError } from '../errors.ts';
 import type { CheckInput } from './commands/check-options.ts';
-import { importedFiles, stampOf } from './load/imported-files.ts';
+import { importedFiles, stampOf } from '../load/imported-files.ts';
 import { endingSignals, exitCodes, flagOf, secondName } from './options/options.ts';
-import { findSpec, splitSpec } from './load/specs.ts';
-import { clearScreen, writeOut } from './terminal.ts';
+import { findSpec, splitSpec } from '../load/specs.ts';
+import { clearScreen, writeOut } from '../terminal.ts';
 
 /**
  * Whether a command line asks to watch. If the protocol has a parameter called `watch`, `--watch` is the parameter, and

@@ -1,8 +1,8 @@
 // The program of a process that `check --watch` starts before it is needed: it loads everything, then waits for a change.
 import './commands/check.ts';
-import './load/import-file.ts';
-import './load/interference.ts';
-import './load/module-state.ts';
+import '../load/import-file.ts';
+import '../load/interference.ts';
+import '../load/module-state.ts';
 
 process.once('message', () => void import('./main.ts'));
 // The program that started this one has ended.

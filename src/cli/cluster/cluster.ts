@@ -13,9 +13,9 @@ import type { CheckInput } from '../commands/check-options.ts';
 import { flagOf, heapTest, refuse, refuseOption } from '../options/options.ts';
 import { connectCluster, urlOf, type Cluster, type ClusterLink } from './nats-link.ts';
 import { progressLine, progressText, withProgress } from '../progress.ts';
-import type { FoundSpec } from '../load/specs.ts';
+import type { FoundSpec } from '../../load/specs.ts';
 import { fill } from '../../report/text-layout.ts';
-import { textOptions, versionText, writeOut } from '../terminal.ts';
+import { textOptions, versionText, writeOut } from '../../terminal.ts';
 
 /** A job, and the part of it that this process takes. */
 export interface ClusterShare extends Cluster {
@@ -125,7 +125,7 @@ export async function searchShard(
   link: ClusterLink,
   pause: () => Promise<void>,
 ): Promise<CheckResult> {
-  const { importedCode } = await import('../load/import-file.ts');
+  const { importedCode } = await import('../../load/import-file.ts');
   return checkTogether(protocol, {
     ...options,
     isShortOfMemory: heapTest(),

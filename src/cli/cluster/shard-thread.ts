@@ -5,7 +5,7 @@ import { SpecError } from '../../engine/verdict/trace.ts';
 import { withProperties } from '../../protocol/protocol.ts';
 import { searchShard, type FromShardThread, type ShardTask } from './cluster.ts';
 import { connectCluster } from './nats-link.ts';
-import { findSpec } from '../load/specs.ts';
+import { findSpec } from '../../load/specs.ts';
 
 // The thread stays connected until the one that has started it ends it.
 const { spec, properties, options, cluster } = workerData as ShardTask;

@@ -14,11 +14,11 @@ import {
 import type { CheckResult } from '../../check/check.ts';
 import { withoutTurnedOff, type UnexplainedParts } from '../../check/turned-off.ts';
 import { worstViolation } from '../../engine/verdict/verdict.ts';
-import { failureText } from '../failure.ts';
+import { failureText } from '../../failure.ts';
 import { flagFor, withoutPassword } from '../options/options.ts';
 import { modeFlag, type SearchChoice } from '../options/search-flags.ts';
-import type { FoundSpec } from '../load/specs.ts';
-import { textOptions, writeOut } from '../terminal.ts';
+import type { FoundSpec } from '../../load/specs.ts';
+import { textOptions, writeOut } from '../../terminal.ts';
 import { inShell, printText, replayHint, saveTraces, tooLong } from '../trace-files.ts';
 import type { CheckInput } from './check-options.ts';
 

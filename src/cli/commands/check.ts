@@ -29,10 +29,10 @@ import { growthHint, largestHint } from '../growth-hint.ts';
 import { progressLine, progressText, withProgress } from '../progress.ts';
 import { withMissingAnswers } from '../../check/missing-answers.ts';
 import { didYouMean } from '../../protocol/nearest.ts';
-import { processorLimit } from '../load/processor-limit.ts';
-import { bundledNames, type FoundSpec } from '../load/specs.ts';
+import { processorLimit } from '../../load/processor-limit.ts';
+import { bundledNames, type FoundSpec } from '../../load/specs.ts';
 import { isProject } from '../project/source-files.ts';
-import { textOptions } from '../terminal.ts';
+import { textOptions } from '../../terminal.ts';
 import { makeFolder, saveAndPrint, themeOf, traceFormatOf } from '../trace-files.ts';
 import type { CheckInput } from './check-options.ts';
 import {
@@ -155,7 +155,7 @@ function withAskedOnly(protocol: Protocol, given: CheckInput): Protocol {
 /** The code that a checkpoint depends on. */
 async function codeToSave(given: CheckInput): Promise<string | undefined> {
   if (given.options.checkpoint === undefined) return undefined;
-  const { importedCode } = await import('../load/import-file.ts');
+  const { importedCode } = await import('../../load/import-file.ts');
   return importedCode();
 }
 

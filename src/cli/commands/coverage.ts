@@ -7,7 +7,7 @@ import type { CoverageRecord } from '../../coverage/coverage-record.ts';
 import { readCoverage } from '../coverage-file.ts';
 import { modelChoices, openSpec } from '../options/model-options.ts';
 import { exitCodes, findOtherOption, type CommandRun } from '../options/options.ts';
-import { textOptions } from '../terminal.ts';
+import { textOptions } from '../../terminal.ts';
 import { printText } from '../trace-files.ts';
 import type { CoverageInput } from './coverage-options.ts';
 import { withProbedHorizon } from '../../engine/system/clock-probe.ts';

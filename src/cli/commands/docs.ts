@@ -7,7 +7,7 @@ import { counted, fill, grouped, shellWord } from '../../report/text-layout.ts';
 import { machineNotes } from '../options/events-file.ts';
 import { notesOn } from '../../docgen/output.ts';
 import { pathFrom } from '../../portable.ts';
-import { near, reportFailure } from '../failure.ts';
+import { near, reportFailure } from '../../failure.ts';
 import {
   exitCodes,
   heapTest,
@@ -17,8 +17,8 @@ import {
   type CommandRun,
 } from '../options/options.ts';
 import { progressLine, withProgress } from '../progress.ts';
-import { guarded, guardProcess, unguarded } from '../load/guard.ts';
-import type { FoundSpec } from '../load/specs.ts';
+import { guarded, guardProcess, unguarded } from '../../load/guard.ts';
+import type { FoundSpec } from '../../load/specs.ts';
 import { withCharts } from '../project/chart-sections.ts';
 import { checkApart, argvFor } from '../project/check-project.ts';
 import { docsSources, isOneProtocol, sameId, type DocsSources } from '../project/docs-sources.ts';
@@ -29,7 +29,7 @@ import {
   type PlannedPage,
 } from '../project/machine-pages.ts';
 import { inTurns } from '../project/read-files.ts';
-import { textOptions, versionText, writeOut } from '../terminal.ts';
+import { textOptions, versionText, writeOut } from '../../terminal.ts';
 import { makeFolder, writeText } from '../trace-files.ts';
 import type { DocsInput } from './docs-options.ts';
 

@@ -20,7 +20,7 @@ import { exploredSteps, partsAlong, type ExploredSteps } from '../../coverage/ex
 import type { Trace } from '../../engine/verdict/trace.ts';
 import { modelChoices, openSpec } from '../options/model-options.ts';
 import { layoutEngine } from '../layout-engine.ts';
-import type { FoundSpec } from '../load/specs.ts';
+import type { FoundSpec } from '../../load/specs.ts';
 import {
   exitCodes,
   findOtherOption,
@@ -28,7 +28,7 @@ import {
   refuseOption,
   type CommandRun,
 } from '../options/options.ts';
-import { writeOut } from '../terminal.ts';
+import { writeOut } from '../../terminal.ts';
 import { printText, savedTrace, writeText } from '../trace-files.ts';
 import type { DrawInput } from './draw-options.ts';
 

@@ -19,7 +19,7 @@ import {
 } from '../../lessons/grade-lesson.ts';
 import { findLesson, type FoundLesson } from '../lessons.ts';
 import { exitCodes, type CommandRun } from '../options/options.ts';
-import { textOptions, writeOut } from '../terminal.ts';
+import { textOptions, writeOut } from '../../terminal.ts';
 import { readText } from '../trace-files.ts';
 import type { GradeInput } from './grade-options.ts';
 

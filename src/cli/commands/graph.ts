@@ -18,7 +18,7 @@ import type { Trace } from '../../engine/verdict/trace.ts';
 import { modelChoices, openSpec } from '../options/model-options.ts';
 import { exitCodes, refuse, type CommandRun } from '../options/options.ts';
 import { printText, savedTrace, themeOf, writeText } from '../trace-files.ts';
-import { writeOut } from '../terminal.ts';
+import { writeOut } from '../../terminal.ts';
 import type { GraphInput } from './graph-options.ts';
 
 const texts = {

@@ -9,9 +9,9 @@ import { serveLab, type OwnFiles } from '../lab/serve.ts';
 import { labSite, type LabSite } from '../lab/site.ts';
 import { watchSpec } from '../lab/watched-spec.ts';
 import { exitCodes, refuse, type CommandRun } from '../options/options.ts';
-import { findSpec } from '../load/specs.ts';
+import { findSpec } from '../../load/specs.ts';
 import { makeFolder } from '../trace-files.ts';
-import { writeOut } from '../terminal.ts';
+import { writeOut } from '../../terminal.ts';
 import type { LabInput } from './lab-options.ts';
 
 /** `faultline lab`. */

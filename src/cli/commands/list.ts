@@ -4,8 +4,8 @@ import type { Protocol } from '../../protocol/protocol.ts';
 import { propertyText } from '../../report/text/check-text.ts';
 import { hang, onOneLine, type TextOptions } from '../../report/text-layout.ts';
 import { exitCodes, flagOf, type CommandRun } from '../options/options.ts';
-import { bundledSpecs, findSpec } from '../load/specs.ts';
-import { textOptions, writeOut } from '../terminal.ts';
+import { bundledSpecs, findSpec } from '../../load/specs.ts';
+import { textOptions, writeOut } from '../../terminal.ts';
 import type { ListInput } from './list-options.ts';
 
 /** `faultline list`. */

@@ -17,7 +17,7 @@ import {
   type ExitCode,
 } from '../options/options.ts';
 import { progressLine, withProgress } from '../progress.ts';
-import { textOptions } from '../terminal.ts';
+import { textOptions } from '../../terminal.ts';
 import { printText } from '../trace-files.ts';
 import type { MutateInput } from './mutate-options.ts';
 

@@ -16,9 +16,9 @@ import {
 import { traceOfLink } from '../../traces/files/trace-link.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
 import { modelChoices, openSpec } from '../options/model-options.ts';
-import { findSpec, type FoundSpec } from '../load/specs.ts';
+import { findSpec, type FoundSpec } from '../../load/specs.ts';
 import { exitCodes, findOtherOption, writtenOption, type CommandRun } from '../options/options.ts';
-import { textOptions, writeOut } from '../terminal.ts';
+import { textOptions, writeOut } from '../../terminal.ts';
 import { aboutFile, printText, readText, themeOf, tooLong, traceFormatOf } from '../trace-files.ts';
 import type { ReplayInput } from './replay-options.ts';
 

@@ -11,7 +11,7 @@ import { jsonText, onOneLine, shellWord, type TextOptions } from '../../report/t
 import { traceText } from '../../report/text/trace-text.ts';
 import { traceToJson } from '../../traces/files/trace-file.ts';
 import type { Simulation } from '../../traces/simulation/simulation.ts';
-import { failureText } from '../failure.ts';
+import { failureText } from '../../failure.ts';
 import { writeText } from '../trace-files.ts';
 
 /** The response to a line of input. */

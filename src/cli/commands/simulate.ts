@@ -3,7 +3,7 @@ import { FaultlineError } from '../../errors.ts';
 import { modelOf } from '../../protocol/model.ts';
 import { Simulation } from '../../traces/simulation/simulation.ts';
 import { modelChoices, openSpec } from '../options/model-options.ts';
-import type { FoundSpec } from '../load/specs.ts';
+import type { FoundSpec } from '../../load/specs.ts';
 import {
   exitCodes,
   findOtherOption,
@@ -11,7 +11,7 @@ import {
   type CommandRun,
   type ExitCode,
 } from '../options/options.ts';
-import { textOptions, writeOut } from '../terminal.ts';
+import { textOptions, writeOut } from '../../terminal.ts';
 import { savedTrace } from '../trace-files.ts';
 import type { SimulateInput } from './simulate-options.ts';
 import { SimulationSession } from './simulate-session.ts';

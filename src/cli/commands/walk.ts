@@ -11,7 +11,7 @@ import { Random } from '../../random.ts';
 import { modelChoices, openSpec } from '../options/model-options.ts';
 import { exitCodeOf, flagFor, type CommandRun } from '../options/options.ts';
 import { progressLine, withProgress } from '../progress.ts';
-import { textOptions } from '../terminal.ts';
+import { textOptions } from '../../terminal.ts';
 import { inShell, makeFolder, printText, saveAndPrint } from '../trace-files.ts';
 import type { WalkInput } from './walk-options.ts';
 

@@ -21,7 +21,7 @@ import type { Lesson } from '../../lessons/lesson.ts';
 import { renameWhenFree } from '../../portable.ts';
 import { layoutEngine } from '../layout-engine.ts';
 import { lessonsOf } from '../lessons.ts';
-import { bundledSpecs, type FoundSpec } from '../load/specs.ts';
+import { bundledSpecs, type FoundSpec } from '../../load/specs.ts';
 import { embedScripts } from './embed-scripts.ts';
 import { chartTexts, fileText, type ChartText } from './chart-source.ts';
 import { compileKeepingNames } from './keep-names.ts';

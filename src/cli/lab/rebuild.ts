@@ -3,9 +3,9 @@ import { resolve } from 'node:path';
 import { FaultlineError } from '../../errors.ts';
 import type { MachineNotes } from '../../protocol/machine.ts';
 import { plainPalette } from '../../report/text-layout.ts';
-import { failureText, near, errorPlace } from '../failure.ts';
+import { failureText, near, errorPlace } from '../../failure.ts';
 import { endAtOnce, exitCodes } from '../options/options.ts';
-import { findSpec } from '../load/specs.ts';
+import { findSpec } from '../../load/specs.ts';
 import { chartTexts } from './chart-source.ts';
 import { ownFiles } from './own-spec.ts';
 

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { isSource, packageFolder } from '../../package-files.ts';
-import { bundledNames, type FoundSpec } from '../load/specs.ts';
+import { bundledNames, type FoundSpec } from '../../load/specs.ts';
 import { buildLab } from './build.ts';
 import { ownFiles } from './own-spec.ts';
 import type { OwnFiles } from './serve.ts';

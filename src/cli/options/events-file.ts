@@ -32,7 +32,7 @@ export async function machineNotes(option: string | undefined): Promise<MachineN
 
 async function contentsOf(path: string): Promise<unknown> {
   if (extname(path).toLowerCase() !== '.json') {
-    const { importFile } = await import('../load/import-file.ts');
+    const { importFile } = await import('../../load/import-file.ts');
     try {
       const exports = await importFile(resolve(path));
       return exports.default ?? exports;

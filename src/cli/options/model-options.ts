@@ -12,7 +12,7 @@ import {
 import { modelOf, type FaultChoices, type Model, type ModelChoices } from '../../protocol/model.ts';
 import { rangeOf, type Parameter } from '../../protocol/parameters.ts';
 import type { SectionValues } from './declaration.ts';
-import { findSpec, type FoundSpec } from '../load/specs.ts';
+import { findSpec, type FoundSpec } from '../../load/specs.ts';
 import { machineNotes } from './events-file.ts';
 import {
   asNumber,
@@ -130,7 +130,7 @@ async function requireModel(
   try {
     return makeModel(protocol, choices);
   } catch (error) {
-    const { loadError } = await import('../failure.ts');
+    const { loadError } = await import('../../failure.ts');
     throw loadError(spec, error, 'set up');
   }
 }

@@ -5,7 +5,7 @@ import { modelOf } from '../../protocol/model.ts';
 import { monitorChart } from '../../pictures/chart/graph.ts';
 import { requireDrawable } from '../../pictures/chart/layout.ts';
 import { pathFrom } from '../../portable.ts';
-import type { FoundSpec } from '../load/specs.ts';
+import type { FoundSpec } from '../../load/specs.ts';
 import type { DocsSources } from './docs-sources.ts';
 import { machinesNamed } from './machine-pages.ts';
 import { machinesOf, readFiles } from './read-files.ts';

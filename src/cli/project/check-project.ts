@@ -10,7 +10,7 @@ import {
   shellWord,
 } from '../../report/text-layout.ts';
 import type { CheckInput } from '../commands/check-options.ts';
-import { blockedAttempts } from '../load/guard.ts';
+import { blockedAttempts } from '../../load/guard.ts';
 import {
   exitCodes,
   findOtherOption,
@@ -20,7 +20,7 @@ import {
   type CommandInput,
   type ExitCode,
 } from '../options/options.ts';
-import { textOptions, writeOut } from '../terminal.ts';
+import { textOptions, writeOut } from '../../terminal.ts';
 import { printText } from '../trace-files.ts';
 import { inTurns, machinesOf, readFiles, runModule } from './read-files.ts';
 import { isFolderOrGlob, makesCharts, nothingIn, sourceFiles } from './source-files.ts';

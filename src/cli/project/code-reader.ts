@@ -4,8 +4,8 @@ import type { CodeReader } from '../../machine/description.ts';
 import type { WrittenFunction } from '../../machine/inline-code.ts';
 import { syntaxOf } from '../lab/chart-source.ts';
 import { closureVariable } from '../../closures/function-internals.ts';
-import { findWrittenPlace } from '../load/import-file.ts';
-import { madeOf } from '../load/spec-exports.ts';
+import { findWrittenPlace } from '../../load/import-file.ts';
+import { madeOf } from '../../load/spec-exports.ts';
 import { syntaxChildren } from './author-notes.ts';
 
 const trees = new Map<string, Tree>();

@@ -3,7 +3,7 @@ import { basename, dirname, extname, join, resolve } from 'node:path';
 import type { IndexedProtocol, MachinePage, PlannedFile } from 'faultline/docgen';
 import { processName, protocolId } from '../../machine/protocol-of-machine.ts';
 import { pathFrom } from '../../portable.ts';
-import { unguarded } from '../load/guard.ts';
+import { unguarded } from '../../load/guard.ts';
 import type { FileContents, FoundMachine } from './file-contents.ts';
 import { machinesOf, type ProjectMachine } from './read-files.ts';
 

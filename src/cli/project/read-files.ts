@@ -4,8 +4,8 @@ import { resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { modulePath, type AddressedModule } from '../../package-files.ts';
-import { addAttempt, unguarded, type BlockedAttempt } from '../load/guard.ts';
-import { requireXStateOf } from '../load/xstate-version.ts';
+import { addAttempt, unguarded, type BlockedAttempt } from '../../load/guard.ts';
+import { requireXStateOf } from '../../load/xstate-version.ts';
 import { endingSignals, endAtOnce, exitCodes } from '../options/options.ts';
 import type { FileContents, FoundMachine } from './file-contents.ts';
 

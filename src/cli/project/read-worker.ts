@@ -17,10 +17,10 @@ import { monitorChart } from '../../pictures/chart/graph.ts';
 import { decodeText } from '../../report/decode-text.ts';
 import { plainPalette } from '../../report/text-layout.ts';
 import { stackFrames } from '../../portable.ts';
-import { failureText } from '../failure.ts';
-import { mayDeclareTypes, type Exports } from '../load/import-file.ts';
-import { settleErrors } from '../load/interference.ts';
-import type { LoadedPart } from '../load/partial-load.ts';
+import { failureText } from '../../failure.ts';
+import { mayDeclareTypes, type Exports } from '../../load/import-file.ts';
+import { settleErrors } from '../../load/interference.ts';
+import type { LoadedPart } from '../../load/partial-load.ts';
 import {
   hiddenIn,
   offeredBy,
@@ -28,8 +28,8 @@ import {
   unloadedExport,
   type Machine,
   type OfferedMachine,
-} from '../load/spec-exports.ts';
-import { importExports } from '../load/specs.ts';
+} from '../../load/spec-exports.ts';
+import { importExports } from '../../load/specs.ts';
 import { endAtOnce } from '../options/options.ts';
 import { writtenMachines, type WrittenMachine } from './author-notes.ts';
 import { importedCodeReader } from './code-reader.ts';

@@ -4,8 +4,8 @@ import { join, resolve } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { aboutMachine, machineSvg, machineTables } from 'faultline/docgen';
 import type { MachineDescription } from '../../machine/description.ts';
-import { attemptText, reportAttempts } from '../load/guard.ts';
-import { writeOut } from '../terminal.ts';
+import { attemptText, reportAttempts } from '../../load/guard.ts';
+import { writeOut } from '../../terminal.ts';
 import { readFiles } from './read-files.ts';
 import { withTypes } from './read-types.ts';
 

@@ -18,8 +18,8 @@ import type {
   ProjectReflection,
 } from 'typedoc';
 import { modulePath } from '../../package-files.ts';
-import { temporaryFolder } from '../load/temporary-folder.ts';
-import { chooseXState } from '../load/xstate-version.ts';
+import { temporaryFolder } from '../../load/temporary-folder.ts';
+import { chooseXState } from '../../load/xstate-version.ts';
 import type { ShownFile, ShownPart } from './typedoc-worker.ts';
 
 /** An export that is a machine or a protocol, or a function that makes a machine. */

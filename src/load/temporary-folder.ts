@@ -1,7 +1,7 @@
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { FaultlineError } from '../../errors.ts';
+import { FaultlineError } from '../errors.ts';
 
 /**
  * Creates a temporary folder.

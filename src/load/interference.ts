@@ -1,12 +1,12 @@
 import crypto from 'node:crypto';
 import { syncBuiltinESMExports } from 'node:module';
 import { setImmediate } from 'node:timers/promises';
-import { ownFolder, watchingModules } from '../../package-files.ts';
-import { FaultlineError } from '../../errors.ts';
-import { refusal, refuseInSteps, refuseTakenClocks } from '../../protocol/without-clock.ts';
-import { stackFrames } from '../../portable.ts';
+import { ownFolder, watchingModules } from '../package-files.ts';
+import { FaultlineError } from '../errors.ts';
+import { refusal, refuseInSteps, refuseTakenClocks } from '../protocol/without-clock.ts';
+import { stackFrames } from '../portable.ts';
 import { near, reportFailure } from '../failure.ts';
-import { endAtOnce, isEnding } from '../options/options.ts';
+import { endAtOnce, isEnding } from '../cli/options/options.ts';
 import { isGuarded } from './guard.ts';
 
 /** The time limit for loading a spec. A slower one probably waits for an event that never happens. */

@@ -1,13 +1,13 @@
 import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { ownFolder } from '../package-files.ts';
-import { FaultlineError } from '../errors.ts';
-import { SpecError } from '../engine/verdict/trace.ts';
-import { writtenForXState4, type OldSyntax } from '../engine/statechart/xstate4.ts';
-import { fill, type TextOptions } from '../report/text-layout.ts';
-import { traceText } from '../report/text/trace-text.ts';
-import { exitCodes, type ExitCode } from './options/options.ts';
-import { stackFrames } from '../portable.ts';
+import { ownFolder } from './package-files.ts';
+import { FaultlineError } from './errors.ts';
+import { SpecError } from './engine/verdict/trace.ts';
+import { writtenForXState4, type OldSyntax } from './engine/statechart/xstate4.ts';
+import { fill, type TextOptions } from './report/text-layout.ts';
+import { traceText } from './report/text/trace-text.ts';
+import { exitCodes, type ExitCode } from './cli/options/options.ts';
+import { stackFrames } from './portable.ts';
 import { textOptions, writeOut } from './terminal.ts';
 
 /** Prints an error to stderr, and returns the exit code. */

@@ -1,8 +1,8 @@
 import { createRequire } from 'node:module';
 import { relative } from 'node:path';
-import { moduleUrl } from '../../package-files.ts';
-import { FaultlineError } from '../../errors.ts';
-import { isSupportedXState, oldestXState as oldest } from '../../engine/xstate.ts';
+import { moduleUrl } from '../package-files.ts';
+import { FaultlineError } from '../errors.ts';
+import { isSupportedXState, oldestXState as oldest } from '../engine/xstate.ts';
 
 const needed = `Faultline needs XState 5`;
 
@@ -28,7 +28,7 @@ export async function chooseXState(version = xstateVersion(import.meta.url)): Pr
   }
   versions.used = isSupportedXState(version) ? version : oldest.join('.');
   if (versions.used === version) return;
-  const own = moduleUrl('cli/load/own-xstate');
+  const own = moduleUrl('load/own-xstate');
   await import(own);
   // The processes that a command starts need it, too.
   if (!process.execArgv.includes(own)) process.execArgv.push('--import', own);

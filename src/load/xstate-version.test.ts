@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { bundleFile } from './bundle-file.ts';
-import { isSupportedXState } from '../../engine/xstate.ts';
+import { isSupportedXState } from '../engine/xstate.ts';
 import { chooseXState } from './xstate-version.ts';
 
 it('knows which versions of XState can run charts', () => {

@@ -1,14 +1,14 @@
 import { existsSync, readdirSync, readFileSync, statSync, type Stats } from 'node:fs';
 import { basename, extname, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { ownExtension, packageFolder, specsFolder } from '../../package-files.ts';
-import { FaultlineError } from '../../errors.ts';
-import type { MachineNotes } from '../../protocol/machine.ts';
-import type { Protocol } from '../../protocol/protocol.ts';
-import { decodeText, parseLenientJson } from '../../report/decode-text.ts';
+import { ownExtension, packageFolder, specsFolder } from '../package-files.ts';
+import { FaultlineError } from '../errors.ts';
+import type { MachineNotes } from '../protocol/machine.ts';
+import type { Protocol } from '../protocol/protocol.ts';
+import { decodeText, parseLenientJson } from '../report/decode-text.ts';
 import type { Exports } from './import-file.ts';
 import type { ModuleState } from './module-state.ts';
-import { compareLessons, isLesson, type Lesson } from '../../lessons/lesson.ts';
+import { compareLessons, isLesson, type Lesson } from '../lessons/lesson.ts';
 import {
   chosenProtocol,
   hasMachine,
@@ -16,7 +16,7 @@ import {
   unloadedExport,
   type Machine,
 } from './spec-exports.ts';
-import { protocolWithTypes } from '../../machine/protocol-of-machine.ts';
+import { protocolWithTypes } from '../machine/protocol-of-machine.ts';
 import type { LoadedPart } from './partial-load.ts';
 import { writeOut } from '../terminal.ts';
 
@@ -132,7 +132,7 @@ async function withDeclaredTypes(
   const { mayDeclareTypes } = await import('./import-file.ts');
   const needsTypes = isMadeUp || machine.guessedTypes.length > 0;
   if (!needsTypes || !mayDeclareTypes()) return {};
-  const { readTypes } = await import('../project/read-types.ts');
+  const { readTypes } = await import('../cli/project/read-types.ts');
   const isDefault = !(title in exports) && exportsOf(exports, machine.chart).includes('default');
   const [declared] = await readTypes([{ file, name: isDefault ? 'default' : title }]);
   if (declared?.values === undefined) return {};
@@ -204,7 +204,7 @@ async function bundled(name: string): Promise<FoundSpec> {
     const protocol = chosenProtocol(exports, { path: name, id: undefined, notes: {} });
     return { spec: name, protocol, file: bundledFile(name), readme: bundledReadme(name) };
   }
-  const { didYouMean } = await import('../../protocol/nearest.ts');
+  const { didYouMean } = await import('../protocol/nearest.ts');
   throw new FaultlineError(
     'FL602',
     `There is no spec "${name}".`,
@@ -256,7 +256,7 @@ async function missingFile(path: string): Promise<FaultlineError> {
   const files = names.filter(
     (name) => extensions.includes(extensionOf(name)) && existsSync(folder + name),
   );
-  const { didYouMean } = await import('../../protocol/nearest.ts');
+  const { didYouMean } = await import('../protocol/nearest.ts');
   return new FaultlineError(
     'FL602',
     `There is no file "${path}".`,
@@ -277,7 +277,7 @@ export async function importExports(path: string, how?: 'partly'): Promise<Expor
   await requireFile(path);
   if (extensionOf(path) === '.json') return importJson(path);
   const { commonJsFiles, importFile } = await import('./import-file.ts');
-  const { noticeAllWrites } = await import('../../engine/statechart/chart.ts');
+  const { noticeAllWrites } = await import('../engine/statechart/chart.ts');
   const { whileWatching } = await import('./interference.ts');
   const absolute = resolve(path);
   try {
@@ -293,7 +293,7 @@ export async function importExports(path: string, how?: 'partly'): Promise<Expor
 }
 
 async function importJson(path: string): Promise<Exports> {
-  const { machineFromJson, missingInJson } = await import('../../machine/json.ts');
+  const { machineFromJson, missingInJson } = await import('../machine/json.ts');
   try {
     const json = parseLenientJson(decodeText(readFileSync(path)));
     const machine = machineFromJson(json);

@@ -2,8 +2,8 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, extname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { type Loader, type Plugin, transform } from '#esbuild';
-import { idleWorkerScript } from '../../embedded-scripts.ts';
-import { decodeText, parseLenientJson } from '../../report/decode-text.ts';
+import { idleWorkerScript } from '../embedded-scripts.ts';
+import { decodeText, parseLenientJson } from '../report/decode-text.ts';
 import { hiddenMachines } from './spec-exports.ts';
 
 const loaders = {

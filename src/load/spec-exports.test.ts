@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { createActor, createMachine } from 'xstate';
-import { defineProtocol } from '../../protocol/protocol.ts';
-import { role } from '../../protocol/role.ts';
+import { defineProtocol } from '../protocol/protocol.ts';
+import { role } from '../protocol/role.ts';
 import { chosenProtocol } from './spec-exports.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'faultline-exports-'));

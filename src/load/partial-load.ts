@@ -4,11 +4,11 @@ import {
   namesIn,
   nodesIn,
   type SyntaxNode,
-} from '../../engine/functions/function-source.ts';
-import { standIn } from '../../machine/stand-in.ts';
-import type { Unloaded } from '../../protocol/machine.ts';
-import { noteFixedSource } from '../../protocol/without-clock.ts';
-import { emptyBrowser } from '../../engine/statechart/browser.ts';
+} from '../engine/functions/function-source.ts';
+import { standIn } from '../machine/stand-in.ts';
+import type { Unloaded } from '../protocol/machine.ts';
+import { noteFixedSource } from '../protocol/without-clock.ts';
+import { emptyBrowser } from '../engine/statechart/browser.ts';
 import { unlessBlocked } from './interference.ts';
 
 /**

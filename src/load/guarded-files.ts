@@ -5,7 +5,7 @@ import { createRequire, isBuiltin } from 'node:module';
 import { dirname, join, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import v8 from 'node:v8';
-import { modulePath } from '../../package-files.ts';
+import { modulePath } from '../package-files.ts';
 import { near } from '../failure.ts';
 import { unguarded } from './guard.ts';
 import { intercept, noteAttempt, type Replacement } from './guarded-calls.ts';

@@ -1,7 +1,7 @@
 // Decides when the user's code is kept from changing anything, and collects what it tried. The functions of Node that ask
 // here are in guarded-files.ts and guarded-system.ts.
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { cannotWrite } from '../../errors.ts';
+import { cannotWrite } from '../errors.ts';
 
 /** Something that guarded code tried to do. */
 export interface BlockedAttempt {

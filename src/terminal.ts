@@ -1,7 +1,7 @@
 import { createRequire } from 'node:module';
 import { createColors } from 'picocolors';
-import { terminalText, type TextOptions } from '../report/text-layout.ts';
-import type { CommandInput } from './options/options.ts';
+import { terminalText, type TextOptions } from './report/text-layout.ts';
+import type { CommandInput } from './cli/options/options.ts';
 
 /** An output stream, which may be a terminal. */
 export type Output = Pick<NodeJS.WriteStream, 'write'> & {

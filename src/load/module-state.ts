@@ -1,31 +1,31 @@
-import { getOrMake } from '../../maps.ts';
-import { FaultlineError } from '../../errors.ts';
+import { getOrMake } from '../maps.ts';
+import { FaultlineError } from '../errors.ts';
 import {
   modelOf,
   unsteady,
   type Model,
   type ModelChoices,
   type ProcessDeclaration,
-} from '../../protocol/model.ts';
-import type { Protocol } from '../../protocol/protocol.ts';
-import { answerText, type Answer } from '../../engine/statechart/answer.ts';
-import { noticeAllWrites } from '../../engine/statechart/chart.ts';
-import { moduleHidesWrites } from '../../engine/functions/side-effects.ts';
-import { clocksRead } from '../../engine/statechart/sandbox.ts';
-import { startType } from '../../engine/xstate.ts';
-import type { LocalState } from '../../engine/statechart/local-state.ts';
-import { stepperOf, type TakeStep } from '../../engine/statechart/chart-stepper.ts';
-import type { LocalStep } from '../../engine/statechart/local-step.ts';
-import { stimuliIn } from '../../engine/statechart/stimuli.ts';
-import type { Trigger } from '../../engine/statechart/trigger.ts';
-import { canonical } from '../../protocol/plain-data.ts';
-import type { EventData } from '../../engine/system/action.ts';
-import type { MonitorTable } from '../../engine/system/monitor-table.ts';
-import type { ProcessState } from '../../engine/system/process-states.ts';
-import type { ProcessTable } from '../../engine/system/process-table.ts';
-import { ValueTable } from '../../protocol/values/value-table.ts';
-import { knownMoves, type KnownMove } from '../../engine/system/system.ts';
-import { CheckRun, withAssumed, type CheckResult } from '../../check/check.ts';
+} from '../protocol/model.ts';
+import type { Protocol } from '../protocol/protocol.ts';
+import { answerText, type Answer } from '../engine/statechart/answer.ts';
+import { noticeAllWrites } from '../engine/statechart/chart.ts';
+import { moduleHidesWrites } from '../engine/functions/side-effects.ts';
+import { clocksRead } from '../engine/statechart/sandbox.ts';
+import { startType } from '../engine/xstate.ts';
+import type { LocalState } from '../engine/statechart/local-state.ts';
+import { stepperOf, type TakeStep } from '../engine/statechart/chart-stepper.ts';
+import type { LocalStep } from '../engine/statechart/local-step.ts';
+import { stimuliIn } from '../engine/statechart/stimuli.ts';
+import type { Trigger } from '../engine/statechart/trigger.ts';
+import { canonical } from '../protocol/plain-data.ts';
+import type { EventData } from '../engine/system/action.ts';
+import type { MonitorTable } from '../engine/system/monitor-table.ts';
+import type { ProcessState } from '../engine/system/process-states.ts';
+import type { ProcessTable } from '../engine/system/process-table.ts';
+import { ValueTable } from '../protocol/values/value-table.ts';
+import { knownMoves, type KnownMove } from '../engine/system/system.ts';
+import { CheckRun, withAssumed, type CheckResult } from '../check/check.ts';
 import {
   globalValues,
   readModuleVariables,
@@ -34,12 +34,12 @@ import {
   writtenBetween,
   type OuterState,
   type OuterValues,
-} from '../../closures/outer-state.ts';
-import { writesText } from '../../engine/functions/outer-variables.ts';
-import { sourceText } from '../../engine/functions/function-source.ts';
-import { machineStatesMax } from '../../machine/findings.ts';
-import { withDefaultHorizon } from '../../engine/system/horizon.ts';
-import { startTime } from '../../protocol/clock-time.ts';
+} from '../closures/outer-state.ts';
+import { writesText } from '../engine/functions/outer-variables.ts';
+import { sourceText } from '../engine/functions/function-source.ts';
+import { machineStatesMax } from '../machine/findings.ts';
+import { withDefaultHorizon } from '../engine/system/horizon.ts';
+import { startTime } from '../protocol/clock-time.ts';
 
 /** The maximum number of states to explore after a check, to find the step that depends on a variable. */
 const statesMax = 100_000;

@@ -4,11 +4,11 @@ import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { Writable } from 'node:stream';
 import { pathToFileURL, URL } from 'node:url';
-import { moduleUrl, ownFolder } from '../../package-files.ts';
-import { addWrittenCode } from '../../engine/functions/code-text.ts';
-import { sourceText } from '../../engine/functions/function-source.ts';
+import { moduleUrl, ownFolder } from '../package-files.ts';
+import { addWrittenCode } from '../engine/functions/code-text.ts';
+import { sourceText } from '../engine/functions/function-source.ts';
 import { bundleFile, bundlePartly, viteVariables, type Bundle } from './bundle-file.ts';
-import { lineOfFunction } from '../../closures/function-internals.ts';
+import { lineOfFunction } from '../closures/function-internals.ts';
 import { unguarded, writing } from './guard.ts';
 import { installGuard } from './guarded-system.ts';
 import { copyFolder, unlessBlocked } from './interference.ts';
@@ -78,7 +78,7 @@ export async function importFile(
 
 async function partialBundle(path: string): Promise<Bundle> {
   const { withEachStatementTried } = await import('./partial-load.ts');
-  const { emptyBrowser } = await import('../../engine/statechart/browser.ts');
+  const { emptyBrowser } = await import('../engine/statechart/browser.ts');
   const globals = Object.keys(emptyBrowser).map((name) => [name, `$load.browser.${name}`] as const);
   const { text, ...bundle } = await bundlePartly(path, {
     ...Object.fromEntries(globals),
@@ -87,7 +87,7 @@ async function partialBundle(path: string): Promise<Bundle> {
   });
   const vite = JSON.stringify(viteVariables(dirname(path)));
   const variables = `const $env=$load.withExamples(process.env),$viteEnv=$load.withExamples(${vite});`;
-  const own = moduleUrl('cli/load/partial-load');
+  const own = moduleUrl('load/partial-load');
   const start = `import{PartialLoad as $Load}from${JSON.stringify(own)};const $load=new $Load();`;
   const tried = withEachStatementTried(text.slice(bundle.prelude.length));
   const end = `export const ${unloadedExport}=$load.finish();`;

@@ -10,8 +10,8 @@ import {
   type OnResolveResult,
   type Plugin,
 } from '#esbuild';
-import { moduleUrl, ownFolder } from '../../package-files.ts';
-import { decodeText, parseLenientJson } from '../../report/decode-text.ts';
+import { moduleUrl, ownFolder } from '../package-files.ts';
+import { decodeText, parseLenientJson } from '../report/decode-text.ts';
 import { userFiles } from './user-files.ts';
 import { requireXStateOf } from './xstate-version.ts';
 

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, expect, test, vi } from 'vitest';
-import { checkSync } from '../../check/check.ts';
+import { checkSync } from '../check/check.ts';
 import { findSpec } from './specs.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'faultline-specs-'));
