@@ -5,8 +5,8 @@ import tseslint from 'typescript-eslint';
 const code = ['{src,specs,model-tests,.config,.ci,.scripts}/**/*.{ts,tsx}'];
 const tests = ['**/*.{test,test-d,fixture}.ts', 'model-tests/**/*.ts'];
 const core = [
-  'src/!(package-files|portable|embedded-scripts).ts',
-  'src/!(cli|closures|docgen|races|programs|runtime|testing|lab)/**/*.ts',
+  'src/!(package-files|portable|embedded-scripts|terminal|exit|failure).ts',
+  'src/!(cli|load|closures|docgen|races|programs|runtime|testing|lab)/**/*.ts',
 ];
 const configs = ['**/*.config.{js,ts}', 'docs/.vitepress/**'];
 

@@ -1,7 +1,6 @@
 import { createRequire } from 'node:module';
 import { createColors } from 'picocolors';
 import { terminalText, type TextOptions } from './report/text-layout.ts';
-import type { CommandInput } from './cli/options/options.ts';
 
 /** An output stream, which may be a terminal. */
 export type Output = Pick<NodeJS.WriteStream, 'write'> & {
@@ -29,7 +28,7 @@ export function clearScreen(): void {
 
 /** The text options for a stream: its width, its colors, and whether it supports Unicode. */
 export function textOptions(
-  given: CommandInput<{ color: boolean; ascii: boolean }> | undefined,
+  given: { readonly options: Readonly<Record<'color' | 'ascii', boolean | undefined>> } | undefined,
   stream: Output = process.stdout,
 ): TextOptions {
   const color = given?.options.color;

@@ -30,7 +30,8 @@ export const layers: readonly Layer[] = [
   { name: 'machine/', job: 'checks a single XState machine', packages: 'xstate' },
   { name: 'check/', job: 'check(), random walks, clusters', packages: 'none' },
   { name: 'mutate/', job: 'changes charts to test the properties', packages: 'xstate' },
-  { name: 'report/', job: 'results as text, pictures and file formats', packages: 'none' },
+  { name: 'report/', job: 'words finished results, as text or in file formats', packages: 'none' },
+  { name: 'pictures/', job: 'draws charts, runs and state graphs', packages: 'none' },
   { name: 'exports/', job: 'the names that the package exports', packages: 'none' },
   { name: 'index.ts', job: 'the main entry point', packages: 'none' },
   { name: 'package-files.ts', job: 'where the package has its files', packages: 'any but tests' },
@@ -44,7 +45,7 @@ export const layers: readonly Layer[] = [
     name: 'races/',
     job: 'runs your async code in many orders',
     packages: 'any but tests',
-    importsOnly: ['errors.ts', 'random.ts', 'report/'],
+    importsOnly: ['errors.ts', 'random.ts', 'report/', 'pictures/'],
   },
   {
     name: 'programs/',
@@ -55,6 +56,10 @@ export const layers: readonly Layer[] = [
   { name: 'docgen/', job: 'generates pages from charts', packages: 'any but tests' },
   { name: 'testing/', job: 'assertions for test runners', packages: 'any but xstate' },
   { name: 'lab/', job: 'the lab in the browser', packages: 'browser' },
+  { name: 'terminal.ts', job: 'prints for people', packages: 'any but tests' },
+  { name: 'exit.ts', job: 'exit codes, and how the program ends', packages: 'any but tests' },
+  { name: 'failure.ts', job: 'prints an error with its place', packages: 'any but tests' },
+  { name: 'load/', job: "bundles and runs a user's file, under guard", packages: 'any but tests' },
   { name: 'cli/', job: 'the command line', packages: 'any but tests' },
 ];
 
@@ -95,7 +100,7 @@ export const firstWithHost = 'package-files.ts';
  * a page in a browser receives coordinates.
  */
 export const packagesOfFew: Readonly<Record<string, readonly string[]>> = {
-  acorn: ['src/engine/functions/function-source.ts', 'src/cli/'],
+  acorn: ['src/engine/functions/function-source.ts', 'src/load/', 'src/cli/'],
   elkjs: ['src/cli/', 'src/docgen/', 'model-tests/'],
 };
 

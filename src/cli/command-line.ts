@@ -7,15 +7,14 @@ import {
   type OptionDeclaration,
 } from './options/declaration.ts';
 import {
-  exitCodes,
   flagOf,
   secondName,
   writtenOption,
   type CommandInput,
-  type ExitCode,
   type WrittenOption,
   type WrittenValue,
 } from './options/options.ts';
+import { exitCodes, type ExitCode } from '../exit.ts';
 import {
   camelCase,
   parseArgv,

@@ -3,7 +3,8 @@ import { rangeOf } from '../protocol/parameters.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import { commands } from './command-table.ts';
 import type { CommandDeclaration, OptionDeclaration } from './options/declaration.ts';
-import { exitCodes, flagFor, flagOf } from './options/options.ts';
+import { flagFor, flagOf } from './options/options.ts';
+import { exitCodes } from '../exit.ts';
 
 /**
  * The help of one command, or of `faultline` itself.

@@ -3,7 +3,7 @@
 import * as nodeModule from 'node:module';
 import { setFlagsFromString } from 'node:v8';
 import { parseCommandLine } from './command-line.ts';
-import { endOnLostOutput, endWhenPrinted } from './options/options.ts';
+import { endOnLostOutput, endWhenPrinted } from '../exit.ts';
 
 // The V8 of Node 20 optimizes a function early, and again whenever it meets other data. With a higher budget it rarely has to: a
 // small check takes a quarter less CPU time. A check with many local steps needs optimized code, so it gets the usual budget back.

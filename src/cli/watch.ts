@@ -4,7 +4,8 @@ import { modulePath } from '../package-files.ts';
 import { FaultlineError } from '../errors.ts';
 import type { CheckInput } from './commands/check-options.ts';
 import { importedFiles, stampOf } from '../load/imported-files.ts';
-import { endingSignals, exitCodes, flagOf, secondName } from './options/options.ts';
+import { endingSignals, flagOf, secondName } from './options/options.ts';
+import { exitCodes } from '../exit.ts';
 import { findSpec, splitSpec } from '../load/specs.ts';
 import { clearScreen, writeOut } from '../terminal.ts';
 

@@ -6,7 +6,7 @@ import { FaultlineError } from '../errors.ts';
 import { refusal, refuseInSteps, refuseTakenClocks } from '../protocol/without-clock.ts';
 import { stackFrames } from '../portable.ts';
 import { near, reportFailure } from '../failure.ts';
-import { endAtOnce, isEnding } from '../cli/options/options.ts';
+import { endAtOnce, isEnding } from '../exit.ts';
 import { isGuarded } from './guard.ts';
 
 /** The time limit for loading a spec. A slower one probably waits for an event that never happens. */

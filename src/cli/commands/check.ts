@@ -16,14 +16,8 @@ import {
 import type { CheckProgress } from '../../engine/verdict/verdict.ts';
 import type { ClusterShare } from '../cluster/cluster.ts';
 import { modelChoices, openSpec } from '../options/model-options.ts';
-import {
-  exitCodeOf,
-  heapTest,
-  memoryLimit,
-  refuse,
-  type ExitCode,
-  type CommandRun,
-} from '../options/options.ts';
+import { exitCodeOf, heapTest, memoryLimit, refuse, type CommandRun } from '../options/options.ts';
+import type { ExitCode } from '../../exit.ts';
 import { chooseSearch, type SearchChoice } from '../options/search-flags.ts';
 import { growthHint, largestHint } from '../growth-hint.ts';
 import { progressLine, progressText, withProgress } from '../progress.ts';

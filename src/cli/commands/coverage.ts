@@ -6,7 +6,8 @@ import { compareCoverage, type CoverageOverview } from '../../coverage/compare-c
 import type { CoverageRecord } from '../../coverage/coverage-record.ts';
 import { readCoverage } from '../coverage-file.ts';
 import { modelChoices, openSpec } from '../options/model-options.ts';
-import { exitCodes, findOtherOption, type CommandRun } from '../options/options.ts';
+import { findOtherOption, type CommandRun } from '../options/options.ts';
+import { exitCodes } from '../../exit.ts';
 import { textOptions } from '../../terminal.ts';
 import { printText } from '../trace-files.ts';
 import type { CoverageInput } from './coverage-options.ts';

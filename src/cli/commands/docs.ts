@@ -8,14 +8,8 @@ import { machineNotes } from '../options/events-file.ts';
 import { notesOn } from '../../docgen/output.ts';
 import { pathFrom } from '../../portable.ts';
 import { near, reportFailure } from '../../failure.ts';
-import {
-  exitCodes,
-  heapTest,
-  memoryLimit,
-  refuse,
-  type ExitCode,
-  type CommandRun,
-} from '../options/options.ts';
+import { heapTest, memoryLimit, refuse, type CommandRun } from '../options/options.ts';
+import { exitCodes, type ExitCode } from '../../exit.ts';
 import { progressLine, withProgress } from '../progress.ts';
 import { guarded, guardProcess, unguarded } from '../../load/guard.ts';
 import type { FoundSpec } from '../../load/specs.ts';

@@ -21,13 +21,8 @@ import type { Trace } from '../../engine/verdict/trace.ts';
 import { modelChoices, openSpec } from '../options/model-options.ts';
 import { layoutEngine } from '../layout-engine.ts';
 import type { FoundSpec } from '../../load/specs.ts';
-import {
-  exitCodes,
-  findOtherOption,
-  refuse,
-  refuseOption,
-  type CommandRun,
-} from '../options/options.ts';
+import { findOtherOption, refuse, refuseOption, type CommandRun } from '../options/options.ts';
+import { exitCodes } from '../../exit.ts';
 import { writeOut } from '../../terminal.ts';
 import { printText, savedTrace, writeText } from '../trace-files.ts';
 import type { DrawInput } from './draw-options.ts';

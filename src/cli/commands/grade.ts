@@ -18,7 +18,8 @@ import {
   type StageResult,
 } from '../../lessons/grade-lesson.ts';
 import { findLesson, type FoundLesson } from '../lessons.ts';
-import { exitCodes, type CommandRun } from '../options/options.ts';
+import type { CommandRun } from '../options/options.ts';
+import { exitCodes } from '../../exit.ts';
 import { textOptions, writeOut } from '../../terminal.ts';
 import { readText } from '../trace-files.ts';
 import type { GradeInput } from './grade-options.ts';

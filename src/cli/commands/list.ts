@@ -3,7 +3,8 @@ import { resolveParameters, type Parameter } from '../../protocol/parameters.ts'
 import type { Protocol } from '../../protocol/protocol.ts';
 import { propertyText } from '../../report/text/check-text.ts';
 import { hang, onOneLine, type TextOptions } from '../../report/text-layout.ts';
-import { exitCodes, flagOf, type CommandRun } from '../options/options.ts';
+import { flagOf, type CommandRun } from '../options/options.ts';
+import { exitCodes } from '../../exit.ts';
 import { bundledSpecs, findSpec } from '../../load/specs.ts';
 import { textOptions, writeOut } from '../../terminal.ts';
 import type { ListInput } from './list-options.ts';

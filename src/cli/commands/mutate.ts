@@ -8,14 +8,8 @@ import { mutateJson } from '../../report/formats/mutate-json.ts';
 import { counted, jsonText, shellWord, wrap } from '../../report/text-layout.ts';
 import { mutateText } from '../../report/text/mutate-text.ts';
 import { modelChoices, openSpec } from '../options/model-options.ts';
-import {
-  exitCodes,
-  flagFor,
-  heapTest,
-  memoryLimit,
-  type CommandRun,
-  type ExitCode,
-} from '../options/options.ts';
+import { flagFor, heapTest, memoryLimit, type CommandRun } from '../options/options.ts';
+import { exitCodes, type ExitCode } from '../../exit.ts';
 import { progressLine, withProgress } from '../progress.ts';
 import { textOptions } from '../../terminal.ts';
 import { printText } from '../trace-files.ts';

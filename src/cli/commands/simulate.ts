@@ -4,13 +4,8 @@ import { modelOf } from '../../protocol/model.ts';
 import { Simulation } from '../../traces/simulation/simulation.ts';
 import { modelChoices, openSpec } from '../options/model-options.ts';
 import type { FoundSpec } from '../../load/specs.ts';
-import {
-  exitCodes,
-  findOtherOption,
-  flagOf,
-  type CommandRun,
-  type ExitCode,
-} from '../options/options.ts';
+import { findOtherOption, flagOf, type CommandRun } from '../options/options.ts';
+import { exitCodes, type ExitCode } from '../../exit.ts';
 import { textOptions, writeOut } from '../../terminal.ts';
 import { savedTrace } from '../trace-files.ts';
 import type { SimulateInput } from './simulate-options.ts';

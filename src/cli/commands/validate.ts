@@ -13,7 +13,8 @@ import { coverageFile } from '../coverage-file.ts';
 import { readLogEvents, logFilesAt, overviewOf, type LogOverview } from '../event-logs.ts';
 import { LogTally, titledList } from '../log-tally.ts';
 import { modelChoices, openSpec } from '../options/model-options.ts';
-import { exitCodes, refuse, type CommandRun, type ExitCode } from '../options/options.ts';
+import { refuse, type CommandRun } from '../options/options.ts';
+import { exitCodes, type ExitCode } from '../../exit.ts';
 import { printText } from '../trace-files.ts';
 import type { ValidateInput } from './validate-options.ts';
 

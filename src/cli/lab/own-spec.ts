@@ -4,7 +4,7 @@ import { basename, dirname, join } from 'node:path';
 import { build, type BuildOptions, type Plugin } from '#esbuild';
 import { exportedMachineScript } from '../../embedded-scripts.ts';
 import { browserPlugins, entry } from '../../load/bundle-file.ts';
-import { loadError } from '../../failure.ts';
+import { loadError } from '../../load/load-error.ts';
 import { hiddenMachines } from '../../load/spec-exports.ts';
 import type { FoundSpec } from '../../load/specs.ts';
 import type { ListedSpec } from '../../lab/session/served-specs.ts';

@@ -4,7 +4,7 @@ import { FaultlineError } from '../../errors.ts';
 import type { MachineNotes } from '../../protocol/machine.ts';
 import { plainPalette } from '../../report/text-layout.ts';
 import { failureText, near, errorPlace } from '../../failure.ts';
-import { endAtOnce, exitCodes } from '../options/options.ts';
+import { endAtOnce, exitCodes } from '../../exit.ts';
 import { findSpec } from '../../load/specs.ts';
 import { chartTexts } from './chart-source.ts';
 import { ownFiles } from './own-spec.ts';

@@ -12,14 +12,13 @@ import {
 import type { CheckInput } from '../commands/check-options.ts';
 import { blockedAttempts } from '../../load/guard.ts';
 import {
-  exitCodes,
   findOtherOption,
   flagOf,
   refuseOption,
   secondName,
   type CommandInput,
-  type ExitCode,
 } from '../options/options.ts';
+import { exitCodes, type ExitCode } from '../../exit.ts';
 import { textOptions, writeOut } from '../../terminal.ts';
 import { printText } from '../trace-files.ts';
 import { inTurns, machinesOf, readFiles, runModule } from './read-files.ts';

@@ -6,7 +6,8 @@ import type { Readable } from 'node:stream';
 import { modulePath, type AddressedModule } from '../../package-files.ts';
 import { addAttempt, unguarded, type BlockedAttempt } from '../../load/guard.ts';
 import { requireXStateOf } from '../../load/xstate-version.ts';
-import { endingSignals, endAtOnce, exitCodes } from '../options/options.ts';
+import { endingSignals } from '../options/options.ts';
+import { endAtOnce, exitCodes } from '../../exit.ts';
 import type { FileContents, FoundMachine } from './file-contents.ts';
 
 /** Finds the machines and protocols of some files. Each is loaded in a process of its own, so none can stop another. */

@@ -30,7 +30,7 @@ import {
   type OfferedMachine,
 } from '../../load/spec-exports.ts';
 import { importExports } from '../../load/specs.ts';
-import { endAtOnce } from '../options/options.ts';
+import { endAtOnce } from '../../exit.ts';
 import { writtenMachines, type WrittenMachine } from './author-notes.ts';
 import { importedCodeReader } from './code-reader.ts';
 import type { FileContents, FoundMachine, FoundProtocol } from './file-contents.ts';

@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import type TypeScript from 'typescript';
 import type { DeclaredTypes } from '../../machine/declared-types.ts';
 import { groupedBy } from '../../maps.ts';
-import { endAtOnce } from '../options/options.ts';
+import { endAtOnce } from '../../exit.ts';
 import type { TypesQuery } from './read-types.ts';
 import { TypeReader, type Compiler } from './type-reader.ts';
 
