@@ -6,8 +6,8 @@ import { relative } from 'node:path';
 
 /** These skip a model that is too large to compare, and a bug that only one version of etcd has. All others lack a tool. */
 const skipsForOtherReasons = [
-  'model-tests/search/turns.long.test.ts',
-  'model-tests/services/etcd-lock.long.test.ts',
+  'model-tests/searches/explicit/turns.long.test.ts',
+  'model-tests/compared-with/real-servers/etcd-lock.long.test.ts',
 ];
 
 const [path = '', failuresPath = '', tagsFilter = ''] = process.argv.slice(2);

@@ -61,7 +61,7 @@ const excluded = {
 
 /** The parts of tests that tune a search, or call the code of the lab or the help. Like tests themselves, they may import anything. */
 const testParts =
-  '^model-tests/(green/.*-rows|docs/command-page|support/(every-lesson|openings|task-solutions)|symbolic/(comparison|random-liveness)|search/turns-comparison|oracle/featured-protocols)\\.ts$';
+  '^model-tests/(honest-verdicts/no-false-pass/.*-rows|interfaces/docs/command-page|support/(every-lesson|openings|task-solutions)|searches/(symbolic/(comparison|random-liveness)|explicit/turns-comparison)|compared-with/naive-checker/featured-protocols)\\.ts$';
 
 const ofLayers = rows.flatMap(({ path, imports, packages }) => {
   const from = { path: pattern(path), pathNot: [tests, testParts] };
@@ -146,7 +146,7 @@ export default {
   ].map((rule) => ({ severity: 'error', ...rule })),
   options: {
     // These test the built package, with dependencies of their own.
-    exclude: { path: '^model-tests/clients/.*\\.js$' },
+    exclude: { path: '^model-tests/user-code/database-drivers/.*\\.js$' },
     doNotFollow: { path: 'node_modules' },
     tsPreCompilationDeps: true,
     tsConfig: { fileName: 'tsconfig.json' },

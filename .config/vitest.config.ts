@@ -15,13 +15,13 @@ const ignored = ['**/node_modules/**', '**/dist/**', ...excluded];
 const quickTests = [
   'src/**/*.test.ts',
   'specs/results.test.ts',
-  'model-tests/mutate/mutate.test.ts',
-  'model-tests/races/saved-schedules.test.ts',
+  'model-tests/searches/mutants/mutate.test.ts',
+  'model-tests/saved-formats/saved-schedules.test.ts',
 ];
 const modelTests = ['specs/**/*.test.ts', 'model-tests/**/*.test.ts'];
 const longTests = '**/*.long.test.ts';
 
-/** `npm test` leaves them out, but `npm test -- model-tests/oracle` runs them. */
+/** `npm test` leaves them out, but `npm test -- model-tests/compared-with/naive-checker` runs them. */
 const quickMeansModels =
   process.argv.includes('quick') &&
   process.argv.some((argument) => /^(specs|model-tests)\b/.test(argument));
@@ -34,8 +34,8 @@ const slowest = [
   'lab/lab-tasks',
   'lab/lab-lessons',
   'specs/mutations',
-  'published/published-counts',
-  'runs/runs',
+  'published-models/published-counts',
+  'random-walks/runs',
   'conformance/conformance',
   'docs/generated-pages',
   'raft/spec',
@@ -44,8 +44,8 @@ const slowest = [
   'cli/docs',
   'lab/site',
   'cluster/nats',
-  'runs/outages',
-  'search/workers',
+  'runtime/outages',
+  'explicit/workers',
 ].map((name) => `/${name}.long.test.ts`);
 
 /**

@@ -6,7 +6,7 @@ import {
   raftPrograms,
   registerBugs,
   registerPrograms,
-} from '../programs/planted-bugs.ts';
+} from '../user-code/programs/planted-bugs.ts';
 
 /*
  * Looks for each planted bug with several seeds, and then runs the correct implementations. The time for a bug includes

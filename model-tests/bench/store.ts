@@ -2,14 +2,14 @@ import { readFileSync } from 'node:fs';
 import { Agent, request } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { parseArgs } from 'node:util';
-import { StoreCluster, storeServers } from '../runs/store-cluster.ts';
-import { keyText } from '../services/etcd-server.ts';
+import { StoreCluster, storeServers } from '../runtime/store-cluster.ts';
+import { keyText } from '../compared-with/real-servers/etcd-server.ts';
 import {
   freePorts,
   isInstalled,
   ServerProcess,
   temporaryFolder,
-} from '../services/server-process.ts';
+} from '../compared-with/real-servers/server-process.ts';
 
 // Measures the replicated store beside etcd: `npm run bench:store`. Each has three servers as processes of their own, with
 // TCP and files. Each client writes as soon as its last write is confirmed.

@@ -1,7 +1,7 @@
 import { checkJson, checkSync, type Protocol } from '#faultline';
 import { expect } from 'vitest';
 import { isVerifiedBy } from '../../src/docgen/catching-sizes.ts';
-import { countsOf } from '../published/counts.ts';
+import { countsOf } from '../compared-with/published-models/counts.ts';
 import { findingsOf, recordOf, resultIn } from './results.ts';
 
 /** The protocols that `npm test` checks in size `tiny`. */

@@ -2,8 +2,8 @@ import { checkSync, defineProtocol, integer, role } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { assign, setup } from 'xstate';
 import { chosenLog, consensus } from './spec.ts';
-import { countsOf } from '../../model-tests/published/counts.ts';
-import { naiveSearch } from '../../model-tests/published/naive-search.ts';
+import { countsOf } from '../../model-tests/compared-with/published-models/counts.ts';
+import { naiveSearch } from '../../model-tests/compared-with/published-models/naive-search.ts';
 import { resultIn } from '../../model-tests/support/results.ts';
 
 /** A process that fills two slots, separately or at once, and may put several values into one. */

@@ -1,8 +1,8 @@
 // @module-tag slow
 import { checkSync } from '#faultline';
 import { describe, expect, it } from 'vitest';
-import { naiveSearch } from '../../model-tests/oracle/naive-search.ts';
-import { countsOf, verdictsOf } from '../../model-tests/published/counts.ts';
+import { naiveSearch } from '../../model-tests/compared-with/naive-checker/naive-search.ts';
+import { countsOf, verdictsOf } from '../../model-tests/compared-with/published-models/counts.ts';
 import { caughtBy, labelsOf, replayedLabels } from '../../model-tests/support/caught.ts';
 import { isSerializable, properties as declared, type Access } from './properties.ts';
 import { databaseTransaction } from './spec.ts';

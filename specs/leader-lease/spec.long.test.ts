@@ -2,7 +2,7 @@ import { checkSync } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import type { AnyStateMachine } from 'xstate';
 import { leaderLease } from './spec.ts';
-import { verdictsOf } from '../../model-tests/published/counts.ts';
+import { verdictsOf } from '../../model-tests/compared-with/published-models/counts.ts';
 import { caughtBy } from '../../model-tests/support/caught.ts';
 
 describe('A single leader', () => {

@@ -2,8 +2,8 @@
 import { alterChart, checkSync, propertiesFor, weak, type Protocol } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { assign, type AnyStateMachine } from 'xstate';
-import { countsOf, verdictsOf } from '../../model-tests/published/counts.ts';
-import { naiveSearch } from '../../model-tests/published/naive-search.ts';
+import { countsOf, verdictsOf } from '../../model-tests/compared-with/published-models/counts.ts';
+import { naiveSearch } from '../../model-tests/compared-with/published-models/naive-search.ts';
 import { caughtBy, labelsOf, replayedLabels } from '../../model-tests/support/caught.ts';
 import type { Entry, Ledger } from '../saga/spec.ts';
 import { microservices, type roles } from './spec.ts';

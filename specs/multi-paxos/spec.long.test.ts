@@ -1,8 +1,8 @@
 import { checkSync } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { multiPaxos } from './spec.ts';
-import { countsOf, verdictsOf } from '../../model-tests/published/counts.ts';
-import { naiveSearch } from '../../model-tests/published/naive-search.ts';
+import { countsOf, verdictsOf } from '../../model-tests/compared-with/published-models/counts.ts';
+import { naiveSearch } from '../../model-tests/compared-with/published-models/naive-search.ts';
 import { caughtBy, labelsOf, replayedLabels } from '../../model-tests/support/caught.ts';
 
 describe('Multi-Paxos', () => {

@@ -1,6 +1,6 @@
 import { checkSync, propertiesFor, walkSync, type ViewOf } from '#faultline';
 import { describe, expect, it } from 'vitest';
-import { verdictsOf } from '../../model-tests/published/counts.ts';
+import { verdictsOf } from '../../model-tests/compared-with/published-models/counts.ts';
 import { caughtBy, labelsOf, withOnly } from '../../model-tests/support/caught.ts';
 import { slow } from '../../model-tests/support/slow.ts';
 import { membersOf } from './membership.ts';

@@ -2,7 +2,7 @@
 import { alterChart, checkSync, propertiesFor, weak, type Protocol, type ViewOf } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { assign, type AnyStateMachine } from 'xstate';
-import { verdictsOf } from '../../model-tests/published/counts.ts';
+import { verdictsOf } from '../../model-tests/compared-with/published-models/counts.ts';
 import { caughtBy, labelsOf, withOnly } from '../../model-tests/support/caught.ts';
 import { redisLock, type roles, type Token } from './spec.ts';
 

@@ -3,10 +3,10 @@ import { readFileSync } from 'node:fs';
 import { checkSync, modelOf, replayTrace, traceFromJson, type TraceFile } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { redlock } from './spec.ts';
-import { countsOf, verdictsOf } from '../../model-tests/published/counts.ts';
-import { naiveSearch } from '../../model-tests/published/naive-search.ts';
+import { countsOf, verdictsOf } from '../../model-tests/compared-with/published-models/counts.ts';
+import { naiveSearch } from '../../model-tests/compared-with/published-models/naive-search.ts';
 import { caughtBy, labelsOf, replayedLabels, withOnly } from '../../model-tests/support/caught.ts';
-import { warmFaultline } from '../../model-tests/cli/support/warm.ts';
+import { warmFaultline } from '../../model-tests/interfaces/cli/support/warm.ts';
 
 const kept = {
   mutualExclusion: 'holds',
@@ -26,7 +26,7 @@ const kept = {
 
 /** Saved before clients could ask all servers. */
 const storedTrace = readFileSync(
-  new URL('../../model-tests/traces/redlock.json', import.meta.url),
+  new URL('../../model-tests/saved-formats/redlock.json', import.meta.url),
   'utf8',
 );
 

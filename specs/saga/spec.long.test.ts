@@ -1,6 +1,6 @@
 import { checkSync, propertiesFor, strong, weak, type Fairness } from '#faultline';
 import { describe, expect, it } from 'vitest';
-import { countsOf, verdictsOf } from '../../model-tests/published/counts.ts';
+import { countsOf, verdictsOf } from '../../model-tests/compared-with/published-models/counts.ts';
 import { caughtBy, labelsOf, replayedLabels } from '../../model-tests/support/caught.ts';
 import { saga, type roles } from './spec.ts';
 

@@ -2,7 +2,7 @@
 import { checkSync } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { threePhaseCommit } from './spec.ts';
-import { countsOf, verdictsOf } from '../../model-tests/published/counts.ts';
+import { countsOf, verdictsOf } from '../../model-tests/compared-with/published-models/counts.ts';
 import { caughtBy, labelsOf } from '../../model-tests/support/caught.ts';
 
 const promises = [

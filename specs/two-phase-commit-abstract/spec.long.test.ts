@@ -1,6 +1,6 @@
 import { checkSync, propertiesFor, type role } from '#faultline';
 import { describe, expect, it } from 'vitest';
-import { verdictsOf } from '../../model-tests/published/counts.ts';
+import { verdictsOf } from '../../model-tests/compared-with/published-models/counts.ts';
 import { caughtBy } from '../../model-tests/support/caught.ts';
 import { twoPhaseCommitAbstract, type resourceManager } from './spec.ts';
 

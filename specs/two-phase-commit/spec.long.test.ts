@@ -1,6 +1,6 @@
 import { abstractTrace, checkSync, propertiesFor, stateGraph, strong, weak } from '#faultline';
 import { describe, expect, it } from 'vitest';
-import { countsOf, verdictsOf } from '../../model-tests/published/counts.ts';
+import { countsOf, verdictsOf } from '../../model-tests/compared-with/published-models/counts.ts';
 import { blockedStates, hasDecided } from '../../model-tests/support/blocked-states.ts';
 import { caughtBy, labelsOf } from '../../model-tests/support/caught.ts';
 import { cutOff } from '../../model-tests/support/cut-off.ts';

@@ -1,8 +1,8 @@
 import { checkSync } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { zookeeperElection } from './spec.ts';
-import { naiveSearch } from '../../model-tests/oracle/naive-search.ts';
-import { countsOf } from '../../model-tests/published/counts.ts';
+import { naiveSearch } from '../../model-tests/compared-with/naive-checker/naive-search.ts';
+import { countsOf } from '../../model-tests/compared-with/published-models/counts.ts';
 import { caughtBy } from '../../model-tests/support/caught.ts';
 
 describe('A ZooKeeper leader election', () => {

@@ -1,7 +1,7 @@
 import { checkSync } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { zookeeperFollowers } from './spec.ts';
-import { verdictsOf } from '../../model-tests/published/counts.ts';
+import { verdictsOf } from '../../model-tests/compared-with/published-models/counts.ts';
 import { caughtBy, labelsOf, replayedLabels } from '../../model-tests/support/caught.ts';
 
 describe('The servers of ZooKeeper', () => {

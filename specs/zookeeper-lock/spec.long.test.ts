@@ -1,8 +1,8 @@
 import { checkSync } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { zookeeperLock } from './spec.ts';
-import { naiveSearch } from '../../model-tests/oracle/naive-search.ts';
-import { countsOf, verdictsOf } from '../../model-tests/published/counts.ts';
+import { naiveSearch } from '../../model-tests/compared-with/naive-checker/naive-search.ts';
+import { countsOf, verdictsOf } from '../../model-tests/compared-with/published-models/counts.ts';
 import { caughtBy } from '../../model-tests/support/caught.ts';
 
 const kept = Object.fromEntries(

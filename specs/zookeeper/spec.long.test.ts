@@ -2,8 +2,8 @@ import { checkSync } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { zookeeperDiscovery } from '../zookeeper-discovery/spec.ts';
 import { zookeeper } from './spec.ts';
-import { naiveSearch } from '../../model-tests/oracle/naive-search.ts';
-import { countsOf, verdictsOf } from '../../model-tests/published/counts.ts';
+import { naiveSearch } from '../../model-tests/compared-with/naive-checker/naive-search.ts';
+import { countsOf, verdictsOf } from '../../model-tests/compared-with/published-models/counts.ts';
 
 const kept = Object.fromEntries(
   [

@@ -287,7 +287,7 @@ export async function importExports(path: string, how?: 'partly'): Promise<Expor
     if (commonJsFiles().length > before) noticeAllWrites();
     return exports;
   } catch (error) {
-    const { loadError } = await import('../failure.ts');
+    const { loadError } = await import('./load-error.ts');
     throw loadError(path, error);
   }
 }
@@ -306,7 +306,7 @@ async function importJson(path: string): Promise<Exports> {
     }
     return machine === undefined ? {} : { default: machine };
   } catch (error) {
-    const { loadError } = await import('../failure.ts');
+    const { loadError } = await import('./load-error.ts');
     throw loadError(path, error);
   }
 }

@@ -130,7 +130,7 @@ async function requireModel(
   try {
     return makeModel(protocol, choices);
   } catch (error) {
-    const { loadError } = await import('../../failure.ts');
+    const { loadError } = await import('../../load/load-error.ts');
     throw loadError(spec, error, 'set up');
   }
 }

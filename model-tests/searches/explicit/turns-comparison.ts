@@ -1,0 +1,47 @@
+import assert from 'node:assert/strict';
+import { modelOf, replayTrace, traceToJson } from '#faultline';
+import type { CheckOptions, CheckResult, Protocol, SearchName } from '#faultline';
+import { checkInTurnsSync } from '../../../src/check/auto-check.ts';
+
+/** The rivals of the plain search. Without it in the list, it waits after its first slice until the others have ended. */
+export const lineUps: readonly (readonly SearchName[])[] = [
+  ['reduced'],
+  ['symmetric', 'symbolic'],
+  ['symmetric', 'reduced'],
+  ['plain', 'symbolic', 'reduced', 'symmetric', 'walks'],
+];
+
+/** Checks with turns so short that even a tiny model needs several searches. */
+export function inShortTurns(
+  protocol: Protocol,
+  options: CheckOptions,
+  only: readonly SearchName[],
+): CheckResult {
+  return checkInTurnsSync(modelOf(protocol, options), options, { scale: 1e-3, only });
+}
+
+/**
+ * Requires the verdicts of a complete plain search, and traces that XState replays as saved files. They must be as short as
+ * those of the plain search, unless the result says otherwise.
+ */
+export function requireSameVerdicts(auto: CheckResult, plain: CheckResult): void {
+  const maybeLonger = (auto.searches ?? []).flatMap((search) => search.maybeLonger);
+  const findings = ({ verdict: overall, properties }: CheckResult) => [
+    overall,
+    ...properties.map(({ name, kind, verdict, trace }) => {
+      // With declared obsolete messages, the plain search also delivers them before a deadlock.
+      const isExact = ['invariant', 'stepInvariant', 'reachable', 'refines'].includes(kind);
+      const length = isExact && !maybeLonger.includes(name) ? trace?.steps.length : undefined;
+      return [name, verdict, trace !== undefined, length];
+    }),
+  ];
+  assert.deepEqual(findings(auto), findings(plain));
+  assert.equal(auto.traces === 'shortest', maybeLonger.length === 0);
+  for (const property of auto.properties) {
+    const { trace } = property;
+    if (trace === undefined) continue;
+    const file = traceToJson(trace, { spec: 'compared', property });
+    const replayed = replayTrace(plain.model.protocol, file);
+    assert.equal(replayed.steps.length, trace.steps.length);
+  }
+}

@@ -1,0 +1,70 @@
+import { modelOf, type CheckOptions, type CheckResult, type Protocol } from '#faultline';
+import { CheckRun, checkWithDiagrams } from '../../../src/check/check.ts';
+import type { SymbolicTuning } from '../../../src/engine/symbolic/symbolic-run.ts';
+import { isLiveness } from '../../../src/protocol/property.ts';
+
+/** Checks with diagrams from the start, however small the model is. */
+export function withDiagrams(
+  protocol: Protocol,
+  options: Parameters<typeof checkWithDiagrams>[1] = {},
+  tuning: SymbolicTuning = {},
+): Promise<CheckResult> {
+  return checkWithDiagrams(protocol, options, { explicitStatesMax: 0, ...tuning });
+}
+
+/** What both searches must agree on. */
+export function agreedIn(result: CheckResult) {
+  const { distinctStates, endStates, constrainedStates, properties, ending } = result;
+  return {
+    ending,
+    distinctStates,
+    endStates,
+    isBounded: constrainedStates > 0,
+    properties: properties.map(({ name, verdict, why, trace, cutOff }) => {
+      // Both take a shortest path to a state in which nothing more happens, but may choose different cycles.
+      const hasCycle = trace !== undefined && (trace.cycle?.start ?? Infinity) < trace.steps.length;
+      const steps = hasCycle ? 'cycle' : trace?.steps.length;
+      return { name, verdict, why, steps, cutOff: cutOff && [cutOff.trace?.steps.length] };
+    }),
+  };
+}
+
+/** The protocol without its liveness properties. */
+export function withoutLiveness(protocol: Protocol): Protocol {
+  const kept = Object.entries(protocol.properties).filter(([, property]) => !isLiveness(property));
+  const properties = Object.fromEntries(kept);
+  const expectationsFor: Protocol['expectationsFor'] = (parameters) =>
+    Object.fromEntries(
+      Object.entries(protocol.expectationsFor(parameters)).filter(([name]) => name in properties),
+    );
+  return { ...protocol, properties, expectationsFor };
+}
+
+/** The explicit search to its end, with the obsolete messages that the symbolic one keeps. */
+export function explicitly(protocol: Protocol, options: CheckOptions = {}): CheckResult {
+  const run = new CheckRun(modelOf(protocol, options), {
+    ...options,
+    keepGoing: true,
+    symbolic: true,
+  });
+  while (run.advance(10_000));
+  return run.result();
+}
+
+/** A hard way to search, chosen by a number: any order of variables, a tiny cache, and garbage collection at every pause. */
+export function harshTuning(seed: number): SymbolicTuning {
+  let state = (seed % 0x7fff_fffe) + 1;
+  const random = () => (state = (state * 48_271) % 0x7fff_ffff);
+  return {
+    reorder: (variables) =>
+      variables
+        .map((variable) => ({ variable, place: random() }))
+        .sort((one, other) => one.place - other.place)
+        .map(({ variable }) => variable),
+    maySplit: seed % 8 !== 0,
+    cachedMax: 64,
+    edgesMin: 0,
+    growth: 1.2,
+    lookupsPerSlice: 200,
+  };
+}

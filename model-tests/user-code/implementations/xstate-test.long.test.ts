@@ -1,0 +1,116 @@
+import type { Protocol } from '#faultline';
+import { TestModel } from '@xstate/test';
+import { describe, expect, it } from 'vitest';
+import { fromTransition } from 'xstate';
+import { lamportClocks } from '../../../specs/lamport-clocks/spec.ts';
+import { raft } from '../../../specs/raft/spec.ts';
+import { redlock } from '../../../specs/redlock/spec.ts';
+import { threePhaseCommit } from '../../../specs/three-phase-commit/spec.ts';
+import { twoPhaseCommit } from '../../../specs/two-phase-commit/spec.ts';
+import { vectorClocks } from '../../../specs/vector-clocks/spec.ts';
+import { DrivenProcess } from '../../../src/testing/implementation.ts';
+import { expectConforms, type Implementation } from '../../../src/testing/index.ts';
+import { localSteps, type LocalStepGraph } from '../../../src/testing/local-steps.ts';
+import { LamportProcess, VectorProcess } from './clocks.ts';
+import { adapt, type Host } from './host.ts';
+import { RaftServer } from './raft-server.ts';
+import { LockClient } from './redlock.ts';
+import { ThreePhaseCoordinator } from './three-phase-commit.ts';
+import { Participant } from './two-phase-commit.ts';
+
+const roles = [
+  implement(twoPhaseCommit, 'participant', Participant, 'does not save its yes'),
+  implement(
+    threePhaseCommit,
+    'coordinator',
+    ThreePhaseCoordinator,
+    'aborts if an acknowledgment is missing',
+  ),
+  {
+    ...implement(raft, 'server', RaftServer, 'does not save its vote'),
+    parameters: { crashes: 1 },
+  },
+  implement(redlock, 'client', LockClient, 'keeps the validity timer after a release'),
+  implement(lamportClocks, 'process', LamportProcess, 'ignores the timestamp of a message'),
+  implement(vectorClocks, 'process', VectorProcess, 'ignores the timestamp of a message'),
+];
+
+/** How a comparison fails, as opposed to a mistake in the test. */
+const difference = /deep-equal|timer too many|didn't start/;
+
+describe.each(roles)(
+  '@xstate/test and the $role of $protocol.id',
+  ({ protocol, parameters, role, bug, correct, broken }) => {
+    it(`finds its own paths, which fail only if the class ${bug}`, async () => {
+      const graph = localSteps(protocol, { size: 'tiny', parameters }).find(
+        (one) => one.role === role,
+      )!;
+      expect(graph.isComplete).toBe(true);
+      expect(await driveShortestPaths(graph, correct)).toBe(graph.arrows.length);
+      await expect(driveShortestPaths(graph, broken)).rejects.toThrow(difference);
+    });
+
+    it(`runs the paths of expectConforms, which fail only if the class ${bug}`, async () => {
+      const options = { size: 'tiny', parameters, role, TestModel };
+      const [tested] = await expectConforms(protocol, { ...options, implementation: correct });
+      expect(tested).not.toHaveProperty('complete');
+      await expect(
+        expectConforms(protocol, { ...options, implementation: broken }),
+      ).rejects.toThrow(difference);
+    });
+  },
+);
+
+/** Pairs a role with its class, with and without a bug. */
+function implement<Bug extends string>(
+  protocol: Protocol,
+  role: string,
+  Class: new (input: never, host: Host<never>, bug?: Bug) => { receive(event: never): void },
+  bug: NoInfer<Bug>,
+) {
+  return {
+    protocol,
+    parameters: {},
+    role,
+    bug,
+    correct: () => adapt((input, host) => new Class(input, host)),
+    broken: () => adapt((input, host) => new Class(input, host, bug)),
+  };
+}
+
+/**
+ * Lets `@xstate/test` search the steps of a process, and drive an implementation along its shortest paths.
+ * `@xstate/test` can't search the chart alone, because the other processes decide which messages can arrive.
+ *
+ * @returns How many distinct steps were tested.
+ */
+async function driveShortestPaths(
+  { process: id, role, chart, arrows }: LocalStepGraph,
+  implementation: () => Implementation,
+): Promise<number> {
+  const events = arrows.map((_, index) => ({ type: 'step' as const, index }));
+  // The state of the model is the index of the last step, so paths to all states cover all steps.
+  const logic = fromTransition((_, { index }: (typeof events)[number]) => index, -1);
+  const model = new TestModel(logic, {
+    events: ({ context }) => {
+      const place = arrows[context]?.to ?? 0;
+      return events.filter(({ index }) => arrows[index]!.from === place);
+    },
+  });
+  const subject = new DrivenProcess({ id, role, chart }, implementation);
+  const tested = new Set<number>();
+  for (const path of model.getShortestPaths()) {
+    await path.test({
+      events: { step: ({ state }) => subject.take(arrows[state.context]!.step) },
+      states: {
+        '*': async ({ context }) => {
+          if (context === -1) return;
+          await subject.compare(arrows[context]!.step);
+          tested.add(context);
+        },
+      },
+    });
+  }
+  await subject.stop();
+  return tested.size;
+}
