@@ -22,7 +22,7 @@ import {
   traceFormats,
   type TraceFormat,
   type TraceFormatDeclaration,
-} from '../report/formats/trace-formats.ts';
+} from '../pictures/trace-formats.ts';
 import { backUpJson, firstFreeName, makeFolders, replaceFile } from '../report/write-files.ts';
 import { replayTrace, traceFromJson } from '../traces/files/replay.ts';
 import { isEarlierTrace, traceToJson } from '../traces/files/trace-file.ts';

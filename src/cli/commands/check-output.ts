@@ -6,11 +6,7 @@ import { profileSections } from '../../report/text/profile-text.ts';
 import { unexercisedInCharts } from '../../report/text/unexercised-text.ts';
 import type { Theme } from '../../pictures/svg.ts';
 import { jsonText, onOneLine, wrap, type TextOptions } from '../../report/text-layout.ts';
-import {
-  isExchangeFormat,
-  traceFormats,
-  type TraceFormat,
-} from '../../report/formats/trace-formats.ts';
+import { isExchangeFormat, traceFormats, type TraceFormat } from '../../pictures/trace-formats.ts';
 import type { CheckResult } from '../../check/check.ts';
 import { withoutTurnedOff, type UnexplainedParts } from '../../check/turned-off.ts';
 import { worstViolation } from '../../engine/verdict/verdict.ts';

@@ -6,7 +6,7 @@ import { levelsJson } from '../../report/formats/check-json.ts';
 import { levelsText } from '../../report/text/check-text.ts';
 import { growingLines } from '../../report/text/growth-text.ts';
 import { mostValuesLines } from '../../report/text/profile-text.ts';
-import { isExchangeFormat } from '../../report/formats/trace-formats.ts';
+import { isExchangeFormat } from '../../pictures/trace-formats.ts';
 import {
   check,
   type AsyncCheckOptions,

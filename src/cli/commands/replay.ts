@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { FaultlineError } from '../../errors.ts';
 import { nearest } from '../../protocol/nearest.ts';
 import { counted, jsonText, onOneLine, wrap } from '../../report/text-layout.ts';
-import { traceFormats, type TraceFormat } from '../../report/formats/trace-formats.ts';
+import { traceFormats, type TraceFormat } from '../../pictures/trace-formats.ts';
 import { linkIn, unreadStep, type Link } from '../../traces/files/link.ts';
 import { replayItf } from '../../traces/files/replay-itf.ts';
 import { anyTraceFromJson, replayTrace } from '../../traces/files/replay.ts';

@@ -1,9 +1,5 @@
 import type { FaultKind, PartitionShape } from '../../protocol/faults.ts';
-import {
-  isExchangeFormat,
-  traceFormatNames,
-  traceFormats,
-} from '../../report/formats/trace-formats.ts';
+import { isExchangeFormat, traceFormatNames, traceFormats } from '../../pictures/trace-formats.ts';
 import { mergeOptions, type OptionDeclaration, type OptionDeclarations } from './declaration.ts';
 import {
   budgetOption,

@@ -1,5 +1,5 @@
 import { spacetimeSvg } from '../../pictures/spacetime/svg.ts';
-import { traceFormats } from '../../report/formats/trace-formats.ts';
+import { traceFormats } from '../../pictures/trace-formats.ts';
 import { linkLengthMax } from '../../traces/files/link.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
 import { open, type OpenProtocol } from '../state/lab.ts';

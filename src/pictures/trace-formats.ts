@@ -1,7 +1,7 @@
-import type { AboutTrace } from '../../traces/files/trace-file.ts';
-import type { Trace } from '../../engine/verdict/trace.ts';
-import type { Theme } from '../../pictures/svg.ts';
-import type { Text, TextOptions } from '../text-layout.ts';
+import type { AboutTrace } from '../traces/files/trace-file.ts';
+import type { Trace } from '../engine/verdict/trace.ts';
+import type { Theme } from './svg.ts';
+import type { Text, TextOptions } from '../report/text-layout.ts';
 
 /** A format in which a trace can be printed and saved. */
 export type TraceFormat = 'text' | 'json' | 'html' | 'svg' | 'mermaid' | 'dot' | 'itf' | 'shiviz';
@@ -43,8 +43,8 @@ export const traceFormats = {
     hasTheme: false,
     write: async (trace, { property }, { text } = {}) => {
       const [{ traceText }, { plainPalette }] = await Promise.all([
-        import('../text/trace-text.ts'),
-        import('../text-layout.ts'),
+        import('../report/text/trace-text.ts'),
+        import('../report/text-layout.ts'),
       ]);
       const layout = text ?? { columns: 100, unicode: true, palette: plainPalette };
       return `${traceText(trace, { ...layout, property })}\n`;
@@ -58,8 +58,8 @@ export const traceFormats = {
     hasTheme: false,
     write: async (trace, about) => {
       const [{ traceToJson }, { jsonText }] = await Promise.all([
-        import('../../traces/files/trace-file.ts'),
-        import('../text-layout.ts'),
+        import('../traces/files/trace-file.ts'),
+        import('../report/text-layout.ts'),
       ]);
       return jsonText(traceToJson(trace, about));
     },
@@ -73,7 +73,7 @@ export const traceFormats = {
     // Each step has a line in the list.
     stepsMax: 300,
     write: async (trace, about) =>
-      (await import('../../pictures/network/network-player.ts')).traceHtml(trace, about),
+      (await import('./network/network-player.ts')).traceHtml(trace, about),
   },
   svg: {
     title: 'Picture (SVG)',
@@ -84,7 +84,7 @@ export const traceFormats = {
     // The picture takes 1 KB for each step, and browsers hardly open a larger one.
     stepsMax: 20_000,
     write: async (trace, { property }, { theme = 'auto' } = {}) =>
-      (await import('../../pictures/spacetime/svg.ts')).spacetimeSvg(trace, { property, theme }),
+      (await import('./spacetime/svg.ts')).spacetimeSvg(trace, { property, theme }),
   },
   mermaid: {
     title: 'Mermaid',
@@ -93,7 +93,7 @@ export const traceFormats = {
     mediaType: 'text/vnd.mermaid',
     hasTheme: false,
     write: async (trace, { property }) =>
-      (await import('./mermaid.ts')).mermaidSequence(trace, property),
+      (await import('../report/formats/mermaid.ts')).mermaidSequence(trace, property),
   },
   dot: {
     title: 'DOT',
@@ -101,7 +101,7 @@ export const traceFormats = {
     extension: 'dot',
     mediaType: 'text/vnd.graphviz',
     hasTheme: false,
-    write: async (trace) => (await import('./graph-formats.ts')).traceDot(trace),
+    write: async (trace) => (await import('../report/formats/graph-formats.ts')).traceDot(trace),
   },
   itf: {
     title: 'ITF',
@@ -109,7 +109,8 @@ export const traceFormats = {
     extension: 'itf.json',
     mediaType: 'application/json',
     hasTheme: false,
-    write: async (trace, about) => (await import('./trace-itf.ts')).traceItfText(trace, about),
+    write: async (trace, about) =>
+      (await import('../report/formats/trace-itf.ts')).traceItfText(trace, about),
   },
   shiviz: {
     title: 'ShiViz log',
@@ -117,7 +118,7 @@ export const traceFormats = {
     extension: 'shiviz.log',
     mediaType: 'text/plain',
     hasTheme: false,
-    write: async (trace) => (await import('./shiviz.ts')).shivizLog(trace),
+    write: async (trace) => (await import('../report/formats/shiviz.ts')).shivizLog(trace),
   },
 } as const satisfies Readonly<Record<TraceFormat, TraceFormatDeclaration>>;
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { sampleTrace } from '../samples.fixture.ts';
+import { sampleTrace } from '../report/samples.fixture.ts';
 import { traceFormatNames, traceFormats } from './trace-formats.ts';
 
 describe('traceFormats', () => {
