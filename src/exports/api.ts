@@ -205,12 +205,12 @@ export type {
   Heading,
   Label,
   Lane,
-  Mark,
   StepRow as Row,
   Spacetime,
   Stretch,
   TimerLine,
 } from '../pictures/spacetime/diagram.ts';
+export type { Mark } from '../report/step-words.ts';
 
 // Draw and export state graphs.
 export {

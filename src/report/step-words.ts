@@ -15,7 +15,6 @@ import {
 import type { Partition } from '../protocol/faults.ts';
 import type { Choice } from '../traces/simulation/stepper.ts';
 import type { TakenStep } from '../traces/simulation/step.ts';
-import type { Mark } from '../pictures/spacetime/diagram.ts';
 import { onOneLine, type Glyphs, type Tint } from './text-layout.ts';
 
 /** How one kind of action is shown. */
@@ -36,6 +35,22 @@ interface ActionStyle<Kind extends ActionKind> {
   /** The same without the names of processes, which lanes and arrows show. */
   brief(action: Action & { readonly kind: Kind }): string;
 }
+
+/** The symbol of a step in a space-time diagram. */
+export type Mark =
+  | 'received'
+  | 'timer'
+  | 'timerSet'
+  | 'timerStopped'
+  | 'local'
+  | 'crash'
+  | 'restart'
+  | 'pause'
+  | 'resume'
+  | 'lost'
+  | 'forked'
+  | 'overtakes'
+  | 'everywhere';
 
 /** The line and the end of an arrow, for each language to draw. */
 export interface MessageStroke {

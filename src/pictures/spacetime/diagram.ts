@@ -1,4 +1,5 @@
 import { fitted, textWidth, wrapped, type Box, type Face, type Point } from '../geometry.ts';
+import type { Mark } from '../../report/step-words.ts';
 import { onOneLine } from '../../report/text-layout.ts';
 
 /** A text in one or more lines, with its box. */
@@ -50,22 +51,6 @@ export interface Lane {
   readonly final: Chip | undefined;
   readonly stretches: readonly Stretch[];
 }
-
-/** The symbol of a step. */
-export type Mark =
-  | 'received'
-  | 'timer'
-  | 'timerSet'
-  | 'timerStopped'
-  | 'local'
-  | 'crash'
-  | 'restart'
-  | 'pause'
-  | 'resume'
-  | 'lost'
-  | 'forked'
-  | 'overtakes'
-  | 'everywhere';
 
 /** A step with its position: on a lane, on an arrow, or across all lanes. */
 export interface Happening extends Point {

@@ -17,11 +17,11 @@ import {
   type Cut,
   type Heading,
   type Label,
-  type Mark,
   type StepRow,
   type Spacetime,
   type TimerLine,
 } from './diagram.ts';
+import type { Mark } from '../../report/step-words.ts';
 import { chipSizes } from './lanes.ts';
 
 /** The margin around a picture. */

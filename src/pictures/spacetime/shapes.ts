@@ -1,6 +1,7 @@
 import { baseline, type Point } from '../geometry.ts';
 import { arrowHead, element, pointsText, textElement, type SvgElement } from '../svg.ts';
-import { lineHeight, type MessageArrow, type Label, type Mark } from './diagram.ts';
+import { lineHeight, type MessageArrow, type Label } from './diagram.ts';
+import type { Mark } from '../../report/step-words.ts';
 
 /** How a diagram draws the arrow of a message. */
 interface ArrowStyle {

@@ -25,11 +25,11 @@ import {
   type Happening,
   type Label,
   type Lane,
-  type Mark,
   type MessageArrow,
   type StepRow,
   type Spacetime,
 } from './diagram.ts';
+import type { Mark } from '../../report/step-words.ts';
 import {
   cycleBands,
   partitionCuts,

@@ -5,7 +5,6 @@ import { eventText, type Action } from '../../engine/system/action.ts';
 import type { ProcessRecord, StateRecord } from '../../engine/system/state-record.ts';
 import type { Change, Trace } from '../../engine/verdict/trace.ts';
 import { stepsOf, type TakenStep } from '../../traces/simulation/step.ts';
-import { largest } from '../../pictures/geometry.ts';
 import {
   everyChangeTexts,
   isIgnoredForever,
@@ -403,13 +402,13 @@ function wantedGap(trace: Trace, steps: readonly TakenStep[], shown: readonly st
     const needed = width + arrowExtra + (action.kind === 'deliver' ? 0 : shortfall);
     return Math.ceil(needed / span);
   });
-  const cutOff = stepsOf(trace)
+  const cutOff = steps
     .flatMap((step) => step.cutOff)
     .map((message) => {
       const span = Math.abs(shown.indexOf(message.from) - shown.indexOf(message.to));
       return Math.ceil((widthOf(cutOffText(message)) + arrowExtra + shortfall) / span);
     });
-  return largest([...boxes, ...actions, ...cutOff]);
+  return Math.max(...boxes, ...actions, ...cutOff);
 }
 
 /** The data needed to draw a row. */
