@@ -23,6 +23,11 @@ export const layers: readonly Layer[] = [
   },
   { name: 'protocol/', job: 'what you declare: roles, faults, properties', packages: 'xstate' },
   { name: 'engine/', job: 'from a model to a verdict', packages: 'xstate' },
+  {
+    name: 'audit/',
+    job: 'runs the known steps again to find misspelled names',
+    packages: 'none',
+  },
   // Trace files come from outside, so zod checks their shape.
   { name: 'traces/', job: 'runs of a model: simulated, saved, or logged', packages: 'zod' },
   { name: 'coverage/', job: 'which parts of a spec a search exercised', packages: 'none' },

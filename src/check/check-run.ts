@@ -6,7 +6,7 @@ import type { CheckProgress, SearchResult } from '../engine/verdict/verdict.ts';
 import { specCoverage, type SpecCoverage } from '../coverage/coverage.ts';
 import { growthUntil } from '../coverage/growth.ts';
 import { largestParts } from '../coverage/value-counts.ts';
-import { withVacuity } from '../coverage/vacuity.ts';
+import { withVacuity } from '../audit/vacuity.ts';
 import { failedStart, machineStatesMax, withFindings } from '../machine/findings.ts';
 import { isFailedStart } from '../machine/thrown-errors.ts';
 import { choiceKeys, modelOf, notAskedIn, type Model } from '../protocol/model.ts';

@@ -4,8 +4,8 @@ import type { CheckProgress, SearchOptions, SearchResult } from '../engine/verdi
 import type { SpecCoverage } from '../coverage/coverage.ts';
 import type { Growth } from '../coverage/growth.ts';
 import type { StateProfile } from '../coverage/profile.ts';
-import type { AbsentReplyField } from '../coverage/reply-fields.ts';
-import type { UnofferedStimuli } from '../coverage/unoffered-stimuli.ts';
+import type { AbsentReplyField } from '../audit/reply-fields.ts';
+import type { UnofferedStimuli } from '../audit/unoffered-stimuli.ts';
 import type { ValueCount } from '../coverage/value-counts.ts';
 import type { FindingOptions, MachineFindings } from '../machine/finding.ts';
 import type { ModelChoices } from '../protocol/model.ts';

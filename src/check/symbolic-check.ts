@@ -1,7 +1,7 @@
 import type { SpecCoverage } from '../coverage/coverage.ts';
 import { growthUntil, type Growth } from '../coverage/growth.ts';
 import { symbolicCoverage } from '../coverage/symbolic-coverage.ts';
-import { withVacuity } from '../coverage/vacuity.ts';
+import { withVacuity } from '../audit/vacuity.ts';
 import { SymbolicRun, type SymbolicTuning } from '../engine/symbolic/symbolic-run.ts';
 import type { SearchRun } from '../engine/verdict/search-run.ts';
 import { runInSlices, type SliceOptions } from '../engine/verdict/slices.ts';

@@ -2,7 +2,7 @@
 import './commands/check.ts';
 import '../load/import-file.ts';
 import '../load/interference.ts';
-import '../load/module-state.ts';
+import '../closures/shared-variables.ts';
 
 process.once('message', () => void import('./main.ts'));
 // The program that started this one has ended.

@@ -3,7 +3,7 @@ import { ObsoleteMessages } from '../engine/system/obsolete-messages.ts';
 import type { StateSlots } from '../engine/system/state-slots.ts';
 import type { System } from '../engine/system/system.ts';
 import type { Arrival } from './obsolete-condition.ts';
-import { partsIn } from './found-values.ts';
+import { partsIn } from '../audit/found-values.ts';
 
 /**
  * Finds out where the messages in flight to a process have an effect, and where they have none, then or later.

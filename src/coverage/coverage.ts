@@ -1,5 +1,5 @@
 import { FaultlineError } from '../errors.ts';
-import { findUnofferedStimuli, type UnofferedStimuli } from './unoffered-stimuli.ts';
+import { findUnofferedStimuli, type UnofferedStimuli } from '../audit/unoffered-stimuli.ts';
 import type { BreadthFirst } from '../engine/explore/breadth-first.ts';
 import type { StateTest } from '../engine/explore/checks.ts';
 import type { CanonicalForm } from '../engine/verdict/search-result.ts';

@@ -3,7 +3,7 @@ import { itemsIn } from '../protocol/machine.ts';
 import { isCollection, isPlain, membersOf, valueSet } from '../protocol/plain-data.ts';
 import type { Model } from '../protocol/model.ts';
 import type { StateSlots } from '../engine/system/state-slots.ts';
-import { contextsIn, fieldCode, partsIn, type FoundContext } from './found-values.ts';
+import { contextsIn, fieldCode, partsIn, type FoundContext } from '../audit/found-values.ts';
 import { sinceStart } from '../protocol/clock-time.ts';
 
 /** A value in the states that kept growing during a search. */

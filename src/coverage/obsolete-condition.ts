@@ -1,7 +1,7 @@
 import type { LocalState } from '../engine/statechart/local-state.ts';
 import type { EventData } from '../engine/system/action.ts';
 import { statePaths } from '../traces/simulation/chart-now.ts';
-import { fieldCode, quotedCode } from './found-values.ts';
+import { fieldCode, quotedCode } from '../audit/found-values.ts';
 
 /** A message that can be in flight while its receiver is in some state. */
 export interface Arrival {

@@ -3,7 +3,7 @@ import { hears } from '../engine/statechart/chart.ts';
 import type { System } from '../engine/system/system.ts';
 import { needsAllMessages } from '../engine/verdict/obsolete-reduction.ts';
 import { arrivalsAt } from './arrivals.ts';
-import { quotedCode } from './found-values.ts';
+import { quotedCode } from '../audit/found-values.ts';
 import {
   isWhileUp,
   obsoleteConditions,

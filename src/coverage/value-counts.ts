@@ -2,7 +2,7 @@ import { getOrMake } from '../maps.ts';
 import { stateText } from '../engine/statechart/chart.ts';
 import type { LocalState } from '../engine/statechart/local-state.ts';
 import type { StateSlots } from '../engine/system/state-slots.ts';
-import { partsIn } from './found-values.ts';
+import { partsIn } from '../audit/found-values.ts';
 
 /** How many different values a part of the state has had. */
 export interface ValueCount {

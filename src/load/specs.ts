@@ -7,7 +7,7 @@ import type { MachineNotes } from '../protocol/machine.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import { decodeText, parseLenientJson } from '../report/decode-text.ts';
 import type { Exports } from './import-file.ts';
-import type { ModuleState } from './module-state.ts';
+import type { ModuleState } from '../closures/shared-variables.ts';
 import { compareLessons, isLesson, type Lesson } from '../lessons/lesson.ts';
 import {
   chosenProtocol,
@@ -91,7 +91,7 @@ export async function findSpec(
   const found = { ...untyped, ...(await withDeclaredTypes(untyped, exports)) };
   protocol = found.protocol;
   const { bundledCode, importCopy, scopes } = await import('./import-file.ts');
-  const { ModuleState } = await import('./module-state.ts');
+  const { ModuleState } = await import('../closures/shared-variables.ts');
   // What was generated for the machine doesn't have to be found again.
   const known = protocol.machine?.assumed ?? {};
   const all = {

@@ -1,4 +1,4 @@
-import { fieldCode } from '../coverage/found-values.ts';
+import { fieldCode } from '../audit/found-values.ts';
 import type { Model } from '../protocol/model.ts';
 import { isSameData } from '../protocol/plain-data.ts';
 import { isRecord } from '../protocol/records.ts';

@@ -6,7 +6,7 @@ import { counted, plainPalette, sectionsText } from '../report/text-layout.ts';
 import { checkSync, type CheckOptions, type CheckResult } from '../check/check.ts';
 import { shareTraceText } from './shared-page.ts';
 import { modelToCheck } from '../check/check-run.ts';
-import { watchOuterState, type WatchedCheck } from './watch-outer-state.ts';
+import { watchOuterState, type WatchedCheck } from '../closures/loaded-scripts.ts';
 
 /**
  * Fails the test if a protocol doesn't hold. The message is the report of the check, with a diagram of each

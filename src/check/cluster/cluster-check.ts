@@ -23,7 +23,7 @@ import {
 import type { AsyncCheckOptions, CheckResult } from '../check.ts';
 import { featuresFor } from '../check-run.ts';
 import { growthUntil } from '../../coverage/growth.ts';
-import { withVacuity } from '../../coverage/vacuity.ts';
+import { withVacuity } from '../../audit/vacuity.ts';
 import { betweenSlices } from '../../engine/verdict/slices.ts';
 import { SpecError, traceAlong, verifyTrace, type Trace } from '../../engine/verdict/trace.ts';
 import { withProbedHorizon } from '../../engine/system/clock-probe.ts';

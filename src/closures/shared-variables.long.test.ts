@@ -2,7 +2,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { assign, createMachine, emit, fromPromise, sendTo, spawnChild } from 'xstate';
 import { noticeAllWrites } from '../engine/statechart/chart.ts';
 import { checkSync, defineProtocol, monitor, role, type Protocol } from '../index.ts';
-import { ModuleState } from './module-state.ts';
+import { ModuleState } from './shared-variables.ts';
 
 function requireNoModuleState(copy: () => Protocol): Promise<void> {
   const freshCopy = () => Promise.resolve(copy());

@@ -34,7 +34,7 @@ import {
   writtenBetween,
   type OuterState,
   type OuterValues,
-} from '../closures/outer-state.ts';
+} from './outer-state.ts';
 import { writesText } from '../engine/functions/outer-variables.ts';
 import { sourceText } from '../engine/functions/function-source.ts';
 import { machineStatesMax } from '../machine/findings.ts';

@@ -1,15 +1,6 @@
 import { basename, join, parse, sep } from 'node:path';
-import {
-  knownScripts,
-  scriptsOfFunctions,
-  type LoadedScript,
-} from '../closures/function-internals.ts';
-import {
-  readOuterState,
-  readStateAround,
-  writtenBetween,
-  type OuterState,
-} from '../closures/outer-state.ts';
+import { knownScripts, scriptsOfFunctions, type LoadedScript } from './function-internals.ts';
+import { readOuterState, readStateAround, writtenBetween, type OuterState } from './outer-state.ts';
 import { groupedBy } from '../maps.ts';
 import { findRandomAtLoad } from '../engine/functions/random-at-load.ts';
 import { writesText } from '../engine/functions/outer-variables.ts';
