@@ -2,42 +2,25 @@ import { getOrMake } from '../maps.ts';
 import { nodesOf } from '../engine/statechart/chart.ts';
 import type { QuestionSubject, SlotQuestion } from '../engine/system/decision-tree.ts';
 import type { StateSlots } from '../engine/system/state-slots.ts';
-import type {
-  ConstantValue,
-  AbsentName,
-  PropertyResult,
-  SearchResult,
-} from '../engine/verdict/verdict.ts';
+import type { ConstantValue, AbsentName, PropertyResult } from '../engine/verdict/verdict.ts';
 import { closestName } from '../protocol/nearest.ts';
 import { jsonData } from '../protocol/plain-data.ts';
 import { hasTrait } from '../protocol/property-scopes.ts';
 import { contextsIn, sentTypes } from './found-values.ts';
 import { absentForMonitor } from './monitor-vacuity.ts';
-import { findAbsentReplyFields, type AbsentReplyField } from './reply-fields.ts';
-import { findUnofferedStimuli, type UnofferedStimuli } from './unoffered-stimuli.ts';
 
 /**
  * Adds to the properties of a complete search why they could not have failed: they or their monitors ask for names that never
  * occur, or all that they read is constant. It relies on the questions that the properties asked during the search.
- * It also adds the fields that charts miss in the replies of servers, even after a violation, which they may have caused.
  *
  * Cost: for most properties, a look at the first few values of the slots that they read. At most one look at each value.
  * Source: Beer, Ben-David, Eisner & Rodeh, "Efficient detection of vacuity in temporal model checking", 2001.
  */
 export function withVacuity(
-  result: SearchResult,
+  results: readonly PropertyResult[],
   stateSlots: StateSlots,
-): SearchResult & {
-  readonly unoffered?: readonly UnofferedStimuli[];
-  readonly absentInReplies?: readonly AbsentReplyField[];
-} {
-  const { isExplored, ending, verdict, model } = result;
-  // If searches take turns, another one may have found the violation that has stopped this one.
-  const isDecided = isExplored || verdict === 'violated' || ending === 'stopped';
-  if (!isDecided || model.protocol.machine !== undefined) return result;
-  const absentInReplies = findAbsentReplyFields(stateSlots, isExplored);
-  const found = { ...result, ...(absentInReplies.length > 0 && { absentInReplies }) };
-  if (!isExplored) return found;
+  extent: 'all' | 'runs',
+): readonly PropertyResult[] {
   const ofMonitors = new Map<number, readonly AbsentName[]>();
   const absentInMonitors = (questions: readonly SlotQuestion[]) =>
     stateSlots.monitors.flatMap((_, index) =>
@@ -45,13 +28,13 @@ export function withVacuity(
         ? getOrMake(ofMonitors, index, () => absentForMonitor(stateSlots, index))
         : [],
     );
-  const properties = result.properties.map((property): PropertyResult => {
+  return results.map((property): PropertyResult => {
     if (property.trace !== undefined) return property;
     const questions = stateSlots.queries
       .filter(({ name }) => name === property.name)
       .flatMap(({ asked }) => [...asked.values()]);
     const isInvariant = hasTrait(property, 'isAssertion');
-    const isConstant = isInvariant && haveOneAnswer(stateSlots, questions);
+    const isConstant = extent === 'all' && isInvariant && haveOneAnswer(stateSlots, questions);
     const missing = [
       ...missingKeys(stateSlots, questions),
       ...missingTypes(stateSlots, questions, isConstant),
@@ -61,8 +44,6 @@ export function withVacuity(
     const constants = isConstant ? constantsOf(stateSlots, questions) : [];
     return constants.length > 0 ? { ...property, constants } : property;
   });
-  const unoffered = findUnofferedStimuli(stateSlots);
-  return { ...found, properties, ...(unoffered.length > 0 && { unoffered }) };
 }
 
 /** For each name of one kind that the questions ask for, the slots. */

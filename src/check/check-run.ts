@@ -6,7 +6,7 @@ import type { CheckProgress, SearchResult } from '../engine/verdict/verdict.ts';
 import { specCoverage, type SpecCoverage } from '../coverage/coverage.ts';
 import { growthUntil } from '../coverage/growth.ts';
 import { largestParts } from '../coverage/value-counts.ts';
-import { withVacuity } from '../audit/vacuity.ts';
+import { withAudit } from './audited.ts';
 import { failedStart, machineStatesMax, withFindings } from '../machine/findings.ts';
 import { isFailedStart } from '../machine/thrown-errors.ts';
 import { choiceKeys, modelOf, notAskedIn, type Model } from '../protocol/model.ts';
@@ -210,7 +210,7 @@ export class CheckRun extends SearchRun {
   override result(): CheckResult {
     const searched = super.result();
     const { system, search, model } = this;
-    const found = withVacuity(searched, system.stateSlots);
+    const found = withAudit(searched, system.stateSlots);
     // The protocol has properties, but none for these parameters.
     const isUnasked = found.properties.length === 0 && notAskedIn(model).length > 0;
     let known: SpecCoverage | undefined;

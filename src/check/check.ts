@@ -4,8 +4,7 @@ import type { CheckProgress, SearchOptions, SearchResult } from '../engine/verdi
 import type { SpecCoverage } from '../coverage/coverage.ts';
 import type { Growth } from '../coverage/growth.ts';
 import type { StateProfile } from '../coverage/profile.ts';
-import type { AbsentReplyField } from '../audit/reply-fields.ts';
-import type { UnofferedStimuli } from '../audit/unoffered-stimuli.ts';
+import type { AuditDoubt } from '../audit/audit.ts';
 import type { ValueCount } from '../coverage/value-counts.ts';
 import type { FindingOptions, MachineFindings } from '../machine/finding.ts';
 import type { ModelChoices } from '../protocol/model.ts';
@@ -114,10 +113,8 @@ export interface CheckResult extends SearchResult {
   readonly searches?: readonly SearchReport[];
   /** The options that had no effect because of another, such as `workers`. Present only if there are some. */
   readonly unusedOptions?: readonly string[];
-  /** After a complete search, the same as `coverage.unoffered`, which takes longer to compute. @internal */
-  readonly unoffered?: readonly UnofferedStimuli[];
-  /** The fields that charts read in the replies of ready-made servers, and that no reply has. @internal */
-  readonly absentInReplies?: readonly AbsentReplyField[];
+  /** What the audit of the known steps has found. @internal */
+  readonly audited?: readonly AuditDoubt[];
   /** Where the states come from, if the option `profile` asks for it. */
   readonly profile?: StateProfile;
   /**

@@ -1,7 +1,7 @@
 import type { SpecCoverage } from '../coverage/coverage.ts';
 import { growthUntil, type Growth } from '../coverage/growth.ts';
 import { symbolicCoverage } from '../coverage/symbolic-coverage.ts';
-import { withVacuity } from '../audit/vacuity.ts';
+import { withAudit } from './audited.ts';
 import { SymbolicRun, type SymbolicTuning } from '../engine/symbolic/symbolic-run.ts';
 import type { SearchRun } from '../engine/verdict/search-run.ts';
 import { runInSlices, type SliceOptions } from '../engine/verdict/slices.ts';
@@ -42,7 +42,7 @@ export function symbolicResult(
   explicit: SearchRun,
 ): SearchResult & { growth: readonly Growth[]; coverage: SpecCoverage } {
   const { stateSlots } = explicit.system;
-  const found = withVacuity(run.result(), stateSlots);
+  const found = withAudit(run.result(), stateSlots);
   const { space } = run;
   // The protocol has properties, but none for these parameters.
   const isUnasked = found.properties.length === 0 && notAskedIn(found.model).length > 0;

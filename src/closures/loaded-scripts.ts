@@ -7,31 +7,19 @@ import { writesText } from '../engine/functions/outer-variables.ts';
 import { isNative } from '../engine/functions/function-source.ts';
 import { hidesWrites } from '../engine/functions/side-effects.ts';
 import { noticeAllWrites, noticesAllWrites } from '../engine/statechart/chart.ts';
-import { withAssumed, type CheckResult } from '../check/check.ts';
+import type { VariableWatch } from '../audit/variable-audit.ts';
 import { packageFolder } from '../package-files.ts';
 import type { Model } from '../protocol/model.ts';
 
-/** A check, and what it could not look into. */
-export interface WatchedCheck {
-  /** Its `assumed` includes the writes to variables outside the charts. */
-  readonly result: CheckResult;
-  /** The variables whose changes would go unnoticed. `faultline check` compares the steps with a fresh copy of the modules. */
-  readonly unseen: readonly string[];
-  /** The files of the protocol that read a clock or a source of random values while they are loaded. */
-  readonly unsteadyFiles: readonly string[];
-}
-
-/**
- * Runs a check with the precautions that `faultline check` takes for the code around the charts.
- *
- * @param model - A copy of the model that is checked.
- */
-export function watchOuterState(model: Model, check: () => CheckResult): WatchedCheck {
-  if (model.protocol.machine !== undefined)
-    return { result: check(), unseen: [], unsteadyFiles: [] };
+/** Watches the variables of modules that the runtime has loaded, as in a test. */
+export function watchLoadedScripts(model: Model): VariableWatch {
+  const nothing = (unseen: readonly string[]) => ({
+    end: () => ({ assumed: [], unseen, unsteadyFiles: [] }),
+    close: () => undefined,
+  });
+  if (model.protocol.machine !== undefined) return nothing([]);
   const scriptOf = scriptsOfFunctions();
-  if (scriptOf === undefined)
-    return { result: check(), unseen: ['any variable'], unsteadyFiles: [] };
+  if (scriptOf === undefined) return nothing(['any variable']);
   const isUsers = (code: object) => isUsersScript(scriptOf(code));
   const before = readOuterState(model, isUsers);
   // A write to frozen data throws nothing inside `try` or outside strict mode.
@@ -43,20 +31,18 @@ export function watchOuterState(model: Model, check: () => CheckResult): Watched
   const changedInPackages = watchPackages(before, scriptOf);
   const wasOn = noticesAllWrites();
   noticeAllWrites(wasOn || mayHideWrites);
-  try {
-    const result = check();
-    const after = readOuterState(result.model, isUsers);
+  const end: VariableWatch['end'] = (searched) => {
+    const after = readOuterState(searched.model, isUsers);
     const written = writtenBetween(before, after);
     const unseen = [...after.opaque, ...clocksIn(after, scriptOf), ...changedInPackages()];
     const scripts = [model.protocol.rolesFor, ...after.functions.keys()].map(scriptOf);
     return {
-      result: withAssumed(result, written.map(writesText)),
+      assumed: written.map(writesText),
       unseen: [...new Set(unseen)].filter((name) => !written.includes(name)),
       unsteadyFiles: unsteadyFilesAmong(scripts),
     };
-  } finally {
-    noticeAllWrites(wasOn);
-  }
+  };
+  return { end, close: () => noticeAllWrites(wasOn) };
 }
 
 type ScriptOf = (code: object) => LoadedScript | undefined;

@@ -1,7 +1,7 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { assign, createMachine, emit, fromPromise, sendTo, spawnChild } from 'xstate';
 import { noticeAllWrites } from '../engine/statechart/chart.ts';
-import { checkSync, defineProtocol, monitor, role, type Protocol } from '../index.ts';
+import { checkSync, defineProtocol, modelOf, monitor, role, type Protocol } from '../index.ts';
 import { ModuleState } from './shared-variables.ts';
 
 function requireNoModuleState(copy: () => Protocol): Promise<void> {
@@ -71,8 +71,8 @@ describe('what only a helper does, late in a search', () => {
     const freshCopy = () => Promise.resolve(copy());
     const state = new ModuleState({ path: 'counter.ts', protocol, freshCopy, code });
     await state.requireNone();
-    const finish = state.beforeSearch({});
-    return (await finish(checkSync(protocol))).assumed;
+    const watch = state.begin(modelOf(protocol));
+    return (await watch.end(checkSync(protocol))).assumed;
   }
 
   it('is refused if it changes a variable of its closure', async () => {

@@ -25,7 +25,7 @@ import type { ProcessState } from '../engine/system/process-states.ts';
 import type { ProcessTable } from '../engine/system/process-table.ts';
 import { ValueTable } from '../protocol/values/value-table.ts';
 import { knownMoves, type KnownMove } from '../engine/system/system.ts';
-import { CheckRun, withAssumed, type CheckResult } from '../check/check.ts';
+import { CheckRun, type CheckResult } from '../check/check.ts';
 import {
   globalValues,
   readModuleVariables,
@@ -39,6 +39,8 @@ import { writesText } from '../engine/functions/outer-variables.ts';
 import { sourceText } from '../engine/functions/function-source.ts';
 import { machineStatesMax } from '../machine/findings.ts';
 import { withDefaultHorizon } from '../engine/system/horizon.ts';
+import type { VariableAudit, VariableWatch } from '../audit/variable-audit.ts';
+import { watchLoadedScripts } from './loaded-scripts.ts';
 import { startTime } from '../protocol/clock-time.ts';
 
 /** The maximum number of states to explore after a check, to find the step that depends on a variable. */
@@ -66,6 +68,24 @@ export interface WatchedFile {
   readonly scope?: (() => unknown) | undefined;
   /** The code of its modules. By default, the variables of closures aren't looked for. */
   readonly code?: string | undefined;
+}
+
+/** Watches the variables outside the charts. With a file that it can load again, it also rejects charts that depend on them. */
+export class SharedVariables implements VariableAudit {
+  readonly #modules: ModuleState | undefined;
+
+  constructor(file?: WatchedFile) {
+    this.#modules = file && new ModuleState(file);
+  }
+
+  /** Compares the first steps with those of fresh copies. */
+  async requireNone(): Promise<void> {
+    await this.#modules?.requireNone();
+  }
+
+  begin(model: Model): VariableWatch {
+    return this.#modules?.begin(model) ?? watchLoadedScripts(model);
+  }
 }
 
 /**
@@ -108,25 +128,25 @@ export class ModuleState {
     this.#first = await this.#compare({}, statesToCompare(this.#spec.protocol));
   }
 
-  /**
-   * Notes the variables before a search.
-   *
-   * @returns The function to call with its result. It does {@link requireNoneAfter}, and adds the known writes to what the
-   * result assumes, because repeating some steps doesn't prove that they have no effect.
-   */
-  beforeSearch(choices: ModelChoices): (result: CheckResult) => Promise<CheckResult> {
+  begin({ parameters, mutation, network, faults, time }: Model): VariableWatch {
+    const choices = { parameters, mutation, network, faults, time };
     const before = this.#outerState(choices);
     // The first steps may have filled a cache.
     const first = before && this.#loaded && writtenBetween(this.#loaded, this.#outerState({})!);
-    return async (result) => {
+    const end: VariableWatch['end'] = async (result) => {
       const late = before && writtenBetween(before, readOuterState(result.model, this.#isUsers));
       this.#written = [...(first ?? []), ...(late ?? [])];
       await this.requireNoneAfter(choices, result);
       const random = [...this.#randomInputs].map(
         (role) => `the random numbers in the input of role "${role}"`,
       );
-      return withAssumed(result, [...this.#written.map(writesText), ...random]);
+      return {
+        assumed: [...this.#written.map(writesText), ...random],
+        unseen: [],
+        unsteadyFiles: [],
+      };
     };
+    return { end, close: () => undefined };
   }
 
   /**
@@ -141,7 +161,10 @@ export class ModuleState {
    */
   async requireNoneAfter(
     choices: ModelChoices,
-    { ending, distinctStates }: Pick<CheckResult, 'ending' | 'distinctStates'>,
+    {
+      ending,
+      distinctStates,
+    }: Partial<Pick<CheckResult, 'ending'>> & Pick<CheckResult, 'distinctStates'>,
   ): Promise<void> {
     // A search that has filled the memory leaves none for a comparison.
     if (ending === 'interrupted' || ending === 'bytesMax') return;

@@ -7,7 +7,7 @@ import type { MachineNotes } from '../protocol/machine.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import { decodeText, parseLenientJson } from '../report/decode-text.ts';
 import type { Exports } from './import-file.ts';
-import type { ModuleState } from '../closures/shared-variables.ts';
+import type { SharedVariables } from '../closures/shared-variables.ts';
 import { compareLessons, isLesson, type Lesson } from '../lessons/lesson.ts';
 import {
   chosenProtocol,
@@ -40,7 +40,7 @@ export interface FoundSpec {
   /** The statement that imports the machine, if the file exports it as it is. */
   readonly machineImport?: string | undefined;
   /** What the modules of the user's file remember. */
-  readonly moduleState?: ModuleState;
+  readonly variables?: SharedVariables;
 }
 
 /**
@@ -91,7 +91,7 @@ export async function findSpec(
   const found = { ...untyped, ...(await withDeclaredTypes(untyped, exports)) };
   protocol = found.protocol;
   const { bundledCode, importCopy, scopes } = await import('./import-file.ts');
-  const { ModuleState } = await import('../closures/shared-variables.ts');
+  const { SharedVariables } = await import('../closures/shared-variables.ts');
   // What was generated for the machine doesn't have to be found again.
   const known = protocol.machine?.assumed ?? {};
   const all = {
@@ -110,15 +110,15 @@ export async function findSpec(
     });
     return chosenProtocol(copy, { path, id, notes: all });
   };
-  const moduleState = new ModuleState({
+  const variables = new SharedVariables({
     path,
     protocol,
     freshCopy,
     scope: scopes.get(file),
     code: bundledCode(file),
   });
-  await moduleState.requireNone();
-  return { ...found, moduleState };
+  await variables.requireNone();
+  return { ...found, variables };
 }
 
 /** The same machine with generated values of its declared types. The compiler is loaded only if values or event types were generated. */

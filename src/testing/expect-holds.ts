@@ -3,10 +3,11 @@ import { worstViolation } from '../engine/verdict/verdict.ts';
 import { doubtLines, doubtsAbout, shortestTrap, trapLines } from '../report/text/doubts.ts';
 import { checkText } from '../report/text/check-text.ts';
 import { counted, plainPalette, sectionsText } from '../report/text-layout.ts';
-import { checkSync, type CheckOptions, type CheckResult } from '../check/check.ts';
+import { checkSync, withAssumed, type CheckOptions, type CheckResult } from '../check/check.ts';
 import { shareTraceText } from './shared-page.ts';
 import { modelToCheck } from '../check/check-run.ts';
-import { watchOuterState, type WatchedCheck } from '../closures/loaded-scripts.ts';
+import type { VariableFindings } from '../audit/variable-audit.ts';
+import { SharedVariables } from '../closures/shared-variables.ts';
 
 /**
  * Fails the test if a protocol doesn't hold. The message is the report of the check, with a diagram of each
@@ -103,17 +104,23 @@ function warnOfDoubts({ result, unseen, unsteadyFiles }: Checked): void {
 }
 
 /** The result of a check, and its duration. */
-interface Checked extends WatchedCheck {
+interface Checked extends VariableFindings {
+  readonly result: CheckResult;
   readonly seconds: number;
 }
 
 /** Checks a protocol and measures the time. */
 function checkTimed(protocol: Protocol, options: CheckOptions): Checked {
   const started = performance.now();
-  const watched = watchOuterState(modelToCheck(protocol, options), () =>
-    checkSync(protocol, options),
-  );
-  return { ...watched, seconds: (performance.now() - started) / 1000 };
+  const watch = new SharedVariables().begin(modelToCheck(protocol, options));
+  try {
+    const searched = checkSync(protocol, options);
+    const found = watch.end(searched) as VariableFindings;
+    const result = withAssumed(searched, found.assumed);
+    return { ...found, result, seconds: (performance.now() - started) / 1000 };
+  } finally {
+    watch.close();
+  }
 }
 
 /**

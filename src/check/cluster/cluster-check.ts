@@ -23,7 +23,7 @@ import {
 import type { AsyncCheckOptions, CheckResult } from '../check.ts';
 import { featuresFor } from '../check-run.ts';
 import { growthUntil } from '../../coverage/growth.ts';
-import { withVacuity } from '../../audit/vacuity.ts';
+import { withAudit } from '../audited.ts';
 import { betweenSlices } from '../../engine/verdict/slices.ts';
 import { SpecError, traceAlong, verifyTrace, type Trace } from '../../engine/verdict/trace.ts';
 import { withProbedHorizon } from '../../engine/system/clock-probe.ts';
@@ -160,7 +160,7 @@ class ClusterRun {
           : stopped,
     });
     return {
-      ...withVacuity(found, stateSlots),
+      ...withAudit(found, stateSlots),
       growth: growthUntil(this.#search.ending ?? ending, stateSlots),
       coverage: { complete: false, items: [] },
     };

@@ -1,3 +1,5 @@
+import { withAssumed } from '../../check/check.ts';
+import { modelOf } from '../../protocol/model.ts';
 import { Worker } from 'node:worker_threads';
 import { FaultlineError } from '../../errors.ts';
 import type { ModelChoices } from '../../protocol/model.ts';
@@ -101,14 +103,14 @@ async function runSearch(
 ): Promise<FinishedCheck> {
   const started = performance.now();
   const options = { ...choices, ...limits, checkpoint, profile: given.options.profile };
-  const afterSearch = found.moduleState?.beforeSearch(choices);
+  const watch = found.variables?.begin(modelOf(protocol, choices));
   const { result: searched, isPrinted } =
     cluster === undefined
       ? { result: await checkVisibly(protocol, options), isPrinted: true }
       : await (
           await import('../cluster/cluster.ts')
         ).checkInCluster({ ...found, protocol }, options, cluster);
-  const checked = (await afterSearch?.(searched)) ?? searched;
+  const checked = withAssumed(searched, (await watch?.end(searched))?.assumed ?? []);
   const result =
     protocol.machine === undefined
       ? checked
@@ -213,7 +215,7 @@ const largestAfterMs = 10_000;
 
 /** `faultline check --faults-up-to`. */
 async function checkLevels(
-  { given, found: { spec, moduleState }, protocol, skipped, output: { format } }: CheckRequest,
+  { given, found: { spec, variables }, protocol, skipped, output: { format } }: CheckRequest,
   { choices, limits }: SearchPlan,
   faultsMax: number,
 ): Promise<ExitCode> {
@@ -223,11 +225,11 @@ async function checkLevels(
   }
   const { checkFaultLevels } = await import('../../check/fault-levels.ts');
   const started = performance.now();
-  const afterSearch = moduleState?.beforeSearch(options);
+  const watch = variables?.begin(modelOf(protocol, choices));
   const found = await withProgress(progressLine(process.stderr, progressText), (visible) =>
     checkFaultLevels(protocol, { ...options, ...visible, isShortOfMemory: heapTest() }),
   );
-  const last = (await afterSearch?.(found.last!)) ?? found.last!;
+  const last = withAssumed(found.last!, (await watch?.end(found.last!))?.assumed ?? []);
   const levels = { ...found, last };
   const seconds = Math.round(performance.now() - started) / 1000;
   const layout = { ...textOptions(given), seconds };

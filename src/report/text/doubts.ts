@@ -1,10 +1,10 @@
-import { groupedBy } from '../../maps.ts';
 import { notAskedIn } from '../../protocol/model.ts';
 import { hasTrait, showsWitness } from '../../protocol/property-scopes.ts';
 import type { CheckResult } from '../../check/check.ts';
 import { premisesOf } from '../../engine/verdict/property-kinds.ts';
-import type { AbsentName, PropertyResult } from '../../engine/verdict/verdict.ts';
-import { counted, grouped, onOneLine, truncated, wrap, type TextOptions } from '../text-layout.ts';
+import type { PropertyResult } from '../../engine/verdict/verdict.ts';
+import { counted, grouped, onOneLine, wrap, type TextOptions } from '../text-layout.ts';
+import { auditText } from './audit-text.ts';
 import { mergingText } from './machine-text.ts';
 import { traceText, type TraceTextOptions } from './trace-text.ts';
 import { horizonFor } from '../../engine/system/horizon.ts';
@@ -20,13 +20,8 @@ export interface Doubt {
 const doubtKinds = {
   /** A property or monitor may not have been able to fail, a role got no stimuli, or a chart misreads a reply. */
   vacuous: (result) => [
-    ...replyTexts(result),
-    ...result.properties.flatMap(({ name, missing = [] }) =>
-      missing.map((one) => missingText(name, one)),
-    ),
-    ...result.properties.flatMap(constantTexts),
+    ...(result.audited ?? []).map(auditText),
     ...premiseTexts(result),
-    ...unofferedTexts(result),
     ...endlessWaitTexts(result),
     ...realDateTexts(result),
     ...betweenTicksTexts(result),
@@ -81,56 +76,6 @@ export function withVacuityText(verdict: string, result: CheckResult | undefined
   return `${verdict}, but ${texts.join(' ').replace(/^The/, 'the')}`;
 }
 
-function missingText(property: string, absent: AbsentName): string {
-  const { kind, name, of, nearest, observation, argument, isMessage } = absent;
-  const asks = `The property ${property} asks for`;
-  const monitor = `The monitor ${of.join()}`;
-  const hint = nearestText(nearest);
-  switch (kind) {
-    case 'key':
-      return `${asks} the key "${name}", which no context of ${of.join(' or ')} ever has.${hint}`;
-    case 'message':
-      return `${asks} the message type "${name}", which is never sent.${hint}`;
-    case 'observation':
-      return isMessage === true
-        ? `${monitor} waits for "${name}", which is a message. A monitor hears only events that are emitted without "to".`
-        : `${monitor} waits for "${name}", which no process ever emits.${hint}`;
-    case 'answer':
-      return `${monitor} never records an answer, and every history without answers is linearizable.`;
-    case 'field': {
-      if (argument !== undefined)
-        return `${monitor} reads the field "${name}" in "invoke", which no ${argument} has.${hint}`;
-      const owner =
-        observation === undefined ? 'its context never' : `no observation "${observation}"`;
-      return `${monitor} reads the field "${name}", which ${owner} has.${hint}`;
-    }
-    case 'tag':
-      return `${monitor} has the tag "${name}", which no property reads.${hint}`;
-  }
-}
-
-function nearestText(nearest: string | null): string {
-  return nearest === null ? '' : ` The nearest name is "${nearest}".`;
-}
-
-function replyTexts({ absentInReplies = [], isExplored }: CheckResult): readonly string[] {
-  const has = isExplored ? 'has' : 'had before the search stopped';
-  // Roles often share a chart.
-  const alike = groupedBy(
-    absentInReplies,
-    ({ server, reply, name }) => `${server} ${reply} ${name}`,
-  );
-  return [...alike.values()].map((some) => {
-    const { server, reply, name, nearest, isOptional } = some[0]!;
-    const roles = some.map(({ role }) => `"${role}"`).join(', ');
-    const reads = some.length === 1 ? `The role ${roles} reads` : `The roles ${roles} read`;
-    const hint = isOptional
-      ? ' Only some replies have it, if the request or an option of the server asks for it.'
-      : nearestText(nearest);
-    return `${reads} the field "${name}", which no reply "${reply}" of ${server} ${has}.${hint}`;
-  });
-}
-
 function premiseTexts(result: CheckResult): readonly string[] {
   const { properties, model, isExplored, ending } = result;
   const held = properties.filter(
@@ -147,26 +92,6 @@ function premiseTexts(result: CheckResult): readonly string[] {
     .flatMap(({ name }) => premisesOf(model.properties[name]!).map(({ part }) => name + part))
     .filter((name) => never.some((one) => one.name === name));
   return names.map((name) => `The premise of ${name} is never true, so it holds vacuously.`);
-}
-
-/** The roles whose function `stimuli` never offered an event or reads a key that never exists, with the likely cause. */
-function unofferedTexts({ unoffered = [] }: CheckResult): readonly string[] {
-  return unoffered.map(({ role, hasOffered, missing }) => {
-    const subject = `The function "stimuli" of role "${role}"`;
-    const keys = missing.map(({ of, name, nearest }) => {
-      const hint = nearest === null ? '' : ` (did you mean "${nearest}"?)`;
-      return of === 'context'
-        ? `the key "${name}", which the context never has${hint}`
-        : `"${name}" from its argument, which has only id, index, context, matches and hasTag`;
-    });
-    const reads = `reads ${keys.join(', and ')}`;
-    if (hasOffered) return `${subject} ${reads}, so it may offer too few events.`;
-    const cause =
-      keys.length > 0
-        ? `It ${reads}`
-        : 'Look for a misspelled key or a condition that is never true';
-    return `${subject} never offered an event. ${cause}.`;
-  });
 }
 
 function emptyTexts(result: CheckResult): readonly string[] {
@@ -273,24 +198,6 @@ function failureTexts({ unfailing }: CheckResult): readonly string[] {
   return [
     `Not explored: failures of ${unfailing.join(', ')}, because there is no onError. Declare an error in the role's actors to see what they do.`,
   ];
-}
-
-/** How many constant values are named, and how long each may be. */
-const [constantsMax, constantWidth] = [4, 40];
-
-function constantTexts({ name, constants = [] }: PropertyResult): readonly string[] {
-  if (constants.length === 0) return [];
-  const owners = new Map<string, string[]>();
-  for (const { of, key, value } of constants) {
-    const shown = truncated(JSON.stringify(value) ?? 'undefined', constantWidth, '...');
-    const text = `${key ?? 'the context'} is ${shown}`;
-    owners.set(text, [...(owners.get(text) ?? []), of]);
-  }
-  const named = [...owners]
-    .slice(0, constantsMax)
-    .map(([text, of]) => `${text} in ${of.join(', ')}`);
-  const rest = owners.size > constantsMax ? `; and ${owners.size - constantsMax} more` : '';
-  return [`The property ${name} reads the same data in every state: ${named.join('; ')}${rest}.`];
 }
 
 function cutOffTexts(properties: readonly PropertyResult[]): readonly string[] {

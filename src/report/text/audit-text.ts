@@ -1,0 +1,99 @@
+import type { AuditDoubt, Extent } from '../../audit/audit.ts';
+import { truncated } from '../text-layout.ts';
+
+/** The sentences that tell a finding of the audit. */
+export function auditText(doubt: AuditDoubt): string {
+  switch (doubt.kind) {
+    case 'absent name':
+      return absentText(doubt);
+    case 'constant data':
+      return constantText(doubt);
+    case 'unoffered stimuli':
+      return unofferedText(doubt);
+    case 'absent reply field':
+      return replyText(doubt);
+  }
+}
+
+type Doubt<Kind extends AuditDoubt['kind']> = Extract<AuditDoubt, { readonly kind: Kind }>;
+
+/** Picks the words for all steps, or those for some of them and says which. */
+function tense(extent: Extent, always: string, past: string): string {
+  if (extent === 'all') return always;
+  return extent === 'runs' ? `${past} in these runs` : `${past} before the search stopped`;
+}
+
+function absentText({ property, absent, extent }: Doubt<'absent name'>): string {
+  const { kind, name, of, nearest, observation, argument, isMessage } = absent;
+  const asks = `The property ${property} asks for`;
+  const monitor = `The monitor ${of.join()}`;
+  const hint = nearestText(nearest);
+  const has = tense(extent, 'has', 'had');
+  switch (kind) {
+    case 'key':
+      return `${asks} the key "${name}", which no context of ${of.join(' or ')} ${tense(extent, 'ever has', 'had')}.${hint}`;
+    case 'message':
+      return `${asks} the message type "${name}", which ${tense(extent, 'is never sent', 'was never sent')}.${hint}`;
+    case 'observation':
+      return isMessage === true
+        ? `${monitor} waits for "${name}", which is a message. A monitor hears only events that are emitted without "to".`
+        : `${monitor} waits for "${name}", which no process ${tense(extent, 'ever emits', 'emitted')}.${hint}`;
+    case 'answer':
+      return `${monitor} ${tense(extent, 'never records an answer', 'recorded no answer')}, and every history without answers is linearizable.`;
+    case 'field': {
+      if (argument !== undefined)
+        return `${monitor} reads the field "${name}" in "invoke", which no ${argument} ${has}.${hint}`;
+      const owner =
+        observation === undefined ? 'its context never' : `no observation "${observation}"`;
+      return `${monitor} reads the field "${name}", which ${owner} ${has}.${hint}`;
+    }
+    case 'tag':
+      return `${monitor} has the tag "${name}", which no property reads.${hint}`;
+  }
+}
+
+function nearestText(nearest: string | null): string {
+  return nearest === null ? '' : ` The nearest name is "${nearest}".`;
+}
+
+function replyText(doubt: Doubt<'absent reply field'>): string {
+  const { roles, server, reply, name, nearest, isOptional, extent } = doubt;
+  const named = roles.map((role) => `"${role}"`).join(', ');
+  const reads = roles.length === 1 ? `The role ${named} reads` : `The roles ${named} read`;
+  const hint = isOptional
+    ? ' Only some replies have it, if the request or an option of the server asks for it.'
+    : nearestText(nearest);
+  return `${reads} the field "${name}", which no reply "${reply}" of ${server} ${tense(extent, 'has', 'had')}.${hint}`;
+}
+
+function unofferedText({ role, hasOffered, missing, extent }: Doubt<'unoffered stimuli'>): string {
+  const subject = `The function "stimuli" of role "${role}"`;
+  const keys = missing.map(({ of, name, nearest }) => {
+    const hint = nearest === null ? '' : ` (did you mean "${nearest}"?)`;
+    return of === 'context'
+      ? `the key "${name}", which the context never ${tense(extent, 'has', 'had')}${hint}`
+      : `"${name}" from its argument, which has only id, index, context, matches and hasTag`;
+  });
+  const reads = `reads ${keys.join(', and ')}`;
+  if (hasOffered) return `${subject} ${reads}, so it may offer too few events.`;
+  const cause =
+    keys.length > 0 ? `It ${reads}` : 'Look for a misspelled key or a condition that is never true';
+  return `${subject} never offered an event. ${cause}.`;
+}
+
+/** How many constant values are named, and how long each may be. */
+const [constantsMax, constantWidth] = [4, 40];
+
+function constantText({ property, constants }: Doubt<'constant data'>): string {
+  const owners = new Map<string, string[]>();
+  for (const { of, key, value } of constants) {
+    const shown = truncated(JSON.stringify(value) ?? 'undefined', constantWidth, '...');
+    const text = `${key ?? 'the context'} is ${shown}`;
+    owners.set(text, [...(owners.get(text) ?? []), of]);
+  }
+  const named = [...owners]
+    .slice(0, constantsMax)
+    .map(([text, of]) => `${text} in ${of.join(', ')}`);
+  const rest = owners.size > constantsMax ? `; and ${owners.size - constantsMax} more` : '';
+  return `The property ${property} reads the same data in every state: ${named.join('; ')}${rest}.`;
+}
