@@ -41,11 +41,18 @@ import { fitExamples } from './typed-examples.ts';
  */
 export function protocolOfMachine(chart: AnyStateMachine, notes: MachineNotes = {}): Protocol {
   requireXStateInside(xstate);
-  const machine = implementMissing(chart);
+  // The clocks stop for all machines with a configuration, so this one gets its own.
+  const { config, implementations } = implementMissing(chart);
+  const machine = new xstate.StateMachine({ ...config }, implementations) as AnyStateMachine;
+  originals.set(machine, chart);
   stopClocks(machine);
+  for (const name of clocksRead(chart) ?? []) clocksRead(machine)?.add(name);
   for (const name of namesInCode(machine, environmentVariableIn)) clocksRead(machine)?.add(name);
   return probeMachine(machine, notes);
 }
+
+/** The user's machine behind each copy. */
+const originals = new WeakMap<AnyStateMachine, AnyStateMachine>();
 
 /** Generates the payloads that a machine reads, and declares its protocol. */
 function probeMachine(machine: AnyStateMachine, notes: MachineNotes): Protocol {
@@ -163,9 +170,9 @@ function declareMachine(
       itemsMax,
       unnamedTypes: unnamed,
       guessedTypes: guessed,
-      madeWith: madeUpArguments(machine),
+      madeWith: madeUpArguments(originals.get(machine)!),
       unloaded: notes.unloaded,
-      lacks: transitionsLost(machine),
+      lacks: transitionsLost(originals.get(machine)!),
     },
   };
 }
