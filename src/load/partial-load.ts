@@ -8,7 +8,7 @@ import {
 import { standIn } from '../machine/stand-in.ts';
 import type { Unloaded } from '../protocol/machine.ts';
 import { noteFixedSource } from '../protocol/without-clock.ts';
-import { emptyBrowser } from '../engine/statechart/browser.ts';
+import { emptyBrowser } from '../machine/browser.ts';
 import { unlessBlocked } from './interference.ts';
 
 /**

@@ -3,7 +3,7 @@ import { sameSlots } from '../engine/explore/transition-system.ts';
 import type { MachineEvent, SingleMachine } from '../protocol/machine.ts';
 import type { Model } from '../protocol/model.ts';
 import { answerText } from '../engine/statechart/answer.ts';
-import { isAnswer } from '../engine/statechart/program-answers.ts';
+import { isAnswer } from './program-answers.ts';
 import { labelOf, stimulusText, type Action } from '../engine/system/action.ts';
 import type { System } from '../engine/system/system.ts';
 import type { ExploredStates } from './explored-states.ts';

@@ -7,7 +7,7 @@ import { examplePayloads, type Probed } from './payload-probe.ts';
 import { nodesOf } from '../engine/statechart/chart.ts';
 import { Payload, payloadOf } from './payload.ts';
 import { withoutClock } from '../protocol/without-clock.ts';
-import { standInForBrowser } from '../engine/statechart/browser.ts';
+import { standInForBrowser } from './browser.ts';
 import { clocksRead, stopClocks } from '../engine/statechart/sandbox.ts';
 
 /** The generated arguments of the functions that made machines, by the configuration of the machine. */

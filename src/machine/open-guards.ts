@@ -1,11 +1,6 @@
 import { isActor } from '../engine/statechart/actor-tree.ts';
 import { payloadOf, tryValues } from './payload.ts';
-import {
-  answerIn,
-  guardResultOf,
-  type Ask,
-  type GuardCall,
-} from '../engine/statechart/program-answers.ts';
+import { answerIn, guardResultOf, type Ask, type GuardCall } from './program-answers.ts';
 
 /** The guards of a machine whose payloads aren't known yet, so that each result is possible. */
 export class OpenGuards {

@@ -6,7 +6,7 @@ import { leadsToUnguardedCycle } from './structure.ts';
 import { clocksRead } from '../engine/statechart/sandbox.ts';
 import { UndeclaredError } from '../engine/statechart/undeclared.ts';
 import type { ProcessTable } from '../engine/system/process-table.ts';
-import { emptyBrowser, isOfPlatform } from '../engine/statechart/browser.ts';
+import { emptyBrowser, isOfPlatform } from './browser.ts';
 import type { MachineFinding, MachineFindingKind } from './finding.ts';
 import {
   about,

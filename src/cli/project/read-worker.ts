@@ -7,7 +7,7 @@ import { FaultlineError } from '../../errors.ts';
 import { unnamed } from '../../engine/statechart/chart.ts';
 import { chartName } from '../../pictures/chart/layout.ts';
 import { chartOutline } from '../../engine/statechart/chart-outline.ts';
-import { onNewMachines } from '../../engine/statechart/new-machines.ts';
+import { onNewMachines } from '../../machine/new-machines.ts';
 import { describeMachines, type MachineIdentity } from '../../machine/description.ts';
 import { machineFromConfig } from '../../machine/json.ts';
 import { madeUpArguments } from '../../machine/made-machine.ts';

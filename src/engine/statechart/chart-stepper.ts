@@ -16,7 +16,7 @@ import { WritableCopies } from './repeated-step.ts';
 import { explain, placeText, selfOf, type Place } from './sandbox.ts';
 import { changingVariables } from '../functions/outer-variables.ts';
 import { hidesWrites } from '../functions/side-effects.ts';
-import { steadied } from './steady-data.ts';
+import { steadied } from '../../machine/steady-data.ts';
 import { requireXStateInside, splitTransition } from '../xstate.ts';
 import { stillStep, type LocalStep } from './local-step.ts';
 import {

@@ -8,7 +8,7 @@ import type {
   InspectionEvent,
 } from 'xstate';
 import { FaultlineError, type ErrorCode } from '../../errors.ts';
-import { standInForBrowser } from './browser.ts';
+import { standInForBrowser } from '../../machine/browser.ts';
 import { noteSnapshotRead } from './entry-order.ts';
 import {
   noteUse,
@@ -18,7 +18,7 @@ import {
   type Use,
 } from '../../protocol/without-clock.ts';
 import { nameOfGuard } from '../functions/code-text.ts';
-import { guardResultOf, type GuardCall } from './program-answers.ts';
+import { guardResultOf, type GuardCall } from '../../machine/program-answers.ts';
 import type { LocalState } from './local-state.ts';
 import { errorTexts, selfProperties, systemProperties } from '../xstate.ts';
 

@@ -1,7 +1,7 @@
-import { memoize } from '../../maps.ts';
-import { clocksStandStill, noteFixedSource, standingAt } from '../../protocol/without-clock.ts';
-import { isObject } from '../../protocol/records.ts';
-import { parseFunction, type SyntaxNode } from '../functions/function-source.ts';
+import { memoize } from '../maps.ts';
+import { clocksStandStill, noteFixedSource, standingAt } from '../protocol/without-clock.ts';
+import { isObject } from '../protocol/records.ts';
+import { parseFunction, type SyntaxNode } from '../engine/functions/function-source.ts';
 
 /** A guard that XState evaluates. */
 export interface GuardCall {

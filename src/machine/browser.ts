@@ -1,4 +1,4 @@
-import { standInForGlobals } from '../../protocol/without-clock.ts';
+import { standInForGlobals } from '../protocol/without-clock.ts';
 
 const nothing = (): undefined => undefined;
 const none = (): null => null;

@@ -1,8 +1,8 @@
 import type { AnyStateMachine } from 'xstate';
-import { withData } from './actor-step.ts';
-import type { LocalState } from './local-state.ts';
-import { isObject } from '../../protocol/records.ts';
-import { collectionWith, isCollection, membersOf, withParts } from '../../protocol/plain-data.ts';
+import { withData } from '../engine/statechart/actor-step.ts';
+import type { LocalState } from '../engine/statechart/local-state.ts';
+import { isObject } from '../protocol/records.ts';
+import { collectionWith, isCollection, membersOf, withParts } from '../protocol/plain-data.ts';
 
 /**
  * A state without what a chart generates anew each time, such as ids from a counter in its module. Each such value becomes
