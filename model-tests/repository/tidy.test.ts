@@ -18,6 +18,7 @@ describe('the repository', () => {
     ['keeps the top level tidy', strayTopLevel],
     ['contains no trace of the machine it was written on', leaks],
     ['names the inside of XState in one module', insideOfXState],
+    ['has an engine that treats a single machine like any other process', asksForKindOfCheck],
   ];
 
   it.each(checks)('%s', (_title, check) => {
@@ -36,6 +37,40 @@ function insideOfXState(files: readonly SourceText[]): readonly string[] {
     .filter(({ text }) => /['"`]xstate\.|xstate\\\.|^import \{[^}]*\} from 'xstate'/m.test(text))
     .map(({ path }) => path);
 }
+
+/**
+ * The lines of the engine that ask whether a check is that of a single machine. They must ask the policy of the process
+ * what to do instead, and may not compare that policy with another or ask for its class.
+ */
+function asksForKindOfCheck(files: readonly SourceText[]): readonly string[] {
+  const questions = [
+    /\bprotocol[!?]?\.machine\b|\bmachine\b[^;]*\} = (?:\w+\.)*protocol\b|\bprotocol: \{[^}]*\bmachine\b/,
+    /\b(?:isSingle|isOfMachine|isLenient|SingleMachine|MachinePolicy|makePolicy|clocksStandStill)\b/,
+    /\bpolicy\s*(?:instanceof|[!=]==\s*strict|\.constructor)/,
+  ];
+  return files
+    .filter(({ path }) => path.startsWith('src/engine/') && !/\.test\.ts$/.test(path))
+    .flatMap(({ path, text }) =>
+      text
+        .split('\n')
+        .flatMap((line, at) =>
+          questions.some((one) => one.test(line)) ? `${path}:${at + 1}` : [],
+        ),
+    );
+}
+
+describe('the check of the engine', () => {
+  it.each([
+    'if (model.protocol.machine === undefined) return;',
+    'const { machine } = model.protocol;',
+    'function f({ protocol: { machine } }: Model) {}',
+    'if (declaration.isSingle === true) return;',
+    'const isOwn = !clocksStandStill();',
+    'if (policy instanceof Lenient) return;',
+  ])('refuses %j', (text) => {
+    expect(asksForKindOfCheck([file('src/engine/system/a.ts', text)])).toHaveLength(1);
+  });
+});
 
 describe('the check of exports', () => {
   it.each([

@@ -11,7 +11,6 @@ import type { Protocol } from '../protocol/protocol.ts';
 import { answerText, type Answer } from '../engine/statechart/answer.ts';
 import { noticeAllWrites } from '../engine/statechart/chart.ts';
 import { moduleHidesWrites } from '../engine/functions/side-effects.ts';
-import { clocksRead } from '../engine/statechart/sandbox.ts';
 import { startType } from '../engine/xstate.ts';
 import type { LocalState } from '../engine/statechart/local-state.ts';
 import { stepperOf, type TakeStep } from '../engine/statechart/chart-stepper.ts';
@@ -223,7 +222,7 @@ export class ModuleState {
           changed.length === 0 &&
           step?.trigger?.kind === 'start'
         ) {
-          clocksRead(protocol.machine.chart)?.add('the code of the first context');
+          protocol.machine.trial.fixedSources.add('the code of the first context');
           continue;
         }
         const when = `in a fresh copy of "${this.#spec.path}"`;
@@ -339,10 +338,13 @@ function exploredSteps(
 
 function stepsOf({ system }: CheckRun, model: Model): readonly StepsOfProcess[] {
   const { stateSlots } = system;
-  const found = model.processes.map(({ id, inputs, stimuli, isSingle }, index) => ({
+  const found = model.processes.map(({ id, inputs, stimuli }, index) => ({
     index,
     // A guard may have kept a stimulus from being a step. A single machine has too many of them.
-    stimuli: isSingle === true ? [] : stimuli.map((event) => receiving(id, undefined, event)),
+    stimuli:
+      model.protocol.machine !== undefined
+        ? []
+        : stimuli.map((event) => receiving(id, undefined, event)),
     starts: inputs.map((input) => startWith(id, input)),
     from: new Map<number, Map<number, TakenStep>>(),
     values: stateSlots.processes[index]!.states.values,
@@ -366,7 +368,8 @@ function stepsOf({ system }: CheckRun, model: Model): readonly StepsOfProcess[] 
       const { recovered } = local.wake!;
       starts.push(startWith(id, { ...(inputs[0] as object), recovered }));
     }
-    const isTried = action.kind === 'stimulus' && table.declaration.isSingle !== true;
+    const isTried =
+      action.kind === 'stimulus' && system.stateSlots.model.protocol.machine === undefined;
     const step = local.alive && !isTried ? stepOn(id, table, local, action) : undefined;
     if (step === undefined) continue;
     const { key } = local.state;
@@ -524,12 +527,12 @@ function stepsIn(model: Model, index: number, values = new ValueTable()): Repeat
     };
   }
   const { once, step } = stepperOf(declaration.chart, { values }).as(declaration.id, declaration);
-  if (model.time.timeouts === 'timed' && declaration.isSingle !== true) {
+  if (model.time.timeouts === 'timed' && model.protocol.machine === undefined) {
     // One time stands for all.
     return { take: (from, trigger) => once(from, { ...trigger, now: startTime }), declaration };
   }
   // Only compared steps have constants instead of what a single machine generates anew.
-  return { take: declaration.isSingle === true ? step : once, declaration };
+  return { take: model.protocol.machine === undefined ? once : step, declaration };
 }
 
 function taken({ take, declaration }: Repeater, step: TakenStep, from: LocalState | undefined) {

@@ -391,8 +391,8 @@ function markNames(system: System, log: CoverageLog): void {
   const hasTimer = (chart: ProcessDeclaration['chart'], name: string) =>
     timerNamesIn(chart).known.some((timer) => isTimerCalled(timer, name));
   for (const process of processes) {
-    const { id, role, chart, awaits, durable, isSingle } = process.declaration;
-    if (isSingle === true) continue;
+    const { id, role, chart, awaits, durable, policy } = process.declaration;
+    if (!policy.checksNames) continue;
     const assumed = fair.flatMap((of) => {
       if (of.kind !== 'timeout' || of.timer === undefined) return [];
       const { timer } = of;

@@ -79,7 +79,9 @@ export async function importFile(
 async function partialBundle(path: string): Promise<Bundle> {
   const { withEachStatementTried } = await import('./partial-load.ts');
   const { emptyBrowser } = await import('../machine/browser.ts');
-  const globals = Object.keys(emptyBrowser).map((name) => [name, `$load.browser.${name}`] as const);
+  const globals = Object.keys(emptyBrowser()).map(
+    (name) => [name, `$load.browser.${name}`] as const,
+  );
   const { text, ...bundle } = await bundlePartly(path, {
     ...Object.fromEntries(globals),
     'process.env': '$env',

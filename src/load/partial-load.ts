@@ -102,7 +102,7 @@ export class PartialLoad {
   #isLoading = true;
 
   /** The objects of a browser, which many files read when they load. */
-  readonly browser = new Proxy(emptyBrowser, {
+  readonly browser = new Proxy(emptyBrowser(), {
     get: (objects, name: string) => {
       noteFixedSource(name);
       if (this.#isLoading) this.#read.add(name);

@@ -1,5 +1,3 @@
-import { standInForGlobals } from '../protocol/without-clock.ts';
-
 const nothing = (): undefined => undefined;
 const none = (): null => null;
 
@@ -7,15 +5,6 @@ const listeners = {
   addEventListener: nothing,
   removeEventListener: nothing,
   dispatchEvent: () => true,
-};
-
-const storage = {
-  length: 0,
-  getItem: none,
-  key: none,
-  setItem: nothing,
-  removeItem: nothing,
-  clear: nothing,
 };
 
 /** An element that is not on the page. */
@@ -32,54 +21,53 @@ Object.assign(
   Object.fromEntries(methods.map((one) => [one, nothing])),
 );
 
+/** Makes the globals of a browser with an empty page and an empty storage. A machine may write to them. */
+export function emptyBrowser(): Readonly<Record<string, unknown>> {
+  const storage = {
+    length: 0,
+    getItem: none,
+    key: none,
+    setItem: nothing,
+    removeItem: nothing,
+    clear: nothing,
+  };
+  const objects = {
+    localStorage: storage,
+    sessionStorage: storage,
+    document: emptyPage(),
+    location: new URL('http://localhost/'),
+    navigator: { onLine: true, language: 'en-US', languages: ['en-US'], userAgent: '' },
+    history: { length: 1, state: null, back: nothing, pushState: nothing, replaceState: nothing },
+    matchMedia: () => ({ ...listeners, matches: false }),
+    requestAnimationFrame: () => 0,
+    alert: nothing,
+    confirm: () => true,
+    prompt: none,
+  };
+  const size = { innerWidth: 1024, innerHeight: 768, devicePixelRatio: 1 };
+  return { ...objects, window: { ...objects, ...listeners, ...size } };
+}
+
 /** What a page without content looks like to a program. */
-const page = {
-  ...listeners,
-  title: '',
-  cookie: '',
-  hidden: false,
-  visibilityState: 'visible',
-  get body() {
-    return new Element();
-  },
-  get documentElement() {
-    return new Element();
-  },
-  createElement: () => new Element(),
-  activeElement: null,
-  getElementById: none,
-  querySelector: none,
-  querySelectorAll: () => [],
-};
-
-const address = new URL('http://localhost/');
-
-/** The objects of a browser that machines use most, by name. */
-const objects: Readonly<Record<string, unknown>> = {
-  localStorage: storage,
-  sessionStorage: storage,
-  document: page,
-  location: address,
-  navigator: { onLine: true, language: 'en-US', languages: ['en-US'], userAgent: '' },
-  history: { length: 1, state: null, back: nothing, pushState: nothing, replaceState: nothing },
-  matchMedia: () => ({ ...listeners, matches: false }),
-  requestAnimationFrame: () => 0,
-  alert: nothing,
-  confirm: () => true,
-  prompt: none,
-};
-
-const size = { innerWidth: 1024, innerHeight: 768, devicePixelRatio: 1 };
-
-/** The globals of a browser with an empty page and an empty storage. */
-export const emptyBrowser: Readonly<Record<string, unknown>> = {
-  ...objects,
-  window: { ...objects, ...listeners, ...size },
-};
-
-/** Gives the steps of single machines {@link emptyBrowser}, if there is no browser. */
-export function standInForBrowser(): void {
-  standInForGlobals(emptyBrowser);
+function emptyPage(): object {
+  return {
+    ...listeners,
+    title: '',
+    cookie: '',
+    hidden: false,
+    visibilityState: 'visible',
+    get body() {
+      return new Element();
+    },
+    get documentElement() {
+      return new Element();
+    },
+    createElement: () => new Element(),
+    activeElement: null,
+    getElementById: none,
+    querySelector: none,
+    querySelectorAll: () => [],
+  };
 }
 
 /** Whether a name probably belongs to a browser or a build tool, although Node doesn't define it. */

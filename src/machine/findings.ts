@@ -15,7 +15,6 @@ import {
   unhandledFailures,
 } from './structure.ts';
 import { nodesOf } from '../engine/statechart/chart.ts';
-import { clocksRead } from '../engine/statechart/sandbox.ts';
 import { isOwnType } from '../engine/xstate.ts';
 import { contextsIn } from '../audit/found-values.ts';
 import { exploredStates } from './explored-states.ts';
@@ -23,7 +22,6 @@ import { hintsAbout } from './hints.ts';
 import { ignoredConfig } from './ignored-config.ts';
 import { groupedBy } from '../maps.ts';
 import { listed } from './transitions.ts';
-import { writersIn } from '../engine/statechart/chart-stepper.ts';
 import type { SearchResult } from '../engine/verdict/verdict.ts';
 import type { SpecCoverage } from '../coverage/coverage.ts';
 import type { FindingOptions, MachineFinding, MachineFindings } from './finding.ts';
@@ -40,6 +38,7 @@ import {
   type SearchedMachine,
   type FindingContext,
 } from './finding-context.ts';
+import { fixedSourcesOf, writersOf } from './machine-policy.ts';
 
 /**
  * The default limit on the states of a machine: enough to try everything, few enough for a few seconds. A step
@@ -184,7 +183,9 @@ function whyOpen({ machine, system }: SearchedMachine): string | undefined {
   const { events = [] } = assumed;
   const areEventsMadeUp = events.some(hasPayload) || dependsOnAssumedActors(machine);
   const errors = system.stateSlots.processes.flatMap((process) => process.errors);
-  const constants = [...(clocksRead(chart) ?? [])].filter((name) => !onlyIds.includes(name));
+  const constants = fixedSourcesOf(system.stateSlots.model).filter(
+    (name) => !onlyIds.includes(name),
+  );
   const reasons = [
     areEventsMadeUp || isAllMadeUp(machine) ? 'with generated payloads' : undefined,
     errors.some(({ error }) => !isReal(error))
@@ -346,11 +347,11 @@ function ignoredEvents({ explored, model }: FindingContext): readonly MachineFin
 
 /** What may be a mistake, or intended. */
 function hints(surroundings: FindingContext): readonly MachineFinding[] {
-  const { machine, coverage, explored } = surroundings;
+  const { machine, system, coverage, explored } = surroundings;
   if (explored.firstOf.size === 0) return [];
   const taken = new Set(coverage.items.flatMap(({ name, exercised }) => (exercised ? [name] : [])));
   const seen = { ...explored, isTaken: (name: string) => taken.has(name) };
-  const writers = [...writersIn(machine.chart)].filter((type) => !isOwnType(type));
+  const writers = writersOf(system.stateSlots.model).filter((type) => !isOwnType(type));
   const writes = `${listed(writers)} ${writers.length === 1 ? 'changes' : 'change'} the context in place, so pages that show it may not notice`;
   return [
     ...(writers.length === 0 ? [] : [{ state: null, names: writers, text: writes }]),

@@ -6,16 +6,22 @@ import { implementMissing } from './missing-names.ts';
 import { examplePayloads, type Probed } from './payload-probe.ts';
 import { nodesOf } from '../engine/statechart/chart.ts';
 import { Payload, payloadOf } from './payload.ts';
-import { withoutClock } from '../protocol/without-clock.ts';
-import { standInForBrowser } from './browser.ts';
-import { clocksRead, stopClocks } from '../engine/statechart/sandbox.ts';
+import { MachinePolicy } from './machine-policy.ts';
 
-/** The generated arguments of the functions that made machines, by the configuration of the machine. */
-const made = new WeakMap<object, readonly unknown[]>();
+/** The generated arguments of the calls that made machines. */
+const made = new WeakMap<AnyStateMachine, readonly unknown[]>();
+
+/** What these calls have read, such as `Date.now()`. */
+const sourcesRead = new WeakMap<AnyStateMachine, ReadonlySet<string>>();
 
 /** The arguments that were generated for the function that made a machine. Undefined for any other machine. */
-export function madeUpArguments({ config }: AnyStateMachine): readonly unknown[] | undefined {
-  return made.get(config);
+export function madeUpArguments(machine: AnyStateMachine): readonly unknown[] | undefined {
+  return made.get(machine);
+}
+
+/** The clocks and globals that {@link machineMadeBy} has read for a machine. */
+export function readWhileMade(machine: AnyStateMachine): Iterable<string> {
+  return sourcesRead.get(machine) ?? [];
 }
 
 /**
@@ -46,7 +52,7 @@ export function machineMadeBy(
     try {
       const given = guess();
       const machine = make(...given);
-      made.set(machine.config, given);
+      made.set(machine, given);
       first ??= machine;
       if (probed(machine, notes, 0).starts) return machine;
     } catch (error) {
@@ -65,7 +71,10 @@ function probed(machine: AnyStateMachine, notes: MachineNotes, steps: number): P
   const { named, unnamed } = eventTypesOf(whole);
   let left = steps;
   const isOutOfTime = () => (left -= 1) < 0 || notes.isOutOfTime?.() === true;
-  return examplePayloads(whole, [...named, ...unnamed], { ...notes, isOutOfTime });
+  return examplePayloads({ chart: whole, policy: new MachinePolicy() }, [...named, ...unnamed], {
+    ...notes,
+    isOutOfTime,
+  });
 }
 
 function fittingArguments(
@@ -95,12 +104,10 @@ function fieldsOf(made: Method, given: readonly unknown[]): object {
 
 /** Makes a machine with the time, the random numbers and the browser that its steps get, so that it is the same each time. */
 function withStoppedClocks(make: () => AnyStateMachine): AnyStateMachine {
-  standInForBrowser();
-  const read = new Set<string>();
-  const { value, failure } = withoutClock(make, read);
+  const policy = new MachinePolicy();
+  const { value, failure } = policy.run(make);
   if (failure !== undefined) throw failure.error;
-  stopClocks(value);
-  for (const name of read) clocksRead(value)?.add(name);
+  sourcesRead.set(value, policy.fixedSources);
   return value;
 }
 

@@ -1,6 +1,7 @@
 import { isActor } from '../engine/statechart/actor-tree.ts';
 import { payloadOf, tryValues } from './payload.ts';
-import { answerIn, guardResultOf, type Ask, type GuardCall } from './program-answers.ts';
+import { answerIn, guardResultOf, type Ask } from './program-answers.ts';
+import type { GuardCall } from '../protocol/policy.ts';
 
 /** The guards of a machine whose payloads aren't known yet, so that each result is possible. */
 export class OpenGuards {

@@ -11,7 +11,13 @@ import {
 import { eventTypesOf } from '../engine/functions/event-types.ts';
 import type { ActorAnswers } from '../protocol/role.ts';
 import { knownKind } from '../engine/statechart/actor-logic.ts';
-import { hearsAt, invokedLogic, nodesOf, readyToExplore } from '../engine/statechart/chart.ts';
+import {
+  hearsAt,
+  invokedLogic,
+  nodesOf,
+  readyToExplore,
+  type ChartRun,
+} from '../engine/statechart/chart.ts';
 import {
   isId,
   lateLists,
@@ -26,6 +32,7 @@ import { isRecord } from '../protocol/records.ts';
 import { actorEvents, isMachine } from '../engine/xstate.ts';
 import { OpenGuards } from './open-guards.ts';
 import { runProbe, type ProbeResult } from './probe-run.ts';
+import { strictPolicy } from '../protocol/policy.ts';
 
 /** Examples of undeclared data that a machine reads. */
 export interface ExamplePayloads {
@@ -58,18 +65,18 @@ const stepsPerInput = 300;
  * Cost: 10-20 µs per step, and a few thousand steps at most.
  */
 export function examplePayloads(
-  chart: AnyStateMachine,
+  run: ChartRun,
   types: readonly string[],
   notes: MachineNotes,
   parents: readonly AnyStateMachine[] = [],
 ): Probed {
   if (parents.length === 0) calledNames.clear();
-  const probed = probe(chart, types, notes, parents);
+  const probed = probe(run, types, notes, parents);
   if (!isRecord(notes.input) || !probed.missesValue) return probed;
   // What a declared input leaves out may be optional, so it is generated only if the machine fails without it.
-  const madeUp = probe(chart, types, { ...notes, input: undefined }, parents).examples.input;
+  const madeUp = probe(run, types, { ...notes, input: undefined }, parents).examples.input;
   const input = completed(notes.input, madeUp);
-  const whole = probe(chart, types, { ...notes, input }, parents);
+  const whole = probe(run, types, { ...notes, input }, parents);
   const isBetter = !whole.missesValue || (whole.starts && !probed.starts);
   return isBetter ? { ...whole, examples: { ...whole.examples, input } } : probed;
 }
@@ -86,7 +93,7 @@ function completed(declared: unknown, example: unknown): unknown {
 const lessonsMax = 4;
 
 function probe(
-  chart: AnyStateMachine,
+  { chart, policy }: ChartRun,
   types: readonly string[],
   {
     events = [],
@@ -141,17 +148,22 @@ function probe(
   ) => {
     const stimuli = stimuliIn(withFunctions(known.events));
     const answers = withFunctions(known.actors);
-    return runProbe(machine, payloadOf(given) ? given : withFunctions(given), guards, {
-      isOver: (steps) => steps >= limit || isOutOfTime(),
-      eventsFor: (nodes) => [
-        ...stimuli,
-        ...nodes.flatMap((node) =>
-          node.after.map(({ eventType }) => ({ type: String(eventType) })),
-        ),
-        ...nodes.flatMap((node) => answersOf(node, answers)),
-      ],
-      inputsFor: (node) => (invocations.get(node.id) ?? []).map((invocation) => invocation.input),
-    });
+    return runProbe(
+      { chart: machine, policy },
+      payloadOf(given) ? given : withFunctions(given),
+      guards,
+      {
+        isOver: (steps) => steps >= limit || isOutOfTime(),
+        eventsFor: (nodes) => [
+          ...stimuli,
+          ...nodes.flatMap((node) =>
+            node.after.map(({ eventType }) => ({ type: String(eventType) })),
+          ),
+          ...nodes.flatMap((node) => answersOf(node, answers)),
+        ],
+        inputsFor: (node) => (invocations.get(node.id) ?? []).map((invocation) => invocation.input),
+      },
+    );
   };
   lateLists.clear();
   let explored = run(firstInput, { events, actors });
@@ -303,7 +315,7 @@ function actorsOfChildren(
     );
     const { named, unnamed } = eventTypesOf(machine, declared);
     const { events, actors } = examplePayloads(
-      machine,
+      { chart: machine, policy: strictPolicy() },
       [...named, ...unnamed],
       // The types describe the actors of the parent, not the actors of this child.
       { ...notes, types: undefined },

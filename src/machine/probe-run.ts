@@ -1,12 +1,11 @@
-import type { AnyMachineSnapshot, AnyStateMachine, AnyStateNode, EventObject } from 'xstate';
+import type { AnyMachineSnapshot, AnyStateNode, EventObject } from 'xstate';
 import { isActor } from '../engine/statechart/actor-tree.ts';
-import { stateText } from '../engine/statechart/chart.ts';
+import { stateText, type ChartRun } from '../engine/statechart/chart.ts';
 import { scopeFor } from '../engine/statechart/compute-step.ts';
 import { outsideActor } from '../engine/statechart/outside-actor.ts';
 import { keysRead, calledNames, payloadOf, spreadNow, typesRead, unnamedKey } from './payload.ts';
 import type { Executable } from '../engine/statechart/repeated-step.ts';
-import { withoutClock } from '../protocol/without-clock.ts';
-import { clocksRead, selfOf } from '../engine/statechart/sandbox.ts';
+import { selfOf } from '../engine/statechart/sandbox.ts';
 import { actionTypes, errorTexts, placesIn, startType } from '../engine/xstate.ts';
 import { type OpenGuards, shapeOf, type ProbedContext } from './open-guards.ts';
 
@@ -44,13 +43,12 @@ export interface ProbeResult {
  * context has a new shape there: a guard may wait for the third attempt, or for an address.
  */
 export function runProbe(
-  machine: AnyStateMachine,
+  { chart: machine, policy }: ChartRun,
   input: unknown,
   guards: OpenGuards,
   { isOver, eventsFor, inputsFor }: ProbeContext,
 ): ProbeResult {
-  const self = selfOf(machine, machine.id, outsideActor('parent'));
-  const clocks = clocksRead(machine);
+  const self = selfOf(machine, machine.id, { policy, parent: outsideActor('parent') });
   const visits = new Map<string, number>();
   /** Each part of a context with its shape, and the configuration in which it had this shape. */
   const known = new Set<string>();
@@ -88,7 +86,7 @@ export function runProbe(
     keysRead.length = 0;
     spreadNow.length = 0;
     typesRead.length = 0;
-    const { value, failure } = withoutClock(step, clocks);
+    const { value, failure } = policy.run(step);
     const snapshot = value as AnyMachineSnapshot | undefined;
     noteError(failure?.error ?? snapshot?.error);
     if (snapshot?.status === 'done') visits.set(stateText(snapshot.value), 1);
@@ -96,7 +94,7 @@ export function runProbe(
     for (const compute of activeNodes(snapshot).flatMap(inputsFor)) {
       if (typeof compute !== 'function') continue;
       const context: unknown = snapshot.context;
-      withoutClock(() => (compute as (given: object) => unknown)({ context, event, self }), clocks);
+      policy.run(() => (compute as (given: object) => unknown)({ context, event, self }));
     }
     noteSelection(snapshot.context, 2);
     noteCopies(snapshot.context as ProbedContext, before);
@@ -144,7 +142,7 @@ export function runProbe(
   const successorsOf = function* (snapshot: AnyMachineSnapshot) {
     for (const event of eventsFor(activeNodes(snapshot))) {
       const scope = scopeFor(noteEffect, self.in(snapshot));
-      yield withoutClock(() => machine.transition(snapshot, event, scope), clocks).value;
+      yield policy.run(() => machine.transition(snapshot, event, scope)).value;
     }
   };
   return {

@@ -2,21 +2,10 @@ import { memoize } from '../maps.ts';
 import { clocksStandStill, noteFixedSource, standingAt } from '../protocol/without-clock.ts';
 import { isObject } from '../protocol/records.ts';
 import { parseFunction, type SyntaxNode } from '../engine/functions/function-source.ts';
-
-/** A guard that XState evaluates. */
-export interface GuardCall {
-  readonly name: string;
-  readonly guard: (...given: unknown[]) => unknown;
-  readonly given: readonly [seen: GuardEvent, ...unknown[]];
-}
-
-interface GuardEvent {
-  readonly context?: unknown;
-  readonly event?: Fields;
-}
+import type { GuardCall } from '../protocol/policy.ts';
 
 /** The event that a guard sees. */
-export type Fields = Readonly<Record<string, unknown>>;
+type Fields = Readonly<Record<string, unknown>>;
 
 /**
  * Asks what the program answers in a step. Undefined if the event doesn't say it.

@@ -12,13 +12,13 @@ import { descriptorsOf, eventTypesOf, routesOf } from '../engine/functions/event
 import { defineProtocol, type Protocol } from '../protocol/protocol.ts';
 import { role, type RoleOptions } from '../protocol/role.ts';
 import { transitionsLost } from './json.ts';
-import { madeUpArguments } from './made-machine.ts';
+import { madeUpArguments, readWhileMade } from './made-machine.ts';
 import { withFunctions } from './payload.ts';
 import { examplePayloads, namesInCode } from './payload-probe.ts';
-import { clocksRead, stopClocks } from '../engine/statechart/sandbox.ts';
 import { requireXStateInside } from '../engine/xstate.ts';
 import { implementMissing } from './missing-names.ts';
 import { fitExamples } from './typed-examples.ts';
+import { MachinePolicy } from './machine-policy.ts';
 
 /**
  * Makes a protocol of a single machine, so that everything that takes a protocol takes the machine as it is.
@@ -41,26 +41,33 @@ import { fitExamples } from './typed-examples.ts';
  */
 export function protocolOfMachine(chart: AnyStateMachine, notes: MachineNotes = {}): Protocol {
   requireXStateInside(xstate);
-  // The clocks stop for all machines with a configuration, so this one gets its own.
-  const { config, implementations } = implementMissing(chart);
-  const machine = new xstate.StateMachine({ ...config }, implementations) as AnyStateMachine;
-  originals.set(machine, chart);
-  stopClocks(machine);
-  for (const name of clocksRead(chart) ?? []) clocksRead(machine)?.add(name);
-  for (const name of namesInCode(machine, environmentVariableIn)) clocksRead(machine)?.add(name);
-  return probeMachine(machine, notes);
+  const origin = { madeWith: madeUpArguments(chart), lacks: transitionsLost(chart) };
+  const machine = implementMissing(chart);
+  const read = [...readWhileMade(chart), ...namesInCode(machine, environmentVariableIn)];
+  return probeMachine(machine, notes, origin, read);
 }
 
-/** The user's machine behind each copy. */
-const originals = new WeakMap<AnyStateMachine, AnyStateMachine>();
+/** Where a machine comes from. */
+type Origin = Pick<SingleMachine, 'madeWith' | 'lacks'>;
 
-/** Generates the payloads that a machine reads, and declares its protocol. */
-function probeMachine(machine: AnyStateMachine, notes: MachineNotes): Protocol {
-  const { named, unnamed } = eventTypesOf(machine, declaredEventTypes(notes));
-  const known = withRoutes(machine, notes);
-  const { examples, sizes } = examplePayloads(machine, [...named, ...unnamed], known);
-  const lacksPayloads = notes.isOutOfTime?.();
-  return declareMachine(machine, known, fitExamples(examples, notes), { sizes, lacksPayloads });
+/**
+ * Generates the payloads that a machine reads, and declares its protocol.
+ *
+ * @param read - The fixed sources that the machine is known to read.
+ */
+function probeMachine(
+  chart: AnyStateMachine,
+  notes: MachineNotes,
+  origin: Origin,
+  read: Iterable<string>,
+): Protocol {
+  const policy = new MachinePolicy();
+  for (const name of read) policy.fixedSources.add(name);
+  const { named, unnamed } = eventTypesOf(chart, declaredEventTypes(notes));
+  const known = withRoutes(chart, notes);
+  const { examples, sizes } = examplePayloads({ chart, policy }, [...named, ...unnamed], known);
+  const probed = { ...origin, sizes, lacksPayloads: notes.isOutOfTime?.(), trial: policy };
+  return declareMachine(chart, known, fitExamples(examples, notes), probed);
 }
 
 /**
@@ -89,7 +96,8 @@ export function protocolWithTypes(
 ): Protocol {
   const hasChildEvents = Object.values(assumed.actors ?? {}).some(({ receives }) => receives);
   // The types may declare events for wildcards, whose payloads are still unknown.
-  if (probed.guessedTypes.length > 0 || hasChildEvents) return probeMachine(chart, notes);
+  if (probed.guessedTypes.length > 0 || hasChildEvents)
+    return probeMachine(chart, notes, probed, probed.trial.fixedSources);
   return declareMachine(chart, withRoutes(chart, notes), fitExamples(assumed, notes), probed);
 }
 
@@ -117,7 +125,13 @@ function declareMachine(
   machine: AnyStateMachine,
   notes: MachineNotes,
   assumed: MachineNotes,
-  { sizes, lacksPayloads }: Pick<SingleMachine, 'sizes' | 'lacksPayloads'>,
+  {
+    sizes,
+    lacksPayloads,
+    trial,
+    madeWith,
+    lacks,
+  }: Origin & Pick<SingleMachine, 'sizes' | 'lacksPayloads' | 'trial'>,
 ): Protocol {
   const events = [...(notes.events ?? []), ...(assumed.events ?? [])];
   const input = assumed.input ?? notes.input;
@@ -150,10 +164,11 @@ function declareMachine(
   // A list may get many items at once, and grow by a few more, but not forever.
   const payloadMax = itemsIn([events, actors]);
   const itemsMax = (part: string) => (sizes.get(part) ?? 0) + payloadMax + itemsToGrow;
+  const makePolicy = () => new MachinePolicy(trial);
   const protocol = defineProtocol({
     id: protocolId(name),
     title: notes.name ?? machine.id,
-    roles: () => ({ [name]: role(machine, options) }),
+    roles: () => ({ [name]: { ...role(machine, options), makePolicy } }),
     constraint: ({ processes }) =>
       Object.entries((processes[0] as { readonly context: Context }).context).every(
         ([part, value]) => itemsIn(value) <= itemsMax(part),
@@ -170,9 +185,10 @@ function declareMachine(
       itemsMax,
       unnamedTypes: unnamed,
       guessedTypes: guessed,
-      madeWith: madeUpArguments(originals.get(machine)!),
+      madeWith,
       unloaded: notes.unloaded,
-      lacks: transitionsLost(originals.get(machine)!),
+      lacks,
+      trial,
     },
   };
 }

@@ -1,26 +1,14 @@
-import type { AnyStateMachine } from 'xstate';
-import { withData } from '../engine/statechart/actor-step.ts';
-import type { LocalState } from '../engine/statechart/local-state.ts';
 import { isObject } from '../protocol/records.ts';
 import { collectionWith, isCollection, membersOf, withParts } from '../protocol/plain-data.ts';
 
 /**
- * A state without what a chart generates anew each time, such as ids from a counter in its module. Each such value becomes
+ * Data without what a machine generates anew each time, such as ids from a counter in its module. Each such value becomes
  * a constant, like the ids of `crypto.randomUUID()`.
  *
  * @param other - The result of the same step, computed a second time.
+ * @param name - The constant for texts that have nothing in common.
  */
-export function steadied(chart: AnyStateMachine, state: LocalState, other: LocalState): LocalState {
-  const again: unknown[] = [];
-  withData(chart, other, (data) => {
-    again.push(data);
-    return data;
-  });
-  let at = 0;
-  return withData(chart, state, (data) => steady(data, again[at++], 'value'));
-}
-
-function steady(one: unknown, other: unknown, name: string): unknown {
+export function steadyValue(one: unknown, other: unknown, name = 'value'): unknown {
   if (Object.is(one, other)) return one;
   if (typeof one === 'number' && typeof other === 'number') return 1;
   if (typeof one === 'string' && typeof other === 'string') {
@@ -30,13 +18,13 @@ function steady(one: unknown, other: unknown, name: string): unknown {
   if (!isObject(one) || !isObject(other)) return one;
   if (isCollection(one)) {
     const [parts, others] = [membersOf(one), membersOf(other)];
-    const result = parts.map((part, index) => steady(part, others[index], 'id'));
+    const result = parts.map((part, index) => steadyValue(part, others[index], 'id'));
     if (result.every((part, index) => Object.is(part, parts[index]))) return one;
     return collectionWith(one, () => result.shift());
   }
   const record = withSteadyKeys(one, other);
   const again = withSteadyKeys(other, one);
-  return withParts(record, (part, key) => steady(part, again[key], key));
+  return withParts(record, (part, key) => steadyValue(part, again[key], key));
 }
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -48,7 +36,9 @@ function withSteadyKeys(one: Fields, other: Fields): Fields {
   const [own, others] = [newIn(one, other), newIn(other, one)];
   const isPlain = Object.getPrototypeOf(one) === Object.prototype;
   if (!isPlain || own.length === 0 || own.length !== others.length) return one;
-  const keys = new Map(own.map((key, index) => [key, steady(key, others[index], 'id') as string]));
+  const keys = new Map(
+    own.map((key, index) => [key, steadyValue(key, others[index], 'id') as string]),
+  );
   const entries = Object.entries(one).map(([key, part]) => [keys.get(key) ?? key, part] as const);
   return Object.freeze(Object.fromEntries(entries));
 }

@@ -1,9 +1,7 @@
 import { FaultlineError } from '../errors.ts';
-import type { SingleMachine } from '../protocol/machine.ts';
 import type { Model } from '../protocol/model.ts';
 import { stateText } from '../engine/statechart/chart.ts';
 import { leadsToUnguardedCycle } from './structure.ts';
-import { clocksRead } from '../engine/statechart/sandbox.ts';
 import { UndeclaredError } from '../engine/statechart/undeclared.ts';
 import type { ProcessTable } from '../engine/system/process-table.ts';
 import { emptyBrowser, isOfPlatform } from './browser.ts';
@@ -17,6 +15,7 @@ import {
   eventsTo,
   type FindingContext,
 } from './finding-context.ts';
+import { fixedSourcesOf } from './machine-policy.ts';
 
 /**
  * The errors that guards and actions threw, one for each event and message. If a payload on the path was generated,
@@ -25,8 +24,9 @@ import {
 export function thrownErrors(surroundings: FindingContext): readonly MachineFinding[] {
   const { system, explored, machine } = surroundings;
   const process = system.stateSlots.processes[0] as ProcessTable;
+  const { model } = system.stateSlots;
   const found = new Map<string, MachineFinding>();
-  const isMadeUp = isAllMadeUp(machine) || readsBrowser(machine);
+  const isMadeUp = isAllMadeUp(machine) || readsBrowser(model);
   const failures = process.errors.map((failed) => {
     const event = pathEvent(surroundings, process.actionOn(failed.trigger));
     const isCertain = isUnavoidable(failed);
@@ -55,7 +55,7 @@ export function thrownErrors(surroundings: FindingContext): readonly MachineFind
       ...(!isThrown
         ? about('notExplored', 'warning', state)
         : isOpen
-          ? about('mayThrow', isProbable(failed.error, machine) ? 'warning' : 'note', state)
+          ? about('mayThrow', isProbable(failed.error, model) ? 'warning' : 'note', state)
           : about(kindOf(failed.error), 'error', state)),
       names: [event.text],
       ...cause,
@@ -81,9 +81,9 @@ function isUnavoidable({ error, state, trigger }: ProcessTable['errors'][number]
 }
 
 /** Whether an error after generated payloads is probably real. A loop may only wait for a clock that stands still. */
-function isProbable(error: FaultlineError, { chart }: SingleMachine): boolean {
+function isProbable(error: FaultlineError, model: Model): boolean {
   if (error.code !== 'FL209') return isNull.test(causeOf(error).detail);
-  return [...(clocksRead(chart) ?? [])].every((name) => onlyIds.includes(name));
+  return fixedSourcesOf(model).every((name) => onlyIds.includes(name));
 }
 
 /** The fix for the author of a single machine, who declares answers in an events file instead of a role. */
@@ -140,12 +140,10 @@ const guardError =
   /^Unable to evaluate guard (?:'(.+?)' )?in transition for event .+? in state node '.*?': (.*)$/;
 
 /** Whether a machine itself fails when it starts, rather than the input that was generated for it. */
-export function isFailedStart(
-  error: unknown,
-  { protocol: { machine } }: Model,
-): error is FaultlineError {
+export function isFailedStart(error: unknown, model: Model): error is FaultlineError {
+  const { machine } = model.protocol;
   if (!(error instanceof FaultlineError) || machine === undefined) return false;
-  return isReal(error) && !isAllMadeUp(machine) && !readsBrowser(machine);
+  return isReal(error) && !isAllMadeUp(machine) && !readsBrowser(model);
 }
 
 /** Whether XState raises an error too when the machine runs in its application. */
@@ -162,8 +160,8 @@ function platformNameIn(error: FaultlineError): string | undefined {
 }
 
 /** Whether a machine has seen the empty page, where it may miss an element that the real one has. */
-function readsBrowser({ chart }: SingleMachine): boolean {
-  return [...(clocksRead(chart) ?? [])].some((name) => name in emptyBrowser);
+function readsBrowser(model: Model): boolean {
+  return fixedSourcesOf(model).some((name) => name in emptyBrowser());
 }
 
 /** The kind of finding for an error of the machine. */

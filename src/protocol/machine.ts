@@ -1,5 +1,6 @@
 import type { AnyStateMachine } from 'xstate';
 import type { ActorAnswers } from './role.ts';
+import type { ProcessPolicy } from './policy.ts';
 
 /** What to assume about the surroundings of a machine. Made from the `--events` option. */
 export interface MachineNotes {
@@ -111,6 +112,18 @@ export interface SingleMachine {
   readonly lacksPayloads?: boolean | undefined;
   /** The transitions that it may have lost, if it comes from JSON. */
   readonly lacks?: string | undefined;
+  /** @internal */
+  readonly trial: TrialNotes;
+}
+
+/**
+ * What a machine has done before any check: while it was made, and in the runs that generate its payloads.
+ *
+ * @internal
+ */
+export interface TrialNotes extends Pick<ProcessPolicy, 'snapshotReaders'> {
+  /** What it has read and what always returned the same, such as `Date.now()`. */
+  readonly fixedSources: Set<string>;
 }
 
 /**

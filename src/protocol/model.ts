@@ -35,6 +35,7 @@ import {
 import type { CountedFaults } from './view.ts';
 import { withoutClock } from './without-clock.ts';
 import type { ServerTraits } from './server.ts';
+import { strictPolicy, type ProcessPolicy } from './policy.ts';
 
 /** One process of a model: its chart and its inputs. */
 export interface ProcessDeclaration {
@@ -67,11 +68,8 @@ export interface ProcessDeclaration {
   readonly server?: ServerTraits;
   /** Present if the process runs ordinary code. Its chart is then empty. */
   readonly program?: Program;
-  /**
-   * Whether the process is a machine that is checked on its own. What it emits reaches no process, and the search
-   * records the errors that it throws and goes on without these steps. Otherwise, an error ends the search.
-   */
-  readonly isSingle?: boolean;
+  /** What happens when the chart leaves the model. The processes of a role share it. @internal */
+  readonly policy: ProcessPolicy;
 }
 
 /** One monitor of a model. */
@@ -79,6 +77,8 @@ export interface MonitorDeclaration {
   readonly id: string;
   readonly chart: AnyStateMachine;
   readonly input: unknown;
+  /** @internal */
+  readonly policy: ProcessPolicy;
 }
 
 /**
@@ -189,9 +189,7 @@ export function modelForRuns(protocol: Protocol, choices: ModelChoices = {}): Mo
     validateMutation(choices.mutation, { ...mutation?.charts, ...mutation?.durable }, roles);
   }
   const processes = Object.entries(roles).flatMap(([name, role]) =>
-    processesOf(name, role, mutation).map((process) =>
-      protocol.machine === undefined ? process : { ...process, isSingle: true },
-    ),
+    processesOf(name, role, mutation),
   );
   validateProcesses(processes, faults);
   validateFailures({ roles: Object.keys(roles), processes, network, faults, time });
@@ -207,6 +205,7 @@ export function modelForRuns(protocol: Protocol, choices: ModelChoices = {}): Mo
       id,
       chart,
       input,
+      policy: strictPolicy(),
     })),
     properties: askedWith(protocol, parameters, countedFaults({ network, faults })),
     network,
@@ -363,6 +362,7 @@ function startsOf(
 function processesOf(name: string, role: Role, mutation: Mutation<RoleRecord> | undefined) {
   const ids = role.count === undefined ? [name] : processIds(name, role.count);
   const chart = mutation?.charts?.[name]?.(role.chart) ?? role.chart;
+  const policy = role.makePolicy?.() ?? strictPolicy();
   return ids.map((id, index): ProcessDeclaration => {
     const info = { id, index };
     return {
@@ -370,6 +370,7 @@ function processesOf(name: string, role: Role, mutation: Mutation<RoleRecord> | 
       role: name,
       index,
       chart,
+      policy,
       inputs: inputsOf(role, name, info),
       ...declaredStimuli(role, name, info),
       ...(role.actors && { actors: role.actors }),

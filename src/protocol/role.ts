@@ -16,6 +16,7 @@ import type { ParameterValues } from './parameters.ts';
 import type { Program } from './program.ts';
 import { isRecord } from './records.ts';
 import type { ServerTraits } from './server.ts';
+import type { ProcessPolicy } from './policy.ts';
 
 /** The context of a chart. */
 export type ContextOf<Chart extends AnyStateMachine> = Readonly<ContextFrom<Chart>>;
@@ -253,6 +254,8 @@ export interface Role<
   readonly server?: ServerTraits;
   /** Present if the role is made of ordinary code. Its chart is then empty. */
   readonly program?: Program;
+  /** Makes the policy of its processes, once for each model. Default: the strict one. @internal */
+  readonly makePolicy?: () => ProcessPolicy;
 }
 
 /** The roles of a protocol by name. */

@@ -14,6 +14,7 @@
  */
 export function withoutClock<Value>(run: () => Value, stopped?: Set<string>): Outcome<Value> {
   if (!areRareClocksWrapped) wrapRareClocks();
+  if (standIns !== undefined && stopped === undefined && depth === 0) removeStandIns();
   const outerFirstUse = firstUse;
   const outerStopped = stoppedNow;
   firstUse = undefined;
@@ -105,7 +106,7 @@ let firstUse: Use | undefined;
 /** Where the current run notes the clocks that it reads. Undefined if it must not read any. */
 let stoppedNow: Set<string> | undefined;
 
-/** Whether the current run has clocks that stand still: see `stopClocks`. */
+/** Whether the current run has clocks that stand still: see {@link withoutClock}. */
 export function clocksStandStill(): boolean {
   return stoppedNow !== undefined;
 }
@@ -115,25 +116,44 @@ export function noteFixedSource(name: string): void {
   stoppedNow?.add(name);
 }
 
+type Globals = Readonly<Record<string, unknown>>;
+
+/** The globals that {@link standInForGlobals} has defined: their values, and their getters by name. */
+let standIns: { readonly values: Globals; readonly getters: Map<string, unknown> } | undefined;
+
 /**
- * Defines missing globals for runs in which clocks stand still. Elsewhere, they stay undefined, so no other program takes
- * this one for a browser, for example.
+ * Defines missing globals for runs in which clocks stand still. Elsewhere, they read as undefined, so no other program
+ * takes this one for a browser, for example.
+ *
+ * Defining them would take longer than a step. So they stay until the program next waits, or a run refuses the clocks.
  */
-export function standInForGlobals(values: Readonly<Record<string, unknown>>): void {
+export function standInForGlobals(values: Globals): void {
+  if (standIns?.values === values) return;
+  removeStandIns();
+  standIns = { values, getters: new Map() };
+  void Promise.resolve().then(removeStandIns);
   for (const [name, value] of Object.entries(values)) {
     if (name in globalThis) continue;
-    Object.defineProperty(globalThis, name, {
-      configurable: true,
-      get: () => {
-        noteFixedSource(name);
-        return clocksStandStill() ? value : undefined;
-      },
-      set: (own: unknown) => {
-        const writable = { writable: true, configurable: true, enumerable: true };
-        Object.defineProperty(globalThis, name, { ...writable, value: own });
-      },
-    });
+    const get = () => {
+      noteFixedSource(name);
+      return clocksStandStill() ? value : undefined;
+    };
+    const set = (own: unknown) => {
+      const writable = { writable: true, configurable: true, enumerable: true };
+      Object.defineProperty(globalThis, name, { ...writable, value: own });
+    };
+    standIns.getters.set(name, get);
+    Object.defineProperty(globalThis, name, { configurable: true, get, set });
   }
+}
+
+function removeStandIns(): void {
+  for (const [name, get] of standIns?.getters ?? []) {
+    // The program may have defined its own since.
+    const isOurs = Object.getOwnPropertyDescriptor(globalThis, name)?.get === get;
+    if (isOurs) Reflect.deleteProperty(globalThis, name);
+  }
+  standIns = undefined;
 }
 
 /** The start of 2026. */
@@ -185,7 +205,7 @@ let depth = 0;
 /**
  * Makes a function that throws, and that reports the use to {@link withoutClock}.
  *
- * @param valueIfStopped - Returns the value for charts whose clocks stand still: see `stopClocks`.
+ * @param valueIfStopped - Returns the value for a run whose clocks stand still.
  */
 export function refusal(
   name: string,

@@ -4,7 +4,6 @@ import { propertiesFor } from '../protocol/property.ts';
 import type { ProcessView } from '../protocol/view.ts';
 import { traceHtml } from '../pictures/network/network-player.ts';
 import { nodesOf, stateText, unnamed } from '../engine/statechart/chart.ts';
-import { clocksRead } from '../engine/statechart/sandbox.ts';
 import { protocolOfMachine } from '../machine/protocol-of-machine.ts';
 import { checkSync, type CheckOptions, type CheckResult } from '../check/check.ts';
 import { machineEventText } from '../machine/finding-context.ts';
@@ -14,6 +13,7 @@ import { isUntried } from '../machine/findings.ts';
 import { conditionText } from '../report/text/doubts.ts';
 import { counted } from '../report/text-layout.ts';
 import { shareText } from './share-text.ts';
+import { fixedSourcesOf } from '../machine/machine-policy.ts';
 
 /** What to assume about a machine, and how many of its states to try. */
 export interface NeverOptions extends Omit<MachineNotes, 'name'>, Pick<CheckOptions, 'statesMax'> {}
@@ -165,7 +165,7 @@ function gapTexts(result: CheckResult): readonly string[] {
   });
   const cut = `Only its first ${counted(distinctStates, 'state')} were visited. The option "statesMax" sets this limit.`;
   const condition = conditionText(result, 'holds');
-  const clocks = [...(clocksRead(result.model.protocol.machine!.chart) ?? [])];
+  const clocks = fixedSourcesOf(result.model);
   return [
     ...(ending === 'statesMax' ? [cut] : []),
     ...lines,

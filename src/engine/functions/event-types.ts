@@ -11,6 +11,7 @@ import {
   type SyntaxNode,
 } from './function-source.ts';
 import { isMachine, isOwnType, routeType } from '../xstate.ts';
+import { memoize } from '../../maps.ts';
 
 /** The event types that a machine can receive from outside, in document order. */
 interface EventTypes {
@@ -44,6 +45,12 @@ export function eventTypesOf(
   const unnamed = [...new Set(forWildcards)].filter((type) => !descriptors.has(type));
   return { named, unnamed, guessed: unnamed.filter((type) => !literals.includes(type)) };
 }
+
+/** The event types that a machine handles, with one example for each wildcard. */
+export const typesHeardBy = memoize((machine: AnyStateMachine): readonly string[] => {
+  const { named, unnamed } = eventTypesOf(machine);
+  return [...named, ...unnamed];
+});
 
 function wildcardPrefixes(types: readonly string[]): readonly string[] {
   return types.filter((type) => type.endsWith('*')).map((type) => type.slice(0, -1));

@@ -17,6 +17,7 @@ import { localState, type LocalState, type Timer } from '../statechart/local-sta
 import { publicStart, publicStep } from './public-step.ts';
 import { stepperOf } from '../statechart/chart-stepper.ts';
 import type { LocalStep } from '../statechart/local-step.ts';
+import { strictPolicy } from '../../protocol/policy.ts';
 
 /** The effects of the random charts. Most depend on the context, and some change it. */
 const actions = {
@@ -213,7 +214,12 @@ function requireSame(quick: Attempted, slow: Attempted): void {
     if (isRefused(step)) return step;
     const { snapshot, timers } = step.next;
     // Keys are comparable only within one table.
-    const { key } = localState(values, snapshot.machine, snapshot, timers);
+    const { key } = localState(
+      values,
+      { chart: snapshot.machine, policy: strictPolicy() },
+      snapshot,
+      timers,
+    );
     // The public functions report the transitions that only forbid an event, and then the others.
     const visited = step.visited.map(({ name }) => name).sort();
     return { ...step, visited, next: { key, timers } };

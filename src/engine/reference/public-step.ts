@@ -4,12 +4,11 @@ import { memoize } from '../../maps.ts';
 import { ValueTable } from '../../protocol/values/value-table.ts';
 import { readyToExplore } from '../statechart/chart.ts';
 import { frozenState, type LocalState } from '../statechart/local-state.ts';
-import { allowingWrites } from '../statechart/chart-stepper.ts';
 import {
+  allowingWrites,
   aloneOrWithActors,
   stepInput,
   type StepInput,
-  type StepRunner,
 } from '../statechart/compute-step.ts';
 import { restingStep, stepOf, stillStep, type LocalStep } from '../statechart/local-step.ts';
 import type { Trigger } from '../statechart/trigger.ts';
@@ -19,6 +18,11 @@ import { atTime } from '../../protocol/without-clock.ts';
 import type { Executable } from '../statechart/repeated-step.ts';
 import { attempt, ClockRead, selfOf } from '../statechart/sandbox.ts';
 import { startType, transitionsIn } from '../xstate.ts';
+import { strictPolicy } from '../../protocol/policy.ts';
+import type { DeclaredEnvironment } from '../statechart/environment.ts';
+
+/** The process that takes a step, with its environment. By default, it has the id of its chart and the strict policy. */
+type StepRunner = Partial<DeclaredEnvironment> & { readonly id?: string };
 
 /**
  * Computes the first step of a chart with XState's public `initialTransition`. It is slow but
@@ -30,15 +34,15 @@ import { startType, transitionsIn } from '../xstate.ts';
 export function publicStart(
   chart: AnyStateMachine,
   input: unknown,
-  runner: StepRunner = {},
+  { id: process = chart.id, policy = strictPolicy(), actors, stimuli }: StepRunner = {},
 ): LocalStep {
-  const copy = copyOf(chart, runner.id ?? chart.id);
+  const copy = copyOf(chart, process);
   const { machine, initialMachine } = copy;
-  const { isSingle } = runner;
-  const place = { chart: machine, from: undefined, event: { type: startType }, isSingle };
+  const place = { chart: machine, policy, from: undefined, event: { type: startType } };
   const given = stepInput(undefined, { kind: 'start', input });
   const values = tableOfChart(chart.config);
-  return aloneOrWithActors(machine, { ...runner, values }, given, () => {
+  const runner = { machine, process, surroundings: { actors, stimuli, policy }, values };
+  return aloneOrWithActors(runner, given, () => {
     const [snapshot, executed] = attempt(place, () =>
       xstate.initialTransition(initialMachine, input as never),
     );
@@ -75,7 +79,7 @@ export function publicStep(
   chart: AnyStateMachine,
   state: LocalState,
   trigger: Trigger,
-  runner: StepRunner = {},
+  { id: process = chart.id, policy = strictPolicy(), actors, stimuli }: StepRunner = {},
 ): LocalStep {
   const finalStep = restingStep(state);
   if (finalStep !== undefined) return finalStep;
@@ -84,9 +88,9 @@ export function publicStep(
   const given = stepInput(state, own);
   const { event, isFromOutside } = given;
   const from = given.from!;
-  const copy = copyOf(chart, runner.id ?? chart.id);
+  const copy = copyOf(chart, process);
   const { machine, stepMachine } = copy;
-  const place = { chart: machine, from, event, isSingle: runner.isSingle };
+  const place = { chart: machine, policy, from, event };
   const stepAlone = ({ copies }: StepInput): LocalStep => {
     const { snapshot: kept } = from;
     const read = copies?.read({ context: kept.context as unknown, event }) ?? { event };
@@ -105,9 +109,9 @@ export function publicStep(
       ? stillStep(from, parts)
       : frozenStep(place, { snapshot, executed, parts }, state.values);
   };
-  return aloneOrWithActors(machine, { ...runner, values: state.values }, given, () =>
-    allowingWrites({ chart: machine, isSingle: runner.isSingle }, given, stepAlone),
-  );
+  const surroundings = { actors, stimuli, policy };
+  const runner = { machine, process, surroundings, values: state.values };
+  return aloneOrWithActors(runner, given, () => allowingWrites(policy, given, stepAlone));
 }
 
 interface Copy {

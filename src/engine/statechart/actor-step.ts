@@ -5,7 +5,7 @@ import { ignoresEntryOrder, noteSnapshotRead } from './entry-order.ts';
 import { explorable, type EnvironmentKind } from './actor-logic.ts';
 import { LiveActors, placeOf, unpacker } from './actor-tree.ts';
 import type { Answer } from './answer.ts';
-import { timerNameEnd, vocabularyOf } from './chart.ts';
+import { timerNameEnd, vocabularyOf, type ChartRun } from './chart.ts';
 import {
   actorNames,
   answersIn,
@@ -31,7 +31,7 @@ import type { Trigger } from './trigger.ts';
 import { outsideActor, outsideMark } from './outside-actor.ts';
 import { PassedParts } from './parts.ts';
 import { withContextIn, type Executable, type WritableCopies } from './repeated-step.ts';
-import { clocksRead, explain, placeText, type Place } from './sandbox.ts';
+import { explain, placeText, type Place } from './sandbox.ts';
 import { StandIn, UndeclaredError, type Undeclared } from './undeclared.ts';
 import { actorEvents, isOwnType, placesIn, resultEvents } from '../xstate.ts';
 
@@ -99,6 +99,7 @@ function run(
   trigger: Trigger,
   copies?: WritableCopies,
 ) {
+  const { policy } = surroundings;
   const executed: ActorReaction['executed'][number][] = [];
   const parts = new PassedParts();
   const standIns = new StandIns();
@@ -108,7 +109,7 @@ function run(
   const actors: LiveActors = new LiveActors({
     machine: copies && from === undefined ? withContextIn(machine, copies) : machine,
     process,
-    isSingle: surroundings.isSingle === true,
+    policy,
     copies,
     parts,
     onAction: (action, actor) => {
@@ -125,7 +126,8 @@ function run(
     onRead: (read, index) => {
       // XState itself reads the snapshots of children. Only those that list several actors show an order.
       const { children = {} } = read as { readonly children?: object };
-      if (index === 0 || Object.keys(children).length > 1) noteSnapshotRead(machine.config);
+      if (index === 0 || Object.keys(children).length > 1)
+        noteSnapshotRead({ chart: machine, policy });
       if (index === 0) return read;
       const before = tree?.actors[index];
       if (tree === undefined || before === undefined) return standIns.hide(read);
@@ -373,6 +375,7 @@ function stateOf(
   surroundings: DeclaredEnvironment,
 ): LocalState {
   const { actors } = tree;
+  const run = { chart, policy: surroundings.policy };
   const [{ data, machineSnapshot }] = actors as readonly [RestingActor];
   // Properties and traces show a reference to an actor as its id.
   const shown = unpacker(
@@ -380,15 +383,15 @@ function stateOf(
     (id) => id,
   )(data) as typeof data;
   const snapshot = { ...machineSnapshot, ...shown, children: {} } as AnyMachineSnapshot;
-  if (snapshot.status !== 'active') return localState(values, chart, snapshot, []);
+  if (snapshot.status !== 'active') return localState(values, run, snapshot, []);
   const names = timerNames(tree);
   const timers = tree.timers.map(({ event, delay }, index): Timer => {
     return { id: names[index]!, event: event as EventObject, delay };
   });
-  if (actors.length === 1 && shown === data) return localState(values, chart, snapshot, timers);
+  if (actors.length === 1 && shown === data) return localState(values, run, snapshot, timers);
   return {
     values,
-    ...numbersOf(values, chart, tree, names),
+    ...numbersOf(values, run, tree, names),
     isRebuildable: false,
     isPlain: false,
     snapshot,
@@ -408,7 +411,7 @@ export function withData(
   chart: AnyStateMachine,
   state: LocalState,
   change: (data: unknown) => unknown,
-  surroundings: DeclaredEnvironment = {},
+  surroundings: DeclaredEnvironment,
 ): LocalState {
   const { values, actors: tree, snapshot, timers } = state;
   if (tree === undefined) {
@@ -416,7 +419,8 @@ export function withData(
       ...timer,
       event: change(timer.event) as EventObject,
     }));
-    return localState(values, chart, { ...snapshot, context: change(snapshot.context) }, running);
+    const run = { chart, policy: surroundings.policy };
+    return localState(values, run, { ...snapshot, context: change(snapshot.context) }, running);
   }
   // A copy of a mark must be the same object again wherever it refers to the same actor.
   const marks = unpacker(
@@ -437,25 +441,25 @@ export function withData(
 /** The key and the form of a tree: see `LocalState`. */
 function numbersOf(
   values: ValueTable,
-  chart: AnyStateMachine,
+  { chart, policy }: ChartRun,
   tree: ActorTree,
   names: readonly string[],
 ): Pick<LocalState, 'key' | 'form'> {
   const sorted = sortedByName(tree);
   // A chart that reads its own snapshot can see the order in which actors were started.
-  const shown = ignoresEntryOrder(chart) ? sorted : tree;
+  const shown = ignoresEntryOrder({ chart, policy }) ? sorted : tree;
   const formOf = (of: ActorTree, positions: typeof positionsOf) => {
     const data = dataIn(chart, of, names);
     const where = (index: number) => data[index - 1]![1];
     const all = [treeText(of, names, positions), ...data.map(([value]) => value)];
-    const source = { where, classes: clocksRead(chart) };
+    const source = { where, classes: policy.classes };
     const form = values.formOf(all, source);
     for (const value of all) values.numberOf(value, source);
     return form;
   };
   const visible = (nodes: readonly AnyStateNode[]) => {
     const [first] = nodes;
-    const isIgnored = first !== undefined && ignoresEntryOrder(first.machine);
+    const isIgnored = first !== undefined && ignoresEntryOrder({ chart: first.machine, policy });
     return isIgnored ? sortedPositionsOf(nodes) : positionsOf(nodes);
   };
   const { tuples } = values;

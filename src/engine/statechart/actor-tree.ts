@@ -18,7 +18,6 @@ import { inMachine, isActorEffect } from './chart.ts';
 import { isCollection, isPlain, objectsIn, withParts } from '../../protocol/plain-data.ts';
 import type { ActorMark, ActorTree, RestingActor, RestingTimer } from './local-state.ts';
 import { outsideActor, outsideMark, type OutsideMark } from './outside-actor.ts';
-import { clocksStandStill } from '../../protocol/without-clock.ts';
 import type { PassedParts } from './parts.ts';
 import type { Executable, WritableCopies } from './repeated-step.ts';
 import { methodsOutOfReach, outOfReach, type Place } from './sandbox.ts';
@@ -46,6 +45,7 @@ import {
   transitionsIn,
   type SystemInside,
 } from '../xstate.ts';
+import type { ProcessPolicy } from '../../protocol/policy.ts';
 
 /** A running timer of a live actor. */
 interface LiveTimer {
@@ -64,8 +64,7 @@ export interface LiveOptions {
   readonly machine: AnyStateMachine;
   /** The id of the root. */
   readonly process: string;
-  /** Whether the root may use actors outside the process: see `outsideActor`. */
-  readonly isSingle: boolean;
+  readonly policy: ProcessPolicy;
   /**
    * Called with each action that XState would perform outside the actors: what the root emits and
    * logs, and each plain function.
@@ -209,7 +208,7 @@ export class LiveActors {
 
   /** The actors as data, once no event is left to handle, and which of them are new. */
   rest(): { readonly tree: ActorTree; readonly isNew: (index: number) => boolean } {
-    const packer = new Packer(this.root, this.#all, this.#timers);
+    const packer = new Packer(this.#all, this.#timers, this.#options.policy);
     const tree = packer.tree((actor) => this.#logic.get(actor)!);
     const isNew = (index: number) => this.#all.indexOf(packer.order[index]!) >= this.#continued;
     return { tree, isNew };
@@ -290,7 +289,8 @@ export class LiveActors {
     if (givenIds(actor).id === undefined) rename(actor, this.#freeId());
     if (depthOf(actor) > depthMax) this.#refuseEndless();
     const index = this.#all.push(actor) - 1;
-    if (index === 0 && this.#options.isSingle) setCreator(actor, outsideActor('parent'));
+    const outside = this.#options.policy.outsideActor;
+    if (index === 0 && outside !== undefined) setCreator(actor, outside('parent'));
     if (index > 0) this.#refuseListeners(actor);
     try {
       const explored = explorable(actor.logic as AnyActorLogic);
@@ -394,15 +394,15 @@ export class LiveActors {
     const taken = new Set([...this.#all.map(({ id }) => id), ...stored]);
     let number = 1;
     while (taken.has(`x:${number}`)) number += 1;
-    const { config } = this.#options.machine;
-    madeUpIds.set(config, (madeUpIds.get(config) ?? new Set()).add(`x:${number}`));
+    this.#options.policy.madeUpIds.add(`x:${number}`);
     return `x:${number}`;
   }
 
   #replaceClock(system: SystemInside): void {
     const { scheduler } = system;
     const find = system.get.bind(system);
-    if (this.#options.isSingle) system.get = (id) => find(id) ?? outsideActor(id);
+    const outside = this.#options.policy.outsideActor;
+    if (outside !== undefined) system.get = (id) => find(id) ?? outside(id);
     interceptEvents(system, (deliver, source, target, event) => {
       // An actor that has stopped ignores every event.
       if (this.#isReviving || hasStopped(target)) return;
@@ -432,16 +432,6 @@ export class LiveActors {
   }
 }
 
-/** The ids that have been generated for actors without one, by the configuration of their chart. */
-const madeUpIds = new WeakMap<object, Set<string>>();
-
-/** The ids in a text that have been generated for actors of a chart. The end of a word, as in `index:1`, is none. */
-export function madeUpIdsOf({ config }: AnyStateMachine, text: string): readonly string[] {
-  const given = madeUpIds.get(config);
-  if (given === undefined) return [];
-  return (text.match(/(?<![\p{L}\d])x:\d+/gu) ?? []).filter((id) => given.has(id));
-}
-
 /** Match errors that a program would never see, and XState's errors for mistakes in the chart. */
 const onlyChecked: readonly RegExp[] = [
   /out of reach|read[- ]?only|not extensible/i,
@@ -468,11 +458,14 @@ class Packer {
   readonly #copies = new Map<object, unknown>();
   readonly #all: readonly AnyActor[];
   readonly #timers: readonly LiveTimer[];
+  readonly #policy: ProcessPolicy;
 
-  constructor(root: AnyActor, all: readonly AnyActor[], timers: readonly LiveTimer[]) {
+  /** @param all - The actors of the process, the root first. */
+  constructor(all: readonly AnyActor[], timers: readonly LiveTimer[], policy: ProcessPolicy) {
     this.#all = all;
     this.#timers = timers;
-    this.#include(root);
+    this.#policy = policy;
+    this.#include(all[0]!);
   }
 
   tree(logicOf: (actor: AnyActor) => ExplorableLogic): ActorTree {
@@ -561,9 +554,10 @@ class Packer {
     const outside = outsideMark(value);
     if (outside !== undefined) return outside;
     if (isActor(value)) {
-      // A single machine may know an actor that its program has started itself.
-      const isOwn = !clocksStandStill() || [...this.#all].includes(value);
-      if (!isOwn) return outsideMark(outsideActor(value.id));
+      // The chart may know an actor that its program has started itself.
+      const isOwn = [...this.#all].includes(value);
+      const foreign = isOwn ? undefined : this.#policy.outsideActor?.(value.id);
+      if (foreign !== undefined) return outsideMark(foreign);
       this.#include(value);
       this.#referenced.add(value);
       return this.#marks.get(value);

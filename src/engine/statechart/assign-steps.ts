@@ -1,11 +1,11 @@
 import type { AnyStateMachine, AnyTransitionDefinition } from 'xstate';
 import { assignmentOf, withContext, type Assignment } from '../xstate.ts';
 import { inMachine } from './chart.ts';
-import type { SelectedTransitions } from './compute-step.ts';
+import type { Runner, SelectedTransitions } from './compute-step.ts';
 import { passingState, type LocalState } from './local-state.ts';
 import { silentStep, type LocalStep } from './local-step.ts';
 import { PassedParts, type ChartPart } from './parts.ts';
-import { attempt, throwNeedsActors, type ProcessSelf } from './sandbox.ts';
+import { attempt, throwNeedsActors } from './sandbox.ts';
 
 /** A transition that has no target, and whose actions are all `assign`. */
 interface Assigning {
@@ -41,14 +41,15 @@ export class AssignSteps {
   }
 
   /** The step with the transitions that XState has selected. Undefined if XState has to take it. */
-  step(self: ProcessSelf, from: LocalState, selected: SelectedTransitions): LocalStep | undefined {
-    const context = this.contextAfter(self, from, selected);
+  step(runner: Runner, from: LocalState, selected: SelectedTransitions): LocalStep | undefined {
+    const context = this.contextAfter(runner, from, selected);
     if (context === undefined) return undefined;
     const chart = this.#machine;
     const snapshot = withContext(inMachine(from.snapshot, chart), context);
     const { visited } = this.#known.get(selected.transitions[0]!)!;
     try {
-      return silentStep(passingState(from.values, chart, snapshot, from.timers), visited, true);
+      const run = { chart, policy: runner.surroundings.policy };
+      return silentStep(passingState(from.values, run, snapshot, from.timers), visited, true);
     } catch {
       return undefined;
     }
@@ -56,7 +57,7 @@ export class AssignSteps {
 
   /** The same for those who need only the next context. */
   contextAfter(
-    self: ProcessSelf,
+    { self, surroundings }: Runner,
     from: LocalState,
     { event, transitions }: SelectedTransitions,
   ): Context | undefined {
@@ -79,7 +80,7 @@ export class AssignSteps {
       return context;
     };
     try {
-      return attempt({ chart, from, event }, assignAll);
+      return attempt({ chart, policy: surroundings.policy, from, event }, assignAll);
     } catch {
       // The whole step knows what to do about an actor or an error.
       return undefined;

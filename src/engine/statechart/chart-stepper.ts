@@ -1,6 +1,5 @@
 import * as xstate from 'xstate';
 import type { AnyStateMachine } from 'xstate';
-import { getOrMake } from '../../maps.ts';
 import { FaultlineError } from '../../errors.ts';
 import { checkRestrictions, nodesOf, noticesAllWrites, readyToExplore } from './chart.ts';
 import { neverFailing, requireActors, type DeclaredEnvironment } from './environment.ts';
@@ -16,19 +15,20 @@ import { WritableCopies } from './repeated-step.ts';
 import { explain, placeText, selfOf, type Place } from './sandbox.ts';
 import { changingVariables } from '../functions/outer-variables.ts';
 import { hidesWrites } from '../functions/side-effects.ts';
-import { steadied } from '../../machine/steady-data.ts';
 import { requireXStateInside, splitTransition } from '../xstate.ts';
 import { stillStep, type LocalStep } from './local-step.ts';
 import {
+  allowingWrites,
   aloneOrWithActors,
   idleStep,
   selectedBy,
   stepAlone,
   stepInput,
   type Runner,
-  type SelectedTransitions,
   type StepInput,
 } from './compute-step.ts';
+import { withData } from './actor-step.ts';
+import { strictPolicy } from '../../protocol/policy.ts';
 
 /**
  * Computes what a process does on a trigger.
@@ -63,9 +63,9 @@ export interface Stepper {
   /**
    * The same chart, run by the process with this id. The chart reads the id as `self.id`.
    *
-   * @param surroundings - The declared actions of the process's environment.
+   * @param surroundings - The declared actions of the process's environment, and its policy. Default: the strict one.
    */
-  as(process: string, surroundings?: DeclaredEnvironment): Stepper;
+  as(process: string, surroundings?: Partial<DeclaredEnvironment>): Stepper;
 }
 
 /** Options of {@link stepperOf}. */
@@ -101,144 +101,173 @@ export interface RecheckOptions {
  */
 export function stepperOf(
   chart: AnyStateMachine,
-  {
-    recheckFirst = 1000,
-    recheckEvery = 16,
-    name,
-    values = new ValueTable(),
-    freezesLater,
-  }: StepperOptions = {},
+  { name, values = new ValueTable(), freezesLater, ...rechecks }: StepperOptions = {},
 ): Stepper {
   requireXStateInside(xstate);
   const machine = readyToExplore(chart, name);
   checkRestrictions(machine);
   reportParts(machine);
   const hasAlways = nodesOf(machine).some(({ always }) => (always?.length ?? 0) > 0);
-  const assumed = assumedIn(machine);
-  const unfailing = neverFailing(machine);
-  const isHiding = hidesWrites([chart.config, chart.implementations]);
-  // A chart that stores its objects outside of its state would notice new ones.
-  const mayRebuild = changingVariables([chart]).length === 0;
-  const assignSteps = new AssignSteps(machine);
   const transition = splitTransition(machine);
-  let steps = 0;
-  const stepsOnType = new Map<string, { steps: number }>();
-  const recheckFor = (type: string): Recheck | undefined => {
-    steps += 1;
-    let counter = stepsOnType.get(type);
-    if (counter === undefined) stepsOnType.set(type, (counter = { steps: 0 }));
-    const onType = (counter.steps += 1);
-    if (onType <= recheckFirst / 64 || isHiding || noticesAllWrites()) return 'on copies';
-    if (steps > recheckFirst && steps % recheckEvery !== 0) return undefined;
-    return onType % 16 === 0 ? 'on copies' : 'on originals';
+  const prepared: PreparedChart = {
+    // A chart that stores its objects outside of its state would notice new ones.
+    mayRebuild: changingVariables([chart]).length === 0,
+    assignSteps: new AssignSteps(machine),
+    recheckFor: recheckSampler(hidesWrites([chart.config, chart.implementations]), rechecks),
   };
-  const stepperAs = (process: string, surroundings: DeclaredEnvironment = {}): Stepper => {
-    requireActors(machine, surroundings.actors);
-    const self = selfOf(machine, process);
-    const { isSingle } = surroundings;
-    const runner: Runner = { machine, self, hasAlways, isSingle, values, transition };
-    const inProcess = { ...surroundings, id: process, values };
-    const asWriter = { chart: machine, isSingle };
-    const computedOnce = (given: StepInput, selected?: SelectedTransitions): LocalStep =>
-      aloneOrWithActors(machine, inProcess, given, () => stepAlone(runner, given, selected));
-    const computedAlone = (given: StepInput, mayAssign: boolean): LocalStep => {
-      const selected = selectedBy(runner, given);
-      if (selected?.transitions.length === 0) return stillStep(given.from!);
-      const assigned = mayAssign
-        ? selected && assignSteps.step(self, given.from!, selected)
-        : undefined;
-      return assigned ?? computedOnce(given, selected);
-    };
-    /** @param mayAssign - If false, XState takes the whole step. */
-    const computed = (given: StepInput, mayAssign = true): LocalStep =>
-      isSingle === true
-        ? allowingWrites(asWriter, given, (own) => computedAlone(own, mayAssign))
-        : computedAlone(given, mayAssign);
-    const onCopies = (given: StepInput, copies: WritableCopies): LocalStep | undefined => {
-      try {
-        return computed(withCopies(given, copies));
-      } catch {
-        return undefined;
-      }
-    };
-    /** @throws FaultlineError `FL207` when the chart writes to what it reads, even if nothing says so. */
-    const requireNoWrites = (given: StepInput): void => {
-      const copies = new WritableCopies();
-      onCopies(given, copies);
-      try {
-        copies.requireUnchanged();
-      } catch (error) {
-        throw explain({ chart: machine, ...given }, error);
-      }
-    };
-    /** Whether a single machine generates something anew in each step. */
-    let isUnsteady = false;
-    const checked = (given: StepInput): LocalStep => {
-      const idle = idleStep(runner, given);
-      if (idle !== undefined) return idle;
-      const step = computed(given);
-      const sampled = isUnsteady ? undefined : recheckFor(given.event.type);
-      const recheck =
-        isUnsteady || given.from === undefined ? (sampled ?? 'on originals') : sampled;
-      if (recheck === undefined) return step;
-      frozenState(step.next);
-      const second = computed(given, recheck === 'on originals' && steps > recheckFirst);
-      if (recheck === 'on copies') {
-        try {
-          requireNoWrites(given);
-        } catch (error) {
-          if (isSingle !== true || !isWrite(error)) throw error;
-          return written(machine, given, computedOnce);
-        }
-      }
-      if (isSingle === true && step.next.form !== second.next.form) {
-        isUnsteady = true;
-        const steady = { ...step, next: steadied(machine, step.next, second.next) };
-        const again = { ...second, next: steadied(machine, second.next, step.next) };
-        requireSame({ chart: machine, ...given }, steady, again);
-        return steady;
-      }
-      requireSame({ chart: machine, from: given.from, event: given.event }, step, second);
-      return settled(given, step, objectsOfState(second.next));
-    };
-    /** @param again - The objects of the next state when the step is computed again. */
-    const settled = (given: StepInput, step: LocalStep, again: readonly unknown[]): LocalStep => {
-      const { from, event, input } = given;
-      if (step.next === from) return step;
-      const before = [...(from === undefined ? [] : objectsOfState(from)), event, input];
-      const hasNew = noteConstants(before, objectsOfState(step.next), again);
-      // The form of a state includes constants only once they are known, so compute the step again.
-      const result = hasNew ? computed(given) : step;
-      result.next.isRebuildable = (from?.isRebuildable ?? mayRebuild) && result.next.isPlain;
-      return result;
-    };
-    const settle = (given: StepInput, step: LocalStep): LocalStep => {
-      const { isRebuildable, isPlain } = step.next;
-      if (isRebuildable || isUnsteady || !given.from!.isRebuildable || !isPlain) return step;
-      const selected = selectedBy(runner, given);
-      const context = selected && assignSteps.contextAfter(self, given.from!, selected);
-      return settled(given, step, context ? [context] : objectsOfState(computed(given).next));
-    };
-    const finished = (step: LocalStep, from: LocalState | undefined): LocalStep => {
-      if (freezesLater !== true || from === undefined) frozenState(step.next);
-      return step;
-    };
-    const once = (given: StepInput): LocalStep =>
-      isUnsteady ? checked(given) : (idleStep(runner, given) ?? computed(given));
+  const finished = (step: LocalStep, from: LocalState | undefined): LocalStep => {
+    if (freezesLater !== true || from === undefined) frozenState(step.next);
+    return step;
+  };
+  const stepperAs: Stepper['as'] = (process, { actors, stimuli, policy = strictPolicy() } = {}) => {
+    requireActors(machine, actors);
+    const self = selfOf(machine, process, { policy });
+    const surroundings = { actors, stimuli, policy };
+    const runner = { machine, process, surroundings, values, self, hasAlways, transition };
+    const steps = new StepComputer(runner, prepared);
     return {
       values,
-      step: atTimeOfTrigger((given) => finished(checked(given), given.from)),
-      once: atTimeOfTrigger((given) => finished(once(given), given.from)),
+      step: atTimeOfTrigger((given) => finished(steps.checked(given), given.from)),
+      once: atTimeOfTrigger((given) => finished(steps.once(given), given.from)),
       settle: (from, trigger, step) =>
-        atTime(trigger.now, () => finished(settle(stepInput(from, trigger), step), from)),
+        atTime(trigger.now, () => finished(steps.settle(stepInput(from, trigger), step), from)),
       onCopies: (from, trigger, copies) =>
-        atTime(trigger.now, () => onCopies(stepInput(from, trigger), copies)),
+        atTime(trigger.now, () => steps.onCopies(stepInput(from, trigger), copies)),
       as: stepperAs,
-      assumed,
-      unfailing,
+      assumed: assumedIn(machine),
+      unfailing: neverFailing(machine),
     };
   };
   return stepperAs(chart.id);
+}
+
+/** What all processes that run a chart share. */
+interface PreparedChart {
+  readonly mayRebuild: boolean;
+  readonly assignSteps: AssignSteps;
+  /** Counts a step on an event of this type. Undefined if it isn't computed again. */
+  readonly recheckFor: (type: string) => Recheck | undefined;
+}
+
+/** Computes the steps of one process. See {@link Stepper} for its methods. */
+class StepComputer {
+  readonly #runner: Runner;
+  readonly #prepared: PreparedChart;
+  /** Whether two computations of a step have differed, and the policy has accepted that. Then each step needs both. */
+  #isUnsteady = false;
+
+  constructor(runner: Runner, prepared: PreparedChart) {
+    this.#runner = runner;
+    this.#prepared = prepared;
+  }
+
+  checked(given: StepInput): LocalStep {
+    const idle = idleStep(this.#runner, given);
+    if (idle !== undefined) return idle;
+    const step = this.#computed(given);
+    const recheck = this.#isUnsteady
+      ? 'as before'
+      : (this.#prepared.recheckFor(given.event.type) ?? (given.from ? undefined : 'by XState'));
+    if (recheck === undefined) return step;
+    frozenState(step.next);
+    const second = this.#computed(given, recheck === 'as before');
+    const written = recheck === 'on copies' ? this.#afterSilentWrite(given) : undefined;
+    if (written !== undefined) return written;
+    const { machine, surroundings } = this.#runner;
+    const place = { chart: machine, from: given.from, event: given.event };
+    if (step.next.form === second.next.form || surroundings.policy.steadyValue === undefined) {
+      requireSame(place, step, second);
+      return this.#settled(given, step, objectsOfState(second.next));
+    }
+    this.#isUnsteady = true;
+    const steady = this.#steadied(step, second);
+    requireSame(place, steady, this.#steadied(second, step));
+    return steady;
+  }
+
+  once(given: StepInput): LocalStep {
+    if (this.#isUnsteady) return this.checked(given);
+    return idleStep(this.#runner, given) ?? this.#computed(given);
+  }
+
+  settle(given: StepInput, step: LocalStep): LocalStep {
+    const { isRebuildable, isPlain } = step.next;
+    if (isRebuildable || this.#isUnsteady || !given.from!.isRebuildable || !isPlain) return step;
+    const selected = selectedBy(this.#runner, given);
+    const context =
+      selected && this.#prepared.assignSteps.contextAfter(this.#runner, given.from!, selected);
+    const again = context ? [context] : objectsOfState(this.#computed(given).next);
+    return this.#settled(given, step, again);
+  }
+
+  onCopies(given: StepInput, copies: WritableCopies): LocalStep | undefined {
+    try {
+      return this.#computed({ ...given, copies });
+    } catch {
+      return undefined;
+    }
+  }
+
+  /** @param mayAssign - If false, XState takes the whole step. */
+  #computed(given: StepInput, mayAssign = true): LocalStep {
+    const runner = this.#runner;
+    try {
+      return allowingWrites(runner.surroundings.policy, given, (own) => {
+        const selected = selectedBy(runner, own);
+        if (selected?.transitions.length === 0) return stillStep(own.from!);
+        const assigned = mayAssign
+          ? selected && this.#prepared.assignSteps.step(runner, own.from!, selected)
+          : undefined;
+        return assigned ?? aloneOrWithActors(runner, own, () => stepAlone(runner, own, selected));
+      });
+    } catch (error) {
+      if (error instanceof FaultlineError && error.code === 'FL209') {
+        // Many states may lead to the same loop, so look for it in a fifth of the time from now on.
+        runner.machine.options = { ...runner.machine.options, maxIterations: 1000 };
+      }
+      throw error;
+    }
+  }
+
+  /** The step on writable copies, if the chart writes to what it reads although nothing says so. Otherwise undefined. */
+  #afterSilentWrite(given: StepInput): LocalStep | undefined {
+    const { machine, surroundings } = this.#runner;
+    const copies = new WritableCopies();
+    this.onCopies(given, copies);
+    try {
+      copies.requireUnchanged();
+      return undefined;
+    } catch (error) {
+      surroundings.policy.onWrite(explain({ chart: machine, ...given }, error), given.event);
+      return this.#computed({ ...given, copies: new WritableCopies() });
+    }
+  }
+
+  /** A step whose result has constants where it differs from that of a second computation. */
+  #steadied(step: LocalStep, other: LocalStep): LocalStep {
+    const { machine, surroundings } = this.#runner;
+    const again: unknown[] = [];
+    const collect = (data: unknown) => {
+      again.push(data);
+      return data;
+    };
+    withData(machine, other.next, collect, surroundings);
+    const steady = (data: unknown) => surroundings.policy.steadyValue!(data, again.shift());
+    return { ...step, next: withData(machine, step.next, steady, surroundings) };
+  }
+
+  /** @param again - The objects of the next state when the step is computed again. */
+  #settled(given: StepInput, step: LocalStep, again: readonly unknown[]): LocalStep {
+    const { from, event, input } = given;
+    if (step.next === from) return step;
+    const before = [...(from === undefined ? [] : objectsOfState(from)), event, input];
+    const hasNew = noteConstants(before, objectsOfState(step.next), again);
+    // The form of a state includes constants only once they are known, so compute the step again.
+    const result = hasNew ? this.#computed(given) : step;
+    result.next.isRebuildable =
+      (from?.isRebuildable ?? this.#prepared.mayRebuild) && result.next.isPlain;
+    return result;
+  }
 }
 
 function atTimeOfTrigger(compute: (given: StepInput) => LocalStep): TakeStep {
@@ -249,10 +278,33 @@ function atTimeOfTrigger(compute: (given: StepInput) => LocalStep): TakeStep {
 }
 
 /**
- * How a step is computed again. Copies also reveal writes that have no effect because the originals are frozen (see
- * {@link WritableCopies}), but take a third computation.
+ * How a step is computed again:
+ *
+ * - `as before`: in the same way.
+ * - `by XState`: without the shortcut of {@link AssignSteps}.
+ * - `on copies`: by XState, and a third time on {@link WritableCopies}. These reveal writes that have no effect because
+ *   the originals are frozen.
  */
-type Recheck = 'on copies' | 'on originals';
+type Recheck = 'as before' | 'by XState' | 'on copies';
+
+/** @param isHiding - Whether the chart's code may hide the error of a write. Then each step is computed on copies. */
+function recheckSampler(
+  isHiding: boolean,
+  { recheckFirst = 1000, recheckEvery = 16 }: RecheckOptions,
+): PreparedChart['recheckFor'] {
+  let steps = 0;
+  const stepsOnType = new Map<string, { steps: number }>();
+  return (type) => {
+    steps += 1;
+    let counter = stepsOnType.get(type);
+    if (counter === undefined) stepsOnType.set(type, (counter = { steps: 0 }));
+    const onType = (counter.steps += 1);
+    if (onType <= recheckFirst / 64 || isHiding || noticesAllWrites()) return 'on copies';
+    if (steps > recheckFirst && steps % recheckEvery !== 0) return undefined;
+    if (onType % 16 === 0) return 'on copies';
+    return steps > recheckFirst ? 'as before' : 'by XState';
+  };
+}
 
 function requireSame(place: Place, first: LocalStep, second: LocalStep): void {
   if (first === second) return;
@@ -275,50 +327,4 @@ function requireSame(place: Place, first: LocalStep, second: LocalStep): void {
     `Chart "${chart.id}" answered event "${event.type}" in two ways when the same step was computed twice.`,
     'let guards and effects depend on context and event only: no counters or caches outside the chart, and no regular expression with the flag g.',
   );
-}
-
-/** The events on which single machines change their data in place, by the configuration of the machine. */
-const writers = new WeakMap<object, Set<string>>();
-
-/** The events on which a single machine has changed its data in place. XState's observers don't notice that. */
-export function writersIn({ config }: AnyStateMachine): ReadonlySet<string> {
-  return getOrMake(writers, config, () => new Set<string>());
-}
-
-/**
- * Computes a step. A single machine may change its data in place, as it does in production: it then gets copies of its
- * own.
- *
- * @param compute - Throws `FL207` if the machine writes to what it reads.
- */
-export function allowingWrites(
-  { chart, isSingle }: { readonly chart: AnyStateMachine } & Pick<DeclaredEnvironment, 'isSingle'>,
-  given: StepInput,
-  compute: (given: StepInput) => LocalStep,
-): LocalStep {
-  if (isSingle !== true || given.copies !== undefined) return compute(given);
-  try {
-    return compute(given);
-  } catch (error) {
-    if (!isWrite(error)) throw error;
-    return written(chart, given, compute);
-  }
-}
-
-function written(
-  chart: AnyStateMachine,
-  given: StepInput,
-  compute: (given: StepInput) => LocalStep,
-): LocalStep {
-  (writersIn(chart) as Set<string>).add(given.event.type);
-  return compute(withCopies(given, new WritableCopies()));
-}
-
-function withCopies(given: StepInput, copies: WritableCopies): StepInput {
-  const { from, event, isFromOutside, input, trigger } = given;
-  return { from, event, isFromOutside, input, trigger, copies };
-}
-
-function isWrite(error: unknown): boolean {
-  return error instanceof FaultlineError && error.code === 'FL207';
 }

@@ -7,6 +7,13 @@ import type { Timer } from './local-state.ts';
 import { implementing, wrapGuards, type GuardResult } from './sandbox.ts';
 import { actionTypes, isNamed, oldestXState, placesIn, withPlaces } from '../xstate.ts';
 import { requireXState5 } from './xstate4.ts';
+import type { ProcessPolicy } from '../../protocol/policy.ts';
+
+/** A chart, and the policy of the process or monitor that runs it. */
+export interface ChartRun {
+  readonly chart: AnyStateMachine;
+  readonly policy: ProcessPolicy;
+}
 
 /** The names in a chart that properties and labels may use. */
 export interface Vocabulary {
@@ -121,7 +128,7 @@ function requirePath(
 
 /**
  * The maximum number of microsteps in one step. More than this count as an infinite loop, which takes 100 ms to find.
- * See `explain` for further ones.
+ * A stepper allows fewer once it has found such a loop.
  */
 const microstepsMax = 5000;
 
@@ -133,7 +140,7 @@ export const unnamed = '(machine)';
  * asynchronous guards. The options of the author's chart stay unchanged.
  *
  * @param name - The name that errors use for a chart without an id.
- * @param result - What its guards return. By default, their own result.
+ * @param result - What its guards return. By default, the policy of the process decides.
  */
 export function readyToExplore(
   chart: AnyStateMachine,

@@ -2,26 +2,24 @@ import type {
   AnyActor,
   AnyActorScope,
   AnyMachineSnapshot,
-  AnyStateMachine,
   AnyTransitionDefinition,
   EventObject,
 } from 'xstate';
 import { FaultlineError } from '../../errors.ts';
 import { memoize } from '../../maps.ts';
 import { hasGuardFor, hearsIn, inMachine } from './chart.ts';
-import type { DeclaredEnvironment } from './environment.ts';
 import { deepFreeze, frozenCopy } from '../../protocol/plain-data.ts';
-import type { ValueTable } from '../../protocol/values/value-table.ts';
 import type { LocalState } from './local-state.ts';
 import { answerText } from './answer.ts';
 import type { Trigger } from './trigger.ts';
 import { reactWithActors, type ActorRunner } from './actor-step.ts';
 import { hasOutsideMark } from './outside-actor.ts';
 import { PassedParts } from './parts.ts';
-import { withContextIn, type WritableCopies, type Executable } from './repeated-step.ts';
+import { withContextIn, WritableCopies, type Executable } from './repeated-step.ts';
 import { attempt, needsActors, type ProcessSelf } from './sandbox.ts';
 import { isOwnType, placesIn, startType, transitionsIn, type SplitTransition } from '../xstate.ts';
 import { applyEffects, restingStep, stepOf, stillStep, type LocalStep } from './local-step.ts';
+import type { ProcessPolicy } from '../../protocol/policy.ts';
 
 /** What a step is computed from. */
 export interface StepInput {
@@ -75,10 +73,24 @@ export function stepInput(from: LocalState | undefined, trigger: Trigger): StepI
 
 const startEvent: EventObject = Object.freeze({ type: startType });
 
-/** The process that takes a step, with its environment. */
-export interface StepRunner extends DeclaredEnvironment {
-  /** The id that the chart reads as `self.id`. By default, that of the chart. */
-  readonly id?: string;
+/**
+ * Computes a step. If the chart writes to what it reads and its policy accepts that, it gets copies of its own.
+ *
+ * @param compute - Throws `FL207` for such a write.
+ */
+export function allowingWrites(
+  policy: ProcessPolicy,
+  given: StepInput,
+  compute: (given: StepInput) => LocalStep,
+): LocalStep {
+  try {
+    return compute(given);
+  } catch (error) {
+    const isWrite = error instanceof FaultlineError && error.code === 'FL207';
+    if (!isWrite || given.copies !== undefined) throw error;
+    policy.onWrite(error, given.event);
+    return compute({ ...given, copies: new WritableCopies() });
+  }
 }
 
 /**
@@ -87,22 +99,21 @@ export interface StepRunner extends DeclaredEnvironment {
  * @param runner - `values` numbers a first state. Any other state is numbered in the table of the one before.
  */
 export function aloneOrWithActors(
-  machine: AnyStateMachine,
-  runner: StepRunner & Pick<ActorRunner, 'values'>,
+  runner: ActorRunner,
   given: StepInput,
   alone: () => LocalStep,
 ): LocalStep {
-  const usesOutside = runner.isSingle === true && hasOutsideMark(given.input);
-  if (given.from?.actors === undefined && !usesOutside) {
+  const acceptsOutside = runner.surroundings.policy.outsideActor !== undefined;
+  if (given.from?.actors === undefined && !(acceptsOutside && hasOutsideMark(given.input))) {
     try {
       return alone();
     } catch (error) {
-      if (error !== needsActors && !(runner.isSingle === true && holdsActor(error))) throw error;
+      if (error !== needsActors && !(acceptsOutside && holdsActor(error))) throw error;
     }
   }
+  const { machine, process, surroundings } = runner;
   const values = given.from?.values ?? runner.values;
-  const process = runner.id ?? machine.id;
-  return stepWithActors({ machine, process, surroundings: runner, values }, given);
+  return stepWithActors({ machine, process, surroundings, values }, given);
 }
 
 /** Whether data was refused because it contains an actor, which a step with actors can store. */
@@ -111,12 +122,9 @@ function holdsActor(error: unknown): boolean {
 }
 
 /** A chart and the process that runs it. */
-export interface Runner extends Pick<DeclaredEnvironment, 'isSingle'> {
-  readonly machine: AnyStateMachine;
+export interface Runner extends ActorRunner {
   readonly self: ProcessSelf;
   readonly hasAlways: boolean;
-  /** Numbers the first states. */
-  readonly values: ValueTable;
   readonly transition: SplitTransition;
 }
 
@@ -149,7 +157,7 @@ const fixedSelections = memoize(
 
 /** Evaluates the guards for an event from outside, which most often reject it. Undefined if the whole step has to tell. */
 export function selectedBy(
-  { machine, hasAlways, transition }: Runner,
+  { machine, surroundings, hasAlways, transition }: Runner,
   given: StepInput,
 ): SelectedTransitions | undefined {
   const { from, event } = given;
@@ -160,7 +168,7 @@ export function selectedBy(
   const copy = (unused.event ??= frozenCopy(event));
   const before = inMachine(from!.snapshot, machine);
   try {
-    const place = { chart: machine, from, event };
+    const place = { chart: machine, policy: surroundings.policy, from, event };
     const fixed = fixedSelections(placesIn(before).active);
     let transitions = fixed.get(event.type);
     if (!transitions) {
@@ -191,7 +199,7 @@ export function stepAlone(
   given: StepInput,
   selected?: SelectedTransitions,
 ): LocalStep {
-  const { machine, self, hasAlways, isSingle } = runner;
+  const { machine, self, hasAlways, surroundings } = runner;
   const { from, isFromOutside, copies } = given;
   // Each delivery creates new objects, which the chart cannot hold yet.
   const sent = selected?.event ?? (isFromOutside ? frozenCopy(given.event) : given.event);
@@ -200,7 +208,7 @@ export function stepAlone(
   // Another copy of the chart may have made the state.
   const before =
     from && inMachine(copies ? ({ ...from.snapshot, context } as never) : from.snapshot, machine);
-  const place = { chart: machine, from, event, isSingle };
+  const place = { chart: machine, policy: surroundings.policy, from, event };
   const executed: Executable[] = [];
   const parts = new PassedParts();
   const scope = () =>
@@ -253,12 +261,11 @@ function stepWithActors(runner: ActorRunner, given: StepInput): LocalStep {
   const event = isFromOutside ? frozenCopy(given.event) : given.event;
   const read = copies?.read({ event }).event ?? event;
   const trigger: Trigger = isFromOutside ? { kind: 'event', event: read } : given.trigger;
-  const place = { chart: runner.machine, from, event };
+  const place = { chart: runner.machine, policy: runner.surroundings.policy, from, event };
   const { next, executed, parts, ...started } = attempt(place, () =>
     reactWithActors(runner, place, trigger, copies),
   );
-  const { isSingle } = runner.surroundings;
-  const { emissions } = applyEffects({ ...place, isSingle }, executed);
+  const { emissions } = applyEffects(place, executed);
   const taken = parts.hasActed || next.key !== from?.key || executed.length > 0;
   if (!taken && next.form === from?.form) return stillStep(from, parts);
   return { next, emissions, ...started, visited: parts.all, taken };

@@ -4,6 +4,7 @@ import { createMachine, emit, stateIn, type AnyStateMachine } from 'xstate';
 import { ignoresEntryOrder } from './entry-order.ts';
 import type { LocalState } from './local-state.ts';
 import { stepperOf } from './chart-stepper.ts';
+import { strictPolicy } from '../../protocol/policy.ts';
 
 const events = ['a', 'b', 'c'] as const;
 
@@ -97,7 +98,7 @@ describe('ignoresEntryOrder', () => {
           const chart = chartWith(transitions, hasAlways);
           const results = [...resultsOf(chart).values()];
           const isSensitive = results.some(({ size }) => size > 1);
-          if (ignoresEntryOrder(chart)) {
+          if (ignoresEntryOrder({ chart, policy: strictPolicy() })) {
             ignoring += 1;
             expect(isSensitive).toBe(false);
           } else if (isSensitive) sensitive += 1;

@@ -1,5 +1,6 @@
-import type { AnyStateMachine, AnyStateNode } from 'xstate';
-import { getOrMake } from '../../maps.ts';
+import type { AnyStateNode } from 'xstate';
+import { memoize } from '../../maps.ts';
+import type { ChartRun } from './chart.ts';
 
 /**
  * Whether a chart reacts in the same way, whatever the order in which states of parallel regions were entered.
@@ -16,18 +17,16 @@ import { getOrMake } from '../../maps.ts';
  *
  * Source: XState 5.33, `macrostep`, `transitionParallelNode`, `computeExitSet` and `enterStates`.
  */
-export function ignoresEntryOrder({ config, root }: AnyStateMachine): boolean {
-  return getOrMake(ignoring, config, () => isOrderless(root));
+export function ignoresEntryOrder({ chart, policy }: ChartRun): boolean {
+  return isOrderless(chart.root) && !policy.snapshotReaders.has(chart.config);
 }
 
-/** The results for each chart, shared by all its copies. */
-const ignoring = new WeakMap<object, boolean>();
-
-/** Notes that a chart, given by its configuration, has read its own snapshot, which shows the order. */
-export function noteSnapshotRead(config: object): void {
-  ignoring.set(config, false);
+/** Notes that a chart has read its own snapshot, which shows the order. This holds for all copies of the chart. */
+export function noteSnapshotRead({ chart, policy }: ChartRun): void {
+  policy.snapshotReaders.add(chart.config);
 }
 
-function isOrderless({ type, always = [], states }: AnyStateNode): boolean {
-  return type !== 'history' && always.length === 0 && Object.values(states).every(isOrderless);
-}
+const isOrderless = memoize(
+  ({ type, always = [], states }: AnyStateNode): boolean =>
+    type !== 'history' && always.length === 0 && Object.values(states).every(isOrderless),
+);

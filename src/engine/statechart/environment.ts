@@ -1,7 +1,7 @@
 import type { AnyMachineSnapshot, AnyStateMachine, AnyStateNode, EventObject } from 'xstate';
 import { memoize } from '../../maps.ts';
 import { FaultlineError } from '../../errors.ts';
-import { eventTypesOf } from '../functions/event-types.ts';
+import { typesHeardBy } from '../functions/event-types.ts';
 import { hasCode } from '../functions/function-source.ts';
 import type { ActorAnswers } from '../../protocol/role.ts';
 import { explorable } from './actor-logic.ts';
@@ -11,6 +11,7 @@ import type { ActorTree, RestingActor } from './local-state.ts';
 import { assumeIn } from './plain-actions.ts';
 import type { Undeclared } from './undeclared.ts';
 import { actorEvents, isMachine, isNamed, placesIn } from '../xstate.ts';
+import type { ProcessPolicy } from '../../protocol/policy.ts';
 
 /** The possible actions of a process's environment, as its role declares them. */
 export interface DeclaredEnvironment {
@@ -18,8 +19,7 @@ export interface DeclaredEnvironment {
   readonly actors?: Readonly<Record<string, ActorAnswers>> | undefined;
   /** The events that the process receives from outside. Callbacks send the same. */
   readonly stimuli?: readonly EventObject[] | undefined;
-  /** Whether a machine is checked on its own: what it emits, or sends to its parent, reaches no process. */
-  readonly isSingle?: boolean | undefined;
+  readonly policy: ProcessPolicy;
 }
 
 /**
@@ -32,17 +32,19 @@ export function answersIn(
   tree: ActorTree,
   surroundings: DeclaredEnvironment,
 ): readonly Answer[] {
+  const { policy } = surroundings;
   const names = actorNames(tree);
   return tree.actors.flatMap((actor, index): readonly Answer[] => {
     const { kind, sendsItself = false } = explorable(actor.logic);
     if (!actor.isRunning || kind === 'reducer') return [];
     const name = names[index]!;
     if (kind === 'machine') {
-      const events = eventsForChild(surroundings, tree, index);
+      if (index === 0 || actor.machineSnapshot === undefined) return [];
+      const received = declaredEvents(surroundings, tree, index, 'receives') ?? [];
+      const events = policy.childEvents(actor.machineSnapshot, received);
       return events.map((value) => ({ actor: name, outcome: 'receives', value }));
     }
-    // The result for a single machine names all that is generated for it.
-    const assume = (text: string) => void (surroundings.isSingle === true || assumeIn(chart, text));
+    const assume = (text: string) => void (policy.listsOmittedEvents && assumeIn(chart, text));
     if (sendsItself) assume(`what ${name} sends`);
     const declared = declaredFor(surroundings, tree, index);
     const parent = tree.actors[actor.parent]!.machineSnapshot;
@@ -98,36 +100,6 @@ function readsOtherEvents(snapshot: AnyMachineSnapshot): boolean {
   );
 }
 
-/** The events that the program can send to a child of a single machine, as a user interface does. */
-function eventsForChild(
-  surroundings: DeclaredEnvironment,
-  tree: ActorTree,
-  index: number,
-): readonly EventObject[] {
-  const snapshot = tree.actors[index]!.machineSnapshot;
-  if (surroundings.isSingle !== true || index === 0 || snapshot === undefined) return [];
-  const declared = declaredEvents(surroundings, tree, index, 'receives') ?? [];
-  return typesForChild(snapshot.machine, declared)
-    .filter((type) => hearsIn(snapshot, type))
-    .flatMap((type) => {
-      const own = declared.filter((event) => event.type === type);
-      return own.length > 0 ? own : [{ type }];
-    });
-}
-
-/** The event types that a child handles. Declared events that only a wildcard matches replace the guesses for that wildcard. */
-function typesForChild(
-  machine: AnyStateMachine,
-  declared: readonly EventObject[],
-): readonly string[] {
-  const unnamedTypes = declared
-    .map(({ type }) => type)
-    .filter((type) => !machine.events.includes(type));
-  if (unnamedTypes.length === 0) return typesHeardBy(machine);
-  const { named, unnamed } = eventTypesOf(machine, unnamedTypes);
-  return [...named, ...unnamed];
-}
-
 /** The answers that the role declares for an actor: by its full name, its id or its source. */
 function declaredFor(
   { actors: declared }: DeclaredEnvironment,
@@ -163,12 +135,6 @@ export function undeclaredValues(
   if (kind !== 'observable' || declaredFor(surroundings, tree, index)?.next) return undefined;
   return { source: actorNames(tree)[index]!, outcome: 'next' };
 }
-
-/** The event types that a machine handles, with one example for each wildcard. */
-const typesHeardBy = memoize((machine: AnyStateMachine): readonly string[] => {
-  const { named, unnamed } = eventTypesOf(machine);
-  return [...named, ...unnamed];
-});
 
 /**
  * The promises and observables whose failure was not explored so far, by name: the role declares no

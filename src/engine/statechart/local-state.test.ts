@@ -6,6 +6,7 @@ import { canonical, deepFreeze, requireJson } from '../../protocol/plain-data.ts
 import { localState, type LocalState } from './local-state.ts';
 import { stepperOf } from './chart-stepper.ts';
 import type { LocalStep } from './local-step.ts';
+import { strictPolicy } from '../../protocol/policy.ts';
 
 describe('a local state', () => {
   it("doesn't depend on the order in which parallel states were entered", () => {
@@ -178,7 +179,7 @@ describe('a local state', () => {
     expect(after(chart, 'close').key).not.toBe(
       localState(
         values,
-        chart,
+        { chart, policy: strictPolicy() },
         { ...after(chart, 'close').snapshot, status: 'active' } as never,
         [],
       ).key,

@@ -1,17 +1,11 @@
-import type {
-  AnyActorLogic,
-  AnyMachineSnapshot,
-  AnyStateMachine,
-  AnyStateNode,
-  EventObject,
-} from 'xstate';
+import type { AnyActorLogic, AnyMachineSnapshot, AnyStateNode, EventObject } from 'xstate';
 import { memoize } from '../../maps.ts';
 import type { Answer } from './answer.ts';
 import { Kind } from '../../protocol/values/tuples.ts';
 import type { Source, ValueTable } from '../../protocol/values/value-table.ts';
 import { ignoresEntryOrder } from './entry-order.ts';
-import { clocksRead } from './sandbox.ts';
 import { placesIn, withContext, type Places } from '../xstate.ts';
+import type { ChartRun } from './chart.ts';
 
 /** A running timer: XState's `after`, or a `raise` with a delay. */
 export interface Timer {
@@ -112,11 +106,11 @@ export interface ActorTree {
  */
 export function localState(
   values: ValueTable,
-  chart: AnyStateMachine,
+  run: ChartRun,
   snapshot: AnyMachineSnapshot,
   timers: readonly Timer[],
 ): LocalState {
-  return frozenState(passingState(values, chart, snapshot, timers));
+  return frozenState(passingState(values, run, snapshot, timers));
 }
 
 /** Freezes the data of a state. No step may start from a state before that. */
@@ -131,11 +125,12 @@ const checked: Source = { where: () => 'a state', classes: new Set() };
 /** Like {@link localState}, but doesn't freeze. Of most results, a search keeps only the form. */
 export function passingState(
   values: ValueTable,
-  chart: AnyStateMachine,
+  run: ChartRun,
   snapshot: AnyMachineSnapshot,
   timers: readonly Timer[],
 ): LocalState {
   const { tuples } = values;
+  const { chart, policy } = run;
   const running = sortedById(timers);
   const { entered, visible, sorted } = placeTexts(placesIn(snapshot), snapshot.status);
   const data: unknown[] = [sorted, snapshot.context];
@@ -144,10 +139,9 @@ export function passingState(
     index === contextAt
       ? `the context of chart "${chart.id}"`
       : `the event of timer "${String(data[index - 2])}" of chart "${chart.id}"`;
-  // Only a single machine, whose clocks stand still, may keep objects of classes in its context.
-  let form = values.formOf(data, { where, classes: clocksRead(chart) });
+  let form = values.formOf(data, { where, classes: policy.classes });
   const isPlain = values.wasRebuildable && snapshot.output === undefined;
-  const shown = entered === sorted || ignoresEntryOrder(chart) ? visible : entered;
+  const shown = entered === sorted || ignoresEntryOrder(run) ? visible : entered;
   if (shown !== sorted) form = tuples.of(Kind.variant, [form, tuples.simple(shown)]);
   const key = tuples.canonicalOf(form);
   return {

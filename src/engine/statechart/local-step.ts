@@ -1,12 +1,10 @@
 import type { EventObject } from 'xstate';
 import { FaultlineError } from '../../errors.ts';
-import { isActorEffect } from './chart.ts';
-import type { DeclaredEnvironment } from './environment.ts';
+import { isActorEffect, type ChartRun } from './chart.ts';
 import { requireJson } from '../../protocol/plain-data.ts';
 import { requireNoReplacedField } from '../../protocol/send.ts';
 import type { ValueTable } from '../../protocol/values/value-table.ts';
 import { passingState, sortedById, type LocalState, type Timer } from './local-state.ts';
-import { madeUpIdsOf } from './actor-tree.ts';
 import type { ChartPart } from './parts.ts';
 import { assumeInert, type PlainAction } from './plain-actions.ts';
 import type { Executable, Reaction } from './repeated-step.ts';
@@ -53,12 +51,12 @@ export function stepOf(
   { snapshot, executed, parts }: Reaction,
   values: ValueTable,
 ): LocalStep {
-  const { chart, from } = place;
+  const { from } = place;
   // XState stores an error of the first step in the snapshot instead of throwing it.
   if (snapshot.status === 'error') throw explain(place, snapshot.error);
   const { timers, emissions } = applyEffects(place, executed);
   const running = snapshot.status === 'active' ? sortedById(timers) : nothing;
-  const next = passingState(values, chart, snapshot, running);
+  const next = passingState(values, place, snapshot, running);
   const isOld = (timer: Timer) => from?.timers.includes(timer) === true;
   const timersBefore =
     running.length === 0 ? nothing : running.map((timer) => (isOld(timer) ? timer.id : undefined));
@@ -78,9 +76,8 @@ export function stepOf(
   };
 }
 
-/** A step of a process, for errors. */
-type StepPlace = Place &
-  Pick<DeclaredEnvironment, 'isSingle'> & { readonly from: LocalState | undefined };
+/** A step of a process. */
+export type StepPlace = Place & ChartRun & { readonly from: LocalState | undefined };
 
 /**
  * The step of a process in a final state, which ignores every event like a stopped actor. Undefined
@@ -140,7 +137,7 @@ export function applyEffects(place: StepPlace, executed: readonly Executable[]):
   for (const { type, params, exec, info, chart, state } of executed) {
     switch (type) {
       case actionTypes.emit: {
-        if (place.isSingle === true) break;
+        if (place.policy.emissions === 'dropped') break;
         const event = emittedEvent(place, (params as { event: unknown }).event);
         emissions.push({ event, context: info.context, state });
         const where = `the event "${event.type}" that chart "${place.chart.id}" emits`;
@@ -171,8 +168,11 @@ export function applyEffects(place: StepPlace, executed: readonly Executable[]):
  *
  * @throws FaultlineError `FL214`.
  */
-function requireLastingIds(place: Place, event: string): void {
-  const [id] = madeUpIdsOf(place.chart, event);
+function requireLastingIds(place: StepPlace, event: string): void {
+  const { madeUpIds } = place.policy;
+  if (madeUpIds.size === 0) return;
+  // The end of a word, as in `index:1`, is no id.
+  const id = event.match(/(?<![\p{L}\d])x:\d+/gu)?.find((one) => madeUpIds.has(one));
   if (id === undefined) return;
   throw new FaultlineError(
     'FL214',

@@ -3,9 +3,10 @@ import { canBeTogether, inMachine } from './chart.ts';
 import { localState, type LocalState } from './local-state.ts';
 import type { LocalStep } from './local-step.ts';
 import { placesIn } from '../xstate.ts';
+import { strictPolicy } from '../../protocol/policy.ts';
 
 /**
- * The states that a chart is in during a step, and its result last. There are several if an `always` or a `raise` leaves a
+ * The states that a monitor is in during a step, and its result last. There are several if an `always` or a `raise` leaves a
  * state at once. All have the context of the result.
  *
  * @param from - Undefined for a start.
@@ -27,7 +28,8 @@ export function passedStates(
     if (parts[at + 1]?.kind !== 'transition') continue;
     const value = valueIn(machine.root as AnyStateNode, active);
     const snapshot = machine.resolveState({ value, context: next.snapshot.context as unknown });
-    passed.push(localState(next.values, machine, snapshot as AnyMachineSnapshot, []));
+    const run = { chart: machine, policy: strictPolicy() };
+    passed.push(localState(next.values, run, snapshot as AnyMachineSnapshot, []));
   }
   return [...passed, next];
 }

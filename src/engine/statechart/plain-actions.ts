@@ -2,7 +2,7 @@ import type { AnyStateMachine } from 'xstate';
 import { memoize } from '../../maps.ts';
 import { FaultlineError } from '../../errors.ts';
 import { isActor } from './actor-tree.ts';
-import { nodesOf } from './chart.ts';
+import { nodesOf, type ChartRun } from './chart.ts';
 import {
   isCallOf,
   refersTo,
@@ -35,32 +35,26 @@ export function assumeIn(chart: AnyStateMachine, name: string): void {
  * Records that a step would have called a plain function. The function is not called: a check assumes
  * that it does nothing to the protocol.
  *
- * @param place - `isSingle`: see `Surroundings`.
  * @param action - `type` is the name that XState gives the action.
  * @param owner - The chart whose action it is, if that isn't the chart of the process.
  * @throws FaultlineError `FL205` when the function can reach an actor, to which it can send events, or when
  * its code can't be parsed.
  */
-export function assumeInert(
-  place: Place & { readonly isSingle?: boolean | undefined },
-  action: Called,
-  owner = place.chart,
-): void {
+export function assumeInert(place: Place & ChartRun, action: Called, owner = place.chart): void {
   const { type, exec, info } = action;
   const parsed = parseFunction(exec);
   const taken = parsed && actorTakenBy(parsed, action);
-  const { chart, isSingle } = place;
-  if (parsed === undefined && isSingle !== true && !isNative(exec)) {
+  const { chart, policy } = place;
+  const isRefused = policy.unseenSends === 'refused';
+  if (parsed === undefined && isRefused && !isNative(exec)) {
     throw new FaultlineError(
       'FL205',
       `${placeText(place)} runs ${actionText(type)} whose code can't be parsed: the checker cannot see what it sends.`,
       'move its code into another function, and call that with the data that it needs.',
     );
   }
-  // The input of a single machine is generated. What it uses as an actor is one outside, unless it runs the actor itself.
-  // What it sends to itself can arrive at any moment anyway.
   const isOwn = taken !== undefined && !actorKeys.includes(taken);
-  if (taken === undefined || isSingle === true) {
+  if (taken === undefined || !isRefused) {
     const isLost = isOwn && hasOwnActor(valueAt(info, taken));
     const name = nameIn(owner, type, exec);
     assumeIn(chart, isLost ? `${name} (what it sends to ${taken} is lost)` : name);

@@ -8,29 +8,26 @@ import type {
   InspectionEvent,
 } from 'xstate';
 import { FaultlineError, type ErrorCode } from '../../errors.ts';
-import { standInForBrowser } from '../../machine/browser.ts';
 import { noteSnapshotRead } from './entry-order.ts';
-import {
-  noteUse,
-  readsDate,
-  refusal,
-  withoutClock,
-  type Use,
-} from '../../protocol/without-clock.ts';
+import { noteUse, readsDate, refusal, type Use } from '../../protocol/without-clock.ts';
 import { nameOfGuard } from '../functions/code-text.ts';
-import { guardResultOf, type GuardCall } from '../../machine/program-answers.ts';
 import type { LocalState } from './local-state.ts';
 import { errorTexts, selfProperties, systemProperties } from '../xstate.ts';
+import { ownResult, type GuardCall, type ProcessPolicy } from '../../protocol/policy.ts';
+import type { ChartRun } from './chart.ts';
 
 /**
- * Runs an XState computation without access to the clock, and explains in plain words any error
+ * Runs an XState computation under the policy of its process, and explains in plain words any error
  * that it throws.
  *
  * @throws FaultlineError `FL203`, `FL204`, `FL206`, `FL207`, `FL209`, `FL210`, `FL214`, `FL215` or
  * `FL607`.
  */
-export function attempt<Value>(place: Place, compute: () => Value): Value {
-  const { value, failure, used } = withoutClock(compute, stoppedClocks.get(place.chart.config));
+export function attempt<Value>(place: Place & ChartRun, compute: () => Value): Value {
+  const outer = policyNow;
+  policyNow = place.policy;
+  const { value, failure, used } = policyNow.run(compute);
+  policyNow = outer;
   // Reported even if the chart itself has caught the error.
   if (used?.kind === 'actor') throw needsActors;
   // XState starts a timer to report an error in a listener, such as that of an endless step.
@@ -51,25 +48,8 @@ export function attempt<Value>(place: Place, compute: () => Value): Value {
 /** The error of a step that reads the clock, and whose trigger has no time. */
 export class ClockRead extends FaultlineError {}
 
-/** For each chart whose clocks stand still, the clocks that it has read. */
-const stoppedClocks = new WeakMap<object, Set<string>>();
-
-/**
- * Gives a chart a clock that stands still, random numbers that are always the same, and an empty browser, instead of
- * refusing them.
- * Applies to all copies of the chart.
- */
-export function stopClocks({ config }: AnyStateMachine): void {
-  if (!stoppedClocks.has(config)) stoppedClocks.set(config, new Set());
-  standInForBrowser();
-}
-
-/**
- * The clocks and sources of randomness that a chart has read since {@link stopClocks}. Undefined for other charts.
- */
-export function clocksRead({ config }: AnyStateMachine): Set<string> | undefined {
-  return stoppedClocks.get(config);
-}
+/** The policy of the step in progress. Guards can't keep one, because all checks share the copies of child machines. */
+let policyNow: ProcessPolicy | undefined;
 
 interface Refusal {
   readonly code: ErrorCode;
@@ -143,8 +123,6 @@ export function explain(place: Place, error: unknown): FaultlineError {
     );
   }
   if (errorTexts.endless.test(message)) {
-    // Many states may lead to the same loop, so look for it in a tenth of the time from now on.
-    place.chart.options = { ...place.chart.options, maxIterations: 1000 };
     return toError(
       'FL209',
       'takes eventless or raised transitions forever.',
@@ -284,7 +262,7 @@ interface Implementations {
 export function wrapGuards(
   machine: AnyStateMachine,
   nodes: readonly AnyStateNode[],
-  result: GuardResult = guardResultOf,
+  result: GuardResult = resultByPolicy,
 ): void {
   const { guards, actions } = machine.implementations as unknown as Implementations;
   for (const name of Object.keys(guards)) guards[name] = wrapped(guards[name], result, name);
@@ -301,6 +279,10 @@ export function wrapGuards(
 
 /** Decides what a guard returns. */
 export type GuardResult = (call: GuardCall) => unknown;
+
+function resultByPolicy(call: GuardCall): unknown {
+  return policyNow === undefined ? ownResult(call) : policyNow.guardResult(call);
+}
 
 /** Wraps a guard. One that is not a function is a reference by name, and stays as it is. */
 function wrapped(guard: unknown, result: GuardResult, name?: string): unknown {
@@ -371,10 +353,14 @@ export interface ProcessSelf {
  * both throw.
  *
  * @param process - The id of the process, as passed to `createActor(chart, { id })` in production.
- * @param parent - If given, a step may send events to it, and create actors, which never run. Otherwise, such a step
- * throws {@link needsActors}.
+ * @param options - `policy` notes that the chart reads its snapshot. With a `parent`, a step may send events to it, and
+ * create actors, which never run. Otherwise, such a step throws {@link needsActors}.
  */
-export function selfOf(chart: AnyStateMachine, process: string, parent?: AnyActor): ProcessSelf {
+export function selfOf(
+  chart: AnyStateMachine,
+  process: string,
+  { policy, parent }: { readonly policy?: ProcessPolicy; readonly parent?: AnyActor } = {},
+): ProcessSelf {
   let current: AnyMachineSnapshot | undefined;
   let inspectNow: ((event: InspectionEvent) => void) | undefined;
   const system = systemProperties({
@@ -389,7 +375,7 @@ export function selfOf(chart: AnyStateMachine, process: string, parent?: AnyActo
     ...selfProperties({
       parent: parent === undefined ? { get: throwNeedsActors } : { value: parent },
       snapshot: () => {
-        noteSnapshotRead(chart.config);
+        if (policy !== undefined) noteSnapshotRead({ chart, policy });
         return current;
       },
     }),

@@ -4,7 +4,7 @@ import { FaultlineError } from '../../errors.ts';
 import type { ProcessDeclaration } from '../../protocol/model.ts';
 import { transportedCopy } from '../../protocol/plain-data.ts';
 import { isObject } from '../../protocol/records.ts';
-import { vocabularyOf, type Vocabulary } from './chart.ts';
+import { vocabularyOf, type ChartRun, type Vocabulary } from './chart.ts';
 import type { LocalState } from './local-state.ts';
 import type { WritableCopies } from './repeated-step.ts';
 import { attempt, placeText, type Place } from './sandbox.ts';
@@ -84,8 +84,11 @@ function requireTag(process: ProcessDeclaration, tag: string): false {
 }
 
 /** A call of a role's function `stimuli`, for errors. */
-export function placeOfStimuli({ chart, role }: ProcessDeclaration, snapshot: Snapshot): Place {
-  return { chart, from: { snapshot }, event: noEvent, stimuliOfRole: role };
+export function placeOfStimuli(
+  { chart, policy, role }: ProcessDeclaration,
+  snapshot: Snapshot,
+): Place & ChartRun {
+  return { chart, policy, from: { snapshot }, event: noEvent, stimuliOfRole: role };
 }
 
 const noEvent: EventObject = { type: '' };

@@ -1,5 +1,4 @@
 import { getOrMake } from '../../maps.ts';
-import type { ProcessDeclaration } from '../../protocol/model.ts';
 import { collectionWith, isCollection, isPlain, setKey } from '../../protocol/plain-data.ts';
 import { isObject } from '../../protocol/records.ts';
 import { noteOf } from '../../protocol/values/notes.ts';
@@ -15,6 +14,7 @@ import {
   rebuiltState,
   type LocalState,
 } from '../statechart/local-state.ts';
+import type { ChartRun } from '../statechart/chart.ts';
 
 /** The first states stay objects. A small process has no others, and meets each of them many times. */
 const keptMax = 2 ** 12;
@@ -135,7 +135,7 @@ export class ChartStates {
   }
 
   /** Whether the forms that are merged differ in nothing but the order of keys in records. */
-  differInKeyOrder(chart: ProcessDeclaration['chart']): boolean {
+  differInKeyOrder(run: ChartRun): boolean {
     const sortedFormAt = (index: number): number | undefined => {
       const { snapshot, timers, actors } = this.stateAt(index);
       if (actors !== undefined) return undefined;
@@ -144,7 +144,7 @@ export class ChartStates {
       const running = timers.map((timer) => {
         return { ...timer, event: withSortedKeys(timer.event, copies) as typeof timer.event };
       });
-      return passingState(this.values, chart, { ...snapshot, context }, running).form;
+      return passingState(this.values, run, { ...snapshot, context }, running).form;
     };
     for (const [number, indices] of this.#merged) {
       const form = sortedFormAt(number);

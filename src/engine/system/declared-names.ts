@@ -117,8 +117,8 @@ export function requireKnownStimulus(model: Model, role: string, type: string): 
  */
 export function requireRoleNames(model: Model, contextOf: (index: number) => object): void {
   for (const [index, process] of model.processes.entries()) {
-    const { role, isSingle, stimuli, awaits, failures = [], durable } = process;
-    if (isSingle === true) continue;
+    const { role, policy, stimuli, awaits, failures = [], durable } = process;
+    if (!policy.checksNames) continue;
     const require = (
       names: readonly string[],
       use: string,

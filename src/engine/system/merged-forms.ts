@@ -8,8 +8,6 @@ import type { MonitorTable } from './monitor-table.ts';
 import type { ProcessTable } from './process-table.ts';
 import type { StateSlots } from './state-slots.ts';
 
-/** The maximum number of steps to compare, besides one for each step that the search has taken. */
-const stepsMax = 150_000;
 /** The comparison pauses after this many steps. */
 const stepsPerSlice = 1_000;
 
@@ -22,7 +20,7 @@ const stepsPerSlice = 1_000;
  *
  * Source: Moore, "Gedanken-experiments on Sequential Machines", 1956.
  * Cost: nothing when all data was found in a single form; otherwise one local step for each form of a state and form of an
- * event, but at most 150,000 more than the search took, and no more than that for a single machine.
+ * event, but at most as many as the search took, and the `extraStepsMax` of the policies.
  */
 export class MergedForms {
   readonly #stateSlots: StateSlots;
@@ -121,8 +119,8 @@ export class MergedForms {
       tables.every(({ isMergeProved }) => isMergeProved);
     if (tables.some(({ isOutdated }) => isOutdated)) this.isRefuted = true;
     else if (isMerged && !this.#isProved) {
-      // The author of a machine waits for the result.
-      const more = model.protocol.machine === undefined ? stepsMax : 0;
+      const owners = [...model.processes, ...model.monitors];
+      const more = Math.min(...owners.map(({ policy }) => policy.comparison.extraStepsMax));
       yield* this.#compareUpTo(comparesAll ? Infinity : searched + more);
     }
     this.#searched = searched;

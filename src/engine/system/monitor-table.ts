@@ -70,9 +70,9 @@ export class MonitorTable {
     noteConstant(input);
     this.declaration = declaration;
     this.vocabulary = vocabularyOf(chart);
-    this.#stepper = stepperOf(chart, { values });
+    this.#stepper = stepperOf(chart, { values }).as(chart.id, declaration);
     this.#steps = new StepTable({
-      chart,
+      run: declaration,
       stepper: this.#stepper,
       isMerged: merging.merges(this.owner),
     });
@@ -220,7 +220,11 @@ export class MonitorTable {
   get isMergeProved(): boolean {
     const { chart, input } = this.declaration;
     const declared = [chart.config, chart.implementations, input];
-    return !hasActors(chart) && ignoresKeyOrder(declared) && this.states.differInKeyOrder(chart);
+    return (
+      !hasActors(chart) &&
+      ignoresKeyOrder(declared) &&
+      this.states.differInKeyOrder(this.declaration)
+    );
   }
 
   /** See `ProcessTable`. */

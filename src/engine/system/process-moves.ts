@@ -1,6 +1,5 @@
 import { faultKindsOn, type FaultKindOn } from '../../protocol/faults.ts';
 import { emptyDisk } from '../../protocol/role.ts';
-import { withClocksReplaced } from '../../protocol/without-clock.ts';
 import type { Timer } from '../statechart/local-state.ts';
 import type { Trigger } from '../statechart/trigger.ts';
 import { accurateTimeout, awaitedBy } from './accurate-timeouts.ts';
@@ -47,9 +46,9 @@ export class ProcessMoves {
     const addOffers = () => {
       for (const trigger of table.offersIn(pair.local)) add(this.#offers(index, pair, trigger));
     };
-    const { isSingle, stimuli, chooseStimuli } = table.declaration;
+    const { policy, stimuli, chooseStimuli } = table.declaration;
     const hasStimuli = stimuli.length > 0 || chooseStimuli !== undefined;
-    if (hasStimuli && isSingle !== true) withClocksReplaced(addOffers);
+    if (hasStimuli) policy.runSteps(addOffers);
     else addOffers();
     for (const kind of processFaults) add(this.#faults[kind](index, pair));
     return moves;

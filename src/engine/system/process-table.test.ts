@@ -5,6 +5,7 @@ import type { ProcessDeclaration } from '../../protocol/model.ts';
 import { stepperOf } from '../statechart/chart-stepper.ts';
 import type { Trigger } from '../statechart/trigger.ts';
 import { amnesia, ProcessTable, restart } from './process-table.ts';
+import { strictPolicy } from '../../protocol/policy.ts';
 
 const chart = setup({
   types: {
@@ -36,6 +37,7 @@ function tableOf(time: Time = untimed): ProcessTable {
     stimuli: [{ type: 'up' }, { type: 'save' }],
     durable: ['saved'],
     awaits: {},
+    policy: strictPolicy(),
   };
   return new ProcessTable(declaration, stepperOf(chart), { time, faults: { drift: { ticks: 1 } } });
 }

@@ -151,13 +151,13 @@ export class ProcessTable {
     noteConstant(declaration.inputs);
     this.declaration = declaration;
     this.#stimuli = stimuli;
-    const { chart, role, durable } = declaration;
+    const { role, durable } = declaration;
     const { crash } = model.faults;
     this.#crashes = crash !== undefined && limitOf(crash) > 0 && isInScope(crash, declaration);
     this.#isCut = this.#crashes && crash?.cutsBroadcast === true;
     const durableOf = this.#isCut ? (context: Context) => durablePart(context, durable) : undefined;
     this.#steps = new StepTable({
-      chart,
+      run: declaration,
       stepper,
       isMerged: merging.merges(role),
       stimuli,
@@ -289,14 +289,7 @@ export class ProcessTable {
       this.#steps.count += 1;
       return start;
     } catch (error) {
-      const isOfMachine = this.declaration.isSingle === true;
-      if (!isOfMachine || !(error instanceof FaultlineError) || error.code !== 'FL203') throw error;
-      throw new FaultlineError(
-        'FL203',
-        error.problem,
-        'correct what throws it; if it needs an input, write { "input": { … } } to a file, such as events.json, and add --events events.json.',
-        { cause: error.cause },
-      );
+      throw error instanceof FaultlineError ? this.declaration.policy.startError(error) : error;
     }
   }
 
@@ -565,13 +558,13 @@ export class ProcessTable {
 
   /** Whether merged forms differ only in the order of keys, which the process is proved to ignore. */
   get isMergeProved(): boolean {
-    const { chart, inputs, awaits, obsolete, chooseStimuli, isSingle } = this.declaration;
+    const { chart, inputs, awaits, obsolete, chooseStimuli, policy } = this.declaration;
     const declared = [chart.config, chart.implementations, inputs, awaits, obsolete, chooseStimuli];
     return (
-      isSingle !== true &&
+      policy.comparison.usesProof &&
       !hasActors(chart) &&
       ignoresKeyOrder(declared) &&
-      this.states.differInKeyOrder(chart)
+      this.states.differInKeyOrder(this.declaration)
     );
   }
 
@@ -604,8 +597,7 @@ export class ProcessTable {
           .map(({ trigger }) => trigger),
       take: (state, trigger) => this.#attempt(state, trigger, this.#stepper.once),
       textOf: (step) => this.#textNow(step, surroundings),
-      // The comparison for a single machine has to end after an exact number of steps, which can be slow.
-      joinsStimuli: this.declaration.isSingle !== true,
+      joinsStimuli: this.declaration.policy.comparison.joinsStimuli,
       // The context that a crash would leave, the processes that the timers await, and the stimuli.
       restingText: (state) => {
         const context = state.snapshot.context as Context;
@@ -768,13 +760,13 @@ export class ProcessTable {
     return state >= 0 ? state : this.#steps.numberAfter(this.local(local).wake!.step);
   }
 
-  /** Computes a step. If the process records errors, one that throws is not enabled. */
+  /** Computes a step. If the policy accepts its error, one that throws is not enabled. */
   #attempt(state: LocalState, trigger: Trigger, step: TakeStep = this.#stepper.step): LocalStep {
-    if (this.declaration.isSingle !== true) return step(state, trigger);
     try {
       return step(state, trigger);
     } catch (error) {
-      if (!(error instanceof FaultlineError) || !error.code.startsWith('FL2')) throw error;
+      if (!(error instanceof FaultlineError)) throw error;
+      this.declaration.policy.onError(error);
       this.errors.push({ state, trigger, error });
       return stillStep(state);
     }

@@ -75,12 +75,12 @@ export class SharedSteps {
     const passed = getOrMake(this.#passed, process.role, () => new Set<readonly ChartPart[]>());
     const known = new Map<number, Map<unknown, KnownStep>>();
     let count = 0;
-    let ignoresOrder = ignoresEntryOrder(process.chart);
+    let ignoresOrder = ignoresEntryOrder(process);
     const cached =
       (take: TakeStep): TakeStep =>
       (from, trigger) => {
         // Forms have left out something that the chart has turned out to read.
-        if (ignoresOrder !== ignoresEntryOrder(process.chart)) {
+        if (ignoresOrder !== ignoresEntryOrder(process)) {
           ignoresOrder = !ignoresOrder;
           known.clear();
         }

@@ -181,9 +181,8 @@ export class StateSlots {
     const { network, faults, time } = model;
     this.model = model;
     this.merging = merging;
-    if (model.protocol.machine === undefined) {
-      const charts = [...model.processes, ...model.monitors].map(({ chart }) => chart);
-      for (const { config, id } of new Set(charts)) refuseRenamedKeys(config, id);
+    for (const { chart, policy } of [...model.processes, ...model.monitors]) {
+      if (policy.checksNames) refuseRenamedKeys(chart.config, chart.id);
     }
     const inference = typeof dropsObsolete === 'object' ? dropsObsolete : undefined;
     const values = (this.values =

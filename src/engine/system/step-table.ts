@@ -1,5 +1,4 @@
 import { getOrMake } from '../../maps.ts';
-import type { ProcessDeclaration } from '../../protocol/model.ts';
 import { withClocksReplaced } from '../../protocol/without-clock.ts';
 import { IntList } from '../explore/int-list.ts';
 import { absent, PairMap } from '../explore/pair-map.ts';
@@ -12,6 +11,7 @@ import { ChartStates } from './chart-states.ts';
 import { KeptStep, KeptSteps } from './kept-steps.ts';
 import type { Trial } from './merging.ts';
 import type { Stimulus, StimulusTable } from './stimulus-table.ts';
+import type { ChartRun } from '../statechart/chart.ts';
 
 /** How merged forms are compared. */
 interface Comparing {
@@ -30,7 +30,7 @@ interface Comparing {
 
 /** The chart whose steps a {@link StepTable} keeps. */
 interface TabledChart {
-  readonly chart: ProcessDeclaration['chart'];
+  readonly run: ChartRun;
   readonly stepper: Stepper;
   /** Whether states with equal data are merged. */
   readonly isMerged: boolean;
@@ -78,7 +78,7 @@ export class StepTable {
     this.#tabled = tabled;
     this.states = new ChartStates(tabled.stepper.values, tabled.isMerged);
     this.#steps = new KeptSteps(this.states, tabled.durableOf);
-    this.#ignoresOrder = ignoresEntryOrder(tabled.chart);
+    this.#ignoresOrder = ignoresEntryOrder(tabled.run);
   }
 
   /** An estimate of the memory, without the table of values. */
@@ -89,7 +89,7 @@ export class StepTable {
 
   /** Whether the chart has turned out to read the order of entry, which the forms of its states leave out. */
   get isOutdated(): boolean {
-    return this.#ignoresOrder && !ignoresEntryOrder(this.#tabled.chart);
+    return this.#ignoresOrder && !ignoresEntryOrder(this.#tabled.run);
   }
 
   /** The number of a state, which is added if it is new. */

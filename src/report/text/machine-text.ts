@@ -1,5 +1,4 @@
 import { isUntried } from '../../machine/findings.ts';
-import { clocksRead } from '../../engine/statechart/sandbox.ts';
 import type { CheckResult } from '../../check/check.ts';
 import type { MachineFinding, MachineFindingKind, MachineFindings } from '../../machine/finding.ts';
 import type { SingleMachine } from '../../protocol/machine.ts';
@@ -15,6 +14,7 @@ import {
   type Glyphs,
   type TextOptions,
 } from '../text-layout.ts';
+import { fixedSourcesOf } from '../../machine/machine-policy.ts';
 
 /** The number of rows on a screen. */
 const rowsMax = 36;
@@ -474,7 +474,7 @@ function assumedTexts(result: CheckResult): readonly string[] {
   const { model, assumed } = result;
   const merging = mergingText(result);
   const { machine } = model.protocol;
-  const clocks = [...((machine && clocksRead(machine.chart)) ?? [])];
+  const clocks = fixedSourcesOf(model);
   return [
     'Assumed: each event can arrive at any moment, and timers can fire in any order.',
     ...(assumed.length === 0

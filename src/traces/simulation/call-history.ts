@@ -6,6 +6,7 @@ import { Reference } from '../../engine/reference/reference.ts';
 import type { ReferenceState } from '../../engine/reference/reference-steps.ts';
 import { matchesType } from '../../engine/statechart/chart.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
+import { strictPolicy } from '../../protocol/policy.ts';
 
 /** When a call or an answer happened. */
 export interface CallMoment {
@@ -93,7 +94,12 @@ function recordedObservations({ recording }: Trace, { rules }: HistoryRules) {
 
 /** A trace of charts has no observations, so it is replayed with one more monitor, which lists them. */
 function* observationsAlong({ model, initial, start, steps }: Trace, { rules }: HistoryRules) {
-  const recorder = { id: ' recorder', chart: recorderChart(Object.keys(rules)), input: undefined };
+  const recorder = {
+    id: ' recorder',
+    chart: recorderChart(Object.keys(rules)),
+    input: undefined,
+    policy: strictPolicy(),
+  };
   const reference = new Reference({ ...model, monitors: [...model.monitors, recorder] });
   // The recorder tells more orders of first steps apart, so later initial states can have other numbers.
   const isStart = (candidate: ReferenceState) => {

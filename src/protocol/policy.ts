@@ -1,0 +1,102 @@
+import type { AnyActor, AnyMachineSnapshot, EventObject } from 'xstate';
+import type { FaultlineError } from '../errors.ts';
+import type { Classes } from './plain-data.ts';
+import { withClocksReplaced, withoutClock, type Outcome } from './without-clock.ts';
+
+/**
+ * What happens when the chart of a process does something that a model can't represent exactly, such as reading the
+ * clock. The engine asks the policy and treats all processes alike.
+ *
+ * A policy also keeps what the steps have shown about the chart. Each model makes its own policies, so a check never
+ * changes a later one.
+ *
+ * @internal
+ */
+export interface ProcessPolicy {
+  /** Runs the chart's code for one step. Decides what the clock, random numbers and globals give it. */
+  run<Value>(step: () => Value): Outcome<Value>;
+  /** Runs a function that takes many steps, and may prepare for them once. */
+  runSteps(steps: () => void): void;
+  /** Evaluates a guard. */
+  guardResult(call: GuardCall): unknown;
+  /** Called when a step changes its data in place. Unless it throws, the step is computed again on writable copies. */
+  onWrite(error: FaultlineError, event: EventObject): void;
+  /** Called when a step fails. Unless it throws, the search records the error and goes on without the step. */
+  onError(error: FaultlineError): void;
+  /** The error to report when the chart fails to start. */
+  startError(error: FaultlineError): FaultlineError;
+  /** The events that a running child machine gets from outside the process, given those that its role declares. */
+  childEvents(child: AnyMachineSnapshot, declared: readonly EventObject[]): readonly EventObject[];
+  /** Replaces data that differs between two computations of a step by a constant. Without it, a difference is an error. */
+  readonly steadyValue?: (one: unknown, other: unknown) => unknown;
+  /** Stands in for an actor that the process doesn't run, such as its parent. Without it, using one is an error. */
+  readonly outsideActor?: (id: string) => AnyActor;
+  /** If present, the context may hold functions and objects of classes. */
+  readonly classes?: Classes;
+  /** Whether the events that the chart emits become messages and observations. */
+  readonly emissions: 'delivered' | 'dropped';
+  /** What happens to a plain function that could send events to an actor. A check never calls plain functions. */
+  readonly unseenSends: 'refused' | 'assumed';
+  /** Whether the verdict lists the events that an actor of the environment may send, and that the check leaves out. */
+  readonly listsOmittedEvents: boolean;
+  /** Whether misspelled names in the role's options, and keys of XState 4 in the chart, are errors. */
+  readonly checksNames: boolean;
+  readonly comparison: ComparisonEffort;
+  /** The configurations of the charts that have read their own snapshot: see `ignoresEntryOrder`. */
+  readonly snapshotReaders: Set<object>;
+  /** The ids that were generated for actors without one, such as `x:1`. */
+  readonly madeUpIds: Set<string>;
+}
+
+/** How states that a search has merged are compared afterwards: see `MergedForms`. */
+interface ComparisonEffort {
+  /** The number of steps to compare, besides one for each step that the search has taken. */
+  readonly extraStepsMax: number;
+  /** Whether all stimuli of a state are compared at once. That is faster, but may overshoot the number of steps. */
+  readonly joinsStimuli: boolean;
+  /** Whether no steps are compared if the chart's code can't read the order of keys. */
+  readonly usesProof: boolean;
+}
+
+/** A guard that XState evaluates. @internal */
+export interface GuardCall {
+  readonly name: string;
+  readonly guard: (...given: unknown[]) => unknown;
+  readonly given: readonly [
+    seen: { readonly context?: unknown; readonly event?: Readonly<Record<string, unknown>> },
+    ...unknown[],
+  ];
+}
+
+/** Makes the policy of a role or a monitor: whatever the model can't represent ends the check with an error. @internal */
+export function strictPolicy(): ProcessPolicy {
+  return {
+    run: withoutClock,
+    runSteps: withClocksReplaced,
+    guardResult: ownResult,
+    onWrite: refuse,
+    onError: refuse,
+    startError: unchanged,
+    childEvents: noEvents,
+    emissions: 'delivered',
+    unseenSends: 'refused',
+    listsOmittedEvents: true,
+    checksNames: true,
+    comparison: { extraStepsMax: 150_000, joinsStimuli: true, usesProof: true },
+    snapshotReaders: new Set(),
+    madeUpIds: new Set(),
+  };
+}
+
+/** What a guard itself returns. @internal */
+export function ownResult({ guard, given }: GuardCall): unknown {
+  return guard(...given);
+}
+
+function refuse(error: FaultlineError): never {
+  throw error;
+}
+
+const unchanged = (error: FaultlineError) => error;
+
+const noEvents = () => [];
