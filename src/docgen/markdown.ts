@@ -1,10 +1,11 @@
 import type { CheckJson } from '../report/formats/check-json.ts';
-import { effectsText, startTexts } from '../report/step-text.ts';
+import { startTexts } from '../report/step-text.ts';
 import { actionSentence, withCapital } from '../report/step-words.ts';
-import { glyphsFor, onOneLine, shellWord } from '../report/text-layout.ts';
+import { onOneLine, shellWord } from '../report/text-layout.ts';
 import type { Trace } from '../engine/verdict/trace.ts';
 import { stepsOf } from '../traces/simulation/step.ts';
 import type { Study } from './study.ts';
+import { effectTexts } from '../report/step-description.ts';
 
 /** A part of a page, without a final line break. Undefined if it is empty. */
 export type Part = string | undefined;
@@ -124,8 +125,6 @@ export function folded(summary: string, inside: string): string {
   return `<details>\n<summary>${htmlText(inline(summary))}</summary>\n\n${inside}\n\n</details>`;
 }
 
-const glyphs = glyphsFor(true);
-
 /**
  * Formats the steps of a trace as a numbered list: the actions, their changes, and the messages that a partition
  * blocks.
@@ -134,7 +133,7 @@ export function numberedSteps(trace: Trace): string {
   const { start, steps } = trace;
   const cycleStart = trace.cycle?.start;
   const lines = stepsOf(trace).map((step, index) => {
-    const effects = effectsText(step, glyphs);
+    const effects = effectTexts(step).join('; ');
     const again = cycleStart === index ? '*From here on, again and again:* ' : '';
     return `${index + 1}. ${again}${plain(withCapital(actionSentence(step.taken), step.taken.action))}.${effects === '' ? '' : `<br />${plain(effects)}`}`;
   });

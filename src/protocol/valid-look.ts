@@ -48,6 +48,29 @@ export const validResource: Validator<SharedResource | undefined> = (where, decl
   };
 };
 
+/** Translates the short forms `icon`, `dots` and `log` into `fill` and `cells`. */
+export function withPrimitives({ dots, log, ...look }: ProcessLook): ProcessLook {
+  const cells = [look.cells ?? []].flat();
+  if (log !== undefined) {
+    const items = log.map(({ text, color, isCommitted }) => ({
+      text,
+      color,
+      isSettled: isCommitted,
+    }));
+    cells.push({ kind: 'log', items });
+  }
+  if (dots !== undefined) {
+    const items = Array.from({ length: dots.of }, (_, at) => ({ isSettled: at < dots.filled }));
+    cells.push({ kind: 'votes', label: dots.says, items });
+  }
+  return { ...look, cells, fill: fillOf(look) };
+}
+
+/** The icon that sets a process apart from all others, if it has one. */
+export function fillOf({ fill, icon }: ProcessLook): ProcessLook['fill'] {
+  return fill ?? lookFills.find((one) => one === icon);
+}
+
 /** The `FL108` errors for the looks and sentences that are never used: those of no role, and sentences that are no functions. */
 export const unusedDeclarations = memoize((model: Model): readonly FaultlineError[] => [
   ...unknownRoles(model),

@@ -1,7 +1,8 @@
 import { eventText, type EventData } from '../engine/system/action.ts';
 import { isRecord } from '../protocol/records.ts';
 import { areOverlapping, type CallInterval } from '../traces/simulation/call-history.ts';
-import { unquoted, valueText, type StepTextOptions } from './step-text.ts';
+import type { StepTextOptions } from './step-text.ts';
+import { fittedValueText, valueText } from './value-text.ts';
 import { glyphsFor, hang, onOneLine, widthOf, wrap } from './text-layout.ts';
 
 /** A brief text lists only the last calls. */
@@ -83,5 +84,5 @@ function dataText(value: unknown): string {
     isEvent && !('from' in value || 'to' in value)
       ? eventText(value as EventData)
       : valueText(value);
-  return widthOf(text) <= dataWidth ? text : unquoted(text);
+  return fittedValueText(text, Infinity, '', dataWidth);
 }

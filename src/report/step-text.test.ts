@@ -7,19 +7,13 @@ import { send } from '../protocol/send.ts';
 import { stepsOf } from '../traces/simulation/step.ts';
 import type { AbstractTrace } from '../engine/refinement.ts';
 import { Simulation } from '../traces/simulation/simulation.ts';
-import type { Change, Trace } from '../engine/verdict/trace.ts';
+import type { Trace } from '../engine/verdict/trace.ts';
 import { mermaidSequence } from './formats/mermaid.ts';
 import { messageAction, paymentTrace, sampleTrace, stimulus } from './samples.fixture.ts';
 import { sequenceChart } from './text/sequence-chart.ts';
 import { spacetime } from '../pictures/spacetime/spacetime.ts';
 import { spacetimeSvg } from '../pictures/spacetime/svg.ts';
-import {
-  everyChangeTexts,
-  processChangeTexts,
-  cycleText,
-  omissionsOf,
-  stepList,
-} from './step-text.ts';
+import { cycleText, omissionsOf, stepList } from './step-text.ts';
 import { plainPalette, type TextOptions } from './text-layout.ts';
 import { refinementLines, traceText } from './text/trace-text.ts';
 
@@ -92,64 +86,6 @@ describe('stepList', () => {
       '     server log: nothing →',
       `     ${'y'.repeat(19)}…`,
       `     ${'y'.repeat(20)}`,
-    ]);
-  });
-});
-
-const change = (field: 'state' | `context.${string}`, after: unknown, process = 'a'): Change => ({
-  kind: 'process',
-  process,
-  field,
-  before: undefined,
-  after,
-});
-
-describe('processChangeTexts', () => {
-  it('contains the new state and short context changes', () => {
-    const changes = [
-      change('state', { open: 'idle' }),
-      change('context.vote', 'yes'),
-      change('context.round', 3),
-      change('context.leader', null),
-    ];
-    expect(processChangeTexts('a', changes)).toEqual({
-      monitors: [],
-      states: ['[open.idle]'],
-      context: ['vote=yes', 'round=3', 'leader=null'],
-    });
-  });
-
-  it('shows the new item of a long list, or its length if that is too long', () => {
-    const entry = { term: 1, command: 'set' };
-    const changes = [
-      change('context.votes', ['b']),
-      change('context.log', [entry]),
-      change('context.queue', [{ ...entry, key: 'a key with a long name' }]),
-    ];
-    expect(processChangeTexts('a', changes).context).toEqual([
-      'votes=["b"]',
-      'log+={"term":1,"command":"set"}',
-      'queue.length=1',
-    ]);
-  });
-
-  it('omits records, long texts, and changes of other processes', () => {
-    const changes: Change[] = [
-      change('context.next', { b: 1 }),
-      change('context.word', 'y'.repeat(20)),
-      change('state', 'up', 'b'),
-      { kind: 'sent', message: { type: 'm', from: 'a', to: 'b' } },
-    ];
-    expect(processChangeTexts('a', changes)).toEqual({ states: [], context: [], monitors: [] });
-  });
-
-  it('omits the state of a chart with a single state', () => {
-    expect(processChangeTexts('a', [change('state', {})]).states).toEqual([]);
-  });
-
-  it('writes a line break as an escape', () => {
-    expect(processChangeTexts('a', [change('context.word', 'x\ny')]).context).toEqual([
-      'word=x\\ny',
     ]);
   });
 });
@@ -393,42 +329,5 @@ describe('cut off', () => {
       // The start; a call; the partition; a call, and what becomes of it; the end of it; a call.
       [false, false, false, false, true, false, true, false, false, false],
     );
-  });
-});
-
-describe('everyChangeTexts', () => {
-  const [a, b, c, d] = [1, 2, 3, 4].map((id) => ({ id, state: 'committed' }));
-  const textOf = (row: unknown) => JSON.stringify(row);
-
-  it.each<[string, unknown, unknown, readonly string[]]>([
-    ['an appended item', [a], [a, b], [`rows+=${textOf(b)}`]],
-    ['two appended items', [a], [a, b, c], [`rows+=${textOf(b)}`, `rows+=${textOf(c)}`]],
-    ['an inserted item', [a, b], [c, a, b], [`rows+=${textOf(c)} at 0`]],
-    ['a removed item', [a, b, c], [a, c], [`rows-=${textOf(b)}`]],
-    ['a queue that moves', [a, b, c], [b, c, d], [`rows-=${textOf(a)}`, `rows+=${textOf(d)}`]],
-    ['an item that changes in place', [a, b], [a, { ...b, state: 'lost' }], ['rows.1.state=lost']],
-    ['a list in a record', { db: [a, b] }, { db: [c, a, b] }, [`rows.db+=${textOf(c)} at 0`]],
-    ['a new entry of a record', { x: a }, { x: a, y: b }, [`rows.y=${textOf(b)}`]],
-    [
-      'both ends of a long item',
-      [],
-      [`${'x'.repeat(199)}y`],
-      [`rows+=${'x'.repeat(57)}…${'x'.repeat(63)}y`],
-    ],
-    [
-      'a long record without quotes',
-      [],
-      [{ a, b, owner: 'ada' }],
-      ['rows+={a:{id:1,state:committed},b:{id:2,state:committed},owner:ada}'],
-    ],
-    ['a record that is emptied', { x: a, y: b }, {}, ['rows={}']],
-    [
-      'the same change in several entries',
-      [a, b, c],
-      [1, 2, 3].map((id) => ({ id: id === 2 ? 9 : id, state: 'lost' })),
-      ['rows.{0,1,2}.state=lost', 'rows.1.id=9'],
-    ],
-  ])('shows %s', (_name, before, after, texts) => {
-    expect(everyChangeTexts('rows', after, before, '…')).toEqual(texts);
   });
 });

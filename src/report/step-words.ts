@@ -14,8 +14,9 @@ import {
 } from '../engine/system/action.ts';
 import type { Partition } from '../protocol/faults.ts';
 import type { Choice } from '../traces/simulation/stepper.ts';
-import type { TakenStep } from '../traces/simulation/step.ts';
+import type { StateLooks, TakenStep } from '../traces/simulation/step.ts';
 import { onOneLine, type Glyphs, type Tint } from './text-layout.ts';
+import type { Envelope } from '../protocol/role.ts';
 
 /** How one kind of action is shown. */
 interface ActionStyle<Kind extends ActionKind> {
@@ -28,6 +29,8 @@ interface ActionStyle<Kind extends ActionKind> {
   readonly tint: Tint | undefined;
   /** The symbol in a space-time diagram. */
   readonly mark: Mark;
+  /** The label of a fault or a repair in a narrow diagram, whose lanes and arrows show the rest. */
+  readonly word?: string;
   /** The arrow of an action on a message. It is `open` if the message is still on its way. */
   readonly arrow?: MessageStroke;
   /** The action as a sentence, without a capital and a period. `code` marks the name of an event or a timer. */
@@ -132,6 +135,7 @@ export const actionStyles: { readonly [Kind in ActionKind]: ActionStyle<Kind> } 
     glyph: 'restart',
     tint: 'good',
     mark: 'restart',
+    word: 'restarts',
     sentence: ({ process, amnesia }) =>
       `${process} restarts${amnesia ? ' without its durable data' : ''}`,
     brief: ({ amnesia }) => (amnesia ? 'restart without durable data' : 'restart'),
@@ -142,6 +146,7 @@ export const actionStyles: { readonly [Kind in ActionKind]: ActionStyle<Kind> } 
     glyph: 'restart',
     tint: 'good',
     mark: 'resume',
+    word: 'wakes',
     sentence: ({ process }) => `${process} wakes`,
     brief: ({ kind }) => kind,
   },
@@ -151,6 +156,7 @@ export const actionStyles: { readonly [Kind in ActionKind]: ActionStyle<Kind> } 
     glyph: 'everywhere',
     tint: 'good',
     mark: 'everywhere',
+    word: 'the network heals',
     sentence: () => 'the partition heals',
     brief: ({ kind }) => kind,
   },
@@ -160,6 +166,7 @@ export const actionStyles: { readonly [Kind in ActionKind]: ActionStyle<Kind> } 
     glyph: 'bad',
     tint: 'bad',
     mark: 'lost',
+    word: 'lost',
     arrow: { line: 'solid', end: 'cross' },
     sentence: ({ process, from, message }, code) =>
       `the network loses ${code(eventText(message))} from ${from} to ${process}`,
@@ -171,6 +178,7 @@ export const actionStyles: { readonly [Kind in ActionKind]: ActionStyle<Kind> } 
     glyph: 'event',
     tint: 'warn',
     mark: 'forked',
+    word: 'duplicated',
     arrow: { line: 'dashed', end: 'open' },
     sentence: ({ process, from, message }, code) =>
       `the network duplicates ${code(eventText(message))} from ${from} to ${process}`,
@@ -182,6 +190,7 @@ export const actionStyles: { readonly [Kind in ActionKind]: ActionStyle<Kind> } 
     glyph: 'event',
     tint: 'warn',
     mark: 'overtakes',
+    word: 'overtakes',
     arrow: { line: 'solid', end: 'open' },
     sentence: ({ process, from, message }, code) =>
       `${code(eventText(message))} from ${from} to ${process} overtakes earlier messages`,
@@ -193,6 +202,7 @@ export const actionStyles: { readonly [Kind in ActionKind]: ActionStyle<Kind> } 
     glyph: 'bad',
     tint: 'bad',
     mark: 'crash',
+    word: 'crashes',
     sentence: ({ process, during }) =>
       during === undefined
         ? `${process} crashes`
@@ -205,6 +215,7 @@ export const actionStyles: { readonly [Kind in ActionKind]: ActionStyle<Kind> } 
     glyph: 'pause',
     tint: 'bad',
     mark: 'pause',
+    word: 'freezes',
     sentence: ({ process }) => `${process} freezes`,
     brief: ({ kind }) => kind,
   },
@@ -214,6 +225,7 @@ export const actionStyles: { readonly [Kind in ActionKind]: ActionStyle<Kind> } 
     glyph: 'everywhere',
     tint: 'bad',
     mark: 'everywhere',
+    word: 'the network splits',
     sentence: partitionSentence,
     brief: (action) => `partition ${partitionText(action)}`,
   },
@@ -245,13 +257,6 @@ export function actionSentence(step: WordedStep): string {
   return step.says ?? style.sentence(shownAction(step), (identifier) => identifier);
 }
 
-/** Like {@link briefActionSentence}, with the name of an event or a timer in backticks: "client1: event `want`". */
-export function codedActionSentence({ action, says, command }: WordedStep): string {
-  const style: ActionStyle<ActionKind> = actionStyles[action.kind];
-  const brief = withOtherEvent(action, { type: command ?? eventOf(action)?.type ?? '' });
-  return says ?? style.sentence(brief, (identifier) => `\`${identifier}\``);
-}
-
 /** Starts a sentence about a step with a capital, unless its first word may be an identifier, such as `client1`. */
 export function withCapital(sentence: string, action?: Action): string {
   const ids = Object.values(action ?? {}).filter((value) => typeof value === 'string');
@@ -262,14 +267,49 @@ export function withCapital(sentence: string, action?: Action): string {
   );
 }
 
-/** Describes an action without the fields of its message or event: `client1 receives ack from resource1`. */
-export function briefActionSentence({ action, says, command }: WordedStep): string {
-  return (
-    says ??
-    actionSentence({
-      action: withOtherEvent(action, { type: command ?? eventOf(action)?.type ?? '' }),
-    })
+/**
+ * Describes an action without the fields of its message or event: `client1 receives ack from resource1`.
+ *
+ * @param code - Marks the name of an event or a timer.
+ */
+export function briefActionSentence(
+  { action, says, command }: WordedStep,
+  code = (identifier: string) => identifier,
+): string {
+  const style: ActionStyle<ActionKind> = actionStyles[action.kind];
+  const brief = withOtherEvent(action, { type: command ?? eventOf(action)?.type ?? '' });
+  return says ?? style.sentence(brief, code);
+}
+
+/** Like {@link briefActionSentence}, with the name of an event or a timer in backticks: "client1: event `want`". */
+export function codedActionSentence(step: WordedStep): string {
+  return briefActionSentence(step, (identifier) => `\`${identifier}\``);
+}
+
+/** A sentence with the names of the picture instead of the ids of processes, and with its words. */
+export function withNames(sentence: string, looks: StateLooks): string {
+  const { processes } = looks;
+  return withWords(sentence, looks).replace(/[\p{L}\p{N}_]+/gu, (word) =>
+    Object.hasOwn(processes, word) ? (processes[word]?.name ?? word) : word,
   );
+}
+
+/** A text with the `words` of all looks. Only whole words are replaced, so `v1` leaves `v10` alone. */
+export function withWords(text: string, { processes }: StateLooks): string {
+  let said = text;
+  for (const [usual, own] of Object.values(processes).flatMap(({ words }) =>
+    Object.entries(words ?? {}),
+  )) {
+    said = said.replaceAll(usual, (_, at: number, whole: string) =>
+      /\w/.test(whole.charAt(at - 1) + whole.charAt(at + usual.length)) ? usual : own,
+    );
+  }
+  return said;
+}
+
+/** A message with its sender and receiver: `prepare coordinator → participant1`. */
+export function channelText(message: Envelope): string {
+  return `${eventText({ ...message })} ${message.from} → ${message.to}`;
 }
 
 /** The message or event of an action. */

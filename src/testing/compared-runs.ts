@@ -20,7 +20,7 @@ import {
 } from '../check/walk/step-enumerator.ts';
 import { shrinkRun } from '../check/walk/shrink-run.ts';
 import { Swarm } from '../check/walk/swarm.ts';
-import { describeCrash, describeStep, findCause, type ExpectedStep } from './local-steps.ts';
+import { describeCrash, expectedStepOf, findCause, type ExpectedStep } from './local-steps.ts';
 import type { ProcessTable } from '../engine/system/process-table.ts';
 import type { LocalStep } from '../engine/statechart/local-step.ts';
 
@@ -375,7 +375,7 @@ function expectStart(enumerator: StepEnumerator, slots: Int32Array): readonly Ex
     const start = {
       process,
       step,
-      expected: describeStep(
+      expected: expectedStepOf(
         process,
         { label: `start ${id}`, cause, now: process.nowIn(local) },
         step,
@@ -401,7 +401,7 @@ function expectStep(
   const handled = action.kind === 'duplicate' ? { ...action, kind: 'deliver' as const } : action;
   const cause = findCause(process, local, handled)!;
   const occasion = { label: fullLabelOf(action), cause, now: process.nowIn(local) };
-  return { process, step, expected: describeStep(process, occasion, step) };
+  return { process, step, expected: expectedStepOf(process, occasion, step) };
 }
 
 /** Whether a run is a part of a failing one that ends before the failure. */

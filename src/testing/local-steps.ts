@@ -251,7 +251,7 @@ class Collector {
     // Only an explored step makes a place reachable.
     if (!this.#places.has(key) || this.#arrows.has(arrow)) return;
     const place = this.#place(key);
-    const expected = describeStep(this.#process, occasion, step);
+    const expected = expectedStepOf(this.#process, occasion, step);
     this.#ignored.set(arrow, { from: place, to: place, step: expected });
   }
 
@@ -283,7 +283,7 @@ class Collector {
   #take(from: string, occasion: Occasion, step: LocalStep): void {
     this.#taken.add(step);
     if (this.#arrows.has(arrowKey(from, occasion))) return;
-    this.#add(from, String(step.next.key), describeStep(this.#process, occasion, step));
+    this.#add(from, String(step.next.key), expectedStepOf(this.#process, occasion, step));
   }
 
   #add(from: string, to: string, step: ExpectedStep): void {
@@ -361,7 +361,7 @@ export function findCause(
 }
 
 /** A step of a chart, as an implementation is compared with it. */
-export function describeStep(
+export function expectedStepOf(
   { vocabulary }: ProcessTable,
   { label, cause, now }: Occasion,
   { next, emissions, timersBefore }: LocalStep,

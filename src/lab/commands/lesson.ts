@@ -15,8 +15,7 @@ import {
   type Refutation,
   type StoryPart,
 } from '../../lessons/lesson.ts';
-import { actionSentence } from '../../report/step-words.ts';
-import { withNames } from '../../pictures/network/process-look.ts';
+import { actionSentence, withNames } from '../../report/step-words.ts';
 import { inWordsOf } from '../../lessons/lesson-looks.ts';
 import { leavesBounds } from '../../lessons/tutor.ts';
 import {

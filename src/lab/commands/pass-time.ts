@@ -1,7 +1,7 @@
 import { computed, signal } from '@preact/signals';
 import type { Envelope } from '../../protocol/role.ts';
 import { isBlocked } from '../../pictures/network/network-picture.ts';
-import { channelText } from '../../pictures/network/network-step.ts';
+import { channelText } from '../../report/step-words.ts';
 import { selectedNode, take } from '../../traces/simulation/run.ts';
 import type { Step } from '../../traces/simulation/step.ts';
 import { Random } from '../../random.ts';

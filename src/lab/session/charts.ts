@@ -5,7 +5,7 @@ import {
   type GuardPart,
   type GuardReading,
 } from '../../engine/statechart/guard-reading.ts';
-import { valueText } from '../../report/step-text.ts';
+import { valueText } from '../../report/value-text.ts';
 import { statePaths, type ChartNow } from '../../traces/simulation/chart-now.ts';
 import type { Step } from '../../traces/simulation/step.ts';
 import type { StateRecord } from '../../engine/system/state-record.ts';

@@ -6,7 +6,7 @@ import { applyModelChanges, stageStart, stepsOfStage } from '../../lessons/follo
 import type { DoStage, Lesson, ModelChanges, Stage } from '../../lessons/lesson.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { Envelope } from '../../protocol/role.ts';
-import { channelText } from '../../pictures/network/network-step.ts';
+import { channelText } from '../../report/step-words.ts';
 import { ModelStepper, type Enabled } from '../../traces/simulation/stepper.ts';
 import { begin, selectedNode } from '../../traces/simulation/run.ts';
 import { fitsLabel, follow } from '../../traces/simulation/script.ts';

@@ -1,10 +1,10 @@
 import { hasTrait } from '../../protocol/property-scopes.ts';
 import type { CustomView, GraphPath } from '../../pictures/state-graph/merge-states.ts';
-import { changeTexts } from '../../report/step-text.ts';
+import { changeTexts } from '../../report/step-description.ts';
 import { glyphsFor } from '../../report/text-layout.ts';
 import { stateText } from '../../engine/statechart/chart.ts';
 import { canonical } from '../../protocol/plain-data.ts';
-import { eventText, fullLabelOf } from '../../engine/system/action.ts';
+import { fullLabelOf } from '../../engine/system/action.ts';
 import type { StateRecord } from '../../engine/system/state-record.ts';
 import type { Enabled, ModelStepper } from '../../traces/simulation/stepper.ts';
 import type { GraphEdge, GraphState, StateGraph } from '../../traces/simulation/state-graph.ts';
@@ -96,13 +96,7 @@ export function differences(here: StateRecord, hereId: number): CustomView {
 }
 
 function differenceLines(here: StateRecord, there: StateRecord): readonly string[] {
-  const changes = changesBetween(here, there);
-  const gone = changes.flatMap((change) =>
-    change.kind === 'gone'
-      ? [`no ${eventText({ ...change.message })} to ${change.message.to}`]
-      : [],
-  );
-  const lines = [...changeTexts(changes, glyphsFor(true)), ...gone];
+  const lines = changeTexts(changesBetween(here, there), glyphsFor(true), 'no');
   return lines.length > 0 ? lines : chartLines(there);
 }
 

@@ -1,13 +1,13 @@
 import { drawInFlight, titled } from '../../pictures/network/network-drawing.ts';
 import { inFlightPicture, isBlocked } from '../../pictures/network/network-picture.ts';
-import { channelText } from '../../pictures/network/network-step.ts';
+import { channelText } from '../../report/step-words.ts';
 import { pictureText, type Theme } from '../../pictures/svg.ts';
 import type { Envelope } from '../../protocol/role.ts';
 import { isConnection } from '../../protocol/server.ts';
 import type { Step } from '../../traces/simulation/step.ts';
 import { trafficKey } from '../../traces/simulation/traffic.ts';
 import type { Action } from '../../engine/system/action.ts';
-import { briefSentence } from '../../pictures/step-caption.ts';
+import { briefSentence } from '../../report/step-description.ts';
 
 /**
  * The indices of the messages in flight that were delivered before. A network with `delivery: 'keeps'` can deliver them

@@ -1,6 +1,6 @@
 import { fc, test } from '@fast-check/vitest';
 import { describe, expect, it } from 'vitest';
-import { changesInside } from '../../report/step-text.ts';
+import { changesInside } from '../../report/value-text.ts';
 import type { Lesson } from '../../lessons/lesson.ts';
 import type { Change } from '../../engine/verdict/trace.ts';
 import { effectsOf, shortNames, wholeSentence, withGlossaryWords } from './wording.ts';

@@ -1,7 +1,8 @@
 import { jsonData } from '../../protocol/plain-data.ts';
 import { hasTrait, showsWitness } from '../../protocol/property-scopes.ts';
 import type { Effects } from '../../traces/simulation/step.ts';
-import { changesInside, effectTexts, valueText } from '../../report/step-text.ts';
+import { valueText } from '../../report/value-text.ts';
+import { effectTexts } from '../../report/step-description.ts';
 import {
   actionSentence,
   briefActionSentence,
@@ -9,34 +10,16 @@ import {
   withCapital,
   withOtherEvent,
 } from '../../report/step-words.ts';
-import { glyphsFor } from '../../report/text-layout.ts';
 import { stateText } from '../../engine/statechart/chart.ts';
 import { eventText, type EventData } from '../../engine/system/action.ts';
 import type { StateRecord } from '../../engine/system/state-record.ts';
 import type { Lesson } from '../../lessons/lesson.ts';
 import type { Judgement } from '../../traces/simulation/stepper.ts';
-import { changesBetween, type Change } from '../../engine/verdict/trace.ts';
 
 /** The changes of a step, as phrases; empty if its sentence already says everything. */
 export function effectsOf(step: Effects): readonly string[] {
-  if (step.isIdle === true) return ['changes nothing'];
-  const { action, changes } = step;
-  const texts = effectTexts({ action, changes: changes.map(narrowed) }, glyphsFor(true));
-  return texts.length === 0 && action.kind === 'deliver' ? ['ignored'] : texts;
-}
-
-/** If one value inside a record has changed, show only that value. */
-function narrowed(change: Change): Change {
-  if (change.kind !== 'process' || !change.field.startsWith('context.')) return change;
-  const [only, ...more] = changesInside(change.before, change.after) ?? [];
-  if (only?.sign !== '±' || more.length > 0) return change;
-  const { path, before, after } = only;
-  return {
-    ...change,
-    field: `context.${change.field.slice('context.'.length)}.${path}`,
-    before,
-    after,
-  };
+  const texts = effectTexts(step);
+  return texts.length === 0 && step.action.kind === 'deliver' ? ['ignored'] : texts;
 }
 
 /** A step and its changes, as a sentence. */
@@ -93,81 +76,6 @@ export function repeatedText(start: number, end: number): string {
   if (start === end) return `After step ${end}, nothing more happens.`;
   const isOne = start + 1 === end;
   return `${isOne ? `Step ${end} repeats` : `Steps ${start + 1} to ${end} repeat`} forever.`;
-}
-
-/** A difference between two states, in words. */
-interface Difference {
-  /** The name of the value, such as `server1 term`. */
-  readonly path: string;
-  readonly left: string;
-  readonly right: string;
-}
-
-/** The differences between two states: processes, messages, monitors and the partition. */
-export function differencesOf(left: StateRecord, right: StateRecord): readonly Difference[] {
-  const found = changesBetween(left, right).flatMap((change): Difference[] => {
-    switch (change.kind) {
-      case 'process': {
-        const { process, field, before, after } = change;
-        const textOf = field === 'state' ? stateText : field === 'timers' ? namesText : valueText;
-        const path = `${process} ${field.replace(/^context\./, '')}`;
-        return [{ path, left: textOf(before), right: textOf(after) }];
-      }
-      case 'monitor':
-        return [
-          {
-            path: change.monitor,
-            left: stateText(change.before),
-            right: stateText(change.after),
-          },
-        ];
-      case 'gone':
-      case 'sent':
-        return [];
-    }
-  });
-  const partition = [left.partition, right.partition] as const;
-  return [
-    ...found,
-    ...messageDifferences(left, right),
-    ...(partition[0] === partition[1]
-      ? []
-      : [
-          {
-            path: 'the network',
-            left: partition[0] ?? 'connected',
-            right: partition[1] ?? 'connected',
-          },
-        ]),
-  ];
-}
-
-function namesText(names: unknown): string {
-  return Array.isArray(names) && names.length > 0 ? names.join(', ') : 'none';
-}
-
-function messageDifferences(left: StateRecord, right: StateRecord): readonly Difference[] {
-  const [own, others] = [left, right].map(({ messages }) => countsOf(messages)) as [Counts, Counts];
-  return [...new Set([...own.keys(), ...others.keys()])]
-    .map((path) => ({ path, here: own.get(path) ?? 0, there: others.get(path) ?? 0 }))
-    .filter(({ here, there }) => here !== there)
-    .map(({ path, here, there }) => ({ path, left: flightText(here), right: flightText(there) }));
-}
-
-type Counts = ReadonlyMap<string, number>;
-
-function countsOf(messages: StateRecord['messages']): Counts {
-  const counts = new Map<string, number>();
-  for (const message of messages) {
-    const text = `${eventText({ ...message })} ${message.from} → ${message.to}`;
-    counts.set(text, (counts.get(text) ?? 0) + 1);
-  }
-  return counts;
-}
-
-function flightText(count: number): string {
-  if (count === 0) return 'not in flight';
-  return count === 1 ? 'in flight' : `${count} times in flight`;
 }
 
 /** How to show the result of a property, never by color alone. */

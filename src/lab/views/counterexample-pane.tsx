@@ -1,5 +1,5 @@
 import { showsWitness } from '../../protocol/property-scopes.ts';
-import { valueText } from '../../report/step-text.ts';
+import { valueText } from '../../report/value-text.ts';
 import { codedActionSentence } from '../../report/step-words.ts';
 import {
   chooseProperty,

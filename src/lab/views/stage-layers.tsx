@@ -9,7 +9,7 @@ import {
   wireElement,
 } from '../../pictures/network/message-dots.ts';
 import type { InFlightPicture } from '../../pictures/network/network-picture.ts';
-import { channelText } from '../../pictures/network/network-step.ts';
+import { channelText } from '../../report/step-words.ts';
 import { drawnMessage } from '../../pictures/network/process-look.ts';
 import type { SvgElement } from '../../pictures/svg.ts';
 import type { Step } from '../../traces/simulation/step.ts';

@@ -9,7 +9,7 @@ import {
   type InFlightDetails,
   type InFlightPicture,
 } from '../../pictures/network/network-picture.ts';
-import { channelText } from '../../pictures/network/network-step.ts';
+import { channelText } from '../../report/step-words.ts';
 import { pictureElement, type Theme } from '../../pictures/svg.ts';
 import { partitionText } from '../../engine/system/action.ts';
 import { hasLetterShortcuts } from '../commands/keyboard.ts';

@@ -1,8 +1,9 @@
 import { signal } from '@preact/signals';
 import { stateText } from '../../engine/statechart/chart.ts';
 import type { ProcessRecord } from '../../engine/system/state-record.ts';
-import { drawingOf, withNames } from '../../pictures/network/process-look.ts';
-import { changesInside, valueText } from '../../report/step-text.ts';
+import { drawingOf } from '../../pictures/network/process-look.ts';
+import { withNames } from '../../report/step-words.ts';
+import { changesInside, valueText } from '../../report/value-text.ts';
 import { counted } from '../../report/text-layout.ts';
 import { branchOf, selectedNode } from '../../traces/simulation/run.ts';
 import type { Step } from '../../traces/simulation/step.ts';

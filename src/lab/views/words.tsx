@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact';
 import { looksInLesson } from '../../lessons/lesson-looks.ts';
-import { briefSentence } from '../../pictures/step-caption.ts';
+import { briefSentence } from '../../report/step-description.ts';
 import type { StateLooks, Step } from '../../traces/simulation/step.ts';
 import { inWordsOfLesson } from '../commands/lesson.ts';
 import { lessonPlace } from '../state/lab.ts';

@@ -1,7 +1,7 @@
 import { useMemo } from 'preact/hooks';
 import type { Action } from '../../engine/system/action.ts';
 import type { RepairKind } from '../../protocol/faults.ts';
-import { fillOf } from '../../pictures/network/process-look.ts';
+import { fillOf } from '../../protocol/valid-look.ts';
 import { actionSentence } from '../../report/step-words.ts';
 import type { IconName } from '../../pictures/theme.ts';
 import { selectedNode } from '../../traces/simulation/run.ts';

@@ -16,7 +16,8 @@ import {
   type PlacedEnvelope,
 } from './message-dots.ts';
 import { gridPadding, problemHeight, type InFlightPicture } from './network-picture.ts';
-import { channelText, stepCause, stagedStepTo, stepMessage } from './network-step.ts';
+import { stepCause, stagedStepTo, stepMessage } from './network-step.ts';
+import { channelText, withNames } from '../../report/step-words.ts';
 import { networkColors, networkMotion, networkRules } from './network-style.ts';
 import {
   boxAround,
@@ -37,7 +38,7 @@ import {
   type Surface,
 } from './pieces.ts';
 import { shownThingSays } from './primitives.ts';
-import { drawnMessage, withNames } from './process-look.ts';
+import { drawnMessage } from './process-look.ts';
 
 /** Draws the picture of a step: the one picture of the lab, of stories, slides and files. */
 export function drawInFlight(picture: InFlightPicture, title: string): Picture {

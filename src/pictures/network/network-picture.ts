@@ -12,13 +12,8 @@ import { logGrid, peersWithLogs } from './log-grid.ts';
 import { placeDot, wayOf, type PlacedEnvelope, type Terrain } from './message-dots.ts';
 import { frameOf, shownThings, type FrameOptions } from './network-frame.ts';
 import type { ProcessLayout } from './network-layout.ts';
-import {
-  channelText,
-  stepMessage,
-  violatorsIn,
-  type Beat,
-  type UserWords,
-} from './network-step.ts';
+import { stepMessage, violatorsIn, type Beat, type UserWords } from './network-step.ts';
+import { channelText } from '../../report/step-words.ts';
 import {
   keptOn,
   linesIn,

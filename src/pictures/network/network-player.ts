@@ -15,22 +15,16 @@ import { callHistory } from '../../traces/simulation/call-history.ts';
 import { historyHtml } from './history-html.ts';
 import { drawInFlight } from './network-drawing.ts';
 import { inFlightPicture, type InFlightDetails } from './network-picture.ts';
-import { channelText, stagedStepTo, unusedMessages, type UserWords } from './network-step.ts';
+import { stagedStepTo, unusedMessages, type UserWords } from './network-step.ts';
+import { actionSentence, channelText, withCapital } from '../../report/step-words.ts';
 import { drawingOf, huesOfNames } from './process-look.ts';
 import type { DrawingArea } from './network-layout.ts';
 import { playerHtml, type PlayedStep, type PlayerPage } from './player-page.ts';
 import { compactDiagram, compactPicture } from '../spacetime/compact.ts';
-import {
-  clockTexts,
-  cycleText,
-  effectTexts,
-  inputTexts,
-  startTexts,
-} from '../../report/step-text.ts';
-import { briefSentence } from '../step-caption.ts';
-import { actionSentence, withCapital } from '../../report/step-words.ts';
+import { clockTexts, cycleText, inputTexts, startTexts } from '../../report/step-text.ts';
+import { briefSentence, effectTexts } from '../../report/step-description.ts';
 import { marksWithRoom, timelineMarks } from '../marks.ts';
-import { glyphsFor, onOneLine, shellWord, shortened } from '../../report/text-layout.ts';
+import { onOneLine, shellWord, shortened } from '../../report/text-layout.ts';
 import { outcomeText } from '../../report/text/trace-text.ts';
 
 /** A longer sentence is cut off. */
@@ -80,7 +74,7 @@ export function traceHtml(trace: Trace, { spec, property }: AboutTrace): string 
           ? inShort(machineEventText(step.taken.action))
           : sentence(actionSentence(step.taken), step.taken.action),
         caption: isMachine ? inShort(machineEventText(step.taken.action)) : captionOf(step),
-        details: [...effectTexts(step.taken, glyphsFor(true)), ...begins].map(inShort),
+        details: [...effectTexts(step.taken), ...begins].map(inShort),
       };
     }),
     // No command finds a machine without its file.

@@ -1,10 +1,12 @@
 import type { Envelope } from '../../protocol/role.ts';
 import { fitsLabel } from '../../traces/simulation/script.ts';
 import type { Step } from '../../traces/simulation/step.ts';
-import { eventText, type Action, type EventData } from '../../engine/system/action.ts';
+import type { Action, EventData } from '../../engine/system/action.ts';
 import type { StateRecord } from '../../engine/system/state-record.ts';
 import { changesBetween } from '../../engine/verdict/trace.ts';
-import { fillOf, isSetApart } from './process-look.ts';
+import { isSetApart } from './process-look.ts';
+import { fillOf } from '../../protocol/valid-look.ts';
+import { channelText } from '../../report/step-words.ts';
 
 /** A part of a step as the picture plays it: its cause travels, the state changes, new messages leave. */
 export type Beat = 'cause' | 'change' | 'sending';
@@ -114,11 +116,6 @@ export function unusedMessages(
       return [];
     }),
   );
-}
-
-/** A message with its sender and receiver: `prepare coordinator → participant1`. */
-export function channelText(message: Envelope): string {
-  return `${eventText({ ...message })} ${message.from} → ${message.to}`;
 }
 
 /**

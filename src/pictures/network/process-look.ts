@@ -3,7 +3,6 @@ import { eventText, isTimerCalled } from '../../engine/system/action.ts';
 import type { ProcessRecord } from '../../engine/system/state-record.ts';
 import { saysOf } from '../../engine/verdict/trace.ts';
 import {
-  lookFills,
   type LookBar,
   type LookCells,
   type LookColor,
@@ -13,10 +12,11 @@ import {
   type ProcessLook,
 } from '../../protocol/looks.ts';
 import type { Envelope } from '../../protocol/role.ts';
-import { validLook } from '../../protocol/valid-look.ts';
+import { fillOf, validLook, withPrimitives } from '../../protocol/valid-look.ts';
 import type { StateLooks, Step } from '../../traces/simulation/step.ts';
 import { onOneLine } from '../../report/text-layout.ts';
 import type { NameHues } from './colored-names.ts';
+import { withNames } from '../../report/step-words.ts';
 
 /** What to draw of a state, as plain data without positions. Every text is on one line, and empty if there is none. */
 export interface Drawing {
@@ -173,29 +173,6 @@ export function drawingOf(step: Step, declared: StateLooks = step.looks): Drawin
       })),
   );
   return { things, links, loops, problems: problems.map((one) => one.replace(/\s+/g, ' ')) };
-}
-
-/** Translates the short forms `icon`, `dots` and `log` into `fill` and `cells`. */
-export function withPrimitives({ dots, log, ...look }: ProcessLook): ProcessLook {
-  const cells = [look.cells ?? []].flat();
-  if (log !== undefined) {
-    const items = log.map(({ text, color, isCommitted }) => ({
-      text,
-      color,
-      isSettled: isCommitted,
-    }));
-    cells.push({ kind: 'log', items });
-  }
-  if (dots !== undefined) {
-    const items = Array.from({ length: dots.of }, (_, at) => ({ isSettled: at < dots.filled }));
-    cells.push({ kind: 'votes', label: dots.says, items });
-  }
-  return { ...look, cells, fill: fillOf(look) };
-}
-
-/** The icon that sets a process apart from all others, if it has one. */
-export function fillOf({ fill, icon }: ProcessLook): ProcessLook['fill'] {
-  return fill ?? lookFills.find((one) => one === icon);
 }
 
 /** Whether a look sets a process apart from all others. */
@@ -394,27 +371,6 @@ function isReply(last: Step, envelope: Envelope): boolean {
     answers += 1;
   }
   return answers % 2 === 1;
-}
-
-/** A sentence with the names of the picture instead of the ids of processes, and with its words. */
-export function withNames(sentence: string, looks: StateLooks): string {
-  const { processes } = looks;
-  return withWords(sentence, looks).replace(/[\p{L}\p{N}_]+/gu, (word) =>
-    Object.hasOwn(processes, word) ? (processes[word]?.name ?? word) : word,
-  );
-}
-
-/** A text with the `words` of all looks. Only whole words are replaced, so `v1` leaves `v10` alone. */
-export function withWords(text: string, { processes }: StateLooks): string {
-  let said = text;
-  for (const [usual, own] of Object.values(processes).flatMap(({ words }) =>
-    Object.entries(words ?? {}),
-  )) {
-    said = said.replaceAll(usual, (_, at: number, whole: string) =>
-      /\w/.test(whole.charAt(at - 1) + whole.charAt(at + usual.length)) ? usual : own,
-    );
-  }
-  return said;
 }
 
 /** A thing in words, for a description of the picture: `server1 is leader, term 2, log: a (settled) b`. */

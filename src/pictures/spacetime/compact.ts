@@ -1,5 +1,4 @@
 import type { Trace } from '../../engine/verdict/trace.ts';
-import type { FaultKind, RepairKind } from '../../protocol/faults.ts';
 import {
   endOf,
   stepsOf,
@@ -10,9 +9,9 @@ import {
 } from '../../traces/simulation/step.ts';
 import { messageLifetimes, runsByStep, runText, type LocalRun } from '../causality.ts';
 import { fitted, textWidth, type Point } from '../geometry.ts';
-import { drawingOf, drawnMessage, withNames } from '../network/process-look.ts';
-import { briefSentence } from '../step-caption.ts';
-import { actionStyles, actionText, eventOf } from '../../report/step-words.ts';
+import { drawingOf, drawnMessage } from '../network/process-look.ts';
+import { actionStyles, actionText, eventOf, withNames } from '../../report/step-words.ts';
+import { briefSentence } from '../../report/step-description.ts';
 import { element, type Picture, type StyleRules, type SvgElement } from '../svg.ts';
 import { fonts } from '../theme.ts';
 import {
@@ -26,6 +25,7 @@ import { fontSize, type StepRow } from './diagram.ts';
 import { partitionCuts } from './frame.ts';
 import { arrowElement, markElement } from './shapes.ts';
 import { arrowOfStep, placeOfStep } from './spacetime.ts';
+import { messagesIn } from '../../traces/simulation/traffic.ts';
 
 /** How to lay out a compact diagram. */
 export interface CompactOptions {
@@ -223,23 +223,10 @@ interface ShortLabel {
   readonly isCode: boolean;
 }
 
-/** What the lane or the arrow doesn't show yet. */
-const shortLabels: Readonly<Record<string, string>> = {
-  crash: 'crashes',
-  restart: 'restarts',
-  pause: 'freezes',
-  resume: 'wakes',
-  partition: 'the network splits',
-  heal: 'the network heals',
-  drop: 'lost',
-  duplicate: 'duplicated',
-  reorder: 'overtakes',
-} satisfies Record<Exclude<FaultKind, 'amnesia' | 'drift'> | RepairKind, string>;
-
 function labelOf({ taken }: TakenStep, looks: StateLooks): ShortLabel {
   const { action, says } = taken;
-  const known = shortLabels[action.kind];
-  if (known !== undefined) return { text: known, isCode: false };
+  const { word } = actionStyles[action.kind];
+  if (word !== undefined) return { text: word, isCode: false };
   const type = taken.command ?? eventOf(action)?.type;
   if (type !== undefined && (says === undefined || action.kind === 'deliver')) {
     return { text: type, isCode: true };
@@ -263,7 +250,7 @@ function labelElement(
   const face = { size: fontSize, isMono: isCode };
   const scale = isCode ? 1 : widening;
   const [toLeft, toRight] = [x - 10 - numbersWidth, right - x - 10];
-  const sent = changes.flatMap((change) => (change.kind === 'sent' ? change.message.to : []));
+  const sent = messagesIn(changes, 'sent').map(({ to }) => to);
   const peer = 'from' in action ? action.from : sent[0];
   const prefersLeft = peer !== undefined && (lanes.get(peer) as number) >= x;
   const fits = textWidth(text, face) * scale <= (prefersLeft ? toLeft : toRight);

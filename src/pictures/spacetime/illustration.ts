@@ -1,7 +1,7 @@
 import type { Step, TakenStep } from '../../traces/simulation/step.ts';
-import { drawingOf, withNames, type DrawnThing } from '../network/process-look.ts';
-import { valueText } from '../../report/step-text.ts';
-import { eventOf } from '../../report/step-words.ts';
+import { drawingOf, type DrawnThing } from '../network/process-look.ts';
+import { eventOf, withNames } from '../../report/step-words.ts';
+import { fitting, valueText } from '../../report/value-text.ts';
 import type { Chip } from './diagram.ts';
 
 /** The label of a step, and the chips below it. */
@@ -83,13 +83,13 @@ function dataTexts({ name, role, badge, cells, values, refusal }: DrawnThing): r
   return texts.filter(Boolean).map((text) => (role === undefined ? `${name}: ${text}` : text));
 }
 
-/** The type of a received message with its first short fields: `requestVote(term=2, …)`. */
+/** The type of a received message with the fields that fit: `requestVote(term=2, …)`. */
 function messageText({ taken }: TakenStep): string {
   const { type, ...fields } = eventOf(taken.action)!;
   const all = Object.entries(fields)
     .filter(([key]) => key !== 'from' && key !== 'to')
-    .map(([key, value]) => `${key}=${valueText(value)}`);
-  const shown = all.filter((_, at) => all.slice(0, at + 1).join(', ').length <= fieldsLengthMax);
+    .map(([key, value]) => ({ text: `${key}=${valueText(value)}`, rank: 0 }));
+  const shown = fitting(all, fieldsLengthMax).map(({ text }) => text);
   if (shown.length === 0) return type;
   return `${type}(${[...shown, ...(shown.length < all.length ? ['…'] : [])].join(', ')})`;
 }

@@ -1,13 +1,12 @@
-import { valueText } from '../../report/step-text.ts';
+import { fitting } from '../../report/value-text.ts';
 import { stateText } from '../../engine/statechart/chart.ts';
 import type { Action } from '../../engine/system/action.ts';
 import type { ProcessRecord } from '../../engine/system/state-record.ts';
-import type { Change, Trace } from '../../engine/verdict/trace.ts';
+import type { Trace } from '../../engine/verdict/trace.ts';
 import { stepsOf, type TakenStep } from '../../traces/simulation/step.ts';
 import { begunIn } from '../../traces/simulation/traffic.ts';
 import { fitted, textWidth } from '../geometry.ts';
-import { actionText } from '../../report/step-words.ts';
-import { onOneLine, widthOf } from '../../report/text-layout.ts';
+import { onOneLine } from '../../report/text-layout.ts';
 import {
   placeLabel,
   fontSize,
@@ -20,6 +19,7 @@ import {
   type TimerLine,
 } from './diagram.ts';
 import { illustrateStep, type LaneTexts } from './illustration.ts';
+import { describeStep, timersText, type StepEffectText } from '../../report/step-description.ts';
 
 /** The height of a chip, and the distance to the next one. */
 export const chipSizes = { height: 18, pitch: 20, padding: 6 };
@@ -82,7 +82,7 @@ export function laneHead(
   illustrated?: LaneTexts,
 ): Pick<Lane, 'process' | 'x' | 'name' | 'state' | 'timers'> {
   const placing = { align: 'middle', at: 'top', widthMax: gap - beside, linesMax: 1 } as const;
-  const [timers] = illustrated === undefined ? timersOf(process.timers) : [];
+  const timers = illustrated === undefined ? timersText(process.timers) : '';
   return {
     process: process.id,
     x,
@@ -94,7 +94,13 @@ export function laneHead(
         top: top + 20,
       },
     ),
-    timers: timers && placeChip(fitChip(timers, gap), { x, top: top + 20 + chipSizes.pitch }),
+    timers:
+      timers === ''
+        ? undefined
+        : placeChip(fitChip({ kind: 'timer', full: timers }, gap), {
+            x,
+            top: top + 20 + chipSizes.pitch,
+          }),
   };
 }
 
@@ -143,7 +149,6 @@ export interface StepTexts {
 
 type ChipText = Pick<Chip, 'kind' | 'full'>;
 
-const contextColumnsMax = 28;
 const chipsMax = 5;
 
 /**
@@ -153,10 +158,14 @@ const chipsMax = 5;
  * @param isIllustration - See `PagesOptions`.
  */
 export function textsOfStep(step: TakenStep, ticks: number, isIllustration = false): StepTexts {
-  const { action, label } = step.taken;
-  const what =
-    action.kind === 'tick' && action.ms === undefined ? `tick ${ticks}` : actionText(step.taken);
-  const texts = { step, label: what, chips: chipsOf(step), says: onOneLine(label) };
+  const { action } = step.taken;
+  const { label, effects } = describeStep(step, { detail: 'chips' });
+  const texts = {
+    step,
+    label: action.kind === 'tick' && action.ms === undefined ? `tick ${ticks}` : label,
+    chips: chipsOf(effects),
+    says: onOneLine(step.taken.label),
+  };
   return withWidth(isIllustration ? { ...texts, ...illustrateStep(step, texts) } : texts);
 }
 
@@ -166,69 +175,23 @@ function withWidth(texts: Omit<StepTexts, 'width'>): StepTexts {
   return { ...texts, width: Math.max(...chips, Math.min(widthOfText(texts.label), 160) + 8) };
 }
 
-function chipsOf({ taken: { action, changes } }: TakenStep): readonly ChipText[] {
-  const process = 'process' in action ? action.process : undefined;
-  // The lane already shows that the process is down.
-  const told = action.kind === 'crash' ? changes.filter(isOfContext) : changes;
-  const chips = told.flatMap((change) => chipOf(change, process));
-  const timers = timersOf(timersStarted(changes, process));
-  if (chips.length <= chipsMax) return [...chips, ...timers];
-  const shown = chips.slice(0, chipsMax - 1);
-  const rest = chips.slice(shown.length).map(({ full }) => full);
-  const more = { kind: 'context', full: `and ${rest.length} more changes` } as const;
-  return [...shown, more, ...timers];
-}
-
-/** A chip for running timers, if there are any. */
-function timersOf(names: readonly string[]): readonly ChipText[] {
-  if (names.length === 0) return [];
-  const word = names.length === 1 ? 'timer' : 'timers';
-  return [{ kind: 'timer', full: onOneLine(`${word} ${names.join(', ')}`) }];
-}
-
-/** The timers that a step started. */
-function timersStarted(changes: readonly Change[], process: string | undefined): readonly string[] {
-  return changes.flatMap((change) => {
-    if (change.kind !== 'process' || change.process !== process) return [];
-    if (change.field !== 'timers') return [];
-    const [before, after] = [change.before, change.after] as [string[], string[]];
-    return after.filter((timer) => !before.includes(timer));
-  });
+/** The effects with the highest ranks, and the number of the others. A timer has a chip of its own. */
+function chipsOf(effects: readonly StepEffectText[]): readonly ChipText[] {
+  const chipOf = ({ kind, text }: StepEffectText) => ({ kind: kind as Chip['kind'], full: text });
+  const changes = effects.filter(({ kind }) => kind !== 'timer');
+  const timers = effects.filter(({ kind }) => kind === 'timer').map(chipOf);
+  if (changes.length <= chipsMax) return [...changes.map(chipOf), ...timers];
+  const kept = fitting(changes, chipsMax - 1, (texts) => texts.length);
+  const more = {
+    kind: 'context',
+    full: `and ${changes.length - kept.length} more changes`,
+  } as const;
+  return [...changes.filter((change) => kept.includes(change)).map(chipOf), more, ...timers];
 }
 
 /** The state of a process, for a chip at an end of its lane. */
 export function laneStateText({ state, paused }: ProcessRecord): string {
   return onOneLine(paused === true ? `${stateText(state)}, paused` : stateText(state));
-}
-
-function isOfContext(change: Change): boolean {
-  return change.kind === 'process' && change.field.startsWith('context.');
-}
-
-function chipOf(change: Change, process: string | undefined): readonly ChipText[] {
-  if (change.kind === 'monitor') {
-    const { monitor, before, after } = change;
-    const full = onOneLine(`${monitor}: ${stateText(before)} → ${stateText(after)}`);
-    return [{ kind: 'monitor', full }];
-  }
-  if (change.kind !== 'process' || change.process !== process) return [];
-  const { field, before, after } = change;
-  if (field === 'state') {
-    // A process that restarts had no state before.
-    const was = before === null ? '' : `${stateText(before)} → `;
-    return [{ kind: 'state', full: onOneLine(`${was}${stateText(after)}`) }];
-  }
-  // A list that was emptied says little.
-  const isEmpty = Array.isArray(after) && after.length === 0;
-  if (!field.startsWith('context.') || isEmpty) return [];
-  const full = onOneLine(contextText(field.slice('context.'.length), before, after));
-  // Long values would hide short ones.
-  return widthOf(full) > contextColumnsMax ? [] : [{ kind: 'context', full }];
-}
-
-function contextText(key: string, before: unknown, after: unknown): string {
-  const isCount = typeof before === 'number' && typeof after === 'number';
-  return isCount ? `${key} ${before} → ${after}` : `${key} = ${valueText(after)}`;
 }
 
 /** The measured label and chips of a step, without positions. */

@@ -3,17 +3,11 @@ import { eventText } from '../../engine/system/action.ts';
 import type { TraceProperty } from '../../traces/files/trace-file.ts';
 import { stepsOf, type TakenStep } from '../../traces/simulation/step.ts';
 import type { Trace, TraceCycle } from '../../engine/verdict/trace.ts';
-import {
-  processChangeTexts,
-  cycleText,
-  fairnessTexts,
-  clockTexts,
-  inputTexts,
-  startTexts,
-} from '../step-text.ts';
-import { actionText, strokeOf } from '../step-words.ts';
+import { clockTexts, cycleText, fairnessTexts, inputTexts, startTexts } from '../step-text.ts';
+import { strokeOf } from '../step-words.ts';
 import { mermaidText, onOneLine, wrap } from '../text-layout.ts';
 import { outcomeText } from '../text/trace-text.ts';
+import { describeStep } from '../step-description.ts';
 
 /** A participant of the diagram: a process, and the name by which the lines refer to it. */
 interface Participant {
@@ -92,13 +86,12 @@ interface Naming {
 }
 
 function stepLines(step: TakenStep, naming: Naming): readonly string[] {
-  const { action, changes } = step.taken;
-  const process = 'process' in action ? action.process : undefined;
-  const at = process === undefined ? naming.allParticipants : (naming.names.get(process) as string);
-  const text = `${step.depth} ${actionText(step.taken)}`;
-  const { states, context, monitors } = processChangeTexts(process, changes);
-  // That a crash leaves a process down needs no second line.
-  const changed = [...(action.kind === 'crash' ? [] : states), ...context, ...monitors];
+  const { action } = step.taken;
+  const at =
+    'process' in action ? (naming.names.get(action.process) as string) : naming.allParticipants;
+  const { label, effects } = describeStep(step, { detail: 'note' });
+  const text = `${step.depth} ${label}`;
+  const changed = effects.map((effect) => effect.text);
   if (!('from' in action)) return [noteLine(at, [text, ...changed])];
   const from = naming.names.get(action.from) as string;
   const arrow = `${from} ${arrowOf(step)} ${at}: ${mermaidText(text)}`;

@@ -2,8 +2,8 @@ import { stateText } from '../../engine/statechart/chart.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
 import { stepsOf, type TakenStep } from '../../traces/simulation/step.ts';
 import type { TrackedMessage } from '../../traces/simulation/traffic.ts';
-import { processChangeTexts } from '../step-text.ts';
 import { onOneLine } from '../text-layout.ts';
+import { describeStep } from '../step-description.ts';
 
 /** For each process, the number of its events that happened before or at this event. Zeros are omitted. */
 export type VectorClock = Readonly<Record<string, number>>;
@@ -58,8 +58,8 @@ function eventText(process: string, step: TakenStep | undefined, start: Trace['s
     const record = start.processes.find(({ id }) => id === process);
     return `start [${onOneLine(stateText(record?.state))}]`;
   }
-  const { states, context } = processChangeTexts(process, step.taken.changes);
-  return [`${step.depth} ${onOneLine(step.taken.label)}`, ...states, ...context].join(' ');
+  const { label, effects } = describeStep(step, { detail: 'log' });
+  return [step.depth, label, ...effects.map(({ text }) => text)].join(' ');
 }
 
 /** An event of one process: its start, or a step of the trace. */

@@ -1,12 +1,11 @@
-import { jsonData } from '../../protocol/plain-data.ts';
-import { isRecord } from '../../protocol/records.ts';
 import { stateText } from '../../engine/statechart/chart.ts';
 import type { StateRecord } from '../../engine/system/state-record.ts';
 import type { DataRead } from '../../traces/simulation/property-reads.ts';
 import type { TakenStep } from '../../traces/simulation/step.ts';
-import { changesInside, valueText } from '../step-text.ts';
+import { fieldTexts, fitting, type RankedText } from '../value-text.ts';
 import { actionText, eventOf } from '../step-words.ts';
 import { onOneLine, shortened, widthOf } from '../text-layout.ts';
+import { rankedFields } from '../step-description.ts';
 
 /** What a property read at the end of a trace. A shortened text keeps these parts. */
 export interface PropertyFocus {
@@ -59,10 +58,7 @@ export interface FittedMessage {
   readonly isTelling: boolean;
 }
 
-/**
- * The text of a step on a message in at most `width` columns. It keeps the fields that the property read, then those that the
- * receiver stores, then those that differ from the last message of that type: `put(…value=7)`.
- */
+/** The text of a step on a message in at most `width` columns, with the fields that matter most: `put(…value=7)`. */
 export function fittedMessage(
   step: TakenStep,
   width: number,
@@ -73,40 +69,17 @@ export function fittedMessage(
   const event = eventOf(step.taken.action);
   if (event === undefined || widthOf(whole) <= width)
     return { text: shortened(whole, width, cut), isTelling: true };
-  const earlier = step.before.path
-    .map(({ taken }) => taken && eventOf(taken.action))
-    .findLast((other) => other?.type === event.type);
-  const known = new Set(fieldTexts(jsonData(earlier ?? event)));
-  const stored = new Set(
-    step.taken.changes.flatMap((change) => {
-      if (change.kind !== 'process' || !change.field.startsWith('context.')) return [];
-      const { field, before, after } = change;
-      const parts = changesInside(before, after) ?? [{ path: field, after }];
-      return parts.flatMap((part) => fieldTexts(part.after, part.path.split('.').at(-1)));
-    }),
-  );
   const isRead = (field: string) => focus?.hasField(event.type, field) === true;
-  const rankOf = (field: string) =>
-    4 * Number(isRead(field)) + 2 * Number(stored.has(field)) + Number(!known.has(field));
-  const fields = [...new Set(fieldTexts(jsonData({ ...event, type: undefined })))];
+  const fields = rankedFields(step, isRead);
   const name = whole.slice(0, whole.indexOf('('));
-  const ranked = fields.toSorted((one, other) => rankOf(other) - rankOf(one));
-  const kept = fitting(ranked, width - widthOf(`${name}(${cut})`), ',');
-  const isLost = (field: string) => (kept.length === 0 || isRead(field)) && !kept.includes(field);
+  const room = width - widthOf(`${name}(${cut})`);
+  const kept = fitting(fields, room, (texts) => widthOf(texts.join())).map(({ text }) => text);
+  const isLost = ({ text }: RankedText) =>
+    (kept.length === 0 || isRead(text)) && !kept.includes(text);
   return {
     text: kept.length === 0 ? shortened(whole, width, cut) : `${name}(${cut}${kept.join()})`,
     isTelling: !fields.some(isLost),
   };
-}
-
-/** The innermost fields of a value, each with its own key only: `term=2`. */
-function fieldTexts(value: unknown, key = ''): readonly string[] {
-  if (value === undefined) return [];
-  if (isRecord(value))
-    return Object.entries(value).flatMap(([name, part]) => fieldTexts(part, name));
-  if (Array.isArray(value) && value.some(isRecord))
-    return value.flatMap((item) => fieldTexts(item, key));
-  return [onOneLine(`${key}=${valueText(value)}`)];
 }
 
 /** What decides which regions of a state are kept. */
@@ -131,23 +104,19 @@ export function fittedStateText(
   if (widthOf(whole) <= width || !whole.includes('.')) return shortened(whole, width, cut);
   const before = earlier.map((one) => onOneLine(stateText(one)).split(', '));
   const changedAt = (region: string) => before.findLastIndex((all) => !all.includes(region));
-  const regions = whole
-    .split(', ')
-    .sort(
-      (one, other) =>
-        Number(isRead(other)) - Number(isRead(one)) || changedAt(other) - changedAt(one),
-    );
+  const regions = whole.split(', ').map((text) => ({
+    text,
+    rank: (isRead(text) ? before.length + 1 : 0) + changedAt(text),
+  }));
   const room = width - widthOf(cut);
-  const first = regions[0]!;
-  if (widthOf(first) <= room) return cut + fitting(regions, room, ', ').join(', ');
+  const first = fitting(regions, Infinity)[0]!.text;
+  if (widthOf(first) <= room)
+    return (
+      cut +
+      fitting(regions, room)
+        .map(({ text }) => text)
+        .join(', ')
+    );
   const innermost = first.slice(first.lastIndexOf('.') + 1);
   return widthOf(innermost) <= room ? cut + innermost : shortened(innermost, width, cut);
-}
-
-/** The texts that fit a width when they are joined. Earlier ones are preferred. */
-function fitting(texts: readonly string[], width: number, separator: string): readonly string[] {
-  return texts.reduce<readonly string[]>(
-    (kept, text) => (widthOf([...kept, text].join(separator)) <= width ? [...kept, text] : kept),
-    [],
-  );
 }

@@ -1,5 +1,5 @@
 import { getOrMake } from '../../maps.ts';
-import { changesBetween, SpecError, type Change, type Trace } from '../../engine/verdict/trace.ts';
+import { changesBetween, SpecError, type Trace } from '../../engine/verdict/trace.ts';
 import type { PropertyResult } from '../../engine/verdict/verdict.ts';
 import type { Difference } from '../../mutate/difference.ts';
 import type { MutantResult, MutateResult, Retry } from '../../mutate/mutate.ts';
@@ -7,7 +7,8 @@ import { milestoneProperty, milestoneText, mutationEntry } from '../../mutate/mu
 import type { Milestone } from '../../mutate/progress.ts';
 import { isSameData } from '../../protocol/plain-data.ts';
 import { mutantCounts, type MutantCounts } from '../formats/mutate-json.ts';
-import { changeTexts, effectTexts, stepList } from '../step-text.ts';
+import { stepList } from '../step-text.ts';
+import { changeTexts, effectTexts } from '../step-description.ts';
 import { stepName } from '../step-words.ts';
 import {
   counted,
@@ -217,7 +218,7 @@ function differenceLines({ original, mutant }: Difference, options: MutateTextOp
   }
   const lastStep = (who: string, { steps }: Trace, more: readonly string[] = []) => {
     const step = steps[run.steps.length - 1];
-    const effects = step && [...effectTexts(step, glyphs), ...more];
+    const effects = step && [...effectTexts(step, { glyphs }), ...more];
     const text = effects?.join('; ') ?? "can't take this step";
     return hang(`${who}: `.padStart(10), onOneLine(text === '' ? 'no effect' : text), columns);
   };
@@ -244,13 +245,7 @@ function briefSteps({ steps }: Trace, { columns, unicode }: TextOptions): readon
 /** How the initial states differ. */
 function startText(original: Trace, mutant: Trace, glyphs: Glyphs): string {
   const changes = changesBetween(original.start, mutant.start);
-  const unsent = changes.flatMap((change): Change[] =>
-    change.kind === 'gone' ? [{ ...change, kind: 'sent' }] : [],
-  );
-  const texts = [
-    ...changeTexts(changes, glyphs),
-    ...changeTexts(unsent, glyphs).map((text) => `only the original ${text}`),
-  ];
+  const texts = changeTexts(changes, glyphs, 'only the original sends');
   return `Its initial state differs${texts.length > 0 ? `: ${texts.join('; ')}` : ''}.`;
 }
 

@@ -3,17 +3,9 @@ import { stateText } from '../../engine/statechart/chart.ts';
 import { serverTraits } from '../../protocol/server.ts';
 import { eventText, type Action } from '../../engine/system/action.ts';
 import type { ProcessRecord, StateRecord } from '../../engine/system/state-record.ts';
-import type { Change, Trace } from '../../engine/verdict/trace.ts';
+import type { Trace } from '../../engine/verdict/trace.ts';
 import { stepsOf, type TakenStep } from '../../traces/simulation/step.ts';
-import {
-  everyChangeTexts,
-  isIgnoredForever,
-  processChangeTexts,
-  omissionLines,
-  traceParts,
-  type TracePart,
-  type StepTextOptions,
-} from '../step-text.ts';
+import { omissionLines, traceParts, type TracePart, type StepTextOptions } from '../step-text.ts';
 import {
   fittedMessage,
   fittedStateText,
@@ -34,6 +26,8 @@ import {
   type TextOptions,
   type Tint,
 } from '../text-layout.ts';
+import { describeStep, type StepEffectText } from '../step-description.ts';
+import { fitting } from '../value-text.ts';
 
 /** A sequence chart, and the processes that it omits because they take no step. */
 export interface SequenceChart {
@@ -68,7 +62,7 @@ export function sequenceChart(
   const parts = traceParts(steps, cycle?.start);
   const layout = sequenceLayout(trace, drawnSteps(steps, parts), options.columns, glyphs);
   if (layout === undefined) return undefined;
-  const chart: Chart = { ...options, ...layout, glyphs, focus };
+  const chart: Chart = { ...options, ...layout, glyphs, focus, cycle };
   const rows = [nameRow(chart), statesRow(chart, start, 'dim')];
   for (const { kind, first, count } of parts) {
     const step = steps[first] as TakenStep;
@@ -77,14 +71,7 @@ export function sequenceChart(
     else if (kind === 'ticks') {
       rows.push(...passingRows(chart, step, count));
       if (first + count === steps.length) rows.push(lastStatesRow(chart, steps.at(-1)!));
-    } else
-      rows.push(
-        ...stepRows(chart, step, {
-          number: step.depth,
-          isLast: step === steps.at(-1),
-          isIgnored: isIgnoredForever(trace, step),
-        }),
-      );
+    } else rows.push(...stepRows(chart, step, step.depth, step === steps.at(-1)));
   }
   if (rows.length > screenRows) rows.push(nameRow(chart));
   const shown = new Set(chart.lanes.map(({ id }) => id));
@@ -131,8 +118,7 @@ export class LiveSequenceChart {
   /** The rows of the next step. */
   step(step: TakenStep): readonly string[] {
     this.#count += 1;
-    const place = { number: this.#count, isLast: false };
-    return this.#lines(stepRows(this.#chart, step, place));
+    return this.#lines(stepRows(this.#chart, step, this.#count, false));
   }
 
   #lines(rows: readonly Row[]): readonly string[] {
@@ -176,63 +162,40 @@ function cycleRow(): Row {
   return row;
 }
 
-interface StepPlace {
-  /** From 1. */
-  readonly number: number;
-  readonly isLast: boolean;
-  readonly isIgnored?: boolean;
-}
-
-function stepRows(
-  chart: Chart,
-  step: TakenStep,
-  { number, isLast, isIgnored = false }: StepPlace,
-): readonly Row[] {
-  const { action, changes, state } = step.taken;
+/** @param number - From 1. */
+function stepRows(chart: Chart, step: TakenStep, number: number, isLast: boolean): readonly Row[] {
+  const { action, state } = step.taken;
+  const { glyphs, cycle, focus, stepRowsMax } = chart;
+  const { label, effects } = describeStep(step, {
+    detail: 'lane',
+    glyphs,
+    cycle,
+    isRead: focus?.hasKey,
+  });
   const lost = step.cutOff.flatMap((message) => cutOffRows(chart, state, message));
-  const rows = [...actionRows(chart, step), ...lost];
+  const rows = [...actionRows(chart, step, label), ...lost];
   rows[0]?.put(0, numberText(chart, number), 'dim');
-  const process = 'process' in action ? action.process : undefined;
-  const at = process === undefined ? middleOf(chart) : laneOf(chart, process).at;
-  const isRead = (change: Change) =>
-    change.kind === 'process' &&
-    chart.focus?.hasKey(change.process, change.field.slice('context.'.length)) === true;
-  // A single row may lose its end.
-  const ordered =
-    chart.stepRowsMax === undefined
-      ? changes
-      : changes.toSorted((one, other) => Number(isRead(other)) - Number(isRead(one)));
-  const { states, context, monitors } = processChangeTexts(process, ordered, (...change) =>
-    everyChangeTexts(...change, chart.glyphs.cut),
-  );
-  // The last row shows all states, and a crash needs no explanation.
-  const isHidden = process !== undefined && laneOf(chart, process).hidesState === true;
-  const ownStates = isLast || isHidden || action.kind === 'crash' ? [] : states;
-  const tinted = (texts: readonly string[], tint?: Tint) => texts.map((text) => ({ text, tint }));
-  const [own, data, sent] = [
-    tinted(ownStates),
-    tinted(isIgnored ? ['ignored'] : context, 'dim'),
-    sentTexts(step),
-  ];
-  const alarms = tinted(monitors, 'warn');
-  const { stepRowsMax } = chart;
+  const lane = 'process' in action ? laneOf(chart, action.process) : undefined;
+  const at = lane?.at ?? middleOf(chart);
+  // The last row shows all states.
+  const texts = effects
+    .filter(({ kind }) => kind !== 'state' || !(isLast || lane?.hidesState === true))
+    .sort((one, other) => Number(one.kind === 'monitor') - Number(other.kind === 'monitor'))
+    .map((effect) => ({ ...effect, tint: undefined, ...effectStyles[effect.kind] }));
   if (stepRowsMax === undefined) {
-    const texts = [...own, ...data, ...sent, ...alarms];
     rows.push(...texts.flatMap((text) => textRows(chart, state, at, text)));
   } else if (stepRowsMax > 1) {
     // The end of the row may be cut off.
-    rows.push(...joinedRows(chart, state, at, [...own, ...alarms, ...sent, ...data]));
+    rows.push(...joinedRows(chart, state, at, fitting(texts, Infinity)));
   }
   return isLast ? [...rows, lastStatesRow(chart, step)] : rows;
 }
 
-/** The types of the messages that a step sends. Their arrows come when they arrive, which may be much later or never. */
-function sentTexts({ traffic: { sent, lost } }: TakenStep): readonly ChartText[] {
-  const leaving = sent.filter((message) => message.copyOf === undefined && !lost.includes(message));
-  const types = new Set(leaving.map(({ envelope }) => envelope.type));
-  const text = onOneLine(`sends ${[...types].join(', ')}`);
-  return types.size === 0 ? [] : [{ text, tint: undefined, widthMin: 24 }];
-}
+const effectStyles: Partial<Record<StepEffectText['kind'], Partial<ChartText>>> = {
+  context: { tint: 'dim' },
+  monitor: { tint: 'warn' },
+  message: { widthMin: 24 },
+};
 
 /** Centers texts on a column in one row, or none without texts. They may cover other lanes. */
 function joinedRows(
@@ -265,9 +228,8 @@ function middleOf({ lanes }: Chart): number {
   return Math.round(((lanes[0]?.at ?? 0) + (lanes.at(-1)?.at ?? 0)) / 2);
 }
 
-function actionRows(chart: Chart, step: TakenStep): readonly Row[] {
+function actionRows(chart: Chart, step: TakenStep, text: string): readonly Row[] {
   const { action, state } = step.taken;
-  const text = actionText(step.taken);
   const { tint, glyph } = actionStyles[action.kind];
   if (!('process' in action)) return everywhereRows(chart, state, { text, tint });
   if (!isBetweenProcesses(action)) {
@@ -416,6 +378,7 @@ interface Chart
   extends SequenceLayout, Pick<StepTextOptions, 'isBrief' | 'showsFields' | 'stepRowsMax'> {
   readonly glyphs: Glyphs;
   readonly focus?: PropertyFocus | undefined;
+  readonly cycle?: Trace['cycle'];
 }
 
 /** A text on a lane or an arrow. */

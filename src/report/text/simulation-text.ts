@@ -3,7 +3,7 @@ import { eventText } from '../../engine/system/action.ts';
 import type { ProcessRecord, StateRecord } from '../../engine/system/state-record.ts';
 import { hasTrait, showsWitness } from '../../protocol/property-scopes.ts';
 import type { Choice, Judgement } from '../../traces/simulation/stepper.ts';
-import { effectTexts } from '../step-text.ts';
+import { effectTexts } from '../step-description.ts';
 import { stepName } from '../step-words.ts';
 import {
   counted,
@@ -38,8 +38,7 @@ function stepLines(
   { columns, unicode, palette }: TextOptions,
 ): readonly string[] {
   const glyphs = glyphsFor(unicode);
-  const effects = effectTexts(step, glyphs).map(onOneLine);
-  const what = step.isIdle ? 'changes nothing' : effects.join('; ');
+  const what = effectTexts(step, { glyphs }).join('; ');
   return [
     ...hang(`${String(number).padStart(width)}  `, stepName(step, glyphs), columns),
     ...(what === '' ? [] : hang(' '.repeat(width + 4), what, columns).map(palette.dim)),

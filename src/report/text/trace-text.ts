@@ -16,20 +16,18 @@ import { historyLines } from '../history-text.ts';
 import { focusOn, valueRead } from './fitted-text.ts';
 import { sequenceChart } from './sequence-chart.ts';
 import {
-  changeTexts,
   cycleText,
-  effectTexts,
   fairnessTexts,
   clockTexts,
-  fittedValueText,
   inputTexts,
   startTexts,
   stepLines,
   stepList,
   nameOf,
-  valueText,
   type StepTextOptions,
 } from '../step-text.ts';
+import { fittedValueText, valueText } from '../value-text.ts';
+import { changeTexts, effectTexts } from '../step-description.ts';
 import {
   glyphsFor,
   hang,
@@ -356,7 +354,7 @@ function firstLines(lines: readonly string[], count: number, width: number, { cu
 }
 
 function stepText(step: TakenStep, options: StepTextOptions): string {
-  const effects = effectTexts(step.taken, glyphsFor(options.unicode));
+  const effects = effectTexts(step.taken, { glyphs: glyphsFor(options.unicode) });
   return onOneLine([nameOf(step, options), ...effects].join('; '));
 }
 

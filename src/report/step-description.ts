@@ -1,0 +1,466 @@
+import { groupedBy } from '../maps.ts';
+import { isMessageFault } from '../protocol/faults.ts';
+import type { ProcessLook } from '../protocol/looks.ts';
+import { jsonData } from '../protocol/plain-data.ts';
+import { isRecord } from '../protocol/records.ts';
+import type { Envelope } from '../protocol/role.ts';
+import { withPrimitives } from '../protocol/valid-look.ts';
+import { stateText } from '../engine/statechart/chart.ts';
+import { eventText } from '../engine/system/action.ts';
+import type { StateRecord } from '../engine/system/state-record.ts';
+import { changesBetween, type Change, type TraceCycle } from '../engine/verdict/trace.ts';
+import type { Effects, StateLooks, TakenStep } from '../traces/simulation/step.ts';
+import {
+  actionText,
+  channelText,
+  codedActionSentence,
+  eventOf,
+  stepName,
+  withCapital,
+  withNames,
+} from './step-words.ts';
+import { glyphsFor, onOneLine, widthOf, type Glyphs } from './text-layout.ts';
+import {
+  assignmentTexts,
+  changedValueTexts,
+  changesInside,
+  fieldTexts,
+  fittedValueText,
+  valueText,
+  type ChangedValue,
+  type Notation,
+  type RankedText,
+} from './value-text.ts';
+
+/**
+ * How much a description says, and in which form.
+ *
+ * - `list`: everything, with old values and processes: `server term: 1 → 2`, `sends vote(term=2) to a, b`.
+ * - `lane`: for the lane of the process in a text chart: `[leader]`, `term=2`, `sends vote`.
+ * - `note`: the same without long values and messages, for Mermaid.
+ * - `log`: the same without monitors, for ShiViz.
+ * - `chips`: for a space-time diagram: `follower → leader`, `term 1 → 2`, `timer election`.
+ * - `caption`: sentences for an audience: `server1 is now a leader`.
+ */
+export type Detail = 'list' | 'lane' | 'note' | 'log' | 'chips' | 'caption';
+
+/** How to describe a step. */
+export interface DescribeOptions {
+  /** `list` by default. */
+  readonly detail?: Detail;
+  /** How the processes look around the step. A caption has their names, their words for states, and their harms. */
+  readonly names?: { readonly before: StateLooks; readonly after: StateLooks };
+  /** Unicode by default. */
+  readonly glyphs?: Glyphs;
+  /** The cycle of the trace. A delivery in it that changes nothing is called `ignored`: that is often why there is no progress. */
+  readonly cycle?: TraceCycle | undefined;
+  /** Whether a property read a key of a context. Its change then outranks other data. */
+  readonly isRead?: ((process: string, key: string) => boolean) | undefined;
+}
+
+/** A step in words. Each text is on one line. */
+export interface StepDescription {
+  readonly label: string;
+  /** The changes of states and data, the monitors, and then the messages. What the label implies is left out. */
+  readonly effects: readonly StepEffectText[];
+}
+
+/** One effect of a step. */
+export interface StepEffectText extends RankedText {
+  readonly kind: keyof typeof ranks;
+}
+
+/** Where space is short, a new state matters most, then a monitor or a harm that a look names. */
+const ranks = { state: 5, monitor: 4, harm: 4, message: 3, context: 1, timer: 0 };
+
+/**
+ * Describes a step for any renderer. No other module turns the changes of a step into words.
+ *
+ * @param step - Only a step of a run knows which messages a partition drops or holds.
+ */
+export function describeStep(
+  step: Effects | TakenStep,
+  options: DescribeOptions = {},
+): StepDescription {
+  const { detail = 'list', glyphs = glyphsFor(true), names, cycle } = options;
+  const taken = 'taken' in step ? step.taken : step;
+  const { action } = taken;
+  const wording = wordings[detail](glyphs, names);
+  const actor = 'process' in action ? action.process : undefined;
+  const changes = taken.changes.filter((change) => {
+    if (change.kind !== 'process') return !isMessageFault(action.kind) || change.kind !== 'sent';
+    if (wording.isOnLane && change.process !== actor) return false;
+    return !(wording.impliesCrash && action.kind === 'crash' && change.field === 'state');
+  });
+  const effects = [
+    ...changes.flatMap((change) => changeEffects(change, wording, options)),
+    ...effectsOf('message', wording.messages?.(changes, 'taken' in step ? step : undefined) ?? []),
+    ...effectsOf('context', 'taken' in step && isIgnoredIn(cycle, step) ? ['ignored'] : []),
+  ];
+  return {
+    label: onOneLine(wording.label(taken)),
+    effects: names === undefined ? effects : withLooks(taken, effects, names),
+  };
+}
+
+/** The effects of a step as phrases for a list. */
+export function effectTexts(
+  step: Effects | TakenStep,
+  options?: DescribeOptions,
+): readonly string[] {
+  if ('isIdle' in step && step.isIdle) return ['changes nothing'];
+  return describeStep(step, options).effects.map(({ text }) => text);
+}
+
+/**
+ * A step and its effects, in sentences for an audience: "server2 votes for server1. server1 is now a leader."
+ * Names of events and timers are in backticks.
+ *
+ * @param before - How the processes look before the step. If a look has words for a state, they replace its name.
+ * @param after - The same after the step.
+ */
+export function briefSentence(step: Effects, before: StateLooks, after: StateLooks): string {
+  const { label, effects } = describeStep(step, { detail: 'caption', names: { before, after } });
+  const sentences = [label, ...effects.map(({ text }) => text)];
+  return sentences.map((sentence) => `${onOneLine(withNames(sentence, after))}.`).join(' ');
+}
+
+/** The words of one {@link Detail}. What it has no words for is left out, and so is an empty text. */
+interface Wording {
+  readonly label: (step: Effects) => string;
+  /** Whether the texts stand at the process that takes the step. They then don't name it, and leave out other processes. */
+  readonly isOnLane?: boolean;
+  /** Whether a crash goes without the new state of its process. */
+  readonly impliesCrash?: boolean;
+  /** `before` is null after a restart, and `after` is null after a crash. */
+  readonly state: (process: string, before: unknown, after: unknown) => string;
+  readonly monitor?: (name: string, before: string, after: string) => string;
+  readonly data?: Notation;
+  readonly timers?: (started: readonly string[]) => string;
+  readonly messages?: (changes: readonly Change[], step?: TakenStep) => readonly string[];
+}
+
+const wordings: Record<Detail, (glyphs: Glyphs, names: DescribeOptions['names']) => Wording> = {
+  list: listWording,
+  lane: (glyphs) => ({ ...noteWording(), data: assignments(glyphs), messages: sentTypeTexts }),
+  note: noteWording,
+  log: () => ({
+    ...noteWording(),
+    label: ({ label }) => label,
+    impliesCrash: false,
+    monitor: () => '',
+  }),
+  chips: chipWording,
+  caption: (_, names) => captionWording(names),
+};
+
+function changeEffects(
+  change: Change,
+  wording: Wording,
+  { isRead }: DescribeOptions,
+): readonly StepEffectText[] {
+  if (change.kind === 'monitor') {
+    const { monitor, before, after } = change;
+    return effectsOf('monitor', [wording.monitor?.(monitor, stateText(before), stateText(after))]);
+  }
+  if (change.kind !== 'process') return [];
+  const { process, field, before, after } = change;
+  if (field === 'state') return effectsOf('state', [wording.state(process, before, after)]);
+  if (field === 'timers') {
+    const started = (after as string[]).filter((timer) => !(before as string[]).includes(timer));
+    return effectsOf('timer', [wording.timers?.(started)]);
+  }
+  if (!field.startsWith('context.') || wording.data === undefined) return [];
+  const path = field.slice('context.'.length);
+  const texts = change.texts ?? changedValueTexts({ path, before, after }, wording.data);
+  const named = texts.map((text) =>
+    wording.isOnLane || text === '' ? text : `${process} ${text}`,
+  );
+  return effectsOf('context', named, ranks.context + Number(isRead?.(process, path) ?? false));
+}
+
+function effectsOf(
+  kind: StepEffectText['kind'],
+  texts: readonly (string | undefined)[],
+  rank = ranks[kind],
+): readonly StepEffectText[] {
+  return texts.flatMap((text) => (text ? { kind, text: onOneLine(text), rank } : []));
+}
+
+function isIgnoredIn(cycle: TraceCycle | undefined, step: TakenStep): boolean {
+  const { action, changes } = step.taken;
+  if (cycle === undefined || step.depth <= cycle.start || action.kind !== 'deliver') return false;
+  return step.traffic.sent.length === 0 && changes.every(({ kind }) => kind === 'gone');
+}
+
+/** The columns of a value in a list, and of a change of a long list in a note. */
+const valueWidth = 40;
+
+function listWording(glyphs: Glyphs): Wording {
+  const { arrow, cut } = glyphs;
+  const short = (value: unknown) => fittedValueText(valueText(value), valueWidth, cut);
+  const whole = ({ path, before, after }: ChangedValue) =>
+    `${path}: ${short(before)} ${arrow} ${short(after)}`;
+  return {
+    label: (step) => stepName(step, glyphs),
+    state: (process, before, after) =>
+      `${process} ${stateText(before)} ${arrow} ${stateText(after)}`,
+    monitor: (name, before, after) => `${name} ${before} ${arrow} ${after}`,
+    data: {
+      isShort: ({ before, after }) => {
+        const [first, second] = isRecord(after) ? (changesInside(before, after) ?? []) : [];
+        // A single changed field would be hard to find among the others.
+        if (first?.sign === '±' && second === undefined) return false;
+        return [before, after].every((value) => widthOf(valueText(value)) <= valueWidth);
+      },
+      whole,
+      inside: ({ path }, changes) =>
+        changes.map((one) => whole({ ...one, path: `${path}.${one.path}` })),
+    },
+    messages: (changes, step) => [
+      ...messageTexts(changes, 'sent', 'sends'),
+      ...(step?.cutOff ?? []).map((message) => partitionedText(message, 'cut off')),
+      ...(step?.held ?? []).map((message) => partitionedText(message, 'held')),
+    ],
+  };
+}
+
+/** Groups the receivers of equal messages: `sends prepare to a, b`. */
+function messageTexts(changes: readonly Change[], kind: 'sent' | 'gone', verb: string) {
+  const own = changes.flatMap((change) => (change.kind === kind ? change : []));
+  const byText = groupedBy(own, ({ command, message }) =>
+    command === undefined ? eventText({ ...message }) : `"${command}"`,
+  );
+  return [...byText].map(
+    ([text, same]) => `${verb} ${text} to ${same.map(({ message }) => message.to).join(', ')}`,
+  );
+}
+
+function partitionedText(message: Envelope, what: string): string {
+  const { from, to } = message;
+  return `${eventText({ ...message })} from ${from} to ${to} is ${what} by the partition`;
+}
+
+function noteWording(): Wording {
+  return {
+    label: actionText,
+    isOnLane: true,
+    impliesCrash: true,
+    // A chart with a single state has no state name.
+    state: (_, __, after) => stateText(after) && `[${stateText(after)}]`,
+    monitor: (name, _, after) => `${name} [${after}]`,
+    data: { ...assignments(glyphsFor(true)), briefWidth: valueWidth },
+  };
+}
+
+/** A longer assignment is told by the changes inside its value. */
+const assignmentWidth = 24;
+
+/** A longer change loses the quotes of its values. Beyond twice this width, it loses its middle, too. */
+const changeWidth = 64;
+
+function assignments({ cut }: Glyphs): Notation {
+  const short = (text: string) => fittedValueText(text, 2 * changeWidth, cut, changeWidth);
+  const whole = ({ path, after }: ChangedValue) =>
+    `${path}=${after === undefined ? 'undefined' : valueText(after)}`;
+  return {
+    isShort: (value) =>
+      !isRecord(value.after) && widthOf(onOneLine(whole(value))) <= assignmentWidth,
+    whole: (value) => short(whole(value)),
+    inside: (value, changes) => assignmentTexts(value, changes).map(short),
+  };
+}
+
+/** The types of the messages that a step sends. Their arrows come when they arrive, which may be much later or never. */
+function sentTypeTexts(_: unknown, step?: TakenStep): readonly string[] {
+  const { sent = [], lost = [] } = step?.traffic ?? {};
+  const leaving = sent.filter((message) => message.copyOf === undefined && !lost.includes(message));
+  const types = new Set(leaving.map(({ envelope }) => envelope.type));
+  return types.size === 0 ? [] : [`sends ${[...types].join(', ')}`];
+}
+
+/** Longer values would hide short ones. */
+const chipWidth = 28;
+
+function chipWording(): Wording {
+  const whole = ({ path, before, after }: ChangedValue) => {
+    // A list that was emptied says little.
+    if (Array.isArray(after) && after.length === 0) return '';
+    const isCount = typeof before === 'number' && typeof after === 'number';
+    return isCount ? `${path} ${before} → ${after}` : `${path} = ${valueText(after)}`;
+  };
+  return {
+    label: actionText,
+    isOnLane: true,
+    impliesCrash: true,
+    state: (_, before, after) =>
+      (before === null ? '' : `${stateText(before)} → `) + stateText(after),
+    monitor: (name, before, after) => `${name}: ${before} → ${after}`,
+    data: {
+      isShort: (value) => widthOf(onOneLine(whole(value))) <= chipWidth,
+      whole,
+      inside: assignmentTexts,
+      briefWidth: chipWidth,
+    },
+    timers: timersText,
+  };
+}
+
+/** `timer retry`, `timers retry, lease`. Empty if there is none. */
+export function timersText(names: readonly string[]): string {
+  if (names.length === 0) return '';
+  return onOneLine(`${names.length === 1 ? 'timer' : 'timers'} ${names.join(', ')}`);
+}
+
+function captionWording(names: DescribeOptions['names']): Wording {
+  return {
+    label: (step) => withCapital(codedActionSentence(step), step.action),
+    impliesCrash: true,
+    state: (process, before, after) => {
+      const look = names?.after.processes[process] ?? {};
+      const was =
+        before === null ? '' : (names?.before.processes[process]?.state ?? stateText(before));
+      const is = look.state ?? stateText(after);
+      if (is === '' || is === was) return '';
+      return `${process} ${predicateOf(is, look.state !== undefined)}${votesText(look)}`;
+    },
+  };
+}
+
+/** Adds what only looks tell: why a message is refused, and the harms that are new. */
+function withLooks(
+  { action }: Effects,
+  effects: readonly StepEffectText[],
+  { before, after }: NonNullable<DescribeOptions['names']>,
+): readonly StepEffectText[] {
+  const refusal = action.kind === 'deliver' ? after.processes[action.process]?.refusal : undefined;
+  const known = harmsIn(before);
+  const harms = [...harmsIn(after)].filter((harm) => !known.has(harm));
+  return [
+    ...effectsOf('message', [refusal && `Refused: ${refusal}`]),
+    ...effects,
+    ...effectsOf(
+      'harm',
+      harms.map((harm) => withCapital(harm)),
+    ),
+  ];
+}
+
+/** The name of a state in a chart can be any identifier. It is only used as a word if it is known to fit. */
+function predicateOf(state: string, isPhrase: boolean): string {
+  const fits =
+    isPhrase || /^(?:[a-z]{2,}(?:ing|[^e]ed)|idle|ready|busy|free|done|open|on|off)$/.test(state);
+  return predicates.get(state) ?? (fits ? `is now ${state}` : `enters the state \`${state}\``);
+}
+
+/** Common states that don't fit after "is now". */
+const predicates = new Map([
+  ...['leader', 'follower', 'candidate'].map((noun) => [noun, `is now a ${noun}`] as const),
+  ...['committed', 'aborted', 'finished', 'resigned'].map((verb) => [verb, `has ${verb}`] as const),
+]);
+
+/** The last reply may be a refusal, so a new state comes with the votes that it rests on. */
+function votesText(look: ProcessLook): string {
+  const votes = [withPrimitives(look).cells ?? []].flat().find(({ kind }) => kind === 'votes');
+  const count = votes?.items.filter(({ isSettled }) => isSettled).length ?? 0;
+  return votes === undefined || count === 0
+    ? ''
+    : `, with ${count} of ${votes.items.length} ${votes.label ?? 'votes'}`;
+}
+
+function harmsIn({ processes, resource }: StateLooks): ReadonlySet<string> {
+  const harms = [...Object.values(processes), resource].map((look) => look?.harm ?? '');
+  return new Set(harms.filter((harm) => harm !== ''));
+}
+
+/**
+ * The fields of the message of a step, such as `term=2`. Those that a property read have the highest rank, then those that
+ * the receiver stores, then those that differ from the last message of that type.
+ */
+export function rankedFields(
+  { taken: { action, changes }, before }: TakenStep,
+  isRead: (field: string) => boolean,
+): readonly RankedText[] {
+  const event = eventOf(action);
+  const earlier = before.path
+    .map(({ taken }) => taken && eventOf(taken.action))
+    .findLast((other) => other?.type === event?.type);
+  const known = new Set(fieldTexts(jsonData(earlier ?? event)));
+  const stored = new Set(
+    changes.flatMap((change) => {
+      if (change.kind !== 'process' || !change.field.startsWith('context.')) return [];
+      const parts = changesInside(change.before, change.after) ?? [
+        { ...change, path: change.field },
+      ];
+      return parts.flatMap(({ path, after }) => fieldTexts(after, path.split('.').at(-1)));
+    }),
+  );
+  return [...new Set(fieldTexts(jsonData({ ...event, type: undefined })))].map((text) => ({
+    text,
+    rank: 4 * Number(isRead(text)) + 2 * Number(stored.has(text)) + Number(!known.has(text)),
+  }));
+}
+
+/**
+ * Words the changes between two states like the effects of a step.
+ *
+ * @param lacks - The words before a message that only the first state has. Such a message is left out by default.
+ */
+export function changeTexts(
+  changes: readonly Change[],
+  glyphs: Glyphs,
+  lacks?: string,
+): readonly string[] {
+  const wording = listWording(glyphs);
+  return [
+    ...changes.flatMap((change) => changeEffects(change, wording, {})).map(({ text }) => text),
+    ...messageTexts(changes, 'sent', 'sends'),
+    ...(lacks === undefined ? [] : messageTexts(changes, 'gone', lacks)),
+  ];
+}
+
+/** A difference between two states, as a row of a table. */
+interface Difference {
+  /** The name of the value, such as `server1 term`. */
+  readonly path: string;
+  readonly left: string;
+  readonly right: string;
+}
+
+/** The differences between two states: processes, monitors, messages and the partition. */
+export function differencesOf(left: StateRecord, right: StateRecord): readonly Difference[] {
+  const row = <Value>(
+    path: string,
+    one: Value,
+    other: Value,
+    textOf: (value: Value) => string,
+  ) => ({
+    path,
+    left: textOf(one),
+    right: textOf(other),
+  });
+  const values = changesBetween(left, right).flatMap((change) => {
+    if (change.kind === 'monitor')
+      return row(change.monitor, change.before, change.after, stateText);
+    if (change.kind !== 'process') return [];
+    const { process, field, before, after } = change;
+    const textOf = field === 'state' ? stateText : field === 'timers' ? namesText : valueText;
+    return row(`${process} ${field.replace(/^context\./, '')}`, before, after, textOf);
+  });
+  const messages = [...new Set([...left.messages, ...right.messages].map(channelText))];
+  const network = [
+    ...messages.map((path) => row(path, left, right, (state) => flightText(state, path))),
+    row('the network', left, right, ({ partition = 'connected' }) => partition),
+  ];
+  return [...values, ...network.filter((one) => one.left !== one.right)];
+}
+
+function namesText(names: unknown): string {
+  return Array.isArray(names) && names.length > 0 ? names.join(', ') : 'none';
+}
+
+function flightText({ messages }: StateRecord, text: string): string {
+  const count = messages.filter((message) => channelText(message) === text).length;
+  if (count === 0) return 'not in flight';
+  return count === 1 ? 'in flight' : `${count} times in flight`;
+}
